@@ -109,7 +109,7 @@ impl AckTracker {
             lost: 0,
         };
         for (&group, bodies) in &self.acked {
-            let stored = messages(sim, group);
+            let stored = stored_messages(sim, group);
             for message in bodies.iter().flat_map(|body| payloads(body)) {
                 found.acknowledged += 1;
                 found.lost += usize::from(!stored.contains(message));
@@ -125,7 +125,7 @@ fn repair_window(sim: &Simulation, replica: ReplicaId, group: GroupId) -> u64 {
     state.map_or(0, |state| state.head.0.saturating_sub(state.commit_min.0))
 }
 
-fn messages(sim: &Simulation, group: GroupId) -> BTreeSet<Vec<u8>> {
+fn stored_messages(sim: &Simulation, group: GroupId) -> BTreeSet<Vec<u8>> {
     let replicas = sim.replicas_in(group);
     let fullest = replicas.max_by_key(|replica| replica.commit_min);
     let messages = fullest.map(|replica| sim.stored_messages(group, replica.id));

@@ -169,7 +169,7 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
             .iter()
             .map(|check| (check.id, check.compared))
             .collect(),
-        coverage: Coverage::of(&sim.coverage()),
+        coverage: Coverage::from_engine(&sim.coverage()),
         decisions: None,
         mutations,
         verdict: verdict.kind,

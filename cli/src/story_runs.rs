@@ -52,7 +52,7 @@ impl AsWritten {
             sim.advance_ticks(1);
         }
         sim.settle();
-        let mut end = End::of(&sim);
+        let mut end = End::capture(&sim);
         if end.verdict.kind == VerdictKind::Excused && is_vacuous(&sim) {
             end.verdict.kind = VerdictKind::Vacuous;
         }
@@ -98,13 +98,13 @@ impl WithoutRules {
             sim.settle();
             violation = broken(&sim);
         }
-        let end = End::of(&sim);
+        let end = End::capture(&sim);
         Ok(Some(Self { end, violation }))
     }
 }
 
 impl End {
-    fn of(sim: &Simulation) -> Self {
+    fn capture(sim: &Simulation) -> Self {
         Self {
             verdict: sim.verdict(),
             tick: sim.cursor().tick,

@@ -264,7 +264,7 @@ pub struct TickTrials(u64);
 
 impl TickTrials {
     #[must_use]
-    pub fn of(child_seed: u64, purpose: Purpose, tick: u64) -> Self {
+    pub fn new(child_seed: u64, purpose: Purpose, tick: u64) -> Self {
         Self(mix(mix(child_seed, purpose as u64), tick))
     }
 
@@ -405,7 +405,7 @@ mod tests {
             let expected = stream.chance(250_000).then(|| stream.next_u64());
             let fired = Rng::keyed_if_fires(3, Purpose::IgnoreFsync, [key, 7], 250_000);
             assert_eq!(fired.map(|mut rng| rng.next_u64()), expected, "{key}");
-            let trials = TickTrials::of(3, Purpose::IgnoreFsync, key);
+            let trials = TickTrials::new(3, Purpose::IgnoreFsync, key);
             assert_eq!(trials.fires(7, 250_000), expected.is_some(), "{key}");
             fired_count += u32::from(expected.is_some());
         }

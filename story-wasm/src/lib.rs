@@ -12,7 +12,7 @@ use wasm_bindgen::prelude::*;
 #[wasm_bindgen]
 pub fn read_story(text: &str) -> Result<String, JsError> {
     let parsed = ParsedStory::read(text)?;
-    Ok(serde_json::to_string(&Story::of(&parsed))?)
+    Ok(serde_json::to_string(&Story::from_parsed(&parsed))?)
 }
 
 /// Returns the terms that the story editor offers for autocompletion.
@@ -68,7 +68,7 @@ fn problems(story: &ParsedStory) -> Vec<Problem> {
 }
 
 impl<'a> Story<'a> {
-    fn of(story: &'a ParsedStory) -> Self {
+    fn from_parsed(story: &'a ParsedStory) -> Self {
         Self {
             title: &story.title,
             hook: &story.hook,

@@ -66,7 +66,7 @@ pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
             })
             .collect();
         match compare(&ours, &other, &lines)? {
-            Some(rounds) => println!("{}", row(case, &rounds)),
+            Some(rounds) => println!("{}", format_row(case, &rounds)),
             None => needs_fallback = true,
         }
     }
@@ -75,9 +75,9 @@ pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
         .map(|&word| word.to_owned())
         .collect();
     if needs_fallback && let Some(rounds) = compare(&ours, &other, &[line])? {
-        println!("{}", row(&FALLBACK_ARGUMENTS.join(" "), &rounds));
+        println!("{}", format_row(&FALLBACK_ARGUMENTS.join(" "), &rounds));
     }
-    if let Some(commit) = program::commit_of(project, named)
+    if let Some(commit) = program::resolve_commit(project, named)
         && let Some(site) = epochs::site_of(project, &commit)?
     {
         return in_chromium(project, &site);
@@ -139,7 +139,7 @@ fn time(program: &Path, lines: &[Vec<String>]) -> Result<Option<f64>, Failure> {
     Ok(Some(started.elapsed().as_secs_f64()))
 }
 
-fn row(case: &str, rounds: &[[f64; 2]]) -> String {
+fn format_row(case: &str, rounds: &[[f64; 2]]) -> String {
     let side = |side: usize| median(rounds.iter().map(|took| took[side]).collect());
     let mut ratios: Vec<f64> = rounds.iter().map(|[ours, other]| other / ours).collect();
     ratios.sort_by(f64::total_cmp);
@@ -165,7 +165,7 @@ mod tests {
     #[test]
     fn row_shows_median_ratio_and_range() {
         let rounds = [[1.0, 2.0], [2.0, 4.2], [1.0, 1.9]];
-        let row = row("idle", &rounds);
+        let row = format_row("idle", &rounds);
         assert_eq!(
             row,
             "idle              1.000      2.000   2.00 (1.90 to 2.10)"

@@ -19,7 +19,7 @@ const RELEASE: &str = "74866c6";
 const RUSTDOC_FILES: [&str; 2] = ["engine.json", "sim_wasm.json"];
 
 pub(crate) fn check(project: &Project) -> Result<Tally, Failure> {
-    let Some(commit) = program::commit_of(project, RELEASE) else {
+    let Some(commit) = program::resolve_commit(project, RELEASE) else {
         println!("skipped: the API check needs commit {RELEASE}: run `git fetch --unshallow`");
         return Ok(Tally::ONE_SKIPPED);
     };

@@ -62,11 +62,11 @@ pub(crate) fn report(project: &Project, counts: &[(&str, u64)]) -> Result<Vec<St
     let baseline = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
     Ok(counts
         .iter()
-        .map(|&(case, count)| line(case, count, &baseline))
+        .map(|&(case, count)| format_change(case, count, &baseline))
         .collect())
 }
 
-fn line(case: &str, count: u64, baseline: &str) -> String {
+fn format_change(case: &str, count: u64, baseline: &str) -> String {
     let mut lines = baseline.lines().filter_map(|line| line.split_once(' '));
     let before = lines.find_map(|(name, count)| (name == case).then(|| count.parse::<u64>()));
     let millions = |count: u64| count / 1_000_000;
@@ -102,16 +102,16 @@ fn baseline_path(project: &Project) -> PathBuf {
 
 #[cfg(test)]
 mod tests {
-    use super::line;
+    use super::format_change;
 
     #[test]
     fn only_significant_changes_are_reported() {
         let baseline = "idle 100000000\nheavy 200000000\n";
         assert_eq!(
-            line("idle", 104_000_000, baseline),
+            format_change("idle", 104_000_000, baseline),
             "idle          104 million instructions, as before"
         );
-        assert!(line("heavy", 150_000_000, baseline).contains("-25 %"));
-        assert!(line("new", 1_000_000, baseline).ends_with("1 million instructions"));
+        assert!(format_change("heavy", 150_000_000, baseline).contains("-25 %"));
+        assert!(format_change("new", 1_000_000, baseline).ends_with("1 million instructions"));
     }
 }

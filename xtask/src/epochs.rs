@@ -63,7 +63,7 @@ impl From<Missing> for Failure {
 }
 
 /// Reads the earlier engine versions from `engine/epochs.txt`.
-fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
+fn released_epochs(project: &Project) -> Result<Vec<Epoch>, Failure> {
     let path = project.root().join("engine/epochs.txt");
     let text = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
     read_list(&text).ok_or_else(|| {
@@ -73,7 +73,7 @@ fn released(project: &Project) -> Result<Vec<Epoch>, Failure> {
 
 /// Copies the sites of all earlier engine versions to `dist/v/`, skipping any missing commits.
 pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result<(), Failure> {
-    for epoch in released(project)? {
+    for epoch in released_epochs(project)? {
         match publish(project, &epoch, dist, kind) {
             Ok(()) => {}
             Err(Missing::History(sentence)) => eprintln!("skipped: {sentence}"),
@@ -85,7 +85,7 @@ pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result
 
 /// Puts the build of epoch `number` under `dist/v/`.
 pub(crate) fn publish_one(project: &Project, number: u32) -> Result<(), Failure> {
-    let epochs = released(project)?;
+    let epochs = released_epochs(project)?;
     let Some(epoch) = epochs.iter().find(|epoch| epoch.number == number) else {
         return Err(Failure::work(format!(
             "there is no page of epoch {number}: engine/epochs.txt names no commit for it"
@@ -96,7 +96,7 @@ pub(crate) fn publish_one(project: &Project, number: u32) -> Result<(), Failure>
 
 /// Returns the release site of `commit`, if it is listed in `engine/epochs.txt`.
 pub(crate) fn site_of(project: &Project, commit: &str) -> Result<Option<PathBuf>, Failure> {
-    let epochs = released(project)?;
+    let epochs = released_epochs(project)?;
     let epoch = epochs.iter().find(|epoch| epoch.commit == commit);
     Ok(epoch
         .map(|epoch| cached_site(project, epoch, Build::Release))

@@ -13,7 +13,7 @@ use std::process::Command;
 const NAME: &str = "workload-fuzz";
 
 /// The binary's path in `folder`, with `.exe` on Windows.
-pub(crate) fn inside(folder: &Path) -> PathBuf {
+pub(crate) fn path_in(folder: &Path) -> PathBuf {
     folder
         .join(NAME)
         .with_extension(std::env::consts::EXE_EXTENSION)
@@ -44,20 +44,20 @@ pub(crate) fn resolve(project: &Project, named: &str) -> Result<PathBuf, Failure
     if path.is_file() {
         return fs::canonicalize(path).map_err(|error| io_failure("read", path, &error));
     }
-    let Some(commit) = commit_of(project, named) else {
+    let Some(commit) = resolve_commit(project, named) else {
         return Err(Failure::usage(format!(
             "`{named}` is neither a program nor a commit of this repository"
         )));
     };
-    let is_good = |folder: &Path| inside(folder).is_file();
+    let is_good = |folder: &Path| path_in(folder).is_file();
     let folder = cache::folder("programs", &commit, is_good, |source| {
         build(project, &commit, source)
     })?;
-    Ok(inside(&folder))
+    Ok(path_in(&folder))
 }
 
 /// The full hash of a git revision.
-pub(crate) fn commit_of(project: &Project, named: &str) -> Option<String> {
+pub(crate) fn resolve_commit(project: &Project, named: &str) -> Option<String> {
     let mut git = Command::new("git");
     git.args(["rev-parse", "--verify", "--quiet", "--end-of-options"]);
     git.arg(format!("{named}^{{commit}}"))
@@ -75,7 +75,7 @@ fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Fail
     process::run_logged(&format!("building {NAME} of {commit}"), &mut command, &log)?;
     let kept = source.join("kept");
     files::create_dir(&kept)?;
-    let (from, to) = (inside(&source.join("target/release")), inside(&kept));
+    let (from, to) = (path_in(&source.join("target/release")), path_in(&kept));
     fs::copy(&from, &to).map_err(|error| io_failure("copy", &from, &error))?;
     Ok(kept)
 }

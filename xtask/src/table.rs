@@ -30,7 +30,7 @@ pub(crate) fn compare(
     command.arg(&tool).arg(path).args(flags);
     let mut tally = None;
     let outcome = run_reading(&tool, &mut command, |line| {
-        tally = Tally::of_table_line(line).or(tally);
+        tally = Tally::parse_table_line(line).or(tally);
     });
     match tally {
         None => outcome.and(Err(Failure::work(format!("{tool} gave no verdict")))),

@@ -43,7 +43,7 @@ impl Tally {
     }
 
     /// Parses the last lines of `output`, which are in this type's `Display` format.
-    pub(crate) fn of_summary(output: &str) -> Option<Self> {
+    pub(crate) fn parse_summary(output: &str) -> Option<Self> {
         let mut lines = output.lines().rev();
         let counts = lines.next()?.replace(',', ";");
         let flaky = lines.next().and_then(|line| line.split_once(" flaky ("));
@@ -56,7 +56,7 @@ impl Tally {
     }
 
     /// Reads a line of `cargo test`: `test result: ok. 3 passed; 0 failed; ...`.
-    pub(crate) fn of_cargo_line(line: &str) -> Option<Self> {
+    pub(crate) fn parse_cargo_line(line: &str) -> Option<Self> {
         let counts = line
             .trim()
             .strip_prefix("test result: ")?
@@ -71,7 +71,7 @@ impl Tally {
     }
 
     /// Parses a TAP summary line of Node's test runner: `# pass 3`, `# fail 0` or `# cancelled 0`.
-    pub(crate) fn of_node_line(line: &str) -> Option<Self> {
+    pub(crate) fn parse_node_line(line: &str) -> Option<Self> {
         let (word, count) = line.strip_prefix("# ")?.split_once(' ')?;
         let count = count.trim().parse().ok()?;
         match word {
@@ -86,7 +86,7 @@ impl Tally {
     }
 
     /// Parses the last line of a comparison table: `golden: 24 equal, 1 different`.
-    pub(crate) fn of_table_line(line: &str) -> Option<Self> {
+    pub(crate) fn parse_table_line(line: &str) -> Option<Self> {
         let (_, counts) = line.split_once(": ")?;
         let (passed, failed) = counts.split_once(", ")?;
         Some(Self::new(first_number(passed)?, first_number(failed)?))
@@ -139,7 +139,7 @@ mod tests {
     fn parses_cargo_test_result_line() {
         let line = "test result: FAILED. 12 passed; 3 failed; 1 ignored; 0 measured; 0 filtered out; finished in 0.01s";
         assert_eq!(
-            Tally::of_cargo_line(line),
+            Tally::parse_cargo_line(line),
             Some(Tally {
                 passed: 12,
                 failed: 3,
@@ -147,13 +147,13 @@ mod tests {
                 flaky: 0
             })
         );
-        assert_eq!(Tally::of_cargo_line("test tidy::a ... ok"), None);
+        assert_eq!(Tally::parse_cargo_line("test tidy::a ... ok"), None);
     }
 
     #[test]
     fn skipped_and_retried_tests_do_not_count_as_passed() {
         let mut tally = Tally::new(9, 2);
-        tally += Tally::of_node_line("# skipped 2").expect("a count");
+        tally += Tally::parse_node_line("# skipped 2").expect("a count");
         assert_eq!(tally.to_string(), "9 passed, 2 failed, 2 skipped");
         assert_eq!(
             tally.after_retry(Tally::new(4, 1)).to_string(),
@@ -164,19 +164,19 @@ mod tests {
     #[test]
     fn parses_only_the_summary_line_of_a_table() {
         assert_eq!(
-            Tally::of_table_line("golden: 24 equal, 1 different"),
+            Tally::parse_table_line("golden: 24 equal, 1 different"),
             Some(Tally::new(24, 1))
         );
         let row = "swarm-12  9f3a  9f3a  9f3a  equal";
-        assert_eq!(Tally::of_table_line(row), None);
+        assert_eq!(Tally::parse_table_line(row), None);
     }
 
     #[test]
     fn parses_node_tap_summary_lines() {
-        assert_eq!(Tally::of_node_line("# pass 7"), Some(Tally::new(7, 0)));
-        assert_eq!(Tally::of_node_line("# fail 2"), Some(Tally::new(0, 2)));
-        assert_eq!(Tally::of_node_line("# duration_ms 7.5"), None);
-        assert_eq!(Tally::of_node_line("# Subtest: pass 7"), None);
+        assert_eq!(Tally::parse_node_line("# pass 7"), Some(Tally::new(7, 0)));
+        assert_eq!(Tally::parse_node_line("# fail 2"), Some(Tally::new(0, 2)));
+        assert_eq!(Tally::parse_node_line("# duration_ms 7.5"), None);
+        assert_eq!(Tally::parse_node_line("# Subtest: pass 7"), None);
     }
 
     #[test]
@@ -187,8 +187,11 @@ mod tests {
                 flaky,
                 ..Tally::new(1, 2)
             };
-            assert_eq!(Tally::of_summary(&format!("output\n{tally}")), Some(tally));
+            assert_eq!(
+                Tally::parse_summary(&format!("output\n{tally}")),
+                Some(tally)
+            );
         }
-        assert_eq!(Tally::of_summary("Killed"), None);
+        assert_eq!(Tally::parse_summary("Killed"), None);
     }
 }

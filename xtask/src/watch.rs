@@ -23,10 +23,10 @@ pub(crate) struct Watch {
 
 impl Watch {
     pub(crate) fn start(project: &Project) -> Self {
-        Self::over(WATCHED.map(|name| project.root().join(name)).to_vec())
+        Self::with_folders(WATCHED.map(|name| project.root().join(name)).to_vec())
     }
 
-    fn over(folders: Vec<PathBuf>) -> Self {
+    fn with_folders(folders: Vec<PathBuf>) -> Self {
         let seen = state(&folders);
         Self { folders, seen }
     }
@@ -75,7 +75,7 @@ mod tests {
     fn watcher_reports_source_changes_once_and_ignores_build_output() {
         let base = std::env::temp_dir().join(format!("vsr-watch-{}", std::process::id()));
         fs::create_dir_all(base.join("src/build")).expect("writable");
-        let mut watch = Watch::over(vec![base.clone()]);
+        let mut watch = Watch::with_folders(vec![base.clone()]);
         assert!(!watch.has_changed());
         fs::write(base.join("src/build/app.js"), "made").expect("writable");
         assert!(!watch.has_changed());

@@ -35,7 +35,7 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
     let outcome = match result {
         Ok(outcome) => outcome?,
         Err(message) => {
-            out::note!("{}", report::fault(&run, phases, &message).trim_end());
+            out::note!("{}", report::panic_text(&run, phases, &message).trim_end());
             return Ok(exit_code(VerdictKind::EngineFault));
         }
     };
@@ -45,12 +45,12 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         value["verified"] = hash_matches.into();
         out::line(value);
     } else if summarize {
-        out::text(&summary::outcome(&outcome));
+        out::text(&summary::outcome_text(&outcome));
         if let Some(expected) = run.expected_hash {
             out::text(&summary::hash_check(expected, outcome.hash));
         }
     } else {
-        out::text(&report::outcome(&outcome));
+        out::text(&report::outcome_text(&outcome));
         match (hash_matches, run.expected_hash) {
             (Some(true), _) => out::line("hash              verified"),
             (Some(false), Some(expected)) => out::line(format_args!(

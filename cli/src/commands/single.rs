@@ -31,14 +31,14 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
             if arguments.json {
                 out::line(report::outcome_json(&run, ticks, &outcome));
             } else if summarize {
-                out::text(&summary::outcome(&outcome));
+                out::text(&summary::outcome_text(&outcome));
             } else {
-                out::text(&report::outcome(&outcome));
+                out::text(&report::outcome_text(&outcome));
             }
             Ok(exit_code(outcome.verdict))
         }
         Err(message) => {
-            out::note!("{}", report::fault(&run, phases, &message).trim_end());
+            out::note!("{}", report::panic_text(&run, phases, &message).trim_end());
             Ok(exit_code(VerdictKind::EngineFault))
         }
     }

@@ -49,7 +49,7 @@ pub(crate) fn run(arguments: &StoryArgs) -> Result<u8, InputError> {
         let story = open(name)?;
         let name = label(name);
         let code = if arguments.json || is_table {
-            let row = Row::of(name, &story)?;
+            let row = Row::run(name, &story)?;
             out::line(if is_table {
                 row.text()
             } else {
@@ -150,7 +150,7 @@ fn print_report(name: &str, story: &ParsedStory) -> Result<u8, InputError> {
             ),
             None => "no violation".to_owned(),
         };
-        out::line(format_args!("without {:<6} {violation}", rules(story)));
+        out::line(format_args!("without {:<6} {violation}", rule_names(story)));
     }
     Ok(mutation_exit_code(mutated.as_ref()))
 }
@@ -254,7 +254,7 @@ fn describe_verdict(kind: VerdictKind) -> &'static str {
     }
 }
 
-fn rules(story: &ParsedStory) -> String {
+fn rule_names(story: &ParsedStory) -> String {
     let names: Vec<&str> = story.rules.iter().map(|rule| rule.name()).collect();
     names.join(" ")
 }
@@ -275,7 +275,7 @@ struct Row<'a> {
 }
 
 impl<'a> Row<'a> {
-    fn of(name: &'a str, story: &'a ParsedStory) -> Result<Self, InputError> {
+    fn run(name: &'a str, story: &'a ParsedStory) -> Result<Self, InputError> {
         if let Some(problem) = story.problems.first() {
             let what = format!("{name}:{}", problem.line);
             return Err(InputError::new(what, &problem.found, &problem.expected));
@@ -326,7 +326,7 @@ impl<'a> Row<'a> {
         let mut row = end_json(&self.played.end);
         row["name"] = json!(self.name);
         row["title"] = json!(self.story.title);
-        row["rules"] = json!(rules(self.story));
+        row["rules"] = json!(rule_names(self.story));
         row["passed"] = json!(self.code == 0);
         row["without"] = self.without.as_ref().map_or(Value::Null, |mutated| {
             let mut result = end_json(&mutated.end);

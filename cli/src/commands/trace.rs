@@ -165,7 +165,7 @@ impl Writer {
                 export, is_first, ..
             } => json_array_items(&export.event(event, &row()), is_first),
             Self::Shiviz(export) => export.entry(event, &row()).unwrap_or_default(),
-            Self::History(history) => history.event(event).unwrap_or_default(),
+            Self::History(history) => history.line_for_event(event).unwrap_or_default(),
         }
     }
 

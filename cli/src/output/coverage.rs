@@ -12,15 +12,17 @@ use serde::{Deserialize, Serialize};
 pub(crate) struct Coverage(BTreeMap<String, BTreeMap<String, u64>>);
 
 impl Coverage {
-    pub(crate) fn of(counts: &engine::workload::Coverage) -> Self {
+    pub(crate) fn from_engine(counts: &engine::workload::Coverage) -> Self {
         let mut all = BTreeMap::new();
         for action in Action::ALL {
             let outcomes = action.outcomes().iter().copied();
             let counted = outcomes.map(|outcome| (outcome, counts.get(action, outcome)));
             let counted: Vec<(Outcome, u64)> = counted.collect();
             if counted.iter().any(|&(_, count)| count > 0) {
-                let named = counted.into_iter().map(|(outcome, n)| (name(&outcome), n));
-                all.insert(name(&action), named.collect());
+                let named = counted
+                    .into_iter()
+                    .map(|(outcome, n)| (variant_name(&outcome), n));
+                all.insert(variant_name(&action), named.collect());
             }
         }
         Self(all)
@@ -52,7 +54,7 @@ impl Coverage {
 }
 
 /// Returns an enum variant's serialized name.
-fn name(value: &impl Serialize) -> String {
+fn variant_name(value: &impl Serialize) -> String {
     let name = serde_json::to_value(value).ok();
     let name = name.as_ref().and_then(serde_json::Value::as_str);
     name.expect("a plain enum is written as its name")

@@ -30,7 +30,7 @@ pub(crate) struct History {
 
 impl History {
     /// Returns the JSON line for an event that starts or ends an operation. Retries do neither.
-    pub(crate) fn event(&mut self, event: &Event) -> Option<String> {
+    pub(crate) fn line_for_event(&mut self, event: &Event) -> Option<String> {
         let operation = match &event.kind {
             EventKind::Requested {
                 client,
@@ -84,7 +84,8 @@ impl History {
             return None;
         }
         self.unsent.remove(&key);
-        let Some((function, value)) = call(&request.body).filter(|_| group != GROUP_METADATA)
+        let Some((function, value)) =
+            jepsen_call(&request.body).filter(|_| group != GROUP_METADATA)
         else {
             self.omitted += 1;
             return None;
@@ -123,7 +124,7 @@ impl History {
 
 /// Returns the Jepsen function and arguments of a request, or `None` if it need not be
 /// linearizable.
-fn call(body: &[u8]) -> Option<(&'static str, Value)> {
+fn jepsen_call(body: &[u8]) -> Option<(&'static str, Value)> {
     Some(match Command::decode(body).ok()? {
         Command::SendMessages { payloads } if payloads.pinned().is_some() => (
             "send",

@@ -42,10 +42,10 @@ pub(crate) fn header(run: &Run, ticks: u32) -> String {
 }
 
 /// Formats a run's result as the full text report.
-pub(crate) fn outcome(outcome: &Outcome) -> String {
-    let mut text = totals(&outcome.totals);
-    text += &list("delivered by type", &outcome.delivered);
-    text += &list("compared", &outcome.checks);
+pub(crate) fn outcome_text(outcome: &Outcome) -> String {
+    let mut text = totals_text(&outcome.totals);
+    text += &counts_text("delivered by type", &outcome.delivered);
+    text += &counts_text("compared", &outcome.checks);
     text += &outcome.coverage.text();
     for mutation in &outcome.mutations {
         let MutationState { id, hits, .. } = mutation;
@@ -90,7 +90,7 @@ fn violation_detail(found: &ViolationFrame) -> String {
 }
 
 /// Formats named counts under a heading, five per line.
-pub(crate) fn list(heading: &str, counts: &[(&'static str, u64)]) -> String {
+pub(crate) fn counts_text(heading: &str, counts: &[(&'static str, u64)]) -> String {
     let mut text = format!("{heading}\n");
     for line in counts.chunks(5) {
         let line: Vec<String> = line
@@ -110,7 +110,7 @@ pub(crate) fn counts_json(counts: &[(&'static str, u64)]) -> Value {
 }
 
 /// Formats the counters, one per line. Mutation and login counters are omitted when zero.
-pub(crate) fn totals(totals: &Totals) -> String {
+pub(crate) fn totals_text(totals: &Totals) -> String {
     let rows = rows(totals)
         .into_iter()
         .filter(|&(name, count)| name != "mutated" || count > 0)
@@ -118,14 +118,14 @@ pub(crate) fn totals(totals: &Totals) -> String {
     let mut text: String = rows.collect();
     for (heading, stalls) in stall_rows(totals) {
         if !stalls.named().is_empty() {
-            text += &list(heading, &stalls.named());
+            text += &counts_text(heading, &stalls.named());
         }
     }
     let logins = login_rows(totals);
     if logins.iter().all(|&(_, count)| count == 0) {
         return text;
     }
-    text + &list("at the front", &logins)
+    text + &counts_text("at the front", &logins)
 }
 
 /// Returns the counters for login results and unauthenticated requests.
@@ -191,7 +191,7 @@ fn rows(totals: &Totals) -> [(&'static str, u64); 35] {
 }
 
 /// Sums the counters of several runs.
-pub(crate) fn sum<'a>(all: impl Iterator<Item = &'a Totals>) -> Totals {
+pub(crate) fn sum_totals<'a>(all: impl Iterator<Item = &'a Totals>) -> Totals {
     all.fold(Totals::default(), |sum, run| Totals {
         commits: sum.commits + run.commits,
         acked_ops_lost: sum.acked_ops_lost + run.acked_ops_lost,
@@ -301,16 +301,16 @@ pub(crate) fn totals_json(totals: &Totals) -> Value {
 }
 
 /// Formats an engine panic, with a share link that reproduces it.
-pub(crate) fn fault(run: &Run, phases: FuzzOptions, message: &str) -> String {
+pub(crate) fn panic_text(run: &Run, phases: FuzzOptions, message: &str) -> String {
     format!(
         "engine fault: {message}\nlink              {}\n",
-        fault_link(run, phases)
+        panic_link(run, phases)
     )
 }
 
 /// Returns the share link of a run that panicked. It has no end position or hash, but has the same
 /// actions, so `replay` hits the same panic.
-pub(crate) fn fault_link(run: &Run, phases: FuzzOptions) -> String {
+pub(crate) fn panic_link(run: &Run, phases: FuzzOptions) -> String {
     let mut run = run.clone();
     let settles = run.acts.iter().any(|act| act.action.verb == Verb::Settle);
     if phases.settle && !settles {

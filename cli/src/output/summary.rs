@@ -50,20 +50,20 @@ pub(crate) fn header(run: &Run, defaults: Run, ticks: u32) -> String {
     let ticks = counted(ticks.into(), "tick", "ticks");
     row(
         "run",
-        &format!("seed {}, {}, {ticks}", run.seed, cluster(run)),
-    ) + &setup(run, defaults)
+        &format!("seed {}, {}, {ticks}", run.seed, cluster_text(run)),
+    ) + &setup_text(run, defaults)
 }
 
 /// Describes a sweep by its first run.
 pub(crate) fn sweep_header(seeds: &Seeds, first: &Run, defaults: Run, ticks: u32) -> String {
     let mut text = format!("{seeds}, {} each", counted(ticks.into(), "tick", "ticks"));
     if !first.faults.profile.is_swarm() {
-        text += &format!(", {}", cluster(first));
+        text += &format!(", {}", cluster_text(first));
     }
-    row("sweep", &text) + &setup(first, defaults)
+    row("sweep", &text) + &setup_text(first, defaults)
 }
 
-fn cluster(run: &Run) -> String {
+fn cluster_text(run: &Run) -> String {
     let mut parts = vec![
         counted(run.cluster.replicas.into(), "replica", "replicas"),
         counted(run.cluster.clients.into(), "client", "clients"),
@@ -75,7 +75,7 @@ fn cluster(run: &Run) -> String {
 }
 
 /// Formats the story, the non-default settings and the disabled rules.
-fn setup(run: &Run, mut defaults: Run) -> String {
+fn setup_text(run: &Run, mut defaults: Run) -> String {
     // Some defaults follow the cluster size.
     defaults.cluster = run.cluster;
     let mut settings = Vec::new();

@@ -35,7 +35,7 @@ impl Pasted {
         (self.found.run.workload.plane == Plane::Metadata).then_some("meta")
     }
 
-    fn of(link: String) -> Result<Self, InputError> {
+    fn from_url(link: String) -> Result<Self, InputError> {
         let run = decode(&link)?;
         Ok(FoundLink {
             run,
@@ -64,7 +64,7 @@ pub fn read_pasted(text: &str) -> Result<Pasted, InputError> {
     if text.len() > COMMAND_BYTES_MAX {
         return link.map(Pasted::from);
     }
-    let mut commands = shell::commands(text);
+    let mut commands = shell::find_commands(text);
     commands.retain(|words| {
         words.first().is_some_and(|first| {
             first.starts_with('-') || ["replay", "story", "sweep", "fuzz"].contains(&first.as_str())
@@ -86,7 +86,7 @@ pub fn read_pasted(text: &str) -> Result<Pasted, InputError> {
             let found = format!("{} different commands", commands.len());
             Err(InputError::new("command line", found, "one command"))
         }
-        (_, ["story", name, ..]) => Pasted::of(encode(&story_run(name)?)),
+        (_, ["story", name, ..]) => Pasted::from_url(encode(&story_run(name)?)),
         (_, [name @ ("sweep" | "fuzz" | "story"), ..]) => {
             let expected = "a single run, such as workload-fuzz --seed 211";
             Err(InputError::new(*name, "a command with many runs", expected))
@@ -174,7 +174,7 @@ pub(super) fn run_to_end(
             return end_of_fault_phase(run, phases);
         }
     }
-    Pasted::of(running.simulation().link())
+    Pasted::from_url(running.simulation().link())
 }
 
 /// Returns the run positioned at the end of its fault phase, which needs no simulation.
@@ -199,7 +199,7 @@ fn end_of_fault_phase(mut run: Run, phases: FuzzOptions) -> Result<Pasted, Input
     }
     Ok(Pasted {
         notes,
-        ..Pasted::of(encode(&run))?
+        ..Pasted::from_url(encode(&run))?
     })
 }
 

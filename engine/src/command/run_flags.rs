@@ -206,7 +206,7 @@ impl RunFlags {
         Ok(all)
     }
 
-    pub(super) fn source(&self, setting: Setting) -> Option<Flag> {
+    pub(super) fn flag_that_set(&self, setting: Setting) -> Option<Flag> {
         let all = self.overrides().ok()?;
         all.iter()
             .find(|given| given.setting == setting)
@@ -219,7 +219,7 @@ impl RunFlags {
             .iter()
             .copied()
             .find(|flag| flag.setting() == Some(setting));
-        match self.source(setting).or(own) {
+        match self.flag_that_set(setting).or(own) {
             Some(Flag::Set) | None => format!("--set {}", setting.name()),
             Some(flag) => flag.name().to_owned(),
         }
@@ -229,7 +229,7 @@ impl RunFlags {
     fn validate(&self, run: &Run) -> Result<(), InputError> {
         if let Some(conflict) = run.conflict() {
             let mut error = conflict.to_error(run, &|setting| self.flag_text(setting));
-            if self.source(conflict.setting).is_none() {
+            if self.flag_that_set(conflict.setting).is_none() {
                 error.found += " (the default)";
             }
             return Err(error);

@@ -6,11 +6,14 @@ use super::Flag;
 const PROGRAM: &str = "workload-fuzz";
 
 /// The arguments of each command in the text.
-pub(super) fn commands(text: &str) -> Vec<Vec<String>> {
+pub(super) fn find_commands(text: &str) -> Vec<Vec<String>> {
     let text = logical_lines(text);
     let statements = text.lines().flat_map(|line| line.split("&&"));
     let statements = statements.flat_map(|line| line.split("; "));
-    statements.filter_map(arguments).map(words).collect()
+    statements
+        .filter_map(find_arguments)
+        .map(split_words)
+        .collect()
 }
 
 /// Joins continued and wrapped lines, and undoes typographic dashes.
@@ -42,7 +45,7 @@ fn starts_with_flag(text: &str) -> bool {
 }
 
 /// The text after the program's name, if the statement runs it.
-fn arguments(statement: &str) -> Option<&str> {
+fn find_arguments(statement: &str) -> Option<&str> {
     if let Some((_, cargo)) = statement.split_once("cargo ") {
         let (options, arguments) = cargo.split_once(" -- ")?;
         let runs = options
@@ -68,7 +71,7 @@ fn arguments(statement: &str) -> Option<&str> {
 }
 
 /// Splits arguments, up to a pipe, a redirection, a comment or the end of a Markdown code span.
-fn words(arguments: &str) -> Vec<String> {
+fn split_words(arguments: &str) -> Vec<String> {
     let mut words = Vec::new();
     let mut word: Option<String> = None;
     let mut quote = None;

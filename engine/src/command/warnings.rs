@@ -60,18 +60,18 @@ impl RunFlags {
             }
         }
         for &(flag, _) in &self.0 {
-            if let Some(reason) = self.why_unused(flag, run) {
+            if let Some(reason) = self.unused_reason(flag, run) {
                 warnings.push(format!("{} does nothing {reason}", flag.name()));
             }
         }
         // Swarm and stories can turn faults on without any flag.
         if !run.faults.profile.is_swarm() && run.story.actions().is_empty() {
-            self.unused_settings(run, &mut warnings);
+            self.warn_unused_settings(run, &mut warnings);
         }
         warnings
     }
 
-    fn why_unused(&self, flag: Flag, run: &Run) -> Option<&'static str> {
+    fn unused_reason(&self, flag: Flag, run: &Run) -> Option<&'static str> {
         let has_crashes = run.faults.has_explicit_crashes() || run.faults.has_explicit_restarts();
         Some(match flag {
             Flag::DataDir => "because disks are simulated in memory",
@@ -92,10 +92,12 @@ impl RunFlags {
         })
     }
 
-    fn unused_settings(&self, run: &Run, warnings: &mut Vec<String>) {
+    fn warn_unused_settings(&self, run: &Run, warnings: &mut Vec<String>) {
         for (rates, settings) in DEPENDENTS {
             for &setting in settings {
-                if self.source(setting).is_some() && rates.iter().all(|rate| rate.read(run) == 0) {
+                if self.flag_that_set(setting).is_some()
+                    && rates.iter().all(|rate| rate.read(run) == 0)
+                {
                     let (name, rate) = (self.flag_text(setting), self.flag_text(rates[0]));
                     warnings.push(format!("{name} does nothing without {rate}"));
                 }
@@ -103,7 +105,7 @@ impl RunFlags {
         }
         let plane = Setting::Plane.text_for_link(Setting::Plane.read(run));
         for (setting, request, reason) in WORKLOAD_DEPENDENTS {
-            if self.source(setting).is_some() && !run.workload.plane.includes(request) {
+            if self.flag_that_set(setting).is_some() && !run.workload.plane.includes(request) {
                 let name = self.flag_text(setting);
                 warnings.push(format!(
                     "{name} does nothing because --plane {plane} {reason}"

@@ -16,17 +16,17 @@ pub(super) fn checkpointed_entries(
     id: ReplicaId,
     group: &Group,
 ) -> Vec<OpFrame> {
-    let mut entries = still_in_wal(simulator, id, group);
+    let mut entries = entries_still_in_wal(simulator, id, group);
     for op in pinned_ops(simulator, group.replica.config().group) {
         if op <= group.replica.log().floor() && entries.iter().all(|entry| entry.op != op) {
-            entries.extend(message_in_state(simulator, group, op));
+            entries.extend(entry_from_state_machine(simulator, group, op));
         }
     }
     entries
 }
 
 /// Follows the hash chain down from the checkpoint, because the WAL may also hold truncated entries.
-fn still_in_wal(simulator: &Simulator, id: ReplicaId, group: &Group) -> Vec<OpFrame> {
+fn entries_still_in_wal(simulator: &Simulator, id: ReplicaId, group: &Group) -> Vec<OpFrame> {
     let log = group.replica.log();
     let is_recent = |op: Op| op.0 > 0 && op.0 + RECENT_OPS > log.head().0;
     let mut entries = Vec::new();
@@ -52,7 +52,7 @@ fn still_in_wal(simulator: &Simulator, id: ReplicaId, group: &Group) -> Vec<OpFr
 }
 
 /// Returns a log cell for the message acknowledged at `op`, if this replica's state machine has it.
-fn message_in_state(simulator: &Simulator, group: &Group, op: Op) -> Option<OpFrame> {
+fn entry_from_state_machine(simulator: &Simulator, group: &Group, op: Op) -> Option<OpFrame> {
     let partition = group.machine.partition()?;
     let record = simulator.world().record.borrow();
     let requests = record

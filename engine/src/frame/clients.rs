@@ -36,7 +36,7 @@ pub(super) fn client_frames(simulator: &Simulator, group: GroupId) -> Vec<Client
                 state: ConnectionState::Idle,
                 session: Op(0),
                 request: RequestNumber(0),
-                target: View(0).primary(simulator.values().cluster.replicas),
+                target: View(0).primary(simulator.current_settings().cluster.replicas),
                 since_tick: None,
                 attempts: 0,
                 replies: 0,

@@ -127,7 +127,7 @@ pub fn disk(sim: &Simulation, replica: ReplicaId, group: GroupId) -> DiskView {
     let written = written_slots(simulator, replica, group);
     DiskView {
         replica,
-        slots: simulator.values().knobs.journal_slots,
+        slots: simulator.current_settings().knobs.journal_slots,
         rings: written
             .into_iter()
             .take(SLOTS_SHOWN)
@@ -156,7 +156,7 @@ pub fn is_damaged(
     is_synced: bool,
 ) -> bool {
     let disk = simulator.world().disk(replica);
-    let slots = simulator.values().knobs.journal_slots;
+    let slots = simulator.current_settings().knobs.journal_slots;
     let slot = journal::slot(op, slots);
     RINGS.into_iter().any(|ring| {
         let address = journal::address(group, ring, slot);
@@ -193,7 +193,7 @@ pub fn damaged_ops(simulator: &Simulator, replica: ReplicaId, group: GroupId) ->
         scanned.filter_map(|(address, _)| disk.original_content(address)?.op())
     });
     let ops: VecSet<Op> = written.collect();
-    let slots = simulator.values().knobs.journal_slots;
+    let slots = simulator.current_settings().knobs.journal_slots;
     ops.into_iter()
         .filter_map(|op| {
             let slot = journal::slot(op, slots);
@@ -210,7 +210,7 @@ pub fn damaged_ops(simulator: &Simulator, replica: ReplicaId, group: GroupId) ->
 }
 
 fn is_prepare_intact(simulator: &Simulator, replica: ReplicaId, group: GroupId, op: Op) -> bool {
-    let slot = journal::slot(op, simulator.values().knobs.journal_slots);
+    let slot = journal::slot(op, simulator.current_settings().knobs.journal_slots);
     let address = journal::address(group, Zone::Prepares, slot);
     let found = simulator.world().disk(replica).durable(address).block();
     found.and_then(|block| block.op()) == Some(op)
@@ -234,7 +234,7 @@ fn block_view(
 ) -> BlockView {
     let disk = simulator.world().disk(replica);
     let address = journal::address(group, ring, slot);
-    let slots = simulator.values().knobs.journal_slots;
+    let slots = simulator.current_settings().knobs.journal_slots;
     let seen = |state, block: Option<&Block>| BlockView {
         state,
         op: block.and_then(Block::op),

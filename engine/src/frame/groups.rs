@@ -46,13 +46,13 @@ pub(super) fn group_frame(simulator: &Simulator, id: GroupId) -> GroupFrame {
         } else {
             Plane::Partition
         },
-        shard: owner(id, simulator.values().shards.count).0,
+        shard: owner(id, simulator.current_settings().shards.count).0,
         primary: None,
         view: View(0),
         commit_max: Op(0),
         head: Op(0),
     };
-    for replica in (0..simulator.values().cluster.replicas).map(ReplicaId) {
+    for replica in (0..simulator.current_settings().cluster.replicas).map(ReplicaId) {
         let Some(group) = simulator.group(replica, id) else {
             continue;
         };

@@ -107,7 +107,7 @@ pub struct QuiesceView {
 #[must_use]
 pub fn frame(sim: &Simulation) -> Frame {
     let simulator = sim.simulator();
-    let values = simulator.values();
+    let values = simulator.current_settings();
     let cursor = sim.cursor();
     let selected = sim.selected_group();
     let count = values.cluster.replicas;

@@ -29,8 +29,8 @@ pub fn why_nothing_commits(simulator: &Simulator, group: GroupId) -> Option<Stal
     if longest_wait(simulator, group) <= threshold_ticks {
         return None;
     }
-    let count = simulator.values().cluster.replicas;
-    let quorums = simulator.values().mutations.quorums(count);
+    let count = simulator.current_settings().cluster.replicas;
+    let quorums = simulator.current_settings().mutations.quorums(count);
     let up: Vec<ReplicaId> = (0..count)
         .map(ReplicaId)
         .filter(|replica| simulator.nodes()[usize::from(replica.0)].up)
@@ -75,7 +75,7 @@ fn connections(simulator: &Simulator, group: GroupId) -> impl Iterator<Item = &C
 /// Returns the latency that counts as a stall. Before the first reply, it is the retry timeout.
 fn stall_threshold_ticks(simulator: &Simulator, group: GroupId) -> u64 {
     let averages = connections(simulator, group).filter_map(Connection::average_latency_ticks);
-    let retry_ticks = u64::from(simulator.values().workload.retry_ticks);
+    let retry_ticks = u64::from(simulator.current_settings().workload.retry_ticks);
     averages
         .max()
         .map_or(retry_ticks, |ticks| STALL_LATENCY_FACTOR * ticks)

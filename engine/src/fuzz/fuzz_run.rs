@@ -69,7 +69,7 @@ impl FuzzRun {
     /// The decisions reached so far, or `None` without [`Self::track_coverage`].
     #[must_use]
     pub fn coverage(&self) -> Option<ProtocolCoverage> {
-        ProtocolCoverage::of(&self.simulation)
+        ProtocolCoverage::from_simulation(&self.simulation)
     }
 
     /// Whether the fault phase is still running.

@@ -40,7 +40,7 @@ impl Goal for Reaches {
     fn is_met(&self, session: &Simulation) -> bool {
         let simulator = session.simulator();
         // A shrunk cluster may no longer have the replica or client that the condition names.
-        self.0.check(simulator.values().cluster).is_ok()
+        self.0.check(simulator.current_settings().cluster).is_ok()
             && self.0.holds(simulator, &Baseline::default())
     }
 

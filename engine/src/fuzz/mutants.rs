@@ -376,8 +376,8 @@ impl Mutant {
     /// Runs the story with and without the mutation.
     #[must_use]
     pub fn try_story(&self) -> Trial {
-        let clean = verdict_of(self.story_run(Mutations::NONE));
-        let mut session = start(self.story_run(self.mutations()));
+        let clean = run_to_verdict(self.story_run(Mutations::NONE));
+        let mut session = start_simulation(self.story_run(self.mutations()));
         let has_broken = |session: &Simulation, invariant: &Invariant| {
             let violations = session.violations();
             violations.iter().any(|found| found.property == *invariant)
@@ -424,14 +424,14 @@ impl Mutant {
     }
 }
 
-fn start(run: Run) -> Simulation {
+fn start_simulation(run: Run) -> Simulation {
     let recorder = Recorder::new(Recording::Nothing, 0);
     Simulation::new(run, recorder).expect("a run of the table is valid")
 }
 
 /// Runs a story to its end, followed by the quiesce phase.
-fn verdict_of(run: Run) -> Verdict {
-    let mut session = start(run);
+fn run_to_verdict(run: Run) -> Verdict {
+    let mut session = start_simulation(run);
     session.advance_ticks(STORY_TICKS);
     session.settle();
     session.verdict()
@@ -458,7 +458,7 @@ fn first_per_invariant(violations: Vec<Violation>) -> Vec<Violation> {
 
 /// Simulates the fault and quiesce phases of a random run, and returns its first violation.
 fn first_violation(run: Run) -> Option<Violation> {
-    let mut session = start(run);
+    let mut session = start_simulation(run);
     for _ in 0..FAULT_PHASE_TICKS / 100 {
         session.advance_ticks(100);
         if let Some(violation) = session.violations().first() {

@@ -99,7 +99,7 @@ impl OutcomeQuery {
     }
 
     fn is_met_unless(&self, fork: &mut Simulation, stop: &dyn Fn() -> bool) -> Option<bool> {
-        let baseline = Baseline::of(fork.simulator());
+        let baseline = Baseline::capture(fork.simulator());
         let mut holds = false;
         for _ in 0..self.within_ticks {
             if should_stop(fork, stop) {

@@ -7,7 +7,9 @@ mod superblock;
 use std::rc::Rc;
 
 pub(crate) use recovery::recover_slots;
-pub use recovery::{Case, Decision, RecoveredWal, Window, case, decide, recover_wal};
+pub use recovery::{
+    Case, Decision, RecoveredWal, Window, classify_slot, recover_wal, recovery_decision,
+};
 pub use superblock::{COPIES, SuperblockError, open_superblock, write_order};
 
 // Names of earlier releases.
@@ -23,7 +25,8 @@ use crate::vsr::sync::snapshot::Snapshot;
 #[doc(hidden)]
 pub use self::{
     RecoveredWal as Rings, SuperblockError as Unopenable, block_index as place,
-    group_range as everything_of, recover_wal as recover_rings,
+    classify_slot as case, group_range as everything_of, recover_wal as recover_rings,
+    recovery_decision as decide,
 };
 
 /// The contents of one disk block. Payloads are shared with memory, never copied.

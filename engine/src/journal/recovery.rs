@@ -12,7 +12,7 @@ use crate::vsr::DamagedSlot;
 use crate::vsr::events::mark::{Mark, Marks};
 use crate::vsr::message::{Header, Prepare};
 
-/// The cases of the WAL recovery table. [`case`] defines each letter.
+/// The cases of the WAL recovery table. [`classify_slot`] defines each letter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Case {
     A,
@@ -89,7 +89,7 @@ enum RingEntry {
 /// Classifies a WAL slot. A block whose op maps to a different slot counts as corrupt. `op_max` is
 /// the highest op with a valid prepare.
 #[must_use]
-pub fn case(
+pub fn classify_slot(
     header: &Sector<Rc<Header>>,
     prepare: &Sector<Rc<Prepare>>,
     index: u32,
@@ -126,7 +126,7 @@ pub fn case(
 
 /// Returns the recovery decision for a case. `header_op` is the redundant header's op, if valid.
 #[must_use]
-pub fn decide(case: Case, header_op: Option<Op>, checkpoint: Op) -> Decision {
+pub fn recovery_decision(case: Case, header_op: Option<Op>, checkpoint: Op) -> Decision {
     match case {
         Case::A | Case::D | Case::K | Case::N => Decision::Fetch,
         // An op is acked only after both rings are fsynced. If the header is still that of a
@@ -220,7 +220,7 @@ pub(crate) fn recover_slots(
     for index in indexes {
         let header = headers.get(&index).unwrap_or(&Sector::Empty);
         let prepare = prepares.get(&index).unwrap_or(&Sector::Empty);
-        let case = case(header, prepare, index, window, op_max);
+        let case = classify_slot(header, prepare, index, window, op_max);
         mark_case(case, marks);
         wal.recover_slot(header, prepare, index, window, case);
     }
@@ -268,7 +268,10 @@ impl RecoveredWal {
         };
         let header_op = known.as_ref().map(|header| header.op);
         let readable = prepare.clone().block();
-        match (decide(case, header_op, window.checkpoint), readable) {
+        match (
+            recovery_decision(case, header_op, window.checkpoint),
+            readable,
+        ) {
             (Decision::Keep, Some(prepare)) => self.prepares.push(prepare),
             (Decision::RewriteHeader, Some(prepare)) => {
                 self.to_heal.push(Rc::clone(&prepare));

@@ -34,13 +34,13 @@ pub fn open_superblock(
     }
     let readable = copies.iter().filter_map(|copy| copy.as_ref().block());
     readable
-        .filter(|candidate| equal_copies(copies, candidate) >= OPEN_QUORUM)
+        .filter(|candidate| count_equal_copies(copies, candidate) >= OPEN_QUORUM)
         .max_by_key(|candidate| candidate.sequence)
         .cloned()
         .ok_or(SuperblockError::QuorumLost)
 }
 
-fn equal_copies(copies: &[Sector<Rc<Superblock>>], superblock: &Superblock) -> usize {
+fn count_equal_copies(copies: &[Sector<Rc<Superblock>>], superblock: &Superblock) -> usize {
     let readable = copies.iter().filter_map(|copy| copy.as_ref().block());
     readable.filter(|copy| copy.as_ref() == superblock).count()
 }
@@ -84,41 +84,50 @@ mod tests {
         }))
     }
 
-    fn opened(copies: &[Sector<Rc<Superblock>>]) -> Result<u64, SuperblockError> {
+    fn opened_sequence(copies: &[Sector<Rc<Superblock>>]) -> Result<u64, SuperblockError> {
         open_superblock(copies).map(|superblock| superblock.sequence)
     }
 
     #[test]
     fn newest_superblock_with_two_matching_copies_is_opened() {
-        assert_eq!(opened(&[copy(2), copy(2), copy(2), copy(2)]), Ok(2));
-        assert_eq!(opened(&[copy(3), copy(3), copy(2), copy(2)]), Ok(3));
-        assert_eq!(opened(&[copy(3), copy(2), copy(2), copy(2)]), Ok(2));
+        assert_eq!(
+            opened_sequence(&[copy(2), copy(2), copy(2), copy(2)]),
+            Ok(2)
+        );
+        assert_eq!(
+            opened_sequence(&[copy(3), copy(3), copy(2), copy(2)]),
+            Ok(3)
+        );
+        assert_eq!(
+            opened_sequence(&[copy(3), copy(2), copy(2), copy(2)]),
+            Ok(2)
+        );
         let torn = [copy(3), Sector::Damaged, Sector::Damaged, copy(3)];
-        assert_eq!(opened(&torn), Ok(3));
+        assert_eq!(opened_sequence(&torn), Ok(3));
     }
 
     #[test]
     fn open_fails_without_two_matching_copies() {
         assert_eq!(
-            opened(&[copy(1), copy(2), copy(3), copy(4)]),
+            opened_sequence(&[copy(1), copy(2), copy(3), copy(4)]),
             Err(SuperblockError::QuorumLost)
         );
         assert_eq!(
-            opened(&[copy(3), Sector::Damaged, Sector::Damaged, Sector::Damaged]),
+            opened_sequence(&[copy(3), Sector::Damaged, Sector::Damaged, Sector::Damaged]),
             Err(SuperblockError::QuorumLost)
         );
     }
 
     #[test]
     fn disk_counts_as_wiped_only_if_all_copies_are_empty() {
-        assert_eq!(opened(&[]), Err(SuperblockError::NotFound));
+        assert_eq!(opened_sequence(&[]), Err(SuperblockError::NotFound));
         let empty = || Sector::Empty;
         assert_eq!(
-            opened(&[empty(), empty(), empty(), empty()]),
+            opened_sequence(&[empty(), empty(), empty(), empty()]),
             Err(SuperblockError::NotFound)
         );
         assert_eq!(
-            opened(&[empty(), Sector::Damaged, empty(), empty()]),
+            opened_sequence(&[empty(), Sector::Damaged, empty(), empty()]),
             Err(SuperblockError::QuorumLost)
         );
     }

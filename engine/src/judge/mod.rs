@@ -13,7 +13,7 @@ use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge};
 use crate::trace::action_summary;
 use replay::Replay;
 pub use text::goal_text;
-use text::{difference, duration};
+use text::{format_duration, setup_difference};
 
 /// Ticks to wait for the goal after the last action, unless the challenge has a time limit.
 const GRACE_TICKS: u64 = 6_000;
@@ -87,7 +87,7 @@ impl Judge {
     pub fn new(challenge: Challenge, setup: &Run, attempt: &Run) -> Result<Self, InputError> {
         let mut run = setup.clone();
         let mut reason = String::new();
-        match difference(setup, attempt) {
+        match setup_difference(setup, attempt) {
             Some(what) => reason = format!("This run changes the challenge's {what}."),
             None => run.acts.clone_from(&attempt.acts),
         }
@@ -125,7 +125,7 @@ impl Judge {
             self.ruling.tick += 1;
             // Actions are checked first, so a forbidden one never runs.
             if let Some(end) = self
-                .charge()
+                .charge_actions()
                 .or_else(|| self.step())
                 .or_else(|| self.check_deadline())
             {
@@ -143,7 +143,7 @@ impl Judge {
     }
 
     /// Checks that the next tick's actions are allowed, and charges them to the budget.
-    fn charge(&mut self) -> Option<(Outcome, String)> {
+    fn charge_actions(&mut self) -> Option<(Outcome, String)> {
         let Challenge { tools, budget, .. } = &self.challenge;
         let tick = self.ruling.tick;
         let actions = &self.attempt.sim.run().acts[self.acts_done..];
@@ -239,7 +239,7 @@ impl Judge {
                 Outcome::NotReached,
                 format!(
                     "The goal was not reached within {} of the last action.",
-                    duration(grace)
+                    format_duration(grace)
                 ),
             )
         })

@@ -24,7 +24,7 @@ impl Replay {
         let start = run.story.actions().is_empty().then_some(0);
         let sim = Simulation::new(run, Recorder::new(Recording::Nothing, 1))?;
         Ok(Self {
-            baseline: Baseline::of(sim.simulator()),
+            baseline: Baseline::capture(sim.simulator()),
             sim,
             start,
             true_since: None,
@@ -51,7 +51,7 @@ impl Replay {
                 && simulator.story_failure().is_none()
             {
                 self.start = Some(tick);
-                self.baseline = Baseline::of(simulator);
+                self.baseline = Baseline::capture(simulator);
             }
             return false;
         }

@@ -15,15 +15,21 @@ pub fn goal_text(challenge: &Challenge) -> String {
     });
     let mut text = terms.collect::<Vec<_>>().join(", and ");
     if challenge.hold_ticks > 0 {
-        text = format!("{text} for {}", duration(challenge.hold_ticks.into()));
+        text = format!(
+            "{text} for {}",
+            format_duration(challenge.hold_ticks.into())
+        );
     }
     match challenge.limit_ticks {
-        Some(limit) => format!("{text}, within {} of the start", duration(limit.into())),
+        Some(limit) => format!(
+            "{text}, within {} of the start",
+            format_duration(limit.into())
+        ),
         None => text,
     }
 }
 
-pub(super) fn duration(ticks: u64) -> String {
+pub(super) fn format_duration(ticks: u64) -> String {
     if ticks.is_multiple_of(100) {
         format!("{} s", ticks / 100)
     } else {
@@ -32,7 +38,7 @@ pub(super) fn duration(ticks: u64) -> String {
 }
 
 /// Names the first difference between an attempt and the challenge's setup, ignoring actions.
-pub(super) fn difference(setup: &Run, attempt: &Run) -> Option<String> {
+pub(super) fn setup_difference(setup: &Run, attempt: &Run) -> Option<String> {
     let what = if attempt.seed != setup.seed {
         "seed"
     } else if attempt.cluster != setup.cluster {

@@ -51,12 +51,12 @@ impl Claims {
             && !logs.was_snapshot_written(replica, member.group, covered(member))
         {
             let why = "relies on a snapshot that it never wrote";
-            object(replica, (Invariant::StorageConsistency, why), report);
+            report_false_claim(replica, (Invariant::StorageConsistency, why), report);
         }
         let owed = &mut self.owed[usize::from(replica.0)];
         if member.up && member.status != Status::Rebuilding && member.held < std::mem::take(owed) {
             let why = "ended its rebuild without the ops committed before its disk was wiped";
-            object(replica, (Invariant::MonotonicViews, why), report);
+            report_false_claim(replica, (Invariant::MonotonicViews, why), report);
         }
     }
 
@@ -75,19 +75,19 @@ impl Claims {
         let timing = connectivity.timing;
         let timeouts = u64::from(timing.probe_ticks) + u64::from(timing.view_change_wait_ticks);
         for member in members {
-            let objection = self.objection(member, members, view.logs, connectivity);
+            let objection = self.find_false_claim(member, members, view.logs, connectivity);
             let since = &mut self.false_since[usize::from(member.replica.0)];
             *since = objection.and(since.or(Some(view.tick)));
             if let (Some(objection), Some(since)) = (objection, since)
                 && view.tick.0.saturating_sub(since.0) > GRACE_TICKS + 4 * timeouts
             {
                 *since = Tick(u64::MAX);
-                object(member.replica, objection, report);
+                report_false_claim(member.replica, objection, report);
             }
         }
     }
 
-    fn objection(
+    fn find_false_claim(
         &self,
         member: &MemberView,
         members: &[MemberView],
@@ -136,7 +136,7 @@ impl Claims {
     }
 }
 
-fn object(replica: ReplicaId, (invariant, why): Objection, report: &mut Report) {
+fn report_false_claim(replica: ReplicaId, (invariant, why): Objection, report: &mut Report) {
     let text = format!("R{replica} {why}");
     report.violated(
         invariant,
@@ -154,7 +154,7 @@ mod tests {
     use crate::vsr::io::Timer;
 
     /// Applies `change` to R1, waits, and returns the invariants that are violated.
-    fn violated(mut world: FakeCluster, change: fn(&mut MemberView)) -> Vec<Invariant> {
+    fn violations_after(mut world: FakeCluster, change: fn(&mut MemberView)) -> Vec<Invariant> {
         world.tick();
         let timers = world.members[1].timers;
         world.members[1].timers = timers.with(Timer::Probe).with(Timer::StateRetry);
@@ -176,7 +176,7 @@ mod tests {
         for (change, invariant) in cases {
             let mut world = FakeCluster::new(3);
             world.logs.is_disk_unused = true;
-            assert_eq!(violated(world, change), [invariant]);
+            assert_eq!(violations_after(world, change), [invariant]);
         }
     }
 
@@ -187,7 +187,7 @@ mod tests {
             world.oracles.set_replicated(GROUP);
             world.restart(1);
             world.active_faults.unhealthy = vec![ReplicaId(unhealthy)];
-            assert_eq!(violated(world, |it| it.trusted = false), expected);
+            assert_eq!(violations_after(world, |it| it.trusted = false), expected);
         }
     }
 

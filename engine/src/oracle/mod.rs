@@ -210,7 +210,7 @@ impl Oracles {
 
     /// Records the requests and disabled rules that violation summaries refer to.
     fn record_context(&mut self, event: &EventKind) {
-        self.audited_event = AuditedEvent::of(event);
+        self.audited_event = AuditedEvent::from_event(event);
         match event {
             EventKind::Sent { frame, .. } => {
                 if let Message::Prepare { prepare, .. } = &frame.message {

@@ -31,14 +31,14 @@ impl Simulation {
         let action = validated(action.into(), self.run.cluster)?;
         match self.simulator.refusal_reason(action) {
             Some(because) => Err(ActionError::Refused(because)),
-            None => Ok(self.add(action)),
+            None => Ok(self.schedule_action(action)),
         }
     }
 
     /// Heals every link, disk and replica in the next tick, with actions that the URL records.
     pub fn heal(&mut self) {
         for verb in self.simulator.healing_verbs() {
-            self.add(Action::of(verb));
+            self.schedule_action(Action::of(verb));
         }
     }
 
@@ -55,7 +55,7 @@ impl Simulation {
     pub fn act(&mut self, text: &str) -> Result<TimedAction, InputError> {
         let action = Action::from_text(text)?;
         action.validate(self.run.cluster)?;
-        Ok(self.add(action))
+        Ok(self.schedule_action(action))
     }
 
     /// Replaces all future actions with a script such as `100.crash.0_400.restart.0`.
@@ -83,10 +83,10 @@ impl Simulation {
         self.run.acts.retain(|timed| timed.tick <= now);
         self.simulator.replace_actions(&self.run.acts);
         self.run.story = self.simulator.truncate_story().clone();
-        self.add(Action::of(Verb::Luck(seed)));
+        self.schedule_action(Action::of(Verb::Luck(seed)));
     }
 
-    pub(crate) fn add(&mut self, action: Action) -> TimedAction {
+    pub(crate) fn schedule_action(&mut self, action: Action) -> TimedAction {
         let tick = Tick(self.simulator.tick().0 + 1);
         let timed = TimedAction { tick, action };
         self.run.add_act(timed);

@@ -175,13 +175,13 @@ impl Simulation {
     /// Like [`run`](Self::run), but with the settings in effect now, which actions may have changed.
     #[must_use]
     pub fn current_settings(&self) -> &Run {
-        self.simulator.values()
+        self.simulator.current_settings()
     }
 
     /// Every rule that can be disabled, with its state in this run.
     #[must_use]
     pub fn mutations(&self) -> Vec<MutationState> {
-        let on = self.simulator.values().mutations;
+        let on = self.simulator.current_settings().mutations;
         let hits = self.record().mutation_hits;
         Mutation::ALL
             .into_iter()

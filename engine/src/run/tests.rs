@@ -47,7 +47,10 @@ fn conflicting_setting_change_is_rejected() {
     let mut sim = simulate("v=1", 10);
     sim.act("set.vote-expiry.50").unwrap();
     act_and_run(&mut sim, "set.vote-expiry.51", 1);
-    assert_eq!(sim.simulator().values().knobs.vote_expiry_ticks, 51);
+    assert_eq!(
+        sim.simulator().current_settings().knobs.vote_expiry_ticks,
+        51
+    );
     let expected = "vote-expiry must be more than vote-resend, 50";
     assert_eq!(rejection_reasons(&sim), [expected]);
 }

@@ -44,7 +44,7 @@ impl Simulation {
 
     /// Like [`run_until`](Self::run_until) for a script condition, but first checked after one tick.
     pub fn advance_until(&mut self, awaited: &GroupCondition, ticks_max: u32) -> bool {
-        let baseline = Baseline::of(&self.simulator);
+        let baseline = Baseline::capture(&self.simulator);
         for _ in 0..ticks_max {
             if self.advance(StopAt::Tick).is_none() {
                 return false;
@@ -129,7 +129,7 @@ impl Simulation {
                 return true;
             }
             if self.simulator.quiesce_state().is_none() {
-                self.add(Action::of(Verb::Settle));
+                self.schedule_action(Action::of(Verb::Settle));
             }
             if self.advance(StopAt::Tick).is_none() {
                 return true;

@@ -1,5 +1,7 @@
 //! Paths of earlier releases.
 
+use crate::scenario::{Baseline, Observed};
+
 use crate::scenario::{BuiltIn, DiskFaults, Faults, ParsedStory, Profile, Story, StoryAction};
 
 use super::rate::parse_probability_ppm;
@@ -131,5 +133,13 @@ impl DiskFaults {
     #[deprecated = "use `is_disabled`"]
     pub fn are_none(&self) -> bool {
         self.is_disabled()
+    }
+}
+
+#[doc(hidden)]
+impl Baseline {
+    #[deprecated = "use `capture`"]
+    pub fn of(observed: &impl Observed) -> Self {
+        Self::capture(observed)
     }
 }

@@ -106,10 +106,10 @@ fn replica_condition() -> impl Strategy<Value = ReplicaCondition> {
 }
 
 fn condition() -> impl Strategy<Value = Condition> {
-    (claim(), any::<bool>()).prop_map(|(claim, is_denied)| Condition { claim, is_denied })
+    (predicate(), any::<bool>()).prop_map(|(claim, is_denied)| Condition { claim, is_denied })
 }
 
-fn claim() -> impl Strategy<Value = Predicate> {
+fn predicate() -> impl Strategy<Value = Predicate> {
     let replicas = || {
         vec(replica(), 0..3).prop_map(|members| {
             members
@@ -247,7 +247,7 @@ fn group() -> impl Strategy<Value = Option<GroupName>> {
     option::of(prop_oneof![Just(GroupName::Metadata), partition])
 }
 
-pub(super) fn awaited() -> impl Strategy<Value = GroupCondition> {
+pub(super) fn group_condition() -> impl Strategy<Value = GroupCondition> {
     (condition(), group()).prop_map(|(condition, group)| GroupCondition { condition, group })
 }
 
@@ -262,12 +262,12 @@ pub(super) fn story_action() -> impl Strategy<Value = StoryAction> {
     let trigger = prop_oneof![
         (0..=TICK_MAX).prop_map(|tick| Trigger::At(Tick(tick))),
         (0..=10_000_000_u32).prop_map(Trigger::After),
-        awaited().prop_map(Trigger::When),
+        group_condition().prop_map(Trigger::When),
     ];
     (trigger, action()).prop_map(|(trigger, action)| StoryAction { trigger, action })
 }
 
-pub(super) fn timed_act() -> impl Strategy<Value = TimedAction> {
+pub(super) fn timed_action() -> impl Strategy<Value = TimedAction> {
     (1..=TICK_MAX, action()).prop_map(|(tick, action)| TimedAction {
         tick: Tick(tick),
         action,
@@ -295,7 +295,7 @@ pub(super) fn run() -> impl Strategy<Value = Run> {
         1..=u32::MAX,
         option::of(0..4_usize),
         settings,
-        vec(timed_act(), 0..8),
+        vec(timed_action(), 0..8),
         position,
         mutations,
     );

@@ -19,14 +19,14 @@ pub(crate) fn closest_or(
 
 /// Corrects typos in the hyphen-separated words of `text`, using the words that occur in the help
 /// text `all`. Returns `all` if nothing was corrected.
-pub(crate) fn corrected(text: &str, all: &'static str) -> String {
+pub(crate) fn fix_typos(text: &str, all: &'static str) -> String {
     let words = all.split(|c: char| !c.is_ascii_alphabetic());
     let words: Vec<&str> = words.filter(|word| word.len() > 1).collect();
-    corrected_with(text, &words, all)
+    fix_typos_with(text, &words, all)
 }
 
 /// Fixes typos in the hyphen-separated parts of `text` from `words`, or else returns `otherwise`.
-pub(crate) fn corrected_with(text: &str, words: &[&'static str], otherwise: &str) -> String {
+pub(crate) fn fix_typos_with(text: &str, words: &[&'static str], otherwise: &str) -> String {
     let parts = text
         .split('-')
         .map(|part| match closest_words(part, words).first() {
@@ -153,12 +153,12 @@ mod tests {
     #[test]
     fn typo_in_a_hyphenated_phrase_is_corrected() {
         let all = "a condition: primary, no-primary, same-log-02, r1- before up";
-        assert_eq!(corrected("r2-primray", all), "r2-primary");
-        assert_eq!(corrected("smae-log-12", all), "same-log-12");
-        assert_eq!(corrected("same-log-x", all), all);
+        assert_eq!(fix_typos("r2-primray", all), "r2-primary");
+        assert_eq!(fix_typos("smae-log-12", all), "same-log-12");
+        assert_eq!(fix_typos("same-log-x", all), all);
         let kinds = ["Prepare", "Commit"];
         assert_eq!(
-            corrected_with("prepare-Comit", &kinds, all),
+            fix_typos_with("prepare-Comit", &kinds, all),
             "Prepare-Commit"
         );
     }

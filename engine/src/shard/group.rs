@@ -15,7 +15,7 @@ use crate::machine::Machine;
 use crate::shard::bus::{MessageBus, Task};
 use crate::shard::mailbox::{Completion, Mailbox};
 use crate::shard::storage;
-use crate::shard::task::{TaskKind, borrowing, busy_waiting};
+use crate::shard::task::{TaskKind, busy_waiting, holding_lease};
 use crate::shard::volatile_offsets::VolatileOffsets;
 use crate::vsr::events::host::Allocation;
 use crate::vsr::events::mark::{Mark, Marks};
@@ -388,7 +388,7 @@ impl<B: MessageBus> GroupHandle<B> {
             task = busy_waiting(task);
         }
         if mutations.contains(Mutation::BorrowAcrossAwait) {
-            task = borrowing(self.lease(), task);
+            task = holding_lease(self.lease(), task);
         }
         self.bus.spawn_as(TaskKind::Append(self.id, op), task);
     }

@@ -79,11 +79,11 @@ fn messages_for_a_group_not_yet_created_are_queued() {
                 _60.create.c0_200.write.c0.g1_260.filter.01to2.none.meta";
     let sim = simulate(url, 1_500);
     let group = sim.groups()[2];
-    assert_served_from_parked(&sim, ReplicaId(2), group);
+    assert_queued_then_served(&sim, ReplicaId(2), group);
 }
 
 /// Asserts that replica `at` queued messages before it created the group, and then executed ops.
-pub(super) fn assert_served_from_parked(sim: &Simulation, at: ReplicaId, group: GroupId) {
+pub(super) fn assert_queued_then_served(sim: &Simulation, at: ReplicaId, group: GroupId) {
     let notes = hosting_events(sim).into_iter();
     let events: Vec<HostEvent> = notes
         .filter(|&(replica, of, _)| (replica, of) == (at, group))

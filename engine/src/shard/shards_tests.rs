@@ -1,7 +1,7 @@
 //! Simulations with several shards per replica. Messages are forwarded to the shard that owns their
 //! group, and the outcome is the same as with one shard.
 
-use super::late_groups_tests::assert_served_from_parked;
+use super::late_groups_tests::assert_queued_then_served;
 use crate::frame::frame;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op, Process, ReplicaId};
 use crate::run::Simulation;
@@ -13,7 +13,7 @@ use crate::vsr::Replica;
 use crate::vsr::events::host::HostEvent;
 
 /// Returns the last executed op and the state digest of every replica in every group.
-fn state(sim: &Simulation) -> Vec<(GroupId, Op, Checksum)> {
+fn executed_state(sim: &Simulation) -> Vec<(GroupId, Op, Checksum)> {
     let simulator = sim.simulator();
     let groups = simulator.group_ids().iter();
     let of = groups.flat_map(|&id| {
@@ -40,7 +40,7 @@ fn fault_free_run_ends_in_the_same_state_with_any_shard_count() {
         let totals = sim.totals();
         assert_eq!(totals.hops > 0, shards > 1, "{shards}: {}", totals.hops);
         assert_eq!(totals.overflows, 0);
-        ends.push(state(&sim));
+        ends.push(executed_state(&sim));
         assert_converges(&mut sim);
     }
     assert!(ends[0].iter().any(|&(_, op, _)| op > Op(1)));
@@ -100,7 +100,7 @@ fn messages_are_queued_on_the_owning_shard_until_the_group_is_created() {
     assert_ne!(owner(group, 4), owner(GROUP_METADATA, 4));
     assert!(sim.totals().hops > 0);
     sim.advance_ticks(1_250);
-    assert_served_from_parked(&sim, ReplicaId(2), group);
+    assert_queued_then_served(&sim, ReplicaId(2), group);
     assert_converges(&mut sim);
 }
 

@@ -37,7 +37,7 @@ pub(super) fn busy_waiting(mut task: Task) -> Task {
 }
 
 /// Wraps a task so that it holds a lease on its group across every await, a deliberate bug.
-pub(super) fn borrowing(lease: Lease, task: Task) -> Task {
+pub(super) fn holding_lease(lease: Lease, task: Task) -> Task {
     Box::pin(async move {
         task.await;
         drop(lease);

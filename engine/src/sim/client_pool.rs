@@ -77,7 +77,8 @@ impl ClientPool {
             self.all[index].tick(now, &mut self.effects);
             if !is_blocked(&cluster.run, &self.all[index])
                 && self.generator.should_send(now, id)
-                && let Some(GeneratedRequest { group, body, .. }) = self.draw_request(cluster, id)
+                && let Some(GeneratedRequest { group, body, .. }) =
+                    self.generate_request(cluster, id)
             {
                 // This cannot fail, because the request was generated for a ready connection.
                 let _ = self.all[index].submit(now, group, body, None, &mut self.effects);
@@ -99,7 +100,11 @@ impl ClientPool {
     }
 
     /// Generates a random request for a group in which the client has no request in flight.
-    fn draw_request(&mut self, cluster: &Cluster, client: ClientId) -> Option<GeneratedRequest> {
+    fn generate_request(
+        &mut self,
+        cluster: &Cluster,
+        client: ClientId,
+    ) -> Option<GeneratedRequest> {
         let state = &self.all[usize::from(client.0)];
         if !self.can_take_load(cluster, state) {
             self.generator.skip_requests(client, 1);
@@ -156,7 +161,7 @@ impl ClientPool {
         match verb {
             Verb::Write(client, target) => {
                 let body = self.next_write(cluster, client, group);
-                track(cluster, (client, group), &body);
+                track_request(cluster, (client, group), &body);
                 self.submit(cluster, (client, group), body, target);
             }
             Verb::Read(client, target) => {
@@ -210,7 +215,7 @@ impl ClientPool {
 
     /// Queues a request, which the client sends after its earlier requests to the group.
     fn enqueue(&mut self, cluster: &Cluster, (id, group): ConnectionId, body: Rc<[u8]>) {
-        track(cluster, (id, group), &body);
+        track_request(cluster, (id, group), &body);
         if let Some(client) = self.all.get_mut(usize::from(id.0)) {
             client.enqueue(cluster.tick, group, body, &mut self.effects);
         }
@@ -259,7 +264,7 @@ impl ClientPool {
     }
 
     /// Explains why the client cannot submit a request to the group now, or returns `None`.
-    pub(crate) fn refusal(&self, client: ClientId, group: GroupId) -> Option<String> {
+    pub(crate) fn refusal_reason(&self, client: ClientId, group: GroupId) -> Option<String> {
         let connection = self.all.get(usize::from(client.0))?.connection(group)?;
         if connection.is_ready() {
             return None;
@@ -278,7 +283,7 @@ pub(crate) fn is_blocked(run: &Run, client: &Client) -> bool {
     run.workload.serial && !client.is_idle()
 }
 
-fn track(cluster: &Cluster, (client, group): ConnectionId, body: &Rc<[u8]>) {
+fn track_request(cluster: &Cluster, (client, group): ConnectionId, body: &Rc<[u8]>) {
     let tracker = &mut cluster.record_mut().tracker;
     tracker.track(cluster.tick, client, group, Rc::clone(body));
 }

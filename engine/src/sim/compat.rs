@@ -2,6 +2,8 @@
 
 #![expect(non_upper_case_globals, reason = "aliases of renamed variants")]
 
+use crate::scenario::Run;
+
 use crate::ids::Tick;
 use crate::scenario::{Action, GroupName, Story, TimedAction};
 use crate::sim::client::Client;
@@ -310,5 +312,13 @@ impl Executor {
     #[deprecated = "use `record_timer`"]
     pub fn note_timer(&self, sequence: u64) {
         self.record_timer(sequence);
+    }
+}
+
+#[doc(hidden)]
+impl Simulator {
+    #[deprecated = "use `current_settings`"]
+    pub fn values(&self) -> &Run {
+        self.current_settings()
     }
 }

@@ -42,7 +42,7 @@ impl Simulator {
 
     /// The run, with the settings that are in effect now.
     #[must_use]
-    pub fn values(&self) -> &Run {
+    pub fn current_settings(&self) -> &Run {
         &self.cluster.run
     }
 

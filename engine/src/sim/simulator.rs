@@ -150,7 +150,7 @@ impl Simulator {
             }
             Phase::DrainOutboxes => {
                 self.drain_outboxes();
-                self.check();
+                self.check_end_of_tick();
                 Phase::BetweenTicks
             }
         };
@@ -306,7 +306,7 @@ impl Simulator {
     }
 
     /// Checks the invariants, and convergence during the quiesce phase.
-    fn check(&mut self) {
+    fn check_end_of_tick(&mut self) {
         if self.cluster.refresh() {
             for client in &mut self.clients.all {
                 client.retain_groups(&self.cluster.groups);

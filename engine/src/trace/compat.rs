@@ -2,6 +2,8 @@
 
 #![expect(non_upper_case_globals, reason = "aliases of renamed variants")]
 
+use crate::trace::{Event, EventKind};
+
 use crate::ids::Tick;
 use crate::trace::{Recorder, Recording, Row};
 
@@ -22,5 +24,13 @@ impl Recorder {
     #[deprecated = "use `timeline_rows`"]
     pub fn marks(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
         self.timeline_rows(from, max, replica_count)
+    }
+}
+
+#[doc(hidden)]
+impl Recorder {
+    #[deprecated = "use `number_event`"]
+    pub fn stamp(&mut self, kind: EventKind) -> Event {
+        self.number_event(kind)
     }
 }

@@ -71,7 +71,7 @@ impl Recorder {
 
     /// Numbers an event without storing it, so that checkers can see it first.
     #[must_use]
-    pub fn stamp(&mut self, kind: EventKind) -> Event {
+    pub fn number_event(&mut self, kind: EventKind) -> Event {
         let event = Event {
             number: self.next,
             tick: self.tick,
@@ -112,7 +112,7 @@ impl Recorder {
 
     /// Numbers and stores an event, and returns its number.
     pub fn push(&mut self, kind: EventKind) -> u64 {
-        let event = self.stamp(kind);
+        let event = self.number_event(kind);
         let number = event.number;
         self.keep(event);
         number

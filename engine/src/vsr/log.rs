@@ -235,7 +235,7 @@ impl Log {
         if op <= self.floor {
             return Err(FillError::BelowFloor);
         }
-        let expected = self.expected_identity(op);
+        let expected = self.expected_checksum(op);
         let Some(slot) = self.slot_mut(op) else {
             return Err(FillError::AboveHead);
         };
@@ -271,7 +271,7 @@ impl Log {
 
     /// Returns the checksum that the entry at `op` must have. It is known for proven ops, and for
     /// the parent of the lowest proven op.
-    fn expected_identity(&self, op: Op) -> Option<Checksum> {
+    fn expected_checksum(&self, op: Op) -> Option<Checksum> {
         if op.next() == self.proven_from {
             return self.header(self.proven_from).map(|header| header.parent);
         }

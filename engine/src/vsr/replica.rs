@@ -162,7 +162,7 @@ impl Replica {
             transfer: Transfer::default(),
             state_server: StateServer::default(),
             min_incarnations: superblock.lives,
-            rebuild: Rebuild::of(&superblock),
+            rebuild: Rebuild::from_superblock(&superblock),
             marks: Marks::default(),
             is_halted: false,
             was_mutated: !mutations.is_empty(),

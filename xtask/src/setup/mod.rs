@@ -43,7 +43,7 @@ impl Needs {
         ..Self::PAGE
     };
 
-    pub(crate) fn and(self, other: Self) -> Self {
+    pub(crate) fn union(self, other: Self) -> Self {
         Self {
             page_tools: self.page_tools || other.page_tools,
             npm: self.npm || other.npm,

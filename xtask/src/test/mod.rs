@@ -46,10 +46,10 @@ const CHILD_FLAG: &str = "--child";
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let is_child = arguments.flag(CHILD_FLAG);
     let names = arguments.positionals();
-    let steps = chosen(&names, &arguments)?;
+    let steps = select_steps(&names, &arguments)?;
     arguments.finish()?;
     if is_child {
-        println!("{}", counted(run_here(steps[0], project)));
+        println!("{}", tally_or_failure(run_in_process(steps[0], project)));
         return Ok(());
     }
     let started = Instant::now();
@@ -57,7 +57,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     report::print(&entries, started.elapsed())
 }
 
-fn chosen(names: &[String], arguments: &Arguments) -> Result<Vec<&'static Step>, Failure> {
+fn select_steps(names: &[String], arguments: &Arguments) -> Result<Vec<&'static Step>, Failure> {
     let means = |name: &str, step: &Step| {
         name == step.name || (name == "build" && BUILD.contains(&step.name))
     };
@@ -73,7 +73,7 @@ fn chosen(names: &[String], arguments: &Arguments) -> Result<Vec<&'static Step>,
 fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<Entry> {
     let needs = steps
         .iter()
-        .fold(Needs::default(), |needs, step| needs.and(step.needs));
+        .fold(Needs::default(), |needs, step| needs.union(step.needs));
     let jobs: Vec<(&Step, OnceLock<Tally>)> = [&SETUP]
         .iter()
         .chain(steps)
@@ -94,7 +94,7 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
             setup::prepare(project, needs).map(|_| Tally::default())
         } else if step.runs_alone || steps.len() == 1 {
             println!("\n== {}", step.name);
-            run_here(step, project)
+            run_in_process(step, project)
         } else {
             run_in_child(step, project)
         }
@@ -106,7 +106,7 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
         |(step, _), (other, _)| step.runs_alone || step.depends_on(other),
         |(step, result)| {
             let start = started.elapsed();
-            let tally = *result.get_or_init(|| counted(run_step(step)));
+            let tally = *result.get_or_init(|| tally_or_failure(run_step(step)));
             let took = started.elapsed() - start;
             Entry {
                 step,
@@ -118,7 +118,7 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
     )
 }
 
-fn run_here(step: &Step, project: &Project) -> Outcome {
+fn run_in_process(step: &Step, project: &Project) -> Outcome {
     (step.run)(project, &setup::prepare(project, step.needs)?)
 }
 
@@ -140,11 +140,11 @@ fn run_in_child(step: &Step, project: &Project) -> Outcome {
         format_duration(started.elapsed())
     );
     status?;
-    Tally::of_summary(&output).ok_or_else(|| Failure::work(format!("{name} reported no result")))
+    Tally::parse_summary(&output).ok_or_else(|| Failure::work(format!("{name} reported no result")))
 }
 
 /// Prints a failure, and counts it as one failed test.
-fn counted(outcome: Outcome) -> Tally {
+fn tally_or_failure(outcome: Outcome) -> Tally {
     outcome.unwrap_or_else(|failure| {
         println!("{failure}");
         Tally::ONE_FAILED
@@ -159,11 +159,11 @@ mod tests {
     fn steps_run_in_table_order_and_unknown_names_are_rejected() {
         let arguments = Arguments::new("test", Vec::new());
         let names = ["browser", "build", "format"].map(str::to_owned);
-        let steps = chosen(&names, &arguments).expect("all are steps");
+        let steps = select_steps(&names, &arguments).expect("all are steps");
         assert_eq!(
             steps.iter().map(|step| step.name).collect::<Vec<_>>(),
             ["format", "cli", "site", "epochs", "browser"]
         );
-        assert!(chosen(&["brwoser".to_owned()], &arguments).is_err());
+        assert!(select_steps(&["brwoser".to_owned()], &arguments).is_err());
     }
 }

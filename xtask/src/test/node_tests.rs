@@ -30,7 +30,7 @@ const SLOW: [&str; 9] = [
 ];
 
 /// Runs every `*.test.mjs` below `folder`.
-pub(crate) fn run_below(
+pub(crate) fn run_folder(
     project: &Project,
     tools: &ToolPaths,
     folder: &str,
@@ -44,7 +44,7 @@ pub(crate) fn run_below(
         let is_slow = SLOW.iter().any(|name| file.ends_with(name));
         Reverse((is_slow, fs::metadata(file).map_or(0, |found| found.len())))
     });
-    let run = |file: &PathBuf| super::counted(run_file(project, tools, file));
+    let run = |file: &PathBuf| super::tally_or_failure(run_file(project, tools, file));
     let tallies = schedule::run(&files, workers, |_, _| false, run);
     let mut total = Tally::default();
     for (file, mut tally) in files.iter().zip(tallies) {
@@ -54,7 +54,7 @@ pub(crate) fn run_below(
         }
         total += tally;
     }
-    judge(Ok(()), total)
+    check_tally(Ok(()), total)
 }
 
 fn run_file(project: &Project, tools: &ToolPaths, file: &Path) -> Result<Tally, Failure> {
@@ -83,14 +83,14 @@ fn run_file(project: &Project, tools: &ToolPaths, file: &Path) -> Result<Tally, 
     );
     let mut tally = Tally::default();
     for line in fs::read_to_string(&tap).unwrap_or_default().lines() {
-        tally += Tally::of_node_line(line).unwrap_or_default();
+        tally += Tally::parse_node_line(line).unwrap_or_default();
     }
     // A file that skips all its tests is not a failure.
-    status.map_or_else(|failure| judge(Err(failure), tally), |()| Ok(tally))
+    status.map_or_else(|failure| check_tally(Err(failure), tally), |()| Ok(tally))
 }
 
 /// Fails if the runner failed without counting a failed test, or ran no test at all.
-pub(crate) fn judge(outcome: Result<(), Failure>, tally: Tally) -> Result<Tally, Failure> {
+pub(crate) fn check_tally(outcome: Result<(), Failure>, tally: Tally) -> Result<Tally, Failure> {
     match outcome {
         Err(failure) if tally.failed == 0 => Err(failure),
         Ok(()) if tally.passed + tally.failed + tally.flaky == 0 => {
@@ -125,10 +125,10 @@ mod tests {
 
     #[test]
     fn a_failed_run_without_a_failed_test_is_a_failure() {
-        let crashed = judge(Err(Failure::work("it crashed")), Tally::ONE_PASSED);
+        let crashed = check_tally(Err(Failure::work("it crashed")), Tally::ONE_PASSED);
         assert_eq!(crashed, Err(Failure::work("it crashed")));
-        let failed = judge(Err(Failure::work("a test failed")), Tally::ONE_FAILED);
+        let failed = check_tally(Err(Failure::work("a test failed")), Tally::ONE_FAILED);
         assert_eq!(failed, Ok(Tally::ONE_FAILED));
-        assert!(judge(Ok(()), Tally::default()).is_err());
+        assert!(check_tally(Ok(()), Tally::default()).is_err());
     }
 }

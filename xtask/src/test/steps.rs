@@ -1,6 +1,6 @@
 //! The steps of `test`: what each needs, how it runs and how its results are counted.
 
-use super::node_tests::{self, judge};
+use super::node_tests::{self, check_tally};
 use super::schedule::cores;
 use crate::api;
 use crate::cargo;
@@ -38,11 +38,11 @@ impl Step {
         self.inputs.contains(&other.name) || (other.name == SETUP.name && self.needs != NOTHING)
     }
 
-    const fn after(self, inputs: &'static [&'static str]) -> Self {
+    const fn with_inputs(self, inputs: &'static [&'static str]) -> Self {
         Self { inputs, ..self }
     }
 
-    const fn alone(self) -> Self {
+    const fn exclusive(self) -> Self {
         Self {
             runs_alone: true,
             ..self
@@ -83,21 +83,21 @@ pub(crate) const STEPS: [Step; 16] = [
     step("format", "checks", NOTHING, format),
     step("tidy", "checks", NOTHING, tidy_rules),
     step("lints", "checks", NOTHING, lints),
-    step("types", "checks", NPM, types),
+    step("types", "checks", NPM, check_types),
     step("weblint", "checks", NPM, web_lints),
     step("cli", "checks", NOTHING, install_cli),
     step("docs", "checks", NOTHING, docs),
     step("site", "checks", Needs::PAGE, build_site),
-    step("native", "native tests", NOTHING, native),
+    step("native", "native tests", NOTHING, cargo_test),
     step("epochs", "checks", Needs::PAGE, build_epochs),
     step("api", "checks", NOTHING, |project, _| api::check(project)),
-    step("script", "JavaScript tests", NPM, script).after(BUILD),
-    step("golden", "golden runs", BROWSER, golden_table).after(&["site", "cli"]),
-    step("stories", "stories", NPM, story_table).after(&["site", "cli"]),
-    step("counts", "checks", NOTHING, count_instructions).after(&["cli"]),
-    step("browser", "browser tests", BROWSER_AND_TRUNK, browser)
-        .after(BUILD)
-        .alone(),
+    step("script", "JavaScript tests", NPM, node_unit_tests).with_inputs(BUILD),
+    step("golden", "golden runs", BROWSER, golden_table).with_inputs(&["site", "cli"]),
+    step("stories", "stories", NPM, story_table).with_inputs(&["site", "cli"]),
+    step("counts", "checks", NOTHING, count_instructions).with_inputs(&["cli"]),
+    step("browser", "browser tests", BROWSER_AND_TRUNK, browser_tests)
+        .with_inputs(BUILD)
+        .exclusive(),
 ];
 
 const fn step(
@@ -158,7 +158,7 @@ fn tidy_rules(project: &Project, _: &ToolPaths) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn types(project: &Project, _: &ToolPaths) -> Outcome {
+fn check_types(project: &Project, _: &ToolPaths) -> Outcome {
     let mut tally = Tally::default();
     for config in ["tsconfig.json", "tools/tsconfig.json"] {
         let mut command = Command::new("node");
@@ -190,14 +190,14 @@ fn web_lints(project: &Project, _: &ToolPaths) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn native(project: &Project, _: &ToolPaths) -> Outcome {
+fn cargo_test(project: &Project, _: &ToolPaths) -> Outcome {
     let mut command = cargo::in_workspace(project);
     command.args(["test", PROFILE, "--quiet", "--workspace", "--no-fail-fast"]);
     let mut tally = Tally::default();
     let outcome = run_reading("cargo test", &mut command, |line| {
-        tally += Tally::of_cargo_line(line).unwrap_or_default();
+        tally += Tally::parse_cargo_line(line).unwrap_or_default();
     });
-    judge(outcome, tally)
+    check_tally(outcome, tally)
 }
 
 fn build_site(project: &Project, tools: &ToolPaths) -> Outcome {
@@ -225,7 +225,7 @@ fn install_cli(project: &Project, _: &ToolPaths) -> Outcome {
         "cli",
     ]);
     run("cargo install", command.arg("--root").arg(&root))?;
-    let [expected, found] = [built, program::inside(&root.join("bin"))].map(|program| {
+    let [expected, found] = [built, program::path_in(&root.join("bin"))].map(|program| {
         let arguments = ["--seed", "3", "--ticks", "300"];
         let output = stdout_of(Command::new(program).args(arguments).current_dir(&root))?;
         output
@@ -241,13 +241,13 @@ fn install_cli(project: &Project, _: &ToolPaths) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn script(project: &Project, tools: &ToolPaths) -> Outcome {
-    node_tests::run_below(project, tools, "web/test", cores())
+fn node_unit_tests(project: &Project, tools: &ToolPaths) -> Outcome {
+    node_tests::run_folder(project, tools, "web/test", cores())
 }
 
-fn browser(project: &Project, tools: &ToolPaths) -> Outcome {
+fn browser_tests(project: &Project, tools: &ToolPaths) -> Outcome {
     // A browser test spends part of its time waiting for frames and timers.
-    node_tests::run_below(project, tools, "web/e2e", (cores() + 1).min(8))
+    node_tests::run_folder(project, tools, "web/e2e", (cores() + 1).min(8))
 }
 
 fn story_table(project: &Project, tools: &ToolPaths) -> Outcome {

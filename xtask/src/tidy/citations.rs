@@ -21,7 +21,7 @@ pub(super) fn check(source: &Source<'_>, sections: &[u32]) -> Vec<Finding> {
     for (start, _) in source.text.match_indices(WORDS) {
         let line = source.text[..start].matches('\n').count() + 1;
         let missing =
-            cited(&source.text[start + WORDS.len()..]).filter(|it| !sections.contains(it));
+            cited_sections(&source.text[start + WORDS.len()..]).filter(|it| !sections.contains(it));
         findings.extend(missing.map(|section| Finding {
             path: source.path.to_owned(),
             line,
@@ -34,7 +34,7 @@ pub(super) fn check(source: &Source<'_>, sections: &[u32]) -> Vec<Finding> {
 }
 
 /// Parses the numbers of a list such as `s 2, 4 and 5)`, which may span several comment lines.
-fn cited(list: &str) -> impl Iterator<Item = u32> {
+fn cited_sections(list: &str) -> impl Iterator<Item = u32> {
     let words = list.strip_prefix('s').unwrap_or(list).split_whitespace();
     let mut words = words.filter(|word| !COMMENT_MARKS.contains(word));
     let mut is_over = false;

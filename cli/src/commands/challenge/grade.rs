@@ -55,7 +55,7 @@ pub(super) fn grade(
 ) -> Vec<Grade> {
     let attempts: Vec<Result<(String, Run), String>> = submissions
         .par_iter()
-        .map(|submission| caught(|| submission.run()).map(|run| (key(&run), run)))
+        .map(|submission| catch_errors(|| submission.run()).map(|run| (dedup_key(&run), run)))
         .collect();
     let distinct = attempts
         .iter()
@@ -88,7 +88,7 @@ pub(super) fn grade(
     let students = submissions
         .iter()
         .map(|submission| submission.student.as_str());
-    for group in groups(students.map(|student| (!student.is_empty()).then_some(student))) {
+    for group in duplicates(students.map(|student| (!student.is_empty()).then_some(student))) {
         for (position, &index) in group.iter().enumerate() {
             grades[index].resubmission = Some((position + 1, group.len()));
         }
@@ -104,7 +104,11 @@ pub(super) fn grade(
         let students: BTreeSet<&str> = students.collect();
         students.len() > 1 || students.contains("")
     };
-    for (number, group) in (1..).zip(groups(solutions).into_iter().filter(has_several_students)) {
+    for (number, group) in (1..).zip(
+        duplicates(solutions)
+            .into_iter()
+            .filter(has_several_students),
+    ) {
         for index in group {
             grades[index].identical_group = Some(number);
         }
@@ -113,7 +117,7 @@ pub(super) fn grade(
 }
 
 /// Returns a deduplication key: attempts with equal keys get the same verdict.
-fn key(run: &Run) -> String {
+fn dedup_key(run: &Run) -> String {
     encode(&Run {
         at: None,
         expected_hash: None,
@@ -123,7 +127,7 @@ fn key(run: &Run) -> String {
 }
 
 /// Returns the indexes of each repeated key, grouped in order of first occurrence.
-fn groups<'a>(keys: impl Iterator<Item = Option<&'a str>>) -> Vec<Vec<usize>> {
+fn duplicates<'a>(keys: impl Iterator<Item = Option<&'a str>>) -> Vec<Vec<usize>> {
     let mut indexes: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
     for (index, key) in keys.enumerate() {
         if let Some(key) = key {
@@ -147,21 +151,27 @@ fn judge_all<'a>(
     let judge = |run| Judge::new(challenge.clone(), setup, run);
     let mut rulings: BTreeMap<_, _> = attempts
         .par_iter()
-        .map(|(&key, &run)| (key, caught(|| Ok(judge(run)?.without_control().finish()))))
+        .map(|(&key, &run)| {
+            (
+                key,
+                catch_errors(|| Ok(judge(run)?.without_control().finish())),
+            )
+        })
         .collect();
     let last_tick = rulings.values().flatten().map(|ruling| ruling.tick).max();
-    let idle_success = caught(|| first_idle_success(challenge, setup, last_tick.unwrap_or(0)));
+    let idle_success =
+        catch_errors(|| first_idle_success(challenge, setup, last_tick.unwrap_or(0)));
     if let Some(tick) = idle_success.unwrap_or(Some(0)) {
         rulings.par_iter_mut().for_each(|(key, ruling)| {
             if ruling.as_ref().is_ok_and(|ruling| ruling.tick >= tick) {
-                *ruling = caught(|| Ok(judge(attempts[key])?.finish()));
+                *ruling = catch_errors(|| Ok(judge(attempts[key])?.finish()));
             }
         });
     }
     rulings
 }
 
-fn caught<T>(work: impl FnOnce() -> Result<T, InputError>) -> Result<T, String> {
+fn catch_errors<T>(work: impl FnOnce() -> Result<T, InputError>) -> Result<T, String> {
     match runner::catch_panic(work) {
         Ok(result) => result.map_err(|error| error.to_string()),
         Err(panic) => Err(format!("engine fault: {panic}")),

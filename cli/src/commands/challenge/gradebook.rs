@@ -80,7 +80,7 @@ pub(super) fn write(
     ];
     let header = titles.iter().map(String::as_str).chain(added);
     writer
-        .write_record(header.map(as_text))
+        .write_record(header.map(escape_cell))
         .map_err(|error| failed(&error))?;
     for ((submission, grade), layout) in submissions.iter().zip(grades).zip(layouts) {
         let mut cells = vec![""; titles.len()];
@@ -103,7 +103,7 @@ pub(super) fn write(
         ];
         cells.extend(added.iter().map(|cell| cell.as_deref().unwrap_or_default()));
         writer
-            .write_record(cells.into_iter().map(as_text))
+            .write_record(cells.into_iter().map(escape_cell))
             .map_err(|error| failed(&error))?;
     }
     let bytes = writer.into_inner().map_err(|error| failed(&error))?;
@@ -111,7 +111,7 @@ pub(super) fn write(
 }
 
 /// Prefixes an apostrophe to a cell that a spreadsheet would evaluate as a formula.
-fn as_text(cell: &str) -> String {
+fn escape_cell(cell: &str) -> String {
     let is_formula = cell.starts_with(['\t', '\r'])
         || cell
             .trim_start()

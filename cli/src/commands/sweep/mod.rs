@@ -52,7 +52,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     runner::silence_panics();
     let mut tally = Tally::default();
     let file = match &arguments.resume {
-        Some(name) => resume(name, arguments, &seeds, phases, &mut tally)?,
+        Some(name) => load_resume_file(name, arguments, &seeds, phases, &mut tally)?,
         None => Resumed::default(),
     };
     let resumed = tally.seeds;
@@ -154,7 +154,7 @@ struct Resumed {
 }
 
 /// Opens the resume file and adds its results to `tally`.
-fn resume(
+fn load_resume_file(
     name: &str,
     arguments: &SweepArgs,
     seeds: &Seeds,
@@ -185,7 +185,7 @@ fn resume(
     let mut rest = Vec::new();
     let opened = ResumeFile::open(name, &identities, |row| {
         if seeds.contains(row.seed) {
-            tally.count(&row);
+            tally.add_seed(&row);
             if arguments.json && row.verdict != VerdictKind::Converged {
                 rest.push(row);
             }
@@ -237,7 +237,7 @@ impl Sweep<'_> {
             if self.arguments.fail_fast && row.verdict.is_failure() {
                 self.stop.request();
             }
-            let is_first = results.tally.count(&row);
+            let is_first = results.tally.add_seed(&row);
             if is_first && row.verdict.is_failure() {
                 let (verdict, why) = (verdict_name(row.verdict), &row.explanation);
                 self.progress
@@ -274,7 +274,7 @@ impl Sweep<'_> {
                     coverage: Coverage::default(),
                     decisions: DecisionSet::default(),
                     explanation: message,
-                    link: report::fault_link(&run, phases),
+                    link: report::panic_link(&run, phases),
                 }));
             }
         };

@@ -160,7 +160,7 @@ impl ResumeFile {
     }
 
     fn append(&mut self, value: &impl Serialize) -> Result<(), InputError> {
-        let written = self.file.write_all(line(value).as_bytes());
+        let written = self.file.write_all(json_line(value).as_bytes());
         written.map_err(|error| {
             let found = format!("{}: {error}", self.name);
             InputError::new("--resume", found, "a writable file")
@@ -198,7 +198,7 @@ fn lock(file: &File, name: &str) -> Result<(), InputError> {
     }
 }
 
-fn line(value: &impl Serialize) -> String {
+fn json_line(value: &impl Serialize) -> String {
     let text = serde_json::to_string(value);
     text.expect("plain data with text keys is always JSON") + "\n"
 }
@@ -263,7 +263,7 @@ fn check_first_line(
     headers: &HeaderVersions,
     contents: &mut Contents,
 ) -> Result<bool, String> {
-    if line(&headers.current).as_bytes().starts_with(first) && !first.ends_with(b"\n") {
+    if json_line(&headers.current).as_bytes().starts_with(first) && !first.ends_with(b"\n") {
         return Ok(false);
     }
     if matches!(first, [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {

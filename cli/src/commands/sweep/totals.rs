@@ -67,10 +67,10 @@ pub(crate) struct SweepStats<'a> {
 
 impl Tally {
     /// Adds a finished seed. Returns whether it is the first failure of its kind.
-    pub(crate) fn count(&mut self, row: &Row) -> bool {
+    pub(crate) fn add_seed(&mut self, row: &Row) -> bool {
         self.seeds += 1;
         *self.verdicts.entry(row.verdict).or_default() += 1;
-        self.totals = report::sum([&self.totals, &row.totals].into_iter());
+        self.totals = report::sum_totals([&self.totals, &row.totals].into_iter());
         self.checks
             .resize(self.checks.len().max(row.checks.len()), 0);
         for (sum, count) in self.checks.iter_mut().zip(&row.checks) {
@@ -82,10 +82,13 @@ impl Tally {
     }
 
     fn record_failure(&mut self, row: &Row) -> bool {
-        let finding = self.findings.entry(kind(row)).or_insert_with(|| Finding {
-            seeds: 0,
-            shortest: row.clone(),
-        });
+        let finding = self
+            .findings
+            .entry(failure_kind(row))
+            .or_insert_with(|| Finding {
+                seeds: 0,
+                shortest: row.clone(),
+            });
         finding.seeds += 1;
         let key = |row: &Row| (row.link.len(), row.seed);
         if key(row) < key(&finding.shortest) {
@@ -126,8 +129,8 @@ impl Tally {
             out::line(format_args!("{verdict:<14} {count}"));
         }
         out::text("\n");
-        out::text(&report::totals(&self.totals));
-        out::text(&report::list("compared", &self.named_checks()));
+        out::text(&report::totals_text(&self.totals));
+        out::text(&report::counts_text("compared", &self.named_checks()));
         out::text(&self.coverage.text());
         out::text(&self.decisions.text());
     }
@@ -171,7 +174,7 @@ impl Tally {
             };
             if *verdict != VerdictKind::Running {
                 text += &row(verdict_name(*verdict), &detail);
-                text += &summary::replay(&shortest.link);
+                text += &summary::replay_command(&shortest.link);
             }
         }
         text
@@ -236,7 +239,7 @@ impl Tally {
 }
 
 /// Classifies a failed seed. A violation's explanation starts with the invariant's id.
-fn kind(row: &Row) -> FailureKind {
+fn failure_kind(row: &Row) -> FailureKind {
     let property = match row.verdict {
         VerdictKind::Violation => row.explanation.split(':').next().unwrap_or_default(),
         _ => "",

@@ -93,7 +93,7 @@ impl Adversary {
         self.awaited = sampler
             .pick(self.mix.steps)
             .map(|&step| (step, step_counter(step, simulator)));
-        let knobs = &simulator.values().knobs;
+        let knobs = &simulator.current_settings().knobs;
         self.round_ends =
             now + u64::from(knobs.heartbeat_wait_ticks + 2 * knobs.view_change_wait_ticks);
     }
@@ -103,7 +103,7 @@ impl Adversary {
         let clients = simulator.clients().iter();
         let idle = clients.filter(|it| it.is_ready(GROUP_PARTITION_0));
         for (client, &delay) in idle.zip(delays) {
-            self.after(delay, Verb::Write(client.id(), Some(primary)));
+            self.schedule(delay, Verb::Write(client.id(), Some(primary)));
         }
     }
 
@@ -125,55 +125,55 @@ impl Adversary {
             }
             Fault::Uninformed => self.filter(links_to(target, count), COMMITS_AND_VIEWS, 1),
             Fault::CrashPrimary => {
-                self.after(sampler.one_of([0, 3]), Verb::Crash(primary));
+                self.schedule(sampler.one_of([0, 3]), Verb::Crash(primary));
                 self.undo_after(sampler.one_of([1, 1, 3]), Verb::Restart(primary));
             }
             Fault::Reboot => {
                 let victim = sampler.one_of([primary, target]);
-                self.after(0, Verb::Crash(victim));
-                self.after(1, Verb::Restart(victim));
+                self.schedule(0, Verb::Crash(victim));
+                self.schedule(1, Verb::Restart(victim));
             }
             Fault::Wipe => {
                 let victim = sampler.one_of([newest, target, target]);
-                self.after(2, Verb::Crash(victim));
-                self.after(3, Verb::Wipe(victim));
-                self.after(4, Verb::Restart(victim));
+                self.schedule(2, Verb::Crash(victim));
+                self.schedule(3, Verb::Wipe(victim));
+                self.schedule(4, Verb::Restart(victim));
             }
             Fault::DiskSpike => {
-                self.after(0, Verb::Slow(target, 300));
-                self.after(4, Verb::Slow(target, 1));
+                self.schedule(0, Verb::Slow(target, 300));
+                self.schedule(4, Verb::Slow(target, 1));
             }
             Fault::Misconfigure => {
                 let size = sampler.pick(other.0 + 1..=REPLICAS_MAX).unwrap_or(count);
-                self.after(0, Verb::Crash(other));
-                self.after(1, Verb::Boot(other, size));
+                self.schedule(0, Verb::Crash(other));
+                self.schedule(1, Verb::Boot(other, size));
                 self.undo_after(1, Verb::Restart(other));
             }
             // Only a primary with writes in flight can be misled by an ack.
             Fault::LateAcks if primary != target => {}
-            Fault::LateAcks => self.flush(
+            Fault::LateAcks => self.release_and_hold(
                 SHORT_DELAY_TICKS,
                 links_to(target, count),
                 &[MessageKind::PrepareOk],
             ),
-            Fault::LateVotes => self.flush(0, links_from(&[target], count), VOTES),
+            Fault::LateVotes => self.release_and_hold(0, links_from(&[target], count), VOTES),
             Fault::Late(kinds) => {
                 let links = links_to(target, count);
-                self.after(0, Verb::Hold(links, kinds.iter().copied().collect(), None));
+                self.schedule(0, Verb::Hold(links, kinds.iter().copied().collect(), None));
                 self.undo_after(sampler.uniform(1..=4), Verb::Release(links));
             }
             Fault::IsolateWithTarget => self.cut(links_from(&[primary, target], count), 1),
             Fault::Outage => self.cut(links_from(&[target], count), sampler.uniform(1..=3)),
             Fault::Load => {
-                self.after(0, Verb::Load(sampler.one_of([200_000, 1_000_000])));
+                self.schedule(0, Verb::Load(sampler.one_of([200_000, 1_000_000])));
                 self.undo_after(1, Verb::Load(0));
             }
             Fault::SlowDisk => {
-                self.after(0, Verb::Slow(target, sampler.one_of([10, 30, 60])));
+                self.schedule(0, Verb::Slow(target, sampler.one_of([10, 30, 60])));
                 self.undo_after(sampler.uniform(2..=8), Verb::Slow(target, 1));
             }
             Fault::FullDisk => {
-                self.after(0, Verb::Fill(target, true));
+                self.schedule(0, Verb::Fill(target, true));
                 self.undo_after(sampler.uniform(1..=4), Verb::Fill(target, false));
             }
             Fault::NoRepair => {
@@ -191,7 +191,7 @@ impl Adversary {
                     .group_counters(GROUP_PARTITION_0)
                     .executed;
                 let op = Op(executed.0 + u64::from(sampler.uniform(3..=14)));
-                self.after(
+                self.schedule(
                     0,
                     Verb::Filter(links, ENTRIES.iter().copied().collect(), Some(op)),
                 );
@@ -200,23 +200,23 @@ impl Adversary {
             Fault::SlowLinks => {
                 let (ticks, rounds) = (sampler.uniform(60..=150), sampler.uniform(2..=3));
                 for links in [links_to(target, count), links_from(&[target], count)] {
-                    self.after(0, Verb::Delay(links, ticks));
+                    self.schedule(0, Verb::Delay(links, ticks));
                     self.undo_after(rounds, Verb::Delay(links, 0));
                 }
             }
             Fault::SlowRejoin => {
-                self.after(0, Verb::Crash(target));
-                self.after(1, Verb::Restart(target));
+                self.schedule(0, Verb::Crash(target));
+                self.schedule(1, Verb::Restart(target));
                 let probes = &[MessageKind::RequestStartView];
                 self.filter(links_from(&[target], count), probes, sampler.uniform(1..=2));
             }
             Fault::PowerLoss => {
                 let crash = SETTLE_TICKS + u64::from(sampler.uniform(3..=8));
                 for replica in sampler.subset::<_, Vec<_>>((0..count).map(ReplicaId), 90) {
-                    self.after(SETTLE_TICKS, Verb::Slow(replica, 10));
-                    self.after(crash, Verb::Crash(replica));
-                    self.after(crash, Verb::Slow(replica, 1));
-                    self.after(crash + 1, Verb::Restart(replica));
+                    self.schedule(SETTLE_TICKS, Verb::Slow(replica, 10));
+                    self.schedule(crash, Verb::Crash(replica));
+                    self.schedule(crash, Verb::Slow(replica, 1));
+                    self.schedule(crash + 1, Verb::Restart(replica));
                 }
                 self.write(&[SETTLE_TICKS], primary, simulator);
             }
@@ -225,7 +225,7 @@ impl Adversary {
                 let row = Verb::row_names().position(|it| it == name);
                 // Not in the tick of a wipe, because the fault atlas checks one action at a time.
                 if let Some(action) = row.and_then(|row| draw_action(row, simulator, sampler)) {
-                    self.after(5, action.verb);
+                    self.schedule(5, action.verb);
                 }
             }
         }
@@ -238,7 +238,7 @@ impl Adversary {
             (Quorums::of(count).view_change + 1..count).map(|_| any_replica(count, sampler)),
         );
         let sides = links_from(&minority, count);
-        self.after(
+        self.schedule(
             0,
             sampler.one_of([Verb::Cut(sides), Verb::Cut(sides), Verb::Mute(sides)]),
         );
@@ -246,12 +246,12 @@ impl Adversary {
     }
 
     fn cut(&mut self, sides: Links, rounds: u32) {
-        self.after(0, Verb::Cut(sides));
+        self.schedule(0, Verb::Cut(sides));
         self.undo_after(rounds, Verb::Join(sides));
     }
 
     fn filter(&mut self, links: Links, kinds: &[MessageKind], rounds: u32) {
-        self.after(
+        self.schedule(
             0,
             Verb::Filter(links, kinds.iter().copied().collect(), None),
         );
@@ -259,15 +259,15 @@ impl Adversary {
     }
 
     /// Delivers the held messages, and holds back the next ones.
-    fn flush(&mut self, delay: u64, links: Links, kinds: &[MessageKind]) {
-        self.after(delay, Verb::Release(links));
-        self.after(
+    fn release_and_hold(&mut self, delay: u64, links: Links, kinds: &[MessageKind]) {
+        self.schedule(delay, Verb::Release(links));
+        self.schedule(
             delay + 1,
             Verb::Hold(links, kinds.iter().copied().collect(), None),
         );
     }
 
-    fn after(&mut self, ticks: u64, verb: Verb) {
+    fn schedule(&mut self, ticks: u64, verb: Verb) {
         self.scheduled.push((self.round_began + ticks, verb));
     }
 
@@ -293,7 +293,7 @@ fn any_replica(count: u8, sampler: &mut Sampler) -> ReplicaId {
 
 /// Returns the first replica in the highest view, and that view.
 fn replica_in_highest_view(simulator: &Simulator) -> (ReplicaId, View) {
-    let replicas = (0..simulator.values().cluster.replicas).map(ReplicaId);
+    let replicas = (0..simulator.current_settings().cluster.replicas).map(ReplicaId);
     let views = replicas.filter_map(|replica| {
         let group = simulator.group(replica, GROUP_PARTITION_0)?;
         let view = group.borrow().replica.view();

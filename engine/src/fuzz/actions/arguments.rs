@@ -36,7 +36,7 @@ pub(super) fn draw_action(
         };
         // The parser knows each argument's range.
         let parsed = Action::from_text(&action.to_string()).ok()?;
-        parsed.validate(simulator.values().cluster).ok()?;
+        parsed.validate(simulator.current_settings().cluster).ok()?;
         Some(parsed)
     })
 }
@@ -64,8 +64,8 @@ arguments! {
     bool = |from| Some(from.sampler.percent(70));
     u8 = |from| from.sampler.pick(0..=REPLICAS_MAX);
     u32 = |from| Some(from.number());
-    ReplicaId = |from| from.sampler.pick(0..from.simulator.values().cluster.replicas).map(ReplicaId);
-    ClientId = |from| from.sampler.pick(0..from.simulator.values().cluster.clients).map(ClientId);
+    ReplicaId = |from| from.sampler.pick(0..from.simulator.current_settings().cluster.replicas).map(ReplicaId);
+    ClientId = |from| from.sampler.pick(0..from.simulator.current_settings().cluster.clients).map(ClientId);
     MessageText = |from| MessageText::new(from.sampler.pick(["hello", "meta", "Grüße 🦀"])?);
     Links = |from| from.links();
     KindSet = |from| Some(from.kinds());

@@ -120,7 +120,7 @@ impl ActionFuzzer {
                 actions.retain(|&action| simulator.is_within_atlas(action));
             }
             for action in actions {
-                self.script_bytes += session.add(action).to_string().len() + 1;
+                self.script_bytes += session.schedule_action(action).to_string().len() + 1;
             }
             session.advance_ticks(1);
         }
@@ -131,9 +131,9 @@ impl ActionFuzzer {
     pub(super) fn finish(&mut self, session: &mut Simulation) {
         if let Source::Random(source) = &mut self.source {
             for action in source.setting_resets() {
-                session.add(action);
+                session.schedule_action(action);
             }
         }
-        session.add(Action::of(Verb::Enqueue(ClientId(0))));
+        session.schedule_action(Action::of(Verb::Enqueue(ClientId(0))));
     }
 }

@@ -85,7 +85,7 @@ impl RandomActions {
         }
         self.next_draw = now + u64::from(sampler.log_uniform(1..=self.gap_ticks_max));
         let action = draw_action(*sampler.pick(&self.rows)?, simulator, sampler)?;
-        if let Some(verb) = undo(action.verb, simulator.values())
+        if let Some(verb) = undo(action.verb, simulator.current_settings())
             && sampler.percent(self.undo_percent)
         {
             let most = sampler.one_of([20, 200, 1_000]);

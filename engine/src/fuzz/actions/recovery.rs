@@ -30,7 +30,7 @@ enum Aim {
 }
 
 impl Aim {
-    fn of(seed: u64) -> Self {
+    fn for_seed(seed: u64) -> Self {
         Sampler::for_aim(seed).one_of([
             Self::Any,
             Self::TornOverwrite,
@@ -53,7 +53,7 @@ pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
     if sampler.percent(15) {
         run.workload.durability = Durability::Replicated;
     }
-    let (replicas, clients, retry_ticks) = match Aim::of(run.seed) {
+    let (replicas, clients, retry_ticks) = match Aim::for_seed(run.seed) {
         Aim::Any | Aim::InterruptedTransfer => (run.cluster.replicas, 4, 15),
         // An early retry would commit the op that the views compete for.
         Aim::TornOverwrite => (3, 8, 150),
@@ -72,7 +72,7 @@ pub(super) fn draw_mix(seed: u64, sampler: &mut Sampler) -> FaultMix {
         Wipe,
     };
     use Step::{LongDelay, Reply, ShortDelay, ViewStarted};
-    let (faults, steps): (_, &[Step]) = match Aim::of(seed) {
+    let (faults, steps): (_, &[Step]) = match Aim::for_seed(seed) {
         Aim::Any => {
             let all = [
                 IsolatePrimary,

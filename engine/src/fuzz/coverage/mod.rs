@@ -36,7 +36,7 @@ impl ProtocolCoverage {
     }
 
     /// Returns `None` unless [`Self::track`] was called.
-    pub(super) fn of(simulation: &Simulation) -> Option<Self> {
+    pub(super) fn from_simulation(simulation: &Simulation) -> Option<Self> {
         let coverage = &simulation.simulator().world().record.borrow().coverage;
         let marks = (0..Mark::NAMES.len()).map(|bit| coverage.marks.bits() >> bit & 1 == 1);
         let reached = coverage.events.iter().copied().chain(marks).collect();

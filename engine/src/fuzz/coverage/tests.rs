@@ -10,7 +10,7 @@ fn reached(link: &str, ticks: u32) -> BTreeSet<&'static str> {
     ProtocolCoverage::track(&simulation);
     simulation.advance_ticks(ticks);
     assert_eq!(hashes(&simulation), hashes(&simulate(link, ticks)));
-    let coverage = ProtocolCoverage::of(&simulation).unwrap();
+    let coverage = ProtocolCoverage::from_simulation(&simulation).unwrap();
     let decisions = ProtocolCoverage::decisions().zip(coverage.reached());
     decisions
         .filter_map(|(name, &is)| is.then_some(name))

@@ -33,7 +33,7 @@ fn disabling_one_of_two_redundant_rules_is_harmless() {
         let mut hits = 0;
         for alone in mutant.mutations().iter() {
             let run = mutant.story_run([alone].into_iter().collect());
-            let mut session = start(run);
+            let mut session = start_simulation(run);
             session.advance_ticks(STORY_TICKS);
             session.settle();
             assert_eq!(session.violations(), [], "{alone:?}");
@@ -58,7 +58,7 @@ fn random_runs_with_any_mutation_end_without_an_engine_fault() {
             };
             run.set_profile(Profile::Swarm);
             run.mutations = mutations;
-            let mut session = start(run);
+            let mut session = start_simulation(run);
             session.advance_ticks(1_500);
             session.settle();
             assert!(!session.has_failed(), "{mutations:?}, seed {seed}");
@@ -76,7 +76,7 @@ fn mutate_action_disables_and_reenables_a_rule() {
     let played = |acts: &str| {
         let mut run = mutant.story_run(Mutations::NONE);
         run.acts = parse_acts("act", acts).unwrap();
-        let mut session = start(run);
+        let mut session = start_simulation(run);
         session.advance_ticks(2_000);
         session
     };
@@ -101,7 +101,7 @@ fn failed_assertion_halts_only_its_replica() {
         .iter()
         .find(|mutant| mutant.mutation == Mutation::SendDoViewChangeBeforeSync)
         .unwrap();
-    let mut session = start(mutant.story_run(mutant.mutations()));
+    let mut session = start_simulation(mutant.story_run(mutant.mutations()));
     session.advance_ticks(2_000);
     let broken = first_per_invariant(session.violations());
     let halted = broken

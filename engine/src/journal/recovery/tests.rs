@@ -71,7 +71,7 @@ fn every_header_and_prepare_pair_maps_to_its_recovery_case() {
     let mut seen = Vec::new();
     for (row, (header_name, header)) in slot_states().into_iter().enumerate() {
         for (column, (prepare_name, prepare)) in slot_states().into_iter().enumerate() {
-            let found = case(&header_of(&header), &prepare, SLOT, WINDOW, Op(10));
+            let found = classify_slot(&header_of(&header), &prepare, SLOT, WINDOW, Op(10));
             assert_eq!(
                 found, table[row][column],
                 "header {header_name}, prepare {prepare_name}"
@@ -121,10 +121,16 @@ fn each_recovery_case_has_the_expected_decision() {
         (P, Keep),
     ];
     for (case, decision) in table {
-        assert_eq!(decide(case, Some(Op(10)), WINDOW.checkpoint), decision);
+        assert_eq!(
+            recovery_decision(case, Some(Op(10)), WINDOW.checkpoint),
+            decision
+        );
         // The header's op matters only in case C: it shows what the torn prepare was overwriting.
         let contained = if case == C { Truncate } else { decision };
-        assert_eq!(decide(case, Some(Op(8)), WINDOW.checkpoint), contained);
+        assert_eq!(
+            recovery_decision(case, Some(Op(8)), WINDOW.checkpoint),
+            contained
+        );
     }
 }
 
@@ -139,10 +145,10 @@ fn possibly_acked_slot_is_never_truncated_or_treated_as_empty() {
     ];
     for header in &states {
         for prepare in &states {
-            let case = case(&header_of(header), prepare, SLOT, WINDOW, Op(10));
+            let case = classify_slot(&header_of(header), prepare, SLOT, WINDOW, Op(10));
             let header_op =
                 matches!(header, Sector::Block(block) if *block == acked).then_some(Op(10));
-            let decision = decide(case, header_op, WINDOW.checkpoint);
+            let decision = recovery_decision(case, header_op, WINDOW.checkpoint);
             assert!(
                 matches!(
                     decision,
@@ -158,10 +164,10 @@ fn possibly_acked_slot_is_never_truncated_or_treated_as_empty() {
 fn torn_append_is_truncated_in_a_new_or_reused_slot() {
     let used = Sector::Block(Rc::clone(&entry(2, 1).header));
     for header in [Sector::Empty, used] {
-        let case = case(&header, &Sector::Damaged, SLOT, WINDOW, Op(9));
+        let case = classify_slot(&header, &Sector::Damaged, SLOT, WINDOW, Op(9));
         let header_op = header.block().map(|header| header.op);
         assert_eq!(
-            decide(case, header_op, WINDOW.checkpoint),
+            recovery_decision(case, header_op, WINDOW.checkpoint),
             Decision::Truncate
         );
     }

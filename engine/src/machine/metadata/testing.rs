@@ -81,7 +81,7 @@ pub(crate) const fn password(hash: &[u8]) -> Password<'_> {
 }
 
 #[cfg(not(target_arch = "wasm32"))]
-pub(crate) use strategies::{any_command, asked};
+pub(crate) use strategies::{any_command, any_request};
 
 #[cfg(not(target_arch = "wasm32"))]
 mod strategies {
@@ -97,7 +97,7 @@ mod strategies {
     const HASHES: [&[u8]; 4] = [b"", b"h1", b"h2", b"h3"];
 
     /// Generates a client id and a request body: usually a valid command, sometimes random bytes.
-    pub(crate) fn asked() -> impl Strategy<Value = (ClientId, Rc<[u8]>)> {
+    pub(crate) fn any_request() -> impl Strategy<Value = (ClientId, Rc<[u8]>)> {
         let noise = prop::collection::vec(any::<u8>(), 0..12).prop_map(Rc::from);
         let body = prop_oneof![40 => any_command(), 1 => noise];
         let client = prop_oneof![9 => 0_u8..3, 1 => any::<u8>()];

@@ -21,7 +21,7 @@ pub(in crate::oracle) enum AuditedEvent {
 }
 
 impl AuditedEvent {
-    pub(in crate::oracle) fn of(event: &EventKind) -> Option<Self> {
+    pub(in crate::oracle) fn from_event(event: &EventKind) -> Option<Self> {
         match event {
             EventKind::Replied { client, reply, .. } => Some(Self::Replied {
                 client: *client,

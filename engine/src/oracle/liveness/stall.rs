@@ -199,7 +199,7 @@ pub fn prove_view_change_stall(
     }
     let trusted = core.iter().filter(|disk| disk.trusted).count();
     let trusted = u8::try_from(trusted).unwrap_or(u8::MAX);
-    let log = DurableLog::of(core);
+    let log = DurableLog::from_disks(core);
     if trusted < quorums.view_change {
         if have < replica_count {
             return Some(Stall::TooFewTrusted {
@@ -236,7 +236,7 @@ pub fn prove_view_change_stall(
 /// healthy primary cannot repair it.
 #[must_use]
 pub fn prove_missing_body(core: &[DurableState]) -> Option<Stall> {
-    let log = DurableLog::of(core);
+    let log = DurableLog::from_disks(core);
     find_missing_data(core, &log, log.head)
 }
 
@@ -286,7 +286,7 @@ struct DurableLog {
 }
 
 impl DurableLog {
-    fn of(core: &[DurableState]) -> Self {
+    fn from_disks(core: &[DurableState]) -> Self {
         let log_view = core.iter().map(|disk| disk.log_view).max();
         let canonical: Vec<&DurableState> = core
             .iter()

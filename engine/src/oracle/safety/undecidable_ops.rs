@@ -174,7 +174,7 @@ impl SafeTruncation {
         }
         report.count_check(Invariant::SafeTruncation);
         let op = head.next();
-        let all = BestLog::of(&voters);
+        let all = BestLog::from_voters(&voters);
         if op > all.head {
             return;
         }
@@ -223,7 +223,7 @@ impl SafeTruncation {
             {
                 return false;
             }
-            let canonical = BestLog::of(chosen.iter().copied());
+            let canonical = BestLog::from_voters(chosen.iter().copied());
             if canonical.head < op {
                 return true;
             }
@@ -244,7 +244,7 @@ struct BestLog {
 }
 
 impl BestLog {
-    fn of<'a>(voters: impl IntoIterator<Item = &'a Voter<'a>> + Clone) -> Self {
+    fn from_voters<'a>(voters: impl IntoIterator<Item = &'a Voter<'a>> + Clone) -> Self {
         let views = voters.clone().into_iter().map(Voter::log_view);
         let log_view = views.max().unwrap_or_default();
         let heads = voters

@@ -410,7 +410,7 @@ mod properties {
         }
 
         #[test]
-        fn conditions_round_trip(condition in strategies::awaited()) {
+        fn conditions_round_trip(condition in strategies::group_condition()) {
             let text = condition.to_string();
             prop_assert_eq!(super::super::super::GroupCondition::from_text(&text), Ok(condition));
         }

@@ -13,7 +13,7 @@ pub(super) enum Continuation {
 }
 
 impl Continuation {
-    pub(super) fn of(word: &str, link: &str) -> Self {
+    pub(super) fn classify(word: &str, link: &str) -> Self {
         let last = link.rsplit('&').next().unwrap_or_default();
         let mut pairs = word.split('&');
         let first = pairs.next().unwrap_or_default();

@@ -49,7 +49,7 @@ pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
     let mut best: Option<Candidate> = None;
     for url_match in find_matches(&text).take(URLS_MAX) {
         let candidate = Candidate {
-            rank: Rank::of(&url_match),
+            rank: Rank::classify(&url_match),
             link: decode_match(&url_match),
             is_ambiguous: false,
         };
@@ -103,7 +103,7 @@ enum Rank {
 }
 
 impl Rank {
-    fn of(url_match: &UrlMatch) -> Self {
+    fn classify(url_match: &UrlMatch) -> Self {
         match url_match.certain_text().contains('&') {
             _ if url_match.is_query => Self::Query,
             _ if url_match.is_shortened => Self::Shortened,

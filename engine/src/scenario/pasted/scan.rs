@@ -223,7 +223,7 @@ fn join_wrapped_url(text: &str, begin: usize) -> (UrlMatch, usize) {
             url.text.truncate(url.text.trim_end_matches(',').len());
             url.text.push('&');
         }
-        let continuation = Continuation::of(word.text, &url.text);
+        let continuation = Continuation::classify(word.text, &url.text);
         let is_first = url.uncertain_lens.is_empty();
         let may_follow = is_first || (is_alone && url.uncertain_lens.len() < UNCERTAIN_LINES_MAX);
         if continuation == Continuation::No

@@ -82,7 +82,7 @@ pub struct GroupBaseline {
 }
 
 impl GroupBaseline {
-    pub(in crate::scenario) fn of(observed: &impl ObservedCluster, group: GroupId) -> Self {
+    pub(in crate::scenario) fn capture(observed: &impl ObservedCluster, group: GroupId) -> Self {
         Self {
             replies: observed.replies(group),
             views_started: observed.views_started(group),
@@ -321,7 +321,7 @@ impl Predicate {
                  down, primary, normal, view-change, recovering, voted-v1, view-1, head-5, disk-5, \
                  commit-5, acks-1, executed-c0-2 or session-c0 (append -v1 to primary, normal, \
                  view-change or recovering to name a view); prefix not- to negate";
-            Problem::invalid(text, suggest::corrected(text, all))
+            Problem::invalid(text, suggest::fix_typos(text, all))
         })
     }
 }

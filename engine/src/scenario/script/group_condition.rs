@@ -24,11 +24,11 @@ pub struct Baseline(Vec<(GroupId, GroupBaseline)>);
 impl Baseline {
     /// Records the counters when a wait begins: after a story's action, or on "run until".
     #[must_use]
-    pub fn of(observed: &impl ObservedCluster) -> Self {
+    pub fn capture(observed: &impl ObservedCluster) -> Self {
         let groups = observed.groups().iter();
         Self(
             groups
-                .map(|&group| (group, GroupBaseline::of(observed, group)))
+                .map(|&group| (group, GroupBaseline::capture(observed, group)))
                 .collect(),
         )
     }

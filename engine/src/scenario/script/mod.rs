@@ -92,16 +92,16 @@ pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAction>, InputError
 /// Formats a story's actions in script syntax.
 #[must_use]
 pub fn write_story(actions: &[StoryAction]) -> String {
-    joined(actions)
+    join_actions(actions)
 }
 
 /// Formats the user's actions in script syntax.
 #[must_use]
 pub fn write_acts(acts: &[TimedAction]) -> String {
-    joined(acts)
+    join_actions(acts)
 }
 
-fn joined<T: fmt::Display>(parts: &[T]) -> String {
+fn join_actions<T: fmt::Display>(parts: &[T]) -> String {
     let parts: Vec<String> = parts.iter().map(T::to_string).collect();
     parts.join("_")
 }

@@ -253,7 +253,7 @@ pub(crate) fn parse_kinds(text: &str) -> Result<KindSet, Problem> {
         .ok_or_else(|| {
             let names = MessageKind::ALL.map(MessageKind::name);
             let some = "all, none, or message types joined by -, such as Prepare-Commit";
-            Problem::invalid(text, suggest::corrected_with(text, &names, some))
+            Problem::invalid(text, suggest::fix_typos_with(text, &names, some))
         })
 }
 

@@ -7,7 +7,7 @@ use crate::scenario::script::verb::{ALIASES, Action, Verb};
 use crate::scenario::script::{StoryAction, parse_story_action};
 
 /// Splits a line into action strings, stopping at a `#` or `//` comment.
-pub(super) fn words(line: &str) -> Vec<String> {
+pub(super) fn split_actions(line: &str) -> Vec<String> {
     let line = normalize_typography(line);
     let words = line.split([' ', '_']).filter(|word| !word.is_empty());
     words
@@ -19,15 +19,18 @@ pub(super) fn words(line: &str) -> Vec<String> {
 /// Parses one action of a story. Without a trigger it runs in the same tick as the previous action,
 /// or a tick later if it starts a card, so that the previous card's state stays visible.
 pub(super) fn parse(word: &str, begins_card: bool) -> Result<StoryAction, Problem> {
-    in_any_case(word, |word| parse_exact(word, begins_card))
+    parse_ignoring_case(word, |word| parse_exact(word, begins_card))
 }
 
 pub(super) fn parse_button(target: &str) -> Result<Action, Problem> {
-    in_any_case(target, Action::parse)
+    parse_ignoring_case(target, Action::parse)
 }
 
 /// Accepts the same capitalisation as a pasted URL, such as `100.Cut.0-12`.
-fn in_any_case<T>(word: &str, parse: impl Fn(&str) -> Result<T, Problem>) -> Result<T, Problem> {
+fn parse_ignoring_case<T>(
+    word: &str,
+    parse: impl Fn(&str) -> Result<T, Problem>,
+) -> Result<T, Problem> {
     parse(word).or_else(|problem| parse(&normalize_action_case(word)).map_err(|_| problem))
 }
 
@@ -58,7 +61,7 @@ fn has_trigger(word: &str) -> bool {
 
 /// Whether a line outside a code block consists of actions, including misspelled ones.
 pub(super) fn is_script(line: &str) -> bool {
-    let words = words(line);
+    let words = split_actions(line);
     let is_verb = |word: &str| is_verb_name(word) && Action::parse(word).is_ok();
     let actions = words
         .iter()

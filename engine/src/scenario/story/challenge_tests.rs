@@ -29,7 +29,7 @@ fn values<'a>(story: &'a ParsedStory, name: &str) -> Vec<&'a str> {
     named.map(|field| field.value.as_str()).collect()
 }
 
-fn task(story: &ParsedStory) -> String {
+fn task_text(story: &ParsedStory) -> String {
     let cards = story.cards.iter();
     let cards = cards.map(|card| format!("|{}|{}", card.title, card.text));
     story.hook.clone() + &cards.collect::<String>()
@@ -57,7 +57,10 @@ fn challenge_fields_parse_in_any_position_and_spelling() {
             let story = read(&body);
             assert_eq!(story.problems, [], "{body}");
             assert_eq!(story.challenge(), expected.challenge(), "{body}");
-            assert_eq!((task(&story), &story.run), (task(&expected), &expected.run));
+            assert_eq!(
+                (task_text(&story), &story.run),
+                (task_text(&expected), &expected.run)
+            );
         }
     }
 }
@@ -117,7 +120,7 @@ fn prose_is_not_parsed_as_challenge_field() {
     ] {
         let story = read(&format!("Goal: r4-primary\n\nTools: cut\n\n{CARD}{prose}"));
         assert_eq!(story.problems, [], "{prose}");
-        assert!(task(&story).ends_with(prose), "{prose}");
+        assert!(task_text(&story).ends_with(prose), "{prose}");
     }
 }
 
@@ -163,8 +166,8 @@ fn multi_paragraph_hints_do_not_leak_into_task_text() {
                 "{body}"
             );
             assert_eq!(
-                (task(&story), &story.run),
-                (task(&plain), &plain.run),
+                (task_text(&story), &story.run),
+                (task_text(&plain), &plain.run),
                 "{body}"
             );
         }
@@ -174,7 +177,10 @@ fn multi_paragraph_hints_do_not_leak_into_task_text() {
         "## Setup\n\n    0.warm.1\n\nHint: A.\n\n***\n\nOne write.",
     ] {
         let story = read(&format!("{terms}{body}"));
-        assert_eq!((task(&story), &story.run), (task(&plain), &plain.run));
+        assert_eq!(
+            (task_text(&story), &story.run),
+            (task_text(&plain), &plain.run)
+        );
     }
 }
 

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::inline::{Inline, is_web_url};
 use super::misspelled::Misspelled;
-use super::values::{is_rule_list, is_url_key, level, starts_with_rule, starts_with_setting};
+use super::values::{is_rule_list, is_url_key, parse_level, starts_with_rule, starts_with_setting};
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::challenge::Challenge;
 use crate::scenario::values::Cluster;
@@ -69,7 +69,7 @@ impl Name {
     }
 
     /// Whether this is a hint or an explanation, which the page hides at first.
-    pub(super) fn is_hidden(self) -> bool {
+    pub(super) fn is_spoiler(self) -> bool {
         matches!(self, Self::Challenge("hint" | "explanation"))
     }
 
@@ -92,9 +92,11 @@ impl Name {
                 .text
                 .split_whitespace()
                 .next()
-                .and_then(level)
+                .and_then(parse_level)
                 .is_some(),
-            Self::Source => value.runs().any(|run| run.link().is_some_and(is_web_url)),
+            Self::Source => value
+                .style_runs()
+                .any(|run| run.link().is_some_and(is_web_url)),
             Self::Challenge(name) => {
                 let line = value.text.lines().next().unwrap_or_default();
                 // Another field may follow on the same line.
@@ -103,7 +105,7 @@ impl Name {
                     .map(|(at, _)| at + 1)
                     .find(|&at| split_field_name(value.slice(at..line.len())).is_some());
                 let own = &line[..next_field.unwrap_or(line.len())];
-                is_valid_term(name, own.trim_end_matches([' ', '|', '·']))
+                is_valid_field(name, own.trim_end_matches([' ', '|', '·']))
             }
             _ => false,
         }
@@ -119,7 +121,7 @@ impl Name {
                 && whole.ends_with(SENTENCE_ENDS)
                 && !ends_with_url(whole)
         };
-        if Misspelled::find(0, next).is_some_and(|line| line.is_certain) && !self.is_hidden() {
+        if Misspelled::find(0, next).is_some_and(|line| line.is_certain) && !self.is_spoiler() {
             return false;
         }
         previous.ends_with([',', '&'])
@@ -153,13 +155,13 @@ fn challenge_field(label: &str) -> Option<&'static str> {
 }
 
 /// Whether `value` is a valid goal, tool list, budget or duration for some cluster.
-pub(super) fn is_valid_term(name: &'static str, value: &str) -> bool {
+pub(super) fn is_valid_field(name: &'static str, value: &str) -> bool {
     let largest = Cluster {
         replicas: REPLICAS_MAX,
         clients: CLIENTS_MAX,
         partitions: PARTITIONS_MAX,
     };
-    !Name::Challenge(name).is_hidden() && Challenge::default().set(name, value, largest).is_ok()
+    !Name::Challenge(name).is_spoiler() && Challenge::default().set(name, value, largest).is_ok()
 }
 
 /// An unparsed `Name: value` field of a story. A list gives one value per item.
@@ -191,7 +193,7 @@ impl Scope {
             (region, Name::Challenge(_)) => {
                 self.is_challenge
                     && (region == Region::Header
-                        || name.is_hidden()
+                        || name.is_spoiler()
                         || name.is_plausible_value(value))
             }
             (Region::Card | Region::Footer, Name::Settings) => {
@@ -223,7 +225,7 @@ pub(super) fn split_field_name(text: Inline<'_>) -> Option<(Name, Inline<'_>)> {
         .find(|(_, c)| ":：".contains(*c))?;
     let name = Name::parse(&text.text[..colon]).filter(|_| text.style().del == 0)?;
     // After a space, `*` and `_` belong to the text of a hint.
-    let is_skipped = |c: char| (c.is_whitespace() && !name.is_hidden()) || ":：*_".contains(c);
+    let is_skipped = |c: char| (c.is_whitespace() && !name.is_spoiler()) || ":：*_".contains(c);
     let value = text.text[colon..]
         .trim_start_matches(is_skipped)
         .trim_start();
@@ -250,7 +252,7 @@ pub(super) fn split(paragraph: Inline<'_>, scope: Scope) -> Vec<Part<'_>> {
                 .trim_end_matches([' ', '\n', '|', '·'])
                 .len(),
         );
-        if name == Name::Level && level(value.text).is_none() {
+        if name == Name::Level && parse_level(value.text).is_none() {
             parts.push(Part::Prose(paragraph.slice(start..end).trim()));
         } else {
             parts.push(Part::Field {
@@ -312,7 +314,7 @@ fn find_labels(paragraph: Inline<'_>, scope: Scope) -> Vec<Label> {
             None if matches!(name, Name::Challenge(_)) => {
                 character.is_uppercase()
                     && follows_sentence
-                    && (name.is_hidden() || name.is_plausible_value(value))
+                    && (name.is_spoiler() || name.is_plausible_value(value))
             }
             None => {
                 character.is_uppercase()

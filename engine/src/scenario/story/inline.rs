@@ -69,7 +69,7 @@ impl InlineBuf {
         self.marks.extend_from_slice(other.marks);
     }
 
-    pub(super) fn view(&self) -> Inline<'_> {
+    pub(super) fn trimmed(&self) -> Inline<'_> {
         Inline {
             text: &self.text,
             marks: &self.marks,
@@ -131,7 +131,7 @@ impl<'a> Inline<'a> {
     }
 
     /// Splits the text where its style changes. A link is never split.
-    pub(super) fn runs(self) -> impl Iterator<Item = Self> {
+    pub(super) fn style_runs(self) -> impl Iterator<Item = Self> {
         let same =
             |a: &Mark, b: &Mark| a.is_in_same_link(b) && (a.link.is_some() || a.style == b.style);
         self.split(self.marks.chunk_by(same).map(<[Mark]>::len))
@@ -145,17 +145,19 @@ impl<'a> Inline<'a> {
     }
 
     /// Returns the text with line breaks replaced by spaces.
-    pub(super) fn plain(self) -> String {
+    pub(super) fn to_single_line(self) -> String {
         self.text.replace('\n', " ")
     }
 
     /// Returns the text on one line, without struck-through parts. Links whose URL passes `keeps`
     /// are written as `[label](target)`.
     pub(super) fn with_links(self, keeps: impl Fn(&str) -> bool) -> String {
-        let runs = self.runs().filter(|run| run.style().del == 0);
+        let runs = self.style_runs().filter(|run| run.style().del == 0);
         runs.map(|run| match run.link() {
-            Some(url) if url != run.text && keeps(url) => format!("[{}]({url})", run.plain()),
-            _ => run.plain(),
+            Some(url) if url != run.text && keeps(url) => {
+                format!("[{}]({url})", run.to_single_line())
+            }
+            _ => run.to_single_line(),
         })
         .collect()
     }
@@ -170,7 +172,7 @@ impl<'a> Inline<'a> {
             } = run.style();
             let styles = [("em", em), ("strong", strong), ("del", del), ("code", code)];
             Span {
-                text: run.plain(),
+                text: run.to_single_line(),
                 styles: styles
                     .iter()
                     .filter(|(_, open)| *open > 0)
@@ -179,7 +181,7 @@ impl<'a> Inline<'a> {
                 url: run.link().filter(|url| is_web_url(url)).map(str::to_owned),
             }
         };
-        self.runs().map(span).collect()
+        self.style_runs().map(span).collect()
     }
 }
 

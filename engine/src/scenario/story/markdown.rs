@@ -139,7 +139,7 @@ impl Flattener<'_> {
             }
             Tag::FootnoteDefinition(_) => self.open(Kind::Footnote),
             Tag::TableHead | Tag::TableRow => self.rows.push(Vec::new()),
-            Tag::Paragraph if self.content.view().text.is_empty() => {}
+            Tag::Paragraph if self.content.trimmed().text.is_empty() => {}
             _ => self.flush(),
         }
     }
@@ -174,7 +174,7 @@ impl Flattener<'_> {
 
     fn flush(&mut self) {
         let kind = self.kind.take().unwrap_or(Kind::Paragraph);
-        if matches!(kind, Kind::Heading { .. }) || !self.content.view().text.is_empty() {
+        if matches!(kind, Kind::Heading { .. }) || !self.content.trimmed().text.is_empty() {
             self.push(kind);
         }
         self.content = InlineBuf::default();
@@ -182,7 +182,7 @@ impl Flattener<'_> {
 
     fn push(&mut self, kind: Kind) {
         let content = take(&mut self.content);
-        let line = content.view().marks.first().unwrap_or(&self.mark).line;
+        let line = content.trimmed().marks.first().unwrap_or(&self.mark).line;
         self.blocks.push(Block {
             line,
             kind,

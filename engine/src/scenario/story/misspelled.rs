@@ -1,6 +1,6 @@
 //! Finds misspelled challenge fields. Read as prose, they would drop a limit or reveal a hint.
 
-use super::fields::{CHALLENGE_FIELDS, Name, RawField, is_valid_term};
+use super::fields::{CHALLENGE_FIELDS, Name, RawField, is_valid_field};
 use super::problems::Problems;
 use crate::scenario::problem::excerpt_for_error;
 
@@ -36,14 +36,14 @@ impl Misspelled {
         let labelled = labelled.min_by_key(|(label, _)| label.len());
         let (label, value) = labelled.unwrap_or((text, ""));
         if let Some(field) = resembled_field(label) {
-            let is_text = Name::Challenge(field).is_hidden();
-            return Some(found(field, is_text || is_valid_term(field, value)));
+            let is_text = Name::Challenge(field).is_spoiler();
+            return Some(found(field, is_text || is_valid_field(field, value)));
         }
         if labelled.is_none() {
             let mut spaces = text.match_indices(' ').take(LABEL_WORDS_MAX);
             return spaces.find_map(|(at, _)| {
                 let field = resembled_field(&text[..at])?;
-                is_valid_term(field, &text[at..]).then(|| found(field, true))
+                is_valid_field(field, &text[at..]).then(|| found(field, true))
             });
         }
         if Name::parse(label).is_some() || label.split_whitespace().count() > LABEL_WORDS_MAX {
@@ -57,7 +57,7 @@ impl Misspelled {
         let has_unit = value.contains(char::is_alphabetic) && !value.contains("min");
         let field = ["tools", "goal", "budget", "time limit"]
             .into_iter()
-            .find(|field| (has_unit || is_limit) && is_valid_term(field, value))?;
+            .find(|field| (has_unit || is_limit) && is_valid_field(field, value))?;
         let is_hold = field == "time limit" && label.contains("hold");
         Some(found(if is_hold { "hold" } else { field }, false))
     }

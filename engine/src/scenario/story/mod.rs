@@ -28,7 +28,7 @@ use crate::error::InputError;
 use crate::vsr::mutation::Mutation;
 pub use card::{ActionButton, Answer, CARD_WORDS_MAX, Card, Formatted, Span};
 pub use fields::{Field, STORY_FIELDS};
-use fields::{Name, RawField, is_valid_term};
+use fields::{Name, RawField, is_valid_field};
 pub use problems::StoryProblem;
 use problems::{LineIndex, Problems};
 use reader::Reader;
@@ -100,9 +100,9 @@ impl ParsedStory {
             problems.clone(),
         );
         reader.misspelled.append(&mut front.misspelled);
-        let is_challenge = states_challenge(&reader);
-        let first_term = terms(&reader)
-            .find_map(|(line, name, value)| is_valid_term(name, &value).then_some(line));
+        let is_challenge = defines_challenge(&reader);
+        let first_term = challenge_fields(&reader)
+            .find_map(|(line, name, value)| is_valid_field(name, &value).then_some(line));
         if !is_challenge {
             // In an ordinary story, "Goal:" and "Hint:" are prose, not fields.
             front
@@ -111,7 +111,7 @@ impl ParsedStory {
             reader = Reader::read(&blocks, false, front.fields, problems.clone());
         }
         let title = heading.map_or(front.title, |heading| {
-            reader.format(0, heading.content.view())
+            reader.format(0, heading.content.trimmed())
         });
         if title.is_empty() || (reader.cards.is_empty() && !is_challenge) {
             if let Some(line) = first_term.filter(|_| !title.is_empty()) {
@@ -244,7 +244,7 @@ impl ParsedStory {
         match field.name {
             Name::Topic if !self.shelf.is_empty() => {}
             Name::Topic | Name::Shelf => self.shelf = joined,
-            Name::Level => self.level = self.level.or(values::level(&joined)),
+            Name::Level => self.level = self.level.or(values::parse_level(&joined)),
             Name::Tags => {
                 let list = joined.replace(" #", ",");
                 let list = if joined.starts_with('#') {
@@ -302,12 +302,13 @@ impl ParsedStory {
 
 /// Whether the story defines a challenge. Prose may also start with "Goal:" or "Tools:", so below
 /// the header such a line counts only if its value is valid.
-fn states_challenge(reader: &Reader) -> bool {
+fn defines_challenge(reader: &Reader) -> bool {
     let header_end = reader.cards.first().map_or(u32::MAX, |card| card.line);
-    let in_header = terms(reader).filter(|&(line, ..)| line < header_end);
+    let in_header = challenge_fields(reader).filter(|&(line, ..)| line < header_end);
     let in_header: Vec<_> = in_header.map(|(_, name, value)| (name, value)).collect();
     let is_valid = |wanted| {
-        terms(reader).any(|(_, name, value)| name == wanted && is_valid_term(name, &value))
+        challenge_fields(reader)
+            .any(|(_, name, value)| name == wanted && is_valid_field(name, &value))
     };
     let is_meant = |wanted| {
         let mut lines = reader.misspelled.iter();
@@ -322,7 +323,7 @@ fn states_challenge(reader: &Reader) -> bool {
 }
 
 /// The line, name and value of each challenge field.
-fn terms(reader: &Reader) -> impl Iterator<Item = (u32, &'static str, String)> {
+fn challenge_fields(reader: &Reader) -> impl Iterator<Item = (u32, &'static str, String)> {
     reader.fields.iter().filter_map(|field| match field.name {
         Name::Challenge(name) => Some((field.line, name, field.values.join(", "))),
         _ => None,

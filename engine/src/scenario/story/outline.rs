@@ -33,14 +33,14 @@ pub(super) fn take_title(blocks: &mut Vec<Block>, front_matter_title: &str) -> O
 pub(super) fn with_challenge_fields(blocks: &[Block]) -> Vec<Block> {
     let mut result = blocks.to_vec();
     for (index, block) in blocks.iter().enumerate() {
-        let Some(depth) = level(&result[index]) else {
+        let Some(depth) = heading_level(&result[index]) else {
             continue;
         };
-        let text = block.content.view();
+        let text = block.content.trimmed();
         let above_value = || {
             Some((
                 Name::parse(text.text)?,
-                blocks.get(index + 1)?.content.view(),
+                blocks.get(index + 1)?.content.trimmed(),
             ))
         };
         let Some((name @ Name::Challenge(_), value)) =
@@ -50,16 +50,18 @@ pub(super) fn with_challenge_fields(blocks: &[Block]) -> Vec<Block> {
         };
         let below = blocks[index + 1..].iter();
         let length = below
-            .take_while(|block| name.is_hidden() && level(block).is_none_or(|level| level > depth))
+            .take_while(|block| {
+                name.is_spoiler() && heading_level(block).is_none_or(|level| level > depth)
+            })
             .count();
         let section = index..=index + length;
         let has_setup = blocks[section.clone()]
             .windows(2)
-            .any(|pair| is_setup(pair[1].content.view(), pair[0].content.view().text));
-        if name.is_plausible_value(value) || (name.is_hidden() && !has_setup) {
+            .any(|pair| is_setup(pair[1].content.trimmed(), pair[0].content.trimmed().text));
+        if name.is_plausible_value(value) || (name.is_spoiler() && !has_setup) {
             for block in result[section]
                 .iter_mut()
-                .filter(|block| level(block).is_some())
+                .filter(|block| heading_level(block).is_some())
             {
                 block.kind = Kind::Paragraph;
             }
@@ -68,7 +70,7 @@ pub(super) fn with_challenge_fields(blocks: &[Block]) -> Vec<Block> {
     result
 }
 
-pub(super) fn level(block: &Block) -> Option<usize> {
+pub(super) fn heading_level(block: &Block) -> Option<usize> {
     match block.kind {
         Kind::Heading { level, .. } => Some(level),
         _ => None,
@@ -77,9 +79,9 @@ pub(super) fn level(block: &Block) -> Option<usize> {
 
 /// Whether a heading is really a field, as in `## Settings` above the settings or `## Rules: M08`.
 fn is_field_heading(block: &Block, next: &Block, has_others: bool) -> bool {
-    let text = block.content.view();
-    let above_value = || Some((Name::parse(text.text)?, next.content.view()));
-    level(block) > Some(1)
+    let text = block.content.trimmed();
+    let above_value = || Some((Name::parse(text.text)?, next.content.trimmed()));
+    heading_level(block) > Some(1)
         && match above_value().or_else(|| split_field_name(text)) {
             Some((Name::Settings, value)) => {
                 Name::Settings.is_plausible_value(value) || matches!(next.kind, Kind::Table(_))
@@ -101,12 +103,12 @@ fn is_paragraph_above_separator(block: &Block, next: Option<&Block>, uses_hashes
     else {
         return false;
     };
-    let text = block.content.view();
+    let text = block.content.trimmed();
     let has_field = text
         .lines()
         .filter_map(split_field_name)
         .any(|(name, value)| name.is_plausible_value(value));
-    let is_empty_card = next.is_none_or(|next| level(next).is_some());
+    let is_empty_card = next.is_none_or(|next| heading_level(next).is_some());
     let is_sentence = text.text.ends_with(['.', '。']);
     has_field
         || (uses_hashes && underline != text.text.chars().count() && (is_empty_card || is_sentence))
@@ -116,7 +118,7 @@ fn title_index(blocks: &[Block], front_matter_title: &str) -> Option<usize> {
     let headings = blocks
         .iter()
         .enumerate()
-        .filter_map(|(index, block)| Some((index, level(block)?)));
+        .filter_map(|(index, block)| Some((index, heading_level(block)?)));
     let headings: Vec<_> = headings.collect();
     let (&(first, first_level), others) = headings.split_first()?;
     let is_outermost = !others.is_empty() && others.iter().all(|&(_, level)| level > first_level);
@@ -127,6 +129,6 @@ fn title_index(blocks: &[Block], front_matter_title: &str) -> Option<usize> {
             .or(is_outermost.then_some(first));
     }
     // If front matter has the title, `#` may mark a section instead, as is usual with Pandoc.
-    let repeats_title = blocks[first].content.view().text == front_matter_title;
+    let repeats_title = blocks[first].content.trimmed().text == front_matter_title;
     (first_level == 1 && (repeats_title || is_outermost)).then_some(first)
 }

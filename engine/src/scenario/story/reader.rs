@@ -9,7 +9,7 @@ use super::fields::{self, Name, Part, RawField, Region, Scope};
 use super::inline::{Inline, InlineBuf};
 use super::markdown::{Block, Kind};
 use super::misspelled::Misspelled;
-use super::outline::level;
+use super::outline::heading_level;
 use super::problems::Problems;
 use super::values::{is_url_key, starts_with_setting};
 use crate::scenario::script::StoryAction;
@@ -56,21 +56,23 @@ impl Reader {
             is_challenge,
             ..Self::default()
         };
-        let mut sections = blocks.chunk_by(|_, next| level(next).is_none()).peekable();
+        let mut sections = blocks
+            .chunk_by(|_, next| heading_level(next).is_none())
+            .peekable();
         while let Some(blocks) = sections.next() {
             reader.section = Section {
                 first_action: reader.actions.len(),
                 has_code_block: blocks.iter().any(|block| matches!(block.kind, Kind::Code)),
                 ..Section::default()
             };
-            if level(&blocks[0]).is_some() {
+            if heading_level(&blocks[0]).is_some() {
                 reader.read_card(&blocks[0], &blocks[1..], sections.peek().is_none());
             } else {
                 reader.read_blocks(blocks, reader.scope(Region::Header));
             }
         }
         for field in &mut reader.fields {
-            if field.name.is_hidden() {
+            if field.name.is_spoiler() {
                 field.values.retain(|value| !value.is_empty());
             }
         }
@@ -93,16 +95,16 @@ impl Reader {
     }
 
     fn read_card(&mut self, heading: &Block, blocks: &[Block], is_last: bool) {
-        let title = self.format(self.cards.len() + 1, heading.content.view());
+        let title = self.format(self.cards.len() + 1, heading.content.trimmed());
         self.cards.push(Card {
             line: heading.line,
             title,
             ..Card::default()
         });
-        self.find_misspelled(heading.content.view());
+        self.find_misspelled(heading.content.trimmed());
         let scope = self.scope(Region::Card);
         let starts_footer = |block: &Block| {
-            let field = fields::split_field_name(block.content.view());
+            let field = fields::split_field_name(block.content.trimmed());
             matches!(block.kind, Kind::Rule)
                 || field.is_some_and(|(name, value)| scope.allows(name, value))
         };
@@ -149,7 +151,7 @@ impl Reader {
     fn read_blocks(&mut self, mut blocks: &[Block], scope: Scope) {
         while let Some((block, rest)) = blocks.split_first() {
             blocks = rest;
-            let content = block.content.view();
+            let content = block.content.trimmed();
             match &block.kind {
                 Kind::Rule | Kind::Heading { .. } => self.section.hidden = None,
                 Kind::Table(rows) => self.read_table(rows, scope),
@@ -175,13 +177,13 @@ impl Reader {
     }
 
     fn read_paragraph(&mut self, block: &Block, next: Option<&Block>, scope: Scope) {
-        let content = block.content.view();
+        let content = block.content.trimmed();
         self.find_misspelled(content);
         if let (Some(name), Some(next)) = (Name::parse(content.text), next) {
-            let value = strip_definition_colon(next.content.view());
+            let value = strip_definition_colon(next.content.trimmed());
             let is_table = name == Name::Settings && matches!(next.kind, Kind::Table(_));
             if is_table
-                || ((name.is_hidden() || name.is_plausible_value(value))
+                || ((name.is_spoiler() || name.is_plausible_value(value))
                     && scope.allows(name, value))
             {
                 return self.add_field(block.line, name, content.tail(""));
@@ -208,7 +210,7 @@ impl Reader {
         };
         let name = field.name;
         for block in blocks {
-            let value = strip_definition_colon(block.content.view());
+            let value = strip_definition_colon(block.content.trimmed());
             let is_value = match block.kind {
                 Kind::Item { .. } => true,
                 Kind::Code => field.values.is_empty(),
@@ -236,7 +238,7 @@ impl Reader {
     /// Reads story fields from a table's rows or columns. Other rows are treated as prose.
     fn read_table(&mut self, rows: &[Vec<InlineBuf>], scope: Scope) {
         let name_of = |label: &InlineBuf, value: &InlineBuf| {
-            Name::parse(label.view().text).filter(|&name| scope.allows(name, value.view()))
+            Name::parse(label.trimmed().text).filter(|&name| scope.allows(name, value.trimmed()))
         };
         if let [labels, values] = rows
             && labels
@@ -257,7 +259,7 @@ impl Reader {
 
     fn read_rows(&mut self, rows: &[Vec<InlineBuf>], scope: Scope) {
         let field_of = |row: &[InlineBuf]| {
-            let (label, value) = (row.first()?.view(), row.get(1)?.view());
+            let (label, value) = (row.first()?.trimmed(), row.get(1)?.trimmed());
             let (name, value) = if scope.region != Region::Card && is_url_key(label.text) {
                 (Name::Settings, format!("{}={}", label.text, value.text))
             } else {
@@ -277,20 +279,20 @@ impl Reader {
                 index == 0 && field.name == Name::Settings && !starts_with_setting(&field.values[0])
             };
             let mut text = InlineBuf::default();
-            for cell in row.iter().map(InlineBuf::view) {
+            for cell in row.iter().map(InlineBuf::trimmed) {
                 if !cell.text.is_empty() {
                     text.append(" | ", cell);
                 }
             }
             if field_of(row).is_none() && (index > 0 || !has_fields) {
-                self.find_misspelled(text.view());
+                self.find_misspelled(text.trimmed());
             }
             match (
                 field_of(row).filter(|field| !is_column_title(field)),
                 self.fields[first_field..].last_mut(),
             ) {
-                (Some(field), _) if field.name.is_hidden() => {
-                    self.start_hidden(field.line, field.name, row[1].view());
+                (Some(field), _) if field.name.is_spoiler() => {
+                    self.start_hidden(field.line, field.name, row[1].trimmed());
                 }
                 (Some(field), Some(last)) if last.name == field.name => {
                     last.values.extend(field.values)
@@ -298,8 +300,8 @@ impl Reader {
                 (Some(field), _) => self.fields.push(field),
                 (None, _) if index == 0 && has_fields => {}
                 (None, _) => {
-                    if has_fields || !self.continue_hidden(&Kind::Paragraph, text.view()) {
-                        self.read_prose(text.view(), None);
+                    if has_fields || !self.continue_hidden(&Kind::Paragraph, text.trimmed()) {
+                        self.read_prose(text.trimmed(), None);
                     }
                 }
             }
@@ -311,7 +313,7 @@ impl Reader {
 
     fn add_field(&mut self, line: u32, name: Name, value: Inline<'_>) {
         self.fields.pop_if(|field| field.values.is_empty());
-        if name.is_hidden() {
+        if name.is_spoiler() {
             return self.start_hidden(line, name, value);
         }
         self.section.hidden = None;
@@ -332,7 +334,7 @@ impl Reader {
                 "a closing ``` above it, and no indentation",
             );
         }
-        for word in actions::words(&text.with_links(|_| false)) {
+        for word in actions::split_actions(&text.with_links(|_| false)) {
             if self.problems.is_full() {
                 return;
             }
@@ -354,7 +356,7 @@ impl Reader {
         {
             self.formatted.push(Formatted { card, spans });
         }
-        text.plain()
+        text.to_single_line()
     }
 }
 

@@ -139,7 +139,7 @@ fn is_rule_code(word: &str) -> bool {
         .is_some_and(|number| number.starts_with(char::is_numeric))
 }
 
-pub(super) fn level(text: &str) -> Option<&'static str> {
+pub(super) fn parse_level(text: &str) -> Option<&'static str> {
     let text = text.trim_matches(|c: char| !c.is_alphanumeric());
     ["beginner", "intermediate", "advanced"]
         .into_iter()

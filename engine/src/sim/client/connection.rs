@@ -211,7 +211,7 @@ impl Connection {
             self.target = replica;
         }
         self.request = RequestNumber(self.request.0 + 1);
-        self.start(now, session, Operation::Machine, body, out);
+        self.start_request(now, session, Operation::Machine, body, out);
         Ok(())
     }
 
@@ -315,10 +315,10 @@ impl Connection {
     }
 
     fn register(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
-        self.start(now, Op(0), Operation::Register, Rc::from([]), out);
+        self.start_request(now, Op(0), Operation::Register, Rc::from([]), out);
     }
 
-    fn start(
+    fn start_request(
         &mut self,
         now: Tick,
         session: Op,

@@ -44,7 +44,7 @@ impl ActiveFaults for Cluster {
     fn proven_stall(&self, group: GroupId, core: &[ReplicaId]) -> Option<String> {
         let disks: Vec<DurableState> = core
             .iter()
-            .filter_map(|&replica| self.storage(replica, group).facts())
+            .filter_map(|&replica| self.storage(replica, group).durable_state())
             .collect();
         let count = self.run.cluster.replicas;
         // The checkers hold the record's borrow, so finding the loss's cause is left to quiesce.

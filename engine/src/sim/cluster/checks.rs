@@ -80,7 +80,8 @@ impl Cluster {
         let update = |group: &GroupHandle<SimBus>| {
             let mut group = group.group().borrow_mut();
             if !group.take_changed() && member.up {
-                return assign(&mut member.up, &node.up) | assign(&mut member.paused, &node.paused);
+                return set_if_changed(&mut member.up, &node.up)
+                    | set_if_changed(&mut member.paused, &node.paused);
             }
             let mut now = running_member(member.replica, &group);
             (now.up, now.paused) = (node.up, node.paused);
@@ -88,7 +89,7 @@ impl Cluster {
                 (now.inbox, now.inbox_high) = (member.inbox, member.inbox_high);
                 (now.between, now.between_high) = (member.between, member.between_high);
             }
-            assign(member, &now)
+            set_if_changed(member, &now)
         };
         let Some(mut has_changed) = node.host.with_group(id, update) else {
             let durable = node.durable.get(&id).copied().unwrap_or_default();
@@ -99,19 +100,19 @@ impl Cluster {
                 checkpoint: durable.checkpoint,
                 ..MemberView::down(member.replica, id)
             };
-            return assign(member, &now);
+            return set_if_changed(member, &now);
         };
         if member.up && id == GROUP_METADATA {
             let depths = node.mesh.take_queue_depths();
             let channel_max = self.run.shards.channel_frames_max as usize;
             // A high-water mark is reported only if it exceeds the limit.
-            let if_over = |high, max| if high > max { count(high) } else { 0 };
+            let if_over = |high, max| if high > max { saturating_u32(high) } else { 0 };
             let inbox_high = if_over(depths.inbox_high, INBOX_FRAMES_MAX);
             let between_high = if_over(depths.between_high, channel_max);
-            has_changed |= assign(&mut member.inbox, &count(depths.inbox))
-                | assign(&mut member.between, &count(depths.between))
-                | assign(&mut member.inbox_high, &inbox_high)
-                | assign(&mut member.between_high, &between_high);
+            has_changed |= set_if_changed(&mut member.inbox, &saturating_u32(depths.inbox))
+                | set_if_changed(&mut member.between, &saturating_u32(depths.between))
+                | set_if_changed(&mut member.inbox_high, &inbox_high)
+                | set_if_changed(&mut member.between_high, &between_high);
         }
         has_changed
     }
@@ -190,15 +191,15 @@ pub(crate) fn running_member(replica: ReplicaId, group: &Group) -> MemberView {
         holes: state.log().held_through() < state.log().head(),
         fetchable: state.lacks_bodies(),
         needs_state: state.needs_snapshot(),
-        writes_pending: count(group.writes_pending()),
-        pipeline: count(state.acks().count()),
-        sessions: count(state.sessions().len()),
+        writes_pending: saturating_u32(group.writes_pending()),
+        pipeline: saturating_u32(state.acks().count()),
+        sessions: saturating_u32(state.sessions().len()),
         ..MemberView::down(replica, state.config().group)
     }
 }
 
 #[inline]
-fn assign<T: Copy + PartialEq>(target: &mut T, value: &T) -> bool {
+fn set_if_changed<T: Copy + PartialEq>(target: &mut T, value: &T) -> bool {
     let differs = target != value;
     if differs {
         *target = *value;
@@ -206,7 +207,7 @@ fn assign<T: Copy + PartialEq>(target: &mut T, value: &T) -> bool {
     differs
 }
 
-fn count(number: usize) -> u32 {
+fn saturating_u32(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
 

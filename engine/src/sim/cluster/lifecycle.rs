@@ -28,7 +28,7 @@ use crate::vsr::{Replica, ReplicaConfig};
 const SUPERVISOR_WAIT_TICKS: u64 = 100;
 
 impl Cluster {
-    fn roster(&self, replica: ReplicaId, group: GroupId) -> ReplicaConfig {
+    fn replica_config(&self, replica: ReplicaId, group: GroupId) -> ReplicaConfig {
         ReplicaConfig {
             replica,
             replica_count: self.run.cluster.replicas,
@@ -51,10 +51,10 @@ impl Cluster {
     /// Formats a replica's disk for every group and starts the replica.
     pub(crate) fn format_and_start(&mut self, replica: ReplicaId) {
         let bus = self.bus(replica);
-        let incarnation = Replica::format(self.roster(replica, GROUP_METADATA)).incarnation;
-        let boot = self.new_process(self.roster(replica, GROUP_METADATA), incarnation);
+        let incarnation = Replica::format(self.replica_config(replica, GROUP_METADATA)).incarnation;
+        let boot = self.new_process(self.replica_config(replica, GROUP_METADATA), incarnation);
         for group in self.groups.clone() {
-            self.format_group(self.roster(replica, group), &bus, &boot);
+            self.format_group(self.replica_config(replica, group), &bus, &boot);
         }
         let node = self.node_mut(replica);
         node.up = true;
@@ -239,7 +239,7 @@ impl Cluster {
         node.incarnation = incarnation;
         let config = ReplicaConfig {
             replica_count,
-            ..self.roster(replica, GROUP_METADATA)
+            ..self.replica_config(replica, GROUP_METADATA)
         };
         let boot = self.new_process(config, incarnation);
         self.world.push(EventKind::Restarted {

@@ -103,7 +103,7 @@ impl Cluster {
         if run.workload.shell {
             auditors = auditors.with_logins(&Rc::from(ROOT_PASSWORD));
         }
-        let oracles = Oracles::new(oracle_roster(&run)).with_mutations(run.mutations);
+        let oracles = Oracles::new(oracle_config(&run)).with_mutations(run.mutations);
         let mut record = Record::new(recorder, oracles, auditors);
         // Runs with different seeds must have different hashes, even if their events are the same.
         record.fold(run.seed);
@@ -230,7 +230,7 @@ fn genesis_of(run: &Run) -> Genesis {
 }
 
 /// The cluster size and queue limits that the invariant checkers enforce.
-pub(super) fn oracle_roster(run: &Run) -> ClusterConfig {
+pub(super) fn oracle_config(run: &Run) -> ClusterConfig {
     let count = run.cluster.replicas;
     ClusterConfig {
         replica_count: count,

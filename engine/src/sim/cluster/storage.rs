@@ -179,7 +179,7 @@ impl Storage<'_> {
 
     /// The log that the replica could contribute to a view change, used to prove that a stall is
     /// unavoidable. It includes entries that are lost on disk but still in memory.
-    pub(crate) fn facts(self) -> Option<DurableState> {
+    pub(crate) fn durable_state(self) -> Option<DurableState> {
         let superblock = self.superblock()?;
         let prepares = self.prepares();
         let own_head = prepares
@@ -199,7 +199,7 @@ impl Storage<'_> {
             let index = prepares.binary_search_by_key(&op, |prepare| prepare.header.op);
             let held = index.ok().map(|index| Rc::clone(&prepares[index]));
             let held = held.or_else(|| self.rewritable_prepare(op));
-            self.slot_fact(&superblock, op, held.as_deref())
+            self.durable_slot(&superblock, op, held.as_deref())
         });
         let running = self.node.group(self.group);
         Some(DurableState {
@@ -225,7 +225,7 @@ impl Storage<'_> {
     }
 
     /// Classifies the WAL slot of `op`. `held` is its prepare, if that is readable.
-    fn slot_fact(self, superblock: &Superblock, op: Op, held: Option<&Prepare>) -> DurableSlot {
+    fn durable_slot(self, superblock: &Superblock, op: Op, held: Option<&Prepare>) -> DurableSlot {
         let mut suffix = superblock.suffix.iter().map(Rc::as_ref);
         let own = held
             .map(|prepare| prepare.header.as_ref())

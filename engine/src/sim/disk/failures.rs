@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use crate::shard::bus::DiskFull;
 use crate::sim::disk::faults::CrashLoss;
-use crate::sim::disk::{Disk, Operation, SyncState, count};
+use crate::sim::disk::{Disk, Operation, SyncState, saturating_u32};
 
 /// Pending and past I/O errors.
 #[derive(Debug, Default)]
@@ -100,7 +100,7 @@ impl<B: Clone> Disk<B> {
         }
         state.failures.reset_for_new_process();
         let left = std::mem::take(&mut state.volatile);
-        let writes_lost = count(interrupted + left.len());
+        let writes_lost = saturating_u32(interrupted + left.len());
         let unkept = left
             .into_iter()
             .filter(|entry| entry.sync_state == SyncState::FalselySynced)

@@ -4,7 +4,7 @@
 use crate::collections::sort_by;
 use crate::prng::{Draw, Purpose, Rng};
 use crate::sim::disk::sparse::SparseArray;
-use crate::sim::disk::{Block, Disk, Operation, State, Stored, SyncState, count};
+use crate::sim::disk::{Block, Disk, Operation, State, Stored, SyncState, saturating_u32};
 
 // Names of earlier releases.
 #[doc(hidden)]
@@ -205,7 +205,7 @@ impl<B: Clone> Disk<B> {
         });
         let mut exposed: Vec<(u64, u64)> = in_flight.collect();
         let mut unkept = Vec::new();
-        let mut writes_lost = count(exposed.len());
+        let mut writes_lost = saturating_u32(exposed.len());
         for entry in cached {
             writes_lost += 1;
             match entry.sync_state {

@@ -261,7 +261,7 @@ impl<B: Clone> Disk<B> {
             } => {
                 let sectors = addresses.iter().map(|&address| state.sector(address));
                 let sectors: Vec<Sector<B>> = sectors.collect();
-                let count = count(sectors.len());
+                let count = saturating_u32(sectors.len());
                 resolver.resolve(Ok(sectors));
                 CompletionKind::Read { blocks: count }
             }
@@ -438,7 +438,7 @@ impl<B: Clone> State<B> {
     }
 }
 
-pub(super) fn count(number: usize) -> u32 {
+pub(super) fn saturating_u32(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
 

@@ -20,7 +20,7 @@ pub(super) fn allows_random_fault(cluster: &Cluster, action: Action) -> bool {
     let Some(group) = cluster.target_group(action) else {
         return false;
     };
-    if damage::refusal(cluster, action.verb, group).is_some() {
+    if damage::reason_to_skip(cluster, action.verb, group).is_some() {
         return false;
     }
     !cluster.run.faults.disk.atlas || is_survivable(cluster, action)

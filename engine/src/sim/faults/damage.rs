@@ -13,7 +13,7 @@ use crate::sim::cluster::storage::{BlockState, Storage};
 
 /// Returns the reason why a disk fault cannot be applied now, or `None` if it can or the verb is
 /// not a disk fault.
-pub(crate) fn refusal(cluster: &Cluster, verb: Verb, group: GroupId) -> Option<String> {
+pub(crate) fn reason_to_skip(cluster: &Cluster, verb: Verb, group: GroupId) -> Option<String> {
     let storage = |replica| cluster.storage(replica, group);
     match verb {
         Verb::Corrupt(replica, op, part) => corrupt_refusal(storage(replica), op, part),
@@ -84,7 +84,7 @@ fn misdirect_refusal(storage: Storage, op: Op, to: Op) -> Option<String> {
     shared.then(|| format!("ops {op} and {to} use the same WAL slot"))
 }
 
-/// Applies a disk fault that [`refusal`] has accepted.
+/// Applies a disk fault that [`reason_to_skip`] has accepted.
 pub(crate) fn apply(cluster: &Cluster, verb: Verb, group: GroupId) {
     let (Verb::Corrupt(replica, ..)
     | Verb::Punch(replica, _)

@@ -83,7 +83,7 @@ impl NemesisOptions {
     /// tick `now`. That is the common case, and it saves gathering each replica's full state. `up`
     /// says which replicas are running, in id order.
     pub fn may_decide(&self, seed: u64, now: u64, up: impl Iterator<Item = bool>) -> bool {
-        let throw = TickTrials::of(seed, Purpose::Crash, now);
+        let throw = TickTrials::new(seed, Purpose::Crash, now);
         let of_cluster = [
             (ClusterDraw::Restart, self.cluster.restart_per_million),
             (ClusterDraw::Crash, self.cluster.crash_per_million),

@@ -87,7 +87,7 @@ pub(super) fn may_draw(cluster: &Cluster, active: &[TemporaryFaults]) -> bool {
     let mut end_ticks = active.iter().flat_map(TemporaryFaults::end_ticks);
     let has_io_faults = faults.rot_per_million > 0 || faults.misdirect_per_million > 0;
     let is_drawn = |(purpose, per_million): (Purpose, u32)| {
-        let draw = TickTrials::of(cluster.seeds.disk, purpose, cluster.tick.0);
+        let draw = TickTrials::new(cluster.seeds.disk, purpose, cluster.tick.0);
         let mut replicas = 0..u64::from(cluster.run.cluster.replicas);
         per_million > 0 && replicas.any(|replica| draw.fires(replica, per_million))
     };

@@ -12,7 +12,7 @@ use crate::oracle::{ClusterView, Unconverged, check_converged};
 use crate::prng::{Purpose, Rng};
 use crate::scenario::{Setting, Verb};
 use crate::sim::client_pool::ClientPool;
-use crate::sim::cluster::{Cluster, oracle_roster};
+use crate::sim::cluster::{Cluster, oracle_config};
 use crate::sim::faults::healing;
 use crate::sim::faults::injection::FaultInjector;
 use crate::sim::settings;
@@ -144,7 +144,7 @@ impl Quiesce {
             Some(Outcome::Converged)
         } else if is_overdue || self.has_stalled(cluster) {
             let stalls: Vec<_> = self.unconverged(cluster, clients).collect();
-            match stall_proof::prove(cluster, &self.core, &stalls) {
+            match stall_proof::prove_stalls(cluster, &self.core, &stalls) {
                 Ok(None) => Some(Outcome::Converged),
                 // A proof shows that data is gone, not that the faults are to blame.
                 Ok(Some(stall)) if self.must_recover(cluster) => {
@@ -272,7 +272,7 @@ impl Quiesce {
         clients: &ClientPool,
         group: GroupId,
     ) -> Option<Unconverged> {
-        let roster = oracle_roster(&cluster.run);
+        let roster = oracle_config(&cluster.run);
         if let Err(why) = check_converged(&cluster.view(), group, &self.core, &roster) {
             return Some(why);
         }

@@ -14,7 +14,7 @@ use crate::vsr::message::MessageKind;
 
 /// Proves every group's stall, or returns the first group without a proof. The cause in the result
 /// is that of the first group.
-pub(super) fn prove(
+pub(super) fn prove_stalls(
     cluster: &Cluster,
     core: &[ReplicaId],
     stalls: &[(GroupId, Unconverged)],
@@ -39,7 +39,9 @@ fn prove_group(
 ) -> Result<ExpectedStall, String> {
     let storages = || core.iter().map(|&replica| cluster.storage(replica, group));
     let (wiped, voters) = split_wiped(cluster, core, group);
-    let disks = voters.iter().map(|&it| cluster.storage(it, group).facts());
+    let disks = voters
+        .iter()
+        .map(|&it| cluster.storage(it, group).durable_state());
     let disks: Vec<DurableState> = disks.flatten().collect();
     let count = cluster.run.cluster.replicas;
     // The first topic partition is the default, and is left unnamed.

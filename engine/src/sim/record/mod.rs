@@ -136,7 +136,7 @@ impl Record {
         self.count(&kind);
         self.fold_event(&kind);
         self.tracker.observe(&kind);
-        let event = self.recorder.stamp(kind);
+        let event = self.recorder.number_event(kind);
         let number = event.number;
         self.last_event = number;
         self.oracles.observe(&event);
@@ -155,7 +155,7 @@ impl Record {
         while let Some(violation) = self.oracles.violations().get(self.violations_recorded) {
             let event = self
                 .recorder
-                .stamp(EventKind::Violated(Box::new(violation.to_event())));
+                .number_event(EventKind::Violated(Box::new(violation.to_event())));
             self.violations_recorded += 1;
             self.recorder.keep(event);
         }

@@ -113,7 +113,7 @@ impl RequestTracker {
         self.views.truncate(VIEWS_KEPT);
         self.views.push_front(start);
         for request in &mut self.requests {
-            request.check(&self.views);
+            request.update_outcome(&self.views);
         }
     }
 
@@ -146,7 +146,7 @@ impl RequestTracker {
                 if let Some(request) = oldest(*client, *group).filter(|it| it.is_sent) {
                     request.state = RequestState::Acknowledged;
                     request.reply = Some((Rc::clone(reply), *view));
-                    request.check(&self.views);
+                    request.update_outcome(&self.views);
                 }
             }
             EventKind::SessionLost { client, group } => {
@@ -172,7 +172,7 @@ impl RequestTracker {
 impl TrackedRequest {
     /// Marks an acknowledged request as kept or lost, according to the highest later view whose
     /// initial log covers its op.
-    fn check(&mut self, views: &VecDeque<ViewStart>) {
+    fn update_outcome(&mut self, views: &VecDeque<ViewStart>) {
         let Some((reply, view)) = &self.reply else {
             return;
         };

@@ -242,7 +242,7 @@ impl Timers {
         top.map_or(u64::MAX, |timer| timer.deadline_micros)
     }
 
-    fn sweep(&mut self) {
+    fn purge_cancelled(&mut self) {
         if self.cancelled >= SWEEP_MIN && self.cancelled * 2 > self.heap.len() {
             self.heap.retain(|timer| !timer.is_cancelled());
             self.cancelled = 0;
@@ -307,7 +307,7 @@ impl Drop for Sleep {
         self.cell.waker.take();
         let mut timers = self.clock.timers.borrow_mut();
         timers.cancelled += 1;
-        timers.sweep();
+        timers.purge_cancelled();
         self.clock.next_micros.set(timers.next_micros());
     }
 }

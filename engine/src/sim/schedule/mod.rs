@@ -55,21 +55,21 @@ impl Simulator {
 impl Tracer<'_> {
     fn run(mut self) -> Result<Vec<ScheduleEntry>, Livelock> {
         self.capture(TickPhase::Start, None, 0);
-        self.finish(Phase::BetweenTicks)?;
-        self.finish(Phase::InjectFaults)?;
+        self.finish_phase(Phase::BetweenTicks)?;
+        self.finish_phase(Phase::InjectFaults)?;
         self.capture(TickPhase::Faults, None, 0);
-        self.finish(Phase::AdvanceTime)?;
+        self.finish_phase(Phase::AdvanceTime)?;
         self.capture(TickPhase::Time, None, 0);
-        self.round(Phase::RunTasksAfterTime, TickPhase::FirstRound)?;
-        self.finish(Phase::DeliverPackets)?;
+        self.trace_round(Phase::RunTasksAfterTime, TickPhase::FirstRound)?;
+        self.finish_phase(Phase::DeliverPackets)?;
         self.capture(TickPhase::Deliver, None, 0);
-        self.round(Phase::RunTasksAfterDelivery, TickPhase::SecondRound)?;
-        self.finish(Phase::DrainOutboxes)?;
+        self.trace_round(Phase::RunTasksAfterDelivery, TickPhase::SecondRound)?;
+        self.finish_phase(Phase::DrainOutboxes)?;
         self.capture(TickPhase::Drain, None, 0);
         Ok(self.moments)
     }
 
-    fn finish(&mut self, phase: Phase) -> Result<(), Livelock> {
+    fn finish_phase(&mut self, phase: Phase) -> Result<(), Livelock> {
         while self.simulator.phase == phase {
             self.simulator.run_phase(u64::MAX)?;
         }
@@ -80,7 +80,7 @@ impl Tracer<'_> {
         self.simulator.cluster.world.executor.polls() - self.polls_before
     }
 
-    fn round(&mut self, phase: Phase, shown_as: TickPhase) -> Result<(), Livelock> {
+    fn trace_round(&mut self, phase: Phase, shown_as: TickPhase) -> Result<(), Livelock> {
         if self.simulator.phase != phase {
             return Ok(());
         }
@@ -89,7 +89,7 @@ impl Tracer<'_> {
             self.capture(shown_as, Some(poll), 0);
         }
         let traced = self.polls();
-        self.finish(phase)?;
+        self.finish_phase(phase)?;
         if self.polls() > traced {
             self.capture(shown_as, None, self.polls() - traced);
         }

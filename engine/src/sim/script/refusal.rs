@@ -34,11 +34,13 @@ pub(crate) fn validate(
         Verb::Pause(r) if !cluster.node(r).up => Some(format!("R{r} is down")),
         Verb::Pause(r) if cluster.node(r).paused => Some(format!("R{r} is already paused")),
         Verb::Resume(r) if !cluster.node(r).paused => Some(format!("R{r} is not paused")),
-        Verb::Write(client, _) | Verb::Read(client, _) => clients.refusal(client, group),
+        Verb::Write(client, _) | Verb::Read(client, _) => clients.refusal_reason(client, group),
         Verb::Send(..) | Verb::ReadBack(_) if group == GROUP_METADATA => {
             Some("the metadata group stores no messages; choose a topic partition".into())
         }
-        Verb::Create(client) | Verb::Delete(client) => clients.refusal(client, GROUP_METADATA),
+        Verb::Create(client) | Verb::Delete(client) => {
+            clients.refusal_reason(client, GROUP_METADATA)
+        }
         Verb::Mutate(mutation, on) if cluster.run.mutations.contains(mutation) == on => {
             let state = if on { "on" } else { "off" };
             Some(format!("mutation {} is already {state}", mutation.name()))
@@ -51,7 +53,7 @@ pub(crate) fn validate(
             (!holds).then(|| format!("{awaited} is not true"))
         }
         Verb::Never(condition, on) => story.refusal_to_forbid(&observer, awaited(condition), on),
-        _ => damage::refusal(cluster, action.verb, group),
+        _ => damage::reason_to_skip(cluster, action.verb, group),
     };
     refusal.map_or(Ok(group), Err)
 }

@@ -86,14 +86,14 @@ impl StoryRunner {
             (true, true) => Some(format!("{condition} is already forbidden")),
             (false, false) => Some(format!("{condition} is not forbidden")),
             (true, false) => condition
-                .holds(observer, &Baseline::of(observer))
+                .holds(observer, &Baseline::capture(observer))
                 .then(|| format!("{condition} is already true")),
             (false, true) => None,
         }
     }
 
     pub(super) fn forbid(&mut self, observer: &Observer, condition: GroupCondition, on: bool) {
-        let baseline = Baseline::of(observer);
+        let baseline = Baseline::capture(observer);
         let (since, forbidden) = (observer.cluster.tick, &mut self.forbidden);
         if on {
             forbidden.push(Forbidden {
@@ -146,7 +146,7 @@ impl StoryRunner {
         self.next += 1;
         self.since = observer.cluster.tick;
         self.wait = None;
-        self.baseline = Baseline::of(observer);
+        self.baseline = Baseline::capture(observer);
     }
 
     fn readiness(&mut self, observer: &Observer, action: &StoryAction) -> Readiness {

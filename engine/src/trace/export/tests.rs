@@ -77,7 +77,7 @@ fn short_run() -> Recorder {
     recorder
 }
 
-fn check(found: &[String], expected: &Expect) {
+fn assert_lines(found: &[String], expected: &Expect) {
     expected.assert_eq(&(found.join("\n") + "\n"));
 }
 
@@ -92,7 +92,7 @@ fn text_export_prints_one_line_per_event() {
         .iter()
         .map(|(_, row)| row.to_string())
         .collect();
-    check(
+    assert_lines(
         &lines,
         &expect![[r#"
             #0       1.1       c0  g0   sent request #3 to R0
@@ -114,7 +114,7 @@ fn json_lines_export_includes_event_fields() {
         .into_iter()
         .map(|(_, row)| serde_json::to_string(&Line::Event(Box::new(row))).unwrap())
         .collect();
-    check(
+    assert_lines(
         &[&lines[1..4], &lines[8..]].concat(),
         &expect![[r#"
             {"line":"event","number":1,"tick":1,"step":1,"class":"packet","big":false,"replica":0,"client":null,"text":"sent to R1: RequestStartView from view 1 (due in 102 ticks)","packet":"0to1.1","fate":null,"from":"0","to":"1","kind":"RequestStartView","cause":0,"view":1,"op":null,"group":1,"by":null,"act":null,"refused":null,"up":null,"commit":null,"waited_ticks":null}
@@ -136,7 +136,7 @@ fn perfetto_has_tracks_slices_and_arrows() {
         .iter()
         .map(|element| serde_json::to_string(element).unwrap())
         .collect();
-    check(
+    assert_lines(
         &lines,
         &expect![[r#"
             {"name":"process_name","ph":"M","ts":0,"pid":1,"tid":0,"args":{"name":"cluster"}}

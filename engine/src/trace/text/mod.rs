@@ -121,7 +121,7 @@ impl<'a> Context<'a> {
     }
 
     /// Finds a packet's send event, and returns its message and the number of the causing event.
-    fn frame(&self, link: (Process, Process), number: u64) -> Option<(&'a Frame, u64)> {
+    fn find_sent(&self, link: (Process, Process), number: u64) -> Option<(&'a Frame, u64)> {
         self.earlier().find_map(|event| {
             let EventKind::Sent {
                 frame,
@@ -215,7 +215,7 @@ pub fn describe(event: &Event, context: &Context) -> Row {
             set_packet_fields(&mut row, (*from, *to), *packet);
             row.kind = Some(*kind);
             row.fate = Some(*fate);
-            let sent = context.frame((*from, *to), *packet);
+            let sent = context.find_sent((*from, *to), *packet);
             if let Some((frame, cause)) = sent {
                 set_frame_fields(&mut row, frame, cause);
             }

@@ -38,7 +38,7 @@ pub(in crate::trace) fn describe_action(action: Action) -> String {
 /// Describes an action briefly, with its group if it names one: `crash R2`.
 #[must_use]
 pub fn action_summary(Action { verb, group }: Action) -> String {
-    in_group(describe_verb(verb), group)
+    append_group(describe_verb(verb), group)
 }
 
 /// Describes an action on one packet by the message in it:
@@ -205,12 +205,12 @@ fn describe_verb(verb: Verb) -> String {
         Verb::Pick(poll, task) => format!("run ready task {task} at poll {poll}"),
         Verb::EndStory => "cancel the rest of the story".to_string(),
         Verb::Settle => "stop faults and wait for convergence".to_string(),
-        Verb::Expect(expected, within) => expectation(expected, within),
+        Verb::Expect(expected, within) => describe_expectation(expected, within),
         Verb::Never(forbidden, true) => {
-            format!("from now on, fail if {}", condition(forbidden))
+            format!("from now on, fail if {}", describe_condition(forbidden))
         }
         Verb::Never(forbidden, false) => {
-            format!("no longer fail if {}", condition(forbidden))
+            format!("no longer fail if {}", describe_condition(forbidden))
         }
     }
 }
@@ -251,8 +251,8 @@ fn describe_skew(skew: Skew) -> String {
     }
 }
 
-fn expectation(expected: Condition, within: Option<u32>) -> String {
-    let expected = condition(expected);
+fn describe_expectation(expected: Condition, within: Option<u32>) -> String {
+    let expected = describe_condition(expected);
     match within {
         None => format!("expect that {expected}"),
         Some(0) => format!("assert that {expected}"),
@@ -263,11 +263,11 @@ fn expectation(expected: Condition, within: Option<u32>) -> String {
 }
 
 pub(crate) fn describe_awaited(awaited: GroupCondition) -> String {
-    let what = condition(awaited.condition);
-    in_group(what, awaited.group)
+    let what = describe_condition(awaited.condition);
+    append_group(what, awaited.group)
 }
 
-fn in_group(what: String, group: Option<GroupName>) -> String {
+fn append_group(what: String, group: Option<GroupName>) -> String {
     match group {
         None => what,
         Some(GroupName::Metadata) => format!("{what} (metadata group)"),
@@ -276,8 +276,8 @@ fn in_group(what: String, group: Option<GroupName>) -> String {
 }
 
 /// Describes a condition as a clause, such as `there is a primary`.
-fn condition(condition: Condition) -> String {
-    let claim = claim(condition.claim);
+fn describe_condition(condition: Condition) -> String {
+    let claim = describe_predicate(condition.claim);
     if condition.is_denied {
         format!("it is not true that {claim}")
     } else {
@@ -285,7 +285,7 @@ fn condition(condition: Condition) -> String {
     }
 }
 
-fn claim(claim: Predicate) -> String {
+fn describe_predicate(claim: Predicate) -> String {
     match claim {
         Predicate::Primary => "there is a primary".to_string(),
         Predicate::NoPrimary => "there is no primary".to_string(),

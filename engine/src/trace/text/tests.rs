@@ -86,7 +86,7 @@ pub(in crate::trace) fn sent(
 }
 
 /// Records the events at tick 100, and compares their class, subject and text with the snapshot.
-pub(in crate::trace) fn check(kinds: Vec<EventKind>, expected: &Expect) {
+pub(in crate::trace) fn assert_rows(kinds: Vec<EventKind>, expected: &Expect) {
     let mut recorder = Recorder::new(Recording::Everything, 1_000);
     recorder.set_position(Tick(100), 0);
     for kind in kinds {
@@ -180,7 +180,7 @@ fn describes_messages() {
             .zip(between)
             .map(|(n, message)| sent(R0, R1, n, message)),
     );
-    check(
+    assert_rows(
         kinds,
         &expect![[r#"
             Packet | client 0 sent to R1: Request for a session (due in 3 ticks)
@@ -237,7 +237,7 @@ fn describes_every_packet_outcome() {
         kind: MessageKind::Reply,
         fate: PacketOutcome::Delivered,
     });
-    check(
+    assert_rows(
         kinds,
         &expect![[r#"
             Packet | 0 sent to R1: PrepareOk for op 7 (due in 3 ticks)
@@ -330,7 +330,7 @@ fn describes_actions_crashes_and_client_events() {
             client: ClientId(0),
         },
     ];
-    check(
+    assert_rows(
         kinds,
         &expect![[r#"
             Fault | you: crash R2

@@ -34,7 +34,7 @@ pub(in crate::vsr) struct PendingAcks {
 impl PendingAcks {
     /// Returns the acks due at the start of a view: every op above the primary's `commit_max`, even
     /// if this replica knows it to be committed.
-    pub(in crate::vsr) fn of(suffix: &[Rc<Header>], commit_max: Op) -> Self {
+    pub(in crate::vsr) fn for_new_view(suffix: &[Rc<Header>], commit_max: Op) -> Self {
         let above = suffix.iter().filter(|header| header.op > commit_max);
         Self {
             entries: above.map(|header| (header.op, header.checksum)).collect(),
@@ -179,7 +179,7 @@ impl Replica {
             op,
             checksum,
             to: primary,
-            backing: self.ack_backing(op),
+            backing: self.ack_durability(op),
         };
         if self.is_primary() {
             if op > self.commit_max {
@@ -197,7 +197,7 @@ impl Replica {
 
     /// Returns where the entry at `op` is actually stored at the time of its ack, for the invariant
     /// checkers.
-    fn ack_backing(&self, op: Op) -> AckDurability {
+    fn ack_durability(&self, op: Op) -> AckDurability {
         if op <= self.checkpoint() {
             AckDurability::Checkpoint
         } else if self.acks_from_memory() {

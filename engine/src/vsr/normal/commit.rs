@@ -25,7 +25,7 @@ impl Replica {
 
     /// Extends the verified part of the hash chain downwards, and drops any entry that contradicts
     /// it.
-    pub(in crate::vsr) fn prove(&mut self, ctx: &mut Context<'_>) {
+    pub(in crate::vsr) fn verify_hash_chain(&mut self, ctx: &mut Context<'_>) {
         let before = self.log.proven_from();
         let dropped = self.log.prove(self.commit_min);
         Self::emit_dropped_entries(dropped, ctx);

@@ -605,7 +605,7 @@ impl Replica {
             repair,
         });
         self.write_prepare(prepare, ctx);
-        self.prove(ctx);
+        self.verify_hash_chain(ctx);
         self.execute(ctx);
         self.finish_view_start(ctx);
         Ok(())

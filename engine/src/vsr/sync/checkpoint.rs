@@ -174,7 +174,7 @@ impl Replica {
             place,
         };
         self.write_superblock(ctx);
-        self.prove(ctx);
+        self.verify_hash_chain(ctx);
         self.execute(ctx);
         self.repair_step(ctx);
         self.finish_view_start(ctx);

@@ -103,7 +103,7 @@ impl Transfer {
     }
 
     /// The download with the most chunks.
-    fn furthest(&self) -> Option<&Download> {
+    fn furthest_download(&self) -> Option<&Download> {
         self.downloads.iter().max_by_key(|download| download.have)
     }
 
@@ -140,7 +140,7 @@ impl Replica {
     /// of chunks.
     #[must_use]
     pub fn transfer_progress(&self) -> Option<(Op, u32, u32)> {
-        let download = self.transfer.furthest()?;
+        let download = self.transfer.furthest_download()?;
         Some((download.target.op(), download.have, download.target.len()))
     }
 
@@ -289,7 +289,10 @@ impl Replica {
 
     /// Asks each peer without an offer for one, preferably of the snapshot that we have most of.
     fn request_missing_offers(&self, wanted: Op, ctx: &mut Context<'_>) {
-        let furthest = self.transfer.furthest().map(|download| &download.target);
+        let furthest = self
+            .transfer
+            .furthest_download()
+            .map(|download| &download.target);
         let pinned = furthest
             .filter(|it| it.op() >= wanted)
             .map(|it| it.checksum);

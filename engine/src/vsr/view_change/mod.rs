@@ -471,7 +471,7 @@ impl Replica {
         self.install_log(&suffix, (head, commit_max), checkpoint, ctx);
         let above = head.0.saturating_sub(self.commit_max.0);
         self.phase.acks = (0..above).map(|_| ReplicaSet::default()).collect();
-        self.phase.pending_acks = PendingAcks::of(&suffix, self.commit_max);
+        self.phase.pending_acks = PendingAcks::for_new_view(&suffix, self.commit_max);
         self.execute(ctx);
         self.persist_log_view(ctx);
     }
@@ -522,7 +522,7 @@ impl Replica {
                 ctx,
             );
         }
-        self.prove(ctx);
+        self.verify_hash_chain(ctx);
         self.repair_from_own_wal(ctx);
     }
 

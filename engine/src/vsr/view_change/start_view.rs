@@ -159,7 +159,7 @@ impl Replica {
             head_before,
             head,
         });
-        self.phase.pending_acks = PendingAcks::of(&start.suffix, start.commit_max);
+        self.phase.pending_acks = PendingAcks::for_new_view(&start.suffix, start.commit_max);
         if own_log_is_longer {
             self.marks.hit(Mark::OwnLogLonger);
             self.keep_own_log(start, ctx);
@@ -214,7 +214,7 @@ impl Replica {
                 self.marks.hit(Mark::LeftoverEntry);
             }
         }
-        self.prove(ctx);
+        self.verify_hash_chain(ctx);
     }
 
     // Relaying.

@@ -159,7 +159,7 @@ impl Auditor {
                 ProtocolEvent::Mutated { .. } => is_local_read(note),
                 _ => false,
             },
-            EventKind::Sent { .. } => Refusal::of(event).is_some(),
+            EventKind::Sent { .. } => Refusal::from_event(event).is_some(),
             EventKind::Ended { .. }
             | EventKind::Acted(_)
             | EventKind::Skipped(_)
@@ -175,7 +175,7 @@ impl Auditor {
         if self.has_lost_ops {
             return;
         }
-        if let Some(refusal) = Refusal::of(event) {
+        if let Some(refusal) = Refusal::from_event(event) {
             return self.check_refusal(refusal);
         }
         match event {

@@ -143,7 +143,7 @@ impl Auditors {
 
     /// Whether an event is an eviction or rejection that the group's auditor checks.
     pub(crate) fn checks_refusal(&self, group: GroupId, event: &EventKind) -> bool {
-        Refusal::of(event).is_some() && self.get(group).is_some_and(|it| !it.is_out_of_sync)
+        Refusal::from_event(event).is_some() && self.get(group).is_some_and(|it| !it.is_out_of_sync)
     }
 
     /// Ends the audit of a group that has lost executed ops in a way that I4 permits.

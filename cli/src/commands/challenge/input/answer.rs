@@ -11,7 +11,7 @@ const BLOCK_TAGS: [&str; 14] = [
 ];
 
 /// Whether the text seems to contain a share URL, valid or not.
-pub(super) fn holds_run(text: &str) -> bool {
+pub(super) fn has_share_url(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     let marks = [
         "#v=",
@@ -26,9 +26,9 @@ pub(super) fn holds_run(text: &str) -> bool {
 }
 
 /// Whether the text seems to contain a share URL with actions, unlike the challenge's own URL.
-pub(super) fn holds_attempt(text: &str) -> bool {
+pub(super) fn has_attempt(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
-    holds_run(&text) && (text.contains("act=") || text.contains("act%"))
+    has_share_url(&text) && (text.contains("act=") || text.contains("act%"))
 }
 
 pub(super) fn find_run(answer: &str) -> Result<Run, InputError> {
@@ -38,7 +38,7 @@ pub(super) fn find_run(answer: &str) -> Result<Run, InputError> {
         Err(error) => error,
     };
     // Allow several URLs if all those with actions are the same run, apart from `at=` and `hash=`.
-    let mut attempts = text.split_whitespace().filter(|word| holds_attempt(word));
+    let mut attempts = text.split_whitespace().filter(|word| has_attempt(word));
     let attempt = |word| find_link(word).map(|found| found.run).ok();
     let first = attempts.next().and_then(attempt);
     let is_only = |first: &Run| {
@@ -84,7 +84,7 @@ pub(super) fn without_markup(markup: &str) -> String {
         } else if BLOCK_TAGS.contains(&name.as_str()) {
             text.push_str(BOUNDARY);
         }
-        for target in tag.split(['"', '\'']).filter(|value| holds_run(value)) {
+        for target in tag.split(['"', '\'']).filter(|value| has_share_url(value)) {
             targets.extend([BOUNDARY, target]);
         }
         text.push_str(after);

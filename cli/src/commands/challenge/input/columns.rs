@@ -30,7 +30,7 @@ pub(super) enum Role {
 }
 
 /// Returns `None` if the cell does not look like a column title.
-pub(super) fn role(cell: &str) -> Option<Role> {
+pub(super) fn column_role(cell: &str) -> Option<Role> {
     const TITLE_BYTES_MAX: usize = 100;
     if cell.len() > TITLE_BYTES_MAX || cell.contains(['@', '=']) {
         return None;

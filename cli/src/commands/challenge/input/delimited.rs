@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use engine::error::InputError;
 
-use super::answer::holds_run;
+use super::answer::has_share_url;
 use super::table::{CELLS_MAX, ROWS_MAX, Row, Table};
 use super::{Source, too_large, too_many};
 
@@ -39,7 +39,7 @@ pub(super) fn read(given: &str, text: &str) -> Result<Option<Table>, InputError>
                 continue;
             }
         };
-        let score = score(&rows).max(usize::from(declared.is_some()));
+        let score = separator_score(&rows).max(usize::from(declared.is_some()));
         if score > best.as_ref().map_or(0, |best| best.0) {
             best = Some((score, separator, rows));
         }
@@ -134,11 +134,11 @@ fn parse(
 }
 
 /// Scores how well a separator split the rows: 0 unless it split most rows that contain a URL.
-fn score(rows: &[Row]) -> usize {
+fn separator_score(rows: &[Row]) -> usize {
     let mut widths = BTreeMap::new();
     let (mut answers, mut split, mut clean) = (0, 0, 0);
     for row in rows {
-        let Some(answer) = row.cells.iter().find(|cell| holds_run(cell)) else {
+        let Some(answer) = row.cells.iter().find(|cell| has_share_url(cell)) else {
             continue;
         };
         *widths.entry(row.cells.len()).or_insert(0) += 1;
@@ -150,7 +150,7 @@ fn score(rows: &[Row]) -> usize {
     let usual = usual.map_or(0, |(&width, _)| width);
     if 2 * split <= answers {
         // Treat a single column as CSV only if a quoted cell with a URL spans several lines.
-        let is_quoted = |row: &Row| row.is_multiline() && holds_run(&row.cells[0]);
+        let is_quoted = |row: &Row| row.is_multiline() && has_share_url(&row.cells[0]);
         return usize::from(
             rows.iter().all(|row| row.cells.len() == 1) && rows.iter().any(is_quoted),
         );

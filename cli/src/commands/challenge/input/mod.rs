@@ -66,7 +66,7 @@ pub(super) struct Options<'a> {
 
 /// Reads every argument: a URL, a file, a folder, or `-` for standard input.
 pub(super) fn read(arguments: &[&str], options: &Options) -> Result<Vec<Submission>, InputError> {
-    let student_files = students::among(arguments, options);
+    let student_files = students::student_files(arguments, options);
     let mut students = Students::new(options);
     // If file names repeat, as in `*/answer.txt`, the folder names identify the students.
     let file_names = student_files
@@ -119,7 +119,7 @@ fn read_list(given: &str, options: &Options) -> Result<Vec<Submission>, InputErr
         }
         match delimited::read(given, &text)? {
             Some(table) => table.submissions(options.column)?,
-            None if options.column.is_some() && answer::holds_run(&text) => {
+            None if options.column.is_some() && answer::has_share_url(&text) => {
                 let found = format!("{given} has no columns");
                 return Err(InputError::new(
                     "--column",

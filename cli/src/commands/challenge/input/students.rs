@@ -9,7 +9,7 @@ use std::sync::Arc;
 use engine::error::InputError;
 use engine::scenario::TEXT_BYTES_MAX;
 
-use super::answer::{BOUNDARY, holds_run, without_markup};
+use super::answer::{BOUNDARY, has_share_url, without_markup};
 use super::{
     Options, SUBMISSIONS_MAX, Source, Submission, archive, decode, display_name, extension,
     missing_url, read_bounded, too_large, unreadable,
@@ -28,7 +28,7 @@ const IMAGES: [&str; 6] = ["png", "jpg", "jpeg", "gif", "heic", "mp4"];
 
 /// Returns the arguments that are a single student's file rather than a class list. Text files can
 /// be either: they count as students' files if most of them contain at most one URL.
-pub(super) fn among<'a>(arguments: &[&'a str], options: &Options) -> BTreeSet<&'a str> {
+pub(super) fn student_files<'a>(arguments: &[&'a str], options: &Options) -> BTreeSet<&'a str> {
     let files = arguments
         .iter()
         .copied()
@@ -47,7 +47,7 @@ pub(super) fn among<'a>(arguments: &[&'a str], options: &Options) -> BTreeSet<&'
                 .and_then(|file| read_bounded(file, FILE_BYTES_MAX).ok());
             let text = bytes.map(|bytes| decode(&bytes, options).0);
             text.map_or(usize::MAX, |text| {
-                text.lines().filter(|line| holds_run(line)).count()
+                text.lines().filter(|line| has_share_url(line)).count()
             })
         };
         let counts: Vec<usize> = texts.iter().map(urls).collect();
@@ -81,7 +81,7 @@ pub(super) fn read_folder(given: &str, options: &Options) -> Result<Vec<Submissi
                 entry.path(),
                 prefix.clone() + &entry.file_name().to_string_lossy(),
             );
-            if is_clutter(&name)
+            if is_system_file(&name)
                 || path
                     .canonicalize()
                     .is_ok_and(|path| excluded.contains(&path))
@@ -106,7 +106,7 @@ pub(super) fn read_folder(given: &str, options: &Options) -> Result<Vec<Submissi
         let name = name.strip_prefix(&root).unwrap_or_default();
         students.add(given, name, || open(path))?;
     }
-    students.finish_some(given)
+    students.finish_nonempty(given)
 }
 
 pub(super) fn read_zip(given: &str, options: &Options) -> Result<Vec<Submission>, InputError> {
@@ -120,7 +120,7 @@ pub(super) fn read_zip(given: &str, options: &Options) -> Result<Vec<Submission>
         let name = name
             .map_err(|error| unreadable(given, error))?
             .replace('\\', "/");
-        entries.extend((!is_clutter(&name)).then_some((name, index)));
+        entries.extend((!is_system_file(&name)).then_some((name, index)));
     }
     entries.sort();
     let root = common_folder(entries.iter().map(|(name, _)| name.as_str()));
@@ -131,7 +131,7 @@ pub(super) fn read_zip(given: &str, options: &Options) -> Result<Vec<Submission>
             zip.by_index(*index).map_err(|error| error.to_string())
         })?;
     }
-    students.finish_some(given)
+    students.finish_nonempty(given)
 }
 
 fn open(path: &Path) -> Result<File, String> {
@@ -142,7 +142,7 @@ fn open(path: &Path) -> Result<File, String> {
     File::open(path).map_err(|error| error.to_string())
 }
 
-fn is_clutter(path: &str) -> bool {
+fn is_system_file(path: &str) -> bool {
     path.split('/').any(|part| {
         part.starts_with(['.', '~']) || ["__MACOSX", "Thumbs.db", "desktop.ini"].contains(&part)
     })
@@ -151,7 +151,7 @@ fn is_clutter(path: &str) -> bool {
 /// Returns the top-level folder that wraps all submissions, or an empty string if there is none.
 fn common_folder<'a>(mut paths: impl Iterator<Item = &'a str> + Clone) -> String {
     let first = paths.clone().next().and_then(|path| path.split_once('/'));
-    let Some((folder, _)) = first.filter(|(folder, _)| lms_student(folder).is_none()) else {
+    let Some((folder, _)) = first.filter(|(folder, _)| parse_student(folder).is_none()) else {
         return String::new();
     };
     let root = format!("{folder}/");
@@ -164,7 +164,7 @@ fn common_folder<'a>(mut paths: impl Iterator<Item = &'a str> + Clone) -> String
 
 /// Parses the student's name and id from `Ada Lovelace_123_assignsubmission_file_` (Moodle), or
 /// `lovelaceada_LATE_123_456_answer.txt` or `lovelaceada_123_link.html` (Canvas).
-fn lms_student(file: &str) -> Option<(&str, &str)> {
+fn parse_student(file: &str) -> Option<(&str, &str)> {
     if let Some((student, _)) = file.split_once("_assignsubmission_") {
         return Some(student.rsplit_once('_').unwrap_or((student, "")));
     }
@@ -230,7 +230,7 @@ impl<'a> Students<'a> {
                 .into_owned()
         };
         let (folder, file) = (path.parent().map(last).unwrap_or_default(), last(path));
-        let name = if !folder.is_empty() && (is_per_folder || lms_student(&folder).is_some()) {
+        let name = if !folder.is_empty() && (is_per_folder || parse_student(&folder).is_some()) {
             format!("{folder}/{file}")
         } else {
             file
@@ -250,7 +250,7 @@ impl<'a> Students<'a> {
         }
         let folder = path.split_once('/').map(|(folder, _)| folder);
         let (name, id) =
-            lms_student(folder.unwrap_or(path)).unwrap_or((folder.unwrap_or(stem(path)), ""));
+            parse_student(folder.unwrap_or(path)).unwrap_or((folder.unwrap_or(stem(path)), ""));
         let student = self
             .students
             .entry((name.to_owned(), id.to_owned()))
@@ -270,7 +270,7 @@ impl<'a> Students<'a> {
                 });
             self.bytes_read += bytes.as_ref().map_or(FILE_BYTES_MAX, Vec::len);
             match bytes.map(|bytes| without_markup(&decode(&bytes, self.options).0)) {
-                Ok(text) if holds_run(&text) => {
+                Ok(text) if has_share_url(&text) => {
                     self.bytes_kept += text.len();
                     student.answers.push(text);
                 }
@@ -287,7 +287,7 @@ impl<'a> Students<'a> {
         super::check_count(given, self.students.len())
     }
 
-    fn finish_some(self, given: &str) -> Result<Vec<Submission>, InputError> {
+    fn finish_nonempty(self, given: &str) -> Result<Vec<Submission>, InputError> {
         if self.students.is_empty() {
             return Err(unreadable(given, "no files"));
         }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use engine::error::InputError;
 
-use super::answer::{BOUNDARY, holds_attempt, holds_run};
+use super::answer::{BOUNDARY, has_attempt, has_share_url};
 use super::columns::{self, Role};
 use super::{SUBMISSIONS_MAX, Source, Submission, display_name, lines, missing_url};
 use crate::output::out;
@@ -31,7 +31,7 @@ impl Row {
     }
 
     pub(super) fn has_run(&self) -> bool {
-        self.cells.iter().any(|cell| holds_run(cell))
+        self.cells.iter().any(|cell| has_share_url(cell))
     }
 
     fn cell(&self, column: usize) -> &str {
@@ -103,12 +103,12 @@ impl Table {
             |cell: &str| wanted.is_some_and(|it| it.chars().count() > 2 && it.trim() == cell);
         let candidates = self.rows.iter().enumerate().take(TITLE_ROWS_MAX);
         let candidates = candidates
-            .take_while(|(_, row)| !row.cells.iter().any(|cell| holds_attempt(cell)))
+            .take_while(|(_, row)| !row.cells.iter().any(|cell| has_attempt(cell)))
             .map(|(index, row)| {
                 let titles = (0..row.cells.len()).filter(|&column| {
-                    columns::role(row.cell(column)).is_some()
+                    columns::column_role(row.cell(column)).is_some()
                         || is_wanted(row.cell(column))
-                        || self.heads_data(index, column)
+                        || self.is_column_title(index, column)
                 });
                 (titles.count(), index)
             })
@@ -127,10 +127,10 @@ impl Table {
     }
 
     /// Whether a cell looks like a title: a word with only emails, numbers or dates below it.
-    fn heads_data(&self, index: usize, column: usize) -> bool {
+    fn is_column_title(&self, index: usize, column: usize) -> bool {
         let is_data = |cell: &str| {
             let is_numeric = cell.starts_with(|c: char| c.is_ascii_digit());
-            (cell.contains('@') || is_numeric) && !holds_run(cell)
+            (cell.contains('@') || is_numeric) && !has_share_url(cell)
         };
         let title = self.rows[index].cell(column);
         let below = self.rows[index + 1..].iter().take(TITLE_ROWS_MAX);
@@ -148,8 +148,9 @@ impl Table {
         let titles = &self.source.titles;
         // In a Microsoft Forms export, "ID" is a response number and not a student id.
         let is_form = titles.iter().any(|title| title == "Completion time");
-        let role =
-            |title: &String| columns::role(title).filter(|&role| role != Role::Id || !is_form);
+        let role = |title: &String| {
+            columns::column_role(title).filter(|&role| role != Role::Id || !is_form)
+        };
         titles.iter().map(role).collect()
     }
 
@@ -175,14 +176,14 @@ impl Table {
                 .filter(|&(_, count)| count > 0)
                 .collect()
         };
-        let mut used = counts(holds_attempt);
+        let mut used = counts(has_attempt);
         if used.is_empty() {
-            used = counts(holds_run);
+            used = counts(has_share_url);
         }
         let most = used.iter().map(|&(_, count)| count).max().unwrap_or(0);
         // Ignore columns with only a few URLs, such as comments, unless titled as an answer.
         let is_titled = |column: usize| {
-            titles.get(column).and_then(|it| columns::role(it)) == Some(Role::Answer)
+            titles.get(column).and_then(|it| columns::column_role(it)) == Some(Role::Answer)
         };
         let main = used
             .iter()
@@ -190,7 +191,7 @@ impl Table {
         let main: Vec<usize> = main.map(|&(column, _)| column).collect();
         let has_several = |row: &&Row| {
             main.iter()
-                .filter(|&&column| holds_run(row.cell(column)))
+                .filter(|&&column| has_share_url(row.cell(column)))
                 .count()
                 > 1
         };
@@ -214,7 +215,7 @@ impl Table {
             _ => Err(InputError::new(
                 self.label(),
                 "solutions in several columns",
-                format!("--column with one of {}", self.list(main)),
+                format!("--column with one of {}", self.describe_columns(main)),
             )),
         }
     }
@@ -239,7 +240,7 @@ impl Table {
             numbered.map(|number| number - 1).into_iter().collect(),
             titled(&|title| title.contains(&text)),
         ];
-        let has_run = |&column: &usize| self.rows.iter().any(|row| holds_run(row.cell(column)));
+        let has_run = |&column: &usize| self.rows.iter().any(|row| has_share_url(row.cell(column)));
         let found = match tiers
             .iter()
             .find(|tier| !tier.is_empty())
@@ -253,7 +254,10 @@ impl Table {
         Err(InputError::new(
             "--column",
             format!("{wanted:?} {found} in {}", self.label()),
-            format!("one of {}", self.list((0..self.width()).filter(has_run))),
+            format!(
+                "one of {}",
+                self.describe_columns((0..self.width()).filter(has_run))
+            ),
         ))
     }
 
@@ -266,7 +270,7 @@ impl Table {
         format!("{}{}", column + 1, title.unwrap_or_default())
     }
 
-    fn list(&self, columns: impl IntoIterator<Item = usize>) -> String {
+    fn describe_columns(&self, columns: impl IntoIterator<Item = usize>) -> String {
         let columns = columns.into_iter().map(|column| self.describe(column));
         columns.collect::<Vec<_>>().join(", ")
     }
@@ -287,10 +291,11 @@ impl Layout {
         let is_aligned =
             (self.roles.len()..row.cells.len()).all(|column| row.cell(column).is_empty());
         let own = self.answer.map_or("", |column| row.cell(column));
-        let answer = if self.is_chosen || (is_aligned && holds_run(own)) {
+        let answer = if self.is_chosen || (is_aligned && has_share_url(own)) {
             own.to_owned()
         } else {
-            self.answer_anywhere(&row).unwrap_or_else(|| own.to_owned())
+            self.find_urls_in_row(&row)
+                .unwrap_or_else(|| own.to_owned())
         };
         // Microsoft Forms writes "anonymous" in place of an email address.
         let with_role = |wanted: &[Role]| {
@@ -300,7 +305,7 @@ impl Layout {
             display_name(
                 columns
                     .map(|(column, _)| row.cell(column))
-                    .filter(|cell| !holds_run(cell) && *cell != "anonymous"),
+                    .filter(|cell| !has_share_url(cell) && *cell != "anonymous"),
             )
         };
         let mut name = with_role(&[Role::Name, Role::Email, Role::Id]);
@@ -323,7 +328,7 @@ impl Layout {
         }
     }
 
-    fn answer_anywhere(&self, row: &Row) -> Option<String> {
+    fn find_urls_in_row(&self, row: &Row) -> Option<String> {
         let is_key = |column: usize| {
             self.source
                 .titles
@@ -331,7 +336,7 @@ impl Layout {
                 .is_some_and(|it| columns::is_answer_key(it))
         };
         let cells = row.cells.iter().enumerate().filter(|&(column, cell)| {
-            !is_key(column) && (holds_attempt(cell) || (self.roles.is_empty() && holds_run(cell)))
+            !is_key(column) && (has_attempt(cell) || (self.roles.is_empty() && has_share_url(cell)))
         });
         let cells: Vec<&str> = cells.map(|(_, cell)| cell.as_str()).collect();
         (!cells.is_empty()).then(|| cells.join(BOUNDARY))
@@ -343,7 +348,7 @@ impl Layout {
             // A cell with a URL can also hold the name if it came from a plain line such as "Roe,
             // Ada: URL". Such a cell is the first, or starts with a space.
             let is_free_form = (column == 0 || cell.starts_with(' ')) && !cell.contains('\n');
-            let is_answer = holds_run(cell) || (!has_run && Some(column) == self.answer);
+            let is_answer = has_share_url(cell) || (!has_run && Some(column) == self.answer);
             match (is_answer, is_free_form) {
                 (false, _) => cell.clone(),
                 (true, true) => lines::split(cell).0,

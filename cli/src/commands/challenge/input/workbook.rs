@@ -7,7 +7,7 @@ use calamine::{Data, DataRef, Reader, SheetType, SheetVisible, Xlsx, XlsxError};
 use engine::error::InputError;
 use engine::scenario::TEXT_BYTES_MAX;
 
-use super::answer::holds_run;
+use super::answer::has_share_url;
 use super::table::{CELLS_MAX, ROWS_MAX, Row, Table};
 use super::{Source, archive, too_large, too_many};
 
@@ -35,9 +35,9 @@ pub(super) fn read(given: &str, bytes: &[u8]) -> Result<Vec<Table>, InputError> 
     for name in &names {
         let mut reader = workbook.worksheet_cells_reader(name).map_err(damaged)?;
         while let Some(cell) = reader.next_cell_with_formula().map_err(damaged)? {
-            grid.append(cell.pos, &text(cell.value))?;
+            grid.append(cell.pos, &cell_text(cell.value))?;
             if let Some(formula) = cell.formula.filter(|it| it.contains("HYPERLINK(")) {
-                grid.link(cell.pos, formula.split('"').nth(1).unwrap_or_default())?;
+                grid.add_hyperlink(cell.pos, formula.split('"').nth(1).unwrap_or_default())?;
             }
         }
         drop(reader);
@@ -47,7 +47,7 @@ pub(super) fn read(given: &str, bytes: &[u8]) -> Result<Vec<Table>, InputError> 
             let (start, end) = (link.range.start, link.range.end);
             let rows = grid.rows.range(start.0..=end.0.max(start.0));
             for row in rows.map(|(&row, _)| row).collect::<Vec<_>>() {
-                grid.link((row, start.1), &url.join("#"))?;
+                grid.add_hyperlink((row, start.1), &url.join("#"))?;
             }
         }
         let rows = std::mem::take(&mut grid.rows).into_iter();
@@ -105,21 +105,21 @@ impl Grid<'_> {
 
     /// Appends a hyperlink's target to its cell, unless the cell's text is already a complete URL:
     /// Excel keeps the old target when the text is edited.
-    fn link(&mut self, (row, column): (u32, u32), url: &str) -> Result<(), InputError> {
+    fn add_hyperlink(&mut self, (row, column): (u32, u32), url: &str) -> Result<(), InputError> {
         let shown = self
             .rows
             .get(&row)
             .and_then(|cells| cells.get(column as usize));
         let is_whole =
-            |text: &String| holds_run(text) && !text.ends_with(['…']) && !text.ends_with("...");
-        if !holds_run(url) || shown.is_some_and(is_whole) {
+            |text: &String| has_share_url(text) && !text.ends_with(['…']) && !text.ends_with("...");
+        if !has_share_url(url) || shown.is_some_and(is_whole) {
             return Ok(());
         }
         self.append((row, column), &format!(" <{url}>"))
     }
 }
 
-fn text(value: DataRef<'_>) -> String {
+fn cell_text(value: DataRef<'_>) -> String {
     match value {
         DataRef::DateTime(time) if time.is_datetime() => {
             let (year, month, day, hour, minute, second, _) = time.to_ymd_hms_milli();

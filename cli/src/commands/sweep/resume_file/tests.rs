@@ -15,9 +15,9 @@ fn header() -> Header {
 }
 
 fn file(rows: &[u64]) -> String {
-    let mut text = line(&header());
+    let mut text = json_line(&header());
     for &seed in rows {
-        text += &line(&Row {
+        text += &json_line(&Row {
             seed,
             verdict: VerdictKind::Converged,
             totals: Totals::default(),
@@ -83,7 +83,7 @@ fn shard_files_can_be_concatenated_even_if_torn() {
 
 #[test]
 fn other_sweeps_header_after_torn_line_is_rejected() {
-    let other = line(&Header {
+    let other = json_line(&Header {
         sweep: "faults=swarm&replicas=9".into(),
         ..header()
     });

@@ -20,13 +20,13 @@ fn failures_are_grouped_by_kind_with_shortest_link() {
     use VerdictKind::{Converged, Stuck, Violation};
     let mut tally = Tally::default();
     let firsts = [
-        tally.count(&row(1, Converged, "10 ops committed", "v=1&seed=1")),
-        tally.count(&row(2, Violation, "I4: op 3 is gone", "v=1&seed=2&at=900")),
-        tally.count(&row(3, Violation, "I4: op 9 is gone", "v=1&seed=3&at=90")),
-        tally.count(&row(4, Violation, "I5: done twice", "v=1&seed=4")),
-        tally.count(&row(5, Violation, "I4: op 7 is gone", "v=1&seed=5&at=99")),
-        tally.count(&row(6, Stuck, "0 waits: for ever", "v=1&seed=6")),
-        tally.count(&row(7, Stuck, "1 waits: for ever", "v=1&seed=7")),
+        tally.add_seed(&row(1, Converged, "10 ops committed", "v=1&seed=1")),
+        tally.add_seed(&row(2, Violation, "I4: op 3 is gone", "v=1&seed=2&at=900")),
+        tally.add_seed(&row(3, Violation, "I4: op 9 is gone", "v=1&seed=3&at=90")),
+        tally.add_seed(&row(4, Violation, "I5: done twice", "v=1&seed=4")),
+        tally.add_seed(&row(5, Violation, "I4: op 7 is gone", "v=1&seed=5&at=99")),
+        tally.add_seed(&row(6, Stuck, "0 waits: for ever", "v=1&seed=6")),
+        tally.add_seed(&row(7, Stuck, "1 waits: for ever", "v=1&seed=7")),
     ];
     assert_eq!(firsts, [false, true, false, true, false, true, false]);
     let found = tally.findings.iter().map(|(kind, finding)| {

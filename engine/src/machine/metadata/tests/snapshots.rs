@@ -147,7 +147,7 @@ mod properties {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::machine::metadata::testing::asked;
+    use crate::machine::metadata::testing::any_request;
 
     fn run(fixture: &mut Fixture, requests: Vec<(ClientId, Rc<[u8]>)>) {
         for (client, body) in requests {
@@ -158,9 +158,9 @@ mod properties {
     proptest! {
         #[test]
         fn restored_metadata_behaves_like_the_original(
-            before in vec(asked(), 0..80),
-            after in vec(asked(), 0..30),
-            other in vec(asked(), 0..10),
+            before in vec(any_request(), 0..80),
+            after in vec(any_request(), 0..30),
+            other in vec(any_request(), 0..10),
         ) {
             let (mut ours, mut theirs) = (Fixture::default(), Fixture::default());
             run(&mut ours, before);
@@ -184,7 +184,7 @@ mod properties {
         /// Applying every reported creation and deletion yields exactly the current partition
         /// groups.
         #[test]
-        fn reported_changes_track_the_partition_groups(requests in vec(asked(), 0..120)) {
+        fn reported_changes_track_the_partition_groups(requests in vec(any_request(), 0..120)) {
             let mut fixture = Fixture::default();
             let mut hosted: BTreeMap<GroupId, PartitionGroup> = BTreeMap::new();
             hosted.extend(fixture.metadata.groups().into_iter().map(|group| (group.group, group)));
@@ -207,7 +207,7 @@ mod properties {
 
         #[test]
         fn corrupt_snapshot_is_rejected_or_round_trips(
-            requests in vec(asked(), 0..30),
+            requests in vec(any_request(), 0..30),
             flips in vec((any::<prop::sample::Index>(), prop_oneof![0_u8..4, any::<u8>()]), 0..4),
             cut in 0_usize..3,
             tail in vec(any::<u8>(), 0..2),

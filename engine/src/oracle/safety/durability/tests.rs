@@ -189,7 +189,7 @@ fn compacted_ops_are_no_longer_tracked() {
 
 /// A `replicated` group that has acknowledged four ops. Faults then take op `op` from `replicas`, and with
 /// `is_gone`, the last of them had the last copy.
-fn after_faults(op: u64, replicas: &[u8], is_gone: bool) -> FakeCluster {
+fn cluster_with_lost_copies(op: u64, replicas: &[u8], is_gone: bool) -> FakeCluster {
     let mut world = FakeCluster::new(3);
     world.oracles.set_replicated(GROUP);
     for header in &chain(4) {
@@ -211,7 +211,7 @@ fn destroy(world: &mut FakeCluster, header: &Header, replicas: &[u8], is_gone: b
 
 #[test]
 fn op_without_a_copy_may_be_lost_with_the_ops_after_it() {
-    let mut world = after_faults(2, &[0, 1], true);
+    let mut world = cluster_with_lost_copies(2, &[0, 1], true);
     world.start_view(2, &chain(1), 1);
     assert_eq!(world.oracles.losses().next().unwrap().1.count, 3);
     assert_eq!(world.oracles.take_rolled_back_group(), Some(GROUP));
@@ -238,7 +238,7 @@ fn loss_is_a_violation_unless_faults_destroyed_every_copy_of_a_quorum() {
         ("only a later op is gone", 3, &[0, 1], true),
         ("it never had a quorum of copies", 2, &[0], true),
     ] {
-        let mut world = after_faults(op, replicas, is_gone);
+        let mut world = cluster_with_lost_copies(op, replicas, is_gone);
         world.start_view(2, &chain(1), 1);
         assert_eq!(world.violation_count(Invariant::Durability), 1, "{why}");
         assert!(!world.oracles.has_permitted_loss(GROUP), "{why}");
@@ -247,7 +247,7 @@ fn loss_is_a_violation_unless_faults_destroyed_every_copy_of_a_quorum() {
 
 #[test]
 fn destroying_an_uncommitted_entry_permits_no_loss() {
-    let mut world = after_faults(2, &[], false);
+    let mut world = cluster_with_lost_copies(2, &[], false);
     destroy(&mut world, &fork(&chain(2)[1]), &[0, 1], true);
     world.start_view(2, &chain(1), 1);
     assert_eq!(world.violation_count(Invariant::Durability), 1);
@@ -255,7 +255,7 @@ fn destroying_an_uncommitted_entry_permits_no_loss() {
 
 #[test]
 fn destroyed_op_that_a_delayed_message_restores_must_survive() {
-    let mut world = after_faults(2, &[0, 1], true);
+    let mut world = cluster_with_lost_copies(2, &[0, 1], true);
     journal(&mut world, 2, &chain(2)[1]);
     world.start_view(2, &chain(1), 1);
     assert_eq!(world.violation_count(Invariant::Durability), 1);
@@ -264,7 +264,7 @@ fn destroyed_op_that_a_delayed_message_restores_must_survive() {
 #[test]
 fn only_a_destroyed_entry_may_be_replaced_by_another() {
     for (is_gone, violations) in [(true, 0), (false, 1)] {
-        let mut world = after_faults(2, &[0, 1], is_gone);
+        let mut world = cluster_with_lost_copies(2, &[0, 1], is_gone);
         world.execute(2, &chain(1)[0], 1);
         world.execute(2, &fork(&chain(2)[1]), 7);
         assert_eq!(world.violation_count(Invariant::Agreement), violations);

@@ -219,7 +219,7 @@ fn same_log_requires_equal_heads_and_full_execution() {
 #[test]
 fn reply_new_view_and_commit_count_from_the_baseline() {
     let mut cluster = FakeCluster::new();
-    let since = Baseline::of(&cluster);
+    let since = Baseline::capture(&cluster);
     for text in ["reply", "new-view", "commit"] {
         assert!(!cluster.holds_since(text, &since), "{text}");
     }

@@ -54,7 +54,7 @@ impl Reader {
             if !value.is_empty() {
                 value.push('\n');
             }
-            value += &self.format(0, paragraph.view());
+            value += &self.format(0, paragraph.trimmed());
         }
         self.fields[hidden.field].values.push(value);
         self.section.hidden = continues.then_some(hidden);

@@ -32,7 +32,7 @@ impl Reader {
         while let Some(line) = lines.next() {
             let number = number.take();
             // A word alone on a line may be a wrapped part of a sentence rather than an action.
-            let before = pending.text.view().text;
+            let before = pending.text.trimmed().text;
             let starts_sentence = before.is_empty()
                 || pending.is_right.is_some()
                 || before.ends_with(['.', '?', '!', ':', '。', '？']);
@@ -98,7 +98,7 @@ impl Reader {
     /// Adds the line's action links to the card as buttons. Returns `true` if that was all of it.
     fn read_buttons(&mut self, line: Inline<'_>, ends_sentence: bool) -> bool {
         let runs: Vec<_> = line
-            .runs()
+            .style_runs()
             .map(|run| (run, run.link().and_then(link_action)))
             .collect();
         let only_buttons = ends_sentence
@@ -121,7 +121,7 @@ impl Reader {
             };
             if let Some(action) = self.problems.check(run.line(), action) {
                 card.invites.push(ActionButton {
-                    text: run.trim().plain(),
+                    text: run.trim().to_single_line(),
                     act: action.to_string(),
                 });
                 self.buttons.push((run.line(), action));
@@ -160,7 +160,7 @@ impl Reader {
     }
 
     fn flush(&mut self, pending: Pending) {
-        let content = pending.text.view();
+        let content = pending.text.trimmed();
         if content.text.is_empty() {
             return;
         }
@@ -240,7 +240,7 @@ fn without_annotations(line: Inline<'_>) -> Inline<'_> {
 }
 
 fn is_table_of_contents(line: Inline<'_>) -> bool {
-    line.runs().all(|run| {
+    line.style_runs().all(|run| {
         run.link()
             .is_some_and(|target| target.starts_with('#') && !target.contains('='))
     })

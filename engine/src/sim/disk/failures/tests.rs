@@ -12,7 +12,7 @@ use crate::sim::disk::{CompletionKind, DiskOptions};
 use crate::sim::runtime::oneshot::Promise;
 
 /// Completes all in-flight operations and returns the result of `promise`.
-fn outcome<T>(fixture: &Fixture, mut promise: Promise<T>) -> T {
+fn await_result<T>(fixture: &Fixture, mut promise: Promise<T>) -> T {
     fixture.complete_all();
     match Pin::new(&mut promise).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(outcome) => outcome,
@@ -29,7 +29,7 @@ fn after_failed_fsync() -> Fixture {
     fixture.write(2, 20);
     fixture.disk.set_sync_failing(true);
     assert!(!fixture.disk.has_sync_failed(), "no fsync has failed yet");
-    assert_eq!(outcome(&fixture, fixture.disk.sync()), Err(SyncFailed));
+    assert_eq!(await_result(&fixture, fixture.disk.sync()), Err(SyncFailed));
     fixture
 }
 
@@ -38,7 +38,7 @@ fn fsync_after_a_failed_fsync_succeeds_without_persisting_the_earlier_writes() {
     let fixture = after_failed_fsync();
     assert!(fixture.disk.has_sync_failed() && !fixture.disk.fails_sync());
     fixture.write(3, 30);
-    assert_eq!(outcome(&fixture, fixture.disk.sync()), Ok(()));
+    assert_eq!(await_result(&fixture, fixture.disk.sync()), Ok(()));
     assert_eq!(fixture.sectors([1, 2, 3]), [11, 20, 30].map(Intact));
     let loss = fixture.disk.crash();
     assert_eq!((loss.writes_lost, loss.unkept), (2, vec![]));
@@ -79,8 +79,8 @@ fn failed_fsync_does_not_undo_a_concurrent_successful_one() {
     assert_eq!(next(), Some(CompletionKind::Synced { writes: 1 }));
     fixture.disk.set_sync_failing(true);
     assert_eq!(next(), Some(CompletionKind::SyncFailed { writes: 0 }));
-    assert_eq!(outcome(&fixture, quick), Ok(()));
-    assert_eq!(outcome(&fixture, slow), Err(SyncFailed));
+    assert_eq!(await_result(&fixture, quick), Ok(()));
+    assert_eq!(await_result(&fixture, slow), Err(SyncFailed));
     fixture.disk.crash();
     assert_eq!(fixture.sector(1), Intact(10));
 }
@@ -129,7 +129,7 @@ fn read_error_is_transient_but_corruption_persists() {
     fixture.sync();
     fixture.disk.damage(1);
     fixture.disk.set_read_failing(true);
-    let read = || outcome(&fixture, fixture.disk.read(vec![1, 2]));
+    let read = || await_result(&fixture, fixture.disk.read(vec![1, 2]));
     assert_eq!(read(), Err(ReadFailed));
     assert_eq!(read(), Ok(vec![crate::journal::Sector::Damaged, Empty]));
 }

@@ -28,7 +28,7 @@ fn verb(text: &str) -> Verb {
 
 /// Applies the action. Returns the reason it was rejected, or an empty string.
 fn inject(simulator: &mut Simulator, text: &str) -> String {
-    let refused = refusal(&simulator.cluster, verb(text), GROUP_PARTITION_0);
+    let refused = reason_to_skip(&simulator.cluster, verb(text), GROUP_PARTITION_0);
     simulator.execute(Action::of(verb(text)), Actor::Person);
     refused.unwrap_or_default()
 }

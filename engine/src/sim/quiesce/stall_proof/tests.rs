@@ -22,7 +22,7 @@ fn is_explained_by_faults(simulator: &Simulator, core: &[u8]) -> bool {
             simulator
                 .cluster
                 .storage(ReplicaId(replica), GROUP_PARTITION_0)
-                .facts()
+                .durable_state()
         })
         .collect();
     assert_eq!(disks.len(), core.len());

@@ -7,7 +7,7 @@ use expect_test::expect;
 use super::*;
 use crate::ids::{ClientId, Op, RequestNumber};
 use crate::trace::event::EventKind;
-use crate::trace::text::tests::{CHECKSUM, check, prepare, protocol_event};
+use crate::trace::text::tests::{CHECKSUM, assert_rows, prepare, protocol_event};
 use crate::vsr::io::Timer;
 use crate::vsr::message::{MessageKind, Rejection};
 use crate::vsr::mutation::Mutation;
@@ -112,7 +112,7 @@ fn describes_ignored_messages_and_rejected_requests() {
         request,
         rejection,
     }));
-    check(
+    assert_rows(
         events_at_r1(list),
         &expect![[r#"
             Decision | 1 ignored R0's StartView: view 0 is older than the local view 1
@@ -180,7 +180,7 @@ fn describes_replication_events() {
         digest: CHECKSUM,
     };
     let session = Op(1);
-    check(
+    assert_rows(
         events_at_r1([
             ProtocolEvent::CommitAdvanced { commit_max: op },
             ProtocolEvent::Prepared {
@@ -267,7 +267,7 @@ fn describes_view_change_events() {
         head,
         primary,
     };
-    check(
+    assert_rows(
         events_at_r1([
             leave(LeaveCause::PrimarySilent { ticks: 500 }),
             leave(LeaveCause::ViewChangeTooLong { ticks: 500 }),
@@ -419,7 +419,7 @@ fn describes_recovery_and_repair_events() {
     list.push(ProtocolEvent::Mutated {
         mutation: Mutation::TruncateOnOneNack,
     });
-    check(
+    assert_rows(
         events_at_r1(list),
         &expect![[r#"
             Fault | 1 recovered from disk as incarnation 2: view 1, log_view 0, head op 7

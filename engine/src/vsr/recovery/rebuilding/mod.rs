@@ -67,7 +67,7 @@ pub(in crate::vsr) struct Rebuild {
 }
 
 impl Rebuild {
-    pub(in crate::vsr) fn of(superblock: &Superblock) -> Self {
+    pub(in crate::vsr) fn from_superblock(superblock: &Superblock) -> Self {
         Self {
             completed_head: superblock.rebuilt,
             ..Self::default()

@@ -128,7 +128,7 @@ impl State {
         self.node(id).is_normal() && self.node(id).view % REPLICAS == id
     }
 
-    fn after(&self, change: impl FnOnce(&mut Self)) -> Self {
+    fn successor(&self, change: impl FnOnce(&mut Self)) -> Self {
         let mut next = self.clone();
         change(&mut next);
         next
@@ -296,7 +296,7 @@ impl Model {
 
     fn push_fault_steps(&self, state: &State, id: u8, successors: &mut Vec<State>) {
         if state.wiped.is_none() {
-            successors.push(state.after(|next| {
+            successors.push(state.successor(|next| {
                 next.wiped = Some(id);
                 *next.node_mut(id) = Node {
                     log: WIPED,
@@ -305,7 +305,7 @@ impl Model {
             }));
         }
         for survives in [state.node(id).op_is_durable, state.node(id).log.has_op] {
-            successors.push(state.after(|next| {
+            successors.push(state.successor(|next| {
                 let node = next.node_mut(id);
                 node.log.untrusted = true;
                 node.log.has_op = survives;
@@ -321,20 +321,20 @@ impl Model {
         if log.rebuilding {
             // The implementation waits for an untrusted DoViewChange, but safety must not depend on that.
             for view in (view.max(1)..=self.view_max).filter(|view| view % REPLICAS != id) {
-                successors.push(state.after(|next| self.report_wiped_log(next, id, view)));
+                successors.push(state.successor(|next| self.report_wiped_log(next, id, view)));
             }
             return;
         }
         // Votes to leave a view do not affect safety, so a replica may enter any later view, or resend its log.
         for view in view.max(log.log_view + 1)..=self.view_max {
-            successors.push(state.after(|next| next.enter_view(id, view)));
+            successors.push(state.successor(|next| next.enter_view(id, view)));
         }
         let is_prepared = state
             .network
             .iter()
             .any(|message| matches!(message, Message::Prepare { .. }));
         if state.is_primary(id) && !is_prepared {
-            successors.push(state.after(|next| {
+            successors.push(state.successor(|next| {
                 next.node_mut(id).log.has_op = true;
                 next.send(Message::Prepare { view });
             }));
@@ -342,13 +342,13 @@ impl Model {
         // A restarted backup recovers from the primary of its view.
         let primary = state.node(view % REPLICAS);
         if log.untrusted && primary.is_normal() && primary.view == view {
-            successors.push(state.after(|next| next.install(id, view, primary.log.has_op)));
+            successors.push(state.successor(|next| next.install(id, view, primary.log.has_op)));
         }
         if state
             .wiped
             .is_some_and(|wiped| wiped != id && state.node(wiped).log.rebuilding)
         {
-            successors.push(state.after(|next| {
+            successors.push(state.successor(|next| {
                 next.node_mut(id).log.knows_wipe = true;
                 next.answers[usize::from(id)].get_or_insert(view);
                 if state.is_primary(id) {
@@ -367,25 +367,25 @@ impl Model {
             Message::RebuildLog { view, has_op }
                 if node.log.rebuilding && state.may_rebuild_in(id, view) =>
             {
-                Some(state.after(|next| next.install(id, view, has_op)))
+                Some(state.successor(|next| next.install(id, view, has_op)))
             }
             _ if node.log.rebuilding => None,
             Message::Prepare { view }
                 if view == node.view && node.is_normal() && !state.is_primary(id) =>
             {
-                Some(state.after(|next| {
+                Some(state.successor(|next| {
                     next.node_mut(id).log.has_op = true;
                     next.send(Message::PrepareOk { view });
                 }))
             }
             Message::PrepareOk { view } if view == node.view && state.is_primary(id) => {
                 let first = state.committed_in.unwrap_or(view).min(view);
-                Some(state.after(|next| next.committed_in = Some(first)))
+                Some(state.successor(|next| next.committed_in = Some(first)))
             }
             Message::StartView { view, has_op, .. }
                 if view >= node.view && view > node.log.log_view && view % REPLICAS != id =>
             {
-                Some(state.after(|next| next.install(id, view, has_op)))
+                Some(state.successor(|next| next.install(id, view, has_op)))
             }
             _ => None,
         }
@@ -416,7 +416,7 @@ impl Model {
             let valid = logs
                 .filter(|&(from, log)| state.wiped != Some(from) || log.knows_wipe == knows_wipe);
             let (has_op, at_risk) = self.choose(valid.map(|(_, log)| log))?;
-            Some(state.after(|next| {
+            Some(state.successor(|next| {
                 next.node_mut(id).log.knows_wipe = knows_wipe;
                 next.install(id, view, has_op);
                 next.send(Message::StartView {

@@ -68,7 +68,7 @@ pub fn merge(
     // op.
     let merge = if trusted >= quorums.view_change {
         merge_by_nacks(
-            &MergeInput::of(senders, mutations),
+            &MergeInput::new(senders, mutations),
             quorums.nack,
             all_answered,
         )?
@@ -102,7 +102,7 @@ fn merge_by_nacks(
         let tally = input.tally(op)?;
         let has_copy = tally.copies > 0 && tally.header.is_some();
         if tally.nacks >= nack_quorum {
-            decisions.push(tally.decided(op, false));
+            decisions.push(tally.to_decision(op, false));
             break;
         }
         if !has_copy && drops_undecided {
@@ -113,7 +113,7 @@ fn merge_by_nacks(
             undecided.decisions = decisions;
             return Ok(undecided);
         }
-        decisions.push(tally.decided(op, true));
+        decisions.push(tally.to_decision(op, true));
         head = op;
     }
     let has_uncertain = input.senders.iter().any(|dvc| dvc.uncertain);
@@ -167,7 +167,7 @@ struct Tally {
 }
 
 impl Tally {
-    fn decided(&self, op: Op, kept: bool) -> Decision {
+    fn to_decision(&self, op: Op, kept: bool) -> Decision {
         Decision {
             op,
             kept,
@@ -187,7 +187,7 @@ struct MergeInput<'a> {
 }
 
 impl<'a> MergeInput<'a> {
-    fn of(senders: &'a [&'a DoViewChange], mutations: Mutations) -> Self {
+    fn new(senders: &'a [&'a DoViewChange], mutations: Mutations) -> Self {
         let best = senders.iter().max_by_key(|dvc| {
             if mutations.contains(Mutation::LongestLogWins) {
                 (View(0), dvc.head)
@@ -210,7 +210,7 @@ impl<'a> MergeInput<'a> {
     }
 
     /// The logs with the highest `log_view`.
-    fn canonical(&self) -> impl Iterator<Item = &'a DoViewChange> {
+    fn latest_logs(&self) -> impl Iterator<Item = &'a DoViewChange> {
         let log_view = self.log_view;
         self.senders
             .iter()
@@ -222,7 +222,7 @@ impl<'a> MergeInput<'a> {
     /// disagree.
     fn canonical_header(&self, op: Op) -> Result<Option<Rc<Header>>, Conflict> {
         let mut found: Option<Rc<Header>> = None;
-        for dvc in self.canonical() {
+        for dvc in self.latest_logs() {
             let Some(header) = dvc.entry(op).and_then(|entry| entry.header.as_ref()) else {
                 continue;
             };
@@ -343,7 +343,7 @@ impl<'a> MergeInput<'a> {
     /// Returns the header at the commit point from any log that has it. A committed header is the
     /// same everywhere.
     fn committed_header(&self, op: Op) -> Option<Rc<Header>> {
-        self.canonical()
+        self.latest_logs()
             .chain(self.senders.iter().copied())
             .filter(|dvc| dvc.log_view == self.log_view || valid_commit(dvc, self.log_view) >= op)
             .find_map(|dvc| dvc.entry(op)?.header.clone())

@@ -21,7 +21,7 @@ pub(crate) struct Refusal {
 impl Refusal {
     /// Rejections by the login layer are not included, because they depend on the connection, not on the log.
     #[inline]
-    pub(crate) fn of(event: &EventKind) -> Option<Self> {
+    pub(crate) fn from_event(event: &EventKind) -> Option<Self> {
         let (client, session, request) = match event {
             EventKind::Noted {
                 note: ProtocolEvent::SessionEvicted { client, session },

@@ -41,7 +41,7 @@ impl Fixture {
         self.number += 1;
     }
 
-    fn ask(&mut self, client: u8, request: u64, body: &Rc<[u8]>) {
+    fn send_request(&mut self, client: u8, request: u64, body: &Rc<[u8]>) {
         let (client, request) = (ClientId(client), RequestNumber(request));
         self.event(EventKind::Requested {
             group: GROUP_PARTITION_0,
@@ -94,7 +94,7 @@ impl Fixture {
     }
 
     fn round_trip(&mut self, client: u8, request: u64, body: &Rc<[u8]>, result: &Rc<[u8]>) {
-        self.ask(client, request, body);
+        self.send_request(client, request, body);
         self.reply(client, request, result);
     }
 
@@ -217,7 +217,7 @@ fn stale_read_is_detected_and_explained() {
     // The same read is valid if it was sent before the second write was acknowledged.
     let mut fixture = Fixture::new();
     fixture.round_trip(0, 1, &send("a"), &send_reply(0));
-    fixture.ask(1, 1, &poll());
+    fixture.send_request(1, 1, &poll());
     fixture.round_trip(0, 2, &send("b"), &send_reply(1));
     fixture.reply(1, 1, &poll_reply(0, &["a"]));
     assert!(fixture.is_linearizable());
@@ -232,7 +232,7 @@ fn unacknowledged_write_may_appear_but_not_disappear() {
         ([&["a"], &["a"]], false),
     ] {
         let mut fixture = Fixture::new();
-        fixture.ask(0, 1, &send("a"));
+        fixture.send_request(0, 1, &send("a"));
         fixture.round_trip(1, 1, &send("b"), &send_reply(0));
         for (n, texts) in (2..).zip(reads) {
             fixture.round_trip(1, n, &poll(), &poll_reply(0, texts));
@@ -247,7 +247,7 @@ fn replies_after_the_history_limit_are_ignored() {
     for n in 1..=HISTORY_MAX as u64 - 1 {
         fixture.round_trip(0, n, &send("a"), &send_reply(n - 1));
     }
-    fixture.ask(1, 1, &send("b"));
+    fixture.send_request(1, 1, &send("b"));
     // This write is past the history limit, but is ordered before C1's pending write.
     let n = HISTORY_MAX as u64;
     fixture.round_trip(0, n, &send("a"), &send_reply(n - 1));

@@ -46,12 +46,12 @@ mod properties {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::machine::metadata::testing::asked;
+    use crate::machine::metadata::testing::any_request;
 
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(512))]
         #[test]
-        fn model_and_state_machine_give_the_same_replies(requests in vec(asked(), 0..150)) {
+        fn model_and_state_machine_give_the_same_replies(requests in vec(any_request(), 0..150)) {
             let mut model = MetadataModel::new(&Genesis::default());
             let mut fixture = Fixture::default();
             for (client, body) in requests {
