@@ -45,7 +45,7 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         value["verified"] = hash_matches.into();
         out::line(value);
     } else if summarize {
-        out::text(&summary::outcome_text(&outcome));
+        out::text(&summary::outcome(&outcome));
         if let Some(expected) = run.expected_hash {
             out::text(&summary::hash_check(expected, outcome.hash));
         }

@@ -31,7 +31,7 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
             if arguments.json {
                 out::line(report::outcome_json(&run, ticks, &outcome));
             } else if summarize {
-                out::text(&summary::outcome_text(&outcome));
+                out::text(&summary::outcome(&outcome));
             } else {
                 out::text(&report::outcome_text(&outcome));
             }

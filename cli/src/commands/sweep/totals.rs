@@ -174,7 +174,7 @@ impl Tally {
             };
             if *verdict != VerdictKind::Running {
                 text += &row(verdict_name(*verdict), &detail);
-                text += &summary::replay_command(&shortest.link);
+                text += &summary::replay(&shortest.link);
             }
         }
         text
