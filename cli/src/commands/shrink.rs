@@ -59,8 +59,7 @@ fn stopped_early(stop: &Stop, as_json: bool) -> u8 {
     stop.exit_code(false)
 }
 
-/// Returns the outcome that the shrunk run must preserve, or `None` if stopped before the run
-/// failed.
+/// Returns the failure that shrinking must preserve, or `None` if stopped before the run failed.
 fn goal(
     arguments: &ShrinkArgs,
     target: &Target,

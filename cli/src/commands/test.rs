@@ -43,7 +43,7 @@ fn check_name(name: &str) -> Result<&str, InputError> {
     })
 }
 
-/// Returns the test's length in ticks: up to the violation if there is one, or else the link's end.
+/// Returns the test's length in ticks: up to the violation, or else to the share URL's end tick.
 fn test_ticks(target: &Target, invariant: Invariant) -> Result<u64, InputError> {
     let goal = Reaches::violation_of(invariant);
     let probe = engine::fuzz::play(&target.run, None, &goal, target.limit)?;

@@ -106,8 +106,7 @@ impl History {
         Some(operation)
     }
 
-    /// Ends an open operation as `info`. The request may still take effect, so Jepsen requires that
-    /// its process id is never reused.
+    /// Ends an operation as `info`. It may still take effect, so its process id is never reused.
     fn abandon(&mut self, key: ClientGroup, error: &str) -> Option<Value> {
         let operation = self.open.remove(&key)?;
         self.processes.remove(&key);

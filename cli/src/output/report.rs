@@ -128,7 +128,6 @@ pub(crate) fn totals_text(totals: &Totals) -> String {
     text + &counts_text("at the front", &logins)
 }
 
-/// Returns the counters for login results and unauthenticated requests.
 fn login_rows(totals: &Totals) -> [(&'static str, u64); 8] {
     let refused = |refusal: LoginRefusal| totals.logins_refused[refusal.index()];
     [

@@ -103,11 +103,10 @@ fn setup_text(run: &Run, mut defaults: Run) -> String {
     text
 }
 
-/// Formats the summary of one run's result.
 pub(crate) fn outcome(outcome: &Outcome) -> String {
     let name = verdict_name(outcome.verdict);
     let verdict = match outcome.verdict {
-        // The rows above already explain these.
+        // These verdicts need no explanation beyond the rows printed above.
         VerdictKind::Converged | VerdictKind::Violation => name.to_owned(),
         VerdictKind::Running => format!("{name}: no violation so far; convergence was not checked"),
         VerdictKind::Excused => format!("{name} (expected stall): {}", outcome.explanation),

@@ -117,8 +117,8 @@ fn is_linearizable(history: &[Value]) -> bool {
         .all(WGLChecker::<TopicPartition>::is_linearizable)
 }
 
-/// Returns the verdict of the engine's linearizability checker alone, without the auditor, which
-/// reads the log and so also reports I6 violations that no client history shows.
+/// The verdict of the engine's linearizability checker alone. The reply auditor is left out,
+/// because it reads the log and so also finds I6 violations that no client history shows.
 fn engine_accepts(link: &str) -> bool {
     let run = decode(link).unwrap();
     let end = run.at.unwrap();

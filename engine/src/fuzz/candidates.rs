@@ -92,7 +92,6 @@ pub(super) fn smaller_clusters(run: &Run) -> Vec<Run> {
         .collect()
 }
 
-/// Returns candidates with fewer shards, starting with one.
 pub(super) fn fewer_shards(run: &Run) -> Vec<Run> {
     let fewer = (1..run.shards.count).map(|count| {
         let mut candidate = run.clone();
@@ -112,7 +111,6 @@ pub(super) fn fewer_mutations(run: &Run) -> Vec<Run> {
     fewer.collect()
 }
 
-/// Returns candidates with a lower client request rate.
 pub(super) fn lower_load(run: &Run) -> Vec<Run> {
     let load = run.workload.load_per_million;
     [0, load / 4]

@@ -9,14 +9,12 @@ use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::scenario::{Predicate, Run};
 
-/// The first failure of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FirstFailure {
     /// This invariant was the first to be violated.
     Broken(Invariant),
     /// The simulator itself failed.
     EngineFault,
-    /// The run did not fail.
     Nothing,
 }
 

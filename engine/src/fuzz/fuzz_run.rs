@@ -21,11 +21,10 @@ pub struct FuzzOptions {
     pub settle: bool,
     /// Whether all faults are healed before the quiesce phase.
     pub heal: bool,
-    /// The minimum activity, below which the verdict is vacuous.
+    /// The minimum activity, below which the run proves nothing and is reported as vacuous.
     pub gates: Gates,
 }
 
-/// A fuzzing run in progress.
 pub struct FuzzRun {
     simulation: Simulation,
     options: FuzzOptions,
@@ -72,7 +71,6 @@ impl FuzzRun {
         ProtocolCoverage::from_simulation(&self.simulation)
     }
 
-    /// Whether the fault phase is still running.
     #[must_use]
     pub fn in_fault_phase(&self) -> bool {
         self.fault_ticks_left > 0
@@ -103,7 +101,6 @@ impl FuzzRun {
         self.is_over
     }
 
-    /// Returns the simulation in its current state.
     #[must_use]
     pub fn simulation(&self) -> &Simulation {
         &self.simulation

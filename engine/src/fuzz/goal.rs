@@ -8,7 +8,6 @@ use crate::scenario::{Baseline, GroupCondition, Predicate};
 pub trait Goal {
     /// Returns a human-readable description of the goal.
     fn name(&self) -> String;
-    /// Whether the simulation currently meets the goal.
     fn is_met(&self, session: &Simulation) -> bool;
     /// Whether the goal needs the linearizability search over client histories after the run.
     fn needs_histories(&self) -> bool {
@@ -25,7 +24,6 @@ pub trait Goal {
 pub struct Reaches(pub GroupCondition);
 
 impl Reaches {
-    /// Returns the goal that `invariant` is violated.
     #[must_use]
     pub fn violation_of(invariant: Invariant) -> Self {
         Self(Predicate::Violation(Some(invariant as u8)).into())

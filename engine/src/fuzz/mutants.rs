@@ -11,13 +11,11 @@ use crate::vsr::mutation::{Mutation, Mutations};
 /// Ticks allowed for a story to finish or, with its mutation, to cause the expected violations.
 const STORY_TICKS: u32 = 10_000;
 
-/// The length of the fault phase of a random run.
 const FAULT_PHASE_TICKS: u32 = 10_000;
 
 /// A mutation test: a disabled rule, a story that exposes it, and the invariants it must violate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mutant {
-    /// The rule to disable.
     pub mutation: Mutation,
     /// Other rules that must be disabled too, because they would mask the mutation.
     pub beside: &'static [Mutation],
@@ -406,7 +404,7 @@ impl Mutant {
         }
     }
 
-    /// Returns the first violation of a swarm run with the mutation, if the seed passes without it.
+    /// Returns the first violation of a random run with the mutation, if it passes without it.
     #[must_use]
     pub fn try_seed(&self, seed: u64) -> Option<Violation> {
         let run = |mutations| {

@@ -14,11 +14,10 @@ use crate::trace::{EventClass, Recorder, Recording, Row};
 /// The number of equal intervals between the ticks that are sampled first.
 const INITIAL_INTERVALS: u64 = 16;
 
-/// A jump that spans more sample intervals than this is not refined further, because the
-/// probability really changes gradually there.
+/// A jump in probability over more sample intervals than this is gradual, and is not bisected.
 const JUMP_SPAN_MAX: usize = 3;
 
-/// The default length of a reseeded run, in view change timeouts. Stories wait equally long.
+/// The default length of a reseeded run, in view change timeouts.
 const DEFAULT_TIMEOUTS: u32 = 5;
 
 /// The z-score of a 95% confidence interval.
@@ -178,8 +177,7 @@ impl TickSample {
     }
 }
 
-/// Returns the narrowest disjoint intervals over which the probability changes significantly, as
-/// pairs of indices into `known`.
+/// Returns the narrowest disjoint index ranges in `known` with a significant change in probability.
 fn significant_changes(known: &[TickSample]) -> Vec<[usize; 2]> {
     let narrowest = |last: usize| {
         let mut before = (0..last).rev();
@@ -212,7 +210,6 @@ pub struct JumpSearch {
 }
 
 impl JumpSearch {
-    /// Starts a search over the ticks up to `end`.
     #[must_use]
     pub fn up_to(end: Tick) -> Self {
         Self {
@@ -231,7 +228,6 @@ impl JumpSearch {
         self.pending.pop()
     }
 
-    /// Records the result of sampling a tick.
     pub fn record(&mut self, sample: TickSample) {
         let index = self
             .samples

@@ -22,7 +22,6 @@ pub enum Limit {
 pub struct GoalMet {
     /// The first tick at whose end the goal was met.
     pub tick: Tick,
-    /// The run hash at that tick.
     pub hash: u64,
 }
 
@@ -140,8 +139,7 @@ fn has_reached_limit(session: &Simulation, limit: Limit) -> bool {
         }
 }
 
-/// Appends the random faults among the events from number `next` on to `injected`. Returns the
-/// event number to continue from.
+/// Appends the random faults from event number `next` on. Returns the number to continue from.
 fn collect_injected_faults(
     session: &Simulation,
     next: u64,

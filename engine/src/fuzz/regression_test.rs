@@ -1,5 +1,4 @@
-//! Generates a Rust regression test from a failing run. The generated code must use only the
-//! engine's public API, not the simulator's internals.
+//! Generates a Rust regression test from a failing run. It must use only the engine's public API.
 
 use crate::oracle::Invariant;
 use crate::scenario::{Run, encode};

@@ -28,18 +28,15 @@ const PACKET_ACTS_MAX: usize = 20_000;
 
 /// The input to [`shrink`]: a failing run and the failure to preserve.
 pub struct ShrinkInput<'a> {
-    /// The run to shrink.
     pub run: &'a Run,
     /// The failure or condition that the shrunk run must still reach.
     pub goal: &'a dyn Goal,
     /// How long the original run is given to meet the goal.
     pub limit: Limit,
-    /// Polled before each candidate and during long runs. When it returns true, shrinking ends with
-    /// the smallest run so far.
+    /// Polled throughout. When it returns true, shrinking ends with the smallest run so far.
     pub is_over: &'a dyn Fn() -> bool,
 }
 
-/// A progress report from [`shrink`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
     /// A short description of the current stage.
@@ -52,7 +49,6 @@ pub struct Progress {
     pub tick: Tick,
 }
 
-/// The result of shrinking.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shrunk {
     /// The shrunk run, including the tick at which it meets the goal and the run hash at that tick.
@@ -64,11 +60,10 @@ pub struct Shrunk {
     /// Whether the random faults were converted to actions with the same run hash. The hash may
     /// change if user actions and random faults affected the same links.
     pub is_exact: bool,
-    /// Whether shrinking ran to completion. False if it was stopped early.
+    /// Whether shrinking ran to completion.
     pub is_minimal: bool,
 }
 
-/// Why a run could not be shrunk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ShrinkError {
     /// The run is invalid.

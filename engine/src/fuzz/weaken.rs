@@ -1,5 +1,4 @@
-//! Milder variants of an action for the shrinker to try, such as a shorter clog, a one-way
-//! partition or a partition between fewer processes.
+//! Milder variants of an action for the shrinker to try, such as a shorter or one-way fault.
 
 use crate::ids::Process;
 use crate::process_set::ProcessSet;

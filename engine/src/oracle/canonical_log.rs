@@ -15,7 +15,6 @@ const GAP_MAX: u64 = 1 << 17;
 /// The entry executed at one op, and the resulting state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Record {
-    /// The entry's checksum.
     pub(super) checksum: Checksum,
     /// Digest of the state after executing the entry.
     pub(super) digest: Checksum,

@@ -1,5 +1,5 @@
-//! Verifies what a replica says about itself, wherever another checker relies on that for an exception. A false
-//! claim violates the invariant that it would have switched off.
+//! Verifies the state that a replica reports, wherever a checker exempts the replica because of it.
+//! A false report violates the invariant that the exemption would have suspended.
 
 use super::invariant::Invariant;
 use super::liveness::active_faults::{CHECK_INTERVAL, Connectivity, LazyConnectivity};
@@ -9,10 +9,10 @@ use crate::ids::{Op, REPLICAS_MAX, ReplicaId, Tick};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
-/// Covers the retries of a write that found the disk full.
+/// How long a replica's reported state may be outdated. Covers write retries on a full disk.
 const GRACE_TICKS: u64 = 400;
 
-/// The invariant that a claim suspends, and why the claim is false.
+/// The invariant that a replica's false report would suspend, and why the report is false.
 type Objection = (Invariant, &'static str);
 
 #[derive(Debug, Default)]
@@ -32,7 +32,7 @@ impl Claims {
         self.owed[usize::from(replica.0)] = executed;
     }
 
-    /// Called after a permitted loss of the ops above `head`.
+    /// Called when faults have destroyed the ops above `head`, so that no rebuild can restore them.
     pub(super) fn truncate_above(&mut self, head: Op) {
         self.owed = self.owed.map(|op| op.min(head));
     }
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn false_claims_are_violations() {
+    fn falsely_reported_replica_state_is_a_violation() {
         let cases: [(fn(&mut MemberView), _); 6] = [
             (|it| it.checkpoint = Op(16), Invariant::StorageConsistency),
             (|it| it.restored = Op(16), Invariant::StorageConsistency),
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn replica_that_lost_its_memory_is_untrusted_only_until_a_primary_can_update_it() {
+    fn restarted_replica_must_nack_again_once_a_primary_can_update_it() {
         for (unhealthy, expected) in [(0, vec![]), (2, vec![Invariant::Availability])] {
             let mut world = FakeCluster::new(3);
             world.oracles.set_replicated(GROUP);

@@ -1,5 +1,6 @@
-//! The copies of entries that injected faults destroyed in a `replicated` group. The simulator finds them by
-//! comparing memories and disks before and after each fault, so the protocol has no say in which losses I4 permits.
+//! Tracks the copies of log entries that injected faults destroyed in a group that acks from
+//! memory. The simulator compares memories and disks before and after each fault, so the protocol
+//! under test cannot influence which losses I4 permits.
 
 use super::canonical_log::CanonicalLog;
 use crate::collections::VecMap;
@@ -10,7 +11,7 @@ use crate::vsr::ReplicaSet;
 struct Destroyed {
     /// The replicas that have lost a copy to a fault.
     on: ReplicaSet,
-    /// Whether a fault took the last copy.
+    /// Whether a fault destroyed the last copy.
     is_gone: bool,
 }
 
@@ -35,7 +36,7 @@ impl DestroyedCopies {
         destroyed.is_gone = was_last;
     }
 
-    /// Records that a replica has the entry. A message that was in flight can bring a destroyed entry back.
+    /// Records that a replica has the entry. A delayed message can restore a destroyed one.
     pub(super) fn on_copy(&mut self, op: Op, checksum: Checksum) {
         if let Some(destroyed) = self.entries.get_mut(&(op, checksum)) {
             destroyed.is_gone = false;

@@ -9,7 +9,7 @@ use super::view::{Logs, MemberView};
 use crate::collections::VecMap;
 use crate::ids::{Op, ReplicaId};
 
-/// Damaged ops kept per replica, the highest ones. Far more than the acks that I11 keeps.
+/// How many of its highest damaged ops are tracked per replica. Far more than I11 needs.
 const FAULTS_KEPT: usize = 1_024;
 
 /// The damaged ops of each replica. The flag is set if the op was journaled again in this tick.

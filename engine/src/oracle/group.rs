@@ -38,10 +38,10 @@ use crate::vsr::message::{Frame, Header, Message, MessageKind, Prepare, Reply};
 #[derive(Debug)]
 pub(super) struct Group {
     pub(super) id: GroupId,
-    /// Whether the group was created with `replicated` durability.
+    /// Whether the group has `replicated` durability, so that it acks before fsync.
     pub(super) is_replicated: bool,
     pub(super) canonical_log: CanonicalLog,
-    /// Set when a permitted loss removes ops from the canonical log.
+    /// Set when executed ops are lost to faults that the group need not survive.
     pub(super) has_lost_executed_ops: bool,
     pub(super) destroyed_copies: DestroyedCopies,
     /// Each replica's current view. Tracked here because most protocol events do not carry one.
@@ -111,7 +111,6 @@ impl Group {
         }
     }
 
-    /// Called when a client accepts a reply.
     pub(super) fn on_reply(
         &mut self,
         client: ClientId,
@@ -355,7 +354,7 @@ impl Group {
         if self.canonical_log.is_compacted(header.op) {
             return;
         }
-        // A log can replace a destroyed entry below its suffix, where the start of the view does not show it.
+        // A destroyed entry may be replaced below the headers that StartView lists, so check here.
         self.destroyed_copies.on_copy(header.op, header.checksum);
         if let Some(old) = self.canonical_log.checksum(header.op)
             && self.destroyed_copies.is_gone(header.op, old)

@@ -2,8 +2,7 @@
 
 use serde::{Serialize, Serializer};
 
-/// Defines `Invariant`. Each row has the code used in URLs and output, the variant, the display
-/// name and a one-sentence definition.
+/// Defines `Invariant` from rows of code, variant, display name and one-sentence definition.
 macro_rules! invariants {
     ($($code:ident $property:ident $name:literal $meaning:literal;)+) => {
         /// The safety and liveness invariants that every run is checked against.
@@ -13,7 +12,6 @@ macro_rules! invariants {
             $(#[doc = $meaning] $property,)+
         }
 
-        /// The number of invariants.
         pub const INVARIANT_COUNT: usize = Invariant::CHECKED.len();
 
         impl Invariant {
@@ -31,7 +29,6 @@ macro_rules! invariants {
                 match self { $(Self::$property => stringify!($code),)+ }
             }
 
-            /// Returns the invariant's display name.
             #[must_use]
             pub fn name(self) -> &'static str {
                 match self { $(Self::$property => $name,)+ }

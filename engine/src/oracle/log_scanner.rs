@@ -1,5 +1,4 @@
-//! A round-robin scan over executed ops, one op of one replica per call, so that checkers can
-//! inspect logs at constant cost per tick.
+//! A round-robin scan over the replicas' executed ops, which checks logs at constant cost per tick.
 
 use super::view::MemberView;
 use crate::ids::Op;

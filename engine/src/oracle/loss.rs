@@ -1,5 +1,4 @@
-//! Counts acknowledged ops that were lost without a protocol bug: `replicated` durability allows that, and no protocol
-//! survives the destruction of every copy.
+//! Counts acknowledged ops that were lost without a protocol bug, because faults destroyed them.
 
 use std::fmt;
 

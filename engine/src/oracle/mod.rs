@@ -81,13 +81,11 @@ pub struct Check {
     pub state: CheckState,
     /// How many times the invariant was checked.
     pub compared: u64,
-    /// How many violations were found.
     pub found: u64,
     /// The invariant's definition or, once violated, the description of the first violation.
     pub text: String,
 }
 
-/// Whether an invariant has held so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CheckState {
@@ -238,7 +236,6 @@ impl Oracles {
         tick.0.is_multiple_of(self.check_interval())
     }
 
-    /// Returns the tick of the next periodic check.
     #[must_use]
     pub fn next_check_tick(&self, after: Tick) -> Tick {
         Tick((after.0 + 1).next_multiple_of(self.check_interval()))
@@ -312,18 +309,18 @@ impl Oracles {
             .audit(checkpoints, has_copy, faults, &mut report);
     }
 
-    /// Records that a group was created with `replicated` durability.
+    /// Records that a group has `replicated` durability, so that it acks before fsync.
     pub(crate) fn set_replicated(&mut self, group: GroupId) {
         self.group_and_report(Tick(0), group).0.is_replicated = true;
     }
 
-    /// The groups with `replicated` durability, including deleted ones that a replica may still host.
+    /// The groups that ack before fsync, including deleted ones that a replica may still host.
     pub(crate) fn replicated_groups(&self) -> Vec<GroupId> {
         let replicated = self.groups.iter().filter(|group| group.is_replicated);
         replicated.map(|group| group.id).collect()
     }
 
-    /// The checksum of the entry that was executed at `op`, unless every replica has checkpointed it.
+    /// The checksum of the entry executed at `op`, unless every replica has checkpointed it.
     pub(crate) fn executed_checksum(&self, group: GroupId, op: Op) -> Option<Checksum> {
         self.groups[self.find_group(group).ok()?]
             .canonical_log
@@ -352,7 +349,7 @@ impl Oracles {
         group.destroyed_copies.record(replica, entry, was_last);
     }
 
-    /// Returns the group that has just lost executed ops in a permitted way, if there is one.
+    /// Returns the group that has just lost executed ops to faults that it need not survive.
     pub(crate) fn take_rolled_back_group(&mut self) -> Option<GroupId> {
         self.rolled_back.take()
     }
@@ -367,17 +364,17 @@ impl Oracles {
             .chain(self.past_losses.iter().copied())
     }
 
-    /// Records a fault outside the fault atlas. Later violations name it.
+    /// Records a fault that the protocol is not designed to survive. Later violations name it.
     pub fn assumption_broken(&mut self, tick: Tick, fault: BrokenAssumption) {
         self.causes.assumptions.record(tick, fault);
     }
 
-    /// Whether every fault so far was within the fault atlas.
+    /// Whether the protocol is designed to survive every fault injected so far.
     pub(crate) fn is_within_atlas(&self) -> bool {
         self.causes.assumptions.describe().is_none()
     }
 
-    /// Appends the recorded faults outside the fault atlas to the description of a failure.
+    /// Appends the faults that the protocol need not survive to a failure's description.
     pub(crate) fn with_broken_assumptions(&self, text: String) -> String {
         self.causes.with_assumptions(text)
     }
@@ -391,8 +388,7 @@ impl Oracles {
         self.config.bounds.link = packets;
     }
 
-    /// Reports a violation of I12: the core (the replicas healed for the quiesce phase) missed its
-    /// deadline to converge, and the stall is not an expected one.
+    /// Reports that the healed replicas missed their deadline to converge, with no excuse (I12).
     pub fn report_stuck(
         &mut self,
         tick: Tick,
@@ -452,8 +448,7 @@ impl Oracles {
             .reset(replica);
     }
 
-    /// Records a disk wipe. The replica is released from its past acks and views, but acknowledged
-    /// ops must still survive in the cluster.
+    /// Records a disk wipe, which voids the replica's acks. Acknowledged ops must still survive.
     pub fn disk_wiped(&mut self, replica: ReplicaId) {
         self.lost_disks = self.lost_disks.with(replica);
         for group in &mut self.groups {
@@ -538,7 +533,6 @@ impl Oracles {
         }
     }
 
-    /// Returns the number of damaged ops that have been repaired on disk.
     #[must_use]
     pub fn ops_repaired(&self) -> u64 {
         let known = self
@@ -563,7 +557,6 @@ impl Oracles {
         known.map_or(Op(0), |known| known.canonical_log.range().1)
     }
 
-    /// Returns the status of every invariant.
     #[must_use]
     pub fn checks(&self) -> Vec<Check> {
         Invariant::CHECKED

@@ -21,8 +21,7 @@ use crate::vsr::quorum::Quorums;
 
 pub(super) const GROUP: GroupId = GROUP_PARTITION_0;
 
-/// Returns the header that follows `before`: a session registration if `session` is zero, otherwise
-/// a state machine operation.
+/// Returns the next header: a registration if `session` is zero, otherwise a state machine op.
 pub(super) fn next_header(before: Option<&Header>, session: u64, request: u64) -> Header {
     let root = Header::root(GROUP);
     let before = before.unwrap_or(&root);

@@ -1,5 +1,4 @@
-//! The read-only view of the cluster that checkers get once per tick: plain data copied from the
-//! simulator, and lookups into logs and disks.
+//! The read-only cluster state that checkers get once per tick, with lookups into logs and disks.
 
 use serde::Serialize;
 
@@ -9,7 +8,6 @@ use crate::vsr::ReplicaSet;
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::quorum::Quorums;
 
-/// A set of timers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Timers(u16);
 
@@ -61,17 +59,14 @@ pub struct MemberView {
     pub commit_max: Op,
     /// The op of the durable checkpoint.
     pub checkpoint: Op,
-    /// The checkpoint that the state machine was last loaded from, at boot or by state transfer.
-    /// Execution resumes at the next op.
+    /// The checkpoint last loaded, at boot or by state transfer. Execution resumes after it.
     pub restored: Op,
     /// Digest of the state after executing `commit_min`.
     pub digest: Checksum,
-    /// The timers that are running.
     pub timers: Timers,
     /// Whether the replica is a primary that has deliberately stopped sending heartbeats.
     pub abdicated: bool,
-    /// Whether the replica still has every op that it acked. False after a restart if acks are sent
-    /// before writes are durable.
+    /// Whether the replica has every op that it acked. A restart loses ops acked before fsync.
     pub trusted: bool,
     /// Whether an op in (checkpoint, head] is missing its body.
     pub holes: bool,
@@ -83,7 +78,6 @@ pub struct MemberView {
     pub writes_pending: u32,
     /// Prepares waiting for a quorum of acks.
     pub pipeline: u32,
-    /// Sessions in the client table.
     pub sessions: u32,
     /// Frames currently in the inboxes of the replica's shards.
     pub inbox: u32,
@@ -146,7 +140,6 @@ pub struct Bounds {
     pub channel: u32,
     /// Prepares waiting for a quorum of acks.
     pub pipeline: u32,
-    /// Sessions of one group.
     pub sessions: u32,
 }
 
@@ -161,16 +154,14 @@ pub struct FullestLink {
 
 /// Read-only lookups into the replicas' logs and disks.
 pub trait Logs {
-    /// Returns the checksum of the entry at `op` in a running replica's in-memory log, if the replica
-    /// has its body and `op` is above the checkpoint.
+    /// The checksum of a running replica's entry at `op`, if held and above the checkpoint.
     fn checksum_at(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum>;
 
     /// Returns the checksum of the entry at `op` on the replica's disk, if it is readable and
     /// fsynced in both WAL rings. The replica need not be running.
     fn durable_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum>;
 
-    /// Returns the checksum that a disk read would find now, including writes that are not yet
-    /// durable or whose fsync was ignored.
+    /// The checksum that a disk read would find now, including writes that are not durable.
     fn stored_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum>;
 
     /// Whether a snapshot at `op` or later was written to the replica's disk, even if it is corrupt now.
@@ -207,7 +198,6 @@ impl<'a> ClusterView<'a> {
         members.zip(self.moved.iter().copied())
     }
 
-    /// Returns the state of one replica in one group.
     #[must_use]
     pub fn member(&self, replica: ReplicaId, group: GroupId) -> Option<&MemberView> {
         self.members
@@ -216,7 +206,6 @@ impl<'a> ClusterView<'a> {
     }
 }
 
-/// The cluster configuration that the checkers start with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClusterConfig {
     pub replica_count: u8,

@@ -11,14 +11,12 @@ use crate::ids::{GroupId, Op, TICK_MICROS, Tick};
 use crate::trace::ViolationSummary;
 use crate::vsr::ReplicaSet;
 
-/// A violation of an invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Violation {
     pub property: Invariant,
     /// When the violation was detected.
     pub tick: Tick,
     pub group: GroupId,
-    /// The affected op, if there is one.
     pub op: Option<Op>,
     /// The replicas involved.
     pub replicas: ReplicaSet,

@@ -2,8 +2,7 @@
 
 use crate::ids::{GroupId, ReplicaId};
 
-/// A replica's id, cluster size and group. They are checked against the disk at boot, and against
-/// every incoming message.
+/// A replica's id, cluster size and group. The disk and every incoming message must match them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplicaConfig {
     pub replica: ReplicaId,

@@ -7,7 +7,6 @@ use serde::Serialize;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::{Checksum, ClientId, GroupId, Op, RequestNumber, View};
 
-/// The type of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
@@ -25,7 +24,6 @@ pub enum Operation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Header {
     pub group: GroupId,
-    /// The position in the log.
     pub op: Op,
     /// The checksum of the previous op's header.
     pub parent: Checksum,

@@ -12,8 +12,7 @@ use crate::vsr::replica::{Context, Replica};
 use crate::vsr::view_change::dvc_merge::{self, Conflict, Merge};
 
 impl Replica {
-    /// Returns whether `mutation` is enabled, and if so records a hit. Call this only where the
-    /// mutation changes the outcome.
+    /// Whether `mutation` is enabled. Records a hit, so call it only where it changes the outcome.
     #[must_use]
     pub(super) fn mutation_applies(&self, mutation: Mutation, ctx: &mut Context<'_>) -> bool {
         self.record_mutation_hit(mutation, ctx);
@@ -32,8 +31,7 @@ impl Replica {
         self.mutations.quorums(self.config.replica_count)
     }
 
-    /// Merges DoViewChange logs with the enabled mutations, and emits an event for each mutation
-    /// that changes the result.
+    /// Merges DoViewChange logs, and emits an event for each mutation that changes the result.
     pub(super) fn merge_logs(
         &self,
         senders: &[&DoViewChange],
@@ -50,8 +48,7 @@ impl Replica {
         merged
     }
 
-    /// Returns this replica's log up to its first gap in the form of a merge result: (headers,
-    /// head, `commit_max`).
+    /// Returns this replica's log up to its first gap, as (headers, head, `commit_max`).
     pub(super) fn own_log(&self) -> (Vec<Rc<Header>>, Op, Op) {
         let suffix = self.suffix().to_vec();
         let head = suffix.last().map_or(self.commit_max, |header| header.op);

@@ -1,5 +1,4 @@
-//! The interface of the protocol core: its inputs, its effects, and the trait of the replicated
-//! state machine.
+//! The interface of the protocol core: its inputs, its effects and the state machine trait.
 
 use std::rc::Rc;
 
@@ -46,15 +45,13 @@ pub enum Effect {
         view: View,
         message: Message,
     },
-    /// Write a prepare and its redundant header to the WAL, fsync, then report
-    /// [`Input::PrepareSynced`].
+    /// Write a prepare and its header to the WAL, fsync, then report [`Input::PrepareSynced`].
     WritePrepare(Rc<Prepare>),
     /// Write the superblock, fsync, then report [`Input::SuperblockSynced`].
     WriteSuperblock(Rc<Superblock>),
     /// Write a snapshot, fsync, then report [`Input::SnapshotSynced`].
     WriteSnapshot {
-        /// Which of the two snapshot areas to write: the one that the durable superblock does not
-        /// reference.
+        /// The snapshot area to write: the one that the durable superblock does not reference.
         place: u32,
         snapshot: Rc<Snapshot>,
     },
@@ -63,14 +60,11 @@ pub enum Effect {
     ServePrepares {
         /// The replica that requested the prepares.
         to: ReplicaId,
-        /// The first requested op.
         from: Op,
-        /// The last requested op.
         through: Op,
         /// The op and checksum of each requested entry that this replica has.
         entries: Vec<(Op, Checksum)>,
-        /// The checkpoint to offer for state transfer if the first requested op has been
-        /// overwritten.
+        /// The checkpoint to offer for state transfer if op `from` has been overwritten.
         checkpoint: Op,
     },
     /// A protocol event, for the invariant checkers, the trace and the page.

@@ -85,14 +85,12 @@ impl MessageKind {
         }
     }
 
-    /// Parses a name returned by [`MessageKind::name`].
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|kind| kind.name() == name)
     }
 }
 
-/// A set of message types.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct KindSet(u32);
 

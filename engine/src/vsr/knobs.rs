@@ -3,8 +3,8 @@
 
 use serde::Serialize;
 
-/// The minimum WAL size, in pipelines: one for ops that await a quorum, one for ops that commit
-/// while a quorum writes a checkpoint, and one between two checkpoints.
+/// The minimum WAL size, as a multiple of `pipeline_max`: once for ops that await a quorum, once
+/// for ops that commit while a quorum writes a checkpoint, and once between two checkpoints.
 pub const SLOTS_PER_PIPELINE: u32 = 3;
 
 /// The Prepare retransmission timeout doubles at most this many times, to 16×.
@@ -13,12 +13,10 @@ pub(super) const RESEND_DOUBLINGS_MAX: u32 = 4;
 /// The timeouts and limits of one group. A tick is 10 ms.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Knobs {
-    /// The primary's heartbeat interval.
     pub heartbeat_ticks: u32,
     /// How long a backup waits for a message from the primary before it votes to leave the view.
     pub heartbeat_wait_ticks: u32,
-    /// How long a view change may take before the replica votes to leave that view too. Backs off
-    /// to 16×.
+    /// How long a view change may take before the replica votes for another. Backs off to 16×.
     pub view_change_wait_ticks: u32,
     /// The retransmission interval of StartViewChange and DoViewChange.
     pub vote_resend_ticks: u32,
@@ -26,8 +24,7 @@ pub struct Knobs {
     pub vote_expiry_ticks: u32,
     /// The initial retransmission timeout of a Prepare. Backs off to 16×, plus jitter.
     pub prepare_resend_ticks: u32,
-    /// How long a primary with pending prepares may go without a commit before it stops its
-    /// heartbeats.
+    /// How long a primary with pending prepares waits for a commit before it stops heartbeats.
     pub abdicate_ticks: u32,
     /// The interval between RequestStartView probes.
     pub probe_ticks: u32,
@@ -39,8 +36,7 @@ pub struct Knobs {
     pub repair_chunk_max: u32,
     /// The maximum number of prepares that are waiting for a quorum.
     pub pipeline_max: u32,
-    /// The number of WAL slots, at least three times `pipeline_max`. A slot is reused only after a
-    /// checkpoint covers it.
+    /// The WAL size, at least 3 × `pipeline_max`. A slot is reused once a checkpoint covers it.
     pub journal_slots: u32,
     /// The maximum number of client sessions per group.
     pub sessions_max: u32,
@@ -93,9 +89,8 @@ impl Knobs {
         self.prepare_resend_ticks.saturating_mul(intervals)
     }
 
-    /// Returns the number of ops between checkpoints. This is the WAL size minus two pipelines: one
-    /// for the ops that are prepared while a quorum writes the checkpoint, and one for those that
-    /// commit meanwhile.
+    /// Returns the number of ops between checkpoints: the WAL size, minus a pipeline for the ops
+    /// prepared while a quorum writes the checkpoint, and another for those that commit meanwhile.
     #[must_use]
     pub fn checkpoint_interval(&self) -> u64 {
         let interval =

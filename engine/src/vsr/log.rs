@@ -62,8 +62,7 @@ pub struct DroppedEntry {
 #[derive(Debug)]
 pub struct Log {
     floor: Op,
-    /// The header at the floor, which is the parent of the first entry. `None` after `skip_to` has
-    /// moved the floor past the checkpoint.
+    /// The parent of the first entry. `None` after `skip_to` moved the floor past the checkpoint.
     anchor: Option<Rc<Header>>,
     slots: VecDeque<Slot>,
     proven_from: Op,
@@ -178,7 +177,6 @@ impl Log {
         }
     }
 
-    /// Returns how much of the entry at `op` the log has.
     #[must_use]
     pub fn state(&self, op: Op) -> SlotState {
         if op <= self.floor {
@@ -197,8 +195,7 @@ impl Log {
         self.state(op) == SlotState::Held { synced: true }
     }
 
-    /// Returns the headers from `from` (or the floor, if higher) up to the first gap or the head.
-    /// The root, op 0, is omitted.
+    /// Returns the headers from `from` or the floor up to the first gap or the head, omitting op 0.
     #[must_use]
     pub fn headers_from(&self, from: Op) -> Vec<Rc<Header>> {
         let mut headers = Vec::new();
@@ -210,8 +207,7 @@ impl Log {
         headers
     }
 
-    /// Appends an entry, or returns false if its op does not directly follow the head. The caller
-    /// checks the parent checksum.
+    /// Appends an entry, or returns false unless it follows the head. Does not check its parent.
     #[must_use]
     pub fn append(&mut self, prepare: Rc<Prepare>) -> bool {
         if prepare.header.op != self.head().next() {
@@ -295,8 +291,7 @@ impl Log {
         }
     }
 
-    /// Removes and returns the disputed entries that are now proven. The caller rewrites them to
-    /// the WAL.
+    /// Takes the half-written entries that the hash chain has since verified, to be rewritten.
     pub fn take_proven_disputed(&mut self) -> Vec<Rc<Prepare>> {
         let proven = self.disputed.split_off(&self.proven_from);
         let entries = proven.into_iter();
@@ -315,8 +310,7 @@ impl Log {
         self.damaged.last().copied()
     }
 
-    /// Marks an entry as fsynced. Returns false if the log no longer has an entry with this
-    /// checksum at `op`.
+    /// Marks an entry as fsynced. Returns false if the log no longer has it.
     pub fn mark_synced(&mut self, op: Op, checksum: Checksum) -> bool {
         match self.slot_mut(op) {
             Some(Slot::Held { prepare, synced }) if prepare.header.checksum == checksum => {
@@ -388,7 +382,7 @@ impl Log {
         }
     }
 
-    /// Sets the lowest proven op after recovery.
+    /// Sets the lowest op that the hash chain connects to the head, after recovery.
     pub fn set_proven_from(&mut self, op: Op) {
         self.proven_from = op.max(self.floor.next());
     }
@@ -437,16 +431,14 @@ impl Log {
         self.proven_from = self.proven_from.max(floor.next());
     }
 
-    /// Records that an entry at or below the floor is still in the WAL, so that it can be served
-    /// for repair.
+    /// Records that an entry below the in-memory log is still in the WAL, to serve it for repair.
     pub fn track_in_wal(&mut self, header: &Header) {
         if header.op <= self.floor {
             self.wal_only.insert(header.op, header.checksum);
         }
     }
 
-    /// Returns the checksum of the entry at `op` if its body is in memory or is believed to be in
-    /// the WAL.
+    /// Returns the checksum at `op` if the body is in memory or is believed to be in the WAL.
     #[must_use]
     pub fn held_checksum(&self, op: Op) -> Option<Checksum> {
         match self.prepare(op) {
@@ -497,8 +489,7 @@ impl Log {
         dropped
     }
 
-    /// Whether the hash chain connects to the last executed op. Also true while the chain is not
-    /// yet verified that far down.
+    /// Whether the hash chain connects to the last executed op, or is not yet verified that far.
     #[must_use]
     pub fn links_to(&self, executed: Op) -> bool {
         if self.proven_from > executed.next() {
@@ -526,9 +517,8 @@ impl Log {
     fn recount_held(&mut self) {
         let mut op = self.held_through;
         let mut lowest_hole = None;
-        // Only entries from the parent of the lowest proven op upwards can have been dropped, so
-        // the scan stops just below it. That range is at most a pipeline plus what repair has
-        // fetched.
+        // Only entries from the parent of `proven_from` upwards can have been dropped, so the scan
+        // is short: at most a pipeline plus the entries that repair has fetched.
         while op > self.floor {
             match self.slot(op) {
                 Some(Slot::Held { .. }) => {}

@@ -1,5 +1,4 @@
-//! The login messages that a client exchanges with a replica. `shard::auth` checks the
-//! credentials.
+//! The login messages between a client and a replica. `shard::auth` checks the credentials.
 
 use std::rc::Rc;
 
@@ -21,25 +20,20 @@ pub struct Login {
     pub proof: Credentials,
 }
 
-/// The credentials in a login. They are in plaintext, and must never reach the log or a state
-/// machine.
+/// A login's plaintext credentials. They must never reach the log or a state machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Credentials {
     Password { name: Rc<str>, password: Rc<[u8]> },
     Token { token: Rc<[u8]> },
 }
 
-/// Why a login is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[repr(u8)]
 pub enum LoginRefusal {
-    /// No user has this name.
     UnknownUser = 0,
     WrongPassword = 1,
-    /// No user has this access token.
     UnknownToken = 2,
-    /// The access token has expired.
     ExpiredToken = 3,
     /// The user, password or token changed while the credentials were being checked.
     Changed = 4,
@@ -68,8 +62,7 @@ pub struct LoginOutcome {
     pub login: Rc<Login>,
     /// The last executed metadata op at the first lookup of the user.
     pub since: Op,
-    /// The last executed metadata op when the credentials were checked and the user was looked up
-    /// again.
+    /// The last executed metadata op at the second lookup, after the credentials were checked.
     pub at: Op,
     /// The replica's wall-clock time at the check.
     pub now_micros: u64,

@@ -18,11 +18,9 @@ use crate::vsr::sync::snapshot::SnapshotManifest;
 #[doc(hidden)]
 pub use self::MinIncarnations as Lives;
 
-/// For each replica, by index, the oldest incarnation whose votes still count. It is zero if that
-/// replica's disk was never wiped.
+/// For each replica, the oldest incarnation whose votes count. Zero if its disk was never wiped.
 pub type MinIncarnations = [Incarnation; REPLICAS_MAX as usize];
 
-/// A client request.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Request {
     pub client: ClientId,
@@ -84,7 +82,6 @@ pub enum Vote {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DvcEntry {
     pub op: Op,
-    /// The header, if the sender knows it.
     pub header: Option<Rc<Header>>,
     pub vote: Vote,
 }
@@ -102,8 +99,7 @@ pub struct DoViewChange {
     pub entries: Vec<DvcEntry>,
     /// Whether corruption may hide entries above `head`.
     pub uncertain: bool,
-    /// Whether the sender's nacks count. False if it may have acked ops that it has since lost
-    /// (protocol section 9).
+    /// Whether the sender's nacks count. False if it may have lost acked ops (protocol section 9).
     pub trusted: bool,
     /// The sender's disk was wiped and is not rebuilt yet. It counts towards "every replica has
     /// reported", but never towards a quorum (protocol section 9).
@@ -116,7 +112,7 @@ pub struct DoViewChange {
     pub inventory: Option<Inventory>,
 }
 
-/// What a replica can still supply, whether or not it is in its log (protocol section 9).
+/// The state and bodies that a replica has, even outside its log (protocol section 9).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Inventory {
     /// The last op that the replica has executed or has in a snapshot.
@@ -133,8 +129,7 @@ pub struct Inventory {
 pub struct StartView {
     /// The highest op that the sender knows to be committed.
     pub commit_max: Op,
-    /// The hash-chained headers of ops `commit_max..=head`. The first may be omitted only if it is
-    /// op 0.
+    /// The hash-chained headers of ops `commit_max..=head`, except that op 0 may be omitted.
     pub suffix: Vec<Rc<Header>>,
     /// The incarnation of the replica that requested this message, or zero if it is unsolicited.
     pub answers: Incarnation,
@@ -216,8 +211,7 @@ pub enum Message {
         from: Op,
         /// The last op served or skipped. The requester continues after it.
         through: Op,
-        /// The sender's checkpoint, if op `from` is gone from its WAL and the requester needs a
-        /// state transfer.
+        /// The sender's checkpoint, if op `from` has left its WAL and needs a state transfer.
         evicted: Option<Op>,
     },
     /// Requests a snapshot for state transfer.
@@ -245,8 +239,7 @@ pub enum Message {
         index: u32,
         bytes: Rc<[u8]>,
     },
-    /// Sent by a replica whose disk was wiped. The receiver persists the sender's new incarnation,
-    /// then reports its own view.
+    /// Asks a peer to persist the wiped sender's new incarnation, and then report its view.
     RequestRebuild,
     /// Confirms that the incarnation in a `RequestRebuild` is persisted.
     RebuildAnswer {
@@ -420,7 +413,7 @@ impl Message {
 }
 
 impl DoViewChange {
-    /// The entries that describe the sender's log, without those of its inventory.
+    /// The entries of the sender's log, without the extra ones that list other bodies it holds.
     pub(crate) fn log(&self) -> &[DvcEntry] {
         let bodies = self.inventory.as_ref().map_or(0, |it| it.bodies.len());
         &self.entries[..self.entries.len().saturating_sub(bodies)]
@@ -458,8 +451,7 @@ impl DoViewChange {
     }
 }
 
-/// Mixes the incarnations of wiped replicas into `hash`. If no disk was ever wiped, the hash is
-/// unchanged.
+/// Mixes the incarnations of wiped replicas into `hash`, which is unchanged if there are none.
 fn mix_incarnations(incarnations: &MinIncarnations, hash: u64) -> u64 {
     let incarnations = (1_u64..)
         .zip(incarnations)
@@ -469,12 +461,10 @@ fn mix_incarnations(incarnations: &MinIncarnations, hash: u64) -> u64 {
     })
 }
 
-/// A message with its envelope: the group, sender and receiver, and the sender's view and
-/// incarnation.
+/// A message with its envelope: group, sender, receiver, and the sender's view and incarnation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Frame {
-    /// The consensus group. Group ids are never reused, so a deleted group's messages cannot reach
-    /// a new group.
+    /// Group ids are never reused, so a deleted group's messages cannot reach a new group.
     pub group: GroupId,
     pub from: Process,
     pub to: Process,
@@ -489,8 +479,7 @@ pub struct Frame {
 
 impl Frame {
     /// Returns the checksum that delivering this frame mixes into the run hash. It omits
-    /// `replica_count`, because the run's actions already record any replica that was started with
-    /// a wrong cluster size.
+    /// `replica_count`, because the run's actions already record a wrong cluster size.
     #[must_use]
     pub fn checksum(&self) -> Checksum {
         let envelope = [

@@ -420,7 +420,7 @@ impl FromIterator<Mutation> for Mutations {
     }
 }
 
-/// The protocol settings of a replica: its knobs and its disabled rules.
+/// A replica's protocol settings: its timeouts, limits and disabled rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rules {
     pub knobs: Knobs,

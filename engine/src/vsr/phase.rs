@@ -32,8 +32,7 @@ pub(super) struct Phase {
     pub(super) probe_attempts: u32,
     /// Probes since the last message from any peer.
     pub(super) silent_probes: u32,
-    /// The highest op that the view's log is known to contain. The replica lags if its head is
-    /// lower.
+    /// The highest op known to be in the view's log. The replica lags if its head is lower.
     pub(super) known_view_head: Op,
 
     // Sending and counting acks.
@@ -62,7 +61,7 @@ pub(super) enum OwnVote {
     Abdicated,
 }
 
-/// How far a new primary has come in starting its view. A backup never gets past collecting.
+/// A new primary's progress in starting its view. A backup never gets past collecting.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum ViewChangeStage {
     /// Collecting DoViewChange messages.

@@ -2,8 +2,7 @@
 
 use serde::Serialize;
 
-/// The three quorum sizes of a cluster. Every replication quorum intersects every view-change
-/// quorum and every nack quorum.
+/// A cluster's quorum sizes. A replication quorum intersects every view-change and nack quorum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Quorums {
     /// Acks needed to commit an op.

@@ -35,8 +35,7 @@ use crate::vsr::sync::state_server::StateServer;
 use crate::vsr::sync::state_transfer::Transfer;
 use crate::vsr::timeout::{Timer, Timers};
 
-/// The environment in which a replica handles an input: clocks, the state machine and a buffer for
-/// effects.
+/// The environment in which a replica handles an input: clocks, state machine and effect buffer.
 pub struct Context<'a> {
     /// Monotonic time in ticks, which drives timeouts. It keeps advancing while a replica is paused.
     pub now_ticks: u64,
@@ -47,9 +46,8 @@ pub struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// Emits a protocol event.
-    pub(super) fn emit(&mut self, note: ProtocolEvent) {
-        self.effects.push(Effect::Note(note));
+    pub(super) fn emit(&mut self, event: ProtocolEvent) {
+        self.effects.push(Effect::Note(event));
     }
 
     pub(super) fn emit_snapshot_event(&mut self, note: SnapshotEvent) {
@@ -57,7 +55,6 @@ impl Context<'_> {
     }
 }
 
-/// The protocol state of one replica in one consensus group.
 pub struct Replica {
     pub(super) config: ReplicaConfig,
     pub(super) quorums: Quorums,
@@ -70,8 +67,7 @@ pub struct Replica {
     pub(super) log_view: View,
     pub(super) commit_min: Op,
     pub(super) commit_max: Op,
-    /// The newest checkpoint whose snapshot is on disk. The durable superblock may still reference
-    /// an older one.
+    /// The newest checkpoint on disk. The durable superblock may still reference an older one.
     pub(super) checkpoint: Checkpoint,
     /// The op of the last snapshot that this incarnation loaded.
     pub(super) restored_checkpoint: Op,
@@ -95,10 +91,9 @@ pub struct Replica {
     pub(super) earlier_acks: EarlierAcks,
     /// The tick of the last RequestStartView that a message from a newer view triggered.
     pub(super) newer_view_requested_at: Option<u64>,
-    /// A peer that has sent a heartbeat or vote from an older view since our primary's last
-    /// heartbeat.
+    /// A peer that sent a heartbeat or vote from an older view since our primary's last heartbeat.
     pub(super) peer_in_older_view: Option<ReplicaId>,
-    /// When a heartbeat was last forwarded without such a sign, and to which backup.
+    /// When a heartbeat was last forwarded to a backup whose view is unknown, and to which one.
     pub(super) last_reminder: (u64, ReplicaId),
 
     /// Every op from the head of the durable suffix up to this one is stored, so it can be acked.
@@ -110,8 +105,7 @@ pub struct Replica {
     pub(super) snapshots: Snapshots,
     pub(super) transfer: Transfer,
     pub(super) state_server: StateServer,
-    /// For each replica, the incarnation that followed its last disk wipe, or zero if it was never
-    /// wiped. Votes from earlier incarnations are invalid.
+    /// For each replica, the oldest incarnation whose votes count. Zero if it was never wiped.
     pub(super) min_incarnations: [Incarnation; REPLICAS_MAX as usize],
     pub(super) rebuild: Rebuild,
     /// The rare branches that this incarnation has taken.
@@ -172,8 +166,7 @@ impl Replica {
         }
     }
 
-    /// Handles one input to completion, and appends the resulting effects to `ctx` in the order in
-    /// which they must be performed.
+    /// Handles one input, and appends its effects to `ctx` in the order they must be performed.
     pub fn handle(&mut self, input: Input, ctx: &mut Context<'_>) {
         if self.is_halted {
             return;
@@ -211,8 +204,7 @@ impl Replica {
         }
     }
 
-    /// Dispatches a message to its handler, unless it is for another group or cluster
-    /// configuration.
+    /// Dispatches a message, unless it is for another group or cluster configuration.
     fn on_frame(&mut self, frame: Frame, ctx: &mut Context<'_>) {
         let kind = frame.message.kind();
         let from = match self.validate_sender(&frame, ctx) {
@@ -389,8 +381,7 @@ impl Replica {
         }
     }
 
-    /// Sends a message to every other replica. The caller checks that the view is durable, if the
-    /// message requires that.
+    /// Sends a message to every peer. The caller checks that the view is durable, if required.
     pub(super) fn broadcast(&self, message: &Message, ctx: &mut Context<'_>) {
         for to in (0..self.config.replica_count).map(ReplicaId) {
             if to != self.config.replica {
@@ -428,7 +419,6 @@ impl Replica {
         }
     }
 
-    /// The primary of the current view.
     #[must_use]
     pub fn primary(&self) -> ReplicaId {
         self.view.primary(self.config.replica_count)
@@ -570,12 +560,10 @@ impl Replica {
         &self.knobs
     }
 
-    /// Replaces the knobs. Running timers keep their deadlines.
     pub fn set_knobs(&mut self, knobs: Knobs) {
         self.knobs = knobs;
     }
 
-    /// Replaces the PRNG that draws timeout jitter.
     pub fn set_jitter(&mut self, jitter: Rng) {
         self.jitter = jitter;
     }

@@ -60,7 +60,6 @@ impl ReplicaSet {
         u8::try_from(self.0.count_ones()).expect("sixteen bits have at most sixteen ones")
     }
 
-    /// Iterates in ascending order.
     pub fn iter(self) -> impl Iterator<Item = ReplicaId> {
         set_bit_indices(u32::from(self.0)).map(ReplicaId)
     }

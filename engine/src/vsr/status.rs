@@ -2,7 +2,6 @@
 
 use serde::Serialize;
 
-/// A replica's protocol status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Status {
@@ -14,7 +13,6 @@ pub enum Status {
     Recovering,
     /// Recovering, and disk corruption has made the head of the log uncertain.
     RecoveringHead,
-    /// The disk was wiped. The replica neither votes nor acks until it has copied the log from its
-    /// peers.
+    /// The disk was wiped. The replica neither votes nor acks until it has copied its peers' log.
     Rebuilding,
 }

@@ -1,5 +1,4 @@
-//! The contents of the superblock, which holds a replica's durable protocol state. `journal`
-//! manages its copies on disk.
+//! The superblock's contents: a replica's durable protocol state. `journal` stores it on disk.
 
 use std::rc::Rc;
 
@@ -21,7 +20,6 @@ pub struct Superblock {
     pub replica_count: u8,
     pub group: GroupId,
     pub durability: Durability,
-    /// The incarnation that wrote this superblock.
     pub incarnation: Incarnation,
     pub view: View,
     /// The last view whose log the replica installed.
@@ -30,13 +28,11 @@ pub struct Superblock {
     pub commit_max: Op,
     /// The latest checkpoint. Its snapshot covers all ops up to it, so their WAL slots are free.
     pub checkpoint: Checkpoint,
-    /// For each replica, the oldest incarnation whose votes still count, or zero if that replica's
-    /// disk was never wiped.
+    /// For each replica, the oldest incarnation whose votes count. Zero if it was never wiped.
     pub lives: [Incarnation; REPLICAS_MAX as usize],
     /// Whether this replica's disk was wiped and is not rebuilt yet.
     pub rebuilding: bool,
-    /// The head of the log to which the replica was rebuilt after a wipe, if any. An earlier
-    /// incarnation may have acked ops up to it.
+    /// The log's head after a rebuild, if any. Ops up to it may have been acked before the wipe.
     pub rebuilt: Option<Op>,
     /// The headers of ops `commit_max..=head` in the log of `log_view`.
     pub suffix: Rc<[Rc<Header>]>,
@@ -58,8 +54,7 @@ pub const SNAPSHOT_AREAS: u32 = 2;
 /// A superblock's reference to a snapshot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Checkpoint {
-    /// The header of the last op in the snapshot, to which the next entry chains. Before the first
-    /// checkpoint, this is op 0.
+    /// The header of the snapshot's last op, or of op 0 before the first checkpoint.
     pub header: Rc<Header>,
     /// The snapshot's checksum.
     pub snapshot: Checksum,
@@ -68,8 +63,7 @@ pub struct Checkpoint {
 }
 
 impl Checkpoint {
-    /// Returns the checkpoint of a newly formatted disk: the state before op 1, which needs no
-    /// snapshot.
+    /// Returns the checkpoint of a new disk: the state before op 1, which needs no snapshot.
     #[must_use]
     pub fn root(group: GroupId) -> Self {
         Self {
@@ -86,16 +80,13 @@ impl Checkpoint {
     }
 }
 
-/// A topic's durability level, which decides the failures that an acknowledged op survives
-/// (protocol section 9).
+/// Decides which failures an acknowledged op of a topic survives (protocol section 9).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Durability {
-    /// A quorum fsyncs the op before the client gets its reply. It survives a simultaneous power
-    /// loss on all replicas.
+    /// A quorum fsyncs the op before the reply, so it survives a power loss on all replicas.
     #[default]
     Persisted,
-    /// A quorum holds the op in memory. It survives any failure that leaves a replication quorum
-    /// running.
+    /// A quorum holds the op in memory, so it survives while a replication quorum keeps running.
     Replicated,
 }

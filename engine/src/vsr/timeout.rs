@@ -2,7 +2,6 @@
 
 use serde::Serialize;
 
-/// Identifies one of a replica's protocol timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Timer {
@@ -47,8 +46,7 @@ struct Running {
     length: u32,
 }
 
-/// All timers of a replica. Timers that expire in the same tick fire in the declaration order of
-/// [`Timer`].
+/// A replica's timers. Those that expire in one tick fire in the declaration order of [`Timer`].
 #[derive(Debug)]
 pub struct Timers {
     now: u64,
@@ -73,7 +71,6 @@ impl Timers {
         self.now
     }
 
-    /// Advances the clock to the tick `now`.
     pub fn set_now(&mut self, now: u64) {
         self.now = now;
     }
@@ -85,7 +82,6 @@ impl Timers {
         self.next_due = self.next_due.min(due);
     }
 
-    /// Starts a timer unless it is already running.
     pub fn start_if_stopped(&mut self, timer: Timer, ticks: u32) {
         if !self.is_running(timer) {
             self.start(timer, ticks);
@@ -101,8 +97,7 @@ impl Timers {
         self.running[timer as usize].is_some()
     }
 
-    /// A lower bound on the next deadline. It can be too early after a timer is stopped or
-    /// restarted.
+    /// A lower bound on the next deadline. It can be early after a timer is stopped or restarted.
     #[must_use]
     pub fn next_due(&self) -> u64 {
         self.next_due

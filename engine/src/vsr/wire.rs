@@ -1,5 +1,4 @@
-//! A little-endian byte reader and writer, shared by the session table and the state machines. Reading never
-//! panics.
+//! Little-endian encoding for the session table and the state machines. Reading never panics.
 
 use std::rc::Rc;
 

@@ -1,6 +1,5 @@
 //! Runs long jobs in time slices: in a web worker, or on the main thread where workers are blocked.
-//!
-//! An instance that runs a job is never rewound, so it may hold references to JavaScript values.
+//! A job's wasm memory is never restored from a snapshot, so it may refer to JavaScript values.
 
 mod estimate;
 mod protocol;
@@ -22,7 +21,6 @@ trait Job {
     fn flush(&mut self, _emit: &mut dyn FnMut(&Report)) {}
 }
 
-/// A job in progress.
 #[wasm_bindgen(js_name = Errand)]
 pub struct Runner {
     job: Box<dyn Job>,

@@ -5,7 +5,7 @@ use engine::run::VerdictKind;
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 
-/// A request for a job. It is read field by field, because a derived `Deserialize` adds 40 kB of wasm.
+/// A job request, read field by field because a derived `Deserialize` adds 40 kB of wasm.
 pub(super) struct JobRequest(pub(super) JsValue);
 
 impl JobRequest {

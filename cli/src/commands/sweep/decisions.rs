@@ -1,4 +1,4 @@
-//! Protocol coverage of a sweep: how many seeds reached each decision, and the lowest of them.
+//! Protocol coverage of a sweep: how many seeds reached each protocol branch, and the lowest one.
 
 use std::fmt::Write as _;
 use std::sync::LazyLock;
@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 
 use crate::output::summary::counted;
 
-/// Identifies this build's list of decisions, to which the bits in a resume file refer.
+/// Identifies this build's list of coverage points, which the bits in a resume file index.
 static LIST_ID: LazyLock<String> = LazyLock::new(|| {
     let names = Vec::from_iter(ProtocolCoverage::decisions()).join(" ");
     format!("{:08x}:", checksum_bytes(names.as_bytes()).0 >> 32)
@@ -31,7 +31,7 @@ impl DecisionSet {
         Self(LIST_ID.chars().chain(digits).collect())
     }
 
-    /// Returns `None` if the text is damaged or refers to another list.
+    /// Decodes the bits. Returns `None` if they are malformed or from another build's list.
     fn reached(&self) -> Option<Vec<bool>> {
         let count = ProtocolCoverage::decisions().count();
         let digits = self.0.strip_prefix(&*LIST_ID)?;
@@ -51,7 +51,6 @@ struct Decision {
     lowest_seed: Option<u64>,
 }
 
-/// The coverage of all finished seeds.
 pub(crate) struct DecisionTotals {
     decisions: Vec<Decision>,
     /// Seeds whose coverage is unknown, because they panicked or another build ran them.
@@ -97,7 +96,7 @@ impl DecisionTotals {
         }
     }
 
-    /// Lists every decision, with the rarest last, where a terminal still shows them.
+    /// Lists every coverage point, rarest last, so that those stay on the screen.
     pub(crate) fn text(&self) -> String {
         let mut decisions = Vec::from_iter(&self.decisions);
         decisions.sort_by_key(|it| (std::cmp::Reverse(it.seeds), it.name));
@@ -137,7 +136,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_sets_of_this_list_are_counted() {
+    fn coverage_from_another_build_is_not_counted() {
         let indexes = 0..ProtocolCoverage::decisions().count();
         let reached: Vec<bool> = indexes.map(|index| index % 3 == 0).collect();
         let set = DecisionSet::new(&reached);

@@ -1,5 +1,4 @@
-//! `sweep`: runs many seeds in parallel and totals their verdicts. Finished results survive an interrupt or
-//! an engine panic in another seed.
+//! `sweep`: runs many seeds in parallel. Finished results survive an interrupt or an engine panic.
 
 mod decisions;
 pub(crate) mod resume_file;
@@ -141,7 +140,6 @@ fn print_header(seeds: &Seeds, first: &Run, ticks: u32, resumed: u64) {
     }
 }
 
-/// The state loaded from a resume file.
 #[derive(Default)]
 struct Resumed {
     /// The open file, if new results can be appended to it.

@@ -26,8 +26,7 @@ const LINE_BYTES_MAX: u64 = 1 << 20;
 /// Largest accepted resume file: about ten million seeds.
 const FILE_BYTES_MAX: u64 = 16 << 30;
 
-/// The start of a header line. It cannot occur in other lines, since JSON escapes quotes in
-/// strings.
+/// The start of a header line. No other line contains it, since JSON escapes quotes in strings.
 const HEADER_PREFIX: &[u8] = b"{\"sweep\":";
 
 /// Some editors and Windows shells start a UTF-8 file with this.
@@ -58,7 +57,7 @@ pub(crate) struct Row {
 pub(crate) struct Header {
     /// The run configuration from the flags, without the seed.
     pub(crate) sweep: String,
-    /// The build's engine epoch. Files from epoch 1 lack this field.
+    /// The version of the engine's behaviour. Files from epoch 1 lack this field.
     #[serde(default = "first_epoch")]
     pub(crate) epoch: u32,
     /// A hash of a few short runs, used to detect builds whose results differ.
@@ -98,7 +97,6 @@ pub(crate) struct ResumeFile {
 
 /// The result of opening a resume file that belongs to this sweep.
 pub(crate) struct Opened {
-    /// Seeds already in the file.
     pub(crate) seeds: BTreeSet<u64>,
     /// The file to append to, or an error if only another build can resume it.
     pub(crate) file: Result<ResumeFile, InputError>,
@@ -168,8 +166,7 @@ impl ResumeFile {
     }
 }
 
-/// Returns the error for a file from a build with different results, which must not be mixed with
-/// ours.
+/// The error for a file from a build with different results, which must not be mixed with ours.
 fn other_build_error(name: &str, epoch: u32) -> InputError {
     let found = format!("{name}: written by another build, whose results differ");
     let build = match commit_of_epoch(epoch) {
@@ -203,7 +200,6 @@ fn json_line(value: &impl Serialize) -> String {
     text.expect("plain data with text keys is always JSON") + "\n"
 }
 
-/// A summary of a resume file's contents.
 #[derive(Debug, Default)]
 struct Contents {
     seeds: BTreeSet<u64>,
@@ -228,7 +224,7 @@ fn read(
         let limited = &mut text.by_ref().take(LINE_BYTES_MAX);
         let read = limited.read_until(b'\n', &mut part);
         bytes += read.map_err(|error| error.to_string())? as u64;
-        // On any line, because shard files may be concatenated.
+        // Strip the BOM from any line, because shard files may be concatenated.
         if part.starts_with(BYTE_ORDER_MARK) {
             part.drain(..BYTE_ORDER_MARK.len());
         }
@@ -256,8 +252,7 @@ fn read(
     }
 }
 
-/// Checks the first line. Returns `true` for this sweep's header, and `false` if the file is empty
-/// or the header is torn.
+/// Returns `true` for this sweep's header, and `false` if the file is empty or the header is torn.
 fn check_first_line(
     first: &[u8],
     headers: &HeaderVersions,

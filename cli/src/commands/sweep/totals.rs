@@ -17,7 +17,7 @@ use crate::output::summary::{self, counted, row};
 use crate::runner;
 use crate::seeds::Seeds;
 
-/// A sweep proves little if more of its runs than this were vacuous.
+/// A sweep proves little if more of its runs than this were too idle to check anything.
 const VACUOUS_PERCENT_MAX: u64 = 1;
 
 /// Totals over all finished seeds of a sweep.
@@ -46,11 +46,9 @@ struct Finding {
 /// How a sweep ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum End {
-    /// Every seed finished.
     Complete,
     /// Stopped by the time limit, `--fail-fast` or an error.
     Early,
-    /// Stopped by a signal.
     Interrupted,
 }
 

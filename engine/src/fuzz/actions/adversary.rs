@@ -32,7 +32,7 @@ pub(super) struct Adversary {
     awaited: Option<(Step, u64)>,
     /// Actions of this round, each with its tick.
     scheduled: Vec<(u64, Verb)>,
-    /// Actions that end faults, each with its round.
+    /// Actions that undo faults, each with the round in which it is due.
     undos: Vec<(u32, Verb)>,
 }
 
@@ -64,7 +64,7 @@ impl Adversary {
         }
         let due = self.scheduled.extract_if(.., |(tick, _)| *tick <= now);
         let actions = due.map(|(_, verb)| Action::of(verb));
-        // A single replica has no links to name.
+        // In a single-replica cluster, actions on links are invalid and are dropped.
         actions
             .filter(|action| Action::from_text(&action.to_string()).is_ok())
             .collect()
@@ -223,7 +223,7 @@ impl Adversary {
             Fault::Damage => {
                 let name = sampler.one_of(["corrupt", "corrupt", "misdirect", "corrupt-snapshot"]);
                 let row = Verb::row_names().position(|it| it == name);
-                // Not in the tick of a wipe, because the fault atlas checks one action at a time.
+                // Wait out any wipe in this tick: the fault atlas checks one action at a time.
                 if let Some(action) = row.and_then(|row| draw_action(row, simulator, sampler)) {
                     self.schedule(5, action.verb);
                 }

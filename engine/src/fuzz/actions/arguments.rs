@@ -34,7 +34,7 @@ pub(super) fn draw_action(
             verb: Verb::generate(row, &mut arguments)?,
             group: named.and_then(|&group| simulator.group_name(group)),
         };
-        // The parser knows each argument's range.
+        // Parsing the action's text validates each argument's range.
         let parsed = Action::from_text(&action.to_string()).ok()?;
         parsed.validate(simulator.current_settings().cluster).ok()?;
         Some(parsed)
@@ -76,7 +76,7 @@ arguments! {
     Profile = |from| from.sampler.pick(Profile::ALL);
     Skew = |from| Some(Skew { offset_ms: from.signed(OFFSET_MS_MAX)?, drift_ppm: from.signed(DRIFT_PPM_MAX)? });
     Setting = |from| from.setting();
-    // A disabled rule or a random assertion would fail a correct run.
+    // These are never drawn: a disabled rule or a random assertion would fail a correct run.
     Mutation = |_| None;
     Condition = |_| None;
 }

@@ -26,9 +26,9 @@ pub(super) enum Fault {
     DiskSpike,
     /// Restart a replica with the wrong cluster size.
     Misconfigure,
-    /// Deliver the acks to the target, which are otherwise held back.
+    /// Deliver the delayed acks to the target replica.
     LateAcks,
-    /// Deliver the target's votes, which are otherwise held back.
+    /// Deliver the target replica's delayed view change votes.
     LateVotes,
     /// Hold these message types on their way to the target for a few rounds.
     Late(&'static [MessageKind]),
@@ -42,9 +42,9 @@ pub(super) enum Fault {
     SlowDisk,
     /// Fill the target's disk for a few rounds, so that it cannot checkpoint.
     FullDisk,
-    /// Drop the repairs sent to the target.
+    /// Drop the log repair messages sent to the target replica.
     NoRepair,
-    /// Keep one upcoming op from a backup other than the target, for many rounds.
+    /// Drop one upcoming op on its way to a backup other than the target, for many rounds.
     Hole,
     /// Delay the target's messages in both directions, so that later ones overtake them.
     SlowLinks,
@@ -63,7 +63,6 @@ pub(super) enum Step {
     ViewEntered,
     ViewStarted,
     Reply,
-    /// A few ticks pass.
     ShortDelay,
     /// Enough ticks pass to fill a good part of a small WAL.
     LongDelay,
@@ -73,7 +72,7 @@ pub(super) struct FaultMix {
     /// Each fault with its chance per round in percent.
     pub(super) faults: Vec<(Fault, u32)>,
     pub(super) steps: &'static [Step],
-    /// The chance of writes in a round. The target always gets some while it is the primary.
+    /// The chance of client writes in a round. The target replica always gets some as primary.
     pub(super) write_percent: u32,
 }
 

@@ -1,7 +1,7 @@
-//! Action fuzzing: draws script actions while a run plays and adds them to it, as clicks on the page do.
+//! Action fuzzing: adds random script actions to a running simulation, as a user's clicks would.
 //!
-//! The actions end up in the run's URL, so a failure replays and shrinks without the fuzzer, and what a seed
-//! draws may change between releases.
+//! The actions end up in the run's URL, so a failure replays and shrinks without the fuzzer, and a
+//! seed's actions may change between releases.
 
 mod adversary;
 mod arguments;
@@ -39,7 +39,6 @@ impl Strategy {
     #[deprecated = "use `Strategy::all`"]
     pub const ALL: [Self; 2] = [Self::Random, Self::ViewChange];
 
-    /// All strategies.
     pub fn all() -> impl Iterator<Item = Self> {
         [Self::Random, Self::ViewChange, Self::Recovery].into_iter()
     }
@@ -54,8 +53,7 @@ impl Strategy {
         }
     }
 
-    /// Draws the cluster and the initial settings for a seed. Random faults are off, except that
-    /// crashes may tear writes.
+    /// Draws a seed's cluster and initial settings. The only random fault enabled is torn writes.
     #[must_use]
     pub fn initial_run(self, seed: u64) -> Run {
         let mut run = Run {
@@ -127,7 +125,7 @@ impl ActionFuzzer {
         true
     }
 
-    /// Ends the fault phase with a write, so that an idle cluster that cannot commit does not pass as converged.
+    /// Ends the fault phase with a write, so that a cluster that cannot commit fails to converge.
     pub(super) fn finish(&mut self, session: &mut Simulation) {
         if let Source::Random(source) = &mut self.source {
             for action in source.setting_resets() {

@@ -8,7 +8,7 @@ use crate::scenario::{Action, Run, Setting, Verb};
 use crate::sim::Simulator;
 use crate::vsr::kind::KindSet;
 
-/// The extra weight of `set`, which is one verb but covers dozens of settings.
+/// The `set` action is drawn more often, because it covers dozens of settings.
 const SET_WEIGHT: usize = 8;
 
 /// Draws the cluster size and the settings that cannot change during a run.

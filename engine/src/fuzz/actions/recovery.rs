@@ -12,10 +12,10 @@ use crate::vsr::kind::MessageKind::{
     Commit, RequestStartView, StartView, StateChunk, StateTransferTarget,
 };
 
-/// The situation that a run's settings and faults are chosen for.
+/// The failure scenario that a run's settings and faults are chosen to provoke.
 #[derive(Clone, Copy)]
 enum Aim {
-    /// None in particular: a random subset of all faults.
+    /// No particular scenario: a random subset of all faults.
     Any,
     /// Power fails while replicas overwrite truncated entries.
     TornOverwrite,
@@ -55,7 +55,7 @@ pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
     }
     let (replicas, clients, retry_ticks) = match Aim::for_seed(run.seed) {
         Aim::Any | Aim::InterruptedTransfer => (run.cluster.replicas, 4, 15),
-        // An early retry would commit the op that the views compete for.
+        // An early client retry would commit the op before two views can compete for it.
         Aim::TornOverwrite => (3, 8, 150),
         // Fewer replicas cannot change views without both the primary and the target.
         Aim::SlotContention => (5, 8, 150),

@@ -15,7 +15,7 @@ impl Sampler {
         Self::stream(seed, 1)
     }
 
-    /// For a choice that both the settings and the actions depend on.
+    /// The PRNG that picks a run's failure scenario, on which its settings and actions both depend.
     pub(super) fn for_aim(seed: u64) -> Self {
         Self::stream(seed, 2)
     }

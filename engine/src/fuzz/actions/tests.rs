@@ -1,4 +1,4 @@
-//! A seeded slice of action fuzzing, and tests that it covers the verb and setting tables.
+//! A few seeds of action fuzzing, and tests that it covers every action and setting.
 
 use std::collections::BTreeSet;
 

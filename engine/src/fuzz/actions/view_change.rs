@@ -51,7 +51,7 @@ pub(super) fn draw_mix(sampler: &mut Sampler) -> FaultMix {
         (vec![(IsolatePrimary, 85), (Reboot, 10)], &[ViewStarted]),
         // Acks arrive several views late.
         (vec![(IsolatePrimary, 100), (LateAcks, 50)], &[ViewStarted]),
-        // A vote outlives the disk of its sender.
+        // A view change vote arrives after its sender's disk was wiped.
         (
             vec![
                 (Drop(&[Commit]), 30),

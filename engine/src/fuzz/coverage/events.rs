@@ -1,7 +1,5 @@
-//! The table that names the decision behind each protocol event.
-//!
-//! It expands to one `match` without a wildcard, so a new event or reason does not compile until it
-//! has a row.
+//! Maps each protocol event to a named coverage point. The table expands to one `match` without a
+//! wildcard, so a new event or reason does not compile until it has a row.
 
 use crate::vsr::events::host::{Allocation, HostEvent as H};
 use crate::vsr::events::protocol::ProtocolEvent as E;
@@ -178,7 +176,7 @@ decisions! {
     "disk.full-for-group" => E::Hosting(H::NoRoom { newcomer: Allocation::Group }),
 
     else
-    // These need a disabled rule or a bug.
+    // These events occur only with a disabled rule or a bug.
     E::Mutated { .. },
     E::RuleBroken { .. },
     E::RequestDropped { reason: RequestDropped::NumberMissing, .. },

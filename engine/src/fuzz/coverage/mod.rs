@@ -15,8 +15,7 @@ pub struct ProtocolCoverage {
 }
 
 impl ProtocolCoverage {
-    /// The name of every decision, such as `merge.awaiting-copy`. The list changes with the
-    /// protocol.
+    /// The name of every coverage point, such as `merge.awaiting-copy`. The list is not stable.
     pub fn decisions() -> impl Iterator<Item = &'static str> {
         events::NAMES.iter().chain(Mark::NAMES).copied()
     }
@@ -27,8 +26,7 @@ impl ProtocolCoverage {
         &self.reached
     }
 
-    /// Starts classifying a simulation's events. Only callers of this link the event table, which
-    /// keeps it out of the page's wasm module.
+    /// Starts recording coverage. Only this uses the event table, so the wasm build omits it.
     pub(super) fn track(simulation: &Simulation) {
         let coverage = &mut simulation.simulator().world().record.borrow_mut().coverage;
         coverage.events = vec![false; events::NAMES.len()];

@@ -1,5 +1,4 @@
-//! Describes the auditor's findings. Remembers what was being audited, so that a description can name the
-//! client and request.
+//! Describes the reply auditor's findings, naming the client and request that were being audited.
 
 use std::rc::Rc;
 

@@ -29,7 +29,7 @@ impl Causes {
 
     /// Turns a clause about a violation into a sentence, followed by the disabled rules.
     pub(in crate::oracle) fn format_summary(&self, invariant: Invariant, clause: &str) -> String {
-        // Clauses start in ASCII, and the Unicode case tables are large.
+        // The first letter is always ASCII, which keeps the large Unicode case tables out.
         let mut capitalized = clause.to_owned();
         if let Some(first) = capitalized.get_mut(..1) {
             first.make_ascii_uppercase();

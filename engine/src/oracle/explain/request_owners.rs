@@ -34,7 +34,6 @@ impl Default for RequestOwners {
 }
 
 impl RequestOwners {
-    /// Records an entry that was sent or executed.
     pub(in crate::oracle) fn record(&mut self, prepare: &Rc<Prepare>) {
         let (op, checksum) = (prepare.header.op, prepare.header.checksum);
         let Some(index) = op.0.checked_sub(self.base.0) else {

@@ -1,5 +1,4 @@
-//! A read-only interface to the faults active on replicas and links. Liveness checkers use it to decide when
-//! progress can be required.
+//! The faults active on replicas and links, which decide whether progress can be required.
 
 use std::cell::OnceCell;
 
@@ -136,8 +135,8 @@ impl<'a> LazyConnectivity<'a> {
     }
 }
 
-/// Ticks between periodic liveness checks. Each one inspects many links, and a shorter fault hardly
-/// affects deadlines of thousands of ticks.
+/// Ticks between periodic liveness checks, which are costly. Deadlines are thousands of ticks, so
+/// missing a shorter fault hardly matters.
 pub(in crate::oracle) const CHECK_INTERVAL: u64 = 16;
 
 /// Ticks between liveness checks of an idle cluster. Must be a multiple of `CHECK_INTERVAL`.

@@ -33,8 +33,7 @@ use crate::vsr::io::Status;
 /// The window in which view changes are counted, in view change timeouts.
 const VIEW_WINDOW: u64 = 10;
 
-/// The interval between attempts to prove an expected stall, in view change timeouts. The proof is
-/// costly. This interval is shorter than any deadline.
+/// View change timeouts between costly attempts to prove a stall. Shorter than any deadline.
 const PROOF_INTERVAL: u64 = 4;
 
 /// How long one client has been waiting for a reply.
@@ -68,8 +67,8 @@ pub(in crate::oracle) struct Availability {
     last_proof: (Tick, bool),
     /// When the last expected stall was found to be over.
     stall_end: Tick,
-    /// The start of the current wait, and the most ticks that it has been allowed. A backoff that
-    /// ends during the wait has already used up its time.
+    /// When the current wait for a reply began, and its longest allowance in ticks. The allowance
+    /// does not shrink when a view change backoff ends, because that time is already spent.
     deadline: (Tick, u64),
     /// The healthy, mutually connected replicas, or none if they are too few for a quorum.
     core: ReplicaSet,
@@ -78,7 +77,7 @@ pub(in crate::oracle) struct Availability {
     newest: View,
     /// When each recent view was first entered, oldest first.
     entered: VecDeque<Tick>,
-    /// A burst of view changes, reported at the next periodic check unless the stall is expected.
+    /// A burst of view changes to report at the next check, unless faults explain it.
     burst: Option<ViewBurst>,
     reported_timeout: bool,
     reported_burst: bool,
@@ -122,8 +121,7 @@ impl Availability {
         self.reported_timeout = false;
     }
 
-    /// Called when a replica receives a snapshot chunk, and now has `have` of them. Extends the
-    /// deadline if commits depend on this state transfer.
+    /// Records that a replica has `have` snapshot chunks. Extends the deadline if commits need it.
     pub(in crate::oracle) fn on_snapshot_chunk(
         &mut self,
         replica: ReplicaId,

@@ -143,8 +143,7 @@ impl RepairProgress {
         }
     }
 
-    /// Resets every replica's count of state transfer attempts. Called when any replica goes down
-    /// or boots, because its pinned snapshots are lost.
+    /// Called when any replica goes down or boots, which loses the snapshots that it was serving.
     pub(in crate::oracle) fn reset_transfer_attempts(&mut self) {
         for state in &mut self.replicas {
             state.transfer_attempts = 0;

@@ -73,7 +73,6 @@ impl StablePrimary {
         self.reset_healthy_period(view.primary(self.replica_count));
     }
 
-    /// Records a replica's reason for voting to leave `view`.
     pub(in crate::oracle) fn record_vote_cause(
         &mut self,
         by: ReplicaId,

@@ -16,15 +16,12 @@ use crate::vsr::quorum::Quorums;
 /// What a disk slot holds for one op.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Slot {
-    /// The slot is unreadable.
     Damaged,
     /// The slot is readable, and this op was never journaled in it.
     Empty,
     /// A header whose body was never written.
     HeaderOnly(Checksum),
-    /// A complete entry.
     Body {
-        /// The entry's checksum.
         checksum: Checksum,
         /// The checksum of the previous entry.
         parent: Checksum,
@@ -57,7 +54,6 @@ pub struct DurableState {
     pub checkpoint: Op,
     /// Whether the checkpoint's snapshot is usable. False if it was corrupt at boot.
     pub has_snapshot: bool,
-    /// The highest op in the log.
     pub head: Op,
     /// The highest unreadable slot above the head, if any. It may have held an acked op.
     pub hidden: Op,
@@ -232,8 +228,7 @@ pub fn prove_view_change_stall(
     find_missing_data(core, &log, head)
 }
 
-/// Returns a proof that no replica in `core` has the body of some op in the log, so that even a
-/// healthy primary cannot repair it.
+/// Returns a proof that no replica in `core` has some op's body, so that repair is impossible.
 #[must_use]
 pub fn prove_missing_body(core: &[DurableState]) -> Option<Stall> {
     let log = DurableLog::from_disks(core);

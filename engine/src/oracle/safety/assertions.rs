@@ -6,8 +6,7 @@ use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
 
-/// Reports a replica's failed assertion as a violation of I0. Passing assertions emit no event, so
-/// they are not counted as checks.
+/// Reports a failed assertion as a violation of I0. Passing ones emit no event and are not counted.
 pub(in crate::oracle) fn report_failure(
     replica: ReplicaId,
     rule: &str,

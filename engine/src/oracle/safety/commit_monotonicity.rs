@@ -18,8 +18,7 @@ use crate::oracle::view::MemberView;
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
 
-/// How many views' commit points are kept. A view that starts after this many newer views have
-/// committed is not checked.
+/// How many views' commit points are kept. An older view that starts late is not checked.
 const VIEWS_KEPT: usize = 64;
 
 /// Checks that commits are never rolled back, within a replica or across views (I3).
@@ -31,7 +30,6 @@ pub(in crate::oracle) struct MonotonicCommits {
 }
 
 impl MonotonicCommits {
-    /// Records that the commit point of `view` advanced.
     pub(in crate::oracle) fn on_commit(&mut self, view: View, commit_max: Op) {
         let index = self.committed.partition_point(|&(v, _)| v < view);
         let below = index

@@ -145,7 +145,7 @@ pub(in crate::oracle) struct Durability {
     destroyed: Loss,
     /// Number of acknowledged ops below `base`.
     compacted_replies: u64,
-    /// The view and head of each permitted loss. Replies for ops above that head may still be in flight.
+    /// The view and head of each permitted data loss. Replies for lost ops may still be in flight.
     truncations: Vec<(View, Op)>,
 }
 
@@ -235,7 +235,7 @@ impl Durability {
         }
     }
 
-    /// Whether a later view has already started.
+    /// Whether a view later than `view` has already started.
     pub(in crate::oracle) fn is_late(&self, view: View) -> bool {
         self.started.iter().any(|started| started.view > view)
     }

@@ -3,9 +3,9 @@
 //!
 //! Exceptions:
 //!
-//! - The replica dropped or replaced the entry after a later view change began, even if that view is not yet
-//!   durable (TigerBeetle needed
-//!   both relaxations: pull requests 2654 and 3411). Truncation during recovery does not qualify.
+//! - The replica dropped or replaced the entry after a later view change began, even if that view
+//!   is not yet durable (TigerBeetle needed both relaxations: pull requests 2654 and 3411).
+//!   Truncation during recovery does not qualify.
 //! - Slots up to the durable checkpoint may be reused.
 //! - The entry was lost to an injected disk fault or a wipe.
 
@@ -24,7 +24,7 @@ const ACKS_KEPT: usize = 64;
 /// The entries that one replica acked, in ascending op order.
 #[derive(Debug, Default)]
 struct Acks {
-    /// Each with the view of its ack.
+    /// Each entry's op and checksum, and the view in which it was acked.
     entries: VecDeque<(Op, Checksum, View)>,
     executed: Op,
     booting: bool,
@@ -127,7 +127,6 @@ impl DurableAcks {
         self.pending_checks += 1;
     }
 
-    /// Checks the disks of the replicas that booted in this tick.
     pub(in crate::oracle) fn check_booted_replicas(
         &mut self,
         members: &[MemberView],

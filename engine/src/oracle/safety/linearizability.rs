@@ -54,7 +54,6 @@ pub trait Sequential {
     fn digest(&self) -> u64;
 }
 
-/// The result of a linearizability search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchResult {
     /// The history is linearizable.
@@ -63,8 +62,7 @@ pub enum SearchResult {
     FitsNot {
         /// The length of the longest valid partial order.
         longest: usize,
-        /// The index in the history of the next operation to complete, which that partial order
-        /// could not be extended to include.
+        /// The index of the first operation to complete that the partial order cannot include.
         blocked: usize,
     },
     /// The search reached its step limit without a result.

@@ -147,8 +147,7 @@ fn check_present(
     if op <= member.checkpoint || op <= member.restored || faults.contains(replica, op) {
         return;
     }
-    // While a replica waits for state transfer, an entry that is still being written may be neither
-    // in its in-memory log nor durable.
+    // During state transfer, an entry being written may be neither in the log nor on disk.
     if member.needs_state && member.writes_pending > 0 {
         return;
     }

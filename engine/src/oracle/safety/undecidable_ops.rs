@@ -82,8 +82,7 @@ impl Voter<'_> {
                 // A replica that may have lost ops acked from memory cannot nack.
                 _ if !vote.trusted => false,
                 Some((Vote::Nack, _)) => true,
-                // An older log with a different entry at this op never had the canonical one, even
-                // if the slot is damaged.
+                // An older log with another entry here never had the chosen one, even if damaged.
                 Some((Vote::Present | Vote::Abstain, Some(header))) => {
                     vote.log_view < canonical && Some(header.checksum) != checksum
                 }
@@ -115,7 +114,6 @@ impl SafeTruncation {
         }
     }
 
-    /// Records a DoViewChange that a replica sent.
     pub(in crate::oracle) fn on_do_view_change(
         &mut self,
         replica: ReplicaId,

@@ -1,5 +1,4 @@
-//! Tells the invariant checkers which data injected faults destroyed, so the protocol is not
-//! blamed.
+//! Reports data that injected faults destroyed, so that the checkers do not blame the protocol.
 
 use super::Cluster;
 use super::storage::Storage;
@@ -8,17 +7,17 @@ use crate::journal::{self, Block, Window};
 use crate::oracle::BrokenAssumption;
 use crate::sim::disk::faults::CrashLoss;
 
-/// What one replica has of a `replicated` group, in memory or on disk.
+/// The ops that one replica holds, in memory or on disk, of a group that acks before fsync.
 pub(crate) struct Copies {
     group: GroupId,
-    /// The last op in its state machine or snapshot.
+    /// The last op in the replica's state machine or snapshot.
     state: Op,
     /// The entries after `state`.
     entries: Vec<(Op, Checksum)>,
 }
 
 impl Cluster {
-    /// Tells the checkers which groups are `replicated`, according to the model of the metadata log.
+    /// Tells the checkers which groups ack before fsync, according to the metadata model.
     pub(super) fn report_replicated_groups(&self) {
         let record = &mut *self.record_mut();
         for &group in &self.groups {
@@ -163,7 +162,7 @@ impl Cluster {
                     }
                 }
                 Block::Superblock(_) => oracles.superblock_lost(replica, group),
-                // Its superblock is written later, and boot detects the missing snapshot.
+                // Harmless: the superblock is written later, and boot detects the missing snapshot.
                 Block::Snapshot(_) => {}
             }
         }

@@ -1,5 +1,4 @@
-//! The fault atlas: limits random disk faults to those that the cluster must survive. It does not
-//! restrict a user's actions.
+//! The fault atlas: limits random (not scripted) disk faults to those the cluster must survive.
 
 use super::checkpoint_corruption::{
     is_snapshot_needed, may_lose_snapshot, may_lose_superblock_copy,
@@ -14,8 +13,7 @@ use crate::sim::cluster::Cluster;
 use crate::sim::cluster::storage::{BlockState, Storage};
 use crate::vsr::io::Status;
 
-/// Whether a random fault may be injected now: it must have an effect, and be survivable if the
-/// atlas is enabled.
+/// Whether a random fault has an effect now, and is survivable if the fault atlas is enabled.
 pub(super) fn allows_random_fault(cluster: &Cluster, action: Action) -> bool {
     let Some(group) = cluster.target_group(action) else {
         return false;
@@ -26,10 +24,9 @@ pub(super) fn allows_random_fault(cluster: &Cluster, action: Action) -> bool {
     !cluster.run.faults.disk.atlas || is_survivable(cluster, action)
 }
 
-/// Records damage outside the atlas, so that later violations can name it.
+/// Records damage that the cluster need not survive, so that later violations can name it.
 pub(crate) fn report_if_unsurvivable(cluster: &Cluster, action: Action) {
-    // A failed fsync is only a crash, and an ignored one does no harm until a crash loses the
-    // write.
+    // A failed fsync is only a crash. An ignored one is harmless until a crash loses the write.
     let is_harmless = matches!(
         action.verb,
         Verb::FailSync(_) | Verb::Lie(..) | Verb::Set(..)
@@ -50,7 +47,7 @@ pub(crate) fn is_survivable(cluster: &Cluster, action: Action) -> bool {
         // A replica cannot detect either loss, and nacks ops that it has acked.
         Verb::Lie(_, true) | Verb::Punch(..) => false,
         Verb::Set(Setting::Atlas, on) => on != 0,
-        // An empty disk cannot tell that the cluster size is wrong.
+        // A replica with an empty disk cannot detect that its cluster size is wrong.
         Verb::Boot(replica, count) => {
             let metadata = cluster.storage(replica, GROUP_METADATA);
             count == cluster.run.cluster.replicas || metadata.superblock().is_some()
@@ -73,8 +70,7 @@ pub(crate) fn is_survivable(cluster: &Cluster, action: Action) -> bool {
     }
 }
 
-/// Whether the op's WAL slot would still be faulty on less than a replication quorum if it were
-/// damaged on `replica`.
+/// Whether damaging `op` on `replica` leaves it faulty on fewer disks than a replication quorum.
 fn is_within_budget(cluster: &Cluster, replica: ReplicaId, group: GroupId, op: Op) -> bool {
     let replication = cluster.quorums().replication;
     let others = cluster.storages(group).filter(|it| it.replica != replica);
@@ -140,8 +136,7 @@ fn has_voters_without(cluster: &Cluster, replica: ReplicaId) -> bool {
     voters.count() >= usize::from(required)
 }
 
-/// Summarizes a replica for the nemesis. It is a voter if it can vote in every group, and a primary
-/// if it is the primary of any.
+/// A replica's state for random crashes: a voter if it votes in every group, primary if in any.
 pub(super) fn nemesis_view(cluster: &Cluster, replica: ReplicaId) -> ReplicaView {
     let node = cluster.node(replica);
     let mut view = ReplicaView {

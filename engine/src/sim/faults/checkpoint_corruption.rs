@@ -24,8 +24,8 @@ pub(super) fn corrupt_snapshot(cluster: &Cluster, storage: Storage) {
     }
 }
 
-/// The atlas rule for snapshots. An older snapshot is no substitute, because the WAL entries that
-/// follow it may have been overwritten.
+/// Whether the cluster survives losing this snapshot. An older one is no substitute, because the
+/// WAL entries that follow it may have been overwritten.
 pub(super) fn may_lose_snapshot(cluster: &Cluster, replica: ReplicaId, group: GroupId) -> bool {
     let op_of = |storage: Storage| storage.snapshot().map(|snapshot| snapshot.op);
     let own_op = op_of(cluster.storage(replica, group));
@@ -70,8 +70,8 @@ pub(super) fn corrupt_superblock(cluster: &Cluster, storage: Storage, copy: u8) 
     }
 }
 
-/// The atlas rule for superblocks. A running replica has no copy to spare, because a crash can tear
-/// two more. A crashed replica finds the corrupt copies at boot, and overwrites them first.
+/// Whether a crashed replica survives losing this copy, which it rewrites first at boot. A running
+/// replica has no copy to spare, because a crash can tear two more.
 pub(super) fn may_lose_superblock_copy(storage: Storage, copy: u8) -> bool {
     !storage.node.up && is_copy_redundant(storage, copy)
 }

@@ -27,8 +27,7 @@ const BAD_LINK_PER_MILLION: u32 = 300_000;
 const HELD_PER_MILLION: u32 = 300_000;
 
 impl<P: Payload> Network<P> {
-    /// Draws this tick's hold fault, if any: a random link either holds one more message type or
-    /// releases all, with equal probability.
+    /// Draws this tick's change, if any: a link holds another message type or releases all (50:50).
     pub(in crate::sim) fn draw_hold(&self, now: u64) -> Option<NetworkFault> {
         let count = u32::from(self.replica_count);
         if count < 2 {

@@ -1,5 +1,4 @@
-//! The fault injector: draws each tick's random faults, filters them through the shrinker's mask,
-//! and hands them out one at a time.
+//! The fault injector: draws each tick's random faults, except those that the shrinker suppresses.
 
 use std::collections::VecDeque;
 
@@ -126,7 +125,7 @@ impl FaultInjector {
         random_damage::draw(cluster, &mut self.disks)
     }
 
-    /// Takes the next drawn fault that the atlas allows.
+    /// Takes the next pending fault that the cluster is expected to survive.
     pub(crate) fn take_next(&mut self, cluster: &Cluster) -> Option<Injection> {
         std::iter::from_fn(|| self.pending.pop_front()).find(|injection| match *injection {
             Injection::Network(_) => true,
@@ -134,8 +133,7 @@ impl FaultInjector {
         })
     }
 
-    /// Sets the fault rates in `cluster.run` to zero. Temporary disk faults no longer end by
-    /// themselves.
+    /// Sets the run's fault rates to zero. Temporary disk faults no longer end by themselves.
     pub(crate) fn stop(&mut self, cluster: &mut Cluster) {
         self.disks.fill(TemporaryFaults::default());
         let faults = &mut cluster.run.faults;
@@ -156,8 +154,7 @@ impl FaultInjector {
     }
 }
 
-/// Clock skew is drawn once, in the first tick. It is an ordinary fault, so a script can reproduce
-/// it and the shrinker can remove it.
+/// Draws clock skew once, in the first tick, as actions that can be scripted and shrunk.
 fn draw_clock_skew(cluster: &Cluster) -> Vec<Verb> {
     let faults = cluster.run.faults.clock;
     if cluster.tick != Tick(1) || faults == ClockFaults::default() {
@@ -171,7 +168,6 @@ fn draw_clock_skew(cluster: &Cluster) -> Vec<Verb> {
         .collect()
 }
 
-/// Draws this tick's crashes and restarts.
 fn draw_crashes(cluster: &Cluster) -> Vec<Decision> {
     let faults = &cluster.run.faults;
     if faults.has_no_crashes_or_restarts() {
@@ -206,8 +202,7 @@ fn draw_crashes(cluster: &Cluster) -> Vec<Decision> {
     options.decide(cluster.seeds.faults, cluster.tick.0, &views)
 }
 
-/// Whether a replica has just entered, started or adopted a view, so that its view change messages
-/// or superblock writes may still be in flight.
+/// Whether a view change is so recent that its messages or superblock writes may be in flight.
 fn is_view_change_recent(cluster: &Cluster) -> bool {
     let last = cluster.record().view_moved;
     last.is_some_and(|last| cluster.tick.0 - last.0 <= RECENT_VIEW_CHANGE_TICKS)

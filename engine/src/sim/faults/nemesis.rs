@@ -26,8 +26,7 @@ pub struct NemesisOptions {
     pub crash_stability_ticks: u32,
     /// Minimum uptime between a restart and the next random crash.
     pub restart_stability_ticks: u32,
-    /// Minimum number of running, voting replicas that a crash must leave. Defaults to the view
-    /// change quorum.
+    /// How many running voters a crash must leave. Defaults to the view change quorum.
     pub survivors_min: u8,
 }
 
@@ -198,8 +197,7 @@ impl NemesisOptions {
         ) else {
             return;
         };
-        // For this draw, the minimum uptime of a replica that never crashed counts from the start
-        // of the run.
+        // If a replica never crashed, its minimum uptime counts from the start of the run.
         let is_warm = now >= u64::from(self.restart_stability_ticks);
         candidates
             .retain(|(_, view)| may_crash(view, voters) && (is_warm || view.since_tick.is_some()));
@@ -223,8 +221,7 @@ fn with_ids(replicas: &[ReplicaView]) -> impl Iterator<Item = (ReplicaId, &Repli
     (0..).map(ReplicaId).zip(replicas)
 }
 
-/// Draws one replica's crash or restart. The two can share a key, because a replica is either up or
-/// down.
+/// Draws a replica's crash or restart. They share a PRNG key, since only one is possible at a time.
 fn draw_for_replica(seed: u64, now: u64, replica: ReplicaId, per_million: u32) -> bool {
     let key = [now, u64::from(replica.0)];
     Rng::keyed_if_fires(seed, Purpose::Crash, key, per_million).is_some()

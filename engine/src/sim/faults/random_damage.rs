@@ -12,7 +12,7 @@ use crate::sim::disk::faults::ProposedFault;
 const IGNORE_FSYNC_TICKS: (u32, u32) = (20, 200);
 const SLOW_TICKS: (u32, u32) = (50, 500);
 const SLOW_FACTORS: (u32, u32) = (5, 50);
-/// Long enough for the WAL to fill up.
+/// The shortest and longest time for which a disk stays full: long enough for the WAL to fill up.
 const FULL_TICKS: (u32, u32) = (500, 5_000);
 
 /// The tick at which each temporary random fault of one disk ends, if it is active.
@@ -124,7 +124,7 @@ fn action_of(cluster: &Cluster, replica: ReplicaId, fault: ProposedFault) -> Opt
     action_in(cluster, journal::group(address), verb)
 }
 
-/// Targets a verb at a group. The first topic partition is the default, and is left unnamed.
+/// Builds an action on `group`. The first topic partition is the default, and is left unnamed.
 fn action_in(cluster: &Cluster, group: GroupId, verb: Verb) -> Option<Action> {
     let group = Some(cluster.group_name(group)?).filter(|&it| it != GroupName::Partition(0));
     Some(Action { verb, group })
@@ -157,8 +157,7 @@ fn draw_corruption(cluster: &Cluster, replica: ReplicaId, purpose: Purpose) -> O
     action_in(cluster, *cluster.groups.get(index as usize)?, verb)
 }
 
-/// The faults that are drawn for each disk in every tick, with their rates in ppm. A fault that is
-/// missing here is never drawn.
+/// The faults drawn for each disk in every tick, with their rates in ppm. No others are drawn.
 fn rates(faults: &DiskFaults) -> [(Purpose, u32); 8] {
     [
         (Purpose::IgnoreFsync, faults.lie_per_million),
@@ -172,7 +171,7 @@ fn rates(faults: &DiskFaults) -> [(Purpose, u32); 8] {
     ]
 }
 
-/// The verb that applies a randomly drawn fault. Snapshots and superblocks have their own rates.
+/// The script action for a random fault. Snapshots and superblocks have their own rates.
 fn verb_of(replica: ReplicaId, disk: &Disk<Block>, fault: ProposedFault) -> Option<Verb> {
     match fault {
         ProposedFault::Rot { address } => match disk.durable(address).block()? {

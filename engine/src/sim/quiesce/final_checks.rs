@@ -15,7 +15,7 @@ pub(crate) fn audit_durability(cluster: &Cluster) {
         };
         let record = &mut *cluster.record_mut();
         let oracles = &mut record.oracles;
-        // Only faults outside the atlas can destroy every snapshot of a checkpoint.
+        // Only faults that the cluster need not survive can destroy every copy of a snapshot.
         let stored = cluster.storages(group).filter_map(|it| it.checkpoint());
         let lost = stored.max().filter(|_| !oracles.is_within_atlas());
         let checkpoints = (snapshot, lost.unwrap_or(snapshot));

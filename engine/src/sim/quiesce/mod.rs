@@ -23,7 +23,7 @@ use timeouts::{convergence_ticks, unusable_timeouts};
 /// The time until the deadline is split into this many intervals. A provable stall ends the wait
 /// early, once no log has advanced for a whole interval.
 const PROGRESS_INTERVALS: u64 = 4;
-/// The longest interval before everything is healed, since a stall then is not the final verdict.
+/// The longest progress interval while some replicas are unhealed, when a stall is not yet final.
 const FIRST_INTERVAL_TICKS_MAX: u64 = 2_000;
 
 /// The result of the quiesce phase.
@@ -146,7 +146,7 @@ impl Quiesce {
             let stalls: Vec<_> = self.unconverged(cluster, clients).collect();
             match stall_proof::prove_stalls(cluster, &self.core, &stalls) {
                 Ok(None) => Some(Outcome::Converged),
-                // A proof shows that data is gone, not that the faults are to blame.
+                // Data is provably gone although the faults were survivable, so this is a bug.
                 Ok(Some(stall)) if self.must_recover(cluster) => {
                     is_overdue.then(|| self.on_permanent_stall(cluster, stalls[0].0, stall))
                 }
@@ -162,7 +162,7 @@ impl Quiesce {
         }
     }
 
-    /// Whether no stall is expected: everything is healed, and every fault was one that the cluster must survive.
+    /// Whether everything is healed, and the cluster is designed to survive every injected fault.
     fn must_recover(&self, cluster: &Cluster) -> bool {
         !can_heal_more(cluster, &self.core) && cluster.record().oracles.is_within_atlas()
     }
@@ -185,8 +185,7 @@ impl Quiesce {
         self.report_stuck(cluster, group, text)
     }
 
-    /// Schedules healing the whole cluster, or returns the final outcome if nothing is left to
-    /// heal.
+    /// Schedules healing the whole cluster, or returns the outcome if it is already healed.
     fn on_expected_stall(&mut self, cluster: &Cluster, stall: ExpectedStall) -> Option<Outcome> {
         if can_heal_more(cluster, &self.core) {
             self.stall = Some(stall);
@@ -255,7 +254,7 @@ impl Quiesce {
         self.outcome = Some(outcome);
     }
 
-    /// The groups in which the core has not converged, each with the first reason.
+    /// The groups in which the healed replicas have not converged, each with the first reason.
     fn unconverged(
         &self,
         cluster: &Cluster,
@@ -265,7 +264,7 @@ impl Quiesce {
         groups.filter_map(|&group| Some((group, self.unconverged_in(cluster, clients, group)?)))
     }
 
-    /// A group has converged when the core's replicas agree and every client has its reply.
+    /// Returns why a group has not converged: its healed replicas differ, or a client is waiting.
     fn unconverged_in(
         &self,
         cluster: &Cluster,

@@ -58,8 +58,7 @@ fn prove_group(
         return Ok(expected(StallCause::WrongClusterSize, &proof));
     }
     if group != GROUP_METADATA && storages().any(|it| it.superblock().is_none()) {
-        // A replica learns of a topic partition from the metadata group, so a proven stall there
-        // explains this one.
+        // A stalled metadata group explains this stall, since it announces topic partitions.
         let metadata = stalls.iter().find(|(id, _)| *id == GROUP_METADATA);
         let proof = metadata.map(|(id, why)| prove_group(cluster, core, *id, why, stalls));
         let Some(Ok(ExpectedStall { cause, proof })) = proof else {

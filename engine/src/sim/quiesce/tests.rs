@@ -136,10 +136,10 @@ fn a_permanent_stall_says_which_data_is_gone() {
 }
 
 #[test]
-fn a_permanent_stall_within_the_atlas_is_a_failure() {
+fn permanent_stall_after_survivable_faults_is_a_failure() {
     let crashes = "a50.crash.0_a0.crash.1_a0.crash.2";
     let mut session = simulate(&format!("v=1&load=0&do=0.warm.4_{crashes}"), 500);
-    // Stands in for a bug that leaves a header without its prepare. No action is outside the atlas.
+    // Fakes a bug that leaves a header without its prepare. Every injected fault is survivable.
     let cluster = &session.simulator().cluster;
     for storage in cluster.storages(GROUP_PARTITION_0) {
         storage.disk.damage(storage.address(Op(5), Zone::Prepares));
@@ -190,7 +190,7 @@ fn liveness_deadline_allows_for_synchronized_retries_on_a_short_pipeline() {
 }
 
 #[test]
-fn a_short_retry_timeout_does_not_make_state_transfer_alternate() {
+fn short_retry_timeout_does_not_livelock_state_transfer() {
     simulate_to_convergence(
         "v=1&seed=2109703&clients=6&retry=50&heartbeat=13&heartbeat-wait=125&vote-resend=13&prepare-resend=7\
          &abdicate=250&probe=25&act=37.create.c5_297.profile.heavy_297.set.partition.0_516.fill.2\

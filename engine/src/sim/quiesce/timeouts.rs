@@ -14,7 +14,7 @@ const ATTEMPTS_PER_REPLICA: u64 = 2;
 
 /// The longest convergence bound that is simulated. The settings allow billions of ticks.
 const BOUND_TICKS_MAX: u64 = 1_000_000;
-/// How long a cluster with unusable timeouts gets before they are reset.
+/// How long a cluster whose timeouts are too short to converge runs before they are reset.
 const TRIAL_TICKS: u64 = 5_000;
 /// A request, an fsync and a response on the healed network.
 const ROUND_TRIP_TICKS: u32 = 10;
@@ -38,8 +38,7 @@ fn convergence_bound(cluster: &Cluster) -> u64 {
     let slowest = knobs
         .timer_ticks_max()
         .max(u64::from(cluster.run.workload.retry_ticks));
-    // Clients that retry in lockstep reach the primary together, and it admits one full pipeline
-    // per round.
+    // Clients that retry in lockstep arrive together, and the primary admits a pipeline per round.
     let rounds = u64::from(cluster.run.cluster.clients).div_ceil(u64::from(knobs.pipeline_max));
     let queueing =
         rounds.saturating_sub(1) * replicas * u64::from(cluster.run.workload.retry_ticks);

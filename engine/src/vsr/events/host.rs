@@ -1,5 +1,4 @@
-//! Events that a shard emits about the consensus groups that it hosts. They share the stream and
-//! format of protocol events.
+//! Events that a shard emits about the consensus groups that it hosts.
 
 use crate::ids::{Op, ReplicaId, ShardId};
 use crate::vsr::config::ReplicaConfig;
@@ -42,7 +41,6 @@ pub enum HostEvent {
         from: Option<ReplicaId>,
         /// The shard at which the message arrived.
         entry: ShardId,
-        /// The shard that owns the group.
         owner: ShardId,
         /// The channel's capacity, in messages.
         room: u32,
@@ -52,8 +50,7 @@ pub enum HostEvent {
         kind: MessageKind,
         from: Option<ReplicaId>,
     },
-    /// The deleted group's disk space was freed, because a durable metadata checkpoint covers the
-    /// deletion.
+    /// A deleted group's disk space was freed, now that a metadata checkpoint covers the deletion.
     Freed,
     /// An fsync failed. The replica exits, because it can no longer trust the page cache.
     SyncFailed,
@@ -63,8 +60,7 @@ pub enum HostEvent {
     NoRoom { newcomer: Allocation },
 }
 
-/// A write that needs new disk space. A group's WAL and superblock are preallocated when it is
-/// formatted, so they need none afterwards.
+/// A write that needs new disk space. An existing group's WAL and superblock are preallocated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Allocation {
     /// The snapshot at `op`, taken locally or received by state transfer.

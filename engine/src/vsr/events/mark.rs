@@ -39,7 +39,7 @@ marks! {
     PrepareMissing "boot.prepare-missing"
     HeaderMismatch "boot.header-mismatch"
     SlotBeyondWal "boot.op-beyond-wal"
-    /// An unreadable slot counted as empty, because its header is of a truncated entry.
+    /// An unreadable WAL slot counted as empty, because its header belongs to a truncated entry.
     TornOverwrite "boot.torn-overwrite-of-truncated-entry"
     UncertainHead "boot.uncertain-head"
     /// The superblock's suffix starts beyond the ops that the WAL can hold.
@@ -51,23 +51,22 @@ marks! {
     /// A delayed or relayed StartView of a new view ended below the commit point.
     StartViewBelowCommit "start-view.below-commit"
     OwnLogLonger "start-view.own-log-longer"
-    /// The longer log that a backup kept has an entry of an older view, which it must not ack.
+    /// A backup kept its own longer log, which has an older view's entry that it must not ack.
     LeftoverEntry "start-view.leftover-entry"
 
     /// A snapshot was taken or fetched while another was being written.
     SnapshotQueued "checkpoint.snapshot-queued"
     /// A queued snapshot was discarded, because a fetched checkpoint is newer.
     SnapshotOvertaken "checkpoint.snapshot-overtaken"
-    /// The log's floor moved up to a view's log that starts beyond the WAL.
+    /// The in-memory log skipped ahead to a view's log that starts beyond the WAL.
     LogSkipped "transfer.log-skipped"
-    /// Repair served an entry that the log had skipped, above the snapshot installed since.
+    /// Repair served an entry that the log had skipped over for a state transfer.
     SkippedEntryServed "repair.skipped-entry-served"
 }
 
 const _: () = assert!(Mark::NAMES.len() <= u64::BITS as usize);
 
-/// A set of coverage marks. It can be added to through a shared reference, so that any branch can
-/// set one.
+/// A set of coverage marks. It uses a `Cell`, so that `&self` methods can set one.
 #[derive(Clone, Debug, Default)]
 pub struct Marks(Cell<u64>);
 

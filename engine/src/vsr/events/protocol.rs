@@ -1,5 +1,4 @@
-//! Protocol events, which record each decision of a replica and its inputs. `trace/text/` formats
-//! them.
+//! Protocol events: each decision of a replica, with its inputs. `trace/text/` formats them.
 
 use std::rc::Rc;
 
@@ -21,11 +20,9 @@ use crate::vsr::timeout::Timer;
 #[doc(hidden)]
 pub use self::{AckDurability as Backing, ProtocolEvent as Note, SnapshotEvent as StateNote};
 
-/// An event that a replica emits. Each carries the values on which the decision was based. The
-/// shard adds the replica and group ids.
+/// A replica's decision, with the values that it was based on. The shard adds replica and group.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ProtocolEvent {
-    /// The replica ignored a message.
     MessageIgnored {
         kind: MessageKind,
         /// The sender, or `None` for a client.
@@ -70,15 +67,12 @@ pub enum ProtocolEvent {
     },
     /// A prepare and its redundant header are both fsynced in the WAL.
     Journaled { op: Op, checksum: Checksum },
-    /// The replica acked an op.
     Acked {
         op: Op,
         checksum: Checksum,
         to: ReplicaId,
-        /// How durable the op was when it was acked.
         backing: AckDurability,
     },
-    /// The primary counted an ack.
     AckCounted {
         op: Op,
         from: ReplicaId,
@@ -92,8 +86,7 @@ pub enum ProtocolEvent {
     /// The replica executed a committed op.
     Executed {
         prepare: Rc<Prepare>,
-        /// False if the op was a no-op, because its session had ended or its request was a
-        /// duplicate.
+        /// False if the op was skipped as a duplicate, or because its session had ended.
         effect: bool,
         /// The digest of the state machine and the session table after this op.
         digest: Checksum,
@@ -139,12 +132,7 @@ pub enum ProtocolEvent {
         suffix: Rc<[Rc<Header>]>,
     },
     /// The replica entered normal status in `view`.
-    BecameNormal {
-        view: View,
-        head: Op,
-        /// Whether the replica is the view's primary.
-        primary: bool,
-    },
+    BecameNormal { view: View, head: Op, primary: bool },
     /// A backup adopted the log in a StartView.
     LogAdopted {
         view: View,
@@ -232,11 +220,9 @@ pub enum ProtocolEvent {
         /// The peer that reported the checkpoint.
         by: ReplicaId,
     },
-    /// The replica found its disk wiped or its rebuild unfinished. It neither votes nor acks until
-    /// it is rebuilt.
+    /// The replica booted wiped or half rebuilt. It neither votes nor acks until it is rebuilt.
     RebuildBegan { incarnation: Incarnation },
-    /// The replica is persisting the new incarnation of the wiped peer `of`, which invalidates that
-    /// peer's earlier votes.
+    /// The replica is persisting the wiped peer's new incarnation, which voids its earlier votes.
     LifeRecorded {
         of: ReplicaId,
         incarnation: Incarnation,
@@ -259,7 +245,6 @@ pub enum ProtocolEvent {
     Hosting(HostEvent),
     /// The replica accepted or refused a client's login.
     LoginJudged(Rc<LoginOutcome>),
-    /// A restarted replica of a `replicated` group holds the complete log of a started view, so its
-    /// nacks count again.
+    /// A restarted replica that lost unsynced ops has a complete log again, so its nacks count.
     TrustRegained { head: Op },
 }

@@ -34,8 +34,7 @@ pub enum AckDurability {
 pub enum Ignored {
     /// The sender's view is older than the receiver's.
     OlderView { view: View, ours: View },
-    /// The sender's view is newer. The receiver adopts nothing from the message, and requests a
-    /// StartView.
+    /// The sender's view is newer. The receiver ignores the contents and requests a StartView.
     NewerView { view: View, ours: View },
     /// Only the view's primary may send this message.
     NotFromPrimary,
@@ -45,8 +44,7 @@ pub enum Ignored {
     WrongStatus { status: Status },
     /// The message's group, sender or receiver does not match this replica's cluster.
     Foreign,
-    /// The sender was started with a different cluster size, so its quorums may not intersect the
-    /// receiver's.
+    /// The sender has a different cluster size, so its quorums may not intersect the receiver's.
     OtherRoster {
         /// The sender's cluster size.
         theirs: u8,
@@ -64,8 +62,7 @@ pub enum Ignored {
     StaleAck { op: Op },
     /// The StartView's log ends at an op that the receiver already has.
     NothingNew { head: Op, ours: Op },
-    /// The StartView is addressed to another incarnation, and its view is not above the receiver's
-    /// durable view.
+    /// The StartView is for another incarnation, and is not newer than the receiver's durable view.
     OtherIncarnation {
         /// The incarnation to which the StartView is addressed.
         answers: Incarnation,
@@ -89,7 +86,7 @@ pub enum Ignored {
     OtherPart { index: u32 },
     /// The requested snapshot is no longer available.
     TargetGone,
-    /// The receiver cannot vouch for the group yet, as when its own disk was wiped.
+    /// The receiver cannot help a wiped peer rebuild yet, as when its own disk was wiped.
     NoWitness,
     /// The receiver is not rebuilding, or the response is addressed to another incarnation.
     RebuildUnasked,
@@ -115,7 +112,7 @@ pub enum RequestDropped {
     InFlight { op: Op },
     /// The primary has not yet executed the registration of the request's session.
     SessionAhead,
-    /// The request number skips ahead of the last one. Only a mutation refuses such a gap.
+    /// The request number skips ahead. Such a request is dropped only with a rule disabled.
     NumberMissing,
     /// The pipeline is halved, so that `peer` can catch up by state transfer, and it is full.
     PipelineHalved {
@@ -125,8 +122,7 @@ pub enum RequestDropped {
     },
 }
 
-/// The result of merging DoViewChange logs: the chosen log, or the reason why none can be chosen
-/// yet.
+/// The result of merging DoViewChange logs: the chosen log, or why none can be chosen yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "is", rename_all = "kebab-case")]
 pub enum MergeOutcome {
@@ -150,7 +146,7 @@ pub enum MergeOutcome {
     /// Every replica has reported, and `op` has neither a copy nor a nack quorum. The group stalls
     /// rather than risk losing a committed op.
     Undecidable { op: Op },
-    /// A log was chosen.
+    /// The new view's log ends at `head`.
     Chosen { head: Op, commit_max: Op },
     /// In a `replicated` group, too many senders have restarted and may have lost acked ops, and
     /// some replicas have not reported yet (protocol section 9).
@@ -204,8 +200,7 @@ pub enum EnterCause {
 pub enum TransferCause {
     /// Peer `by` has overwritten the missing `op` in its WAL.
     Evicted { by: ReplicaId, op: Op },
-    /// The head of the view's log is too far ahead to fit in the local WAL without a newer
-    /// checkpoint.
+    /// The head of the view's log is too far ahead of the local checkpoint to fit in the WAL.
     LogAhead {
         head: Op,
         /// The checkpoint on which the view's log builds.

@@ -7,8 +7,7 @@ use crate::vsr::events::reason::{TransferCause, TransferEnd};
 #[doc(hidden)]
 pub use self::SnapshotEvent as StateNote;
 
-/// A checkpoint or state transfer event. Unless stated otherwise, `op` is the op at which the
-/// snapshot was taken.
+/// A checkpoint or state transfer event. `op` is the snapshot's op, unless stated otherwise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotEvent {
     /// The replica took a snapshot in memory, which it will write to disk.
@@ -29,8 +28,7 @@ pub enum SnapshotEvent {
         /// The highest op that now fits in the WAL.
         limit: Op,
     },
-    /// The replica withholds its ack for `op`, so that a commit of that op implies that a quorum
-    /// has the next checkpoint.
+    /// The ack for `op` waits, so that its commit implies that a quorum has the next checkpoint.
     AckWithheld {
         op: Op,
         /// The checkpoint that must be durable first.
@@ -49,12 +47,10 @@ pub enum SnapshotEvent {
         op: Op,
         /// The peer that offered the snapshot.
         from: ReplicaId,
-        /// The total number of chunks.
         chunks: u32,
         /// The number of chunks reused from an earlier snapshot.
         kept: u32,
     },
-    /// The replica received a chunk of the snapshot.
     TransferChunk {
         op: Op,
         index: u32,

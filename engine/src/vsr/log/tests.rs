@@ -211,8 +211,7 @@ fn fill_rejects_entry_that_is_not_the_parent_of_the_verified_chain() {
 
 #[test]
 fn repair_cursor_advances_over_unverified_entries() {
-    // If the repair cursor advanced only over verified entries, repair would request the same range
-    // forever.
+    // If the cursor advanced only over verified entries, repair would repeat one range forever.
     let entries = chain(0, 9);
     let mut log = Log::new(GROUP_PARTITION_0);
     log.install(&headers(&entries[8..]), Op(9));

@@ -21,7 +21,7 @@ pub(in crate::vsr) enum CatchUp {
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct CatchUpProgress {
     backups: ReplicaSet,
-    /// For each backup and `CatchUp`, one more than the highest op or chunk at which a request began.
+    /// For each backup, one past the highest op and the highest snapshot chunk it has asked from.
     next: [[u64; 2]; REPLICAS_MAX as usize],
 }
 

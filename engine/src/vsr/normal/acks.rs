@@ -24,8 +24,7 @@ use crate::vsr::superblock::Durability;
 /// The ops of the view's log that this replica has not acked yet.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct PendingAcks {
-    /// In ascending op order. The checksum is stored because a checkpoint may remove the entry from
-    /// the log before it is acked.
+    /// In op order, with checksums because a checkpoint may remove an entry before it is acked.
     entries: VecDeque<(Op, Checksum)>,
     /// The highest op for which an `AckWithheld` event was emitted.
     withheld: Op,
@@ -63,8 +62,7 @@ impl Replica {
         self.rebuild_step(ctx);
     }
 
-    /// Whether the group has `replicated` durability, so that acks do not wait for fsync (protocol
-    /// section 9).
+    /// Whether acks do not wait for fsync: `replicated` durability (protocol section 9).
     #[must_use]
     pub fn acks_from_memory(&self) -> bool {
         self.durable.durability == Durability::Replicated
@@ -75,8 +73,7 @@ impl Replica {
         self.is_recovering() || self.is_rebuilding()
     }
 
-    /// Whether an entry is stored well enough to ack: fsynced in the WAL, or in memory if the group
-    /// acks from memory.
+    /// Whether an entry may be acked: it is fsynced, or in memory if the group acks from memory.
     fn is_stored(&self, op: Op) -> bool {
         self.log.is_synced(op) || self.acks_from_memory() && self.log.prepare(op).is_some()
     }
@@ -94,8 +91,7 @@ impl Replica {
         }
     }
 
-    /// Whether the entry at `op` is proven to belong to the current view's log, and the status
-    /// allows acks.
+    /// Whether the entry at `op` is verified to be in this view's log, and the status allows acks.
     fn is_in_view_log(&self, op: Op) -> bool {
         let is_proven = op >= self.log.proven_from() || op <= self.checkpoint();
         self.log_view == self.view && is_proven && !self.withholds_acks()

@@ -34,7 +34,7 @@ impl Replica {
                 from: self.log.proven_from(),
             });
         }
-        // Only a view's log can resolve a disputed slot. The log recovered at boot cannot.
+        // Only a view's log, not the one recovered at boot, can resolve a half-written slot.
         if self.may_repair() {
             for prepare in self.log.take_proven_disputed() {
                 self.write_prepare(&prepare, ctx);

@@ -1,5 +1,4 @@
-//! Normal operation (protocol section 3): the primary assigns an op to a request, replicates it to a quorum,
-//! and commits it.
+//! Normal operation (protocol section 3): the primary orders, replicates and commits requests.
 
 pub(super) mod abdication;
 pub(super) mod acks;
@@ -66,7 +65,6 @@ impl Replica {
         }
     }
 
-    /// Whether this replica is a primary that currently accepts client requests.
     #[must_use]
     pub fn accepts_requests(&self) -> bool {
         self.is_normal_primary() && self.is_durable()
@@ -78,8 +76,7 @@ impl Replica {
             && self.mutation_applies(Mutation::RejectRequestNumberGaps, ctx)
     }
 
-    /// Mutation M26: serves a read from the local state, bypassing the log. Returns whether it did.
-    /// The reply carries the last executed op.
+    /// Mutation M26: serves a read from local state, bypassing the log. Returns whether it did.
     fn serve_local_read(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
         let is_enabled = self.mutations.contains(Mutation::ServeLocalReads);
         let result = is_enabled
@@ -105,7 +102,6 @@ impl Replica {
         true
     }
 
-    /// Checks a request against the session table.
     fn check_session(&self, request: &Request, ctx: &mut Context<'_>) -> Verdict {
         use Rejection::{NumberReused, RequestTooOld};
         match self.sessions.classify(request, self.commit_min) {
@@ -164,8 +160,7 @@ impl Replica {
 
     /// Returns why a new request cannot be prepared now, if there is a reason.
     fn reason_to_drop(&self, request: &Request) -> Option<RequestDropped> {
-        // The scan includes committed ops that are not yet executed, because they may contain this
-        // request.
+        // The scan includes committed but unexecuted ops, which may contain this request.
         let pending = (self.commit_min.0 + 1..=self.log.head().0).map(Op);
         let same = |header: &Rc<Header>| {
             header.client == request.client
@@ -335,7 +330,6 @@ impl Replica {
         }
     }
 
-    /// Whether this many acks commit an op.
     fn has_commit_quorum(&self, ackers: u8, ctx: &mut Context<'_>) -> bool {
         ackers >= self.quorums.replication
             || (ackers > 0 && self.mutation_applies(Mutation::CommitWithoutQuorum, ctx))
@@ -464,7 +458,7 @@ impl Replica {
             return;
         }
         let op = prepare.header.op;
-        // A retransmission does not count as a heartbeat, because an abdicated primary sends those too.
+        // A retransmission is no heartbeat, because an abdicated primary sends those too.
         if op > self.phase.newest_prepare {
             self.phase.newest_prepare = op;
             if !self.count_as_heartbeat(commit_max, ctx) {
@@ -509,8 +503,7 @@ impl Replica {
         self.append_and_write(prepare, ctx);
     }
 
-    /// Appends an entry to the log and starts its WAL write. Returns false if its op does not
-    /// follow the head.
+    /// Appends an entry and starts its WAL write. Returns false unless it follows the head.
     fn append_and_write(&mut self, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) -> bool {
         let is_next = self.log.append(Rc::clone(prepare));
         if is_next {
@@ -535,8 +528,7 @@ impl Replica {
         }
     }
 
-    /// Handles a Prepare at or below the head: stores the body if it is missing, and otherwise
-    /// repeats the ack.
+    /// Handles a Prepare at or below the head: stores a missing body, or else repeats the ack.
     fn fill_or_ack_again(&mut self, sender: Sender, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) {
         let op = prepare.header.op;
         let checksum = prepare.header.checksum;
@@ -641,8 +633,8 @@ impl Replica {
         self.send(to, Message::Commit { commit_max }, ctx);
     }
 
-    /// Returns each other backup in turn, once per heartbeat timeout. A backup that follows an idle,
-    /// deposed primary sends nothing, so its view is unknown.
+    /// Picks the next backup to forward a heartbeat to, once per heartbeat timeout. A backup that
+    /// follows an idle, deposed primary sends nothing, so its view is unknown.
     fn backup_to_remind(&mut self) -> Option<ReplicaId> {
         let (at, last) = self.last_reminder;
         let due = at.max(self.normal_since) + u64::from(self.knobs.heartbeat_wait_ticks);
@@ -695,8 +687,8 @@ impl Replica {
         true
     }
 
-    /// Resets the heartbeat timeout and withdraws any vote to leave the view, unless the primary has
-    /// lost its log. Returns false if our vote for that reason has completed a quorum.
+    /// Resets the heartbeat timeout and withdraws our vote to leave the view. If the primary has
+    /// lost its log, votes to leave instead, and returns false if that completes a quorum.
     fn count_as_heartbeat(&mut self, commit_max: Op, ctx: &mut Context<'_>) -> bool {
         self.reset_heartbeat_timeout();
         self.watch_primary_commit(commit_max, ctx);

@@ -80,8 +80,7 @@ fn backup_acks_only_after_fsync() {
 
 #[test]
 fn backup_acks_in_op_order_when_writes_complete_out_of_order() {
-    // Story a56: after out-of-order acks, a crash leaves a gap that looks like an op never
-    // received.
+    // Story a56: after out-of-order acks, a crash leaves a gap that looks like an unsent op.
     let mut cluster = three_replicas();
     cluster.slow_disk(1);
     for _ in 0..3 {

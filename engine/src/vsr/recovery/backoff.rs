@@ -19,7 +19,7 @@ impl Replica {
         self.timers.start(Timer::Probe, ticks);
     }
 
-    /// The configured interval with backoff, which delays recovery by at most one view-change timeout.
+    /// Returns `ticks` with backoff, which delays recovery by at most one view-change timeout.
     pub(in crate::vsr) fn retry_interval(&self, ticks: u32) -> u32 {
         if self.phase.silent_probes <= SILENT_PROBES_MAX {
             return ticks;
@@ -29,8 +29,7 @@ impl Replica {
         slowed.min(self.knobs.view_change_wait_ticks).max(ticks)
     }
 
-    /// Ends the backoff after a message from a peer. Our vote may have expired meanwhile, so it is
-    /// resent.
+    /// Ends the backoff after a message from a peer, and resends our vote, which may have expired.
     pub(in crate::vsr) fn end_backoff(&mut self, ctx: &mut Context<'_>) {
         if std::mem::take(&mut self.phase.silent_probes) > SILENT_PROBES_MAX {
             self.send_start_view_change(ctx);

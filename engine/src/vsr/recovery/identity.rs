@@ -35,8 +35,7 @@ impl Superblock {
 }
 
 impl Replica {
-    /// Returns the sender of a frame, or `None` if the frame is misaddressed or comes from a
-    /// different cluster configuration.
+    /// Returns a frame's sender, or `None` if it is misaddressed or from another configuration.
     pub(in crate::vsr) fn validate_sender(
         &self,
         frame: &Frame,

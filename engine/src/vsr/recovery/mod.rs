@@ -48,8 +48,7 @@ pub struct DamagedSlot {
 }
 
 impl Replica {
-    /// Returns the superblock of a freshly formatted disk: view 0, an empty log and `persisted`
-    /// durability.
+    /// Returns the superblock of a new disk: view 0, an empty log and `persisted` durability.
     #[must_use]
     pub fn format(roster: ReplicaConfig) -> Superblock {
         Superblock {
@@ -70,8 +69,7 @@ impl Replica {
         }
     }
 
-    /// Starts a replica on a freshly formatted disk. There is nothing to recover, so it begins in
-    /// normal status.
+    /// Starts a replica on a freshly formatted disk, directly in normal status.
     pub fn start(
         roster: ReplicaConfig,
         rules: impl Into<Rules>,
@@ -194,8 +192,7 @@ impl Replica {
             }
         }
         self.log.set_proven_from(self.log.head());
-        // Entries that contradict the hash chain become gaps. No events are emitted for them during
-        // boot.
+        // Entries that contradict the hash chain become gaps. Boot emits no events for them.
         self.log.prove(self.commit_min);
         is_cut
     }
@@ -208,12 +205,11 @@ impl Replica {
             header.op > self.durable.head() && header.view < self.log_view
                 || suffix.any(|it| it.op == header.op && it.checksum != header.checksum)
         });
-        // A readable replacement stays marked, so that its header is written before it is acked.
+        // A readable new entry in the slot stays damaged, so its header is written before its ack.
         is_truncated && self.log.prepare(slot.op).is_none()
     }
 
-    /// Whether every slot between the head and `op` is corrupt, so that no empty slot separates
-    /// them.
+    /// Whether every slot between the head and `op` is corrupt rather than empty.
     fn has_no_empty_slot_before(&self, op: Op, damaged: &[DamagedSlot]) -> bool {
         let is_damaged = |between| damaged.iter().any(|slot| slot.op == Op(between));
         (self.log.head().0 + 1..op.0).all(is_damaged)
@@ -287,8 +283,7 @@ impl Replica {
         }
     }
 
-    /// Requests the view's log from the primary, or from all replicas if the primary is
-    /// unresponsive.
+    /// Requests the view's log from the primary, or from all replicas if it does not respond.
     fn probe_view(&mut self, ctx: &mut Context<'_>) {
         ctx.emit(ProtocolEvent::Probed {
             view: self.view,
@@ -310,8 +305,7 @@ impl Replica {
         }
     }
 
-    /// Ignores a message from a newer view, and requests that view from its sender at most once per
-    /// probe interval.
+    /// Ignores a newer view's message and asks its sender for that view, once per probe interval.
     pub(super) fn request_newer_view(
         &mut self,
         kind: MessageKind,

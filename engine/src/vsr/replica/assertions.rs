@@ -28,8 +28,7 @@ fn check(holds: bool, rule: &'static str) -> Result<(), &'static str> {
 }
 
 impl Replica {
-    /// Reports a failed assertion as a violation of I0. The replica halts as if it had crashed, and
-    /// the run continues.
+    /// Reports a violation of I0. The replica halts as if it had crashed, and the run continues.
     #[cold]
     pub(in crate::vsr) fn fail_assertion(
         &mut self,
@@ -41,8 +40,7 @@ impl Replica {
         ctx.emit(ProtocolEvent::RuleBroken { rule, op });
     }
 
-    /// Whether a failed precondition or state invariant is reported. After an earlier failure it
-    /// would only be a consequence of that one.
+    /// False once a rule was disabled or an assertion failed, as failures would follow from that.
     pub(in crate::vsr) fn checks_assertions(&self) -> bool {
         !self.was_mutated && !self.is_halted
     }

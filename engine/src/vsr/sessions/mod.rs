@@ -1,5 +1,5 @@
-//! The client session table of one group (protocol section 8). It is derived only from committed ops, so it
-//! is the same on every replica.
+//! A group's client sessions (protocol section 8). Only committed ops change them, so replicas
+//! agree.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -20,8 +20,7 @@ pub const REPLIES_KEPT: usize = 5;
 struct Session {
     /// The session number: the op of the registration.
     epoch: Op,
-    /// The body of the registration, which is opaque here. With logins enabled, it holds the user's
-    /// id.
+    /// The opaque body of the registration. With logins enabled, it holds the user's id.
     owner: Rc<[u8]>,
     /// The highest request number executed so far.
     latest_request: RequestNumber,
@@ -64,7 +63,6 @@ pub struct Sessions {
 }
 
 impl Sessions {
-    /// Creates an empty table for at most `sessions_max` clients.
     #[must_use]
     pub fn new(sessions_max: u32) -> Self {
         Self {
@@ -74,8 +72,7 @@ impl Sessions {
         }
     }
 
-    /// Classifies a request before it is prepared. `executed` is the last op that this replica has
-    /// executed.
+    /// Classifies a request before it is prepared. `executed` is the last executed op.
     #[must_use]
     pub fn classify(&self, request: &Request, executed: Op) -> Verdict {
         if request.operation == Operation::Register {
@@ -110,16 +107,14 @@ impl Sessions {
         }
     }
 
-    /// Returns whether the client skipped request numbers between its last executed request and
-    /// this one.
+    /// Whether the client skipped request numbers since its last executed request.
     #[must_use]
     pub fn has_gap_before(&self, request: &Request) -> bool {
         let session = self.sessions.get(&request.client);
         session.is_some_and(|session| request.request.0 > session.latest_request.0 + 1)
     }
 
-    /// Returns whether the entry's request, or a later one of the same session, has already been
-    /// executed.
+    /// Whether the entry's request, or a later one of the same session, has been executed.
     #[must_use]
     pub fn has_executed(&self, header: &Header) -> bool {
         header.operation == Operation::Machine
@@ -187,8 +182,7 @@ impl Sessions {
         }
     }
 
-    /// Evicts the session whose last op is oldest. There are no ties, because each op belongs to
-    /// one client.
+    /// Evicts the session whose last op is oldest. There are no ties, since an op has one client.
     fn evict_oldest(&mut self) -> Option<(ClientId, Op)> {
         let (&client, session) = self
             .sessions
@@ -256,8 +250,7 @@ impl Sessions {
             .map(|(&client, session)| (client, session.epoch, session.latest_request))
     }
 
-    /// Returns the body of a session's registration, which identifies its user, or `None` if the
-    /// client has no such session.
+    /// Returns the body of a session's registration, which identifies its user.
     #[must_use]
     pub fn session_owner(&self, client: ClientId, epoch: Op) -> Option<&[u8]> {
         let session = self.sessions.get(&client)?;

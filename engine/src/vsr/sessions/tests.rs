@@ -90,8 +90,7 @@ fn a_duplicate_gets_its_cached_reply_and_is_not_executed_again() {
 
 #[test]
 fn request_numbers_may_leave_gaps() {
-    // Requiring consecutive numbers would block a client whose request was lost with a crashed
-    // primary.
+    // Requiring consecutive numbers would block a client whose request was lost in a crash.
     let mut table = Table::new(8);
     let session = table.register(0);
     assert_eq!(table.classify(0, session, 7, "b"), Verdict::New);

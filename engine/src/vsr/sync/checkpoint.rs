@@ -17,8 +17,7 @@ use crate::vsr::sync::snapshot::Snapshot;
 /// A replica's snapshots: durable, being written, and queued.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Snapshots {
-    /// The snapshots that a durable superblock has referenced, oldest first. They can be served to
-    /// peers.
+    /// The snapshots that a durable superblock has referenced, oldest first, to serve to peers.
     kept: Vec<Rc<Snapshot>>,
     /// The snapshot that is being written, or that no durable superblock references yet. Until one
     /// does, neither snapshot area on disk is free.
@@ -57,8 +56,7 @@ impl Snapshots {
 impl Replica {
     // WAL limits.
 
-    /// The highest op that fits in the WAL without overwriting an entry above the durable
-    /// checkpoint.
+    /// The highest op that fits in the WAL without overwriting an entry above the checkpoint.
     #[must_use]
     pub fn journal_limit(&self) -> Op {
         let reusable_through = if self.mutations.contains(Mutation::ReuseSlotBeforeCheckpoint) {
@@ -80,8 +78,7 @@ impl Replica {
         Op(self.next_checkpoint().0 + u64::from(self.knobs.pipeline_max))
     }
 
-    /// Whether the state machine has reached the durable checkpoint. It has not if the snapshot was
-    /// corrupt at boot.
+    /// Whether the state machine has reached the checkpoint. False if its snapshot was corrupt.
     #[must_use]
     pub fn has_checkpoint_state(&self) -> bool {
         self.commit_min >= self.checkpoint()
@@ -114,8 +111,7 @@ impl Replica {
         self.write_snapshot(Rc::new(snapshot), ctx);
     }
 
-    /// Writes a snapshot to the disk area that the durable superblock does not reference, or queues
-    /// it if another write is in progress.
+    /// Writes a snapshot to the free disk area, or queues it behind the write in progress.
     pub(in crate::vsr) fn write_snapshot(&mut self, snapshot: Rc<Snapshot>, ctx: &mut Context<'_>) {
         if self.snapshots.writing.is_some() {
             self.marks.hit(Mark::SnapshotQueued);
@@ -180,8 +176,7 @@ impl Replica {
         self.finish_view_start(ctx);
     }
 
-    /// Frees the WAL slots that a newly durable checkpoint covers, and resumes work that was
-    /// waiting for them.
+    /// Frees the WAL slots that a new checkpoint covers, and resumes the work waiting for them.
     pub(in crate::vsr) fn on_checkpoint_durable(&mut self, ctx: &mut Context<'_>) {
         let checkpoint = self.durable.checkpoint.clone();
         let written = self.snapshots.writing.take();
@@ -239,8 +234,7 @@ impl Replica {
         self.require_snapshot(checkpoint, TransferCause::Unreadable, ctx);
     }
 
-    /// Replaces the state machine and sessions with a snapshot. Returns false and changes nothing
-    /// if it cannot be decoded.
+    /// Loads the state machine and sessions from a snapshot. If malformed, only returns false.
     pub(in crate::vsr) fn load_snapshot(
         &mut self,
         snapshot: &Snapshot,

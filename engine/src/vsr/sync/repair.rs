@@ -24,10 +24,9 @@ const TRAILING_TICKS_MIN: u32 = 20;
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Repair {
     request: Option<Request>,
-    /// Peers have sent everything they hold up to this op. Bodies that are still missing are in
-    /// flight or lost.
+    /// Peers have sent all they hold up to this op. Bodies still missing are in flight or lost.
     served_through: Op,
-    /// How long to wait for those bodies.
+    /// How long to wait for bodies that were served but have not arrived.
     trailing_ticks: u32,
     /// Whether the last request has yielded a new body.
     made_progress: bool,
@@ -42,9 +41,7 @@ pub(in crate::vsr) struct Repair {
 pub struct RepairRequest {
     /// The peer that was asked.
     pub to: ReplicaId,
-    /// The first requested op.
     pub from: Op,
-    /// The last requested op.
     pub through: Op,
     /// How many consecutive requests started at `from`.
     pub times: u32,
@@ -69,8 +66,7 @@ impl Replica {
         self.timers.stop(Timer::RepairRetry);
     }
 
-    /// Requests the lowest run of bodies that are neither held nor in flight, unless a request is
-    /// outstanding.
+    /// Requests the lowest bodies that are neither held nor in flight, unless a request is pending.
     pub(in crate::vsr) fn repair_step(&mut self, ctx: &mut Context<'_>) {
         if !self.may_repair() {
             return;
@@ -126,7 +122,6 @@ impl Replica {
         self.send(to, Message::RequestPrepares { from, to: through }, ctx);
     }
 
-    /// The outstanding repair request, if there is one.
     #[must_use]
     pub fn pending_repair(&self) -> Option<RepairRequest> {
         let Request {
@@ -141,8 +136,7 @@ impl Replica {
         })
     }
 
-    /// Whether the replica knows the current view's log, which log repair and state transfer
-    /// require.
+    /// Whether the replica knows the current view's log, as repair and state transfer require.
     pub(in crate::vsr) fn may_repair(&self) -> bool {
         let knows_log = !self.is_rebuilding() || self.rebuild.has_target();
         self.log_view == self.view && !self.is_recovering() && knows_log
@@ -159,8 +153,7 @@ impl Replica {
         self.log.held_through() < self.last_fetchable()
     }
 
-    /// Returns the lowest range of ops whose bodies are neither held nor in flight, limited to one
-    /// request's size.
+    /// Returns the lowest range of ops neither held nor in flight, up to one request's size.
     fn next_missing_range(&self) -> Option<(Op, Op)> {
         let end = self.last_fetchable();
         let is_missing = |op: &Op| self.log.prepare(*op).is_none();
@@ -188,8 +181,7 @@ impl Replica {
         self.repair.peer_offset = (self.repair.peer_offset + 1) % self.config.replica_count;
     }
 
-    /// Restarts repair from the lowest missing op after a timeout, with the next peer if this one
-    /// supplied nothing.
+    /// Restarts repair at the lowest missing op, with the next peer if this one supplied nothing.
     pub(in crate::vsr) fn on_repair_retry_due(&mut self, ctx: &mut Context<'_>) {
         if !self.repair.made_progress {
             self.next_peer();
@@ -236,8 +228,7 @@ impl Replica {
             .max(TRAILING_TICKS_MIN)
     }
 
-    /// Sends the next request once the current one is satisfied, or once its RepairDone and at
-    /// least one body have arrived.
+    /// Sends the next request once this one is complete, or its RepairDone and a body have arrived.
     fn continue_repair(&mut self, ctx: &mut Context<'_>) {
         if let Some(request) = self.repair.request {
             if self.log.held_through() >= request.through {
@@ -285,7 +276,6 @@ impl Replica {
     }
 
     /// Rewrites an entry from memory after a repair read found its WAL slot corrupt or unwritten.
-    /// The requester's retry will then succeed.
     pub(in crate::vsr) fn on_prepare_lost(
         &mut self,
         op: Op,
@@ -303,8 +293,7 @@ impl Replica {
         ctx.effects.push(Effect::WritePrepare(prepare));
     }
 
-    /// Serves every requested body that is on disk, executed or not. The requester verifies the
-    /// checksums.
+    /// Serves every requested body on disk, executed or not. The requester verifies checksums.
     pub(in crate::vsr) fn on_request_prepares(
         &mut self,
         sender: Sender,

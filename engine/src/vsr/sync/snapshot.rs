@@ -31,7 +31,6 @@ pub struct Snapshot {
 pub struct SnapshotManifest {
     /// The header of the snapshot's last executed op.
     pub header: Rc<Header>,
-    /// The snapshot's checksum.
     pub checksum: Checksum,
     /// The length of the serialized state machine.
     pub machine_bytes: u32,
@@ -44,7 +43,6 @@ pub struct SnapshotManifest {
 }
 
 impl Snapshot {
-    /// Creates a snapshot of the state after the op of `header`, and computes its checksum.
     #[must_use]
     pub fn new(header: Rc<Header>, machine: Rc<[u8]>, sessions: Rc<[u8]>) -> Self {
         let checksum = checksum_of(&header, &machine, &sessions);
@@ -67,7 +65,6 @@ impl Snapshot {
         self.header.group
     }
 
-    /// The snapshot's size in bytes.
     #[must_use]
     pub fn bytes(&self) -> u64 {
         self.machine.len() as u64 + self.sessions.len() as u64
@@ -122,7 +119,6 @@ impl SnapshotManifest {
         self.header.op
     }
 
-    /// The number of chunks.
     #[must_use]
     pub fn len(&self) -> u32 {
         to_u32(self.chunks.len())

@@ -14,8 +14,7 @@ use crate::vsr::normal::abdication::CatchUp;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::sync::snapshot::Snapshot;
 
-/// The primary restores its full pipeline once a receiver has been silent for this many retry
-/// intervals.
+/// Retry intervals of silence from a receiver, after which the primary stops throttling for it.
 const SILENT_RETRIES: u32 = 4;
 
 /// The state transfers that this replica is serving, indexed by receiver.
@@ -27,7 +26,7 @@ pub(in crate::vsr) struct StateServer {
 #[derive(Debug, Default)]
 struct Receiver {
     pinned: Option<Rc<Snapshot>>,
-    /// The highest op that the receiver has asked a snapshot to reach.
+    /// The highest op that the receiver has required its snapshot to include.
     wanted: Op,
     /// The tick at which the receiver is assumed to have finished or crashed.
     active_until: u64,

@@ -86,8 +86,7 @@ impl Download {
         chunk.is_none_or(Option::is_some)
     }
 
-    /// Returns the first index and length of the lowest run of missing chunks, limited to `limit`
-    /// chunks.
+    /// Returns the first index and length of the lowest run of missing chunks, up to `limit`.
     fn lowest_gap(&self, limit: u32) -> (u32, u32) {
         let missing = |index: &u32| !self.has(*index);
         let first = (0..self.target.len()).find(missing).unwrap_or_default();
@@ -117,8 +116,7 @@ impl Transfer {
         offers.any(|offer| offer.checksum == snapshot)
     }
 
-    /// Selects the source and returns its offer. A source keeps its turn while it makes progress,
-    /// and then passes it to the next peer with an offer.
+    /// Selects the peer to fetch from and returns its offer. Moves to the next if it has stalled.
     fn select_source(&mut self) -> Option<Rc<SnapshotManifest>> {
         let first = self.source + u8::from(!self.made_progress);
         let mut peers = (first..first + REPLICAS_MAX).map(|peer| peer % REPLICAS_MAX);
@@ -136,8 +134,7 @@ impl Replica {
         self.commit_min < self.transfer.wanted || self.commit_min < self.log.floor()
     }
 
-    /// During a state transfer, returns the snapshot's op, the chunks received and the total number
-    /// of chunks.
+    /// During a state transfer, returns (snapshot op, chunks received, total chunks).
     #[must_use]
     pub fn transfer_progress(&self) -> Option<(Op, u32, u32)> {
         let download = self.transfer.furthest_download()?;
@@ -152,8 +149,7 @@ impl Replica {
         self.log.held_through()
     }
 
-    /// The oldest checkpoint worth fetching. The WAL must be able to hold every op from there to
-    /// the head.
+    /// The oldest checkpoint worth fetching: the WAL must hold every op from there to the head.
     fn oldest_useful_checkpoint(&self) -> Op {
         let slots = u64::from(self.knobs.journal_slots);
         let reaches = Op(self.log.head().0.saturating_sub(slots));
@@ -177,8 +173,7 @@ impl Replica {
         }
     }
 
-    /// Handles a peer's report that the first op we requested has left its WAL and is only in its
-    /// checkpoint.
+    /// Handles a peer's report that the op we requested has left its WAL for its checkpoint.
     pub(in crate::vsr) fn on_op_overwritten(
         &mut self,
         by: ReplicaId,
@@ -225,8 +220,7 @@ impl Replica {
         let reach = self.log.held_through();
         let has_gap = reach.next() < first;
         let is_far = head > self.journal_limit() || reach.0 + slots < head.0;
-        // The replica that wrote the head had a checkpoint within one WAL length of it, even if the
-        // primary has none.
+        // The head's writer had a checkpoint within one WAL of it, even if the primary has none.
         let lowest = head.0.saturating_sub(slots);
         let interval = self.knobs.checkpoint_interval();
         let checkpoint = checkpoint.max(Op(lowest.div_ceil(interval) * interval));
@@ -468,8 +462,7 @@ impl Replica {
         }
     }
 
-    /// Installs a fetched snapshot that is now durable, and moves the log's floor to it. Returns
-    /// false if it cannot be decoded.
+    /// Installs a durable fetched snapshot and restarts the log there. Returns false if malformed.
     pub(in crate::vsr) fn install_fetched_snapshot(
         &mut self,
         snapshot: &Snapshot,

@@ -46,7 +46,6 @@ impl Cluster {
         true
     }
 
-    /// Completes the pending superblock write.
     pub(crate) fn finish_superblock(&mut self, r: u8) {
         let is_superblock = |write: &Write| matches!(write, Write::Superblock(_));
         self.finish_where(r, is_superblock, "superblock");
@@ -135,7 +134,6 @@ impl Cluster {
         !node.is_wiped && !node.superblock.rebuilding
     }
 
-    /// Boots a replica from its disk.
     pub(crate) fn restart(&mut self, r: u8) {
         assert!(!self.is_up(r), "only a crashed replica restarts");
         self.node(r).boot_count += 1;
@@ -183,7 +181,6 @@ impl Cluster {
             .collect()
     }
 
-    /// Returns the snapshot taken at `op`, if it is on the replica's disk.
     pub(crate) fn snapshot_of(&self, r: u8, op: u64) -> Option<Rc<Snapshot>> {
         let mut snapshots = self.nodes[usize::from(r)].snapshots.values();
         snapshots.find(|snapshot| snapshot.op() == Op(op)).cloned()
@@ -206,7 +203,6 @@ impl Cluster {
         writes.map(name).collect()
     }
 
-    /// Completes the pending snapshot write.
     pub(crate) fn finish_snapshot(&mut self, r: u8) {
         let is_snapshot = |write: &Write| matches!(write, Write::Snapshot(..));
         self.finish_where(r, is_snapshot, "snapshot");

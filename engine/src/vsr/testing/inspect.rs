@@ -88,8 +88,7 @@ impl Cluster {
         executed.collect()
     }
 
-    /// Asserts that all replicas executed the same entry and reached the same state at each op, and
-    /// that each replica applied its ops in ascending order.
+    /// Asserts that all replicas executed the same entries in order, and reached the same states.
     pub(crate) fn assert_replicas_agree(&self) {
         let mut executed: BTreeMap<Op, (Checksum, Checksum)> = BTreeMap::new();
         for (r, note) in &self.events {

@@ -13,7 +13,6 @@ impl Cluster {
         self.cut_one_way(b, a);
     }
 
-    /// Partitions the link from `from` to `to` in that direction only.
     pub(crate) fn cut_one_way(&mut self, from: u8, to: u8) {
         self.cut.insert((from, to));
         self.links.remove(&(from, to));
@@ -31,8 +30,7 @@ impl Cluster {
         self.blocked.insert((from, to, kind));
     }
 
-    /// Drops every future Commit, Prepare and RepairPrepare from `from`, so that it can take part
-    /// in view changes but cannot send heartbeats or entries.
+    /// Drops all future Commit, Prepare and RepairPrepare messages from `from`. It can still vote.
     pub(crate) fn block_heartbeats_and_prepares(&mut self, from: u8) {
         use MessageKind::{Commit, Prepare, RepairPrepare};
         for to in (0..self.replica_count()).filter(|&to| to != from) {
@@ -78,7 +76,6 @@ impl Cluster {
         self.input(to, Input::Frame(frame));
     }
 
-    /// Drops every message in flight.
     pub(crate) fn drop_in_flight(&mut self) {
         self.links.clear();
     }

@@ -164,8 +164,7 @@ pub(crate) const SMALL_WAL: Knobs = Knobs {
     ..Knobs::DEFAULT
 };
 
-/// Returns three connected replicas, of which R2 needs a state transfer: it was partitioned while
-/// the WALs of the others wrapped around.
+/// Returns three connected replicas, of which R2 is over one WAL behind and needs a state transfer.
 pub(crate) fn cluster_with_lagging_backup(knobs: Knobs) -> Cluster {
     let writes = 3 * u64::from(knobs.journal_slots);
     let mut cluster = Cluster::with_knobs(3, knobs);
@@ -308,8 +307,7 @@ impl Cluster {
         self.perform(r, effects);
     }
 
-    /// Passes an input to replica `r` and performs its effects. A crashed replica ignores the
-    /// input.
+    /// Passes an input to replica `r`, unless it is down, and performs its effects.
     pub(crate) fn input(&mut self, r: u8, input: Input) {
         let now_micros = self.ticks * 10_000;
         let node = self.node(r);
@@ -328,8 +326,7 @@ impl Cluster {
         self.perform(r, effects);
     }
 
-    /// Performs or queues the effects of replica `r`. Panics if it reports a failed internal
-    /// assertion.
+    /// Performs or queues the effects of replica `r`. Panics on a failed internal assertion.
     fn perform(&mut self, r: u8, effects: Vec<Effect>) {
         for effect in effects {
             match effect {
@@ -390,8 +387,7 @@ impl Cluster {
             .map_or(node.superblock.incarnation, Replica::incarnation)
     }
 
-    /// Asserts that a message which depends on `view` and `log_view` is sent only after the
-    /// superblock on disk holds them (protocol section 2).
+    /// Asserts that the `view` and `log_view` behind a message are on disk (protocol section 2).
     fn assert_view_durable_before_send(&self, r: u8, view: View, message: &Message) {
         let disk = &self.nodes[usize::from(r)].superblock;
         let log_view = match message {
@@ -445,8 +441,7 @@ impl Cluster {
         }
     }
 
-    /// Advances time. After each tick, delivers all messages and completes all writes that are not
-    /// held.
+    /// Advances time, delivering all messages and completing all unheld writes after each tick.
     pub(crate) fn run(&mut self, ticks: u64) {
         self.run_until_idle();
         for _ in 0..ticks {
@@ -492,7 +487,6 @@ impl Cluster {
 
     // Clients.
 
-    /// Delivers a client request to replica `r`.
     pub(crate) fn send_request(&mut self, r: u8, request: &Rc<Request>) {
         let frame = Frame {
             group: GROUP_PARTITION_0,
@@ -506,8 +500,7 @@ impl Cluster {
         self.input(r, Input::Frame(frame));
     }
 
-    /// Registers `client` at primary `r` and returns its session number. Panics if there is no
-    /// reply.
+    /// Registers `client` at primary `r` and returns its session number. Panics without a reply.
     pub(crate) fn open_session(&mut self, r: u8, client: u8) -> Op {
         self.send_request(r, &request(client, Op(0), 0, ""));
         self.run_until_idle();
@@ -535,8 +528,7 @@ impl Cluster {
         self.knobs.journal_slots as usize
     }
 
-    /// Sends the next write request of a registered client to replica `r`. The resulting messages
-    /// stay pending.
+    /// Sends a registered client's next write to replica `r`. The resulting messages stay pending.
     pub(crate) fn write(&mut self, r: u8, client: u8) -> Rc<Request> {
         let (session, number) = self
             .client_sessions
@@ -548,8 +540,7 @@ impl Cluster {
         next
     }
 
-    /// Registers client 0 (op 1), then commits `writes` more ops and executes them on every
-    /// replica.
+    /// Registers client 0 (op 1), then commits and executes `writes` more ops on every replica.
     pub(crate) fn warm_up(&mut self, writes: u64) {
         self.open_session(0, 0);
         for _ in 0..writes {

@@ -46,8 +46,7 @@ impl FaultyCluster {
         u8::try_from(self.rng.below(count)).unwrap()
     }
 
-    /// Sends the primary a write from a random client, or registers that client if it has no
-    /// session.
+    /// Sends the primary a write from a random client, or a registration if it has no session.
     fn send_random_request(&mut self) {
         let Some(primary) = self.cluster.primary() else {
             return;
@@ -108,8 +107,7 @@ impl FaultyCluster {
         }
     }
 
-    /// Crashes a random replica, wipes its disk and restarts it. Does nothing while an earlier wipe
-    /// is still being rebuilt.
+    /// Crashes, wipes and restarts a random replica, unless one is still being rebuilt.
     fn wipe_random_replica(&mut self) {
         let r = self.random_replica();
         let is_intact = |other: u8| {

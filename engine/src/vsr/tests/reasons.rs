@@ -275,8 +275,7 @@ fn ignored_with_full_journal() -> Vec<Ignored> {
     cluster.ignore_reasons(1)
 }
 
-/// Returns the ignore reasons for state transfer messages that are unsolicited, do not match the
-/// offered snapshot, or name a snapshot that is gone.
+/// Returns the ignore reasons for unsolicited, mismatched and outdated state transfer messages.
 fn ignored_during_state_transfer() -> Vec<Ignored> {
     let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
     cluster.block(0, 2, MessageKind::StateChunk);
@@ -331,8 +330,7 @@ fn ignored_while_rebuilding() -> Vec<Ignored> {
     [cluster.ignore_reasons(1), cluster.ignore_reasons(2)].concat()
 }
 
-/// Returns the ignore reason for a message from a replica that was configured with another cluster
-/// size.
+/// Returns the ignore reason for a message from a replica with another cluster size.
 fn ignored_for_other_cluster_size() -> Vec<Ignored> {
     let mut cluster = three_replicas();
     cluster.input(
@@ -432,8 +430,7 @@ fn every_rejection_is_triggered_and_sent_to_the_client() {
     assert_eq!(evictions.collect::<BTreeSet<&str>>(), name_set(&REJECTED));
 }
 
-/// Sends R1, the primary of view 1, two DoViewChanges that list the header of op 4 but cannot read
-/// its body.
+/// Sends R1, the primary of view 1, two DoViewChanges with op 4's header but an unreadable body.
 fn merge_of_damaged_logs() -> Cluster {
     use crate::vsr::message::{DvcEntry, Vote};
     let mut cluster = three_replicas();

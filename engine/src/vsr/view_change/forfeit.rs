@@ -11,8 +11,7 @@ use crate::vsr::replica::{Context, Replica};
 use crate::vsr::status::Status;
 
 impl Replica {
-    /// Forfeits this view if we are its primary and replica `by` has a checkpoint that our log
-    /// cannot reach. Returns whether the view was forfeited.
+    /// Gives up our turn as primary if our log ends before `by`'s checkpoint. Returns true if so.
     pub(in crate::vsr) fn forfeit_if_behind(
         &mut self,
         by: ReplicaId,

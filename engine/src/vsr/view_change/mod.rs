@@ -79,7 +79,6 @@ impl Replica {
         }
     }
 
-    /// Whether this replica has voted to leave its current view.
     pub(super) fn has_voted(&self) -> bool {
         self.phase.own_vote != OwnVote::NotCast
     }
@@ -145,8 +144,7 @@ impl Replica {
         self.leave_if_quorum(ctx);
     }
 
-    /// Enters the next view once a view-change quorum has voted to leave this one. Our own vote is
-    /// not required.
+    /// Enters the next view once a quorum, with or without us, has voted to leave this one.
     fn leave_if_quorum(&mut self, ctx: &mut Context<'_>) {
         let now = self.timers.now();
         let have = self.leave_votes(now).len();
@@ -346,8 +344,7 @@ impl Replica {
         self.record_do_view_change(sender.replica, sender.incarnation, dvc, ctx);
     }
 
-    /// Records a DoViewChange, replacing an earlier one from the same sender, and retries the merge
-    /// if it is new.
+    /// Records a sender's latest DoViewChange, and retries the merge if it is new.
     fn record_do_view_change(
         &mut self,
         from: ReplicaId,
@@ -435,8 +432,7 @@ impl Replica {
         })
     }
 
-    /// Installs the merged log, if the merge chose one, and persists it with `log_view` in one
-    /// superblock write.
+    /// Installs the merged log, if any, and persists it with `log_view` in one superblock write.
     fn install_merged_log(&mut self, merge: &Merge, ctx: &mut Context<'_>) {
         let (MergeOutcome::Chosen { head, commit_max }
         | MergeOutcome::ChosenAtRisk { head, commit_max }) = merge.outcome
@@ -476,8 +472,7 @@ impl Replica {
         self.persist_log_view(ctx);
     }
 
-    /// Installs the current view's log, on its primary or on a backup. `checkpoint` is the newest
-    /// checkpoint that a peer is known to serve.
+    /// Installs the current view's log. `checkpoint` is the newest that a peer is known to serve.
     pub(super) fn install_log(
         &mut self,
         suffix: &[Rc<Header>],
@@ -561,8 +556,7 @@ impl Replica {
         }
     }
 
-    /// Moves a new primary to normal status once it holds every body and has executed every
-    /// committed op.
+    /// Moves a new primary to normal status once it has all bodies and executed all committed ops.
     pub(super) fn finish_view_start(&mut self, ctx: &mut Context<'_>) {
         let is_caught_up =
             self.log.held_through() >= self.log.head() && self.commit_min == self.commit_max;

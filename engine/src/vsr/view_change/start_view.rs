@@ -85,8 +85,7 @@ impl Replica {
         }
         match self.status() {
             Status::Recovering | Status::RecoveringHead => {
-                // A StartView sent to an earlier incarnation may omit ops that this incarnation
-                // acked afterwards.
+                // A StartView for an earlier incarnation may omit ops that were acked since.
                 let (answers, ours) = (start.answers, self.incarnation);
                 let is_stale = answers.0 > 0 && !self.covers_all_acked(sender.view, start);
                 is_stale.then_some(Ignored::OtherIncarnation { answers, ours })
@@ -121,8 +120,7 @@ impl Replica {
         is_new || is_for_this_incarnation || is_on_disk
     }
 
-    /// Joins `view` as a backup and installs the log from its StartView. A wiped replica stays in
-    /// rebuilding status.
+    /// Joins `view` as a backup and installs its log. A wiped replica stays in rebuilding status.
     pub(in crate::vsr) fn adopt_view(
         &mut self,
         view: View,
@@ -187,8 +185,7 @@ impl Replica {
         }
     }
 
-    /// Mutation M65: returns the StartView's suffix with our own headers substituted, if any of
-    /// them differ.
+    /// Mutation M65: returns the StartView's headers with our own substituted, if any differ.
     fn suffix_with_own_headers(
         &self,
         start: &StartView,
@@ -219,8 +216,7 @@ impl Replica {
 
     // Relaying.
 
-    /// Whether this backup can relay the view's log: the log is durable here, and its head entry is
-    /// known.
+    /// Whether this backup can relay the view's log: it is durable here, with a known head entry.
     fn can_relay_start_view(&self) -> bool {
         let follows = self.status() == Status::Normal && self.log_view == self.view;
         let head = self.log.head();

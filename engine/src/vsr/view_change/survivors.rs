@@ -99,7 +99,7 @@ impl Replica {
         }
     }
 
-    /// Adds what this replica can supply to its DoViewChange: its newest state, and every later body.
+    /// Lists this replica's newest state and every later body that it holds, for its DoViewChange.
     pub(super) fn take_inventory(&self, entries: &mut Vec<DvcEntry>) -> Inventory {
         let last_executed = self
             .wal_bodies
@@ -134,8 +134,8 @@ impl Replica {
         }
     }
 
-    /// Before a new view's log is installed, forgets the commit point and what was planned to reach it.
-    /// `checkpoint` is the newest one that a peer is known to serve.
+    /// Resets the commit point and its pending fetches before a new view's log, which may lack
+    /// those ops, is installed. `checkpoint` is the newest one that a peer is known to serve.
     pub(super) fn forget_revocable_commits(&mut self, checkpoint: Op, ctx: &mut Context<'_>) {
         self.commit_max = self.irrevocable_commit();
         self.cancel_transfer_beyond(checkpoint, ctx);

@@ -46,7 +46,6 @@ struct State {
 }
 
 impl Accounts {
-    /// Starts from the initial metadata.
     pub(in crate::workload) fn new(model: &MetadataModel, root_password: &Rc<[u8]>) -> Self {
         let mut accounts = Self {
             secrets: VecMap::new(),
@@ -125,8 +124,7 @@ impl Accounts {
         self.pending_change = None;
     }
 
-    /// Describes how a login's result differs from the expected one. Returns `None` if it matches
-    /// or cannot be checked.
+    /// Describes how a login's result is wrong. Returns `None` if it is right or cannot be checked.
     pub(in crate::workload) fn check_login(&mut self, judged: &LoginOutcome) -> Option<String> {
         let expected = self.expected_result(judged)?;
         self.logins_checked += 1;
@@ -213,7 +211,6 @@ impl Accounts {
             .collect()
     }
 
-    /// Returns the credentials of deleted tokens.
     pub(in crate::workload) fn deleted_token_credentials(&self) -> Vec<Credentials> {
         let (newest, states) = (self.newest(), self.states.iter());
         let tokens = states.flat_map(|state| &state.tokens);

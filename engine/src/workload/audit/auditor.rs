@@ -26,14 +26,12 @@ use crate::workload::ops::PartitionSummary;
 use crate::workload::outcome::{Coverage, Outcome};
 pub(crate) use rejections::Refusal;
 
-/// Maximum number of findings buffered between calls of [`Auditor::take_findings`]. One bug often
-/// makes every later reply wrong.
+/// The most findings buffered at once. One bug often makes every later reply wrong.
 const FINDINGS_MAX: usize = 64;
 /// Number of session registrations remembered per client. They all use request number 0, so a
 /// client may accept a late reply to an old one.
 const REGISTERS_MAX: usize = 16;
 
-/// The invariants that the auditor checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub enum AuditInvariant {
     /// Durability: acknowledged writes are not lost.
@@ -65,8 +63,7 @@ pub struct Auditor {
     sessions: Sessions,
     /// The last op that the reference model executed.
     pub(in crate::workload) executed: Op,
-    /// Set when an op was skipped or lost. The model then no longer mirrors the group, so replies
-    /// are not compared with it.
+    /// Set when an op was skipped or lost. Replies are then no longer compared with the model.
     pub(in crate::workload) is_out_of_sync: bool,
     /// Set when faults have made the group lose executed ops, which ends the audit.
     has_lost_ops: bool,
@@ -89,12 +86,10 @@ pub struct Auditor {
 #[derive(Debug)]
 struct InFlightRequest {
     body_checksum: Checksum,
-    /// The highest acknowledged op when the request was first sent. The request's op must be
-    /// higher.
+    /// The highest acknowledged op when the request was first sent. Its own op must be higher.
     acked_when_sent: Op,
     executed: Option<Executed>,
-    /// Set when no reply is expected any more, usually because the client lost its session. The
-    /// outcome is then unknown.
+    /// Set when the outcome will stay unknown, usually because the client lost its session.
     abandoned: bool,
 }
 
@@ -114,8 +109,7 @@ struct Registrations {
 }
 
 impl Auditor {
-    /// Creates the auditor of a topic partition that retains `retention` messages and allows
-    /// `sessions_max` open sessions.
+    /// Creates a topic partition's auditor, for `retention` messages and `sessions_max` sessions.
     #[must_use]
     pub fn for_partition(sessions_max: u32, retention: u32) -> Self {
         let model = PartitionModel::new(retention);
@@ -210,7 +204,7 @@ impl Auditor {
         }
     }
 
-    /// Ends the audit. The log continues as if the lost ops had never existed, and the model cannot undo them.
+    /// Ends the audit after faults destroyed executed ops, because the model cannot undo them.
     pub(super) fn on_permitted_loss(&mut self) {
         self.is_out_of_sync = true;
         self.has_lost_ops = true;
@@ -318,8 +312,7 @@ impl Auditor {
         let header = &prepare.header;
         let key = (header.client, header.session, header.request);
         let Some(sent) = self.in_flight.get_mut(&key) else {
-            // `check_effect` already reported duplicates and expired sessions, whose requests may
-            // no longer be in flight.
+            // `check_effect` has already reported duplicates and expired sessions.
             if status == RequestStatus::New && !self.is_out_of_sync {
                 let text = format!("op {} is a request that its client never sent", header.op);
                 self.report_entry(AuditInvariant::I6, header, text);
@@ -403,8 +396,7 @@ impl Auditor {
         self.in_flight.remove(&key);
     }
 
-    /// Reports a reply for an op that no replica has executed: the acknowledged write could still
-    /// be lost.
+    /// Reports a reply for an op that no replica has executed, and that could still be lost.
     fn report_premature_reply(&mut self, client: ClientId, reply: &Reply) {
         let text = format!(
             "C{client} got a reply for op {}, which no replica has executed",
@@ -480,8 +472,7 @@ impl Auditor {
         }
     }
 
-    /// Checks a read that bypassed the log. The state that it saw must include every op
-    /// acknowledged before the read was sent.
+    /// Checks that a read that bypassed the log saw every op acknowledged before it was sent.
     fn check_local_read(&mut self, client: ClientId, reply: &Reply, acked_when_sent: Op) {
         if reply.op < acked_when_sent {
             let text = format!(
@@ -551,8 +542,7 @@ impl Auditor {
         self.in_flight.len() <= 2 * clients && self.registrations.len() <= clients
     }
 
-    /// Returns the partition state that the request generator needs, or the default for the
-    /// metadata group.
+    /// The partition state that the request generator needs. The metadata group has the default.
     #[must_use]
     pub fn partition_summary(&self) -> PartitionSummary {
         let model = self.model.partition();

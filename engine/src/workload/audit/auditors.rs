@@ -20,8 +20,7 @@ use crate::workload::model::metadata::MetadataModel;
 use crate::workload::ops::PartitionSummary;
 use crate::workload::outcome::Coverage;
 
-/// Number of most recently deleted groups that are still audited. Events of older deleted groups
-/// are only counted.
+/// How many recently deleted groups are still audited. Events of older ones are only counted.
 const DELETED_MAX: usize = 16;
 /// Maximum number of findings buffered between calls of [`Auditors::take_findings`].
 const FINDINGS_MAX: usize = 64;
@@ -52,7 +51,6 @@ pub struct Auditors {
 }
 
 impl Auditors {
-    /// Creates the auditors for a newly formatted cluster.
     #[must_use]
     pub fn new(options: AuditorOptions) -> Self {
         let metadata = Auditor::for_metadata(options.sessions_max, &options.genesis);
@@ -226,7 +224,6 @@ impl Auditors {
         self.groups.keys().copied()
     }
 
-    /// Stops auditing a deleted group.
     pub fn stop_auditing(&mut self, group: GroupId) {
         self.deleted.retain(|&other| other != group);
         if let Some(auditor) = self.groups.remove(&group) {
@@ -259,8 +256,7 @@ impl Auditors {
         }
     }
 
-    /// Compares a replica's state machine, as of op `executed`, with the group's model. Called at
-    /// the end of a run.
+    /// Compares a replica's final state machine, as of op `executed`, with the group's model.
     pub fn check_machine(
         &mut self,
         group: GroupId,
@@ -304,16 +300,14 @@ impl Auditors {
         self.groups.get(&group)
     }
 
-    /// Whether `group` is an existing topic partition, as of the latest metadata op that any
-    /// replica has executed.
+    /// Whether `group` is a topic partition that exists as of the latest executed metadata op.
     #[must_use]
     pub fn is_alive(&self, group: GroupId) -> bool {
         self.metadata_model()
             .is_some_and(|model| model.has_partition(group))
     }
 
-    /// Returns the existing topic partitions in id order, as of the latest metadata op that any
-    /// replica has executed.
+    /// The topic partitions that exist as of the latest executed metadata op, in id order.
     #[must_use]
     pub fn live_groups(&self) -> Vec<GroupId> {
         let rows = self.metadata_model().map(|model| &model.partitions);

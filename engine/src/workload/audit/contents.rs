@@ -1,5 +1,4 @@
-//! Compares each replica's final state with its group's reference model. The cost grows with the size of the
-//! state.
+//! Compares each replica's final state with its group's reference model, in linear time.
 
 use super::auditor::{AuditFinding, AuditInvariant, Auditor};
 use crate::digest::checksum_bytes;

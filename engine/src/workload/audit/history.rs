@@ -18,8 +18,7 @@ use crate::workload::model::sequential::PartitionModel;
 
 /// Maximum number of operations recorded per group.
 pub const HISTORY_MAX: usize = 4_096;
-/// Step limit of one linearizability search: a few hundred times what a valid history of maximum
-/// length needs.
+/// Step limit of a linearizability search: a few hundred times what a valid full history needs.
 const STEPS_MAX: u64 = 2_000_000;
 
 /// The client histories of all topic partitions.
@@ -46,8 +45,7 @@ struct RecordedOperation {
     /// `None` until the request's first packet is sent, later in the same tick.
     body: Option<Rc<[u8]>>,
     answered: Option<(u64, Rc<[u8]>)>,
-    /// The event number at which the client opened a newer session. The request cannot take effect
-    /// after that.
+    /// The event at which the client opened a newer session, after which this cannot take effect.
     void_from: Option<u64>,
     /// The op number in the reply.
     reply_op: Op,
@@ -211,8 +209,7 @@ impl History {
         }
     }
 
-    /// Records a client's new session, after which pending requests of its older sessions cannot
-    /// take effect.
+    /// Records a new session, after which the client's older requests cannot take effect.
     fn record_new_session(&mut self, client: ClientId, session: Op, number: u64) {
         if self.is_full {
             return;
@@ -223,8 +220,7 @@ impl History {
         }
     }
 
-    /// Returns the operations to check. Reads without a reply are omitted, since they constrain
-    /// nothing.
+    /// The operations to check. Reads without a reply constrain nothing, and are omitted.
     fn operations(&self) -> Vec<Operation> {
         let recorded = self.operations.iter();
         recorded

@@ -1,5 +1,4 @@
-//! Compares the checker with brute force on small register and counter histories, and tests histories with
-//! many unknown outcomes.
+//! Compares the checker with brute force, and tests histories with many unknown outcomes.
 
 use super::*;
 use crate::prng::{Purpose, Rng};
@@ -87,8 +86,7 @@ fn brute_force(history: &[Operation], done: &mut Vec<usize>, object: &mut Regist
     })
 }
 
-/// Generates a history of randomly overlapping operations. Most replies come from a real order, and
-/// some are corrupted.
+/// Generates randomly overlapping operations with replies from a real order, some then corrupted.
 fn random_history(seed: u64) -> Vec<Operation> {
     let mut rng = Rng::keyed(seed, Purpose::Workload, [1, 2]);
     let count = rng.between(1, 7);

@@ -13,8 +13,7 @@ use crate::vsr::events::snapshot::SnapshotEvent;
 
 const TICKS: u32 = 1_500;
 
-/// Returns a run URL that applies `actions` after every replica has checkpointed op 32 and wrapped
-/// its WAL.
+/// Returns a URL that applies `actions` once all replicas checkpointed op 32 and wrapped the WAL.
 fn url_after_checkpoint(actions: &str) -> String {
     let actions = actions.replace(' ', "_a20.");
     format!("v=1&load=0&delay-mean=1&do=0.warm.40_a20.{actions}")

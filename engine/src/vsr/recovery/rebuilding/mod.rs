@@ -49,8 +49,7 @@ struct Answer {
     is_primary: bool,
 }
 
-/// The state of a rebuild after a disk wipe, both on the wiped replica and on the peers that
-/// respond to it.
+/// The state of a rebuild after a disk wipe, on the wiped replica and on its peers.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Rebuild {
     /// The latest response from each peer.
@@ -61,8 +60,7 @@ pub(in crate::vsr) struct Rebuild {
     target: Option<Rc<StartView>>,
     /// The head at the end of the last rebuild.
     completed_head: Option<Op>,
-    /// The incarnation of each wiped peer whose RequestRebuild is waiting for our superblock write,
-    /// or zero.
+    /// The incarnation of each wiped peer that is waiting for our superblock write, or zero.
     pending_requests: [Incarnation; REPLICAS_MAX as usize],
 }
 
@@ -176,8 +174,7 @@ impl Replica {
         self.adopt_offer_if_confirmed(ctx);
     }
 
-    /// Handles a StartView during a rebuild. Only the primary's response to this incarnation is
-    /// considered.
+    /// Handles a StartView during a rebuild. Only the primary's reply to this incarnation counts.
     pub(in crate::vsr) fn on_start_view_rebuilding(
         &mut self,
         sender: Sender,
@@ -214,8 +211,7 @@ impl Replica {
         (!is_new).then_some(Ignored::NothingNew { head, ours })
     }
 
-    /// Returns a peer's response, unless that peer has since been wiped and has forgotten what it
-    /// recorded.
+    /// Returns a peer's response, unless that peer has since been wiped too.
     fn answer_of(&self, replica: ReplicaId) -> Option<Answer> {
         let index = usize::from(replica.0);
         self.rebuild.answers[index]
@@ -254,8 +250,7 @@ impl Replica {
         self.rebuild_step(ctx);
     }
 
-    /// Advances the rebuild: queries peers, then repairs the log, and finishes once the whole
-    /// target log is on disk.
+    /// Advances the rebuild: queries peers, repairs the log, and finishes once it is all on disk.
     pub(in crate::vsr) fn rebuild_step(&mut self, ctx: &mut Context<'_>) {
         if !self.is_rebuilding() || !self.is_durable() {
             return;
@@ -287,8 +282,8 @@ impl Replica {
             && (first.0..=head.0).map(Op).all(is_on_disk)
     }
 
-    /// Whether a view change may be waiting for this wiped replica. An untrusted log can force the merge to
-    /// wait for every replica, while the rebuild waits for that merge to produce a primary.
+    /// Whether a view change may be waiting for this wiped replica. After a peer loses acked ops,
+    /// the merge needs every replica's log, while the rebuild needs the merge to produce a primary.
     pub(in crate::vsr) fn should_promise_view(&self, view: View, dvc: &DoViewChange) -> bool {
         let would_lead = view.primary(self.config.replica_count) == self.config.replica;
         self.is_rebuilding() && !dvc.trusted && view > self.view && !would_lead
@@ -350,8 +345,7 @@ impl Replica {
             self.write_superblock(ctx);
         }
         self.answer_rebuild_requests(ctx);
-        // A delayed request may come from the same incarnation that has since been rebuilt and
-        // become primary.
+        // A delayed request may come from an incarnation that has since become primary.
         if sender.replica == self.primary() && incarnation > self.phase.primary_incarnation {
             self.vote_to_leave(LeaveCause::PrimaryRestarted, ctx);
         }
@@ -384,8 +378,7 @@ impl Replica {
         }
     }
 
-    /// Returns the oldest valid incarnation of each replica, combining our record with those in the
-    /// DoViewChange messages.
+    /// The oldest valid incarnation of each replica, from our record and the DoViewChanges.
     pub(in crate::vsr) fn merged_min_incarnations(&self) -> MinIncarnations {
         let mut lives = self.min_incarnations;
         for (_, dvc) in self.phase.do_view_changes.iter().flatten() {
@@ -394,8 +387,7 @@ impl Replica {
         lives
     }
 
-    /// Returns the DoViewChange messages that may be merged, excluding those sent before their
-    /// sender's disk was wiped.
+    /// Returns the DoViewChange messages, except those sent before their sender's disk was wiped.
     pub(in crate::vsr) fn valid_do_view_changes(
         &self,
         ctx: &mut Context<'_>,

@@ -30,8 +30,7 @@ enum Design {
     NoPromise,
     /// The wiped replica promises to reject older views, but forgets the promise when it restarts.
     VolatilePromise,
-    /// The wiped replica persists the view before it sends a DoViewChange. This is the implemented
-    /// design.
+    /// The implemented design: the wiped replica persists the view before its DoViewChange.
     DurablePromise,
 }
 
@@ -43,8 +42,7 @@ enum Failure {
     UnreportedLoss,
     /// A view dropped the committed op although a replica still holds it.
     DroppedSurvivingOp,
-    /// A primary was rebuilt in a view below one that it had started, so it could start that view
-    /// twice.
+    /// A primary was rebuilt in a view below one that it had started, so could start that twice.
     ForgottenView,
 }
 
@@ -55,8 +53,7 @@ struct Log {
     has_op: bool,
     untrusted: bool,
     rebuilding: bool,
-    /// Whether the sender has persisted the wiped replica's new incarnation, or is that
-    /// incarnation.
+    /// Whether the sender has persisted, or is, the wiped replica's new incarnation.
     knows_wipe: bool,
 }
 
@@ -108,8 +105,7 @@ struct State {
     committed_in: Option<u8>,
     /// DoViewChange messages in flight, by view and sender.
     logs: [[Option<Log>; REPLICAS as usize]; VIEWS as usize],
-    /// The view in each replica's first RebuildAnswer. Later responses only restrict the rebuild
-    /// further.
+    /// The view in each replica's first RebuildAnswer. Later ones only restrict the rebuild more.
     answers: [Option<u8>; REPLICAS as usize],
     /// Other messages in flight. Sorted, without duplicates.
     network: Vec<Message>,
@@ -190,8 +186,7 @@ impl State {
         }
     }
 
-    /// Returns whether the wiped replica may adopt the log of `view`: both peers have responded
-    /// without reporting a newer view.
+    /// Whether the wiped replica may adopt `view`: both peers responded, neither with a newer view.
     fn may_rebuild_in(&self, id: u8, view: u8) -> bool {
         let answered =
             |peer: u8| self.answers[usize::from(peer)].is_some_and(|reported| reported <= view);
@@ -399,8 +394,7 @@ impl Model {
         }
     }
 
-    /// Returns every state in which replica `id` has started its view from some subset of the logs
-    /// sent to it.
+    /// Returns every state in which replica `id` starts its view from a subset of the logs sent.
     fn merges(&self, state: &State, id: u8) -> Vec<State> {
         let Node { view, log, .. } = state.node(id);
         if view % REPLICAS != id || view == log.log_view || log.rebuilding {
@@ -429,8 +423,7 @@ impl Model {
         subsets.filter_map(start).collect()
     }
 
-    /// Returns the logs that a new primary may have received from `peer`. `None` means that none
-    /// has arrived.
+    /// Returns the logs that a new primary may have from `peer`, including `None` for no log.
     fn logs_from(&self, state: &State, peer: u8, view: u8) -> Vec<Option<(u8, Log)>> {
         let sent = state.logs[usize::from(view)][usize::from(peer)].into_iter();
         let counts_request = self.design == Design::CountRequest && state.wiped == Some(peer);

@@ -1,5 +1,4 @@
-//! Tests of rebuilding after a disk wipe: which peers must respond, when the replica resumes voting
-//! and acking, and how its earlier votes are invalidated.
+//! Tests of rebuilding a replica after a disk wipe (protocol section 6).
 
 use std::rc::Rc;
 

@@ -1,5 +1,4 @@
-//! Tests of checkpoints (protocol section 7). A WAL of six slots and a pipeline of two give a checkpoint
-//! every second op.
+//! Tests of checkpoints (protocol section 7). The small WAL forces one every second op.
 
 use std::rc::Rc;
 
@@ -147,8 +146,7 @@ fn resent_prepare_does_not_release_an_ack_that_awaits_a_checkpoint() {
 
 #[test]
 fn commits_stall_until_a_quorum_has_the_checkpoint() {
-    // Only the primary has the checkpoint on disk, so R1 withholds the acks that would form a
-    // quorum.
+    // Only the primary has the checkpoint on disk, so R1 withholds the acks needed for a quorum.
     let mut cluster = small_wal_cluster(3);
     cluster.isolate(2);
     cluster.slow_disk(1);

@@ -66,8 +66,7 @@ fn repair_requests_the_next_chunk_before_earlier_ones_are_verified() {
     cluster.assert_replicas_agree();
 }
 
-/// Returns a cluster in which the lagging R2 requested ops 2 to 5 from R0, and has received only
-/// ops 2 and 3.
+/// Returns a cluster in which R2 requested ops 2 to 5 from R0, and has received only 2 and 3.
 fn cluster_with_partial_repair_response() -> Cluster {
     let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(4), 10);
     cluster.heal();

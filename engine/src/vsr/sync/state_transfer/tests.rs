@@ -37,8 +37,7 @@ fn caught_up(cluster: &Cluster, r: u8) -> bool {
         && Some(cluster.replica(r).commit_min()) == primary
 }
 
-/// Returns a cluster in which the lagging R2 has started to fetch a snapshot, but receives no
-/// chunks.
+/// Returns a cluster in which R2 has started to fetch a snapshot, but receives no chunks.
 fn cluster_with_stalled_transfer(knobs: Knobs) -> Cluster {
     let mut cluster = cluster_with_lagging_backup(knobs);
     block_state_chunks(&mut cluster);
@@ -205,7 +204,7 @@ fn transfer_after_an_abandoned_one_keeps_asking_for_offers() {
         force_transfer(&mut cluster);
         cluster.drop_in_flight();
         cluster.block(0, 2, MessageKind::StateTransferTarget);
-        // A view change restarts the retry timer, so retries must be faster than a stalled view ends.
+        // A view change restarts the retry timer, so a retry must come before a stalled view ends.
         for _ in 0..6 {
             cluster.clear_history();
             cluster.run(u64::from(SMALL_WAL.abdicate_ticks / 2));
@@ -376,8 +375,7 @@ fn transfer_switches_to_a_newer_snapshot_and_reuses_identical_chunks() {
     cluster.assert_replicas_agree();
 }
 
-/// Lets `peer` respond to R2 once, after a silence of several retry timeouts. R2 cannot reach the
-/// other peer.
+/// Lets `peer`, and no other, respond to R2 once after a silence of several retry timeouts.
 fn respond_once(cluster: &mut Cluster, peer: u8) {
     cluster.heal();
     cluster.cut(1 - peer, 2);
@@ -395,7 +393,7 @@ fn commit_writes(cluster: &mut Cluster, writes: u32) {
 }
 
 #[test]
-fn sender_keeps_its_pin_however_long_the_receiver_is_silent() {
+fn sender_keeps_its_snapshot_however_long_the_receiver_is_silent() {
     let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);
     let (target, _, chunks) = cluster.replica(2).transfer_progress().unwrap();
     for _ in 0..chunks {
@@ -433,7 +431,7 @@ fn alternating_between_peers_with_different_snapshots_discards_no_chunk() {
 }
 
 #[test]
-fn next_transfer_is_not_offered_a_pin_left_over_from_the_last() {
+fn new_transfer_is_not_offered_the_previous_transfers_snapshot() {
     let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
     cluster.isolate(2);
     let mut offered = |wanted| {
@@ -693,8 +691,7 @@ fn forfeit_count(cluster: &Cluster, r: u8) -> usize {
     cluster.events.iter().filter(is_forfeit).count()
 }
 
-/// Returns a cluster whose primary has crashed. The next primary, R1, was partitioned while the
-/// WALs of the others wrapped around.
+/// Returns a cluster whose primary has crashed. The next primary, R1, is more than one WAL behind.
 fn cluster_with_lagging_next_primary() -> Cluster {
     let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
     cluster.warm_up(0);

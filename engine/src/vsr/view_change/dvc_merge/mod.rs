@@ -1,5 +1,4 @@
-//! Chooses the log of a new view (protocol section 5, steps 1 to 3), as a pure function of the DoViewChange
-//! messages and the enabled rules.
+//! Chooses a new view's log from the DoViewChanges, as a pure function (protocol section 5).
 
 use std::rc::Rc;
 
@@ -29,13 +28,11 @@ pub struct Merge {
     pub outcome: MergeOutcome,
     /// The decisions made so far, in ascending op order.
     pub decisions: Vec<Decision>,
-    /// If a log was chosen, its hash-chained headers from the highest reported commit point to the
-    /// head.
+    /// The chosen log's headers, from the highest reported commit point to the head.
     pub suffix: Vec<Rc<Header>>,
 }
 
-/// A protocol violation found by the merge: logs of the latest view disagree, or their headers do
-/// not form a hash chain.
+/// A protocol violation: logs of the latest view disagree, or do not form a hash chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Conflict {
     /// The op at which the conflict was found.
@@ -218,8 +215,7 @@ impl<'a> MergeInput<'a> {
             .filter(move |dvc| dvc.log_view == log_view)
     }
 
-    /// Returns the header that the logs of the latest view have at `op`, or a conflict if they
-    /// disagree.
+    /// Returns the header at `op` in the logs of the latest view, or a conflict if they disagree.
     fn canonical_header(&self, op: Op) -> Result<Option<Rc<Header>>, Conflict> {
         let mut found: Option<Rc<Header>> = None;
         for dvc in self.latest_logs() {
@@ -340,8 +336,7 @@ impl<'a> MergeInput<'a> {
         Ok(suffix)
     }
 
-    /// Returns the header at the commit point from any log that has it. A committed header is the
-    /// same everywhere.
+    /// Returns the header at the commit point from any log, since all agree on committed ops.
     fn committed_header(&self, op: Op) -> Option<Rc<Header>> {
         self.latest_logs()
             .chain(self.senders.iter().copied())
@@ -350,8 +345,8 @@ impl<'a> MergeInput<'a> {
     }
 }
 
-/// Returns a sender's commit point. In a `replicated` group, a later view may have lost the ops that
-/// an older log knows to be committed, but not those that its replica has executed.
+/// Returns a sender's commit point. If the group acks from memory, an older log's committed ops may
+/// since have been lost, so only those that its replica has executed count.
 fn valid_commit(dvc: &DoViewChange, canonical: View) -> Op {
     match &dvc.inventory {
         Some(inventory) if dvc.log_view < canonical => inventory.executed,

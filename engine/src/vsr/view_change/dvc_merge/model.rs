@@ -54,8 +54,7 @@ impl Voter {
     }
 }
 
-/// The true log of every view, starting at view 0. Each log shares a prefix with the previous one
-/// and then diverges.
+/// The true log of every view from 0. Each shares a prefix with the previous one, then diverges.
 #[derive(Debug)]
 struct ViewLogs {
     logs: Vec<Vec<Rc<Header>>>,
@@ -89,16 +88,14 @@ impl ViewLogs {
         &self.logs[log_view][usize::try_from(op).unwrap() - 1]
     }
 
-    /// Returns how many ops the log of `log_view` inherited from earlier views. The superblock
-    /// holds their headers.
+    /// How many ops the log of `log_view` inherited. The superblock holds their headers.
     fn inherited(&self, log_view: usize) -> u64 {
         log_view
             .checked_sub(1)
             .map_or(0, |index| self.shared[index])
     }
 
-    /// Returns how many ops of this view's log survive in all later views. No op beyond them can
-    /// have been committed.
+    /// How many ops of this view's log survive in all later views. Only those can be committed.
     fn surviving_prefix(&self, log_view: usize) -> u64 {
         let later = self.shared[log_view..].iter().copied().min();
         later.unwrap_or(u64::MAX)
@@ -146,8 +143,7 @@ impl ViewLogs {
         }
     }
 
-    /// Returns the voter's evidence about `op` of the canonical log, whose highest reported op is
-    /// `highest`.
+    /// The voter's evidence about `op` of the latest log, whose highest reported op is `highest`.
     fn evidence(&self, voter: &Voter, (canonical, highest): (usize, u64), op: u64) -> Evidence {
         if op > voter.head() {
             let is_of_a_later_view = voter.log_view < canonical && op > highest;
@@ -213,8 +209,7 @@ impl ViewLogs {
         }
     }
 
-    /// Checks that the merge agrees with the model, and that the chosen headers come from the
-    /// canonical log.
+    /// Checks that the merge agrees with the model, and chooses headers from the latest log.
     fn check(&self, voters: &[Voter], replica_count: u8) -> Result<MergeOutcome, String> {
         let votes: Vec<DoViewChange> = voters
             .iter()

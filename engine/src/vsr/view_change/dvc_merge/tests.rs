@@ -64,7 +64,6 @@ fn with_entry(dvc: &DoViewChange, op: u64, change: impl Fn(&mut DvcEntry)) -> Rc
     })
 }
 
-/// Returns a copy of `dvc` that reports `vote` for `op`.
 fn with_vote(dvc: Rc<DoViewChange>, op: u64, vote: Vote) -> Rc<DoViewChange> {
     with_entry(&dvc, op, |entry| entry.vote = vote)
 }
@@ -376,8 +375,7 @@ fn older_log_with_uncertain_head_still_nacks_ops_above_the_newest_log() {
     let canonical = dvc_holding(1, 1, &log);
     let older = with_uncertain_head(&dvc_holding(0, 1, &log));
     assert_eq!(outcome(&[canonical.clone(), older], 3), chosen(1, 1));
-    // The older sender may once have held an op that the canonical log lists, so it abstains on
-    // that op.
+    // The older sender may once have held an op that the newest log lists, so it abstains.
     let two = headers(0, 2);
     let damaged = with_vote(dvc_holding(1, 1, &two), 2, Vote::Abstain);
     let older = with_uncertain_head(&dvc_holding(0, 1, &two[..1]));

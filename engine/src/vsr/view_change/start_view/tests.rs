@@ -159,8 +159,7 @@ fn start_view_drops_older_entries_above_its_head() {
 
 #[test]
 fn entry_is_not_executed_until_the_hash_chain_verifies_it() {
-    // Story a15: the deposed primary's unreplicated prepare lies below the headers in the
-    // StartView.
+    // Story a15: the deposed primary's unreplicated prepare lies below the StartView's headers.
     let mut cluster = three_replicas(1);
     cluster.isolate(0);
     let stale = cluster.write(0, 0);
@@ -317,8 +316,7 @@ fn backup_relays_start_view_only_if_the_primary_does_not_respond() {
     assert_eq!(cluster.replica(2).status(), Status::Normal);
 }
 
-/// Commits op 3 on R0 and R2, while R1 learns only the commit number. Then crashes R2 and cuts the
-/// link from R0 to R2.
+/// Commits op 3 on R0 and R2. R1 learns only the commit number. Then crashes R2 and cuts R0 to R2.
 fn crash_the_only_backup_holding_op_3(mut cluster: Cluster) -> Cluster {
     cluster.warm_up(1);
     cluster.block(0, 1, MessageKind::Prepare);

@@ -28,8 +28,7 @@ const SHORT_TIMEOUTS: Knobs = Knobs {
     ..Knobs::DEFAULT
 };
 
-/// Enumerates every sequence of choices, depth first, by replaying the previous one with its last
-/// choice advanced.
+/// Enumerates all choice sequences depth first, by replaying the last with its end advanced.
 #[derive(Debug, Default)]
 struct Choices {
     /// The index taken and the number of options, at each choice.
@@ -108,8 +107,9 @@ impl History<'_> {
         self.crash(&crashed, is_wiped.then_some(third));
     }
 
-    /// The view change is cut short before any repair. Or it completes, one backup misses it, and one
-    /// more op is committed. The primary then crashes, alone or not, which takes a second view change.
+    /// Either interrupts the view change before any repair, or completes it without one backup and
+    /// commits one more op. Then crashes the primary, and maybe others, to force a second view
+    /// change.
     fn second_round(&mut self) {
         let is_cut_short = self.choices.pick(&[false, true]);
         let kind = if is_cut_short {
@@ -248,7 +248,7 @@ fn has_executed(replica: &Replica, acked: &[Checksum]) -> bool {
 }
 
 #[test]
-fn every_history_loses_exactly_the_ops_from_the_first_one_without_a_copy() {
+fn log_is_truncated_exactly_at_the_first_op_without_a_copy() {
     let mut choices = Choices::default();
     let mut losses = vec![History::play(&mut choices)];
     while choices.advance() {

@@ -12,7 +12,7 @@ use crate::vsr::superblock::Durability;
 use crate::vsr::testing::{Cluster, SMALL_WAL, chain_after};
 use crate::vsr::view_change::dvc_merge::merge;
 
-/// R2 learns from a StartView that ops are committed. Then R0 and R1 crash before either has written them.
+/// R2 learns that ops are committed. Then R0 and R1 crash before either has written them.
 const LOSS: &str = "v=1&durability=replicated&load=0&delay-mean=1&heartbeat=10&heartbeat-wait=50\
     &view-change-wait=100&probe=10&vote-resend=10&retry=20&do=0.warm.2_a20.slow.0.1000_a0.slow.1.1000\
     _a0.filter.01to2.Prepare-RepairPrepare_a0.write.c0_a20.write.c0_a60.crash.0_a0.crash.1\

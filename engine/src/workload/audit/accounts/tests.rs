@@ -65,8 +65,7 @@ impl Fixture {
         });
     }
 
-    /// Whether the auditor rejects `answer` for a login that started at op `since` and ended at op
-    /// `at`.
+    /// Whether the auditor rejects `answer` for a login that ran from op `since` to op `at`.
     fn audit_rejects(
         &mut self,
         proof: &Credentials,

@@ -9,7 +9,7 @@ use crate::trace::EventKind;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Message, Rejection};
 
-/// A replica's decision against a session.
+/// A replica's eviction of a session, or its rejection of a request.
 #[derive(Clone, Copy)]
 pub(crate) struct Refusal {
     client: ClientId,
@@ -19,7 +19,7 @@ pub(crate) struct Refusal {
 }
 
 impl Refusal {
-    /// Rejections by the login layer are not included, because they depend on the connection, not on the log.
+    /// Extracts an eviction or rejection, except for logins, which do not depend on the log.
     #[inline]
     pub(crate) fn from_event(event: &EventKind) -> Option<Self> {
         let (client, session, request) = match event {

@@ -12,8 +12,7 @@ use crate::vsr::message::{Frame, Message, Rejection};
 const C0: ClientId = ClientId(0);
 const C1: ClientId = ClientId(1);
 
-/// A correct single-replica partition. Tests can alter its entries and replies before the auditor
-/// sees them.
+/// A correct single-replica partition, whose entries and replies tests can tamper with.
 struct Fixture {
     auditor: Auditor,
     partition: Partition,

@@ -257,12 +257,11 @@ fn replies_after_the_history_limit_are_ignored() {
     assert_eq!(findings[0].searched, SearchResult::Fits);
 }
 
-/// Runs a simulation with history recording enabled.
 fn run_with_histories(link: &str, ticks: u32) -> Simulation {
-    let mut session = simulation_from_url(link);
-    session.keep_histories();
-    session.advance_ticks(ticks);
-    session
+    let mut sim = simulation_from_url(link);
+    sim.keep_histories();
+    sim.advance_ticks(ticks);
+    sim
 }
 
 #[test]
@@ -273,10 +272,10 @@ fn real_runs_are_linearizable() {
             "v=1&seed={seed}&clients=8&load=0.5&faults=light&crash=0.002&restart=0.02\
              &crash-primary=yes"
         );
-        let mut session = run_with_histories(&link, 4_000);
-        session.search_histories();
-        let totals = session.totals();
-        assert_eq!(session.violations(), [], "{link}");
+        let mut sim = run_with_histories(&link, 4_000);
+        sim.search_histories();
+        let totals = sim.totals();
+        assert_eq!(sim.violations(), [], "{link}");
         assert_eq!((totals.histories, totals.histories_given_up), (1, 0));
         longest = longest.max(totals.history_longest);
     }
@@ -285,9 +284,9 @@ fn real_runs_are_linearizable() {
 
 #[test]
 fn linearizability_checker_detects_a_tampered_reply() {
-    let session = run_with_histories("v=1&seed=3&clients=4&load=1", 600);
+    let sim = run_with_histories("v=1&seed=3&clients=4&load=1", 600);
     let mut histories = {
-        let mut record = session.simulator().world().record.borrow_mut();
+        let mut record = sim.simulator().world().record.borrow_mut();
         record.histories.take().unwrap()
     };
     let history = histories.groups.get_mut(&GROUP_PARTITION_0).unwrap();
