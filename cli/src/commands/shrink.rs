@@ -105,12 +105,12 @@ fn print(shrunk: &Shrunk, reproduction: &Reproduction, goal: &str, took: Duratio
     let link = encode(&shrunk.run);
     let tick = shrunk.run.at.map_or(0, |at| at.tick.0);
     let seconds = took.as_secs_f64();
-    let acts: Vec<String> = shrunk.run.acts.iter().map(ToString::to_string).collect();
+    let actions: Vec<String> = shrunk.run.acts.iter().map(ToString::to_string).collect();
     if as_json {
         out::line(json!({
             "goal": goal,
             "faults": shrunk.faults,
-            "acts": acts,
+            "acts": actions,
             "steps": reproduction.steps,
             "failure": reproduction.failure.as_ref().map(failure_json),
             "original_failure": reproduction.original_failure.as_ref().map(failure_json),
@@ -135,7 +135,7 @@ fn print(shrunk: &Shrunk, reproduction: &Reproduction, goal: &str, took: Duratio
             counted(shrunk.runs, "run", "runs")
         ));
         let story = shrunk.run.story.actions().iter().map(ToString::to_string);
-        let script: Vec<String> = story.chain(acts).collect();
+        let script: Vec<String> = story.chain(actions).collect();
         let width = script.iter().map(String::len).max().unwrap_or(0);
         let width = width.min(ACTION_COLUMNS_MAX);
         for (action, step) in script.iter().zip(&reproduction.steps) {

@@ -59,9 +59,9 @@ pub(crate) fn outcome_text(outcome: &Outcome) -> String {
     let mut explained = Vec::new();
     for found in &outcome.violations {
         text += &format!("violation         {}\n", violation_detail(found));
-        let property = found.violation.property;
-        if !explained.contains(&property) {
-            explained.push(property);
+        let invariant = found.violation.property;
+        if !explained.contains(&invariant) {
+            explained.push(invariant);
             text += &format!("                  {}\n", found.words);
         }
     }
@@ -81,12 +81,12 @@ pub(crate) fn outcome_text(outcome: &Outcome) -> String {
 /// Formats a violation with its invariant id, tick and technical detail.
 fn violation_detail(found: &ViolationFrame) -> String {
     let Violation {
-        property,
+        property: invariant,
         tick,
         text,
         ..
     } = &found.violation;
-    format!("{} at tick {tick}: {text}", property.id())
+    format!("{} at tick {tick}: {text}", invariant.id())
 }
 
 /// Formats named counts under a heading, five per line.

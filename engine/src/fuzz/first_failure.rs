@@ -49,11 +49,11 @@ impl Goal for AnyFailure {
         "a violation or an engine fault".into()
     }
 
-    fn is_met(&self, session: &Simulation) -> bool {
-        let failed = EngineFails.is_met(session)
-            || Reaches(Predicate::Violation(None).into()).is_met(session);
+    fn is_met(&self, sim: &Simulation) -> bool {
+        let failed =
+            EngineFails.is_met(sim) || Reaches(Predicate::Violation(None).into()).is_met(sim);
         if failed {
-            let first = session.violations().first().map(|found| found.property);
+            let first = sim.violations().first().map(|found| found.property);
             self.0
                 .set(first.map_or(FirstFailure::EngineFault, FirstFailure::Broken));
         }

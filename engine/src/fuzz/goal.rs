@@ -8,7 +8,7 @@ use crate::scenario::{Baseline, GroupCondition, Predicate};
 pub trait Goal {
     /// Returns a human-readable description of the goal.
     fn name(&self) -> String;
-    fn is_met(&self, session: &Simulation) -> bool;
+    fn is_met(&self, sim: &Simulation) -> bool;
     /// Whether the goal needs the linearizability search over client histories after the run.
     fn needs_histories(&self) -> bool {
         false
@@ -35,8 +35,8 @@ impl Goal for Reaches {
         self.0.to_string()
     }
 
-    fn is_met(&self, session: &Simulation) -> bool {
-        let simulator = session.simulator();
+    fn is_met(&self, sim: &Simulation) -> bool {
+        let simulator = sim.simulator();
         // A shrunk cluster may no longer have the replica or client that the condition names.
         self.0.check(simulator.current_settings().cluster).is_ok()
             && self.0.holds(simulator, &Baseline::default())
@@ -63,7 +63,7 @@ impl Goal for EngineFails {
         "engine fault".into()
     }
 
-    fn is_met(&self, session: &Simulation) -> bool {
-        session.has_failed()
+    fn is_met(&self, sim: &Simulation) -> bool {
+        sim.has_failed()
     }
 }

@@ -375,31 +375,31 @@ impl Mutant {
     #[must_use]
     pub fn try_story(&self) -> Trial {
         let clean = run_to_verdict(self.story_run(Mutations::NONE));
-        let mut session = start_simulation(self.story_run(self.mutations()));
-        let has_broken = |session: &Simulation, invariant: &Invariant| {
-            let violations = session.violations();
+        let mut sim = start_simulation(self.story_run(self.mutations()));
+        let has_broken = |sim: &Simulation, invariant: &Invariant| {
+            let violations = sim.violations();
             violations.iter().any(|found| found.property == *invariant)
         };
-        let breaks_all = |session: &Simulation| {
+        let breaks_all = |sim: &Simulation| {
             self.breaks
                 .iter()
-                .all(|invariant| has_broken(session, invariant))
+                .all(|invariant| has_broken(sim, invariant))
         };
-        while !breaks_all(&session) && session.cursor().tick < Tick(u64::from(STORY_TICKS)) {
-            session.advance_ticks(1);
-            if session.has_failed() {
+        while !breaks_all(&sim) && sim.cursor().tick < Tick(u64::from(STORY_TICKS)) {
+            sim.advance_ticks(1);
+            if sim.has_failed() {
                 break;
             }
         }
-        if !breaks_all(&session) {
+        if !breaks_all(&sim) {
             // Some violations appear only in the quiesce phase.
-            session.settle();
+            sim.settle();
         }
-        let hits = session.mutations()[self.mutation.index()].hits;
+        let hits = sim.mutations()[self.mutation.index()].hits;
         Trial {
-            passed: is_clean(&clean) && breaks_all(&session) && hits > 0,
+            passed: is_clean(&clean) && breaks_all(&sim) && hits > 0,
             clean,
-            fired: first_per_invariant(session.violations()),
+            fired: first_per_invariant(sim.violations()),
             hits,
         }
     }
@@ -429,10 +429,10 @@ fn start_simulation(run: Run) -> Simulation {
 
 /// Runs a story to its end, followed by the quiesce phase.
 fn run_to_verdict(run: Run) -> Verdict {
-    let mut session = start_simulation(run);
-    session.advance_ticks(STORY_TICKS);
-    session.settle();
-    session.verdict()
+    let mut sim = start_simulation(run);
+    sim.advance_ticks(STORY_TICKS);
+    sim.settle();
+    sim.verdict()
 }
 
 /// Whether the run passed: it converged, or ended in an expected stall.
@@ -456,15 +456,15 @@ fn first_per_invariant(violations: Vec<Violation>) -> Vec<Violation> {
 
 /// Simulates the fault and quiesce phases of a random run, and returns its first violation.
 fn first_violation(run: Run) -> Option<Violation> {
-    let mut session = start_simulation(run);
+    let mut sim = start_simulation(run);
     for _ in 0..FAULT_PHASE_TICKS / 100 {
-        session.advance_ticks(100);
-        if let Some(violation) = session.violations().first() {
+        sim.advance_ticks(100);
+        if let Some(violation) = sim.violations().first() {
             return Some(violation.clone());
         }
     }
-    session.settle();
-    session.violations().first().cloned()
+    sim.settle();
+    sim.violations().first().cloned()
 }
 
 #[cfg(test)]

@@ -85,16 +85,16 @@ impl OutcomeQuery {
         seed: u32,
         stop: &dyn Fn() -> bool,
     ) -> Result<Option<bool>, InputError> {
-        let mut session = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
-        while session.cursor().tick < after && !session.has_failed() {
-            if should_stop(&session, stop) {
+        let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
+        while sim.cursor().tick < after && !sim.has_failed() {
+            if should_stop(&sim, stop) {
                 return Ok(None);
             }
-            let tick = after.min(Tick(session.cursor().tick.0 + POLL_TICKS));
-            session.advance_to(Cursor { tick, step: 0 });
+            let tick = after.min(Tick(sim.cursor().tick.0 + POLL_TICKS));
+            sim.advance_to(Cursor { tick, step: 0 });
         }
-        session.cancel_actions_and_reseed(seed);
-        Ok(self.is_met_unless(&mut session, stop))
+        sim.cancel_actions_and_reseed(seed);
+        Ok(self.is_met_unless(&mut sim, stop))
     }
 
     fn is_met_unless(&self, fork: &mut Simulation, stop: &dyn Fn() -> bool) -> Option<bool> {
@@ -130,10 +130,10 @@ impl OutcomeQuery {
 /// # Errors
 /// If the run is invalid.
 pub fn fork_reseeded(run: &Run, after: Tick, seed: u32) -> Result<Simulation, InputError> {
-    let mut session = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
-    session.advance_ticks(u32::try_from(after.0).unwrap_or(u32::MAX));
-    session.cancel_actions_and_reseed(seed);
-    Ok(session)
+    let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
+    sim.advance_ticks(u32::try_from(after.0).unwrap_or(u32::MAX));
+    sim.cancel_actions_and_reseed(seed);
+    Ok(sim)
 }
 
 /// The outcomes of the reseeded runs forked at one tick.
@@ -300,14 +300,14 @@ pub fn jumps(run: &Run, known: &[TickSample]) -> Result<Vec<Jump>, InputError> {
 
 fn events_between(run: &Run, before: Tick, after: Tick) -> Result<Vec<Row>, InputError> {
     let recorder = Recorder::new(Recording::NoPackets, EVENTS_KEPT);
-    let mut session = Simulation::new(run.clone(), recorder)?;
-    session.advance_ticks(u32::try_from(before.0).unwrap_or(u32::MAX));
+    let mut sim = Simulation::new(run.clone(), recorder)?;
+    sim.advance_ticks(u32::try_from(before.0).unwrap_or(u32::MAX));
     let first = {
-        let record = session.simulator().world().record.borrow();
+        let record = sim.simulator().world().record.borrow();
         record.recorder().next_number()
     };
-    session.advance_ticks(u32::try_from(after.0 - before.0).unwrap_or(u32::MAX));
-    let record = session.simulator().world().record.borrow();
+    sim.advance_ticks(u32::try_from(after.0 - before.0).unwrap_or(u32::MAX));
+    let record = sim.simulator().world().record.borrow();
     let rows = record
         .recorder()
         .rows(first, EVENTS_KEPT, run.cluster.replicas);

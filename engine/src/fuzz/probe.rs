@@ -57,9 +57,9 @@ pub fn play(
 
 /// Whether to abandon a run at this tick. Runs of the default length always finish, so that even a
 /// short time limit gives a result.
-pub(super) fn should_stop(session: &Simulation, stop: &dyn Fn() -> bool) -> bool {
+pub(super) fn should_stop(sim: &Simulation, stop: &dyn Fn() -> bool) -> bool {
     const GRACE_TICKS: u64 = 15_000;
-    let tick = session.cursor().tick.0;
+    let tick = sim.cursor().tick.0;
     tick >= GRACE_TICKS && tick.is_multiple_of(POLL_TICKS) && stop()
 }
 
@@ -93,46 +93,46 @@ pub(super) fn simulate(
     stop: &dyn Fn() -> bool,
 ) -> Result<Option<Attempt>, InputError> {
     let recorder = Recorder::new(Recording::ActionsOnly, EVENTS_KEPT);
-    let mut session = Simulation::new(run.clone(), recorder)?;
+    let mut sim = Simulation::new(run.clone(), recorder)?;
     if let Some(kept) = kept {
-        session.mask_faults(kept);
+        sim.mask_faults(kept);
     }
     if goal.needs_histories() {
-        session.keep_histories();
+        sim.keep_histories();
     }
     let mut injected = Vec::new();
     let mut next = 0;
     let mut is_met = false;
-    while !is_met && !has_reached_limit(&session, limit) {
-        if should_stop(&session, stop) {
+    while !is_met && !has_reached_limit(&sim, limit) {
+        if should_stop(&sim, stop) {
             return Ok(None);
         }
-        session.advance_ticks(1);
-        next = collect_injected_faults(&session, next, &mut injected);
-        is_met = goal.is_met(&session);
+        sim.advance_ticks(1);
+        next = collect_injected_faults(&sim, next, &mut injected);
+        is_met = goal.is_met(&sim);
     }
     let needs_final_checks = !is_met;
     if needs_final_checks {
-        session.search_histories();
-        is_met = goal.is_met(&session);
+        sim.search_histories();
+        is_met = goal.is_met(&sim);
     }
     let found = is_met.then(|| GoalMet {
-        tick: session.cursor().tick,
-        hash: session.hash(),
+        tick: sim.cursor().tick,
+        hash: sim.hash(),
     });
     Ok(Some(Attempt {
         probe: Probe { found, injected },
-        caveats: Caveats::of(&session, goal, needs_final_checks),
-        session,
+        caveats: Caveats::of(&sim, goal, needs_final_checks),
+        session: sim,
     }))
 }
 
-fn has_reached_limit(session: &Simulation, limit: Limit) -> bool {
-    let tick = session.cursor().tick;
-    session.has_failed()
+fn has_reached_limit(sim: &Simulation, limit: Limit) -> bool {
+    let tick = sim.cursor().tick;
+    sim.has_failed()
         || match limit {
             Limit::At(last) => tick >= last,
-            Limit::Settled(last) => match session.simulator().quiesce_state() {
+            Limit::Settled(last) => match sim.simulator().quiesce_state() {
                 Some(settle) => settle.outcome.is_some(),
                 None => tick >= last,
             },
@@ -140,12 +140,8 @@ fn has_reached_limit(session: &Simulation, limit: Limit) -> bool {
 }
 
 /// Appends the random faults from event number `next` on. Returns the number to continue from.
-fn collect_injected_faults(
-    session: &Simulation,
-    next: u64,
-    injected: &mut Vec<TimedAction>,
-) -> u64 {
-    let record = session.simulator().world().record.borrow();
+fn collect_injected_faults(sim: &Simulation, next: u64, injected: &mut Vec<TimedAction>) -> u64 {
+    let record = sim.simulator().world().record.borrow();
     let recorder = record.recorder();
     let events = recorder.events();
     let first = events.partition_point(|event| event.number < next);

@@ -23,8 +23,8 @@ pub fn faults_to_script(run: &Run, injected: &[TimedAction]) -> Run {
     script.expected_hash = None;
     disable_random_faults(&mut script);
     keep_random_faults_disabled(&mut script);
-    for &act in injected {
-        script.add_act(act);
+    for &timed in injected {
+        script.add_act(timed);
     }
     script
 }
@@ -56,10 +56,10 @@ fn disable_random_faults(run: &mut Run) {
 /// After each action that enables random faults mid-run, inserts actions that disable them again.
 fn keep_random_faults_disabled(run: &mut Run) {
     let acts = std::mem::take(&mut run.acts);
-    for act in acts {
-        run.acts.push(act);
-        let tick = act.tick;
-        let disabling = disabling_actions(act.action.verb);
+    for timed in acts {
+        run.acts.push(timed);
+        let tick = timed.tick;
+        let disabling = disabling_actions(timed.action.verb);
         run.acts
             .extend(disabling.map(|action| TimedAction { tick, action }));
     }
@@ -102,21 +102,21 @@ fn disabling_actions(verb: Verb) -> impl Iterator<Item = Action> {
 /// If the run is invalid.
 pub fn packet_faults_to_script(script: &Run, until: Tick) -> Result<Run, InputError> {
     let recorder = Recorder::new(Recording::Everything, 1 << 16);
-    let mut session = Simulation::new(script.clone(), recorder)?;
-    let mut acts = Vec::new();
+    let mut sim = Simulation::new(script.clone(), recorder)?;
+    let mut actions = Vec::new();
     let mut next = 0;
-    while session.cursor().tick < until && !session.has_failed() {
-        session.advance_ticks(1);
-        let record = session.simulator().world().record.borrow();
+    while sim.cursor().tick < until && !sim.has_failed() {
+        sim.advance_ticks(1);
+        let record = sim.simulator().world().record.borrow();
         let recorder = record.recorder();
-        acts.extend(packet_fault_actions(recorder, next));
+        actions.extend(packet_fault_actions(recorder, next));
         next = recorder.next_number();
     }
     let mut scripted = script.clone();
     scripted.faults.network.loss_per_million = 0;
     scripted.faults.network.replay_per_million = 0;
-    for act in acts {
-        scripted.add_act(act);
+    for timed in actions {
+        scripted.add_act(timed);
     }
     Ok(scripted)
 }
@@ -125,7 +125,7 @@ pub fn packet_faults_to_script(script: &Run, until: Tick) -> Result<Run, InputEr
 fn packet_fault_actions(recorder: &Recorder, from: u64) -> Vec<TimedAction> {
     let events = recorder.events();
     let first = events.partition_point(|event| event.number < from);
-    let mut acts = Vec::new();
+    let mut actions = Vec::new();
     // A duplicate is recorded directly after the `Ended` event of its original.
     let mut ended: Option<(Process, Process, u64)> = None;
     for event in events.range(first..) {
@@ -147,12 +147,12 @@ fn packet_fault_actions(recorder: &Recorder, from: u64) -> Vec<TimedAction> {
                 .map(|(from, to, packet)| Verb::Dup(packet_name(from, to, packet))),
             _ => None,
         };
-        acts.extend(verb.map(|verb| TimedAction {
+        actions.extend(verb.map(|verb| TimedAction {
             tick: event.tick,
             action: Action { verb, group: None },
         }));
     }
-    acts
+    actions
 }
 
 fn packet_name(from: Process, to: Process, number: u64) -> PacketName {

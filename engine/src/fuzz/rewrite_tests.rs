@@ -55,7 +55,7 @@ fn assert_scripts_match_random_runs(seeds: std::ops::Range<u64>) {
         let heavy = "faults=heavy&crash=0.01&restart=0.02&crash-primary=yes&clients=2&load=0.1";
         let disks = "rot=0.01&misdirect=0.01&lie=0.001&slow=0.001&tear=0.5&atlas=no\
                      &sync-fail=0.001&read-fail=0.01&disk-full=0.001";
-        let acts = "act=300.write.c0_500.profile.light_700.pause.1_900.resume.1";
+        let actions = "act=300.write.c0_500.profile.light_700.pause.1_900.resume.1";
         let shapes = [
             format!("replicas=3&{heavy}&{disks}"),
             format!(
@@ -70,7 +70,7 @@ fn assert_scripts_match_random_runs(seeds: std::ops::Range<u64>) {
                  &view-change-crash=0.02&hold=0.01&hold-all=0.01"
             ),
             format!("replicas=3&partitions=4&shards=3&mesh=2&{heavy}&{disks}"),
-            format!("replicas=4&{heavy}&{acts}"),
+            format!("replicas=4&{heavy}&{actions}"),
         ];
         for (index, shape) in shapes.iter().enumerate() {
             let random = decode(&format!("v=1&seed={seed}&{shape}")).unwrap();

@@ -368,9 +368,9 @@ impl Shrinker<'_> {
     fn remove_actions(&mut self) {
         self.report_progress("removing actions");
         let run = self.best.run.clone();
-        delta_debug(run.acts.clone(), 0, |acts| {
+        delta_debug(run.acts.clone(), 0, |actions| {
             let candidate = Run {
-                acts: acts.to_vec(),
+                acts: actions.to_vec(),
                 ..run.clone()
             };
             let accepted = self.accept(candidate);

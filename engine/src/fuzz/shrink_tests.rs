@@ -67,12 +67,12 @@ impl Goal for SyntheticFailure {
         "planted".into()
     }
 
-    fn is_met(&self, session: &Simulation) -> bool {
+    fn is_met(&self, sim: &Simulation) -> bool {
         let Totals {
             crashes, restarts, ..
-        } = session.totals();
-        let network = session.simulator().network();
-        let mut links = network.links(session.cursor().tick.0);
+        } = sim.totals();
+        let network = sim.simulator().network();
+        let mut links = network.links(sim.cursor().tick.0);
         crashes >= 3 && restarts >= 1 && links.any(|link| link.clogged_until.is_some())
     }
 }
@@ -80,14 +80,14 @@ impl Goal for SyntheticFailure {
 #[test]
 fn shrinking_keeps_only_the_actions_that_the_goal_needs() {
     let shrunk = shrink_url(&format!("v=1&seed=7&{HEAVY}"), &SyntheticFailure, 10_000);
-    let acts: Vec<String> = shrunk.run.acts.iter().map(ToString::to_string).collect();
-    let count = |verb: &str| acts.iter().filter(|act| act.contains(verb)).count();
+    let actions: Vec<String> = shrunk.run.acts.iter().map(ToString::to_string).collect();
+    let count = |verb: &str| actions.iter().filter(|act| act.contains(verb)).count();
     assert_eq!(
         (count(".crash."), count(".restart."), count(".clog.")),
         (3, 1, 1),
-        "{acts:?}"
+        "{actions:?}"
     );
-    assert_eq!(acts.len(), 5, "{acts:?}");
+    assert_eq!(actions.len(), 5, "{actions:?}");
     assert_eq!(shrunk.run.workload.load_per_million, 0);
     assert_eq!(shrunk.run.cluster.clients, 1);
     assert_minimal(&shrunk, &SyntheticFailure);
@@ -141,13 +141,13 @@ fn shrinking_stays_within_the_fault_model() {
             "two disk faults".into()
         }
 
-        fn is_met(&self, session: &Simulation) -> bool {
-            session.totals().disk_faults >= 2
+        fn is_met(&self, sim: &Simulation) -> bool {
+            sim.totals().disk_faults >= 2
         }
     }
     // The restart repairs R1's copy. Without it, two of three copies would be damaged at once.
-    let acts = "100.corrupt.1.op1.prepare_110.crash.1_120.restart.1_900.corrupt.2.op1.prepare";
-    let shrunk = shrink_url(&format!("v=1&load=0&act={acts}"), &TwoDiskFaults, 1_000);
+    let actions = "100.corrupt.1.op1.prepare_110.crash.1_120.restart.1_900.corrupt.2.op1.prepare";
+    let shrunk = shrink_url(&format!("v=1&load=0&act={actions}"), &TwoDiskFaults, 1_000);
     let link = encode(&shrunk.run);
     assert!(link.contains("restart.1"), "{link}");
 }
@@ -161,8 +161,8 @@ fn failure_that_only_the_final_checks_find_ends_no_later() {
             "a long history".into()
         }
 
-        fn is_met(&self, session: &Simulation) -> bool {
-            session.totals().history_ops >= 3
+        fn is_met(&self, sim: &Simulation) -> bool {
+            sim.totals().history_ops >= 3
         }
 
         fn needs_histories(&self) -> bool {

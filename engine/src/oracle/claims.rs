@@ -50,13 +50,13 @@ impl Claims {
         if before.is_some_and(|it| it.up && member.up && covered(it) < covered(member))
             && !logs.was_snapshot_written(replica, member.group, covered(member))
         {
-            let why = "relies on a snapshot that it never wrote";
-            report_false_claim(replica, (Invariant::StorageConsistency, why), report);
+            let reason = "relies on a snapshot that it never wrote";
+            report_false_claim(replica, (Invariant::StorageConsistency, reason), report);
         }
         let owed = &mut self.owed[usize::from(replica.0)];
         if member.up && member.status != Status::Rebuilding && member.held < std::mem::take(owed) {
-            let why = "ended its rebuild without the ops committed before its disk was wiped";
-            report_false_claim(replica, (Invariant::MonotonicViews, why), report);
+            let reason = "ended its rebuild without the ops committed before its disk was wiped";
+            report_false_claim(replica, (Invariant::MonotonicViews, reason), report);
         }
     }
 
@@ -115,8 +115,8 @@ impl Claims {
                 "waits for a write, but its disk is idle",
             )
         } else if member.status == Status::Rebuilding {
-            let why = "is rebuilding, but its disk was never wiped";
-            (!self.lost_disk.contains(replica)).then_some((Invariant::Availability, why))?
+            let reason = "is rebuilding, but its disk was never wiped";
+            (!self.lost_disk.contains(replica)).then_some((Invariant::Availability, reason))?
         } else if !member.trusted && (has_whole_log || !self.lost_memory.contains(replica)) {
             (
                 Invariant::Availability,
@@ -136,8 +136,8 @@ impl Claims {
     }
 }
 
-fn report_false_claim(replica: ReplicaId, (invariant, why): Objection, report: &mut Report) {
-    let text = format!("R{replica} {why}");
+fn report_false_claim(replica: ReplicaId, (invariant, reason): Objection, report: &mut Report) {
+    let text = format!("R{replica} {reason}");
     report.violated(
         invariant,
         None,

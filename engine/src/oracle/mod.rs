@@ -394,10 +394,10 @@ impl Oracles {
         tick: Tick,
         group: GroupId,
         core: ReplicaSet,
-        why: &Unconverged,
+        reason: &Unconverged,
     ) {
         let (known, mut report) = self.group_and_report(tick, group);
-        let text = format!("the core ({core}) did not converge: {}", why.text);
+        let text = format!("the core ({core}) did not converge: {}", reason.text);
         let summary = known.describe_divergence(core);
         report.violated(Invariant::Convergence, None, core, text, |_| summary);
     }

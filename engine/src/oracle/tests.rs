@@ -72,11 +72,11 @@ fn ops_checkpointed_on_every_replica_are_compacted() {
 #[test]
 fn failure_to_converge_is_reported_with_its_reason() {
     let mut world = FakeCluster::new(3);
-    let why = Unconverged {
+    let reason = Unconverged {
         text: "1 is down".to_string(),
     };
     let core = [0, 1].map(ReplicaId).into_iter().collect();
-    world.oracles.report_stuck(Tick(9), GROUP, core, &why);
+    world.oracles.report_stuck(Tick(9), GROUP, core, &reason);
     assert_eq!(
         world.violations()[0].text,
         "the core (R0 and R1) did not converge: 1 is down"

@@ -118,15 +118,15 @@ pub struct Replica {
 impl Replica {
     /// Creates a replica from its superblock alone, before the WAL and snapshot are loaded.
     pub(super) fn new(
-        roster: ReplicaConfig,
+        config: ReplicaConfig,
         rules: Rules,
         superblock: Superblock,
         jitter: Rng,
     ) -> Self {
         let Rules { knobs, mutations } = rules;
         Self {
-            config: roster,
-            quorums: Quorums::of(roster.replica_count),
+            config: config,
+            quorums: Quorums::of(config.replica_count),
             incarnation: superblock.incarnation,
             status: Status::Recovering,
             view: superblock.view,
@@ -143,7 +143,7 @@ impl Replica {
             superblock_in_flight: None,
             superblock_dirty: false,
             failed_views: 0,
-            phase: Phase::new(roster.replica_count),
+            phase: Phase::new(config.replica_count),
             earlier_acks: EarlierAcks::Covered,
             newer_view_requested_at: None,
             peer_in_older_view: None,

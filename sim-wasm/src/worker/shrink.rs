@@ -38,9 +38,9 @@ impl Job for Shrink {
         {
             self.invariant = Some(first);
         }
-        let property = self.invariant;
-        let goal: Box<dyn Goal> = match property {
-            Some(property) => Box::new(Reaches::violation_of(property)),
+        let invariant = self.invariant;
+        let goal: Box<dyn Goal> = match invariant {
+            Some(invariant) => Box::new(Reaches::violation_of(invariant)),
             None => Box::new(EngineFails),
         };
         let end = self.deadline_ms;
@@ -54,7 +54,7 @@ impl Job for Shrink {
                              stage, runs, left, ..
                          }| emit(&Report::Shrinking { stage, runs, left });
         match shrink_and_describe(&input, &mut watch) {
-            Ok((shrunk, reproduction)) => emit(&shrunk_report(&shrunk, reproduction, property)),
+            Ok((shrunk, reproduction)) => emit(&shrunk_report(&shrunk, reproduction, invariant)),
             Err(ShrinkError::Refused(error)) => return Err(error.into()),
             Err(ShrinkError::Stopped) => {
                 return Err(JsError::new(
@@ -74,14 +74,15 @@ impl Job for Shrink {
 fn shrunk_report(
     shrunk: &Shrunk,
     reproduction: Reproduction,
-    property: Option<Invariant>,
+    invariant: Option<Invariant>,
 ) -> Report {
     let run = &shrunk.run;
     let ticks = run.at.map_or(0, |at| at.tick.0);
     Report::Shrunk {
         link: encode(run),
         acts: run.acts.iter().map(ToString::to_string).collect(),
-        test: property.map(|property| test_source(run, property, &test_name(run, property), ticks)),
+        test: invariant
+            .map(|invariant| test_source(run, invariant, &test_name(run, invariant), ticks)),
         is_minimal: shrunk.is_minimal,
         replicas: run.cluster.replicas.into(),
         clients: run.cluster.clients.into(),

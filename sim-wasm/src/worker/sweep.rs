@@ -81,25 +81,25 @@ impl Job for Sweep {
     }
 }
 
-fn finding(seed: u32, session: &Simulation) -> Option<Finding> {
-    let verdict = session.verdict();
+fn finding(seed: u32, sim: &Simulation) -> Option<Finding> {
+    let verdict = sim.verdict();
     if !verdict.kind.is_failure() {
         return None;
     }
-    let violated = violations(session);
+    let violated = violations(sim);
     // Among violations in the same tick, prefer one that a client would notice.
     let order = |found: &&ViolationFrame| (found.violation.tick, !found.felt);
     let first = violated.iter().min_by_key(order);
-    let property = first.map(|found: &ViolationFrame| found.violation.property);
-    let tick = first.map_or(session.cursor().tick, |found| found.violation.tick);
+    let invariant = first.map(|found: &ViolationFrame| found.violation.property);
+    let tick = first.map_or(sim.cursor().tick, |found| found.violation.tick);
     let run = Run {
         at: Some(engine::scenario::Cursor { tick, step: 0 }),
-        ..session.run().clone()
+        ..sim.run().clone()
     };
     Some(Finding {
         seed,
         verdict: verdict.kind,
-        property: property.map(|property| [property.id(), property.name()]),
+        property: invariant.map(|invariant| [invariant.id(), invariant.name()]),
         words: first.map_or(verdict.text, |found| found.words.clone()),
         tick: tick_number(tick),
         link: encode(&run),

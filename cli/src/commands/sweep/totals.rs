@@ -179,10 +179,10 @@ impl Tally {
     }
 
     pub(crate) fn print_json(&self, stats: &SweepStats<'_>) {
-        let findings = self.findings.iter().map(|((verdict, property), finding)| {
+        let findings = self.findings.iter().map(|((verdict, invariant), finding)| {
             json!({
                 "verdict": verdict_name(*verdict),
-                "property": Some(property).filter(|property| !property.is_empty()),
+                "property": Some(invariant).filter(|invariant| !invariant.is_empty()),
                 "seeds": finding.seeds,
                 "seed": finding.shortest.seed.to_string(),
                 "explanation": finding.shortest.explanation,
@@ -212,7 +212,7 @@ impl Tally {
     }
 
     fn named_checks(&self) -> Vec<(&'static str, u64)> {
-        let ids = Invariant::CHECKED.iter().map(|property| property.id());
+        let ids = Invariant::CHECKED.iter().map(|invariant| invariant.id());
         ids.zip(self.checks.iter().copied()).collect()
     }
 
@@ -238,17 +238,17 @@ impl Tally {
 
 /// Classifies a failed seed. A violation's explanation starts with the invariant's id.
 fn failure_kind(row: &Row) -> FailureKind {
-    let property = match row.verdict {
+    let invariant = match row.verdict {
         VerdictKind::Violation => row.explanation.split(':').next().unwrap_or_default(),
         _ => "",
     };
-    (row.verdict, property.to_owned())
+    (row.verdict, invariant.to_owned())
 }
 
-fn kind_name((verdict, property): &FailureKind) -> String {
-    match property.as_str() {
+fn kind_name((verdict, invariant): &FailureKind) -> String {
+    match invariant.as_str() {
         "" => verdict_name(*verdict).to_owned(),
-        property => format!("{} of {property}", verdict_name(*verdict)),
+        invariant => format!("{} of {invariant}", verdict_name(*verdict)),
     }
 }
 

@@ -104,34 +104,34 @@ impl ActionFuzzer {
     }
 
     /// Simulates up to `ticks` ticks, adding random actions. Returns false once the URL is full.
-    pub(super) fn advance(&mut self, session: &mut Simulation, ticks: u32) -> bool {
+    pub(super) fn advance(&mut self, sim: &mut Simulation, ticks: u32) -> bool {
         for _ in 0..ticks {
             if self.script_bytes > SCRIPT_BYTES_MAX {
                 return false;
             }
-            let (simulator, sampler) = (session.simulator(), &mut self.sampler);
+            let (simulator, sampler) = (sim.simulator(), &mut self.sampler);
             let mut actions = match &mut self.source {
                 Source::Random(source) => Vec::from_iter(source.next(simulator, sampler)),
                 Source::Adversary(source) => source.next(simulator, sampler),
             };
-            if session.run().faults.disk.atlas {
+            if sim.run().faults.disk.atlas {
                 actions.retain(|&action| simulator.is_within_atlas(action));
             }
             for action in actions {
-                self.script_bytes += session.schedule_action(action).to_string().len() + 1;
+                self.script_bytes += sim.schedule_action(action).to_string().len() + 1;
             }
-            session.advance_ticks(1);
+            sim.advance_ticks(1);
         }
         true
     }
 
     /// Ends the fault phase with a write, so that a cluster that cannot commit fails to converge.
-    pub(super) fn finish(&mut self, session: &mut Simulation) {
+    pub(super) fn finish(&mut self, sim: &mut Simulation) {
         if let Source::Random(source) = &mut self.source {
             for action in source.setting_resets() {
-                session.schedule_action(action);
+                sim.schedule_action(action);
             }
         }
-        session.schedule_action(Action::of(Verb::Enqueue(ClientId(0))));
+        sim.schedule_action(Action::of(Verb::Enqueue(ClientId(0))));
     }
 }

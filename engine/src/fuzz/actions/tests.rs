@@ -62,14 +62,14 @@ fn failures_outside_the_fault_model_name_the_fault() {
 
 #[test]
 fn draws_every_verb_and_both_bounds_of_every_setting() {
-    let session = simulate("v=1&load=1&clients=8", 100);
+    let sim = simulate("v=1&load=1&clients=8", 100);
     let sampler = &mut Sampler::for_actions(1);
     let mut skipped = Vec::new();
     let mut values = BTreeSet::new();
     for (row, name) in Verb::row_names().enumerate() {
         let draws = 0..if name == "set" { 20_000 } else { 5 };
         let actions: Vec<_> = draws
-            .filter_map(|_| draw_action(row, session.simulator(), sampler))
+            .filter_map(|_| draw_action(row, sim.simulator(), sampler))
             .collect();
         skipped.extend(actions.is_empty().then_some(name));
         for action in actions {

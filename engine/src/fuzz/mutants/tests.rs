@@ -33,11 +33,11 @@ fn disabling_one_of_two_redundant_rules_is_harmless() {
         let mut hits = 0;
         for alone in mutant.mutations().iter() {
             let run = mutant.story_run([alone].into_iter().collect());
-            let mut session = start_simulation(run);
-            session.advance_ticks(STORY_TICKS);
-            session.settle();
-            assert_eq!(session.violations(), [], "{alone:?}");
-            hits += session.mutations()[alone.index()].hits;
+            let mut sim = start_simulation(run);
+            sim.advance_ticks(STORY_TICKS);
+            sim.settle();
+            assert_eq!(sim.violations(), [], "{alone:?}");
+            hits += sim.mutations()[alone.index()].hits;
         }
         assert!(hits > 0, "{mutant:?}");
     }
@@ -58,10 +58,10 @@ fn random_runs_with_any_mutation_end_without_an_engine_fault() {
             };
             run.set_profile(Profile::Swarm);
             run.mutations = mutations;
-            let mut session = start_simulation(run);
-            session.advance_ticks(1_500);
-            session.settle();
-            assert!(!session.has_failed(), "{mutations:?}, seed {seed}");
+            let mut sim = start_simulation(run);
+            sim.advance_ticks(1_500);
+            sim.settle();
+            assert!(!sim.has_failed(), "{mutations:?}, seed {seed}");
         }
     }
 }
@@ -73,12 +73,12 @@ fn mutate_action_disables_and_reenables_a_rule() {
         .iter()
         .find(|mutant| mutant.mutation == Mutation::SendDoViewChangeBeforeSync)
         .unwrap();
-    let played = |acts: &str| {
+    let played = |actions: &str| {
         let mut run = mutant.story_run(Mutations::NONE);
-        run.acts = parse_acts("act", acts).unwrap();
-        let mut session = start_simulation(run);
-        session.advance_ticks(2_000);
-        session
+        run.acts = parse_acts("act", actions).unwrap();
+        let mut sim = start_simulation(run);
+        sim.advance_ticks(2_000);
+        sim
     };
     let on = played("1.mutate.M15");
     assert!(on.mutations()[Mutation::SendDoViewChangeBeforeSync.index()].on);
@@ -101,15 +101,15 @@ fn failed_assertion_halts_only_its_replica() {
         .iter()
         .find(|mutant| mutant.mutation == Mutation::SendDoViewChangeBeforeSync)
         .unwrap();
-    let mut session = start_simulation(mutant.story_run(mutant.mutations()));
-    session.advance_ticks(2_000);
-    let broken = first_per_invariant(session.violations());
+    let mut sim = start_simulation(mutant.story_run(mutant.mutations()));
+    sim.advance_ticks(2_000);
+    let broken = first_per_invariant(sim.violations());
     let halted = broken
         .iter()
         .find(|found| found.property == Invariant::Assertions);
     let halted = halted.expect("a replica cannot roll back an executed op");
     let replica = halted.replicas.iter().next().unwrap();
-    assert!(!session.simulator().nodes()[usize::from(replica.0)].up);
-    assert!(session.simulator().nodes()[1].up);
-    assert!(!session.has_failed());
+    assert!(!sim.simulator().nodes()[usize::from(replica.0)].up);
+    assert!(sim.simulator().nodes()[1].up);
+    assert!(!sim.has_failed());
 }

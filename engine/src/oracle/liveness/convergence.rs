@@ -47,7 +47,7 @@ pub(in crate::oracle) fn describe_divergence(members: &[&MemberView]) -> String 
     let idle = members
         .iter()
         .find(|member| member.status != Status::Normal);
-    let why = match (behind, idle) {
+    let reason = match (behind, idle) {
         (Some(behind), _) => format!("R{} is stuck in view {}", behind.replica, behind.view),
         (None, Some(idle)) => {
             let waits = match idle.status {
@@ -59,7 +59,7 @@ pub(in crate::oracle) fn describe_divergence(members: &[&MemberView]) -> String 
         }
         (None, None) => "they agree on the primary but make no progress".to_string(),
     };
-    format!("the replicas did not converge after faults stopped: {why}")
+    format!("the replicas did not converge after faults stopped: {reason}")
 }
 
 /// Describes why a replica, considered alone, has not converged.

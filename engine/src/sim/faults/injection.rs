@@ -54,8 +54,8 @@ impl FaultInjector {
 
     pub(crate) fn restrict_to(&mut self, kept: &[TimedAction]) {
         let mut mask = VecMap::<Tick, Vec<Action>>::new();
-        for act in kept {
-            mask.entry(act.tick).or_default().push(act.action);
+        for timed in kept {
+            mask.entry(timed.tick).or_default().push(timed.action);
         }
         self.mask = Some(mask);
     }
@@ -212,8 +212,8 @@ fn is_view_change_recent(cluster: &Cluster) -> bool {
 pub(crate) fn inject_network_fault(cluster: &mut Cluster, fault: &NetworkFault) {
     if let Some(verb) = fault.verb() {
         let (action, by) = (Action::of(verb), Actor::Nemesis);
-        let act = Box::new(SourcedAction { action, by });
-        cluster.world.push(EventKind::Acted(act));
+        let timed = Box::new(SourcedAction { action, by });
+        cluster.world.push(EventKind::Acted(timed));
     }
     cluster.network.apply_fault(cluster.tick.0 - 1, fault);
     cluster.world.count_step();

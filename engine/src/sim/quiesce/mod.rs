@@ -209,10 +209,10 @@ impl Quiesce {
 
     fn report_stuck(&self, cluster: &Cluster, group: GroupId, text: String) -> Outcome {
         let core: ReplicaSet = self.core.iter().copied().collect();
-        let why = Unconverged { text };
+        let reason = Unconverged { text };
         let oracles = &mut cluster.record_mut().oracles;
-        oracles.report_stuck(cluster.tick, group, core, &why);
-        Outcome::Stuck(oracles.with_broken_assumptions(why.text))
+        oracles.report_stuck(cluster.tick, group, core, &reason);
+        Outcome::Stuck(oracles.with_broken_assumptions(reason.text))
     }
 
     /// Whether an interval just ended in which no log in the core advanced. Views are ignored,
@@ -271,9 +271,9 @@ impl Quiesce {
         clients: &ClientPool,
         group: GroupId,
     ) -> Option<Unconverged> {
-        let roster = oracle_config(&cluster.run);
-        if let Err(why) = check_converged(&cluster.view(), group, &self.core, &roster) {
-            return Some(why);
+        let config = oracle_config(&cluster.run);
+        if let Err(reason) = check_converged(&cluster.view(), group, &self.core, &config) {
+            return Some(reason);
         }
         let waiting = clients.all.iter().find(|client| !client.is_ready(group))?;
         let text = format!("C{} is still waiting for a reply", waiting.id());

@@ -19,8 +19,8 @@ pub(super) fn prove_stalls(
     core: &[ReplicaId],
     stalls: &[(GroupId, Unconverged)],
 ) -> Result<Option<ExpectedStall>, (GroupId, String)> {
-    let proofs = stalls.iter().map(|(group, why)| {
-        prove_group(cluster, core, *group, why, stalls).map_err(|text| (*group, text))
+    let proofs = stalls.iter().map(|(group, reason)| {
+        prove_group(cluster, core, *group, reason, stalls).map_err(|text| (*group, text))
     });
     let stalls = proofs.collect::<Result<Vec<_>, _>>()?;
     Ok(stalls.into_iter().reduce(|all, next| ExpectedStall {
@@ -34,7 +34,7 @@ fn prove_group(
     cluster: &Cluster,
     core: &[ReplicaId],
     group: GroupId,
-    why: &Unconverged,
+    reason: &Unconverged,
     stalls: &[(GroupId, Unconverged)],
 ) -> Result<ExpectedStall, String> {
     let storages = || core.iter().map(|&replica| cluster.storage(replica, group));
@@ -49,10 +49,10 @@ fn prove_group(
         None | Some(GroupName::Partition(0)) => String::new(),
         Some(name) => format!("in {name} "),
     };
-    let why = format!("{prefix}{}", why.text);
+    let reason = format!("{prefix}{}", reason.text);
     let expected = |cause, proof: &str| ExpectedStall {
         cause,
-        proof: format!("{why}, and {proof}"),
+        proof: format!("{reason}, and {proof}"),
     };
     if let Some(proof) = core.iter().find_map(|&it| wrong_cluster_size(cluster, it)) {
         return Ok(expected(StallCause::WrongClusterSize, &proof));
@@ -60,11 +60,11 @@ fn prove_group(
     if group != GROUP_METADATA && storages().any(|it| it.superblock().is_none()) {
         // A stalled metadata group explains this stall, since it announces topic partitions.
         let metadata = stalls.iter().find(|(id, _)| *id == GROUP_METADATA);
-        let proof = metadata.map(|(id, why)| prove_group(cluster, core, *id, why, stalls));
+        let proof = metadata.map(|(id, reason)| prove_group(cluster, core, *id, reason, stalls));
         let Some(Ok(ExpectedStall { cause, proof })) = proof else {
-            return Err(why);
+            return Err(reason);
         };
-        let proof = format!("{why}, because {proof}");
+        let proof = format!("{reason}, because {proof}");
         return Ok(ExpectedStall { cause, proof });
     }
     let can_rebuild = voters.len() < core.len() && can_rebuild_others(cluster, &voters, group);
@@ -89,7 +89,7 @@ fn prove_group(
     }
     match unreachable_primary(cluster, core, group) {
         Some(proof) => Ok(expected(StallCause::PrimaryUnreachable, &proof)),
-        None => Err(why),
+        None => Err(reason),
     }
 }
 

@@ -59,12 +59,12 @@ fn cluster_tolerates_one_disk_ignoring_fsync_across_wal_wraps() {
 
 #[test]
 fn a_violation_names_the_disk_that_ignored_fsync() {
-    let session = simulate(
+    let sim = simulate(
         "v=1&replicas=1&act=100.lie.0_500.crash.0_510.restart.0",
         2_000,
     );
-    assert_verdict(&session, VerdictKind::Violation);
-    for violation in session.violations() {
+    assert_verdict(&sim, VerdictKind::Violation);
+    for violation in sim.violations() {
         assert!(
             violation
                 .text
@@ -76,30 +76,25 @@ fn a_violation_names_the_disk_that_ignored_fsync() {
 
 #[test]
 fn actions_work_without_a_topic_partition() {
-    let session = simulate_to_convergence(
+    let sim = simulate_to_convergence(
         "v=1&act=110.delete.c0_300.crash.1_310.filter.0to2.Commit_320.write.c0",
         400,
     );
-    assert_eq!(session.totals().crashes, 1);
-    assert_eq!(
-        rejection_reasons(&session).len(),
-        1,
-        "only the write needs g0"
-    );
+    assert_eq!(sim.totals().crashes, 1);
+    assert_eq!(rejection_reasons(&sim).len(), 1, "only the write needs g0");
 }
 
 #[test]
 fn data_loss_allowed_by_replicated_durability_is_counted() {
     let script = "0.warm.3_a100.slow.0.1000_a0.slow.1.1000_a0.slow.2.1000_a0.write.c0_when-replied-c0-4.crash.0\
         _a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1_a10.restart.0_a0.restart.1_a0.restart.2";
-    let session = simulate_to_convergence(
+    let sim = simulate_to_convergence(
         &format!("v=1&load=0&delay-mean=1&durability=replicated&do={script}"),
         2_000,
     );
-    assert_eq!(session.totals().acked_ops_lost, 1);
+    assert_eq!(sim.totals().acked_ops_lost, 1);
     assert!(
-        session
-            .verdict()
+        sim.verdict()
             .text
             .ends_with("Acknowledged but lost: op 5 in g0")
     );
@@ -109,43 +104,42 @@ fn data_loss_allowed_by_replicated_durability_is_counted() {
 fn heal_clears_disk_faults_and_requires_every_replica_to_converge() {
     for seed in 1..=5 {
         let faults = "10.fill.0_10.slow.1.50_10.lie.2_10.pause.3_10.crash.4_10.cut.0-12";
-        let mut session = simulate(
+        let mut sim = simulate(
             &format!("v=1&seed={seed}&replicas=5&load=1&act={faults}"),
             100,
         );
-        session.act("write.c0.queued").unwrap();
-        session.heal();
-        assert_converges(&mut session);
-        assert_eq!(session.simulator().quiesce_state().unwrap().core.len(), 5);
+        sim.act("write.c0.queued").unwrap();
+        sim.heal();
+        assert_converges(&mut sim);
+        assert_eq!(sim.simulator().quiesce_state().unwrap().core.len(), 5);
     }
 }
 
 #[test]
 fn a_permanent_stall_says_which_data_is_gone() {
     let faults = "a0.crash.0_a0.crash.1_a0.crash.2_a0.corrupt.0.op3.both_a0.corrupt.1.op3.both_a0.corrupt.2.op3.both";
-    let session = simulate_and_quiesce(&format!("v=1&load=0&do=0.warm.4_{faults}"), 500);
-    assert_verdict(&session, VerdictKind::Excused);
+    let sim = simulate_and_quiesce(&format!("v=1&load=0&do=0.warm.4_{faults}"), 500);
+    assert_verdict(&sim, VerdictKind::Excused);
     assert!(
-        session
-            .verdict()
+        sim.verdict()
             .text
             .contains("Acknowledged but lost: op 3 in g0")
     );
-    assert_eq!(session.simulator().quiesce_state().unwrap().core.len(), 3);
-    assert_eq!(session.totals().stalls_permanent.named().len(), 1);
+    assert_eq!(sim.simulator().quiesce_state().unwrap().core.len(), 3);
+    assert_eq!(sim.totals().stalls_permanent.named().len(), 1);
 }
 
 #[test]
 fn permanent_stall_after_survivable_faults_is_a_failure() {
     let crashes = "a50.crash.0_a0.crash.1_a0.crash.2";
-    let mut session = simulate(&format!("v=1&load=0&do=0.warm.4_{crashes}"), 500);
+    let mut sim = simulate(&format!("v=1&load=0&do=0.warm.4_{crashes}"), 500);
     // Fakes a bug that leaves a header without its prepare. Every injected fault is survivable.
-    let cluster = &session.simulator().cluster;
+    let cluster = &sim.simulator().cluster;
     for storage in cluster.storages(GROUP_PARTITION_0) {
         storage.disk.damage(storage.address(Op(5), Zone::Prepares));
         cluster.report_damage(storage, Op(5));
     }
-    let verdict = session.finish();
+    let verdict = sim.finish();
     assert_eq!(verdict.kind, VerdictKind::Stuck, "{verdict:?}");
     assert!(
         verdict
@@ -158,27 +152,27 @@ fn permanent_stall_after_survivable_faults_is_a_failure() {
 fn durability_is_audited_while_every_replica_is_down() {
     let script =
         "0.warm.1_a0.cut.0-12_a0.slow.0.1000_a0.write.c0_a50.crash.0_a0.crash.1_a0.crash.2";
-    let mut session = simulate(&format!("v=1&load=0&mutations=M01-M17&do={script}"), 400);
-    assert_eq!(session.violations(), []);
-    session.search_histories();
-    assert_eq!(session.violations()[0].property, Invariant::Durability);
+    let mut sim = simulate(&format!("v=1&load=0&mutations=M01-M17&do={script}"), 400);
+    assert_eq!(sim.violations(), []);
+    sim.search_histories();
+    assert_eq!(sim.violations()[0].property, Invariant::Durability);
 }
 
 #[test]
 fn unusable_timeouts_are_reported_and_reset() {
-    let session = simulate_to_convergence(
+    let sim = simulate_to_convergence(
         "v=1&view-change-wait=100000&vote-resend=7000&vote-expiry=8000&probe=7000&act=200.crash.0_200.crash.1_200.crash.2",
         300,
     );
-    assert_eq!(session.totals().stalls_recovered.named(), [("timeouts", 1)]);
+    assert_eq!(sim.totals().stalls_recovered.named(), [("timeouts", 1)]);
 }
 
 #[test]
 fn delayed_vote_may_depose_a_healthy_primary() {
     let script =
         "10.hold.1to2.StartViewChange_10.mute.0-1_700.join.0-1_800.mute.0-2_4000.release.1to2";
-    let session = simulate_and_quiesce(&format!("v=1&load=0&act={script}"), 4_200);
-    assert!(session.totals().view_changes > 0);
+    let sim = simulate_and_quiesce(&format!("v=1&load=0&act={script}"), 4_200);
+    assert!(sim.totals().view_changes > 0);
 }
 
 #[test]

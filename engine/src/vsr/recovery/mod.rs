@@ -50,18 +50,18 @@ pub struct DamagedSlot {
 impl Replica {
     /// Returns the superblock of a new disk: view 0, an empty log and `persisted` durability.
     #[must_use]
-    pub fn format(roster: ReplicaConfig) -> Superblock {
+    pub fn format(config: ReplicaConfig) -> Superblock {
         Superblock {
             sequence: 1,
-            replica: roster.replica,
-            replica_count: roster.replica_count,
-            group: roster.group,
+            replica: config.replica,
+            replica_count: config.replica_count,
+            group: config.group,
             durability: Durability::Persisted,
             incarnation: Incarnation(1),
             view: View(0),
             log_view: View(0),
             commit_max: Op(0),
-            checkpoint: Checkpoint::root(roster.group),
+            checkpoint: Checkpoint::root(config.group),
             lives: Default::default(),
             rebuilding: false,
             rebuilt: None,
@@ -71,13 +71,13 @@ impl Replica {
 
     /// Starts a replica on a freshly formatted disk, directly in normal status.
     pub fn start(
-        roster: ReplicaConfig,
+        config: ReplicaConfig,
         rules: impl Into<Rules>,
         superblock: Superblock,
         jitter: Rng,
         ctx: &mut Context<'_>,
     ) -> Self {
-        let mut replica = Self::new(roster, rules.into(), superblock, jitter);
+        let mut replica = Self::new(config, rules.into(), superblock, jitter);
         replica.timers.set_now(ctx.now_ticks);
         replica.transition_to_normal_from_format(ctx);
         replica
@@ -87,14 +87,14 @@ impl Replica {
     /// ([`Superblock::matches_config`]). The replica executes its proven, committed ops and enters
     /// recovering status. It persists its new incarnation before it probes its peers.
     pub fn boot(
-        roster: ReplicaConfig,
+        config: ReplicaConfig,
         rules: impl Into<Rules>,
         recovered: Recovered,
         jitter: Rng,
         ctx: &mut Context<'_>,
     ) -> Self {
         let incarnation = Incarnation(recovered.superblock.incarnation.0 + 1);
-        let mut replica = Self::new(roster, rules.into(), recovered.superblock, jitter);
+        let mut replica = Self::new(config, rules.into(), recovered.superblock, jitter);
         replica.timers.set_now(ctx.now_ticks);
         replica.incarnation = incarnation;
         // Ops acked from memory are gone, and the replica cannot tell how many there were.

@@ -80,8 +80,8 @@ mod tests {
         let link = "v=1&act=100.lie.0_200.create.c0_1000.crash.0_1100.restart.0";
         // With R2 down, the view change needs the vote of R0 itself.
         for link in [link.to_owned(), format!("{link}_1400.crash.2")] {
-            let session = simulate_to_convergence(&link, 3_000);
-            let votes = count_protocol_events(&session, |_, note| {
+            let sim = simulate_to_convergence(&link, 3_000);
+            let votes = count_protocol_events(&sim, |_, note| {
                 matches!(
                     note,
                     ProtocolEvent::LeaveVoted {

@@ -125,22 +125,22 @@ impl Accounts {
     }
 
     /// Describes how a login's result is wrong. Returns `None` if it is right or cannot be checked.
-    pub(in crate::workload) fn check_login(&mut self, judged: &LoginOutcome) -> Option<String> {
-        let expected = self.expected_result(judged)?;
+    pub(in crate::workload) fn check_login(&mut self, login: &LoginOutcome) -> Option<String> {
+        let expected = self.expected_result(login)?;
         self.logins_checked += 1;
-        if expected == judged.answer {
+        if expected == login.answer {
             return None;
         }
         Some(format!(
             "login #{} of C{} got {:?} after op {}; expected {expected:?}",
-            judged.login.number, judged.login.client, judged.answer, judged.at
+            login.login.number, login.login.client, login.answer, login.at
         ))
     }
 
     /// Returns the expected result of a login, or `None` if the state needed has been discarded.
-    fn expected_result(&self, judged: &LoginOutcome) -> Option<Result<UserId, LoginRefusal>> {
-        let (before, now) = (self.state_at(judged.since)?, self.state_at(judged.at)?);
-        Some(match &judged.login.proof {
+    fn expected_result(&self, login: &LoginOutcome) -> Option<Result<UserId, LoginRefusal>> {
+        let (before, now) = (self.state_at(login.since)?, self.state_at(login.at)?);
+        Some(match &login.login.proof {
             Credentials::Password { name, password } => {
                 let (before, now) = (before.user(name), now.user(name));
                 let is_same = before.map(UserRow::login_fields) == now.map(UserRow::login_fields);
@@ -162,7 +162,7 @@ impl Accounts {
                 match now {
                     _ if !is_same => Err(LoginRefusal::Changed),
                     None => Err(LoginRefusal::UnknownToken),
-                    Some(row) if row.is_unexpired(judged.now_micros) => Ok(row.user),
+                    Some(row) if row.is_unexpired(login.now_micros) => Ok(row.user),
                     Some(_) => Err(LoginRefusal::ExpiredToken),
                 }
             }

@@ -500,9 +500,9 @@ impl Auditor {
         }
     }
 
-    fn report_entry(&mut self, property: AuditInvariant, header: &Header, text: String) {
+    fn report_entry(&mut self, invariant: AuditInvariant, header: &Header, text: String) {
         self.push_finding(AuditFinding {
-            property,
+            property: invariant,
             op: header.op,
             client: Some(header.client),
             text,
@@ -511,13 +511,13 @@ impl Auditor {
 
     fn report_reply(
         &mut self,
-        property: AuditInvariant,
+        invariant: AuditInvariant,
         client: ClientId,
         reply: &Reply,
         text: String,
     ) {
         self.push_finding(AuditFinding {
-            property,
+            property: invariant,
             op: reply.op,
             client: Some(client),
             text,

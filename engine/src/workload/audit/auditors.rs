@@ -101,11 +101,11 @@ impl Auditors {
     /// Processes an event of a group or its clients. Irrelevant events are ignored.
     pub fn observe(&mut self, group: GroupId, event: &EventKind) {
         if let EventKind::Noted {
-            note: ProtocolEvent::LoginJudged(judged),
+            note: ProtocolEvent::LoginJudged(login),
             ..
         } = event
         {
-            self.check_login(judged);
+            self.check_login(login);
             return;
         }
         if !Auditor::is_relevant(event) {
@@ -167,7 +167,7 @@ impl Auditors {
     }
 
     /// Checks a login's result against the users and tokens that existed at the time.
-    fn check_login(&mut self, judged: &LoginOutcome) {
+    fn check_login(&mut self, login: &LoginOutcome) {
         if self.is_metadata_model_out_of_sync() {
             return;
         }
@@ -175,13 +175,13 @@ impl Auditors {
             return;
         };
         let before = accounts.logins_checked();
-        let difference = accounts.check_login(judged);
+        let difference = accounts.check_login(login);
         self.replies_checked += accounts.logins_checked() - before;
         if let Some(text) = difference {
             let finding = AuditFinding {
                 property: AuditInvariant::I6,
-                op: judged.at,
-                client: Some(judged.login.client),
+                op: login.at,
+                client: Some(login.login.client),
                 text,
             };
             self.push_finding(GROUP_METADATA, finding);

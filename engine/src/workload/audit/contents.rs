@@ -98,10 +98,10 @@ impl Auditor {
         !self.is_out_of_sync && self.acknowledged_messages > 0
     }
 
-    fn report_state_mismatch(&mut self, property: AuditInvariant, op: Op, text: String) {
+    fn report_state_mismatch(&mut self, invariant: AuditInvariant, op: Op, text: String) {
         let client = None;
         self.push_finding(AuditFinding {
-            property,
+            property: invariant,
             op,
             client,
             text,

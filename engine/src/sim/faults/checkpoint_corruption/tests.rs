@@ -19,13 +19,13 @@ fn url_after_checkpoint(actions: &str) -> String {
     format!("v=1&load=0&delay-mean=1&do=0.warm.40_a20.{actions}")
 }
 
-fn storage_of_r1(session: &Simulation) -> Storage<'_> {
-    let cluster = &session.simulator().cluster;
+fn storage_of_r1(sim: &Simulation) -> Storage<'_> {
+    let cluster = &sim.simulator().cluster;
     cluster.storage(ReplicaId(1), GROUP_PARTITION_0)
 }
 
-fn unreadable_snapshots(session: &Simulation) -> usize {
-    count_protocol_events(session, |_, note| {
+fn unreadable_snapshots(sim: &Simulation) -> usize {
+    count_protocol_events(sim, |_, note| {
         matches!(
             note,
             ProtocolEvent::State(SnapshotEvent::StateUnreadable { .. })
@@ -40,9 +40,9 @@ fn a_corrupt_snapshot_is_replaced_by_state_transfer() {
         "corrupt-snapshot.1 crash.1 restart.1",
         "crash.0 crash.1 corrupt-snapshot.1 restart.1 restart.0",
     ] {
-        let session = simulate_to_convergence(&url_after_checkpoint(actions), 2 * TICKS);
-        assert_eq!(unreadable_snapshots(&session), 1);
-        assert!(!storage_of_r1(&session).is_snapshot_corrupt());
+        let sim = simulate_to_convergence(&url_after_checkpoint(actions), 2 * TICKS);
+        assert_eq!(unreadable_snapshots(&sim), 1);
+        assert!(!storage_of_r1(&sim).is_snapshot_corrupt());
     }
 }
 
@@ -50,9 +50,9 @@ fn a_corrupt_snapshot_is_replaced_by_state_transfer() {
 fn losing_every_snapshot_stalls_the_group_and_the_verdict_says_so() {
     let actions =
         "crash.0 crash.1 crash.2 corrupt-snapshot.0 corrupt-snapshot.1 corrupt-snapshot.2";
-    let session = simulate_and_quiesce(&url_after_checkpoint(actions), TICKS);
-    assert_verdict(&session, VerdictKind::Excused);
-    let text = session.verdict().text;
+    let sim = simulate_and_quiesce(&url_after_checkpoint(actions), TICKS);
+    assert_verdict(&sim, VerdictKind::Excused);
+    let text = sim.verdict().text;
     assert!(text.contains("snapshot of op 32"), "{text}");
 }
 
@@ -61,22 +61,15 @@ fn boot_repairs_any_two_corrupt_superblock_copies() {
     for (a, b) in [(0, 1), (0, 2), (0, 3), (1, 2), (1, 3), (2, 3)] {
         let actions =
             format!("crash.1 corrupt-superblock.1.{a} corrupt-superblock.1.{b} restart.1");
-        let session = simulate_to_convergence(&url_after_checkpoint(&actions), TICKS);
+        let sim = simulate_to_convergence(&url_after_checkpoint(&actions), TICKS);
         assert_eq!(
-            session
-                .simulator()
-                .world()
-                .record
-                .borrow()
-                .counters
-                .disk_faults,
+            sim.simulator().world().record.borrow().counters.disk_faults,
             2
         );
-        assert!((0..COPIES).all(|copy| {
-            superblock_copy(storage_of_r1(&session), copy)
-                .block()
-                .is_some()
-        }));
+        assert!(
+            (0..COPIES)
+                .all(|copy| { superblock_copy(storage_of_r1(&sim), copy).block().is_some() })
+        );
     }
 }
 
@@ -84,20 +77,20 @@ fn boot_repairs_any_two_corrupt_superblock_copies() {
 fn a_replica_with_one_superblock_copy_refuses_to_start_until_it_is_wiped() {
     let actions =
         "crash.1 corrupt-superblock.1.0 corrupt-superblock.1.1 corrupt-superblock.1.2 restart.1";
-    let session = simulate(&url_after_checkpoint(actions), TICKS);
-    assert!(!session.simulator().nodes()[1].up);
-    let text = format!("{:?}", session.violations());
+    let sim = simulate(&url_after_checkpoint(actions), TICKS);
+    assert!(!sim.simulator().nodes()[1].up);
+    let text = format!("{:?}", sim.violations());
     assert!(text.contains("corrupt-superblock.1.2"), "{text}");
-    let session = simulate(
+    let sim = simulate(
         &url_after_checkpoint(&format!("{actions} heal wipe.1 restart.1")),
         TICKS,
     );
-    assert_eq!(storage_of_r1(&session).snapshot().unwrap().op, Op(32));
+    assert_eq!(storage_of_r1(&sim).snapshot().unwrap().op, Op(32));
 }
 
 #[test]
 fn fault_atlas_preserves_a_snapshot_and_two_superblock_copies() {
-    let session = simulate(
+    let sim = simulate(
         &url_after_checkpoint(
             "crash.1 crash.2 corrupt-snapshot.1 corrupt-superblock.1.0 corrupt-superblock.1.1",
         ),
@@ -111,7 +104,7 @@ fn fault_atlas_preserves_a_snapshot_and_two_superblock_copies() {
         ("corrupt-superblock.1.2", false),
         ("corrupt-superblock.2.2", true),
     ] {
-        let is_within = session
+        let is_within = sim
             .simulator()
             .is_within_atlas(Action::from_text(action).unwrap());
         assert_eq!(is_within, expected, "{action}");
@@ -120,12 +113,12 @@ fn fault_atlas_preserves_a_snapshot_and_two_superblock_copies() {
 
 #[test]
 fn corrupting_a_missing_or_corrupt_block_is_skipped_with_a_reason() {
-    let session = simulate(
+    let sim = simulate(
         "v=1&act=1.corrupt-snapshot.1_2.corrupt-superblock.1.3_3.corrupt-superblock.1.3",
         5,
     );
     assert_eq!(
-        rejection_reasons(&session),
+        rejection_reasons(&sim),
         [
             "R1 has no snapshot yet",
             "copy 3 of R1's superblock is already corrupt"

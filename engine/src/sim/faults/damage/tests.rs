@@ -52,9 +52,9 @@ fn sectors(simulator: &Simulator, replica: u8, op: u64) -> [Sector<Op>; 2] {
     })
 }
 
-fn violation_count(simulator: &Simulator, property: Invariant) -> u64 {
+fn violation_count(simulator: &Simulator, invariant: Invariant) -> u64 {
     let record = simulator.cluster.record();
-    record.oracles.violation_log().violation_count(property)
+    record.oracles.violation_log().violation_count(invariant)
 }
 
 const INTACT: [Sector<Op>; 2] = [Sector::Block(Op(3)); 2];

@@ -92,7 +92,7 @@ impl Replica {
 
     /// Boots a replica whose disk has no superblock.
     pub fn boot_wiped(
-        roster: ReplicaConfig,
+        config: ReplicaConfig,
         rules: impl Into<Rules>,
         (incarnation, durability): (Incarnation, Durability),
         jitter: Rng,
@@ -103,9 +103,9 @@ impl Replica {
             incarnation: Incarnation(0),
             durability,
             rebuilding: true,
-            ..Self::format(roster)
+            ..Self::format(config)
         };
-        let mut replica = Self::new(roster, rules.into(), blank, jitter);
+        let mut replica = Self::new(config, rules.into(), blank, jitter);
         replica.timers.set_now(ctx.now_ticks);
         replica.incarnation = incarnation;
         ctx.emit(ProtocolEvent::Booted {
@@ -150,7 +150,7 @@ impl Replica {
         &mut self,
         sender: Sender,
         (answers, leads): (Incarnation, bool),
-        lives: &MinIncarnations,
+        incarnations: &MinIncarnations,
         ctx: &mut Context<'_>,
     ) {
         if !self.is_rebuilding() || answers != self.incarnation {
@@ -170,7 +170,7 @@ impl Replica {
             });
         }
         // These are persisted with the target log, before this replica sends anything in a view.
-        merge_incarnations(&mut self.min_incarnations, lives);
+        merge_incarnations(&mut self.min_incarnations, incarnations);
         self.adopt_offer_if_confirmed(ctx);
     }
 
@@ -365,11 +365,11 @@ impl Replica {
             self.rebuild.pending_requests[usize::from(index)] = Incarnation(0);
             let leads = self.is_normal_primary() && self.is_durable();
             let answers = incarnation;
-            let lives = Rc::new(self.durable.lives);
+            let incarnations = Rc::new(self.durable.lives);
             let answer = Message::RebuildAnswer {
                 answers,
                 leads,
-                lives,
+                lives: incarnations,
             };
             self.send(to, answer, ctx);
             if leads {
@@ -380,11 +380,11 @@ impl Replica {
 
     /// The oldest valid incarnation of each replica, from our record and the DoViewChanges.
     pub(in crate::vsr) fn merged_min_incarnations(&self) -> MinIncarnations {
-        let mut lives = self.min_incarnations;
+        let mut incarnations = self.min_incarnations;
         for (_, dvc) in self.phase.do_view_changes.iter().flatten() {
-            merge_incarnations(&mut lives, &dvc.lives);
+            merge_incarnations(&mut incarnations, &dvc.lives);
         }
-        lives
+        incarnations
     }
 
     /// Returns the DoViewChange messages, except those sent before their sender's disk was wiped.
@@ -392,10 +392,10 @@ impl Replica {
         &self,
         ctx: &mut Context<'_>,
     ) -> Vec<Rc<DoViewChange>> {
-        let lives = self.merged_min_incarnations();
+        let incarnations = self.merged_min_incarnations();
         let mut valid = Vec::new();
         for (index, (received, &counts)) in
-            (0_u8..).zip(self.phase.do_view_changes.iter().zip(&lives))
+            (0_u8..).zip(self.phase.do_view_changes.iter().zip(&incarnations))
         {
             let Some((voted, dvc)) = received else {
                 continue;
@@ -412,8 +412,8 @@ impl Replica {
 }
 
 /// Merges two records of incarnations, keeping the higher one for each replica.
-fn merge_incarnations(lives: &mut MinIncarnations, recorded: &MinIncarnations) {
-    for (incarnation, &recorded) in lives.iter_mut().zip(recorded) {
+fn merge_incarnations(incarnations: &mut MinIncarnations, recorded: &MinIncarnations) {
+    for (incarnation, &recorded) in incarnations.iter_mut().zip(recorded) {
         *incarnation = recorded.max(*incarnation);
     }
 }

@@ -309,16 +309,16 @@ fn rebuild_response_is_discarded_if_its_sender_was_wiped_since() {
     cluster.isolate(4);
     cluster.restart(4);
     cluster.run(10);
-    let answer = |leads, lives: MinIncarnations| Message::RebuildAnswer {
+    let answer = |leads, incarnations: MinIncarnations| Message::RebuildAnswer {
         answers: Incarnation(2),
         leads,
-        lives: lives.into(),
+        lives: incarnations.into(),
     };
-    let mut lives = MinIncarnations::default();
-    cluster.inject(1, 4, 0, answer(false, lives));
-    cluster.inject(2, 4, 0, answer(false, lives));
-    lives[1] = Incarnation(2);
-    cluster.inject(0, 4, 0, answer(true, lives));
+    let mut incarnations = MinIncarnations::default();
+    cluster.inject(1, 4, 0, answer(false, incarnations));
+    cluster.inject(2, 4, 0, answer(false, incarnations));
+    incarnations[1] = Incarnation(2);
+    cluster.inject(0, 4, 0, answer(true, incarnations));
     let start = cluster.replica(0).build_start_view(Incarnation(2));
     cluster.inject(0, 4, 0, Message::StartView(Rc::new(start)));
     let unsure = Ignored::RebuildUnsure { have: 2, need: 3 };
