@@ -4,12 +4,12 @@
 use crate::fuzz::Goal;
 use crate::run::Simulation;
 
-/// What weakens a run as a reproduction of its goal.
+/// The reasons why a run that meets its goal may not show the failure being shrunk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Caveats {
     /// Some invariant was violated in an earlier tick, so the goal may be only a consequence.
     has_earlier_violation: bool,
-    /// Another invariant failed first, if only within the tick, so the verdict names that one.
+    /// Another invariant failed first in the same tick, so the verdict names that one.
     has_other_verdict: bool,
     /// A fault was more than the protocol is designed to survive.
     is_outside_fault_model: bool,

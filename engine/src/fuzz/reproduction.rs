@@ -16,7 +16,7 @@ pub struct Reproduction {
     pub steps: Vec<String>,
     /// The violation that the run ends in. `None` if the goal is not a violation.
     pub failure: Option<ViolationFrame>,
-    /// The same for the original run.
+    /// The violation that the original, unshrunk run ends in.
     pub original_failure: Option<ViolationFrame>,
     /// The number of random faults that the run still injects, besides its steps.
     pub random_faults: u64,

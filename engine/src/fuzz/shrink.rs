@@ -141,11 +141,11 @@ fn shrink_run(
 /// A run that meets the goal.
 #[derive(Clone)]
 struct Witness {
-    /// It ends where it meets the goal.
+    /// The run, ending at the tick where it meets the goal.
     run: Run,
     found: GoalMet,
     caveats: Caveats,
-    /// The random faults that it injects.
+    /// The random faults that the run injects.
     injected: Vec<TimedAction>,
 }
 
@@ -178,7 +178,7 @@ fn fits_in_url(run: &Run) -> bool {
 
 struct Shrinker<'a> {
     goal: &'a dyn Goal,
-    /// A candidate may have only these.
+    /// A candidate is rejected if it has a caveat that the original run lacks.
     original_caveats: Caveats,
     /// The smallest run so far.
     best: Witness,
