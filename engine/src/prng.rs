@@ -159,7 +159,7 @@ pub enum Purpose {
     Clock = 13,
     /// Which replica the nemesis or a client picks in a tick.
     Pick = 14,
-    /// Whether a replica's n-th crash tears its n-th write.
+    /// Whether a crash tears an unsynced write, keyed by replica, crash count and write number.
     Tear = 15,
     /// Whether a replica's n-th write is corrupted (bit rot).
     Rot = 16,

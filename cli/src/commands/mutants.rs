@@ -121,7 +121,7 @@ fn print(mutant: &Mutant, trial: &Trial, fuzzed: Option<&FuzzResult>) {
         trial.hits,
     ));
     for mutation in mutant.mutations().iter() {
-        let (rule, instead) = (mutation.rule(), mutation.instead());
+        let (rule, instead) = (mutation.rule(), mutation.behaviour_when_disabled());
         out::line(format_args!(
             "          {} {rule} When disabled: {instead}",
             mutation.name()
@@ -140,7 +140,7 @@ fn print_json(mutant: &Mutant, trial: &Trial, fuzzed: Option<&FuzzResult>) {
         "mutation": mutant.mutation.name(),
         "mutations": write_mutations(mutant.mutations()),
         "rule": mutant.mutation.rule(),
-        "instead": mutant.mutation.instead(),
+        "instead": mutant.mutation.behaviour_when_disabled(),
         "story": mutant.story,
         "without": verdict_name(trial.clean.kind),
         "explanation": trial.clean.text,

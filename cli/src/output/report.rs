@@ -28,7 +28,11 @@ pub(crate) fn header(run: &Run, ticks: u32) -> String {
         text += &format!("story {name}\n");
     }
     for mutation in run.mutations.iter() {
-        text += &format!("mutation {}: {}\n", mutation.name(), mutation.instead());
+        text += &format!(
+            "mutation {}: {}\n",
+            mutation.name(),
+            mutation.behaviour_when_disabled()
+        );
     }
     for (index, setting) in Setting::ALL.into_iter().enumerate() {
         text += if index % 5 == 0 { "\n  " } else { "   " };

@@ -20,8 +20,8 @@ pub(super) struct Caveats {
 
 impl Caveats {
     /// Inspects a simulation at the tick in which it met its goal.
-    pub(super) fn of(session: &Simulation, goal: &dyn Goal, needs_final_checks: bool) -> Self {
-        let simulator = session.simulator();
+    pub(super) fn of(sim: &Simulation, goal: &dyn Goal, needs_final_checks: bool) -> Self {
+        let simulator = sim.simulator();
         let oracles = &simulator.world().record.borrow().oracles;
         let first = oracles.violations().first();
         Self {

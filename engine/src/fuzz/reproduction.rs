@@ -32,20 +32,20 @@ impl Reproduction {
         goal: &dyn Goal,
         original_failure: Option<ViolationFrame>,
     ) -> Result<Self, InputError> {
-        let mut session = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
-        session.keep_histories();
+        let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
+        sim.keep_histories();
         let mut steps: Vec<String> = run.story.actions().iter().map(story_step).collect();
         for act in &run.acts {
-            advance_to_tick(&mut session, act.tick.0.saturating_sub(1));
+            advance_to_tick(&mut sim, act.tick.0.saturating_sub(1));
             let (trigger, action) = (Trigger::At(act.tick), act.action);
-            steps.push(match packet_step(&session, action) {
+            steps.push(match packet_step(&sim, action) {
                 Some(text) => format!("At tick {}: {text}", act.tick),
                 None => story_step(&StoryAction { trigger, action }),
             });
         }
-        advance_to_tick(&mut session, run.at.map_or(0, |at| at.tick.0));
-        session.search_histories();
-        let failure = failure_of(&session, goal);
+        advance_to_tick(&mut sim, run.at.map_or(0, |at| at.tick.0));
+        sim.search_histories();
+        let failure = failure_of(&sim, goal);
         let mut notes = Vec::new();
         if let (Some(now), Some(before)) = (&failure, &original_failure)
             && !are_alike(&now.violation.text, &before.violation.text)
@@ -58,7 +58,7 @@ impl Reproduction {
             ));
         }
         let mut stated = Vec::from_iter(goal.invariant());
-        for other in session.violations() {
+        for other in sim.violations() {
             let (invariant, tick) = (other.property, other.tick);
             if !stated.contains(&invariant) {
                 stated.push(invariant);
@@ -66,7 +66,7 @@ impl Reproduction {
                 notes.push(format!("{name} ({id}) is also violated, at tick {tick}."));
             }
         }
-        let random_faults = session.totals().injected;
+        let random_faults = sim.totals().injected;
         if random_faults > 0 {
             notes.push(format!(
                 "Random faults that could not be written as steps in one URL: {random_faults}. \
@@ -84,24 +84,24 @@ impl Reproduction {
 }
 
 /// Returns the first violation of the invariant that `goal` looks for.
-pub(super) fn failure_of(session: &Simulation, goal: &dyn Goal) -> Option<ViolationFrame> {
+pub(super) fn failure_of(sim: &Simulation, goal: &dyn Goal) -> Option<ViolationFrame> {
     let invariant = goal.invariant()?;
-    let mut all = violations(session).into_iter();
+    let mut all = violations(sim).into_iter();
     all.find(|found| found.violation.property == invariant)
 }
 
-fn advance_to_tick(session: &mut Simulation, tick: u64) {
-    while session.cursor().tick.0 < tick && !session.has_failed() {
-        session.advance_ticks(1);
+fn advance_to_tick(sim: &mut Simulation, tick: u64) {
+    while sim.cursor().tick.0 < tick && !sim.has_failed() {
+        sim.advance_ticks(1);
     }
 }
 
 /// Describes an action on one packet by its message, if that packet is in flight.
-fn packet_step(session: &Simulation, action: Action) -> Option<String> {
+fn packet_step(sim: &Simulation, action: Action) -> Option<String> {
     let (Verb::Drop(name) | Verb::Dup(name) | Verb::Deliver(name)) = action.verb else {
         return None;
     };
-    let mut packets = session.simulator().network().packets();
+    let mut packets = sim.simulator().network().packets();
     let named = (name.from, name.to, name.number);
     let found = packets.find(|it| (it.from, it.to, it.packet.number) == named)?;
     describe_packet_action(action.verb, &found.packet.payload.frame)

@@ -1,5 +1,5 @@
-//! Verifies the state that a replica reports, wherever a checker exempts the replica because of it.
-//! A false report violates the invariant that the exemption would have suspended.
+//! Checkers relax their demands on a replica that says it is, for example, rebuilding a wiped disk.
+//! This module verifies such claims, so that a buggy replica cannot use one to avoid a check.
 
 use super::invariant::Invariant;
 use super::liveness::active_faults::{CHECK_INTERVAL, Connectivity, LazyConnectivity};
@@ -23,7 +23,7 @@ pub(super) struct Claims {
     pub(super) lost_disk: ReplicaSet,
     /// For a wiped replica, the last op that was executed before the wipe.
     owed: [Op; REPLICAS_MAX as usize],
-    /// Since when each replica has made a false claim. `Tick(u64::MAX)` once it is reported.
+    /// Since when each replica has misreported its state. `Tick(u64::MAX)` after the violation.
     false_since: [Option<Tick>; REPLICAS_MAX as usize],
 }
 

@@ -191,8 +191,8 @@ impl Simulation {
                 on: on.contains(mutation),
                 hits,
                 rule: mutation.rule(),
-                instead: mutation.instead(),
-                oracles: mutation.oracles(),
+                instead: mutation.behaviour_when_disabled(),
+                oracles: mutation.invariants_at_risk(),
             })
             .collect()
     }

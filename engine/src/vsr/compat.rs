@@ -38,6 +38,14 @@ pub mod dvc_merge {
 
 #[doc(hidden)]
 impl super::mutation::Mutation {
+    #[deprecated = "use `behaviour_when_disabled`"]
+    pub fn instead(self) -> &'static str {
+        self.behaviour_when_disabled()
+    }
+    #[deprecated = "use `invariants_at_risk`"]
+    pub fn oracles(self) -> &'static [&'static str] {
+        self.invariants_at_risk()
+    }
     pub const M02: Self = Self::SmallViewQuorum;
     pub const M03: Self = Self::TruncateOnOneNack;
     pub const M05: Self = Self::CountStaleAcks;

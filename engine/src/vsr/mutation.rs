@@ -36,14 +36,14 @@ macro_rules! mutations {
 
             /// What a replica does while the rule is disabled.
             #[must_use]
-            pub fn instead(self) -> &'static str {
+            pub fn behaviour_when_disabled(self) -> &'static str {
                 match self { $(Self::$mutation => $instead,)+ }
             }
 
             /// The codes of the invariants that the mutation may violate first. `I0` is always
             /// possible too, because the mutation may lead to a state that an assertion rejects.
             #[must_use]
-            pub fn oracles(self) -> &'static [&'static str] {
+            pub fn invariants_at_risk(self) -> &'static [&'static str] {
                 match self { $(Self::$mutation => &[$($breaks),+],)+ }
             }
         }
@@ -448,8 +448,12 @@ mod tests {
             assert_eq!(Mutation::from_name(mutation.name()), Some(mutation));
             assert_eq!(mutation.index(), index);
             assert!(mutation.rule().ends_with('.'), "{}", mutation.rule());
-            assert!(mutation.instead().ends_with('.'), "{}", mutation.instead());
-            assert!(!mutation.oracles().is_empty());
+            assert!(
+                mutation.behaviour_when_disabled().ends_with('.'),
+                "{}",
+                mutation.behaviour_when_disabled()
+            );
+            assert!(!mutation.invariants_at_risk().is_empty());
         }
         assert_eq!(Mutation::from_name("M00"), None);
         assert_eq!(Mutation::from_name("m03"), None);

@@ -125,7 +125,7 @@ impl Replica {
     ) -> Self {
         let Rules { knobs, mutations } = rules;
         Self {
-            config: config,
+            config,
             quorums: Quorums::of(config.replica_count),
             incarnation: superblock.incarnation,
             status: Status::Recovering,

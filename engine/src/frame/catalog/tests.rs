@@ -32,9 +32,9 @@ fn the_rules_page_matches_the_table() {
     {
         writeln!(page, "\n## {}", rules[0].topic).unwrap();
         for RuleEntry { id, name, .. } in rules {
-            let (code, rule, instead) = (id.name(), id.rule(), id.instead());
+            let (code, rule, instead) = (id.name(), id.rule(), id.behaviour_when_disabled());
             let title = name[..1].to_uppercase() + &name[1..];
-            let links = id.oracles().iter().map(|code| {
+            let links = id.invariants_at_risk().iter().map(|code| {
                 let invariant = Invariant::CHECKED
                     .iter()
                     .find(|it| it.id() == *code)

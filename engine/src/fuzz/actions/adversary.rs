@@ -223,7 +223,7 @@ impl Adversary {
             Fault::Damage => {
                 let name = sampler.one_of(["corrupt", "corrupt", "misdirect", "corrupt-snapshot"]);
                 let row = Verb::row_names().position(|it| it == name);
-                // Wait out any wipe in this tick: the fault atlas checks one action at a time.
+                // Delayed, so that the survivability check sees any wipe scheduled for this tick.
                 if let Some(action) = row.and_then(|row| draw_action(row, simulator, sampler)) {
                     self.schedule(5, action.verb);
                 }

@@ -19,7 +19,10 @@ fn every_standalone_mutation_has_a_test() {
     for mutant in MUTANTS {
         for invariant in mutant.breaks {
             assert!(
-                mutant.mutation.oracles().contains(&invariant.id()),
+                mutant
+                    .mutation
+                    .invariants_at_risk()
+                    .contains(&invariant.id()),
                 "{mutant:?}"
             );
         }

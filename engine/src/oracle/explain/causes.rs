@@ -53,7 +53,7 @@ impl Causes {
     fn describe_disabled_rules(&self, invariant: Invariant) -> String {
         let mut rules: Vec<Mutation> = self.disabled.iter().collect();
         sort_by_key(&mut rules, |&rule| {
-            let protects = rule.oracles().contains(&invariant.id());
+            let protects = rule.invariants_at_risk().contains(&invariant.id());
             (!self.triggered.contains(rule), !protects)
         });
         let names = rules.iter().enumerate().map(|(index, &rule)| {

@@ -28,7 +28,7 @@ pub struct StoryAction {
     pub action: Action,
 }
 
-/// A user's action, which runs at a fixed tick regardless of the story.
+/// A user's action, which runs at a fixed tick, whatever a scripted scenario is doing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimedAction {
     /// At least 1, which is the first tick.

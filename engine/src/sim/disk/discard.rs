@@ -17,8 +17,8 @@ pub(in crate::sim) struct Discarded<B> {
 }
 
 impl<B: Clone> Disk<B> {
-    /// Frees the blocks in a range. It is instant and unnumbered, so the random latencies and
-    /// faults of other operations do not change.
+    /// Frees the blocks in a range. It is instant and does not advance the operation counter, which
+    /// seeds the random latencies and faults of other operations.
     pub fn discard(&self, range: Range<u64>) {
         let state = &mut *self.state.borrow_mut();
         state.writes_completed += 1;

@@ -60,7 +60,7 @@ pub(crate) fn is_survivable(cluster: &Cluster, action: Action) -> bool {
         Verb::CorruptSnapshot(replica) => may_lose_snapshot(cluster, replica, group),
         Verb::CorruptSuperblock(replica, copy) => may_lose_superblock_copy(storage(replica), copy),
         Verb::FailSync(replica) => has_voters_without(cluster, replica),
-        // The redundant header must still show that something is missing.
+        // Both slots need an intact redundant header, or the replica cannot detect the overwrite.
         Verb::Misdirect(replica, op, to) => [op, to].into_iter().all(|op| {
             is_within_budget(cluster, replica, group, op)
                 && storage(replica).is_slot_healthy(op)

@@ -133,7 +133,7 @@ impl Quiesce {
         }
     }
 
-    /// Checks at the end of a tick whether the core has converged, stalled or missed its deadline.
+    /// Checks whether the healed replicas (the core) have converged, stalled or missed the deadline.
     pub(super) fn check(&mut self, cluster: &Cluster, clients: &ClientPool) {
         if self.outcome.is_some() {
             return;

@@ -251,7 +251,7 @@ pub(in crate::trace) fn describe(
         ProtocolEvent::Mutated { mutation } => format!(
             "skipped disabled rule {}: {}",
             mutation.name(),
-            mutation.instead().trim_end_matches('.')
+            mutation.behaviour_when_disabled().trim_end_matches('.')
         ),
     }
 }

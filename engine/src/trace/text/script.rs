@@ -29,7 +29,10 @@ pub(in crate::trace) fn describe_action(action: Action) -> String {
     let what = action_summary(action);
     match action.verb {
         Verb::Mutate(mutation, true) => {
-            format!("{what}: {}", mutation.instead().trim_end_matches('.'))
+            format!(
+                "{what}: {}",
+                mutation.behaviour_when_disabled().trim_end_matches('.')
+            )
         }
         _ => what,
     }

@@ -223,9 +223,9 @@ impl Replica {
         follows && self.is_durable() && (head.0 == 0 || self.log.identity(head).is_some())
     }
 
-    /// Relays the view's log to a replica that the primary may not reach. The StartView carries no
-    /// incarnation, because only the primary can confirm that it covers all of an incarnation's
-    /// acks.
+    /// Relays the view's log to a replica that the primary may not reach. It does not echo the
+    /// receiver's incarnation, which would mean "this log has every op that you acked before your
+    /// restart": only the primary knows that.
     pub(in crate::vsr) fn relay_start_view(&mut self, to: ReplicaId, ctx: &mut Context<'_>) {
         if self.can_relay_start_view() {
             self.marks.hit(Mark::StartViewRelayed);

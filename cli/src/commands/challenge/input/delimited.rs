@@ -6,7 +6,7 @@ use engine::error::InputError;
 
 use super::answer::has_share_url;
 use super::table::{CELLS_MAX, ROWS_MAX, Row, Table};
-use super::{Source, too_large, too_many};
+use super::{Source, too_large, too_many_submissions};
 
 /// In order of preference: a name often contains a comma, and rarely a tab.
 const SEPARATORS: [u8; 3] = *b"\t;,";
@@ -127,7 +127,7 @@ fn parse(
             });
         }
         if rows.len() > ROWS_MAX {
-            return Err(too_many(given));
+            return Err(too_many_submissions(given));
         }
     }
     Ok(rows)

@@ -185,13 +185,13 @@ fn too_large(given: &str, found: impl std::fmt::Display) -> InputError {
     InputError::new("solutions", format!("{given}: {found}"), expected)
 }
 
-fn too_many(given: &str) -> InputError {
+fn too_many_submissions(given: &str) -> InputError {
     too_large(given, format!("more than {SUBMISSIONS_MAX} submissions"))
 }
 
 fn check_count(given: &str, count: usize) -> Result<(), InputError> {
     if count > SUBMISSIONS_MAX {
-        return Err(too_many(given));
+        return Err(too_many_submissions(given));
     }
     Ok(())
 }

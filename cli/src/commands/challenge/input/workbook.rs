@@ -9,7 +9,7 @@ use engine::scenario::TEXT_BYTES_MAX;
 
 use super::answer::has_share_url;
 use super::table::{CELLS_MAX, ROWS_MAX, Row, Table};
-use super::{Source, archive, too_large, too_many};
+use super::{Source, archive, too_large, too_many_submissions};
 
 pub(super) const EXPECTED: &str = "an .xlsx workbook or a CSV file";
 const UNPACKED_BYTES_MAX: u64 = 32 << 20;
@@ -98,7 +98,7 @@ impl Grid<'_> {
         cells.resize(cells.len().max(column + 1), String::new());
         cells[column].push_str(text);
         if self.rows.len() > ROWS_MAX {
-            return Err(too_many(self.given));
+            return Err(too_many_submissions(self.given));
         }
         Ok(())
     }

@@ -246,7 +246,7 @@ fn loss_is_a_violation_unless_faults_destroyed_every_copy_of_a_quorum() {
 }
 
 #[test]
-fn destroying_an_uncommitted_entry_permits_no_loss() {
+fn destroyed_uncommitted_entry_does_not_excuse_losing_a_commit() {
     let mut world = cluster_with_lost_copies(2, &[], false);
     destroy(&mut world, &fork(&chain(2)[1]), &[0, 1], true);
     world.start_view(2, &chain(1), 1);
