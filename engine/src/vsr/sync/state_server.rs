@@ -59,18 +59,19 @@ impl Replica {
         preferred: Option<Checksum>,
         ctx: &mut Context<'_>,
     ) -> Option<Rc<Snapshot>> {
-        let mut pinned = self.active_receiver(to).pinned.take();
-        pinned.take_if(|it| {
-            self.snapshots.find(it.checksum).is_none()
-                && self.mutation_applies(Mutation::UnpinnedSnapshot, ctx)
-        });
+        let before = self.active_receiver(to).pinned.take();
         let preferred = preferred.and_then(|checksum| self.snapshots.find(checksum));
-        let candidates = [pinned.as_ref(), preferred, self.snapshots.newest()];
-        let pinned = candidates
+        let newest = self.snapshots.newest();
+        let candidates = [before.as_ref(), preferred, newest];
+        let mut pinned = candidates
             .into_iter()
             .flatten()
-            .find(|it| it.op() >= wanted)
-            .cloned();
+            .find(|it| it.op() >= wanted);
+        let is_outdated = pinned.is_some_and(|it| Some(it.op()) < newest.map(|it| it.op()));
+        if is_outdated && self.mutation_applies(Mutation::UnpinnedSnapshot, ctx) {
+            pinned = newest;
+        }
+        let pinned = pinned.cloned();
         self.active_receiver(to).pinned.clone_from(&pinned);
         pinned
     }

@@ -219,7 +219,9 @@ impl Replica {
         let slots = u64::from(self.knobs.journal_slots);
         let reach = self.log.held_through();
         let has_gap = reach.next() < first;
-        let is_far = head > self.journal_limit() || reach.0 + slots < head.0;
+        // A snapshot that was just installed frees its slots as soon as the superblock is written.
+        let limit = self.journal_limit().max(Op(self.checkpoint.op().0 + slots));
+        let is_far = head > limit || reach.0 + slots < head.0;
         // The head's writer had a checkpoint within one WAL of it, even if the primary has none.
         let lowest = head.0.saturating_sub(slots);
         let interval = self.knobs.checkpoint_interval();

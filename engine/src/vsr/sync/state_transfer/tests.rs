@@ -460,6 +460,22 @@ fn wiped_replica_finishes_its_transfer_while_the_log_moves_on() {
 }
 
 #[test]
+fn pending_superblock_write_does_not_cause_another_transfer() {
+    let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);
+    cluster.slow_disk(2);
+    commit_writes(&mut cluster, 4);
+    cluster.heal();
+    assert!(cluster.run_until(400, |cluster| !cluster.pending_writes(2).is_empty()));
+    cluster.finish_snapshot(2);
+    cluster.run_until_idle();
+    assert_eq!(cluster.replica(2).log().head(), Op(23));
+    cluster.fast_disk(2);
+    assert!(cluster.run_until(400, |cluster| caught_up(cluster, 2)));
+    assert_eq!(cluster.finished_transfers(2), [18]);
+    assert_eq!(pinned_snapshots(&cluster, 2).len(), 1);
+}
+
+#[test]
 fn lost_snapshot_chunks_are_requested_again() {
     let mut cluster = cluster_with_stalled_transfer(SMALL_WAL);
     cluster.run(1_000);
