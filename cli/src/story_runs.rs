@@ -81,7 +81,11 @@ impl WithoutRules {
         run.mutations = disabled.collect();
         let mut sim = Simulation::new(run, Recorder::default())?;
         let is_protected = |found: &Violation| {
-            let mut rules = story.rules.iter().copied().map(Mutation::oracles);
+            let mut rules = story
+                .rules
+                .iter()
+                .copied()
+                .map(Mutation::invariants_at_risk);
             rules.any(|oracles| oracles.contains(&found.property.id()))
         };
         let broken = |sim: &Simulation| sim.violations().into_iter().find(is_protected);
