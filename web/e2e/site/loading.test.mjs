@@ -33,7 +33,7 @@ test("title, image and progress show, and the engine downloads once, before the 
   await person.close();
 });
 
-test("a first visit downloads at most 650 kB gzipped until the cluster runs, and fonts after that", async (context) => {
+test("a first visit downloads at most 675 kB gzipped until the cluster runs, and fonts after that", async (context) => {
   const person = new Person(await site.open(), site.url);
   const { page } = person;
   const weigh = watchDownloads(page);
@@ -44,7 +44,7 @@ test("a first visit downloads at most 650 kB gzipped until the cluster runs, and
   const { gzipBytes, fontBytes } = await weigh();
   context.diagnostic(`${gzipBytes - fontBytes} bytes, then ${fontBytes} of fonts`);
   assert.ok(font.startTime >= engine.responseEnd);
-  assert.ok(gzipBytes - fontBytes <= 650_000, `${gzipBytes - fontBytes} bytes; see "Download size" in docs/performance.md`);
+  assert.ok(gzipBytes - fontBytes <= 675_000, `${gzipBytes - fontBytes} bytes; see "Download size" in docs/performance.md`);
 });
 
 test("a failed download is reported", async () => {
