@@ -57,6 +57,10 @@ impl Draw {
 
 #[doc(hidden)]
 impl TickTrials {
+    #[deprecated = "use `new`"]
+    pub fn of(child_seed: u64, purpose: Purpose, tick: u64) -> Self {
+        Self::new(child_seed, purpose, tick)
+    }
     #[deprecated = "use `fires`"]
     pub fn strikes(self, key: u64, per_million: u32) -> bool {
         self.fires(key, per_million)
