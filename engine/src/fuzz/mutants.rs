@@ -47,7 +47,7 @@ const fn mutant(mutation: Mutation, story: &'static str, breaks: &'static [Invar
 /// - M57: a replica that does not request a newer view on hearing of it still does so when its own
 ///   view times out.
 /// - M68: a duplicate request that the primary accepts before executing the original is checked
-///   again at execution.
+///   again at execution. It runs once, but its client is wrongly evicted.
 pub const MUTANTS: &[Mutant] = &[
     mutant(
         Mutation::CommitWithoutQuorum,
