@@ -171,18 +171,20 @@ mod tests {
     fn a_corrupt_prepare_counts_before_its_header_is_written() {
         let script = "0.warm.1_a20.cut.0-12_a0.crash.2_a0.slow.0.100_a0.write.c0";
         let mut sim = simulate(&format!("v=1&load=0&do={script}"), 1);
-        let state = |sim: &crate::Simulation, zone| {
-            let cluster = &sim.simulator().cluster;
+        let state = |cluster: &Cluster, zone| {
             cluster
                 .storage(ReplicaId(0), crate::ids::GROUP_PARTITION_0)
                 .block_state(Op(3), zone)
         };
-        assert!(sim.run_until(1_000, |it| state(it, Zone::Prepares) == BlockState::Intact));
+        assert!(
+            sim.run_until(1_000, |it| state(&it.simulator().cluster, Zone::Prepares)
+                == BlockState::Intact)
+        );
         let wipe = Action::of(Verb::Wipe(ReplicaId(2)));
         assert!(is_survivable(&sim.simulator().cluster, wipe));
         sim.apply_text("corrupt.0.op3.prepare").unwrap();
         sim.advance_ticks(1);
-        assert!(state(&sim, Zone::Headers) == BlockState::Absent);
+        assert!(state(&sim.simulator().cluster, Zone::Headers) == BlockState::Absent);
         assert!(!is_survivable(&sim.simulator().cluster, wipe));
     }
 
