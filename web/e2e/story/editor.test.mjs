@@ -170,17 +170,19 @@ test("adding an action keeps the header, and captions are flagged once they are 
   const generated = await download(person);
   const header = "# My *failover*\n\nWhy R1 takes over. <!-- check this -->\n\nTags: mine, failover\n\nSource: [A paper](https://example.org/paper)\n\n";
   const mine = generated.replace(/^.*?(?=Settings)/s, header).replace(/^R0 is down\./m, "My own sentence. $&");
-  const addAction = async (markdown) => {
+  const addAction = async (markdown, title) => {
     await replaceText(person, markdown);
+    // The preview follows a pause in typing, and replaces any action added before it.
+    await person.page.getByText(title).filter({ visible: true }).first().waitFor();
     await person.at(200);
     await person.acts(person.button("Send"));
     await openEditor(person, "Add my actions");
     return download(person);
   };
-  const extended = await addAction(mine);
+  const extended = await addAction(mine, "My failover");
   assert.ok(extended.startsWith(mine.slice(0, mine.indexOf("## "))), extended);
   assert.match(extended, /My own sentence.*\d+\.send.*\d+\.send/s);
-  assert.match(await addAction(`${mine}\n---\n\nLevel: advanced\n`), /^# My \*failover\*\n\nWhy R1.*Level: advanced.*Tags: mine, failover.*example.org\/paper.*## Crash R0/s);
+  assert.match(await addAction(`${mine.replace("# My", "# Our")}\n---\n\nLevel: advanced\n`, "Our failover"), /^# Our \*failover\*\n\nWhy R1.*Level: advanced.*Tags: mine, failover.*example.org\/paper.*## Crash R0/s);
 
   await replaceText(person, mine.replace("seed=7", "seed=8").replace("load=0.2", "load=0.05"));
   await person.button(/^Line \d+, warning: stale caption, not true in this run: .* op \d+\./).first().waitFor();
