@@ -137,19 +137,33 @@ function checkCountdown({ frame, text }, copy, judge) {
 function checkQuorums({ frame, split, labels, text }, copy, judge) {
   const known = new Set(frame.replicas.flatMap(({ log }) => log.map(({ checksum }) => checksum)));
   const committed = Math.max(...frame.replicas.map(({ commit_max: op }) => op));
-  /** @param {import("../../pure/types.js").Replica} replica */
-  const hasNewCommit = ({ log, commit_max: max }) => log.some(({ op, checksum, state }) => op > committed && op <= max && state === "committed" && !known.has(checksum));
-  /** @type {{ claim: string, isExpected: boolean, happens: (frame: Frame) => boolean }[]} */
+  const newest = Math.max(...frame.replicas.map(({ head }) => head));
+  /** A checkpoint may have removed an op from the log. @param {import("../../pure/types.js").Replica} replica */
+  const newCommits = ({ log, commit_min: executed, commit_max: max }) => [
+    ...log.filter(({ op, checksum, state }) => op > committed && op <= max && state === "committed" && !known.has(checksum)).map(({ op }) => op),
+    ...(executed > Math.max(newest, committed) ? [executed] : []),
+  ];
+  /** @type {{ claim: string, isExpected: boolean, happens: (later: Frame, previous: Frame) => boolean }[]} */
   const claims = labels.flatMap(({ title, detail }, index) => {
     const side = split?.sides[index] ?? [];
     const on = (/** @type {Frame} */ { replicas }, /** @type {string | undefined} */ bridge) => replicas.filter(({ id }) => [...side, bridge].includes(String(id)));
-    const leads = (/** @type {Frame} */ later, /** @type {string | undefined} */ bridge) => on(later, bridge).some((replica) => replica.primary && hasNewCommit(replica));
-    const elects = (/** @type {Frame} */ later) => on(later, split?.bridge).some(({ status, view }) => status === "normal" && view > Math.max(...on(frame, undefined).map((replica) => (replica.status === "normal" ? replica.view : 0))));
-    if (detail === "can commit") return [{ claim: "“can commit” commits", isExpected: true, happens: (/** @type {Frame} */ later) => on(later, split?.bridge).some(hasNewCommit) }];
+    // Frames are far apart, and a one-way partition lets a side learn of the other's commits, so the event log says who acted.
+    /** @type {(later: Frame, previous: Frame, bridge: string | undefined) => boolean} */
+    const leads = (later, previous, bridge) =>
+      on(later, bridge).some((replica) => {
+        const ops = newCommits(replica);
+        return ops.length > 0 && firstEvent(run, previous, COMMIT, (row) => row.replica === replica.id && ops.includes(row.op ?? 0)) !== null;
+      });
+    const view = Math.max(...on(frame, undefined).map((replica) => (replica.status === "normal" ? replica.view : 0)));
+    const hasLed = (/** @type {number} */ id, /** @type {Frame} */ since) => !frame.replicas[id].primary && firstEvent(run, since, COMMIT, (row) => row.replica === id) !== null;
+    /** @type {(later: Frame, previous: Frame) => boolean} */
+    const elects = (later, previous) =>
+      on(later, split?.bridge).some((replica) => replica.view > view && (replica.status === "normal" || hasLed(replica.id, previous)));
+    if (detail === "can commit") return [{ claim: "“can commit” commits", isExpected: true, happens: (/** @type {Frame} */ later) => on(later, split?.bridge).some((replica) => newCommits(replica).length > 0) }];
     if (detail === "can elect a primary") return [{ claim: "“can elect a primary” elects", isExpected: true, happens: elects }];
     if (title !== "no quorum" && title !== "cannot commit") return [];
     const areAllShort = labels.every((label) => label.title === "no quorum" || label.title === "cannot commit");
-    return [{ claim: `“${title}” does not commit`, isExpected: false, happens: (/** @type {Frame} */ later) => leads(later, areAllShort ? split?.bridge : undefined) }];
+    return [{ claim: `“${title}” does not commit`, isExpected: false, happens: (/** @type {Frame} */ later, /** @type {Frame} */ previous) => leads(later, previous, areAllShort ? split?.bridge : undefined) }];
   });
   const isQuorumless = text.includes("No quorum");
   if (isQuorumless) judge("no side has a quorum above “No quorum”", labels.every(({ hasQuorum }) => !hasQuorum));
@@ -163,7 +177,7 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
     isCutShort = isDisturbed(frame, later);
     if (isCutShort) return true;
     const isVigil = previous.tick < frame.tick + VIGIL_TICKS;
-    for (const claim of claims) if ((claim.isExpected || isVigil) && claim.happens(later)) seen.add(claim);
+    for (const claim of claims) if ((claim.isExpected || isVigil) && claim.happens(later, previous)) seen.add(claim);
     commits ||= isQuorumless && hasCommitted(run, previous, later);
     const expected = claims.filter(({ isExpected }) => isExpected);
     // One side that commits keeps the cluster busy, so the others are watched for a shorter time.

@@ -48,9 +48,10 @@ export function isDisturbed(frame, later) {
 }
 
 /** @param {Frame} frame @returns {string[]} actions that stop random faults from beginning or ending */
-export function stopRandomFaults({ faults }) {
+export function stopRandomFaults({ faults, step }) {
   const hasRates = Object.entries(faults).some(([key, value]) => key.endsWith("per_million") && value);
-  return hasRates || faults.profile !== "none" ? RANDOM_RATES.map((rate) => `set.${rate}.0`) : [];
+  // In mid-tick, a later action of that tick may still turn them on.
+  return hasRates || step > 0 || faults.profile !== "none" ? RANDOM_RATES.map((rate) => `set.${rate}.0`) : [];
 }
 
 /** @param {Frame} frame @returns {string[]} actions that keep the faults as they are */
@@ -73,13 +74,14 @@ export function replan(run, acts) {
  * @param {Run} run
  * @param {Frame} since
  * @param {RegExp} pattern
+ * @param {(row: import("../../pure/types.js").LogRow) => boolean} [isWanted]
  * @returns {number | null} the tick of the group's first such event after that frame
  */
-export function firstEvent(run, since, pattern) {
+export function firstEvent(run, since, pattern, isWanted = () => true) {
   const group = groupOf(since);
   for (let from = since.next_event; ; ) {
     const rows = run.events(from, PAGE);
-    const found = rows.find((row) => row.group === group && pattern.test(row.text));
+    const found = rows.find((row) => row.group === group && pattern.test(row.text) && isWanted(row));
     if (found || rows.length < PAGE) return found?.tick ?? null;
     from = rows[PAGE - 1].number + 1;
   }
@@ -92,8 +94,8 @@ export function eventsSince(run, from) {
 
 /** @param {Run} run @param {Frame} before @param {Frame} after @returns {boolean} whether a primary committed in between */
 export function hasCommitted(run, before, after) {
-  // Reading the event log is slow, so look for a sign first.
-  const hasMoved = after.totals.commits > before.totals.commits || after.replicas.some((replica, id) => replica.commit_max !== before.replicas[id].commit_max);
+  // Reading the event log is slow, so look for a sign first. After a restart, a new view may commit the same op again.
+  const hasMoved = after.totals.commits > before.totals.commits || after.replicas.some(({ commit_max: op, view }, id) => op !== before.replicas[id].commit_max || view !== before.replicas[id].view);
   return hasMoved && firstEvent(run, before, COMMIT) !== null;
 }
 

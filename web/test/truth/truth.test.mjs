@@ -29,6 +29,7 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
   ["a primary with a full disk", "act=100.fill.0", 3400, /^R0’s disk is full\. (?!.*has a quorum)/],
   ["a needed backup with a full disk", "act=100.cut.2-01_110.fill.1", 2500, /^R1’s disk is full\. R2 is cut off/, ["no quorum", "cannot commit"]],
   ["two full disks and no other fault", "load=0.2&act=100.fill.1_100.fill.2", 900, /^The disks of R1 and R2 are full\./],
+  ["backups with full disks that have yet to learn of a commit", "seed=4003217&load=0.005&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&ordered=yes&crash=0.002&restart=0.005&crash-primary=yes&plane=consumer&offset-quorum=0.5&durability=replicated&act=137.drop.0to1.27_395.fill.1_395.load.500000_395.fill.0_395.fill.2", 795, /cannot ack new ops/],
   ["a hung disk", "act=100.crash.2_110.hang.1", 600, /^R2 is down\. R1’s disk is hung\. R1 cannot ack/],
   ["a hung disk that acks from memory", "durability=replicated&act=100.crash.2_110.hang.1", 150, /R1’s disk is hung\. R0 still has a quorum/],
   ["a lone voter beside a full disk", "act=100.cut.2-01_110.fill.1", 2500, /R1 cannot ack new ops/],

@@ -110,18 +110,22 @@ impl<'a> Members<'a> {
 fn member(simulator: &Simulator, id: ReplicaId, group: GroupId) -> Member {
     let node = &simulator.nodes()[usize::from(id.0)];
     let is_running = node.up && !node.paused;
-    let Some(group) = simulator.group(id, group).filter(|_| is_running) else {
+    let Some(state) = simulator.group(id, group).filter(|_| is_running) else {
         return Member {
             id,
             is_running,
             ..Member::default()
         };
     };
-    let (core, disk) = (&group.borrow().replica, simulator.world().disk(id));
+    let (core, disk) = (&state.borrow().replica, simulator.world().disk(id));
     let (status, head) = (core.status(), core.log().head());
     let is_in_view = matches!(status, Status::Normal | Status::ViewChange);
-    let needs_checkpoint = core.commit_max().next() > core.ack_limit();
-    let mutations = simulator.current_settings().mutations;
+    let run = simulator.current_settings();
+    // A backup learns of a commit late, so the next op to ack follows its primary's commit.
+    let primary = simulator.group(core.view().primary(run.cluster.replicas), group);
+    let committed = primary.map_or(Op(0), |it| it.borrow().replica.commit_max());
+    let needs_checkpoint = committed.max(core.commit_max()).next() > core.ack_limit();
+    let mutations = run.mutations;
     let acks_early = mutations.contains(Mutation::AckBeforeSync);
     let needs_fsync = !acks_early && !core.acks_from_memory();
     Member {
