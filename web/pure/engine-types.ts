@@ -287,6 +287,8 @@ export type Diagnosis = {
   primary: ReplicaId,
   /** The primary's followers, if they are a replication quorum. Otherwise empty. */
   quorum: ReplicaSet,
+  /** The replicas that act as primary without a quorum, although a later view has started. */
+  stale_primaries: ReplicaSet,
   /** Whether any client is connected to the primary. */
   is_reachable: boolean,
   /** How long a request has waited while nothing committed. */
@@ -1222,6 +1224,8 @@ export type RecentChanges = {
   current: View | null,
   truncated: Array<TruncatedEntry>,
   fetches: Array<Fetch>,
+  /** The newest ops of the most advanced log. Empty unless a clock is skewed. */
+  timestamps: Array<TimestampStep>,
 };
 
 export type RecoveredSlot = {
@@ -1852,6 +1856,12 @@ export type TimerFrame = {
   timer: Timer,
   left: number,
   of: number,
+};
+
+export type TimestampStep = {
+  op: Op,
+  /** The op's timestamp minus that of the op before it. */
+  micros: number,
 };
 
 /** Counters for a whole run. */

@@ -41,6 +41,17 @@ export function durationText(ticks) {
 }
 
 /**
+ * @param {number} micros
+ * @returns {string} a signed time difference in its largest unit: `+1 µs`, `−4.9 s`
+ */
+export function offsetText(micros) {
+  /** @type {[string, number][]} */
+  const units = [["h", 3600e6], ["min", 60e6], ["s", 1e6], ["ms", 1e3]];
+  const [unit, size] = units.find(([, size]) => Math.abs(micros) >= size) ?? ["µs", 1];
+  return `${micros < 0 ? "−" : "+"}${Number((Math.abs(micros) / size).toFixed(1))} ${unit}`;
+}
+
+/**
  * @param {number} perMillion
  * @returns {string} `0.5 %`
  */

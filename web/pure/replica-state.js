@@ -72,12 +72,9 @@ export function roleOf(replica) {
 
 /**
  * @param {import("./types.js").Replica} replica
- * @param {import("./types.js").Replica[]} all
+ * @param {import("./types.js").Diagnosis} diagnosis
  * @returns {string} the same, with the truth where the replica is wrong about itself
  */
-export function roleInTruth(replica, all) {
-  const role = roleOf(replica);
-  if (role !== "primary") return role;
-  const isReplaced = all.some((other) => other.up && other.status === "normal" && other.view > replica.view);
-  return isReplaced ? "stale primary" : role;
+export function roleInTruth(replica, diagnosis) {
+  return diagnosis.stale_primaries.includes(replica.id) ? "stale primary" : roleOf(replica);
 }

@@ -172,7 +172,7 @@ export class Inspector extends Panel {
    * @param {Frame} frame
    */
   #replica(replica, frame) {
-    const role = roleInTruth(replica, frame.replicas);
+    const role = roleInTruth(replica, frame.diagnosis);
     const before = this.#before?.replicas[replica.id];
     const leads = replica.primary ? `${role} of view ${replica.view}` : `${role}, view ${replica.view}`;
     if (!replica.up) return this.#down(replica);

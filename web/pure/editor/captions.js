@@ -42,6 +42,7 @@ export function summarize(frame) {
     writes: frame.data.writes,
     read: frame.data.read,
     violations: violatedProperties(frame.violations).map(({ property, first }) => ({ property, words: first.words })),
+    hasBlockedLink: frame.active_faults.some(({ kind }) => kind === "cut" || kind === "random-partition" || kind === "clog"),
     narration: narrate(frame).text,
   };
 }

@@ -38,6 +38,7 @@ const STATE_WORDING = [
   "(The links? from LIST to LIST (is|are)|Some links are) ((cut|clogged|delayed|filtered|holding messages)( or )?)+( both ways)?",
   "No quorum: a (commit|view change) needs # of # replicas? and can get (none|only #)",
   "No replica knows of a running primary yet",
+  "LIST (is|are) in a view before view #",
   "Timeout: LIST (is|are) waiting for a heartbeat from R#",
   "Votes: LIST voted to leave view #; a view change needs #",
   "DoViewChange: (LIST (is|are) waiting for R# to start view #|R# has # of the # logs? it needs for view #|R# is persisting view # before it merges the logs)",
@@ -56,7 +57,7 @@ const STATE_WORDING = [
 ];
 /** Wordings that only stored drafts have, with a test of whether each still fits. @type {[string, (summary: Summary) => boolean][]} */
 const EARLIER_WORDING = [
-  ["LIST (is|are) cut off( from the primary)?", ({ narration }) => /cut|cannot send|clogged/.test(narration)],
+  ["LIST (is|are) cut off( from the primary)?", ({ hasBlockedLink }) => hasBlockedLink],
   ["No quorum: a (commit|view change) needs # of # connected, and the largest group has #", ({ phase }) => phase === "no-quorum"],
   ...[
     "R# is starting view #",

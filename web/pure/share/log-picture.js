@@ -15,7 +15,7 @@ const ROW_MAX = 62;
  * @param {{ width: number, height: number, look: import("../stage/palette.js").Look }} form
  * @returns {string}
  */
-export function logPictureOf({ replicas, client_count, data }, { width, height, look }) {
+export function logPictureOf({ replicas, client_count, data, diagnosis }, { width, height, look }) {
   const { stage, ink, soft, faint, rule, on, views } = PALETTES[look];
   const count = Math.max(2, Math.floor((width - LABEL) / COLUMN_MIN));
   const ops = logColumns(Math.max(...replicas.map(({ head }) => head)), count, data.pinned_ops);
@@ -26,7 +26,7 @@ export function logPictureOf({ replicas, client_count, data }, { width, height, 
   const heads = ops.map((op, index) => `<text x="${round(LABEL + (index + 0.5) * column)}" y="${round(top - 10)}" font-size="13" fill="${soft}" text-anchor="middle">op ${op}</text>`);
   const rows = replicas.map((replica, at) => {
     const y = top + at * row;
-    const role = roleInTruth(replica, replicas);
+    const role = roleInTruth(replica, diagnosis);
     const hue = replica.up ? (views[hueIndex(replica.view)] ?? ink) : faint;
     const label =
       `<text x="0" y="${round(y + side / 2 + 1)}" font-size="17" font-weight="600" fill="${hue}">R${replica.id}</text>` +

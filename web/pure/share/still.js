@@ -74,7 +74,7 @@ export function stillOf(frame, packets, now, forecast = {}) {
     replicas: frame.replicas.map((replica) => {
       const timer = replica.up && !replica.paused ? decidingTimer(replica) : null;
       return {
-        role: roleInTruth(replica, frame.replicas),
+        role: roleInTruth(replica, frame.diagnosis),
         view: replica.view,
         wait: timer ? timer.left / Math.max(1, timer.of) : 0,
         cells: Array.from({ length: CELLS }, (_, index) => cellOf(replica, newest - CELLS + 1 + index)),

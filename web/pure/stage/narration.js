@@ -25,8 +25,9 @@ export function narrate(frame, { timeline, remedy } = {}) {
     if (isStalling) return { tone: "waiting", text: `${context}A request is waiting.${countdown(frame, timeline)}` };
     return { tone: "ok", text: context + text + queuedText(frame) };
   }
-  const isPermanent = diagnosis.is_stalled && remedy?.is_complete && !remedy.recovers && !timeline?.commits.some((at) => at > tick);
-  const outlook = isPermanent ? ` Healing brings no commit within ${seconds(remedy.until - remedy.from)}.` : countdown(frame, timeline);
+  const isHealingFutile = diagnosis.is_stalled && remedy?.is_complete && !remedy.recovers;
+  const isPermanent = isHealingFutile && !timeline?.commits.some((at) => at > tick);
+  const outlook = (isHealingFutile ? ` Healing brings no commit within ${seconds(remedy.until - remedy.from)}.` : "") + (isPermanent ? "" : countdown(frame, timeline));
   const isStalled = phase === "no-quorum" || isPermanent || (phase === "normal" && diagnosis.is_stalled);
   return { tone: isStalled ? "stalled" : "waiting", text: context + text + outlook };
 }

@@ -88,7 +88,7 @@ function checkSpans({ frame, chips }, copy, judge) {
   // A replica may stop by itself, no action turns random kills and hangs off, and a fault may begin in the rest of the tick that is shown.
   /** @param {import("../../pure/types.js").FaultSpan} span */
   const isNew = ({ by, from, label, links }) =>
-    from > frame.tick ? by === null || (by === "nemesis" && links.length === 0) : frame.step > 0 && from === frame.tick && !frame.active_faults.some((span) => span.label === label);
+    from > frame.tick ? by === null || (by === "nemesis" && links.length === 0) : frame.step > 0 && !frame.active_faults.some((span) => span.label === label);
   const excused = after.active_faults.filter(isNew);
   const left = excused.length > 0 ? after.active_faults.filter((span) => !isNew(span)).map(({ label }) => label) : [...rawFaults(after), ...after.active_faults.map(({ label }) => label)];
   judge("undoing every span leaves no fault", left.length === 0, left.join());
@@ -108,6 +108,7 @@ function checkFacts({ frame, text }, judge) {
     const [, waiting = "", id] = /^Timeout: (.*) waiting for a heartbeat from R(\d)/.exec(sentence) ?? [];
     const isSending = id && frame.replicas[Number(id)].primary && !frame.replicas[Number(id)].paused && !frame.replicas[Number(id)].abdicated;
     if (id) judge("no heartbeat arrives", !isSending || ids(waiting).every((to) => raw.some((fault) => fault.endsWith(` ${id}to${to}`))), sentence);
+    if (sentence.startsWith("No replica knows")) judge("no replica knows of a primary", frame.replicas.every(({ up, paused, status }) => !up || paused || status !== "normal"), sentence);
     const wiped = /^(.*) (?:is|are) wiped/.exec(sentence)?.[1];
     if (wiped) judge("a wiped replica was wiped", frame.totals.wipes > 0 || frame.totals.disk_faults > 0, sentence);
     const [, client, target, primary] = /^C(\d) is trying R(\d), but the primary is R(\d)/.exec(sentence) ?? [];

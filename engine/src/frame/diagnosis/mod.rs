@@ -43,6 +43,8 @@ pub struct Diagnosis {
     pub primary: ReplicaId,
     /// The primary's followers, if they are a replication quorum. Otherwise empty.
     pub quorum: ReplicaSet,
+    /// The replicas that act as primary without a quorum, although a later view has started.
+    pub stale_primaries: ReplicaSet,
     /// Whether any client is connected to the primary.
     pub is_reachable: bool,
     /// How long a request has waited while nothing committed.
@@ -65,7 +67,7 @@ pub struct Diagnosis {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum GroupPhase {
-    /// No running replica is in a view yet.
+    /// Only recovering replicas are in the newest view.
     Recovery,
     Normal,
     /// Nothing can commit while the faults last.
@@ -166,6 +168,7 @@ pub(super) fn diagnose_with(
         view,
         primary: primary.id,
         quorum: serving.map(|it| members.followers(it)).unwrap_or_default(),
+        stale_primaries: members.stale_primaries(),
         is_reachable: connections(simulator, group).any(|it| members.is_connected(it, primary.id)),
         waited_ticks,
         is_stalled,

@@ -48,6 +48,16 @@ impl Members<'_> {
         primaries.max_by_key(|it| it.view)
     }
 
+    pub(super) fn stale_primaries(&self) -> ReplicaSet {
+        let is_normal = |it: &Member| it.status == Some(Status::Normal);
+        self.select(&|it| {
+            it.leads
+                && is_normal(it)
+                && (self.all.iter()).any(|other| is_normal(other) && other.view > it.view)
+                && self.followers(it).len() < self.quorums.replication
+        })
+    }
+
     pub(super) fn missing_quorum(&self) -> Option<Missing> {
         let mutations = self.simulator.current_settings().mutations;
         let mut ids = self.all.iter().map(|it| it.id);

@@ -51,8 +51,14 @@ impl Members<'_> {
             return silent(GroupPhase::Votes, votes.join(" "));
         }
         if normal.union(changing).is_empty() {
-            let text = "No replica knows of a running primary yet.";
-            return Finding::waiting(GroupPhase::Recovery, WaitCause::Recovering, text.into());
+            let behind =
+                self.select(&|it| matches!(it.status, Some(Status::Normal | Status::ViewChange)));
+            let text = match behind.is_empty() {
+                true => "No replica knows of a running primary yet. ".into(),
+                false => are(behind, &format!("in a view before view {view}")),
+            };
+            let text = text.trim_end().into();
+            return Finding::waiting(GroupPhase::Recovery, WaitCause::Recovering, text);
         }
         if !is_active && !changing.is_empty() {
             let waiting = are(changing, &format!("waiting for R{id} to start view {view}"));

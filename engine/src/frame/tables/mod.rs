@@ -24,6 +24,8 @@ use crate::vsr::io::Status;
 const VIEW_CHANGE_TICKS: u64 = 100;
 /// How long truncated entries and finished repairs stay visible.
 const AFTERMATH_TICKS: u64 = 300;
+/// More ops than the table has columns.
+const TIMESTAMP_OPS: u64 = 32;
 
 /// What the log table shows of the selected group besides its logs.
 #[derive(Debug, Default, Serialize)]
@@ -36,6 +38,16 @@ pub struct RecentChanges {
     current: Option<View>,
     truncated: Vec<TruncatedEntry>,
     fetches: Vec<Fetch>,
+    /// The newest ops of the most advanced log. Empty unless a clock is skewed.
+    timestamps: Vec<TimestampStep>,
+}
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+struct TimestampStep {
+    op: Op,
+    /// The op's timestamp minus that of the op before it.
+    micros: i64,
 }
 
 #[derive(Debug, Serialize)]
@@ -80,7 +92,10 @@ fn table_entry(record: &Record, header: &Header) -> TableEntry {
 pub fn recent_changes(sim: &Simulation) -> RecentChanges {
     let (simulator, group) = (sim.simulator(), sim.selected_group());
     let record = simulator.world().record.borrow();
-    let mut changes = RecentChanges::default();
+    let mut changes = RecentChanges {
+        timestamps: timestamp_steps(sim),
+        ..RecentChanges::default()
+    };
     let Some(known) = record.mechanisms(group) else {
         return changes;
     };
@@ -115,6 +130,31 @@ pub fn recent_changes(sim: &Simulation) -> RecentChanges {
         }
     }
     changes
+}
+
+fn timestamp_steps(sim: &Simulation) -> Vec<TimestampStep> {
+    let simulator = sim.simulator();
+    let mut clocks = simulator.nodes().iter().map(|node| node.clock());
+    if clocks.all(|it| it.offset_micros() == 0 && it.drift_ppm() == 0) {
+        return Vec::new();
+    }
+    let ids = (0..simulator.current_settings().cluster.replicas).map(ReplicaId);
+    let members = ids.filter_map(|id| simulator.group(id, sim.selected_group()));
+    let Some(newest) = members.max_by_key(|it| {
+        let replica = &it.borrow().replica;
+        (replica.log_view(), replica.log().head())
+    }) else {
+        return Vec::new();
+    };
+    let member = newest.borrow();
+    let log = member.replica.log();
+    let timestamp = |op| Some(log.header(Op(op))?.timestamp_micros);
+    let ops = log.head().0.saturating_sub(TIMESTAMP_OPS).max(2)..=log.head().0;
+    ops.filter_map(|op| {
+        let micros = timestamp(op)?.checked_signed_diff(timestamp(op - 1)?)?;
+        Some(TimestampStep { op: Op(op), micros })
+    })
+    .collect()
 }
 
 fn is_current(sim: &Simulation, change: &ViewChange) -> bool {

@@ -261,3 +261,17 @@ fn the_table_agrees_with_the_log_that_each_swarm_view_starts_with() {
         "{mutated} of {checked}, {changed} changed"
     );
 }
+
+#[test]
+fn timestamps_are_listed_only_while_a_clock_is_skewed() {
+    let steps = |url| {
+        let changes = recent_changes(&simulate(url, 1_400));
+        let steps = changes.timestamps.iter().map(|it| it.micros);
+        steps.collect::<Vec<_>>()
+    };
+    assert_eq!(steps("v=1&seed=211"), [0; 0]);
+    let skewed = steps("v=1&seed=211&story=a44");
+    assert_eq!(skewed[1..3], [1, 1]);
+    assert!(skewed[3] > 3_600_000_000, "{skewed:?}");
+    assert!(steps("v=1&seed=211&story=a44&mutations=M63")[1] < 0);
+}
