@@ -13,6 +13,7 @@ import { listenToKeys } from "./browser/keys.js";
 import { guardSliders } from "./browser/slider-swipes.js";
 import { listenToTouches } from "./browser/touches.js";
 import { showView } from "./browser/view-query.js";
+import { valueIn } from "./pure/link.js";
 import { limitCheckpoints } from "./sim/engine.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
@@ -42,7 +43,7 @@ class App extends HTMLElement {
       const isShown = await opener.open(link, { isCalm: calm.matches, reusesBranch: true, words: look?.words ?? null });
       if (!isShown) return;
       if (look) showLook(app, look);
-      await showView(app, search);
+      await showView(app, search, !look && valueIn(link, "at") === null);
     };
     // embed.html loads the chunk that defines vsr-embed before it creates this element.
     const draw = () => {

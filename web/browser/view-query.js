@@ -7,6 +7,7 @@ import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analy
 import { parseFollow } from "../pure/analysis/history.js";
 import { cursorOf, parseCursor } from "../pure/analysis/schedule.js";
 import { speedIn, speedParameters } from "../pure/speed.js";
+import { isAboutExecutor } from "../pure/story/playback.js";
 import { parseTable, writeTable } from "../pure/table/choice.js";
 import { linkOf } from "../state/branches.js";
 import { branchOf, SCENES } from "../state/store.js";
@@ -44,10 +45,12 @@ export function viewQuery(state) {
  * Unknown views and groups are ignored: they must not keep the run from opening.
  * @param {import("../state/parts.js").App} app
  * @param {string} search
+ * @param {boolean} isFromStart the URL names no moment and is not being revisited, so a story may choose the view
  */
-export async function showView({ store, now, beside }, search) {
+export async function showView({ store, now, beside }, search, isFromStart) {
   const query = new URLSearchParams(search);
-  store.showScene(SCENES.find((scene) => scene === query.get("view")) ?? (query.has("vary") ? "experiment" : "stage"));
+  const byStory = isFromStart && isAboutExecutor(branchOf(store.state)?.telling) ? "executor" : "stage";
+  store.showScene(SCENES.find((scene) => scene === query.get("view")) ?? (query.has("vary") ? "experiment" : byStory));
   showExperiment(store, query);
   store.change({ poll: parseCursor(query.get("poll"), store.state.shown) });
   store.setSpeed(speedIn(query));

@@ -25,7 +25,11 @@ after(async () => {
 
 async function open(link) {
   const before = (await person.place()).link;
-  await page.evaluate((next) => location.assign(`#${next}`), link);
+  await page.evaluate((next) => {
+    // The query would keep the last story's view and group.
+    history.replaceState(null, "", location.pathname + location.hash);
+    location.assign(`#${next}`);
+  }, link);
   await person.elsewhere(before);
   await person.stands();
 }
@@ -140,6 +144,53 @@ test("every card of the beginner path shows the cluster, the logs and its text a
   }
 });
 
+/** Steps to the card with this title. */
+async function goTo(title) {
+  const heading = card().getByRole("heading", { name: title });
+  const onward = card().getByRole("button", { name: /^(Next|Show me|Skip ahead)$/ });
+  while ((await heading.count()) === 0) {
+    await onward.or(heading).first().waitFor();
+    await onward.evaluateAll((buttons) => buttons[0]?.click());
+    await person.stands();
+  }
+}
+
+async function assertOnScreen(target) {
+  await target.waitFor();
+  const isHit = (element) => {
+    const { x, y, width, height } = element.getBoundingClientRect();
+    return element.contains(element.getRootNode().elementFromPoint(x + width - 2, y + height - 2));
+  };
+  await page.waitForFunction(isHit, await target.elementHandle(), { timeout: 5000 });
+}
+
+test("what a card refers to is on its screen: a read's result, the group, timestamps, long notes and the executor", async () => {
+  await open("v=1&story=kill9");
+  await goTo("An acknowledged write is lost");
+  const read = page.getByTestId("read-back");
+  await assertOnScreen(read);
+  assert.match(await read.innerText(), /: “first”$/);
+
+  await open("v=1&story=a17");
+  await goTo("The metadata primary goes silent");
+  await assertOnScreen(page.getByRole("tab", { name: /^topic partition 1/, selected: true }).locator("small"));
+
+  await open("v=1&story=a44");
+  await goTo("A primary with a correct clock");
+  await assertOnScreen(person.matrix.getByText("+1 h"));
+  assert.deepEqual((await person.matrix.locator(".step").allInnerTexts()).slice(-3), ["+1 µs", "+1 µs", "+1 h"]);
+
+  await open("v=1&story=halves");
+  await goTo("The power fails");
+  await assertOnScreen(page.locator("vsr-disks .notes p").last());
+
+  await open("v=1&story=tick");
+  await person.button("Next poll").waitFor();
+  // A share URL that names a moment and no view was made in the Cluster view.
+  await person.open("v=1&story=tick&at=61");
+  await person.replica(0).waitFor();
+});
+
 test("a challenge's card leaves the whole cluster in view, and no card covers the Fuzz view", async () => {
   await open("v=1&challenge=disruptive-backup");
   const before = await person.replica(0).boundingBox();
@@ -162,4 +213,14 @@ test("the Legend button covers none of nine replicas on a small phone", async ()
     // A replica's touch target is a little larger than its drawing.
     assert.ok(Math.min(across, down) < 8, `R${id}`);
   }
+});
+
+test("on a low screen, a built-in story gives the fault tools' room to its table until it is closed", async () => {
+  await page.setViewportSize({ width: 360, height: 640 });
+  await open("v=1&story=a1");
+  await goTo("R2's shorter log wins");
+  await assertOnScreen(page.locator("vsr-view-change .notes p").last());
+  assert.equal(await person.button("Crash").count(), 0);
+  await person.button("Close the story").tap();
+  await person.button("Crash").waitFor();
 });

@@ -99,7 +99,7 @@ test("nothing lies on the cells that prove a violation, and it is told in one li
     await person.replica(1, ".*involved in a violation").waitFor();
     await person.button("Play").waitFor();
     if (viewport !== PHONE) assert.ok(await person.button("Challenges").isVisible());
-    const line = page.getByRole("button", { name: /^Violated: / });
+    const line = page.getByRole("button", { name: /^Violated at / });
     await line.waitFor();
     const told = [await boxOf(line), ...(await Promise.all((await page.locator("vsr-notices .notice").all()).map(boxOf)))];
     const evidence = [page.locator("vsr-matrix td.bad .c").first(), person.replica(0), person.replica(1), person.replica(2)];

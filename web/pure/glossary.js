@@ -23,6 +23,7 @@ export const GLOSSARY = {
   "view change timeout": VIEW_CHANGE_TIMEOUT,
   "view-change wait": VIEW_CHANGE_TIMEOUT,
   log_view: "The last view whose log this replica adopted. A view change prefers the highest log_view over the longest log.",
+  nack: "A replica’s statement in a view change that it never acked an op. A quorum of nacks proves that the op was not committed.",
   recovering: "The replica restarted from disk and must learn the current view before it takes part.",
   rebuilding: "The replica’s disk was wiped. It cannot vote or ack until it has copied the log from its peers.",
   incarnation: "How many times this replica has started. It lets the replica ignore responses meant for it before a restart.",

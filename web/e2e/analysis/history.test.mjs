@@ -81,7 +81,7 @@ test("on a phone, a failure that was fuzzed and shrunk is one press from its fir
   await fuzz.getByRole("button", { name: "Fuzz" }).tap();
   await fuzz.getByRole("button", { name: "Shrink" }).first().tap({ timeout: 120_000 });
   await page.getByRole("region", { name: "Shrink" }).getByRole("button", { name: "Open" }).tap({ timeout: 120_000 });
-  await page.getByRole("button", { name: /^Violated:/ }).tap();
+  await page.getByRole("button", { name: /^Violated at / }).tap();
   const step = page.getByRole("region", { name: /^History of op \d+/ }).getByRole("button", { name: /First wrong step: R\d skipped rule M25/ });
   await step.waitFor();
   const [marked, panel] = [await step.boundingBox(), await page.getByRole("tabpanel").boundingBox()];
@@ -136,7 +136,7 @@ test("an embed follows what its attribute or its story's card names, and its pos
   const step = a.getByRole("button", { name: /First wrong step: R1 skipped rule M08/ });
   await step.waitFor();
   await a.getByRole("button", { name: "Close the history" }).click();
-  await a.getByRole("button", { name: /^Violated:/ }).click();
+  await a.getByRole("button", { name: /^Violated at / }).click();
   await step.waitFor();
 
   await page.evaluate("b.step(1)");

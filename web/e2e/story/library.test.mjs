@@ -69,7 +69,7 @@ test("a rule leads to what breaks without it", async () => {
   const card = page.getByRole("article", { name: "Story" });
   await card.getByRole("heading", { name: "With rule M08 disabled" }).waitFor();
   await card.getByRole("heading", { name: "R2 truncates an acknowledged write" }).waitFor({ timeout: 60_000 });
-  await page.getByText(/^Violated: /).waitFor();
+  await page.getByText(/^Violated at /).waitFor();
   await person.picture("shelf-broken");
   await person.close();
 });

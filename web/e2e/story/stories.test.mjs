@@ -130,7 +130,7 @@ test("by hand a story goes on at once, and one card back shows the stage as it s
   await card.getByRole("button", { name: "Break it" }).click();
   await heading("An invariant is violated.");
   assert.match((await person.place()).link, /mutations=M08/);
-  await person.page.getByText(/^Violated: /).waitFor();
+  await person.page.getByText(/^Violated at /).waitFor();
   await card.getByRole("button", { name: "Restore the rule" }).click();
   await heading("The next primary knows least");
   assert.doesNotMatch((await person.place()).link, /mutations/);

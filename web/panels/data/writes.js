@@ -14,6 +14,9 @@ const STATES = {
 
 export class Writes extends Panel {
   /** @override */
+  static properties = { ...Panel.properties, only: { type: String } };
+
+  /** @override */
   static styles = [
     shared,
     css`
@@ -30,6 +33,12 @@ export class Writes extends Panel {
         padding: 8px 14px;
         border-left: 1px solid var(--rule);
         overflow-y: auto;
+        overflow-wrap: anywhere;
+      }
+      [role="status"] p {
+        max-height: 42px;
+        padding: 0 12px 2px;
+        overflow: hidden;
         overflow-wrap: anywhere;
       }
       section:focus-visible {
@@ -86,6 +95,12 @@ export class Writes extends Panel {
     `,
   ];
 
+  constructor() {
+    super();
+    /** A story on a small screen has room for the read's result alone. @type {"read" | "writes" | null} */
+    this.only = null;
+  }
+
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched({ frame, isPlaying }) {
     return [JSON.stringify(frame?.data), frame?.client_count, isPlaying];
@@ -96,16 +111,23 @@ export class Writes extends Panel {
     const { frame, isPlaying } = this.state;
     if (!frame) return nothing;
     const { read } = frame.data;
+    if (this.only === "read") return html`<div role="status">${read ? readLine(read) : nothing}</div>`;
     // A story's cards already describe its generated writes.
     const writes = frame.data.writes.filter(({ by, text }) => by === "person" || text !== null).reverse();
-    if (writes.length === 0 && !read) return nothing;
+    const hasRead = read !== null && this.only !== "writes";
+    if (writes.length === 0 && !hasRead) return nothing;
     const isWaiting = !isPlaying && [read, ...writes].some((request) => request?.state === "pending");
     return html`<section aria-label="Your writes" aria-live="polite" tabindex="0">
-      ${read ? html`<p data-testid="read-back"><span class="soft">Read at ${clockText(read.tick)}:</span> ${readResult(read)}</p>` : nothing}
+      ${hasRead ? readLine(read) : nothing}
       <ul>${writes.map((write) => writeRow(write, frame.client_count > 1, this.app))}</ul>
       ${isWaiting ? html`<p class="soft">Paused. Press Play to continue.</p>` : nothing}
     </section>`;
   }
+}
+
+/** @param {import("../../pure/data.js").Read} read */
+function readLine(read) {
+  return html`<p data-testid="read-back"><span class="soft">Read at ${clockText(read.tick)}:</span> ${readResult(read)}</p>`;
 }
 
 /** @param {import("../../pure/data.js").Read} read */

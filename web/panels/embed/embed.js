@@ -3,6 +3,7 @@
 import { html, nothing } from "lit";
 import "../data/send.js";
 import "../data/writes.js";
+import "../layout/groups.js";
 import "../layout/overlays.js";
 import "../share/leave.js";
 import "../stage/active-faults.js";
@@ -79,6 +80,7 @@ export class Embed extends Panel {
         ${faults.length > 0 ? html`<vsr-fault-tools .app=${app} .controls=${faults}></vsr-fault-tools>` : nothing}
         ${hasSend ? html`<vsr-send .app=${app}></vsr-send>` : nothing}
       </div>
+      ${state.caption ? html`<vsr-groups .app=${app}></vsr-groups>` : nothing}
       <main class="views ${panes.length > 1 || state.beside ? "crowded" : ""}" ?hidden=${panes.length === 0}>${panes.map((view) => view.render(app, faults))}${panes.length > 0 ? dock : nothing}</main>
       <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
       <div class="reaction" ?hidden=${state.caption?.step === "end"}>
@@ -86,7 +88,7 @@ export class Embed extends Panel {
         ${(isFree || (state.caption?.step === "broke" && !state.beside)) && hasCluster ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
       </div>
       <div class="rows" ?hidden=${views.every(({ height }) => height)}>${views.map((view) => (view.height ? nothing : view.render(app, faults)))}${panes.length === 0 ? dock : nothing}</div>
-      ${hasSend ? html`<vsr-writes .app=${app}></vsr-writes>` : nothing}
+      ${hasSend || state.caption ? html`<vsr-writes .app=${app} .only=${hasSend ? null : "read"}></vsr-writes>` : nothing}
       <vsr-card .app=${app}></vsr-card>
       <footer>
         <vsr-transport .app=${app}></vsr-transport>

@@ -53,6 +53,7 @@ export const embedStyles = css`
     flex: 1 1 260px;
     min-width: 0;
   }
+  vsr-groups,
   .reaction {
     background: var(--stage);
     padding: 0 10px;

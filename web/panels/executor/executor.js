@@ -95,12 +95,12 @@ export class ExecutorView extends Panel {
       <p class="summary" aria-live=${this.state.isPlaying ? "off" : "polite"}>${summary(selected)}</p>
       <div class="body">
         ${this.#crashes(selected)}
-        ${lanes(selected, stepper, this.app.store)}
-        <ul class="effects">${consequences(selected).map((text) => html`<li>${text}</li>`)}</ul>
         <p class="row soft num">
           <span title="Covers every poll, timer fire and spawn so far">Schedule hash <span class="mono" data-testid="schedule-hash">${moment.hash}</span></span>
           <span title="A round that needs more polls is a livelock">Poll budget: ${count(moment.budget_used)} of ${count(schedule.budget)} used in this round</span>
         </p>
+        ${lanes(selected, stepper, this.app.store)}
+        <ul class="effects">${consequences(selected).map((text) => html`<li>${text}</li>`)}</ul>
         ${this.#seeds(selected)} ${this.#bugs()}
       </div>
     `;

@@ -79,6 +79,18 @@ export class Groups extends Panel {
     </nav>`;
   }
 
+  /** @type {Element | null} */
+  #revealed = null;
+
+  /** @override */
+  updated() {
+    const tab = this.renderRoot.querySelector('[aria-selected="true"]');
+    if (tab === this.#revealed) return;
+    this.#revealed = tab;
+    const strip = /** @type {import("./strip.js").Strip | null} */ (this.renderRoot.querySelector("vsr-strip"));
+    if (tab) void strip?.updateComplete.then(() => strip.reveal(tab));
+  }
+
   /** @param {KeyboardEvent} event */
   #keyed(event) {
     const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];

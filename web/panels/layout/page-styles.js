@@ -161,16 +161,30 @@ export const pageStyles = css`
       min-height: 260px;
     }
     .compact .screen .scene {
-      flex: 1 100 215px;
+      flex: 1 10000 215px;
       min-height: 125px;
     }
     .compact .screen .logs {
-      flex-shrink: 200;
+      flex: 0 20000 auto;
+      flex-direction: column;
       min-height: calc(${logsMinHeight} + 24px);
     }
-    /* A story that chooses its tables is about them, so the cluster gives way first. */
+    /* Here the notes are under the table. The box grows for long ones, and then keeps its size. */
+    .compact .screen vsr-matrix {
+      flex-basis: max(${logsHeight} + 15px, var(--tallest, 0px));
+    }
+    /* A story that chooses its tables is about them. The cluster gives way first. */
     .compact .screen.tables .logs {
-      flex-shrink: 1;
+      flex-shrink: 100;
+    }
+    /* Each replica and link still has its menu, and the tools return when the reader acts or closes the story. */
+    @media (height < 700px) {
+      .compact .needs-no-tools .toolbar {
+        display: none;
+      }
+    }
+    .screen vsr-groups {
+      padding: 0 10px;
     }
     .compact .screen vsr-card {
       flex: 0 1 auto;

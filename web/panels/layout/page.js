@@ -140,17 +140,17 @@ export class Page extends Panel {
         // On a small screen, the history would cover the cluster.
         if (id === "stage") store.showHistory(null);
       })}
-      ${isWide ? this.#context() : html`<button class="quiet" aria-expanded=${isDrawerOpen} @click=${toggle}>Details</button>`}
+      ${isWide ? this.#context(true) : html`<button class="quiet" aria-expanded=${isDrawerOpen} @click=${toggle}>Details</button>`}
     </div>`;
   }
 
-  /** The disabled rules, and the replication group on show. */
-  #context() {
+  /** The disabled rules, and the replication group on show. @param {boolean} hasGroups */
+  #context(hasGroups) {
     const rules = disabledRules(this.state);
     const label = `${rules.length === 1 ? "Rule" : "Rules"} disabled: ${rules.join(", ")}`;
     return html`<div class="context">
       ${rules.length === 0 ? nothing : html`<button class="disabled-rules" title=${label} @click=${() => this.app.store.showTab("protocol")}>${label}</button>`}
-      <vsr-groups .app=${this.app}></vsr-groups>
+      ${hasGroups ? html`<vsr-groups .app=${this.app}></vsr-groups>` : nothing}
     </div>`;
   }
 
@@ -167,12 +167,18 @@ export class Page extends Panel {
     // A challenge's card and tools leave no room for the logs.
     const areLogsBelow = editor !== null || (this.#isCompact && isChallenge);
     const send = html`<vsr-send .app=${app}></vsr-send>`;
-    const writes = html`<vsr-writes .app=${app}></vsr-writes>`;
-    const logs = hasLogs ? html`<div class="logs"><vsr-matrix .app=${app}></vsr-matrix>${isWide ? writes : nothing}</div>` : nothing;
-    const data = hasLogs && !isWide ? html`<div class="data">${isSendOnTop ? nothing : send}${writes}</div>` : nothing;
+    // What a card may refer to stays on its screen: the result of a read, and which group is shown.
+    const isStoryScreen = this.#isCompact && !isChallenge;
+    const writes = (/** @type {"read" | "writes" | null} */ only) => html`<vsr-writes .app=${app} .only=${only}></vsr-writes>`;
+    const logs = hasLogs ? html`<div class="logs"><vsr-matrix .app=${app}></vsr-matrix>${isWide ? writes(null) : isStoryScreen ? writes("read") : nothing}</div>` : nothing;
+    const data = hasLogs && !isWide ? html`<div class="data">${isSendOnTop ? nothing : send}${writes(isStoryScreen ? "writes" : null)}</div>` : nothing;
+    const story = branchOf(this.state)?.telling;
+    // The opening introduces the fault tools, and a user's story may ask for them.
+    const needsNoTools = isNarrated(this.state) && Boolean(story?.name) && story?.name !== "opening";
     return html`<div class="work">
-      <div class="screen ${isChallenge ? "challenge" : ""} ${tableCues(branchOf(this.state)?.telling?.cues).length > 0 ? "tables" : ""}">
+      <div class="screen ${isChallenge ? "challenge" : ""} ${tableCues(story?.cues).length > 0 ? "tables" : ""} ${needsNoTools ? "needs-no-tools" : ""}">
         ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isSendOnTop ? send : nothing}</div>` : nothing}
+        ${isStoryScreen ? html`<vsr-groups .app=${app}></vsr-groups>` : nothing}
         <section class="scene ${this.#isCompact && this.#short.matches ? "crowded" : ""}" aria-label=${view.label}>
           ${isPair ? pair(html`<vsr-pair .app=${app}></vsr-pair>`) : view.render(app)} ${this.#hasDock ? historyDock(app) : nothing}
         </section>
@@ -185,7 +191,7 @@ export class Page extends Panel {
       </div>
       ${this.#isCompact ? data : nothing}
       ${areLogsBelow ? logs : nothing}
-      ${isWide ? nothing : this.#context()}
+      ${isWide ? nothing : this.#context(!isStoryScreen)}
       ${hasTools && !isWide && !editor && hasUsedEditor() ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
     </div>`;
   }

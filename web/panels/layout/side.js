@@ -82,7 +82,7 @@ export class Side extends Panel {
         border-bottom: 1px solid var(--rule);
       }
       vsr-card:has(~ vsr-history) {
-        max-height: 50%;
+        max-height: 56%;
       }
       .selection:has(~ vsr-history) {
         min-height: 25%;

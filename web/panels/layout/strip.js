@@ -105,6 +105,12 @@ export class Strip extends LitElement {
       ${this.hasAfter ? html`<button class="right" tabindex="-1" aria-hidden="true" @click=${() => this.#move(1)}>›</button>` : nothing}`;
   }
 
+  /** Scrolls only the row, so that an embed does not scroll its host. @param {Element} child */
+  reveal(child) {
+    const [row, box] = [this.getBoundingClientRect(), child.getBoundingClientRect()];
+    if (box.left < row.left || box.right > row.right) this.#row?.scrollBy({ left: box.left - row.left - (row.width - box.width) / 2 });
+  }
+
   /** @param {number} way */
   #move(way) {
     const row = this.#row;

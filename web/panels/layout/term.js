@@ -99,10 +99,10 @@ export class Term extends LitElement {
 }
 
 /** Words explained in running text; each once, where it stands first. */
-const IN_TEXT = /\b(views?|primary|quorum|logs?|heartbeats?|commits?|committed|page cache|fsync|power cut|kill -9)\b/;
+const IN_TEXT = /\b(views?|primary|quorum|logs?|heartbeats?|commits?|committed|nacks?|superblock|page cache|fsync|power cut|kill -9)\b/;
 
 /** @type {Record<string, string>} */
-const WORD_OF = { views: "view", logs: "log", heartbeats: "heartbeat", commits: "commit", committed: "commit" };
+const WORD_OF = { views: "view", logs: "log", heartbeats: "heartbeat", commits: "commit", committed: "commit", nacks: "nack" };
 
 /**
  * @param {string} text

@@ -7,12 +7,14 @@
 import { css, html, nothing } from "lit";
 import { followedOp } from "../../pure/analysis/history.js";
 import { cellLabel, fullLabel, logColumns } from "../../pure/data.js";
+import { offsetText } from "../../pure/format.js";
 import { entryText } from "../../pure/labels.js";
 import { isAboutOp } from "../../pure/message-kinds.js";
 import { isDamaged } from "../../pure/replica-state.js";
 import { AUTOMATIC, cuedTable, fetchText, modeOf, opsOf, opsText, shortLabel, TABLE_MODES } from "../../pure/table/choice.js";
 import { brokenOps } from "../../pure/violations.js";
 import { branchOf } from "../../state/store.js";
+import { short } from "../layout/sizes.js";
 import { lazy } from "../lazy.js";
 import { cellStyles, followCell } from "../table/cells.js";
 import { alarmSign, crack } from "./glyphs.js";
@@ -24,9 +26,13 @@ import { hueOf, shared, Panel } from "../panel.js";
 /** Column widths in pixels, as in the styles: without and with the client in the label. */
 const COLUMN = { short: 60, long: 76 };
 const TAG_WIDTH = 20;
+/** Above and below together, as in the styles. */
+const NARROW_PADDING = 12;
 /** How far back a frame reaches in each log. */
 const ENTRIES_SHOWN = 64;
 const SIZE = { width: 24, height: 19 };
+
+const TIMESTAMP_STEP = "time since previous op";
 
 const MODE_NAMES = { logs: "Logs", "view-change": "View change", disk: "Disk" };
 /** From this width on, the mode buttons stand beside the table and take this much of it. */
@@ -186,6 +192,11 @@ export class Matrix extends Panel {
         color: var(--soft);
         white-space: nowrap;
       }
+      td.step {
+        font-size: 12px;
+        text-align: center;
+        white-space: nowrap;
+      }
       .narrow td.says {
         display: none;
       }
@@ -195,7 +206,7 @@ export class Matrix extends Panel {
       .wrap {
         overflow: hidden;
       }
-      @media (max-width: 820px) {
+      @media (max-width: 820px), ${short} {
         :host {
           --cell: 16px;
           padding: 6px 12px;
@@ -212,6 +223,16 @@ export class Matrix extends Panel {
     if (!entry) return;
     this.#width = entry.contentRect.width;
     this.requestUpdate();
+  });
+  /** The greatest height that the content has needed in this run and at this width, for a layout that can make room. */
+  #tallest = { key: "", height: 0 };
+  #growth = new ResizeObserver(([entry]) => {
+    if (!entry) return;
+    const key = `${branchOf(this.state)?.run} ${entry.contentRect.width}`;
+    const height = Math.max(entry.contentRect.height + NARROW_PADDING, key === this.#tallest.key ? this.#tallest.height : 0);
+    this.#tallest = { key, height };
+    // Resizing this element inside an observer's callback would be reported as a loop.
+    requestAnimationFrame(() => this.style.setProperty("--tallest", `${this.#width < SIDE.from ? height : 0}px`));
   });
   /** The one cell of many that takes part in the order of Tab. */
   #at = { row: 0, op: 1 };
@@ -249,6 +270,20 @@ export class Matrix extends Panel {
   disconnectedCallback() {
     super.disconnectedCallback();
     this.#resize.disconnect();
+    this.#growth.disconnect();
+    this.#observedRun = undefined;
+  }
+
+  /** @type {number | undefined} */
+  #observedRun;
+
+  /** Observing anew reports the size at once. @override */
+  updated() {
+    const [content, run] = [this.renderRoot.querySelector("div"), branchOf(this.state)?.run];
+    if (!content || run === this.#observedRun) return;
+    this.#observedRun = run;
+    this.#growth.disconnect();
+    this.#growth.observe(content);
   }
 
   /** @override */
@@ -288,7 +323,7 @@ export class Matrix extends Panel {
   }
 
   /** While the run is seeking, the last ones stay. @type {import("../../pure/types.js").RecentChanges} */
-  #changes = { views: [], current: null, truncated: [], fetches: [] };
+  #changes = { views: [], current: null, truncated: [], fetches: [], timestamps: [] };
 
   /**
    * @param {import("../../pure/types.js").Frame} frame
@@ -297,7 +332,7 @@ export class Matrix extends Panel {
    */
   #logs(frame, range, width) {
     const isNarrow = width < 640;
-    const { truncated } = this.#changes;
+    const { truncated, timestamps } = this.#changes;
     const repairs = this.#changes.fetches.filter(({ replica, is_snapshot }) => is_snapshot ? frame.replicas[replica]?.transfer : frame.replicas[replica]?.asked);
     const withClient = frame.client_count > 1;
     const logs = frame.replicas.map(({ pinned, log }) => new Map([...pinned, ...log].map((entry) => [entry.op, entry])));
@@ -313,7 +348,7 @@ export class Matrix extends Panel {
     if (older.length > 0) logs.forEach((log, id) => { for (const entry of this.app.now.logEntries(id, older) ?? []) log.set(entry.op, entry); });
     const { ops, tagged } = fitColumns(logs, Math.max(head, ...truncated.map(({ entry }) => entry.op)), pinned, room, column, range !== null);
     const truncation = truncationText(truncated);
-    const notes = isNarrow ? [truncation, ...repairs.map((fetch) => fetchText(fetch, frame.replicas[fetch.replica]?.asked))].filter(Boolean).join(" ") : "";
+    const notes = isNarrow ? [truncation, ...repairs.map((fetch) => fetchText(fetch, frame.replicas[fetch.replica]?.asked)), timestamps.length > 0 && "Δt is the op’s timestamp minus the previous op’s."].filter(Boolean).join(" ") : "";
     const lit = this.state.lit ?? this.#selectedOp() ?? followed;
     const lost = new Set(frame.data.writes.filter(({ state }) => state === "lost").map(({ checksum }) => checksum));
     const columnClass = (/** @type {number} */ op) => `${op === lit ? "lit" : ""} ${op === this.parted ? "parts" : ""} ${tagged.has(op) ? "tagged" : ""}`;
@@ -358,17 +393,18 @@ export class Matrix extends Panel {
             </tr>`;
           })}
         </tbody>
-        ${
-          truncation
-            ? html`<tfoot>
-                <tr>
+        <tfoot>
+          ${
+            truncation
+              ? html`<tr>
                   <th scope="row" aria-label="old, truncated entries">old</th>
                   ${ops.map((op) => truncatedCell(truncated.filter(({ entry }) => entry.op === op), tagged.has(op)))}
                   <td class="says">${truncation}</td>
-                </tr>
-              </tfoot>`
-            : nothing
-        }
+                </tr>`
+              : nothing
+          }
+          ${timestamps.length > 0 ? timestampRow(timestamps, ops, tagged) : nothing}
+        </tfoot>
       </table>
       ${notes ? html`<p class="notes">${notes}</p>` : nothing}
     </div>`;
@@ -471,6 +507,22 @@ function fitColumns(logs, head, pinned, room, width, isChosen) {
 }
 
 /**
+ * @param {import("../../pure/types.js").RecentChanges["timestamps"]} timestamps
+ * @param {number[]} ops
+ * @param {Set<number>} tagged
+ */
+function timestampRow(timestamps, ops, tagged) {
+  return html`<tr>
+    <th scope="row" aria-label="Δt, ${TIMESTAMP_STEP}">Δt</th>
+    ${ops.map((op) => {
+      const step = timestamps.find((it) => it.op === op);
+      return html`<td class="step ${tagged.has(op) ? "tagged" : ""}">${step ? offsetText(step.micros) : nothing}</td>`;
+    })}
+    <td class="says">${TIMESTAMP_STEP}</td>
+  </tr>`;
+}
+
+/**
  * @param {import("../../pure/types.js").TruncatedEntry[]} truncated those of one op
  * @param {boolean} isTagged
  */
@@ -498,7 +550,7 @@ function truncationText(truncated) {
 function frontiers(replica) {
   const { asked } = replica;
   if (replica.transfer) return `commit ${replica.commit_min}, fetching snapshot ${replica.transfer.checkpoint}`;
-  if (replica.up && asked) return `commit ${replica.commit_min}, repairing ${asked.from}–${asked.through}${asked.times > 1 ? ` ×${asked.times}` : ""}`;
+  if (replica.up && asked) return `commit ${replica.commit_min}, repairing ${asked.from}${asked.through > asked.from ? `–${asked.through}` : ""}${asked.times > 1 ? ` ×${asked.times}` : ""}`;
   if (replica.up) return `head ${replica.head}, committed ${replica.commit_min}`;
   return `down, WAL ends at op ${replica.log.at(-1)?.op ?? 0}`;
 }

@@ -161,9 +161,9 @@ export class Narration extends Panel {
     if (!frame) return nothing;
     const [violated, ...others] = violatedProperties(frame.violations);
     if (violated) {
-      const { words } = violated.first;
+      const { words, tick } = violated.first;
       return html`<button class="line" title=${words} @click=${() => (isEmbed ? this.app.store.showHistory(violated.property) : this.app.store.showTab("checks"))}>
-        <span class="text"><b>Violated:</b> ${words}</span>
+        <span class="text"><b>Violated at tick ${tick}:</b> ${words}</span>
         ${others.length === 0 ? nothing : html`<u>${others.length} more</u>`}
       </button>`;
     }

@@ -3,7 +3,8 @@
 import { css, html, nothing } from "lit";
 import { logColumns } from "../../pure/data.js";
 import { fetchText, opsOf } from "../../pure/table/choice.js";
-import { isBroken, isNotable, newestCopy, recoveryNotes, recoveryText, slotText, slotWord, snapshotsText, superblockText } from "../../pure/table/disk-text.js";
+import { isBroken, isNotable, newestCopy, recoveryNotes, recoveryText, slotText, slotWord, snapshotsText, superblockSummary, superblockText } from "../../pure/table/disk-text.js";
+import "../layout/term.js";
 import { hueOf, shared } from "../panel.js";
 import { crack } from "../stage/glyphs.js";
 import { cellStyles } from "./cells.js";
@@ -113,7 +114,7 @@ export class Disks extends TableMode {
     const fetches = this.changes?.fetches ?? [];
     const notes = recoveryNotes(disks);
     const newest = Math.max(0, ...disks.flatMap(({ wal }) => wal.map(({ op }) => op)));
-    const count = Math.min(slots, Math.max(3, newest + 1), Math.max(3, Math.floor((this.tableWidth(NOTES) - LABELS) / COLUMN)));
+    const count = Math.min(slots, Math.max(3, newest + 1, this.choice.ops?.[1] ?? 0), Math.max(3, Math.floor((this.tableWidth(NOTES) - LABELS) / COLUMN)));
     const damaged = disks.flatMap(({ wal }) => wal.filter(({ prepare, header }) => isBroken(prepare) || isBroken(header)).map(({ op }) => op));
     const asked = fetches.flatMap(({ is_snapshot, from, through }) => (is_snapshot ? [through] : [from, through]));
     const pinned = [...opsOf(this.choice.ops, count), ...damaged, ...notes.flatMap(({ ops }) => ops), ...asked];
@@ -126,18 +127,24 @@ export class Disks extends TableMode {
       ...notes.map(({ text }, index) => html`<p><i class="badge">${index + 1}</i>${text}</p>`),
       ...fetches.map((fetch) => html`<p><span class="asked">${fetchText(fetch, replicas[fetch.replica]?.asked)}</span></p>`),
     ];
+    const hasRecovered = disks.some(({ recovery }) => recovery.some((slot) => ops.includes(slot.op) && !isNotable(slot)));
+    if (lines.length === 0) {
+      if (!hasRecovered) lines.push(html`<p>An entry goes from memory to the page cache, and survives a power loss once it is fsynced.</p>`);
+      lines.push(html`<p>${superblockSummary(disks)}</p>`);
+    }
+    if (hasRecovered && (!this.isStacked || lines.length < 2)) lines.push(html`<p><i class="badge kept">✓</i>marks the entries that recovery found intact at boot.</p>`);
     const down = replicas.filter(({ up }) => !up).map(({ id }) => `R${id}`);
     return this.layout({
       label: "Disks",
       ops,
       title: html`<p><b>${this.isCompact ? "WAL," : "WAL ring of"} ${slots} slots</b> <span class="soft">${down.length > 0 && !this.isCompact ? `· ${down.join(", ")} down` : ""}</span></p>
         ${this.pager("ops", runStart > 1 ? showUpTo(runStart - 1) : null, last < newest ? showUpTo(last + count) : null)}`,
-      notes: lines.length > 0 ? lines.slice(0, this.isStacked ? STACKED_NOTES_MAX : undefined) : html`<p>An entry goes from memory to the page cache, and survives a power loss once it is fsynced. Select a cell for its details and history.</p>`,
+      notes: lines.slice(0, this.isStacked ? STACKED_NOTES_MAX : undefined),
       rows: (cell, nextRow) => html`<thead>
           <tr>
             <th scope="col"><span class="unseen">replica</span></th>
             ${ops.map((op, at) => html`<th scope="col" class=${this.headingClass(op, ops[at - 1])}>op ${op}</th>`)}
-            <th scope="col">superblock</th>
+            <th scope="col"><vsr-term word="superblock">superblock</vsr-term></th>
             <th scope="col">snapshot</th>
           </tr>
         </thead>
@@ -148,7 +155,7 @@ export class Disks extends TableMode {
             const noteOf = (/** @type {number} */ op) => notes.findIndex(({ replica, ops }) => replica === id && ops.includes(op)) + 1;
             return html`<tr class=${replicas[id]?.up ? "" : "down"}>
               <th scope="row"><b>R${id}</b></th>
-              ${ops.map((op) => walCell(cell, disk, op, noteOf(op), isAsked(op)))} ${superblockCell(cell, disk)} ${snapshotCell(cell, disk)}
+              ${ops.map((op) => walCell(cell, disk, op, { note: noteOf(op), isAsked: isAsked(op), isUp: replicas[id]?.up ?? false }))} ${superblockCell(cell, disk)} ${snapshotCell(cell, disk)}
             </tr>`;
           })}
         </tbody>
@@ -166,10 +173,9 @@ export class Disks extends TableMode {
  * @param {Cell} cell
  * @param {DiskTable} disk
  * @param {number} op
- * @param {number} note the number of the note on its recovery, or 0
- * @param {boolean} isAsked
+ * @param {{ note: number, isAsked: boolean, isUp: boolean }} marks note: the number of the note on its recovery, or 0
  */
-function walCell(cell, { durable, wal, recovery }, op, note, isAsked) {
+function walCell(cell, { durable, wal, recovery }, op, { note, isAsked, isUp }) {
   const slot = op % durable.slots;
   const found = wal.find((it) => it.slot === slot);
   const recovered = recovery.find((it) => it.op === op);
@@ -181,7 +187,9 @@ function walCell(cell, { durable, wal, recovery }, op, note, isAsked) {
   const isDamaged = isBroken(found.prepare) || isBroken(found.header);
   const isDurable = found.prepare === "fsynced" && found.header === "fsynced" && !found.is_truncated;
   const look = isDamaged ? "broken" : `${hueOf(found.view ?? 0)} ${isDurable ? "committed" : found.prepare}`;
-  return cell(text, html`<span class="c ${look} ${found.is_truncated ? "struck" : ""}"><bdi>${slotWord(found)}</bdi>${isDamaged ? cracked : nothing}${badge}</span>`, kind);
+  // Only a crash tears a write, so a running replica has found this one at its last boot.
+  const isTruncated = found.is_truncated || (isUp && found.prepare === "torn" && recovered?.action === "truncate");
+  return cell(text, html`<span class="c ${look} ${isTruncated ? "struck" : ""}"><bdi>${slotWord(found)}</bdi>${isDamaged ? cracked : nothing}${badge}</span>`, kind);
 }
 
 /**

@@ -120,7 +120,11 @@ export function drawLinks(still, layout, { edge, ink }) {
   const size = Math.max(10, 11.5 * scale);
   let [open, dead, marks, labels] = ["", "", "", ""];
   /** @type {{ x: number, y: number, half: number }[]} */
-  const placed = Object.values(layout.nodes).flatMap(({ x, y }) => [-0.5, 0.4, 1.3].map((part) => ({ x, y: y + part * layout.radius, half: layout.radius * 0.8 })));
+  const placed = Object.values(layout.nodes).flatMap(({ x, y }) => [
+    ...[-0.5, 0.4, 1.3].map((part) => ({ x, y: y + part * layout.radius, half: layout.radius * 0.8 })),
+    // The role, under the log cells.
+    { x, y: y + layout.radius + 20, half: 2 * size },
+  ]);
   for (const { a, b, faults } of links) {
     const d = curvePath(curveOf(layout, a, b));
     const isSevered = faults.filter(({ block }) => block).length === 2;

@@ -149,3 +149,8 @@ export function isOfStory(telling, link) {
 export function isWithoutRules(telling, link) {
   return valueIn(link, "mutations") !== valueIn(telling.link, "mutations");
 }
+
+/** @param {{ tags: string[] } | null | undefined} story @returns {boolean} whether it opens in the Executor view */
+export function isAboutExecutor(story) {
+  return story?.tags.includes("executor") ?? false;
+}

@@ -12,6 +12,8 @@ const PLACES = { absent: "not written", memory: "in memory", cached: "in the pag
 /** @type {Record<Stored, string>} */
 const WORDS = { absent: "missing", memory: "memory", cached: "cache", fsynced: "fsynced", torn: "torn", corrupt: "corrupt", misdirected: "misdir." };
 
+const SUMMARY_GROUPS_MAX = 3;
+
 const BLOCKS = { empty: "never written", whole: "intact", damaged: "unreadable", astray: "misdirected" };
 
 /** @type {Record<import("../types.js").SlotAction, string>} */
@@ -94,6 +96,22 @@ export function recoveryNotes(disks) {
  */
 export function newestCopy({ durable }) {
   return durable.superblocks.filter(({ state }) => state === "whole").sort((a, b) => (b.sequence ?? 0) - (a.sequence ?? 0))[0];
+}
+
+/**
+ * @param {DiskTable[]} disks
+ * @returns {string} what the newest durable superblocks say, unless they differ too much for a line or two
+ */
+export function superblockSummary(disks) {
+  /** @type {Map<string, string[]>} */
+  const groups = new Map();
+  for (const disk of disks) {
+    const copy = newestCopy(disk);
+    const text = copy ? `view ${copy.view}, commit ${copy.commit_max}` : "nothing readable";
+    groups.set(text, [...(groups.get(text) ?? []), `R${disk.durable.replica}`]);
+  }
+  if (groups.size > SUMMARY_GROUPS_MAX) return "Select a superblock for what its four copies say.";
+  return `The superblock has four copies. On disk: ${[...groups].map(([text, ids]) => (groups.size > 1 ? `${text} (${ids.join(", ")})` : text)).join("; ")}.`;
 }
 
 /**

@@ -61,10 +61,11 @@ function headOf(merge) {
  * @param {Table} table
  * @returns {string} `View 2: R2 chose the log`
  */
-export function titleOf({ view, primary, progress, merge }) {
+export function titleOf({ view, primary, progress, merge, rows, have, need }) {
+  const pending = rows[primary]?.standing === "down" ? "is down" : have < need ? "needs more logs" : "is choosing the log";
   const deeds = {
     started: "chose the log",
-    "in-progress": headOf(merge) === null ? "is choosing the log" : "chose the log",
+    "in-progress": headOf(merge) === null ? pending : "chose the log",
     forfeited: "gave up its turn",
     abandoned: "never started it",
     halted: "halted",
@@ -82,7 +83,7 @@ export function countOf({ have, need }) {
 
 /**
  * @param {Table} table
- * @param {boolean} isBrief leave out the committed ops, whose filled cells say the same
+ * @param {boolean} isBrief leave out what the table says too: the committed ops, and the winner of a merge that cannot finish
  * @returns {string[]} why a log won or what the merge waits for, then the verdicts
  */
 export function explanationOf(table, isBrief) {
@@ -91,7 +92,8 @@ export function explanationOf(table, isBrief) {
   if (progress === "forfeited") return [`R${table.primary} gave up its turn as primary, because its log ends before a peer’s checkpoint.`];
   if (progress === "halted") lines.push(`R${table.primary} halted: ${merge ? "the new log contradicts what it knows to be committed" : "the logs contradict each other"}.`);
   else if (headOf(merge) === null) lines.push(waitText(table));
-  if (merge && merge.winner !== null) lines.push(winnerText(table, merge, merge.winner));
+  const isAside = isBrief && lines.length > 0;
+  if (merge && merge.winner !== null && !isAside) lines.push(winnerText(table, merge, merge.winner));
   if (merge) lines.push(...verdictLines(table, merge, isBrief));
   const voided = rows.flatMap(({ standing }, id) => (standing === "void" ? [id] : []));
   if (voided.length > 0) lines.push(`Void: sent by ${names(voided)} before a disk wipe.`);
@@ -137,7 +139,7 @@ function winnerText({ rows }, { basis }, winner) {
  * @param {Table} table
  * @param {Merge} merge
  * @param {number} column
- * @returns {string} `kept: 1 copy (R2), 1 nack (R0); dropping takes 2 nacks`
+ * @returns {string} `kept: 1 copy (R2), 1 nack (R0: “never acked”); dropping takes 2 nacks`
  */
 export function verdictText({ rows }, { verdicts, nack_quorum, basis, winner }, column) {
   const cell = verdicts[column];
@@ -145,7 +147,7 @@ export function verdictText({ rows }, { verdicts, nack_quorum, basis, winner }, 
   /** @type {(vote: string, count: number, one: string, many?: string) => string} */
   const tally = (vote, count, one, many) => {
     const ids = rows.flatMap(({ cells }, id) => (cells[column]?.vote === vote ? [id] : []));
-    return `${counted(count, one, many)}${count > 0 && count <= NAMES_MAX && ids.length === count ? ` (${names(ids)})` : ""}`;
+    return `${counted(count, one, many)}${count > 0 && count <= NAMES_MAX && ids.length === count ? ` (${names(ids)}${vote === "nack" ? ": “never acked”" : ""})` : ""}`;
   };
   const votes = [tally("present", cell.copies, "copy", "copies"), tally("nack", cell.nacks, "nack"), cell.abstentions > 0 && tally("abstain", cell.abstentions, "abstention")].filter(Boolean).join(", ");
   const quorum = `dropping takes ${counted(nack_quorum, "nack")}`;
@@ -179,10 +181,12 @@ function verdictLines(table, merge, isBrief) {
     const verdict = merge.verdicts[column]?.verdict;
     if (verdict !== "pending" && !(isBrief && verdict === "committed")) groups.set(text, [...(groups.get(text) ?? []), op]);
   });
-  const lines = [...groups].map(([text, ops]) => (text.includes("already") ? `Up to op ${ops.at(-1)} ${text}.` : `${capital(opsText(ops))} ${text}.`));
   const isReplaced = (/** @type {number} */ id, /** @type {number} */ column) => table.rows[id]?.cells[column]?.is_dropped && (table.ops[column] ?? 0) <= (headOf(merge) ?? 0);
   const ops = table.ops.filter((_, column) => table.rows.some((_, id) => isReplaced(id, column)));
   const ids = table.rows.flatMap((_, id) => (table.ops.some((_, column) => isReplaced(id, column)) ? [id] : []));
+  // Where the logs differ, an op number alone does not say which entry stays.
+  const subject = (/** @type {number[]} */ kept) => (merge.winner !== null && kept.some((op) => ops.includes(op)) ? `R${merge.winner}’s ${opsText(kept)}` : capital(opsText(kept)));
+  const lines = [...groups].map(([text, group]) => (text.includes("already") ? `Up to op ${group.at(-1)} ${text}.` : `${subject(group)} ${text}.`));
   if (ops.length > 0) lines.push(`${names(ids)} must replace ${ids.length === 1 ? "its" : "their"} own ${opsText(ops)}.`);
   return lines;
 }

@@ -2,7 +2,7 @@
 
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
-import { brokenLink, playbackSetting, storyAfter } from "../../pure/story/playback.js";
+import { brokenLink, isAboutExecutor, playbackSetting, storyAfter } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
 import { endingAct } from "./lookahead.js";
@@ -83,9 +83,10 @@ export class Audience {
    * Another story, from its first card.
    * @param {import("../../pure/types.js").StoryEntry} story
    */
-  async open({ link, words, tags }) {
+  async open(story) {
+    const { link, words } = story;
     this.#revealCard();
-    if (tags.includes("executor")) this.#store.showScene("executor");
+    if (isAboutExecutor(story)) this.#store.showScene("executor");
     else if (this.#store.state.scene === "executor") this.#store.showScene("stage");
     await this.#opener.open(link, { isCalm: this.#store.state.isCalm, isGiven: true, words: words || null });
   }
