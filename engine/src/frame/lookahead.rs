@@ -2,7 +2,9 @@
 
 use serde::Serialize;
 
-use super::diagnosis::{Diagnosis, STALL_TICKS, connections, diagnose, longest_wait};
+use super::diagnosis::{
+    Diagnosis, STALL_TICKS, connections, diagnose, is_quorum_in_reach, longest_wait,
+};
 use super::faults::FaultKind;
 use super::settings::region_frames;
 use crate::error::InputError;
@@ -79,6 +81,8 @@ pub struct Lookahead {
     stall: Option<Tick>,
     /// The view of the last new commit, and its first such tick.
     committed: Option<(View, Tick)>,
+    /// A view started whose primary could reach a quorum, so only timing can have prevented a commit.
+    had_chance: bool,
     prediction: Prediction,
 }
 
@@ -96,7 +100,7 @@ impl Lookahead {
         let diagnosis = diagnose(sim.simulator(), group);
         let ticks = match question {
             Question::Timeline => TIMELINE_TICKS.1,
-            Question::Sides => timeout_ticks(sim, group) + FAILOVER_STEPS * added_latency(sim),
+            Question::Sides => timeout_ticks(sim, group) + FAILOVER_STEPS * message_latency(sim),
             Question::Remedy => timeout_ticks(sim, group),
         };
         // If quorums need not intersect, a side may have one that the probing clients never try.
@@ -129,6 +133,7 @@ impl Lookahead {
             start: (diagnosis.view, heads.max().unwrap_or_default()),
             stall: None,
             committed: None,
+            had_chance: false,
             prediction: Prediction {
                 from: now,
                 ..Prediction::default()
@@ -204,6 +209,11 @@ impl Lookahead {
             let followers = followers_of(&diagnose(sim.simulator(), self.group), primary);
             self.add_to_side(state.view, followers);
         }
+        if let Some(view) = self.progress.started.map(|it| it.view)
+            && before.started.is_none_or(|it| it.view != view)
+        {
+            self.had_chance |= is_quorum_in_reach(sim.simulator(), self.group, view);
+        }
         let is_probe_due = (now.0 - self.prediction.from.0) % PROBE_TICKS == 1;
         let Some((view, since)) = self.committed.filter(|it| it.0 >= self.progress.entered.1)
         else {
@@ -269,6 +279,8 @@ impl Lookahead {
             if !diagnosis.is_reachable {
                 found.unreached = diagnosis.quorum;
             }
+            let is_served = self.committed.is_some() || !found.unreached.is_empty();
+            found.is_complete &= is_served || !self.had_chance;
         }
     }
 }
@@ -302,8 +314,8 @@ fn timeout_ticks(sim: &Simulation, group: GroupId) -> u64 {
         + u64::from(run.workload.retry_ticks) * 2 * count
 }
 
-/// The most ticks that a delayed link, a slow disk or the distance between regions adds to one message or fsync.
-fn added_latency(sim: &Simulation) -> u64 {
+/// The usual delay of a message, plus the most that a delayed link, a slow disk or the distance between regions adds.
+fn message_latency(sim: &Simulation) -> u64 {
     let spans = sim.simulator().active_faults();
     let latencies = spans.iter().map(|it| match it.fault.kind {
         FaultKind::Delay | FaultKind::FixedDelay => it.fault.amount,
@@ -313,7 +325,8 @@ fn added_latency(sim: &Simulation) -> u64 {
     });
     let regions = region_frames(sim.run());
     let distances = regions.iter().flat_map(|it| it.latency_ticks);
-    latencies.max().unwrap_or(0) + u64::from(distances.max().unwrap_or(0))
+    let usual = sim.current_settings().faults.network.delay_mean_ticks;
+    latencies.max().unwrap_or(0) + u64::from(usual) + u64::from(distances.max().unwrap_or(0))
 }
 
 fn do_quorums_intersect(sim: &Simulation) -> bool {

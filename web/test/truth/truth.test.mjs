@@ -38,6 +38,7 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
   ["an earlier vote that stands", "act=100.cut.0-1_300.crash.0", 760, /view change begins in 0\.4 s/],
   ["an old primary beside a recovering replica of a later view", "story=a20", 639, /R0 is in a view before view 1/],
   ["timeouts that are too short for the regions", "seed=6004412&replicas=3&clients=1&faults=swarm-4&regions=3&client-regions=1&region-latency=40&retry-to=all&act=173.fill.0", 414, /Healing brings no commit/],
+  ["a side that commits only by luck", "seed=7008544&clients=2&faults=light&load=0.1&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&ordered=yes&delay-min=10&delay-mean=30&retry-to=all&act=124.mute.2-01", 124, /R2 cannot send/, ["no quorum", "2 running"]],
   ["a story that acts later", "seed=211&story=a1", 633, /in 9\.[89] s/],
   ["a bridge that is primary", "replicas=5&act=100.cut.04-12_110.crash.0_120.crash.1", 2000, /R3/, ["has quorum", "has quorum"]],
   ["a bridge that commits before its backups have joined", "seed=5952&replicas=8&clients=2&regions=3&region-latency=40&act=103.cut.235-0467_128.load.500000_128.fill.1_128.fill.4_128.fill.0_128.fill.3_128.fill.7_128.fill.2_128.fill.6_529.crash.0", 763, /Votes/, ["has quorum", "has quorum"]],

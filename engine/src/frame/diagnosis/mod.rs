@@ -179,6 +179,13 @@ pub(super) fn diagnose_with(
     }
 }
 
+/// Whether disks and links allow this view's primary a replication quorum.
+pub(super) fn is_quorum_in_reach(simulator: &Simulator, group: GroupId, view: View) -> bool {
+    let members = Members::new(simulator, group);
+    let ackers = members.select(&|it| members.can_ack(it, members.primary_of(view)));
+    ackers.len() >= members.quorums.replication
+}
+
 fn no_quorum(members: &Members, missing: &Missing) -> Finding {
     let (what, need, have) = match *missing {
         Missing::Replication { have } => ("commit", members.quorums.replication, have),

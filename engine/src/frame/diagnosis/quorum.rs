@@ -31,10 +31,16 @@ impl Members<'_> {
             it.status == Some(Status::Normal)
                 && (can_repair || !it.has_gap)
                 && it.view == primary.view
-                && !it.is_disk_blocked
-                && self.reaches(primary.id, it.id, MessageKind::Prepare)
-                && self.reaches(it.id, primary.id, MessageKind::PrepareOk)
+                && self.can_ack(it, primary)
         })
+    }
+
+    /// Whether its disk and links let a replica ack for this primary, once it is in that view.
+    pub(super) fn can_ack(&self, member: &Member, primary: &Member) -> bool {
+        member.is_running
+            && !member.is_disk_blocked
+            && self.reaches(primary.id, member.id, MessageKind::Prepare)
+            && self.reaches(member.id, primary.id, MessageKind::PrepareOk)
     }
 
     /// The primary of the highest view that has a replication quorum of followers.
