@@ -34,7 +34,8 @@ export function outlooksOf({ replicas, diagnosis }, { sides }, isDraft = false) 
   return replicas.map(({ id }) => {
     if (!isDraft && diagnosis.phase === "no-quorum") return "no-quorum";
     if (sides?.committing.includes(id)) return "commits";
-    if (sides?.electing.includes(id)) return "elects";
+    // A side that has a primary already may lose it by chance, or not.
+    if (sides?.electing.includes(id)) return !isDraft && sides.electing.includes(diagnosis.primary) && diagnosis.quorum.length > 0 ? "commits" : "elects";
     if (sides?.unreached.includes(id)) return "unreached";
     if (sides?.is_complete) return "stalls";
     return !isDraft && diagnosis.quorum.includes(id) ? "quorum" : "unknown";

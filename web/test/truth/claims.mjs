@@ -221,6 +221,8 @@ function checkStall({ frame, tone, text }, run, copy, judge) {
     const ahead = copy();
     ahead.advance_to(due, 0);
     const later = withCacheFaults(ahead.frame());
+    // A deleted group has no stall.
+    if (groupOf(later) !== groupOf(frame)) return "none";
     // The page does not announce what a later action will do.
     const isCaused = () => eventsSince(ahead, frame.next_event).some(({ by }) => by === "person" || by === "story");
     judge("a stall is never shown as healthy", oldest(later) > since || hasCommitted(ahead, frame, later) || isCaused(), "it has just begun");

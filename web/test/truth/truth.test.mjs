@@ -31,6 +31,8 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
   ["two full disks and no other fault", "load=0.2&act=100.fill.1_100.fill.2", 900, /^The disks of R1 and R2 are full\./],
   ["backups with full disks that have yet to learn of a commit", "seed=4003217&load=0.005&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&ordered=yes&crash=0.002&restart=0.005&crash-primary=yes&plane=consumer&offset-quorum=0.5&durability=replicated&act=137.drop.0to1.27_395.fill.1_395.load.500000_395.fill.0_395.fill.2", 795, /cannot ack new ops/],
   ["a hung disk", "act=100.crash.2_110.hang.1", 600, /^R2 is down\. R1’s disk is hung\. R1 cannot ack/],
+  ["a hung disk that is never fsynced", "mutations=M74&act=100.crash.2_110.hang.1", 150, /R1’s disk is hung\. R0 still has a quorum/],
+  ["a side whose primary may be deposed by chance", "seed=9007601&faults=heavy&load=0&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&act=211.crash.2_254.crash.1_277.restart.2_277.restart.1_290.cut.0-21", 661, /R1 still has a quorum/],
   ["a hung disk that acks from memory", "durability=replicated&act=100.crash.2_110.hang.1", 150, /R1’s disk is hung\. R0 still has a quorum/],
   ["a lone voter beside a full disk", "act=100.cut.2-01_110.fill.1", 2500, /R1 cannot ack new ops/],
   ["timeouts that outlast the lookahead", "heartbeat-wait=50000&act=100.cut.0-12", 400, /Timeout/, ["no quorum", "2 running"]],

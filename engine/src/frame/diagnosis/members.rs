@@ -127,7 +127,8 @@ fn member(simulator: &Simulator, id: ReplicaId, group: GroupId) -> Member {
     let needs_checkpoint = committed.max(core.commit_max()).next() > core.ack_limit();
     let mutations = run.mutations;
     let acks_early = mutations.contains(Mutation::AckBeforeSync);
-    let needs_fsync = !acks_early && !core.acks_from_memory();
+    let skips_fsync = mutations.contains(Mutation::AckFromPageCache) || core.acks_from_memory();
+    let needs_fsync = !acks_early && !skips_fsync;
     Member {
         id,
         is_running,
