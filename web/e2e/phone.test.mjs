@@ -155,13 +155,14 @@ async function goTo(title) {
   }
 }
 
+/** The layout may take a few frames to settle, and may replace the element meanwhile. */
 async function assertOnScreen(target) {
-  await target.waitFor();
-  const isHit = (element) => {
+  const isHit = async (element) => {
+    await new Promise(requestAnimationFrame);
     const { x, y, width, height } = element.getBoundingClientRect();
-    return element.contains(element.getRootNode().elementFromPoint(x + width - 2, y + height - 2));
+    return element.isConnected && element.contains(element.getRootNode().elementFromPoint(x + width - 2, y + height - 2));
   };
-  await page.waitForFunction(isHit, await target.elementHandle(), { timeout: 5000 });
+  for (let frames = 0; !(await target.evaluate(isHit)); frames += 1) assert.ok(frames < 200, `${target} is not on screen`);
 }
 
 test("what a card refers to is on its screen: a read's result, the group, timestamps, long notes and the executor", async () => {
@@ -213,6 +214,9 @@ test("the Legend button covers none of nine replicas on a small phone", async ()
     // A replica's touch target is a little larger than its drawing.
     assert.ok(Math.min(across, down) < 8, `R${id}`);
   }
+  await page.setViewportSize(PHONE);
+  await open("v=1&seed=5&replicas=9&clients=5&at=300");
+  await person.button("Legend").waitFor({ state: "hidden" });
 });
 
 test("on a low screen, a built-in story gives the fault tools' room to its table until it is closed", async () => {

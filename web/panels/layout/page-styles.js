@@ -305,7 +305,7 @@ export const pageStyles = css`
     }
     vsr-card {
       grid-area: side;
-      width: 31vw;
+      width: 34vw;
       border-left: 1px solid var(--rule);
     }
     aside {

@@ -121,6 +121,9 @@ export const stageStyles = css`
     top: auto;
     bottom: 1px;
   }
+  button.legend.no-room {
+    display: none;
+  }
   button.unsafe {
     position: absolute;
     bottom: 2px;

@@ -270,7 +270,7 @@ export class Stage extends FaultPanel {
 
 /**
  * @param {Layout | undefined} layout
- * @returns {string} the classes of the first corner in which the Legend button covers no node
+ * @returns {string} the classes of the first corner in which the Legend button covers no node, or the class that hides it
  */
 function legendCorner(layout) {
   if (!layout) return "";
@@ -282,7 +282,7 @@ function legendCorner(layout) {
       const down = (corner.includes("bottom") ? height - y - captionHeight(radius) : y) - size.y;
       return across > LEGEND_BUTTON.x || down > LEGEND_BUTTON.y;
     });
-  return ["", "left", "bottom left", "bottom"].find(isFree) ?? "";
+  return ["", "left", "bottom left", "bottom"].find(isFree) ?? "no-room";
 }
 
 function currentLook() {
