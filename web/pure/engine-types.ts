@@ -289,6 +289,8 @@ export type Diagnosis = {
   quorum: ReplicaSet,
   /** The replicas that act as primary without a quorum, although a later view has started. */
   stale_primaries: ReplicaSet,
+  /** Whether a disabled rule lets a primary commit with fewer replicas than a quorum. */
+  may_miscount: boolean,
   /** Whether any client is connected to the primary. */
   is_reachable: boolean,
   /** How long a request has waited while nothing committed. */

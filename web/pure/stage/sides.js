@@ -14,11 +14,11 @@ import { isDownRole } from "../replica-state.js";
  * @property {string} [bridge] a replica that still reaches both sides
  * @property {boolean} [isDraft] still being built, so a side may be empty
  * @typedef {Pick<import("../share/still.js").Still, "replicas" | "clients" | "lanes" | "quorums" | "outlooks">} Cluster
- * @typedef {typeof OUTLOOKS[number]} Outlook what the engine says of a replica; `quorum`: it follows a primary that has one
+ * @typedef {typeof OUTLOOKS[number]} Outlook what the engine says of a replica; `quorum`: it follows a primary that has one; `miscounts`: it may commit without one
  */
 
 /** Poster codes store the index, so new ones go at the end. */
-export const OUTLOOKS = /** @type {const} */ (["unknown", "quorum", "commits", "elects", "unreached", "stalls", "no-quorum"]);
+export const OUTLOOKS = /** @type {const} */ (["unknown", "quorum", "commits", "elects", "unreached", "stalls", "no-quorum", "miscounts"]);
 
 /** @param {string} node */
 export const isClient = (node) => node.startsWith("c");
@@ -130,7 +130,7 @@ export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect]
       if (isShort) return label("commits", "without a quorum");
       return label("has quorum", has("commits") ? "can commit" : "can elect a primary");
     }
-    if (isShort) return label("no quorum", `has ${running}, needs ${toCommit} to commit`);
+    if (isShort && (running === 0 || !has("miscounts"))) return label("no quorum", `has ${running}, needs ${toCommit} to commit`);
     if (has("unreached")) return label("has quorum", "no client reaches it");
     if (has("quorum")) return label("has quorum");
     if (has("no-quorum") || (has("stalls") && !isUndecided)) {

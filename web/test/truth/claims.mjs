@@ -202,7 +202,9 @@ function checkAcks({ frame, text }, copy, judge) {
     judge("“cannot ack” does not ack", !acks.some(({ replica }) => blocked.includes(replica ?? -1)));
     // A quorum is of no use if requests are blocked, or if acks take longer than the timeouts.
   } else if (![...rawFaults(frame), ...frame.active_faults.map(({ kind }) => kind)].some((fault) => /c\d|filter|^hold|delay|slow/.test(fault))) {
-    judge("“has a quorum” commits", watch(run, frame, { ticks: PATIENCE_TICKS, writes: true }, (later, previous) => isDisturbed(frame, later) || hasCommitted(run, previous, later)) !== null);
+    const end = watch(run, frame, { ticks: PATIENCE_TICKS, writes: true }, (later, previous) => isDisturbed(frame, later) || hasCommitted(run, previous, later));
+    // Nor can a client write whose session was lost with the log.
+    judge("“has a quorum” commits", end !== null || (frame.totals.acked_ops_lost > 0 && firstEvent(run, frame, /opened its session has not been executed/) !== null));
   }
 }
 
@@ -235,7 +237,7 @@ function checkStall({ frame, tone, text }, run, copy, judge) {
   // The page promises nothing about the faults that the rest of the tick on show will inject.
   const rest = copy();
   rest.advance_to(frame.tick, 0);
-  if (!hopeless && eventsSince(rest, frame.next_event).some(({ by }) => by === "person" || by === "story")) return "none";
+  if (!hopeless && eventsSince(rest, frame.next_event).some(({ by, up }) => by === "person" || by === "story" || up === false)) return "none";
 
   /** @param {string[]} acts @param {number} ticks */
   const ends = (acts, ticks) => {

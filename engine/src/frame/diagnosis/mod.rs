@@ -45,6 +45,8 @@ pub struct Diagnosis {
     pub quorum: ReplicaSet,
     /// The replicas that act as primary without a quorum, although a later view has started.
     pub stale_primaries: ReplicaSet,
+    /// Whether a disabled rule lets a primary commit with fewer replicas than a quorum.
+    pub may_miscount: bool,
     /// Whether any client is connected to the primary.
     pub is_reachable: bool,
     /// How long a request has waited while nothing committed.
@@ -169,6 +171,7 @@ pub(super) fn diagnose_with(
         primary: primary.id,
         quorum: serving.map(|it| members.followers(it)).unwrap_or_default(),
         stale_primaries: members.stale_primaries(),
+        may_miscount: members.may_miscount(),
         is_reachable: connections(simulator, group).any(|it| members.is_connected(it, primary.id)),
         waited_ticks,
         is_stalled,

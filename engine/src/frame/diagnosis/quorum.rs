@@ -64,12 +64,14 @@ impl Members<'_> {
         })
     }
 
-    pub(super) fn missing_quorum(&self) -> Option<Missing> {
+    pub(super) fn may_miscount(&self) -> bool {
         let mutations = self.simulator.current_settings().mutations;
+        MISCOUNTING.iter().any(|&it| mutations.contains(it))
+    }
+
+    pub(super) fn missing_quorum(&self) -> Option<Missing> {
         let mut ids = self.all.iter().map(|it| it.id);
-        if MISCOUNTING.iter().any(|&it| mutations.contains(it))
-            || ids.any(|it| self.simulator.has_wrong_cluster_size(it))
-        {
+        if self.may_miscount() || ids.any(|it| self.simulator.has_wrong_cluster_size(it)) {
             return None;
         }
         let running = self.select(&|it| it.is_running);
