@@ -81,7 +81,7 @@ pub struct Lookahead {
     stall: Option<Tick>,
     /// The view of the last new commit, and its first such tick.
     committed: Option<(View, Tick)>,
-    /// A view started whose primary could reach a quorum, so only timing can have prevented a commit.
+    /// A primary had a quorum or could reach one, so a commit may have been a matter of timing.
     had_chance: bool,
     prediction: Prediction,
 }
@@ -133,7 +133,7 @@ impl Lookahead {
             start: (diagnosis.view, heads.max().unwrap_or_default()),
             stall: None,
             committed: None,
-            had_chance: false,
+            had_chance: !diagnosis.quorum.is_empty(),
             prediction: Prediction {
                 from: now,
                 ..Prediction::default()
@@ -209,6 +209,7 @@ impl Lookahead {
             let followers = followers_of(&diagnose(sim.simulator(), self.group), primary);
             self.add_to_side(state.view, followers);
         }
+        self.had_chance |= has_committed(before, &self.progress);
         if let Some(view) = self.progress.started.map(|it| it.view)
             && before.started.is_none_or(|it| it.view != view)
         {

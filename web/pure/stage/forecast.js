@@ -35,7 +35,7 @@ export function outlooksOf({ replicas, diagnosis }, { sides }, isDraft = false) 
     if (!isDraft && diagnosis.phase === "no-quorum") return "no-quorum";
     if (sides?.committing.includes(id)) return "commits";
     // A side that has a primary already may lose it by chance, or not.
-    if (sides?.electing.includes(id)) return !isDraft && sides.electing.includes(diagnosis.primary) && diagnosis.quorum.length > 0 ? "commits" : "elects";
+    if (sides?.electing.includes(id)) return !isDraft && sides.electing.includes(diagnosis.primary) && diagnosis.quorum.length > 0 ? "quorum" : "elects";
     if (sides?.unreached.includes(id)) return "unreached";
     if (diagnosis.may_miscount && (isDraft || !diagnosis.quorum.includes(id))) return "miscounts";
     if (sides?.is_complete) return "stalls";
