@@ -113,13 +113,13 @@ export class Page extends Panel {
     return follow !== null && !isDrawerOpen && VIEWS[scene].hasLogs === true && (!this.#wide.matches || editor !== null);
   }
 
-  /** Whether the faults and the narration go inside the story's card, so that their coming and going moves nothing. */
-  get #isReactionInCard() {
+  /** Whether a story, not a challenge, fills a small screen. The faults and the narration then go inside its card, so that they move nothing. */
+  get #isStoryScreen() {
     return this.#isCompact && this.state.caption?.step !== "challenge";
   }
 
   #card() {
-    const hasReaction = this.#isReactionInCard && this.state.scene === "stage" && this.state.beside === null && !isNarrated(this.state);
+    const hasReaction = this.#isStoryScreen && this.state.scene === "stage" && this.state.beside === null && !isNarrated(this.state);
     return html`<vsr-card .app=${this.app}>${hasReaction ? this.#reaction() : nothing}</vsr-card>`;
   }
 
@@ -168,7 +168,7 @@ export class Page extends Panel {
     const areLogsBelow = editor !== null || (this.#isCompact && isChallenge);
     const send = html`<vsr-send .app=${app}></vsr-send>`;
     // What a card may refer to stays on its screen: the result of a read, and which group is shown.
-    const isStoryScreen = this.#isCompact && !isChallenge;
+    const isStoryScreen = this.#isStoryScreen;
     const writes = (/** @type {"read" | "writes" | null} */ only) => html`<vsr-writes .app=${app} .only=${only}></vsr-writes>`;
     const logs = hasLogs ? html`<div class="logs"><vsr-matrix .app=${app}></vsr-matrix>${isWide ? writes(null) : isStoryScreen ? writes("read") : nothing}</div>` : nothing;
     const data = hasLogs && !isWide ? html`<div class="data">${isSendOnTop ? nothing : send}${writes(isStoryScreen ? "writes" : null)}</div>` : nothing;
@@ -184,7 +184,7 @@ export class Page extends Panel {
         </section>
         ${hasTools ? html`<vsr-tool-prompt .app=${app}></vsr-tool-prompt>` : nothing}
         ${editor && caption ? this.#card() : nothing}
-        ${hasTools && !this.#isReactionInCard ? this.#reaction() : nothing}
+        ${hasTools && !this.#isStoryScreen ? this.#reaction() : nothing}
         ${this.#isCompact ? nothing : data}
         ${areLogsBelow ? nothing : logs}
         ${this.#isCompact && !this.#short.matches ? this.#card() : nothing}

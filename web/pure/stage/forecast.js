@@ -31,11 +31,12 @@ export function situationOf({ diagnosis, active_faults: faults }) {
  * @returns {Outlook[]} by replica
  */
 export function outlooksOf({ replicas, diagnosis }, { sides }, isDraft = false) {
+  // If the electing side already has a primary with a quorum, the view change that the lookahead saw may not happen.
+  const hasPrimary = !isDraft && diagnosis.quorum.length > 0 && sides?.electing.includes(diagnosis.primary);
   return replicas.map(({ id }) => {
     if (!isDraft && diagnosis.phase === "no-quorum") return "no-quorum";
     if (sides?.committing.includes(id)) return "commits";
-    // A side that has a primary already may lose it by chance, or not.
-    if (sides?.electing.includes(id)) return !isDraft && sides.electing.includes(diagnosis.primary) && diagnosis.quorum.length > 0 ? "quorum" : "elects";
+    if (sides?.electing.includes(id)) return hasPrimary ? "quorum" : "elects";
     if (sides?.unreached.includes(id)) return "unreached";
     if (diagnosis.may_miscount && (isDraft || !diagnosis.quorum.includes(id))) return "miscounts";
     if (sides?.is_complete) return "stalls";

@@ -92,8 +92,8 @@ export function explanationOf(table, isBrief) {
   if (progress === "forfeited") return [`R${table.primary} gave up its turn as primary, because its log ends before a peer’s checkpoint.`];
   if (progress === "halted") lines.push(`R${table.primary} halted: ${merge ? "the new log contradicts what it knows to be committed" : "the logs contradict each other"}.`);
   else if (headOf(merge) === null) lines.push(waitText(table));
-  const isAside = isBrief && lines.length > 0;
-  if (merge && merge.winner !== null && !isAside) lines.push(winnerText(table, merge, merge.winner));
+  const isUnfinished = lines.length > 0;
+  if (merge && merge.winner !== null && !(isBrief && isUnfinished)) lines.push(winnerText(table, merge, merge.winner));
   if (merge) lines.push(...verdictLines(table, merge, isBrief));
   const voided = rows.flatMap(({ standing }, id) => (standing === "void" ? [id] : []));
   if (voided.length > 0) lines.push(`Void: sent by ${names(voided)} before a disk wipe.`);
