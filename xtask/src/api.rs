@@ -1,6 +1,6 @@
-//! Checks that code written against the last release still compiles.
+//! Checks that code written against an earlier release still compiles.
 //!
-//! `web/tools/api/` turns the release's rustdoc JSON into a crate that uses every public item with
+//! `web/tools/api/` turns a release's rustdoc JSON into a crate that uses every public item with
 //! its released signature, and this module compiles that crate against the working tree.
 
 use crate::cache;
@@ -15,12 +15,20 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const RELEASE: &str = "74866c6";
+const RELEASES: [&str; 2] = ["74866c6", "990ed43c"];
 const RUSTDOC_FILES: [&str; 2] = ["engine.json", "sim_wasm.json"];
 
 pub(crate) fn check(project: &Project) -> Result<Tally, Failure> {
-    let Some(commit) = program::resolve_commit(project, RELEASE) else {
-        println!("skipped: the API check needs commit {RELEASE}: run `git fetch --unshallow`");
+    let mut tally = Tally::default();
+    for release in RELEASES {
+        tally += check_release(project, release)?;
+    }
+    Ok(tally)
+}
+
+fn check_release(project: &Project, release: &str) -> Result<Tally, Failure> {
+    let Some(commit) = program::resolve_commit(project, release) else {
+        println!("skipped: the API check needs commit {release}: run `git fetch --unshallow`");
         return Ok(Tally::ONE_SKIPPED);
     };
     let is_complete = |folder: &Path| RUSTDOC_FILES.iter().all(|it| folder.join(it).is_file());
@@ -36,7 +44,7 @@ pub(crate) fn check(project: &Project) -> Result<Tally, Failure> {
     generate.args(RUSTDOC_FILES.map(|file| rustdoc.join(file)));
     process::run("generating the API probes", &mut generate)?;
     process::run(
-        &format!("compiling against the API of {RELEASE}"),
+        &format!("compiling against the API of {release}"),
         cargo_in(project, &probes).args(["check", "--quiet"]),
     )?;
     Ok(Tally::ONE_PASSED)
@@ -67,7 +75,7 @@ fn document(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, F
         "RUSTDOCFLAGS",
         "-Zunstable-options --output-format=json --document-hidden-items",
     );
-    process::run(&format!("documenting {RELEASE}"), &mut command)?;
+    process::run(&format!("documenting {commit}"), &mut command)?;
     let kept = source.join("rustdoc");
     files::copy(&target(project).join("doc"), &kept)?;
     Ok(kept)

@@ -154,6 +154,7 @@ impl RunFlags {
                 ("swarm", 1) => "swarm",
                 ("swarm", 2) => "swarm-2",
                 ("swarm", 3) => "swarm-3",
+                ("swarm", 4) => "swarm-4",
                 _ => parse_profile(name)?.name(),
             };
             pairs.insert("faults", name.to_owned());

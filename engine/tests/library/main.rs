@@ -5,8 +5,10 @@
 #![allow(clippy::unwrap_used, reason = "a panic shows where a test failed")]
 
 mod printed_at_74866c6;
+mod printed_at_990ed43c;
 mod printed_at_ad4e525;
 mod printed_at_ec2b105;
 mod program_at_74866c6;
+mod program_at_990ed43c;
 mod released_paths;
 mod simulation;

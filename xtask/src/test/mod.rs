@@ -31,7 +31,7 @@ Installs missing tools (as root, also Chromium through apt), and runs these step
   weblint  Biome's recommended rules      counts   instruction counts against the recorded ones
   site     build the site into dist/      browser  the page in Chromium
   cli      build and install the CLI into target/
-  api      the public Rust API against the last release
+  api      the public Rust API against earlier releases
 
 Name steps to run only those; `build` means site, cli and epochs. script, stories, golden and browser
 test what was last built, so add build after a change.

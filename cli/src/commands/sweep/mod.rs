@@ -180,6 +180,7 @@ fn load_resume_file(
         epoch_1: identity(1)?,
         epoch_2: identity(2)?,
         epoch_3: identity(3)?,
+        epoch_4: identity(4)?,
     };
     let mut rest = Vec::new();
     let opened = ResumeFile::open(name, &identities, |row| {

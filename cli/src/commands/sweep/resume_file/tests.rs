@@ -37,6 +37,7 @@ fn parse(text: &str, identity: &Header) -> Result<Contents, String> {
         current: identity.clone(),
         epoch_2: identity.clone(),
         epoch_3: identity.clone(),
+        epoch_4: identity.clone(),
         epoch_1: Header {
             sweep: "epoch 1 flags".into(),
             epoch: 1,
