@@ -7,7 +7,7 @@ use engine::Totals;
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::frame::{History, ViolationFrame, diagnosed_frame, violations};
-use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage, Strategy};
+use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage};
 use engine::run::{MutationState, Simulation, VerdictKind};
 use engine::scenario::{Cursor, Run, decode};
 use engine::trace::{Recorder, Recording};
@@ -78,7 +78,7 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
 
 /// Runs with fault injection and then, if `phases` says so, heals the cluster until it converges.
 pub(crate) fn simulate(mut run: Run, phases: FuzzOptions) -> Result<Outcome, InputError> {
-    let outcome = simulate_cancellable(&mut run, phases, None, &|| false)?;
+    let outcome = simulate_cancellable(&mut run, phases, &|_| {}, &|| false)?;
     Ok(outcome.expect("nobody asked to drop it"))
 }
 
@@ -89,14 +89,12 @@ pub(crate) fn simulate(mut run: Run, phases: FuzzOptions) -> Result<Outcome, Inp
 pub(crate) fn simulate_cancellable(
     script: &mut Run,
     phases: FuzzOptions,
-    actions: Option<Strategy>,
+    add_fuzzer: &dyn Fn(&mut FuzzRun),
     should_stop: &dyn Fn() -> bool,
 ) -> Result<Option<Outcome>, InputError> {
     let began = Instant::now();
     let mut run = FuzzRun::begin(script.clone(), phases, null_recorder())?;
-    if let Some(strategy) = actions {
-        run.fuzz_actions(strategy);
-    }
+    add_fuzzer(&mut run);
     run.track_coverage();
     let finish = |run: &FuzzRun| Outcome {
         decisions: run.coverage(),

@@ -12,6 +12,9 @@ use crate::args::SweepArgs;
 /// Size of the default seed range, which changes daily.
 const SEEDS_A_DAY: u64 = 1_000_000;
 
+/// The same for `--all`, whose short runs would use up a million seeds within a night.
+const SEEDS_A_DAY_OF_ALL: u64 = 1_000_000_000;
+
 const SECONDS_A_DAY: u64 = 24 * 60 * 60;
 
 /// One shard of a seed range: every `shard_count`th seed, starting at offset `shard_index`.
@@ -27,7 +30,8 @@ impl Seeds {
     pub(crate) fn read(arguments: &SweepArgs) -> Result<Self, InputError> {
         let range = match &arguments.seeds {
             Some(text) => parse_range(text)?,
-            None => today(),
+            None if arguments.all => today(SEEDS_A_DAY_OF_ALL),
+            None => today(SEEDS_A_DAY),
         };
         let (shard_index, shard_count) = match (&arguments.shard_index, &arguments.shard_count) {
             (Some(index), Some(count)) => {
@@ -83,11 +87,11 @@ impl fmt::Display for Seeds {
 }
 
 /// Returns today's default seed range, derived from the days since 1970.
-fn today() -> RangeInclusive<u64> {
+fn today(count: u64) -> RangeInclusive<u64> {
     let since = SystemTime::now().duration_since(UNIX_EPOCH);
     let day = since.map_or(0, |since| since.as_secs() / SECONDS_A_DAY);
-    let first = day * SEEDS_A_DAY;
-    first..=first + SEEDS_A_DAY - 1
+    let first = day * count;
+    first..=first + count - 1
 }
 
 fn parse_range(text: &str) -> Result<RangeInclusive<u64>, InputError> {

@@ -14,6 +14,7 @@ use clap::{Args, Parser, Subcommand};
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::fuzz::Strategy;
+use engine::fuzz::rotation::{STRATEGIES, SweepStrategy};
 use engine::scenario::{Run, seed_from_text};
 
 use analysis::{
@@ -55,8 +56,8 @@ Examples:
       Fuzz 2,000 seeds on all cores and count the verdicts
   workload-fuzz sweep --seeds 1..=100000 --faults swarm --resume swarm.jsonl
       Randomize the cluster, network and load per seed; run it again to resume
-  workload-fuzz sweep --faults swarm --plane mixed --seconds 28800
-      Fuzz for eight hours, with a new seed range each day
+  workload-fuzz sweep --all --seconds 600
+      Look for bugs with every strategy for ten minutes, on new seeds each day
   workload-fuzz shrink --link 'v=1&seed=211&faults=heavy&mutations=M23'
       Reduce a failure, here caused by a disabled rule, to a minimal script
   workload-fuzz search --link 'v=1&mutations=M01&at=100' --until lost-write
@@ -157,7 +158,7 @@ pub(crate) struct ReplayArgs {
 #[derive(Args)]
 pub(crate) struct SweepArgs {
     /// Seed range: 1..2001 (exclusive) or 1..=2000 (inclusive) [default: a million seeds derived from
-    /// today's date]
+    /// today's date, or a billion with --all]
     #[arg(long, value_name = "A..B", allow_hyphen_values = true)]
     pub(crate) seeds: Option<String>,
     /// Time limit; print the totals so far when it expires
@@ -187,12 +188,23 @@ pub(crate) struct SweepArgs {
     )]
     pub(crate) shard_count: Option<String>,
 
+    /// Look for bugs with every strategy in turn. Each seed draws its strategy, cluster size, quorums, durability,
+    /// regions, retry policy, timeouts and WAL size. Other flags override single values
+    #[arg(long, conflicts_with_all = ["actions", "--story", "--faults"])]
+    pub(crate) all: bool,
+    /// With --all, give every seed to this strategy
+    #[arg(long, value_name = "NAME", requires = "all", value_parser = sweep_strategies())]
+    pub(crate) strategy: Option<&'static SweepStrategy>,
     /// Also fuzz script actions: `random` draws every verb and setting change, `view-change` times faults to hit view
     /// changes, `recovery` aims at the WAL and state transfer. The cluster is drawn from the seed unless flags set it
     #[arg(long, value_name = "STRATEGY", num_args = 0..=1, default_missing_value = "random", value_parser = strategies(), conflicts_with = "--story")]
     pub(crate) actions: Option<Strategy>,
     #[command(flatten)]
     pub(crate) shape: RunConfigArgs,
+    /// List the protocol decisions reached, the invariants checked and the configurations drawn, with their
+    /// numbers of seeds
+    #[arg(long, help_heading = "Output")]
+    pub(crate) coverage: bool,
     /// Print a JSON line for each seed that does not converge, then one with the totals
     #[arg(long, help_heading = "Output")]
     pub(crate) json: bool,
@@ -216,14 +228,11 @@ fn strategies() -> impl TypedValueParser<Value = Strategy> {
     })
 }
 
-impl SweepArgs {
-    /// Returns the run for `seed`, before action fuzzing adds to its script.
-    pub(crate) fn to_run(&self, seed: u64) -> Result<Run, InputError> {
-        match self.actions {
-            Some(strategy) => self.shape.to_run_from(strategy.initial_run(seed)),
-            None => self.shape.to_run(seed),
-        }
-    }
+fn sweep_strategies() -> impl TypedValueParser<Value = &'static SweepStrategy> {
+    PossibleValuesParser::new(STRATEGIES.iter().map(|it| it.name)).try_map(|name| {
+        let mut all = STRATEGIES.iter();
+        all.find(|it| it.name == name).ok_or("unknown strategy")
+    })
 }
 
 impl SingleArgs {

@@ -62,7 +62,7 @@ fn protocol_coverage_names_a_seed_and_survives_resuming() {
         *rare
     );
 
-    let text = stdout(&sweep("--seeds 1..=6"));
+    let text = stdout(&sweep("--seeds 1..=6 --coverage"));
     let line = |name: &str| report_value(&text, &format!("  {name} "));
     assert_eq!(line(name), format!("1 seed, first in seed {seed}"));
     assert_eq!(line("login.refused"), "never reached");

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::{Flag, TICKS_DEFAULT, parse_ticks};
 use crate::error::InputError;
 use crate::fuzz::FuzzOptions;
+use crate::fuzz::rotation::{Plan, SweepStrategy};
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::{
     MILLION, Profile, Run, Setting, StoryScript, excerpt_for_error, mutations_from_text, suggest,
@@ -55,7 +56,7 @@ impl RunFlags {
     pub fn to_run(&self, seed: u64) -> Result<Run, InputError> {
         let run = self.defaults(seed)?;
         let has_random_size = run.has_random_size();
-        self.apply_overrides(run, has_random_size)
+        self.apply_overrides(run, has_random_size, None)
     }
 
     /// Applies the fault profile and the overrides to an existing run, which keeps its other values.
@@ -64,7 +65,37 @@ impl RunFlags {
     /// # Errors
     /// As for [`RunFlags::to_run`].
     pub fn to_run_from(&self, base: Run) -> Result<Run, InputError> {
-        self.apply_overrides(self.apply_profile(base)?, true)
+        self.apply_overrides(self.apply_profile(base)?, true, None)
+    }
+
+    /// The run of `sweep --all` for this seed and strategy, and its phases. Unstable.
+    ///
+    /// # Errors
+    /// As for [`RunFlags::to_run`].
+    #[doc(hidden)]
+    pub fn to_plan(
+        &self,
+        strategy: &'static SweepStrategy,
+        seed: u64,
+    ) -> Result<(Plan, FuzzOptions), InputError> {
+        let size = |text| whole_number(Flag::Replicas.name(), text, 1..=REPLICAS_MAX);
+        let mut plan = strategy.plan(seed, self.value(Flag::Replicas).map(size).transpose()?);
+        // A drawn quorum need not intersect a given one.
+        let quorums = [Setting::ReplicationQuorum, Setting::ViewChangeQuorum];
+        if quorums.iter().any(|&it| self.flag_that_set(it).is_some()) {
+            for quorum in quorums {
+                quorum.write(0, &mut plan.run);
+            }
+        }
+        plan.run = self.apply_overrides(plan.run.clone(), true, Some(&plan.run))?;
+        let mut phases = self.phases(&plan.run)?;
+        phases.heal |= phases.settle && plan.phases().heal;
+        if self.has(Flag::Ticks) {
+            plan.pacing.packets_max = None;
+        } else {
+            phases.ticks = plan.phases().ticks;
+        }
+        Ok((plan, phases))
     }
 
     fn apply_profile(&self, mut run: Run) -> Result<Run, InputError> {
@@ -74,7 +105,13 @@ impl RunFlags {
         Ok(run)
     }
 
-    fn apply_overrides(&self, mut run: Run, may_grow: bool) -> Result<Run, InputError> {
+    /// Settings that keep their `drawn` value, or that of a swarm profile, give way to the flags.
+    fn apply_overrides(
+        &self,
+        mut run: Run,
+        may_grow: bool,
+        drawn: Option<&Run>,
+    ) -> Result<Run, InputError> {
         if self.has(Flag::Geo) {
             let found = "geo-replication through object storage, which is not simulated";
             return Err(InputError::new("--geo", found, "a run of one cluster"));
@@ -101,7 +138,10 @@ impl RunFlags {
         if may_grow && !self.has(Flag::Replicas) {
             run.grow_to_fit_quorums();
         }
-        run.reconcile();
+        match drawn {
+            Some(drawn) => run.reconcile_with(drawn),
+            None => run.reconcile(),
+        }
         self.validate(&run)?;
         Ok(run)
     }

@@ -1,8 +1,9 @@
 //! Executes one fuzzing run: a fault phase, then a quiesce phase in which a healed quorum must
 //! converge. The run advances in slices, so that the caller can report progress.
 
-use super::actions::{ActionFuzzer, Strategy};
+use super::actions::{ActionFuzzer, Pacing, Source, Strategy};
 use super::coverage::ProtocolCoverage;
+use super::rotation::Plan;
 use crate::deployment::Deployment;
 use crate::error::InputError;
 use crate::gates::Gates;
@@ -55,11 +56,18 @@ impl FuzzRun {
 
     /// Adds fuzzed actions to the fault phase.
     pub fn fuzz_actions(&mut self, strategy: Strategy) {
-        self.fuzzer = Some(ActionFuzzer::new(
-            strategy,
-            self.simulation.run(),
-            self.fault_ticks_left,
-        ));
+        self.start_fuzzer(Source::Released(strategy), Pacing::default());
+    }
+
+    /// Drives the fault phase by the plan that the run came from. Unstable.
+    #[doc(hidden)]
+    pub fn follow(&mut self, plan: &Plan) {
+        self.start_fuzzer(plan.source(), plan.pacing);
+    }
+
+    fn start_fuzzer(&mut self, source: Source, pacing: Pacing) {
+        let (run, ticks) = (self.simulation.run(), self.fault_ticks_left);
+        self.fuzzer = Some(ActionFuzzer::new(source, pacing, run, ticks));
     }
 
     /// Starts recording which protocol decisions the run reaches. Call it before the first tick.

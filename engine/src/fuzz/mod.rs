@@ -1,6 +1,7 @@
 //! Fuzzing and shrinking: finds failing runs and reduces them to short scripts.
 //!
-//! `fuzz_run` executes a run as a sweep does, and `actions` fuzzes script actions. To shrink a
+//! `fuzz_run` executes a run as a sweep does, `actions` fuzzes script actions, and `rotation` draws
+//! the runs of `sweep --all`. To shrink a
 //! failure, `goal` identifies it, `probe` and `caveats` test whether a candidate reproduces it,
 //! `rewrite` turns random faults into explicit actions, `shrink` applies the reductions in
 //! `candidates` and `weaken`, and `reproduction` describes the result.
@@ -26,6 +27,8 @@ mod probe;
 mod regression_test;
 mod reproduction;
 mod rewrite;
+#[doc(hidden)]
+pub mod rotation;
 mod search;
 mod shrink;
 mod weaken;

@@ -146,8 +146,13 @@ impl Run {
         if self.faults.profile.is_swarm() {
             let mut drawn = self.clone();
             drawn.set_profile(self.faults.profile);
-            swarm::reconcile(&mut self.values, &drawn.values);
+            self.reconcile_with(&drawn);
         }
+    }
+
+    /// Adjusts the settings that still have their `drawn` value to fit those that were changed.
+    pub(crate) fn reconcile_with(&mut self, drawn: &Values) {
+        swarm::reconcile(&mut self.values, drawn);
     }
 
     /// Adds an action after any others at the same tick.

@@ -107,6 +107,15 @@ impl Simulator {
         self.cluster.storage(replica, group).has_entry(entry)
     }
 
+    /// Whether a replica's WAL has a readable prepare that its redundant header does not match.
+    pub(crate) fn has_mismatched_slot(&self, replica: ReplicaId, group: GroupId) -> bool {
+        let storage = self.cluster.storage(replica, group);
+        let prepares = storage.prepares();
+        !prepares
+            .iter()
+            .all(|it| storage.is_slot_healthy(it.header.op))
+    }
+
     /// The superblock that a replica would boot a group from.
     #[must_use]
     pub fn superblock_of(&self, replica: ReplicaId, group: GroupId) -> Option<Rc<Superblock>> {

@@ -1,6 +1,8 @@
 //! `sweep`: runs many seeds in parallel. Finished results survive an interrupt or an engine panic.
 
+mod breadth;
 mod decisions;
+mod job;
 pub(crate) mod resume_file;
 pub(crate) mod totals;
 
@@ -8,11 +10,11 @@ use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use engine::Totals;
+use engine::command::Flag;
+use engine::digest::mix;
 use engine::error::InputError;
-use engine::fuzz::FuzzOptions;
 use engine::run::VerdictKind;
-use engine::scenario::{EPOCH, Run};
+use engine::scenario::{EPOCH, Run, decode};
 use indicatif::{ProgressBar, ProgressStyle};
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use serde_json::json;
@@ -20,10 +22,9 @@ use serde_json::json;
 use crate::args::SweepArgs;
 
 use crate::args::values;
-use crate::commands::sweep::decisions::DecisionSet;
+use crate::commands::sweep::job::Job;
 use crate::commands::sweep::resume_file::{Header, HeaderVersions, ResumeFile, Row};
 use crate::commands::sweep::totals::{End, SweepStats, Tally};
-use crate::output::coverage::Coverage;
 use crate::output::out;
 use crate::output::report::{self, verdict_name};
 use crate::output::summary;
@@ -42,22 +43,34 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         .as_deref()
         .map(values::seconds)
         .transpose()?;
-    let first = arguments.to_run(seeds.first())?;
-    let phases = arguments.shape.phases(&first)?;
-    arguments.shape.print_warnings(&first);
+    let Job {
+        run: first, phases, ..
+    } = Job::new(arguments, seeds.first())?;
+    print_warnings(arguments, &first)?;
     if arguments.seeds.is_none() {
         out::note!("{seeds} (today's range)");
     }
     runner::silence_panics();
     let mut tally = Tally::default();
     let file = match &arguments.resume {
-        Some(name) => load_resume_file(name, arguments, &seeds, phases, &mut tally)?,
+        Some(name) => load_resume_file(name, arguments, &seeds, &first, &mut tally)?,
         None => Resumed::default(),
     };
     let resumed = tally.seeds;
     let summarize = summary::is_wanted(arguments.json, arguments.verbose);
     if arguments.json {
         file.not_converged.iter().for_each(print_json);
+    } else if arguments.all {
+        let strategy = arguments
+            .strategy
+            .map_or("every strategy".to_owned(), |it| {
+                format!("strategy {}", it.name)
+            });
+        let given = arguments.shape.identity(EPOCH)?.replace('&', " ");
+        out::line(
+            summary::row("sweep", &format!("{seeds}, {strategy}"))
+                + &summary::row("settings", &given),
+        );
     } else if let Some(strategy) = arguments.actions {
         let (ticks, name) = (phases.ticks, strategy.name());
         out::line(summary::row(
@@ -110,6 +123,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         took: began.elapsed(),
         end,
         unfinished: &results.unfinished,
+        lists_coverage: arguments.coverage || arguments.verbose,
     };
     if arguments.json {
         tally.print_json(&summary);
@@ -125,6 +139,19 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         End::Complete | End::Early => tally.exit_code(end),
         End::Interrupted => stop::INTERRUPTED,
     })
+}
+
+/// With `--all`, a flag may have no effect on one seed's run, so only warnings for many seeds count.
+fn print_warnings(arguments: &SweepArgs, first: &Run) -> Result<(), InputError> {
+    let mut warnings = arguments.shape.warnings(first);
+    for seed in 0..if arguments.all { 100 } else { 0 } {
+        let others = arguments.shape.warnings(&Job::new(arguments, seed)?.run);
+        warnings.retain(|it| others.contains(it));
+    }
+    for warning in warnings {
+        out::note!("{warning}");
+    }
+    Ok(())
 }
 
 fn print_header(seeds: &Seeds, first: &Run, ticks: u32, resumed: u64) {
@@ -156,17 +183,31 @@ fn load_resume_file(
     name: &str,
     arguments: &SweepArgs,
     seeds: &Seeds,
-    phases: FuzzOptions,
+    first: &Run,
     tally: &mut Tally,
 ) -> Result<Resumed, InputError> {
     let shape = &arguments.shape;
-    let engine = report::hex(runner::fingerprint(&shape.to_run(0)?)?);
-    let actions = arguments
+    let phases = shape.phases(first)?;
+    let mut mode = arguments
         .actions
         .map_or(String::new(), |it| format!(" --actions {}", it.name()));
+    let engine = report::hex(if arguments.all {
+        mode += " --all";
+        mode.extend(
+            arguments
+                .strategy
+                .map(|it| format!(" --strategy {}", it.name)),
+        );
+        // Giving the default number of ticks differs from leaving it to the strategies.
+        mode.extend(shape.has(Flag::Ticks).then_some(" --ticks"));
+        let own = runner::fingerprint(&Job::new(arguments, 0)?.run)?;
+        mix(own, job::rotation_fingerprint()?)
+    } else {
+        runner::fingerprint(&shape.to_run(0)?)?
+    });
     let identity = |epoch| {
         Ok(Header {
-            sweep: shape.identity(epoch)? + &actions,
+            sweep: shape.identity(epoch)? + &mode,
             epoch,
             engine: engine.clone(),
             ticks: phases.ticks,
@@ -186,6 +227,10 @@ fn load_resume_file(
     let opened = ResumeFile::open(name, &identities, |row| {
         if seeds.contains(row.seed) {
             tally.add_seed(&row);
+            tally.strategies.add(&row, Duration::ZERO);
+            if let Ok(run) = decode(&row.link) {
+                tally.configurations.add(&run);
+            }
             if arguments.json && row.verdict != VerdictKind::Converged {
                 rest.push(row);
             }
@@ -225,7 +270,10 @@ impl Sweep<'_> {
     fn run_seeds(&self, seeds: impl Iterator<Item = u64> + Send) -> Result<(), InputError> {
         let wanted = seeds.take_while(|_| !self.stop.should_stop());
         let result = wanted.par_bridge().try_for_each(|seed| {
-            let row = self.run_seed(seed)?;
+            let began = Instant::now();
+            let job = Job::new(self.arguments, seed)?;
+            let row = job.execute(&|| self.stop.should_stop())?;
+            let busy = began.elapsed();
             let mut results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
             let Some(row) = row else {
                 results.unfinished.push(seed);
@@ -238,10 +286,17 @@ impl Sweep<'_> {
                 self.stop.request();
             }
             let is_first = results.tally.add_seed(&row);
-            if is_first && row.verdict.is_failure() {
+            results.tally.strategies.add(&row, busy);
+            results.tally.configurations.add(&job.run);
+            // Different bugs often violate the same invariant, so `--all` prints them all.
+            if (is_first || self.arguments.all) && row.verdict.is_failure() {
                 let (verdict, why) = (verdict_name(row.verdict), &row.explanation);
+                let of = row
+                    .strategy
+                    .as_ref()
+                    .map_or(String::new(), |it| format!(" ({it})"));
                 self.progress
-                    .print(&format!("{verdict} seed {seed}: {why}\n  {}", row.link));
+                    .print(&format!("{verdict} seed {seed}{of}: {why}\n  {}", row.link));
             }
             if self.prints_rows && row.verdict != VerdictKind::Converged {
                 self.progress.bar.suspend(|| print_json(&row));
@@ -253,54 +308,19 @@ impl Sweep<'_> {
         self.progress.bar.finish_and_clear();
         result
     }
-
-    /// Runs one seed. Returns `None` if the sweep stopped before it had a result.
-    fn run_seed(&self, seed: u64) -> Result<Option<Row>, InputError> {
-        let mut run = self.arguments.to_run(seed)?;
-        // The coverage requirements depend on the settings drawn for this seed.
-        let phases = self.arguments.shape.phases(&run)?;
-        let is_over = || self.stop.should_stop();
-        let result = runner::catch_panic(|| {
-            runner::simulate_cancellable(&mut run, phases, self.arguments.actions, &is_over)
-        });
-        let outcome = match result {
-            Ok(outcome) => outcome?,
-            Err(message) => {
-                return Ok(Some(Row {
-                    seed,
-                    verdict: VerdictKind::EngineFault,
-                    totals: Totals::default(),
-                    checks: Vec::new(),
-                    coverage: Coverage::default(),
-                    decisions: DecisionSet::default(),
-                    explanation: message,
-                    link: report::panic_link(&run, phases),
-                }));
-            }
-        };
-        Ok(outcome.map(|outcome| Row {
-            seed,
-            verdict: outcome.verdict,
-            totals: outcome.totals,
-            checks: outcome.checks.iter().map(|&(_, count)| count).collect(),
-            coverage: outcome.coverage,
-            decisions: outcome
-                .decisions
-                .map(|it| DecisionSet::new(it.reached()))
-                .unwrap_or_default(),
-            explanation: outcome.explanation,
-            link: outcome.link,
-        }))
-    }
 }
 
 fn print_json(row: &Row) {
-    out::line(json!({
+    let mut value = json!({
         "seed": row.seed.to_string(),
         "verdict": verdict_name(row.verdict),
         "explanation": row.explanation,
         "link": row.link,
-    }));
+    });
+    if let Some(strategy) = &row.strategy {
+        value["strategy"] = strategy.as_str().into();
+    }
+    out::line(value);
 }
 
 /// Shows progress as a bar on a terminal, or as periodic lines otherwise.

@@ -38,6 +38,9 @@ pub(crate) struct Row {
     /// Stored as a string, because many JSON parsers keep only 53 bits.
     #[serde(with = "as_text")]
     pub(crate) seed: u64,
+    /// The seed's strategy, with `--all`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) strategy: Option<String>,
     pub(crate) verdict: VerdictKind,
     pub(crate) totals: Totals,
     /// How often each invariant was checked.

@@ -8,6 +8,7 @@ use engine::oracle::Invariant;
 use engine::run::VerdictKind;
 use serde_json::json;
 
+use crate::commands::sweep::breadth::{Configurations, Strategies};
 use crate::commands::sweep::decisions::DecisionTotals;
 use crate::commands::sweep::resume_file::Row;
 use crate::output::coverage::Coverage;
@@ -28,6 +29,10 @@ pub(crate) struct Tally {
     totals: Totals,
     /// How often each invariant was checked, in the order of `Invariant::CHECKED`.
     checks: Vec<u64>,
+    /// In how many seeds each was checked at all.
+    seeds_checked: Vec<u64>,
+    pub(super) strategies: Strategies,
+    pub(super) configurations: Configurations,
     coverage: Coverage,
     decisions: DecisionTotals,
     findings: BTreeMap<FailureKind, Finding>,
@@ -61,6 +66,8 @@ pub(crate) struct SweepStats<'a> {
     pub(crate) end: End,
     /// Seeds that were still running when the sweep stopped.
     pub(crate) unfinished: &'a [u64],
+    /// Whether to list every protocol decision, invariant and configuration.
+    pub(crate) lists_coverage: bool,
 }
 
 impl Tally {
@@ -71,8 +78,10 @@ impl Tally {
         self.totals = report::sum_totals([&self.totals, &row.totals].into_iter());
         self.checks
             .resize(self.checks.len().max(row.checks.len()), 0);
-        for (sum, count) in self.checks.iter_mut().zip(&row.checks) {
-            *sum += count;
+        self.seeds_checked.resize(self.checks.len(), 0);
+        for (index, &count) in row.checks.iter().enumerate() {
+            self.checks[index] += count;
+            self.seeds_checked[index] += u64::from(count > 0);
         }
         self.coverage.add(&row.coverage);
         self.decisions.add(row.seed, &row.decisions);
@@ -96,13 +105,21 @@ impl Tally {
     }
 
     pub(crate) fn print(&self, stats: &SweepStats<'_>) {
-        for (kind, finding) in &self.findings {
-            let (name, shortest) = (kind_name(kind), &finding.shortest);
+        out::text(&report::totals_text(&self.totals));
+        out::text(&report::counts_text(
+            "compared",
+            &by_invariant(&self.checks),
+        ));
+        out::text(&self.coverage.text());
+        if stats.lists_coverage {
+            out::text(&self.coverage_lists());
+        } else {
             out::line(format_args!(
-                "{name}: {} of {} seeds, the shortest link is that of seed {}: {}",
-                finding.seeds, self.seeds, shortest.seed, shortest.link
+                "protocol coverage {}",
+                self.decisions.summary()
             ));
         }
+        out::line(self.strategies.text());
         let seconds = stats.took.as_secs_f64();
         let now = u32::try_from(self.seeds - stats.resumed).unwrap_or(u32::MAX);
         let rate = f64::from(now) / seconds.max(1e-9);
@@ -126,11 +143,34 @@ impl Tally {
         for (verdict, count) in self.named_verdicts() {
             out::line(format_args!("{verdict:<14} {count}"));
         }
-        out::text("\n");
-        out::text(&report::totals_text(&self.totals));
-        out::text(&report::counts_text("compared", &self.named_checks()));
-        out::text(&self.coverage.text());
-        out::text(&self.decisions.text());
+        for (kind, finding) in self.findings_worst_last() {
+            let (name, shortest) = (kind_name(kind), &finding.shortest);
+            out::line(format_args!(
+                "\nseed {}: {}",
+                shortest.seed, shortest.explanation
+            ));
+            out::line(format_args!(
+                "{name}: {} of {} seeds, the shortest link is that of seed {}: {}",
+                finding.seeds, self.seeds, shortest.seed, shortest.link
+            ));
+        }
+    }
+
+    /// Failures come after expected stalls and vacuous runs, so that they stay on the screen.
+    fn findings_worst_last(&self) -> Vec<(&FailureKind, &Finding)> {
+        let mut findings = Vec::from_iter(&self.findings);
+        findings.sort_by_key(|((verdict, _), _)| verdict.is_failure());
+        findings
+    }
+
+    fn coverage_lists(&self) -> String {
+        let heading = format!(
+            "seeds in which each invariant was checked, of {}",
+            self.seeds
+        );
+        self.decisions.text()
+            + &report::counts_text(&heading, &by_invariant(&self.seeds_checked))
+            + &self.configurations.text()
     }
 
     /// The short form of [`Tally::print`], for a terminal.
@@ -155,15 +195,25 @@ impl Tally {
             .iter()
             .map(|(name, count)| format!("{count} {name}"))
             .collect();
-        let mut text = row("seeds", &progress)
+        let mut coverage = format!(
+            "{}, {}",
+            self.decisions.summary(),
+            self.configurations.summary()
+        );
+        let mut text = String::new();
+        if stats.lists_coverage {
+            text = self.coverage_lists();
+        } else {
+            coverage += " (--coverage lists them)";
+        }
+        text = text
+            + &self.strategies.text()
+            + &row("seeds", &progress)
             + &row("unfinished", &unfinished.join(", "))
             + &summary::counts(&self.totals)
-            + &row(
-                "coverage",
-                &(self.decisions.summary() + " (--verbose lists them)"),
-            )
+            + &row("coverage", &coverage)
             + &row("verdicts", &verdicts.join(", "));
-        for ((verdict, id), finding) in &self.findings {
+        for ((verdict, id), finding) in self.findings_worst_last() {
             let share = format!("in {} of {}", finding.seeds, counted(done, "seed", "seeds"));
             let shortest = &finding.shortest;
             let detail = match Invariant::CHECKED.iter().find(|known| known.id() == id) {
@@ -199,7 +249,10 @@ impl Tally {
             "verdicts": self.named_verdicts(),
             "findings": findings.collect::<Vec<_>>(),
             "totals": report::totals_json(&self.totals),
-            "checks": report::counts_json(&self.named_checks()),
+            "checks": report::counts_json(&by_invariant(&self.checks)),
+            "seeds_checked": report::counts_json(&by_invariant(&self.seeds_checked)),
+            "strategies": self.strategies.json(),
+            "configurations": self.configurations.json(),
             "coverage": self.coverage,
             "protocol_coverage": self.decisions.json(),
             "seconds": stats.took.as_secs_f64(),
@@ -209,11 +262,6 @@ impl Tally {
     fn named_verdicts(&self) -> BTreeMap<&'static str, u64> {
         let named = |(&verdict, &count): (&VerdictKind, &u64)| (verdict_name(verdict), count);
         self.verdicts.iter().map(named).collect()
-    }
-
-    fn named_checks(&self) -> Vec<(&'static str, u64)> {
-        let ids = Invariant::CHECKED.iter().map(|invariant| invariant.id());
-        ids.zip(self.checks.iter().copied()).collect()
     }
 
     /// Returns the exit code of the worst verdict.
@@ -234,6 +282,12 @@ impl Tally {
         }
         0
     }
+}
+
+/// Labels counts that are in the order of `Invariant::CHECKED`.
+fn by_invariant(counts: &[u64]) -> Vec<(&'static str, u64)> {
+    let ids = Invariant::CHECKED.iter().map(|invariant| invariant.id());
+    ids.zip(counts.iter().copied()).collect()
 }
 
 /// Classifies a failed seed. A violation's explanation starts with the invariant's id.

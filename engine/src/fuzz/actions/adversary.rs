@@ -1,12 +1,13 @@
-//! The adversary of the `view-change` and `recovery` strategies, which plays in rounds. A round injects faults around
+//! The adversary of the `view-change`, `recovery` and staged strategies, which plays in rounds. A round injects faults around
 //! the current primary, sends a few writes, and ends when the protocol takes its next step.
 
 use super::arguments::draw_action;
 use super::fault_mix::{COMMITS_AND_VIEWS, ENTRIES, Fault, FaultMix, Step, VOTES};
 use super::sampler::Sampler;
-use crate::ids::{GROUP_PARTITION_0, Op, Process, REPLICAS_MAX, ReplicaId, View};
+use crate::digest::checksum_words;
+use crate::ids::{GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::process_set::ProcessSet;
-use crate::scenario::{Action, Links, ObservedCluster, Run, Verb};
+use crate::scenario::{Action, GroupName, Links, ObservedCluster, Run, Verb, WalPart};
 use crate::sim::Simulator;
 use crate::vsr::kind::{KindSet, MessageKind};
 
@@ -17,9 +18,21 @@ const SHORT_DELAY_TICKS: u64 = 6;
 const LONG_DELAY_TICKS: u64 = 30;
 /// Time for a reconnected replica to learn of the current view.
 const SETTLE_TICKS: u64 = 20;
+/// A round that awaits [`Step::Deadline`] lasts this many times longer than others may.
+const DEADLINE_ROUNDS: u64 = 16;
+
+/// What the adversary plays.
+pub(super) enum Rounds {
+    /// The same mix until the fault phase ends.
+    Repeated(FaultMix),
+    /// Each mix once, in order.
+    Staged(std::vec::IntoIter<FaultMix>),
+}
 
 pub(super) struct Adversary {
-    mix: FaultMix,
+    rounds: Rounds,
+    /// The group whose steps it follows, and to which it writes.
+    group: GroupId,
     replicas: u8,
     /// The number of replicas that the cluster needs to make progress.
     quorum: u8,
@@ -38,10 +51,11 @@ pub(super) struct Adversary {
 }
 
 impl Adversary {
-    pub(super) fn new(run: &Run, mix: FaultMix, sampler: &mut Sampler) -> Self {
+    pub(super) fn new(run: &Run, rounds: Rounds, group: GroupId, sampler: &mut Sampler) -> Self {
         let replicas = run.cluster.replicas;
         Self {
-            mix,
+            rounds,
+            group,
             replicas,
             quorum: run.quorums().for_progress(),
             target: any_replica(replicas, sampler),
@@ -55,32 +69,55 @@ impl Adversary {
         }
     }
 
-    pub(super) fn next(&mut self, simulator: &Simulator, sampler: &mut Sampler) -> Vec<Action> {
+    /// Returns the actions for the next tick, or `None` after the last round.
+    pub(super) fn next(
+        &mut self,
+        simulator: &Simulator,
+        sampler: &mut Sampler,
+    ) -> Option<Vec<Action>> {
         let now = simulator.tick().0;
-        let happened = |(step, before): &mut (Step, u64)| step_counter(*step, simulator) != *before;
-        if self.awaited.take_if(happened).is_some() {
-            self.round_ends = now + sampler.one_of([0, 0, 2, 6, 12]);
+        if let Some((step, before)) = self.awaited {
+            let counter = self.step_counter(step, simulator);
+            if step.is_of_target() && !self.scheduled.is_empty() {
+                self.awaited = Some((step, counter));
+            } else if counter != before {
+                self.awaited = None;
+                self.round_ends = now
+                    + sampler.one_of(match self.rounds {
+                        Rounds::Repeated(_) => [0, 0, 2, 6, 12],
+                        Rounds::Staged(_) => [0, 0, 0, 1, 3],
+                    });
+            }
         }
         if now >= self.round_ends && self.scheduled.is_empty() {
-            self.begin_round(simulator, sampler);
+            let mix = match &mut self.rounds {
+                Rounds::Repeated(mix) => mix.clone(),
+                Rounds::Staged(mixes) => mixes.next()?,
+            };
+            self.begin_round(mix, simulator, sampler);
         }
         let due = self.scheduled.extract_if(.., |(tick, _)| *tick <= now);
-        let actions = due.map(|(_, verb)| Action::of(verb));
+        let name = (self.group == GROUP_METADATA).then_some(GroupName::Metadata);
+        let actions = due.map(|(_, verb)| Action {
+            verb,
+            group: name.filter(|_| verb.takes_group()),
+        });
         // In a single-replica cluster, actions on links are invalid and are dropped.
-        actions
-            .filter(|action| Action::from_text(&action.to_string()).is_ok())
-            .collect()
+        let valid = actions.filter(|action| Action::from_text(&action.to_string()).is_ok());
+        Some(valid.collect())
     }
 
-    fn begin_round(&mut self, simulator: &Simulator, sampler: &mut Sampler) {
+    fn begin_round(&mut self, mix: FaultMix, simulator: &Simulator, sampler: &mut Sampler) {
         let now = simulator.tick().0;
         self.round += 1;
         self.round_began = now;
         let undos = self.undos.extract_if(.., |(round, _)| *round <= self.round);
         self.scheduled.extend(undos.map(|(_, verb)| (now, verb)));
-        let primary = replica_in_highest_view(simulator).1.primary(self.replicas);
+        let primary = replica_in_highest_view(simulator, self.group)
+            .1
+            .primary(self.replicas);
         let mut may_write = true;
-        for (fault, percent) in self.mix.faults.clone() {
+        for (fault, percent) in mix.faults {
             if sampler.percent(percent) {
                 self.inject(fault, simulator, sampler);
                 if matches!(fault, Fault::PowerLoss) {
@@ -89,21 +126,25 @@ impl Adversary {
                 }
             }
         }
-        if may_write && (primary == self.target || sampler.percent(self.mix.write_percent)) {
+        if may_write && (primary == self.target || sampler.percent(mix.write_percent)) {
             self.write(&[0, 4][..sampler.one_of([1, 1, 2])], primary, simulator);
         }
         self.awaited = sampler
-            .pick(self.mix.steps)
-            .map(|&step| (step, step_counter(step, simulator)));
+            .pick(mix.steps)
+            .map(|&step| (step, self.step_counter(step, simulator)));
         let knobs = &simulator.current_settings().knobs;
-        self.round_ends =
-            now + u64::from(knobs.heartbeat_wait_ticks + 2 * knobs.view_change_wait_ticks);
+        let ticks = u64::from(knobs.heartbeat_wait_ticks + 2 * knobs.view_change_wait_ticks);
+        self.round_ends = match self.awaited {
+            Some((Step::Deadline, _)) => now + DEADLINE_ROUNDS * ticks,
+            _ => now + ticks,
+        };
     }
 
     /// Schedules a write by an idle client after each delay.
     fn write(&mut self, delays: &[u64], primary: ReplicaId, simulator: &Simulator) {
         let clients = simulator.clients().iter();
-        let idle = clients.filter(|it| it.is_ready(GROUP_PARTITION_0));
+        let group = self.group;
+        let idle = clients.filter(|it| it.is_ready(group));
         for (client, &delay) in idle.zip(delays) {
             self.schedule(delay, Verb::Write(client.id(), Some(primary)));
         }
@@ -111,7 +152,7 @@ impl Adversary {
 
     fn inject(&mut self, fault: Fault, simulator: &Simulator, sampler: &mut Sampler) {
         let (count, target) = (self.replicas, self.target);
-        let (newest, view) = replica_in_highest_view(simulator);
+        let (newest, view) = replica_in_highest_view(simulator, self.group);
         let primary = view.primary(count);
         let other = any_replica(count, sampler);
         match fault {
@@ -190,7 +231,7 @@ impl Adversary {
                     .world()
                     .record
                     .borrow()
-                    .group_counters(GROUP_PARTITION_0)
+                    .group_counters(self.group)
                     .executed;
                 let op = Op(executed.0 + u64::from(sampler.uniform(3..=14)));
                 self.schedule(
@@ -244,7 +285,112 @@ impl Adversary {
                     self.schedule(5, action.verb);
                 }
             }
+            Fault::TargetBackup => {
+                let backups = (0..count).map(ReplicaId).filter(|&it| it != primary);
+                self.target = sampler.pick(backups).unwrap_or(primary);
+            }
+            Fault::TargetPrimary => self.target = primary,
+            // The fault atlas judges the actions of a tick by the state before it, so each kind of
+            // damage has its own tick in the round.
+            Fault::WipeTarget => {
+                self.schedule(0, Verb::Crash(target));
+                self.schedule(1, Verb::Wipe(target));
+                self.schedule(sampler.one_of([2, 2, 8]), Verb::Restart(target));
+            }
+            Fault::DamageTarget => {
+                let head = self.head(target, simulator);
+                let op = Op(head.saturating_sub(sampler.one_of([0, 0, 0, 1, 2, 5])));
+                let damage = match sampler.uniform(0..=9) {
+                    0 => Verb::CorruptSnapshot(target),
+                    1 => Verb::CorruptSuperblock(target, sampler.one_of([0, 1, 2, 3])),
+                    2 | 3 => Verb::Misdirect(target, Op(op.0.saturating_sub(1)), op),
+                    _ => Verb::Corrupt(target, op, sampler.one_of(WalPart::ALL)),
+                };
+                self.schedule(0, Verb::Crash(target));
+                self.schedule(2, damage);
+                self.schedule(3, Verb::Restart(target));
+            }
+            Fault::StopTarget => {
+                self.stop(target, sampler);
+                self.schedule(sampler.one_of([1, 1, 10]), Verb::Restart(target));
+            }
+            Fault::Blackout => {
+                for replica in (0..count).map(ReplicaId) {
+                    self.schedule(0, Verb::Crash(replica));
+                    self.schedule(0, Verb::Slow(replica, 1));
+                    match sampler.percent(if replica == primary { 50 } else { 90 }) {
+                        true => self.schedule(1, Verb::Restart(replica)),
+                        false => self.undo_after(1, Verb::Restart(replica)),
+                    }
+                }
+            }
+            Fault::Unreplicated => {
+                let to = links_from(&[primary, target], count).to;
+                let from = links_from(&[primary], count).from;
+                self.filter(Links { from, to }, ENTRIES, sampler.uniform(2..=3));
+            }
+            Fault::Withhold => {
+                let back = sampler.one_of([0, 0, 1, 1, 2, 4]);
+                let op = Some(Op(self.head(primary, simulator).saturating_sub(back)));
+                let links = links_to(target, count);
+                self.schedule(
+                    0,
+                    Verb::Filter(links, ENTRIES.iter().copied().collect(), op),
+                );
+                self.undo_after(
+                    sampler.uniform(1..=4),
+                    Verb::Filter(links, KindSet::default(), op),
+                );
+            }
+            Fault::Starve => self.filter(links_to(target, count), ENTRIES, sampler.uniform(1..=4)),
+            Fault::Depose => {
+                let rounds = sampler.uniform(1..=4);
+                if count >= self.quorum + 2 {
+                    self.cut(links_from(&[primary, target], count), rounds);
+                } else {
+                    // The view change needs the old primary's vote.
+                    self.cut(links_from(&[target], count), rounds);
+                    self.schedule(0, Verb::Crash(primary));
+                    self.schedule(0, Verb::Slow(primary, 1));
+                    self.schedule(1, Verb::Restart(primary));
+                }
+            }
+            Fault::SlowPrimary => self.slow(primary, 2),
+            Fault::SlowDisks => {
+                let rounds = sampler.uniform(2..=4);
+                for replica in (0..count).map(ReplicaId).filter(|&it| it != target) {
+                    self.slow(replica, rounds);
+                }
+            }
+            Fault::Deafen => {
+                let links = links_to(sampler.one_of([primary, target]), count);
+                self.schedule(0, Verb::Mute(links));
+                self.undo_after(1, Verb::Join(links));
+            }
+            Fault::CutLink => {
+                let [from, to] = [primary, target].map(|it| links_from(&[it], count).from);
+                self.cut(Links { from, to }, 1);
+            }
         }
+    }
+
+    /// Cuts a replica's power, or kills it and perhaps cuts the power during writeback.
+    fn stop(&mut self, replica: ReplicaId, sampler: &mut Sampler) {
+        let verbs = [Verb::Kill, Verb::PartialWriteback, Verb::Crash];
+        for verb in &verbs[sampler.one_of([2..3, 2..3, 0..1, 0..3])] {
+            self.schedule(0, verb(replica));
+        }
+    }
+
+    fn slow(&mut self, replica: ReplicaId, rounds: u32) {
+        self.schedule(0, Verb::Slow(replica, 300));
+        self.undo_after(rounds, Verb::Slow(replica, 1));
+    }
+
+    /// The last op in a replica's log, or 0 if it is down.
+    fn head(&self, replica: ReplicaId, simulator: &Simulator) -> u64 {
+        let group = simulator.group(replica, self.group);
+        group.map_or(0, |it| it.borrow().replica.log().head().0)
     }
 
     /// Kills a replica and then stops it `again` more times, each within a few disk operations of
@@ -313,16 +459,42 @@ impl Adversary {
     fn undo_after(&mut self, rounds: u32, verb: Verb) {
         self.undos.push((self.round + rounds, verb));
     }
-}
 
-/// Returns a counter that changes whenever the given protocol step happens.
-fn step_counter(step: Step, simulator: &Simulator) -> u64 {
-    match step {
-        Step::ViewEntered => u64::from(replica_in_highest_view(simulator).1.0),
-        Step::ViewStarted => simulator.views_started(GROUP_PARTITION_0),
-        Step::Reply => simulator.replies(GROUP_PARTITION_0),
-        Step::ShortDelay => simulator.tick().0 / SHORT_DELAY_TICKS,
-        Step::LongDelay => simulator.tick().0 / LONG_DELAY_TICKS,
+    /// Returns a counter that changes whenever the given protocol step happens.
+    fn step_counter(&self, step: Step, simulator: &Simulator) -> u64 {
+        let (target, group) = (self.target, self.group);
+        let running = simulator.group(target, group);
+        let running = running.as_ref().map(|it| it.borrow());
+        let state = running.as_ref().map(|it| &it.replica);
+        let view = || replica_in_highest_view(simulator, group).1;
+        let on_disk = || simulator.wal_prepares(target, group).into_iter();
+        match step {
+            Step::ViewEntered => u64::from(view().0),
+            Step::ViewStarted => simulator.views_started(group),
+            Step::Reply => simulator.replies(group),
+            Step::ShortDelay => simulator.tick().0 / SHORT_DELAY_TICKS,
+            Step::LongDelay => simulator.tick().0 / LONG_DELAY_TICKS,
+            Step::Deadline => 0,
+            Step::RecoveryStep => state.map_or(0, |it| {
+                checksum_words(&[
+                    it.status() as u64,
+                    it.view().0.into(),
+                    it.log_view().0.into(),
+                    it.durable().sequence,
+                    it.has_rebuild_log().into(),
+                    it.needs_snapshot().into(),
+                    it.is_trusted().into(),
+                ])
+                .0
+            }),
+            Step::Checkpoint => state.map_or(0, |it| it.checkpoint().0),
+            Step::DiskWrite => on_disk().fold(0, |all, it| all ^ it.header.checksum.0),
+            Step::HeadOnDisk => {
+                let head = self.head(view().primary(self.replicas), simulator);
+                on_disk().any(|it| it.header.op.0 == head).into()
+            }
+            Step::Overwrite => simulator.has_mismatched_slot(target, group).into(),
+        }
     }
 }
 
@@ -331,10 +503,10 @@ fn any_replica(count: u8, sampler: &mut Sampler) -> ReplicaId {
 }
 
 /// Returns the first replica in the highest view, and that view.
-fn replica_in_highest_view(simulator: &Simulator) -> (ReplicaId, View) {
+fn replica_in_highest_view(simulator: &Simulator, group: GroupId) -> (ReplicaId, View) {
     let replicas = (0..simulator.current_settings().cluster.replicas).map(ReplicaId);
     let views = replicas.filter_map(|replica| {
-        let group = simulator.group(replica, GROUP_PARTITION_0)?;
+        let group = simulator.group(replica, group)?;
         let view = group.borrow().replica.view();
         Some((replica, view))
     });

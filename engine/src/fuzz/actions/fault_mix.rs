@@ -62,6 +62,34 @@ pub(super) enum Fault {
     HungDisk,
     /// Damage a WAL slot or a snapshot.
     Damage,
+    /// Make a random backup the target.
+    TargetBackup,
+    /// Make the primary the target.
+    TargetPrimary,
+    /// Restart the target on an empty disk.
+    WipeTarget,
+    /// Kill the target or cut its power, and restart it.
+    StopTarget,
+    /// Restart the target with damage to its newest entries, its snapshot or its superblock.
+    DamageTarget,
+    /// Cut the power of every replica. Some may stay down for the round.
+    Blackout,
+    /// Deliver the primary's entries only to the target.
+    Unreplicated,
+    /// Drop one op on its way to the target for a few rounds, so that it cannot finish its repair.
+    Withhold,
+    /// Drop every entry on its way to the target for a few rounds.
+    Starve,
+    /// Force a view change that the target misses.
+    Depose,
+    /// Slow the primary's disk, so that its backups write its entries before it does.
+    SlowPrimary,
+    /// Slow every disk but the target's for a few rounds.
+    SlowDisks,
+    /// Drop every message to the primary or the target, which can still send.
+    Deafen,
+    /// Partition the primary from the target only.
+    CutLink,
 }
 
 /// The protocol step that ends a round of fault injection.
@@ -73,8 +101,35 @@ pub(super) enum Step {
     ShortDelay,
     /// Enough ticks pass to fill a good part of a small WAL.
     LongDelay,
+    /// Enough ticks pass for the deadlines of the liveness invariants to expire.
+    Deadline,
+    /// The target changes its status, its view, its superblock or the phase of its rebuild.
+    RecoveryStep,
+    /// The target takes a checkpoint, or installs one.
+    Checkpoint,
+    /// An entry reaches the target's disk.
+    DiskWrite,
+    /// The last entry of the primary's log reaches the target's disk.
+    HeadOnDisk,
+    /// The target has replaced an entry in its WAL, but not yet the redundant header.
+    Overwrite,
 }
 
+impl Step {
+    /// Whether the round's own faults could cause the step, so that it counts only after them.
+    pub(super) fn is_of_target(self) -> bool {
+        matches!(
+            self,
+            Self::RecoveryStep
+                | Self::Checkpoint
+                | Self::DiskWrite
+                | Self::HeadOnDisk
+                | Self::Overwrite
+        )
+    }
+}
+
+#[derive(Clone)]
 pub(super) struct FaultMix {
     /// Each fault with its chance per round in percent.
     pub(super) faults: Vec<(Fault, u32)>,

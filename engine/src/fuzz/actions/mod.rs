@@ -9,21 +9,26 @@ mod fault_mix;
 mod random;
 mod recovery;
 mod sampler;
+mod staged;
 #[cfg(test)]
 mod tests;
 mod view_change;
 
-use crate::ids::ClientId;
+use crate::ids::{ClientId, GROUP_METADATA, GROUP_PARTITION_0};
 use crate::run::Simulation;
-use crate::scenario::{Action, LINK_BYTES_MAX, Run, Verb};
-use adversary::Adversary;
+use crate::scenario::{Action, LINK_BYTES_MAX, Plane, Run, Verb};
+use adversary::{Adversary, Rounds};
 pub(super) use arguments::{Aim, draw_aimed_action};
 use random::RandomActions;
 pub(super) use random::undo;
 pub(super) use sampler::Sampler;
+pub(super) use staged::Staged;
 
 /// Leaves room in the URL for the settings and the closing actions.
 const SCRIPT_BYTES_MAX: usize = LINK_BYTES_MAX * 3 / 4;
+
+/// The point of the fault phase at which a run that ends idle loses its load.
+const IDLE_FROM_PERCENT: u64 = 80;
 
 /// How actions are chosen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,52 +77,102 @@ impl Strategy {
     }
 }
 
-enum Source {
+/// Where the actions of a run come from.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Source {
+    /// The run has only the random faults of its settings.
+    None,
+    Released(Strategy),
+    Staged(Staged),
+}
+
+/// How `sweep --all` varies a strategy. The default is that of `sweep --actions`.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Pacing {
+    /// Ends the fault phase once this many packets have been delivered. They predict its CPU time.
+    pub(crate) packets_max: Option<u32>,
+    /// Whether load stops before the faults do, and no write follows them. New ops overwrite WAL
+    /// slots and trigger repair, which hides a replica that would not recover by itself.
+    pub(crate) ends_idle: bool,
+    /// Whether the adversary aims at the metadata group if the workload does.
+    pub(crate) aims_at_metadata: bool,
+}
+
+enum Generator {
+    None,
     Random(RandomActions),
     Adversary(Adversary),
 }
 
 /// Drives the fault phase of one run.
 pub(super) struct ActionFuzzer {
-    source: Source,
+    generator: Generator,
     sampler: Sampler,
+    pacing: Pacing,
+    ticks: u32,
     script_bytes: usize,
 }
 
 impl ActionFuzzer {
-    pub(super) fn new(strategy: Strategy, run: &Run, ticks: u32) -> Self {
+    pub(super) fn new(source: Source, pacing: Pacing, run: &Run, ticks: u32) -> Self {
         let mut sampler = Sampler::for_actions(run.seed);
-        let source = match strategy {
-            Strategy::Random => Source::Random(RandomActions::new(run, ticks, &mut sampler)),
-            Strategy::ViewChange => {
-                let mix = view_change::draw_mix(&mut sampler);
-                Source::Adversary(Adversary::new(run, mix, &mut sampler))
+        let group = match run.workload.plane {
+            Plane::Metadata if pacing.aims_at_metadata => GROUP_METADATA,
+            _ => GROUP_PARTITION_0,
+        };
+        let adversary = |rounds, sampler: &mut Sampler| {
+            Generator::Adversary(Adversary::new(run, rounds, group, sampler))
+        };
+        let generator = match source {
+            Source::None => Generator::None,
+            Source::Released(Strategy::Random) => {
+                Generator::Random(RandomActions::new(run, ticks, &mut sampler))
             }
-            Strategy::Recovery => {
+            Source::Released(Strategy::ViewChange) => {
+                let mix = view_change::draw_mix(&mut sampler);
+                adversary(Rounds::Repeated(mix), &mut sampler)
+            }
+            Source::Released(Strategy::Recovery) => {
                 let mix = recovery::draw_mix(run.seed, &mut sampler);
-                Source::Adversary(Adversary::new(run, mix, &mut sampler))
+                adversary(Rounds::Repeated(mix), &mut sampler)
+            }
+            Source::Staged(staged) => {
+                let mixes = staged.draw_rounds(&mut sampler);
+                adversary(Rounds::Staged(mixes.into_iter()), &mut sampler)
             }
         };
         Self {
-            source,
+            generator,
             sampler,
+            pacing,
+            ticks,
             script_bytes: 0,
         }
     }
 
-    /// Simulates up to `ticks` ticks, adding random actions. Returns false once the URL is full.
+    /// Simulates up to `ticks` ticks, adding random actions. Returns false once the URL is full, the
+    /// packet budget is spent or the last round has been played.
     pub(super) fn advance(&mut self, sim: &mut Simulation, ticks: u32) -> bool {
         for _ in 0..ticks {
-            if self.script_bytes > SCRIPT_BYTES_MAX {
+            let percent_done = self.percent_done(sim);
+            if self.script_bytes > SCRIPT_BYTES_MAX || percent_done >= 100 {
                 return false;
             }
             let (simulator, sampler) = (sim.simulator(), &mut self.sampler);
-            let mut actions = match &mut self.source {
-                Source::Random(source) => Vec::from_iter(source.next(simulator, sampler)),
-                Source::Adversary(source) => source.next(simulator, sampler),
+            let actions = match &mut self.generator {
+                Generator::None => Some(Vec::new()),
+                Generator::Random(it) => Some(Vec::from_iter(it.next(simulator, sampler))),
+                Generator::Adversary(it) => it.next(simulator, sampler),
+            };
+            let Some(mut actions) = actions else {
+                return false;
             };
             if sim.run().faults.disk.atlas {
                 actions.retain(|&action| simulator.is_within_atlas(action));
+            }
+            let has_load = simulator.current_settings().workload.load_per_million > 0;
+            if self.pacing.ends_idle && percent_done >= IDLE_FROM_PERCENT && has_load {
+                actions.push(Action::of(Verb::Load(0)));
             }
             for action in actions {
                 self.script_bytes += sim.schedule_action(action).to_string().len() + 1;
@@ -127,13 +182,24 @@ impl ActionFuzzer {
         true
     }
 
-    /// Ends the fault phase with a write, so that a cluster that cannot commit fails to converge.
+    /// How much of its ticks or of its packet budget the fault phase has used, whichever is more.
+    fn percent_done(&self, sim: &Simulation) -> u64 {
+        let of_packets = self.pacing.packets_max.map_or(0, |most| {
+            100 * sim.delivered().iter().sum::<u64>() / u64::from(most)
+        });
+        of_packets.max(100 * sim.simulator().tick().0 / u64::from(self.ticks))
+    }
+
+    /// Ends the fault phase with a write, so that a cluster that cannot commit fails to converge. A
+    /// run that ends idle gets one only if it would otherwise have nothing to check.
     pub(super) fn finish(&mut self, sim: &mut Simulation) {
-        if let Source::Random(source) = &mut self.source {
+        if let Generator::Random(source) = &mut self.generator {
             for action in source.setting_resets() {
                 sim.schedule_action(action);
             }
         }
-        sim.schedule_action(Action::of(Verb::Enqueue(ClientId(0))));
+        if !self.pacing.ends_idle || sim.totals().replies == 0 {
+            sim.schedule_action(Action::of(Verb::Enqueue(ClientId(0))));
+        }
     }
 }

@@ -20,6 +20,16 @@ impl Sampler {
         Self::stream(seed, 2)
     }
 
+    /// The PRNG that picks a seed's strategy in `sweep --all`.
+    pub(in crate::fuzz) fn for_strategy(seed: u64) -> Self {
+        Self::stream(seed, 4)
+    }
+
+    /// The PRNG of the settings that `sweep --all` draws for every strategy.
+    pub(in crate::fuzz) fn for_plan(seed: u64) -> Self {
+        Self::stream(seed, 5)
+    }
+
     /// The PRNG of one attempt of a search.
     pub(in crate::fuzz) fn for_attempt(seed: u64, attempt: u64) -> Self {
         Self(Rng::keyed(seed, Purpose::Pick, [3, attempt]))
@@ -65,6 +75,16 @@ impl Sampler {
     pub(in crate::fuzz) fn one_of<T, const N: usize>(&mut self, items: [T; N]) -> T {
         const { assert!(N > 0) };
         self.pick(items).expect("the array is not empty")
+    }
+
+    /// Returns an index, with a probability in proportion to its weight.
+    pub(in crate::fuzz) fn weighted(&mut self, weights: &[u32]) -> usize {
+        let (drawn, mut sum) = (self.0.below(weights.iter().sum()), 0);
+        let passed = weights.iter().take_while(|&weight| {
+            sum += weight;
+            sum <= drawn
+        });
+        passed.count()
     }
 
     /// Keeps each item with the given probability.

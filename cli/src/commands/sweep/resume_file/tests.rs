@@ -19,6 +19,7 @@ fn file(rows: &[u64]) -> String {
     for &seed in rows {
         text += &json_line(&Row {
             seed,
+            strategy: None,
             verdict: VerdictKind::Converged,
             totals: Totals::default(),
             checks: vec![1, 2],

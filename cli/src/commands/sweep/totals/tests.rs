@@ -5,6 +5,7 @@ use super::*;
 fn row(seed: u64, verdict: VerdictKind, explanation: &str, link: &str) -> Row {
     Row {
         seed,
+        strategy: None,
         verdict,
         totals: Totals::default(),
         checks: Vec::new(),

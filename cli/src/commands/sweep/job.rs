@@ -1,0 +1,122 @@
+//! Turns the flags of a sweep and one seed into a run, and executes it.
+
+use engine::Totals;
+use engine::digest::{checksum_bytes, mix};
+use engine::error::InputError;
+use engine::fuzz::rotation::{Plan, STRATEGIES, SweepStrategy};
+use engine::fuzz::{FuzzOptions, FuzzRun, Strategy};
+use engine::run::VerdictKind;
+use engine::scenario::Run;
+
+use crate::args::SweepArgs;
+use crate::commands::sweep::decisions::DecisionSet;
+use crate::commands::sweep::resume_file::Row;
+use crate::output::coverage::Coverage;
+use crate::output::report;
+use crate::runner;
+
+/// The work for one seed.
+pub(super) struct Job {
+    /// The run, before action fuzzing adds to its script.
+    pub(super) run: Run,
+    /// Their coverage requirements depend on the settings drawn for this seed.
+    pub(super) phases: FuzzOptions,
+    actions: Option<Strategy>,
+    plan: Option<Plan>,
+}
+
+impl Job {
+    pub(super) fn new(arguments: &SweepArgs, seed: u64) -> Result<Self, InputError> {
+        let (flags, actions) = (&arguments.shape, arguments.actions);
+        if arguments.all {
+            let strategy = arguments.strategy.unwrap_or(SweepStrategy::for_seed(seed));
+            let (plan, phases) = flags.to_plan(strategy, seed)?;
+            return Ok(Self::of_plan(plan, phases));
+        }
+        let run = match actions {
+            Some(strategy) => flags.to_run_from(strategy.initial_run(seed))?,
+            None => flags.to_run(seed)?,
+        };
+        Ok(Self {
+            phases: flags.phases(&run)?,
+            run,
+            actions,
+            plan: None,
+        })
+    }
+
+    fn of_plan(plan: Plan, phases: FuzzOptions) -> Self {
+        Self {
+            run: plan.run.clone(),
+            phases,
+            actions: None,
+            plan: Some(plan),
+        }
+    }
+
+    /// Returns `None` if the sweep stopped before the seed had a result.
+    pub(super) fn execute(
+        &self,
+        should_stop: &dyn Fn() -> bool,
+    ) -> Result<Option<Row>, InputError> {
+        let add_fuzzer = |run: &mut FuzzRun| match (&self.plan, self.actions) {
+            (Some(plan), _) => run.follow(plan),
+            (None, Some(strategy)) => run.fuzz_actions(strategy),
+            (None, None) => {}
+        };
+        let mut run = self.run.clone();
+        let result = runner::catch_panic(|| {
+            runner::simulate_cancellable(&mut run, self.phases, &add_fuzzer, should_stop)
+        });
+        let strategy = self.plan.as_ref().map(|it| it.strategy.name.to_owned());
+        let outcome = match result {
+            Ok(outcome) => outcome?,
+            Err(message) => {
+                return Ok(Some(Row {
+                    seed: run.seed,
+                    strategy,
+                    verdict: VerdictKind::EngineFault,
+                    totals: Totals::default(),
+                    checks: Vec::new(),
+                    coverage: Coverage::default(),
+                    decisions: DecisionSet::default(),
+                    explanation: message,
+                    link: report::panic_link(&run, self.phases),
+                }));
+            }
+        };
+        Ok(outcome.map(|outcome| Row {
+            seed: run.seed,
+            strategy,
+            verdict: outcome.verdict,
+            totals: outcome.totals,
+            checks: outcome.checks.iter().map(|&(_, count)| count).collect(),
+            coverage: outcome.coverage,
+            decisions: outcome
+                .decisions
+                .map(|it| DecisionSet::new(it.reached()))
+                .unwrap_or_default(),
+            explanation: outcome.explanation,
+            link: outcome.link,
+        }))
+    }
+}
+
+/// Fingerprints what this build's `--all` draws, which may change within an epoch: the strategies of
+/// some seeds, and one run of each.
+pub(super) fn rotation_fingerprint() -> Result<u64, InputError> {
+    let names = (0..256).map(|seed| SweepStrategy::for_seed(seed).name.to_owned());
+    let mut texts: Vec<String> = names.collect();
+    for (seed, strategy) in (0..).zip(&STRATEGIES) {
+        let (plan, phases) = engine::command::RunFlags::default().to_plan(strategy, seed)?;
+        texts.extend(
+            Job::of_plan(plan, phases)
+                .execute(&|| false)?
+                .map(|row| row.link),
+        );
+    }
+    Ok(texts
+        .iter()
+        .map(|it| checksum_bytes(it.as_bytes()).0)
+        .fold(0, mix))
+}

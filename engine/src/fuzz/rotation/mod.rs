@@ -1,0 +1,160 @@
+//! The runs of `sweep --all`, which rotates through every strategy. Unstable: this module is public
+//! only for the CLI and the page, and a seed's run may change in any release.
+//!
+//! A seed alone determines its strategy and its run, so that sweeps can be sharded and resumed. CPU
+//! time is therefore shared out in advance: cheap strategies get more seeds, and a budget of packets
+//! ends the fault phase of an expensive run early.
+
+mod configuration;
+mod settings;
+
+pub use configuration::{DIMENSIONS, Dimension};
+
+use super::FuzzOptions;
+use super::actions::{Pacing, Sampler, Source, Staged, Strategy};
+use crate::scenario::Run;
+
+/// One way to look for bugs: initial settings, and a source of faults.
+#[derive(Debug)]
+pub struct SweepStrategy {
+    pub name: &'static str,
+    /// Its share of the seeds: its share of CPU time, divided by the measured cost of a run.
+    weight: u32,
+    /// The longest fault phase.
+    ticks: u32,
+    /// The usual number of packets after which the fault phase ends.
+    packets: u32,
+    configure: fn(u64) -> Run,
+    source: Source,
+}
+
+pub static STRATEGIES: [SweepStrategy; 9] = [
+    SweepStrategy {
+        name: "swarm",
+        weight: 6,
+        ticks: 10_000,
+        packets: 8_000,
+        configure: settings::swarm,
+        source: Source::None,
+    },
+    SweepStrategy {
+        name: "random",
+        weight: 8,
+        ticks: 1_500,
+        packets: 5_000,
+        configure: |seed| Strategy::Random.initial_run(seed),
+        source: Source::Released(Strategy::Random),
+    },
+    SweepStrategy {
+        name: "view-change",
+        weight: 14,
+        ticks: 1_000,
+        packets: 4_000,
+        configure: |seed| Strategy::ViewChange.initial_run(seed),
+        source: Source::Released(Strategy::ViewChange),
+    },
+    SweepStrategy {
+        name: "recovery",
+        weight: 14,
+        ticks: 600,
+        packets: 4_000,
+        configure: |seed| Strategy::Recovery.initial_run(seed),
+        source: Source::Released(Strategy::Recovery),
+    },
+    SweepStrategy {
+        name: "power-cut",
+        weight: 4,
+        ticks: 3_000,
+        packets: 5_000,
+        configure: settings::power_cut,
+        source: Source::None,
+    },
+    SweepStrategy {
+        name: "rebuild",
+        weight: 18,
+        ticks: 5_000,
+        packets: 4_000,
+        configure: settings::staged,
+        source: Source::Staged(Staged::Rebuild),
+    },
+    SweepStrategy {
+        name: "reboot",
+        weight: 16,
+        ticks: 5_000,
+        packets: 4_000,
+        configure: settings::staged,
+        source: Source::Staged(Staged::Reboot),
+    },
+    SweepStrategy {
+        name: "competing-logs",
+        weight: 16,
+        ticks: 5_000,
+        packets: 4_000,
+        configure: settings::competing_logs,
+        source: Source::Staged(Staged::CompetingLogs),
+    },
+    SweepStrategy {
+        name: "outage",
+        weight: 4,
+        ticks: 20_000,
+        packets: 12_000,
+        configure: settings::outage,
+        source: Source::Staged(Staged::Outage),
+    },
+];
+
+impl SweepStrategy {
+    /// The strategy that a seed belongs to.
+    #[must_use]
+    pub fn for_seed(seed: u64) -> &'static Self {
+        let weights = STRATEGIES.each_ref().map(|it| it.weight);
+        &STRATEGIES[Sampler::for_strategy(seed).weighted(&weights)]
+    }
+
+    /// Draws a seed's run. If the number of replicas is given, the quorums are drawn to fit it.
+    #[must_use]
+    pub fn plan(&'static self, seed: u64, replicas: Option<u8>) -> Plan {
+        let sampler = &mut Sampler::for_plan(seed);
+        let pacing = Pacing {
+            packets_max: Some(self.packets * sampler.one_of([1, 1, 2, 8]) / 2),
+            ends_idle: sampler.percent(50),
+            aims_at_metadata: true,
+        };
+        let heals = sampler.percent(50);
+        let mut run = (self.configure)(seed);
+        settings::vary(&mut run, replicas, sampler);
+        Plan {
+            strategy: self,
+            run,
+            heals,
+            pacing,
+        }
+    }
+}
+
+/// One seed's run, and how to fuzz it. Pass it to [`FuzzRun::follow`](super::FuzzRun::follow).
+#[derive(Clone, Debug)]
+pub struct Plan {
+    pub strategy: &'static SweepStrategy,
+    pub run: Run,
+    /// Whether every fault is healed before the quiesce phase, so that all replicas must converge.
+    heals: bool,
+    pub(crate) pacing: Pacing,
+}
+
+impl Plan {
+    /// Its phases, without coverage requirements.
+    #[must_use]
+    pub fn phases(&self) -> FuzzOptions {
+        FuzzOptions {
+            ticks: self.strategy.ticks,
+            settle: true,
+            heal: self.heals,
+            ..FuzzOptions::default()
+        }
+    }
+
+    pub(super) fn source(&self) -> Source {
+        self.strategy.source
+    }
+}
