@@ -8,6 +8,7 @@ use engine::digest::mix;
 use engine::error::InputError;
 use engine::frame::{History, ViolationFrame, diagnosed_frame, violations};
 use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage};
+use engine::oracle::Suspension;
 use engine::run::{MutationState, Simulation, VerdictKind};
 use engine::scenario::{Cursor, Run, decode};
 use engine::trace::{Recorder, Recording};
@@ -26,6 +27,8 @@ pub(crate) struct Outcome {
     pub(crate) delivered: Vec<(&'static str, u64)>,
     /// How often each invariant was checked.
     pub(crate) checks: Vec<(&'static str, u64)>,
+    /// For how long, and why, each liveness check was suspended.
+    pub(crate) suspensions: Vec<Suspension>,
     /// Client requests by type and outcome.
     pub(crate) coverage: Coverage,
     /// The protocol decisions reached. Only fuzzing runs track them.
@@ -215,6 +218,7 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
             .iter()
             .map(|check| (check.id, check.compared))
             .collect(),
+        suspensions: sim.suspensions(),
         coverage: Coverage::from_engine(&sim.coverage()),
         decisions: None,
         mutations,

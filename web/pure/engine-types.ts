@@ -242,6 +242,8 @@ export type DiagnosedFrame = {
   /** The regions that have a replica or client, or none if all are in one. */
   regions: Array<RegionFrame>,
   retries_to_all: boolean,
+  /** For how long, and why, each liveness check was suspended. Unstable. */
+  suspensions: Array<Suspension>,
   tick: Tick,
   step: number,
   hash: Checksum,
@@ -1771,6 +1773,17 @@ export type SuperblockCopyView = {
   commit_max: Op | null,
   checkpoint: Op | null,
   incarnation: Incarnation | null,
+};
+
+/** The time for which one reason suspended the check of a liveness invariant. Unstable. */
+export type Suspension = {
+  invariant: Invariant,
+  /** The name of the reason, such as `timeouts`. */
+  reason: string,
+  /** The reason, as a clause. */
+  text: string,
+  /** The ticks in which it applied to at least one group. */
+  ticks: number,
 };
 
 /** A log entry, as far as its header tells. */

@@ -11,7 +11,7 @@ use engine::scenario::{Action, Run, Setting, TimedAction, Verb, encode};
 use engine::vsr::login::LoginRefusal;
 use serde_json::{Map, Value, json};
 
-use crate::output::explanation;
+use crate::output::{explanation, summary};
 use crate::runner::Outcome;
 
 /// Lists every setting of a run, including randomized and default values.
@@ -51,6 +51,7 @@ pub(crate) fn outcome_text(outcome: &Outcome) -> String {
     let mut text = totals_text(&outcome.totals);
     text += &counts_text("delivered by type", &outcome.delivered);
     text += &counts_text("compared", &outcome.checks);
+    text += &summary::suspensions(outcome, |text| format!("suspended         {text}\n"));
     text += &outcome.coverage.text();
     for mutation in &outcome.mutations {
         let MutationState { id, hits, .. } = mutation;
@@ -280,6 +281,7 @@ pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
         "totals": totals_json(&outcome.totals),
         "delivered_by_type": counts_json(&outcome.delivered),
         "checks": counts_json(&outcome.checks),
+        "suspensions": outcome.suspensions,
         "coverage": outcome.coverage,
         "mutations": outcome.mutations,
         "hash": hex(outcome.hash),

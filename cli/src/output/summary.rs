@@ -118,11 +118,24 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
         row("stall", &stall.text) + &faults.collect::<String>()
     });
     counts(&outcome.totals)
+        + &suspensions(outcome, |text| row("suspended", text))
         + &stall.collect::<String>()
         + &violations(&outcome.violations)
         + &explanation::text(outcome.history.as_ref(), 12)
         + &row("verdict", &verdict)
         + &replay(&outcome.link)
+}
+
+/// Formats one line for each reason that suspended a liveness check.
+pub(crate) fn suspensions(outcome: &Outcome, line: fn(&str) -> String) -> String {
+    let lines = outcome.suspensions.iter().map(|it| {
+        let (name, id) = (it.invariant.name(), it.invariant.id());
+        line(&format!(
+            "{name} ({id}) for {} ticks: {}",
+            it.ticks, it.text
+        ))
+    });
+    lines.collect()
 }
 
 /// Formats the key counters. Fault and recovery counts of zero are omitted.

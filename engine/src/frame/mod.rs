@@ -50,7 +50,7 @@ use replicas::replica_frame;
 use serde::Serialize;
 
 use crate::ids::{Checksum, ReplicaId, Tick};
-use crate::oracle::Check;
+use crate::oracle::{Check, Suspension};
 use crate::run::{MutationState, Simulation, Verdict};
 use crate::scenario::Shards;
 use crate::sim::Quiesce;
@@ -116,6 +116,9 @@ pub struct DiagnosedFrame {
     /// The regions that have a replica or client, or none if all are in one.
     pub regions: Vec<RegionFrame>,
     pub retries_to_all: bool,
+    /// For how long, and why, each liveness check was suspended. Unstable.
+    #[doc(hidden)]
+    pub suspensions: Vec<Suspension>,
 }
 
 /// The progress of the story's script.
@@ -161,6 +164,7 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
         diagnosis,
         regions: settings::region_frames(sim.run()),
         retries_to_all: simulator.current_settings().deployment().retries_to_all,
+        suspensions: sim.suspensions(),
         active_faults,
         heal,
         cache_faults: (0..sim.run().cluster.replicas)

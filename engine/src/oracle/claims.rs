@@ -3,17 +3,26 @@
 
 use super::invariant::Invariant;
 use super::liveness::active_faults::{CHECK_INTERVAL, Connectivity, LazyConnectivity};
+use super::liveness::deadlines::{Losses, Transit};
 use super::view::{ClusterView, Logs, MemberView};
 use super::violation::Report;
-use crate::ids::{Op, REPLICAS_MAX, ReplicaId, Tick};
+use crate::ids::{Op, Process, REPLICAS_MAX, ReplicaId, Tick};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
-/// How long a replica's reported state may be outdated. Covers write retries on a full disk.
-const GRACE_TICKS: u64 = 400;
-
 /// The invariant that a replica's false report would suspend, and why the report is false.
 type Objection = (Invariant, &'static str);
+
+/// A period in which a replica has misreported its state.
+#[derive(Debug)]
+struct FalseClaim {
+    /// `Tick(u64::MAX)` after the violation.
+    since: Tick,
+    primary: ReplicaId,
+    late_after: u64,
+    /// The packets between the replica and its primary.
+    losses: Losses,
+}
 
 #[derive(Debug, Default)]
 pub(super) struct Claims {
@@ -23,8 +32,7 @@ pub(super) struct Claims {
     pub(super) lost_disk: ReplicaSet,
     /// For a wiped replica, the last op that was executed before the wipe.
     owed: [Op; REPLICAS_MAX as usize],
-    /// Since when each replica has misreported its state. `Tick(u64::MAX)` after the violation.
-    false_since: [Option<Tick>; REPLICAS_MAX as usize],
+    false_claims: [Option<FalseClaim>; REPLICAS_MAX as usize],
 }
 
 impl Claims {
@@ -35,6 +43,19 @@ impl Claims {
     /// Called when faults have destroyed the ops above `head`, so that no rebuild can restore them.
     pub(super) fn truncate_above(&mut self, head: Op) {
         self.owed = self.owed.map(|op| op.min(head));
+    }
+
+    pub(super) fn on_packet(&mut self, packet: &Transit) {
+        let (Process::Replica(from), Process::Replica(to)) = (packet.from, packet.to) else {
+            return;
+        };
+        for (replica, peer) in [(from, to), (to, from)] {
+            if let Some(claim) = &mut self.false_claims[usize::from(replica.0)]
+                && claim.primary == peer
+            {
+                claim.losses.record(packet, claim.late_after);
+            }
+        }
     }
 
     /// Checks a new checkpoint or loaded snapshot (I1, I10, I11, I18), and the end of a rebuild (I7).
@@ -72,16 +93,24 @@ impl Claims {
             return;
         }
         let connectivity = connectivity.get();
-        let timing = connectivity.timing;
-        let timeouts = u64::from(timing.probe_ticks) + u64::from(timing.view_change_wait_ticks);
+        let deadlines = connectivity.deadlines();
         for member in members {
             let objection = self.find_false_claim(member, members, view.logs, connectivity);
-            let since = &mut self.false_since[usize::from(member.replica.0)];
-            *since = objection.and(since.or(Some(view.tick)));
-            if let (Some(objection), Some(since)) = (objection, since)
-                && view.tick.0.saturating_sub(since.0) > GRACE_TICKS + 4 * timeouts
-            {
-                *since = Tick(u64::MAX);
+            let claim = &mut self.false_claims[usize::from(member.replica.0)];
+            let Some(objection) = objection else {
+                *claim = None;
+                continue;
+            };
+            let claim = claim.get_or_insert_with(|| FalseClaim {
+                since: view.tick,
+                primary: member.replica,
+                late_after: deadlines.late_after(),
+                losses: Losses::default(),
+            });
+            claim.primary = members[member.view.0 as usize % members.len()].replica;
+            let waited = view.tick.0.saturating_sub(claim.since.0);
+            if waited > deadlines.claim(claim.losses.wasted_attempts()) {
+                claim.since = Tick(u64::MAX);
                 report_false_claim(member.replica, objection, report);
             }
         }
@@ -94,7 +123,7 @@ impl Claims {
         logs: &dyn Logs,
         connectivity: &Connectivity,
     ) -> Option<Objection> {
-        let (replica, timing) = (member.replica, connectivity.timing);
+        let replica = member.replica;
         if !member.up || !connectivity.healthy.contains(replica) {
             return None;
         }
@@ -105,9 +134,7 @@ impl Claims {
         let is_led = [member, primary]
             .iter()
             .all(|it| it.up && it.status == Status::Normal && it.view == member.view)
-            && peers.contains(primary.replica)
-            && !timing.lossy
-            && timing.has_low_latency();
+            && peers.contains(primary.replica);
         let has_whole_log = is_led && !member.holes && !member.needs_state;
         Some(if member.writes_pending > 0 && logs.is_disk_idle(replica) {
             (
@@ -159,7 +186,7 @@ mod tests {
         let timers = world.members[1].timers;
         world.members[1].timers = timers.with(Timer::Probe).with(Timer::StateRetry);
         change(&mut world.members[1]);
-        (0..4_000).for_each(|_| world.tick());
+        (0..3_000).for_each(|_| world.tick());
         world.violations().iter().map(|it| it.property).collect()
     }
 

@@ -9,9 +9,11 @@ use super::faults::DamagedOps;
 use super::liveness::active_faults::LazyConnectivity;
 use super::liveness::availability::Availability;
 use super::liveness::convergence;
+use super::liveness::deadlines::Transit;
 use super::liveness::no_lost_wakeup::NoLostWakeup;
 use super::liveness::repair_progress::RepairProgress;
 use super::liveness::stable_primary::StablePrimary;
+use super::liveness::stable_sessions::StableSessions;
 use super::safety::agreement::{self, Agreement};
 use super::safety::assertions;
 use super::safety::bounded_queues::BoundedQueues;
@@ -28,10 +30,11 @@ use super::safety::undecidable_ops::SafeTruncation;
 use super::safety::view_monotonicity::MonotonicViews;
 use super::view::{ClusterConfig, ClusterView, MemberView};
 use super::violation::Report;
-use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, View};
+use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
+use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
-use crate::vsr::message::{Frame, Header, Message, MessageKind, Prepare, Reply};
+use crate::vsr::message::{Frame, Header, Message, MessageKind, Operation, Prepare, Reply};
 
 /// The checkers of one consensus group, and their shared state.
 #[derive(Debug)]
@@ -63,7 +66,8 @@ pub(super) struct Group {
     repair_progress: RepairProgress,
     pub(super) availability: Availability,
     storage_consistency: StorageConsistency,
-    pub(super) stable_primary: StablePrimary,
+    stable_primary: StablePrimary,
+    pub(super) stable_sessions: StableSessions,
 }
 
 impl Group {
@@ -92,18 +96,26 @@ impl Group {
             no_lost_wakeup: NoLostWakeup::new(config.replica_count),
             bounded_queues: BoundedQueues::new(config.bounds),
             safe_truncation: SafeTruncation::new(config.replica_count, config.quorums),
-            repair_progress: RepairProgress::new(config.replica_count),
+            repair_progress: RepairProgress::new(config),
             availability: Availability::new(config),
             storage_consistency: StorageConsistency::default(),
             stable_primary: StablePrimary::new(config),
+            stable_sessions: StableSessions::default(),
         }
     }
 
-    pub(super) fn on_sent(&mut self, replica: ReplicaId, frame: &Frame, report: &mut Report) {
+    pub(super) fn on_sent(
+        &mut self,
+        replica: ReplicaId,
+        frame: &Frame,
+        due: Tick,
+        report: &mut Report,
+    ) {
+        self.stable_primary
+            .on_sent(frame, due.0.saturating_sub(report.tick.0));
         self.monotonic_views
             .on_sent(replica, &frame.message, frame.view, report);
         match (&frame.message, frame.to) {
-            (Message::StartViewChange, _) => self.stable_primary.on_vote_sent(replica, report.tick),
             (Message::DoViewChange(vote), _) => {
                 self.durable_acks.on_do_view_change(frame.view);
                 self.safe_truncation
@@ -111,6 +123,8 @@ impl Group {
             }
             (Message::RepairPrepare { prepare }, Process::Replica(to)) => {
                 self.repair_progress.on_body_served(to, prepare.header.op);
+                self.availability
+                    .on_body_served(to, prepare.header.op, report.tick);
             }
             (
                 Message::StateChunk {
@@ -125,6 +139,34 @@ impl Group {
         }
     }
 
+    /// Called when a packet is delivered or dropped.
+    pub(super) fn on_packet(&mut self, packet: &Transit, frame: &Frame, now: Tick) {
+        self.count_packet(packet, now);
+        if let Process::Replica(to) = packet.to {
+            let receiver = self.seen.get(usize::from(to.0)).and_then(Option::as_ref);
+            let executed = receiver.map_or(Op(0), |it| it.commit_min);
+            self.stable_primary.on_packet(packet, frame, executed, now);
+        }
+    }
+
+    /// Called when a full channel between the shards of `to` dropped a delivered message.
+    pub(super) fn on_overflow(&mut self, from: Option<ReplicaId>, to: ReplicaId, now: Tick) {
+        let packet = Transit {
+            from: from.map_or(Process::Client(ClientId(0)), Process::Replica),
+            to: Process::Replica(to),
+            ticks: 0,
+            fate: PacketOutcome::InboxFull,
+        };
+        self.count_packet(&packet, now);
+        self.stable_primary.disrupt(to, now);
+    }
+
+    fn count_packet(&mut self, packet: &Transit, now: Tick) {
+        self.availability.on_packet(packet, now);
+        self.repair_progress.on_packet(packet);
+        self.claims.on_packet(packet);
+    }
+
     pub(super) fn on_reply(
         &mut self,
         client: ClientId,
@@ -134,6 +176,7 @@ impl Group {
     ) {
         self.durability.on_reply(client, reply, view, report);
         self.availability.on_reply(client, report.tick);
+        self.stable_sessions.on_reply(client, reply);
     }
 
     /// Explains why the replicas in `core` have not converged, from their last observed state.
@@ -144,14 +187,15 @@ impl Group {
     }
 
     /// Called when a replica crashes, stops or begins to boot.
-    pub(super) fn on_down_or_booting(&mut self, replica: ReplicaId) {
+    pub(super) fn on_down_or_booting(&mut self, replica: ReplicaId, now: Tick) {
         if self.is_replicated {
             self.claims.lost_memory = self.claims.lost_memory.with(replica);
         }
         self.durable_acks.on_down_or_booting(replica);
         self.monotonic_commits.on_down_or_booting(replica);
         self.repair_progress.on_down_or_booting(replica);
-        self.stable_primary.reset_healthy_period(replica);
+        self.availability.on_down_or_booting(replica);
+        self.stable_primary.on_down_or_booting(replica, now);
     }
 
     fn set_view(&mut self, replica: ReplicaId, view: View) {
@@ -214,6 +258,7 @@ impl Group {
             ProtocolEvent::CommitAdvanced { commit_max } => {
                 let view = self.view_of(replica);
                 self.monotonic_commits.on_commit(view, *commit_max);
+                self.stable_primary.on_commit(replica, report.tick);
             }
             ProtocolEvent::ViewStarted {
                 view,
@@ -249,7 +294,8 @@ impl Group {
                 self.set_view(replica, *view);
                 if *primary {
                     self.one_log_per_view.check_primary(replica, *view, report);
-                    self.stable_primary.on_primary_active(*view);
+                    self.stable_primary.on_primary_active(*view, report.tick);
+                    self.availability.on_primary_active();
                 }
             }
             ProtocolEvent::ViewEntered { from, view, .. } => {
@@ -261,9 +307,8 @@ impl Group {
                 self.stable_primary
                     .record_vote_cause(replica, *view, *cause);
             }
-            ProtocolEvent::LeaveCounted { from, .. } if *from != replica => {
-                self.stable_primary
-                    .on_vote_counted(*from, replica, report.tick);
+            ProtocolEvent::Abdicated { .. } => {
+                self.stable_primary.on_abdicated(replica, report.tick);
             }
             ProtocolEvent::LogAdopted { view, .. } => {
                 self.set_view(replica, *view);
@@ -279,6 +324,7 @@ impl Group {
             ProtocolEvent::Rebuilt { .. } => self.monotonic_views.on_rebuilt(replica),
             ProtocolEvent::SessionEvicted { client, session } => {
                 self.exactly_once.on_session_evicted(*client, *session);
+                self.stable_sessions.on_evicted(*client, *session);
             }
             ProtocolEvent::MessageIgnored { .. }
             | ProtocolEvent::RequestDropped { .. }
@@ -294,7 +340,6 @@ impl Group {
             | ProtocolEvent::ProbeAnswered { .. }
             | ProtocolEvent::RepairServed { .. }
             | ProtocolEvent::WrittenAgain { .. }
-            | ProtocolEvent::Abdicated { .. }
             | ProtocolEvent::SuperblockDurable { .. }
             | ProtocolEvent::SessionOpened { .. }
             | ProtocolEvent::TimerFired { .. }
@@ -369,6 +414,10 @@ impl Group {
             self.exactly_once
                 .check_first_execution(header, effect, replica, report);
             self.canonical_log.append(header, digest, replica);
+            if header.operation == Operation::Register {
+                self.stable_sessions
+                    .on_registration_executed(header.client, header.op);
+            }
             let (view, entry) = (self.view_of(replica), (header.op, header.checksum));
             self.monotonic_commits
                 .check_entry(view, entry, &self.durability, report);
@@ -405,6 +454,9 @@ impl Group {
             let before = seen.as_ref().map(|seen| (seen.checkpoint, seen.commit_min));
             self.claims
                 .on_state_changed(seen.as_ref(), member, view.logs, report);
+            if seen.is_some_and(|it| it.paused && !member.paused) {
+                self.stable_primary.on_resumed(member.replica, view.tick);
+            }
             *seen = Some(*member);
             checkpoint_moved |= before.map(|(checkpoint, _)| checkpoint) != Some(member.checkpoint);
             let executed = before.map(|(_, commit_min)| commit_min) != Some(member.commit_min);

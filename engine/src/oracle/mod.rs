@@ -31,9 +31,12 @@ pub use invariant::{INVARIANT_COUNT as PROPERTIES, Invariant as Property};
 pub use invariant::{INVARIANT_COUNT, Invariant};
 pub use liveness::active_faults::{ActiveFaults, Timing};
 pub use liveness::convergence::{Unconverged, check_converged};
+pub(crate) use liveness::deadlines::Deadlines;
 pub use liveness::stall::{
     DurableSlot, DurableState, Slot, Stall, prove_missing_body, prove_view_change_stall,
 };
+#[doc(hidden)]
+pub use liveness::suspension::Suspension;
 pub use loss::Loss;
 pub use safety::linearizability::{Operation, SearchResult, Sequential, search};
 pub use view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
@@ -53,7 +56,7 @@ use crate::trace::{Event, EventKind, PacketOutcome};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Message, MessageKind};
+use crate::vsr::message::{Frame, Message};
 use crate::vsr::mutation::Mutations;
 use crate::vsr::timeout::Timer;
 
@@ -62,6 +65,7 @@ use explain::causes::Causes;
 use explain::request_owners::RequestOwners;
 use group::Group;
 use liveness::active_faults::{self, LazyConnectivity};
+use liveness::deadlines::Transit;
 use violation::Report;
 
 // Names of earlier releases.
@@ -122,8 +126,9 @@ pub struct Oracles {
     lost_disks: ReplicaSet,
     /// The group, view and surviving head, if the latest event was a permitted loss of executed ops.
     rolled_back: Option<(GroupId, View, Op)>,
-    /// The messages that replicas say a full channel between their shards dropped in this tick.
-    claimed_overflows: Vec<(ReplicaId, GroupId)>,
+    /// The receiver, group and sending replica of each message that a full channel between shards is
+    /// said to have dropped in this tick.
+    claimed_overflows: Vec<(ReplicaId, GroupId, Option<ReplicaId>)>,
     violation_log: ViolationLog,
 }
 
@@ -164,31 +169,25 @@ impl Oracles {
         self.record_context(&event.kind);
         match &event.kind {
             EventKind::Sent {
-                frame, copy: false, ..
+                frame,
+                due,
+                copy: false,
+                ..
             } => {
                 if let Process::Replica(replica) = frame.from {
                     let (group, mut report) = self.group_and_report(event.tick, frame.group);
-                    group.on_sent(replica, frame, &mut report);
+                    group.on_sent(replica, frame, *due, &mut report);
                 }
             }
-            EventKind::Ended {
-                from: Process::Replica(from),
-                to: Process::Replica(to),
-                group,
-                kind: MessageKind::StartViewChange,
-                fate: PacketOutcome::Delivered,
-                ..
-            } => {
-                if let Ok(index) = self.find_group(*group) {
-                    let checker = &mut self.groups[index].stable_primary;
-                    checker.on_vote_delivered(*from, *to);
-                }
+            EventKind::SessionLost { client, group } => {
+                let (group, mut report) = self.group_and_report(event.tick, *group);
+                group.stable_sessions.on_session_lost(*client, &mut report);
             }
             EventKind::Noted {
                 replica,
                 group,
-                note: ProtocolEvent::Hosting(HostEvent::Overflow { .. }),
-            } => self.claimed_overflows.push((*replica, *group)),
+                note: ProtocolEvent::Hosting(HostEvent::Overflow { from, .. }),
+            } => self.claimed_overflows.push((*replica, *group, *from)),
             EventKind::Noted {
                 replica,
                 group,
@@ -218,15 +217,32 @@ impl Oracles {
             | EventKind::Stopped { replica, .. }
             | EventKind::Restarted { replica, .. } => {
                 for group in &mut self.groups {
-                    group.on_down_or_booting(*replica);
+                    group.on_down_or_booting(*replica, event.tick);
                 }
             }
             EventKind::Sent { .. }
             | EventKind::Ended { .. }
             | EventKind::Acted(_)
             | EventKind::Skipped(_)
-            | EventKind::SessionLost { .. }
             | EventKind::Violated(_) => {}
+        }
+    }
+
+    /// Tells the liveness checkers what became of a packet, and when it was sent and left the network.
+    pub(crate) fn observe_packet(
+        &mut self,
+        frame: &Frame,
+        (sent, now): (Tick, Tick),
+        fate: PacketOutcome,
+    ) {
+        if let Ok(index) = self.find_group(frame.group) {
+            let packet = Transit {
+                from: frame.from,
+                to: frame.to,
+                ticks: now.0 - sent.0,
+                fate,
+            };
+            self.groups[index].on_packet(&packet, frame, now);
         }
     }
 
@@ -283,6 +299,11 @@ impl Oracles {
         let is_periodic_check = view.tick.0.is_multiple_of(active_faults::CHECK_INTERVAL);
         let connectivity = LazyConnectivity::new(view.weather, self.config.replica_count);
         let lost_disks = self.lost_disks;
+        if is_periodic_check {
+            self.violation_log
+                .suspensions
+                .begin_periodic_check(view.tick);
+        }
         for (index, (members, changed)) in view.groups().enumerate() {
             let needs_check = !changed.is_empty() || is_periodic_check;
             if !needs_check && index != scanned {
@@ -381,11 +402,11 @@ impl Oracles {
     }
 
     /// Records that a channel between a replica's shards was full in this tick. Only then may a
-    /// message that the replica dropped excuse a view change (I19).
-    pub(crate) fn record_full_channel(&mut self, replica: ReplicaId) {
-        for group in &mut self.groups {
-            if self.claimed_overflows.contains(&(replica, group.id)) {
-                group.stable_primary.reset_healthy_period(replica);
+    /// message that the replica dropped count as lost.
+    pub(crate) fn record_full_channel(&mut self, replica: ReplicaId, now: Tick) {
+        for &(to, group, from) in &self.claimed_overflows {
+            if let Some(index) = self.find_group(group).ok().filter(|_| to == replica) {
+                self.groups[index].on_overflow(from, to, now);
             }
         }
     }
@@ -623,6 +644,11 @@ impl Oracles {
                 }
             })
             .collect()
+    }
+
+    /// Returns for how long, and why, each liveness check was suspended.
+    pub(crate) fn suspensions(&self) -> Vec<Suspension> {
+        self.violation_log.suspensions.list()
     }
 
     fn find_group(&self, id: GroupId) -> Result<usize, usize> {

@@ -12,7 +12,7 @@ use crate::ids::{
     Checksum, ClientId, GROUP_PARTITION_0, GroupId, Incarnation, Op, Process, ReplicaId,
     RequestNumber, Tick, View,
 };
-use crate::trace::{Event, EventKind};
+use crate::trace::{Event, EventKind, PacketOutcome};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Status, Timer};
@@ -194,6 +194,48 @@ impl FakeCluster {
 
     pub(super) fn send(&mut self, replica: u8, view: u32, message: Message) {
         self.send_packet(replica, view, message, false);
+    }
+
+    /// A message of view 0 that was sent `age` ticks ago leaves the network.
+    pub(super) fn end_packet(
+        &mut self,
+        (from, to): (u8, u8),
+        message: Message,
+        age: u64,
+        fate: PacketOutcome,
+    ) {
+        let frame = Frame {
+            group: GROUP,
+            from: Process::Replica(ReplicaId(from)),
+            to: Process::Replica(ReplicaId(to)),
+            replica_count: self.config.replica_count,
+            view: View(0),
+            incarnation: Incarnation(1),
+            message,
+        };
+        let sent = Tick(self.tick.0 - age);
+        self.oracles.observe_packet(&frame, (sent, self.tick), fate);
+    }
+
+    /// Passes `ticks` ticks, in which the links between all replicas lose every tenth packet.
+    pub(super) fn wait_with_loss(&mut self, ticks: u64) {
+        let count = self.config.replica_count;
+        for _ in 0..ticks {
+            let is_lost = self.tick.0.is_multiple_of(10);
+            let fate = if is_lost {
+                PacketOutcome::Lost
+            } else {
+                PacketOutcome::Delivered
+            };
+            for from in 0..count {
+                self.end_packet((from, (from + 1) % count), Message::RequestRebuild, 0, fate);
+            }
+            self.tick();
+        }
+    }
+
+    pub(super) fn now(&self) -> Tick {
+        self.tick
     }
 
     /// R0 sends R1 a chunk of a snapshot.

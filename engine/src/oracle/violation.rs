@@ -7,6 +7,7 @@ use serde::Serialize;
 use super::explain::causes::Causes;
 use super::explain::request_owners::RequestOwners;
 use super::invariant::{INVARIANT_COUNT, Invariant};
+use super::liveness::suspension::{Reason, SuspensionLog};
 use crate::ids::{GroupId, Op, TICK_MICROS, Tick};
 use crate::trace::ViolationSummary;
 use crate::vsr::ReplicaSet;
@@ -65,6 +66,7 @@ pub struct ViolationLog {
     summaries: Vec<Rc<str>>,
     violation_counts: [u64; INVARIANT_COUNT],
     check_counts: [u64; INVARIANT_COUNT],
+    pub(super) suspensions: SuspensionLog,
 }
 
 impl ViolationLog {
@@ -121,6 +123,12 @@ pub(super) struct Report<'a> {
 impl Report<'_> {
     pub(super) fn count_check(&mut self, invariant: Invariant) {
         self.violation_log.count_checks(invariant, 1);
+    }
+
+    /// Records that a periodic check could demand nothing.
+    pub(super) fn suspended(&mut self, invariant: Invariant, reason: Reason) {
+        let suspensions = &mut self.violation_log.suspensions;
+        suspensions.record(invariant, reason, self.tick);
     }
 
     /// Records a violation. `text` is the precise description, and `summary` builds the

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Simulation;
 use crate::ids::GROUP_METADATA;
-use crate::oracle::{Check, Invariant, Violation};
+use crate::oracle::{Check, Invariant, Suspension, Violation};
 use crate::sim::{Outcome, Quiesce};
 use crate::vsr::ReplicaSet;
 
@@ -95,6 +95,13 @@ impl Simulation {
     #[must_use]
     pub fn checks(&self) -> Vec<Check> {
         self.record().oracles.checks()
+    }
+
+    /// For how long, and why, each liveness check was suspended. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn suspensions(&self) -> Vec<Suspension> {
+        self.record().oracles.suspensions()
     }
 
     /// Whether the simulator itself has failed with a livelock. Time then no longer advances.

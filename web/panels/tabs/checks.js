@@ -3,7 +3,7 @@
 import { css, html, nothing } from "lit";
 import { invariantUrl } from "../../pure/manual.js";
 import { byTopic, matches } from "../../pure/filter.js";
-import { countText } from "../../pure/format.js";
+import { countText, durationText } from "../../pure/format.js";
 import { violatedProperties } from "../../pure/violations.js";
 import "../history/history.js";
 import { shared } from "../panel.js";
@@ -44,6 +44,13 @@ export class Checks extends CatalogPanel {
       .text {
         grid-column: 2 / 4;
         font-size: 14px;
+      }
+      .suspended {
+        border-left: 3px solid var(--edge);
+        padding-left: 8px;
+      }
+      .suspended b {
+        font-weight: 600;
       }
       .verdict {
         border-left: 3px solid var(--edge);
@@ -142,7 +149,8 @@ export class Checks extends CatalogPanel {
     const isAhead = follow?.startsWith("I") && !frame.violations.some(({ property }) => property === follow);
     const invariants = this.catalog.invariants.flatMap(({ id, kind, meaning, when }) => {
       const check = frame.checks.find((other) => other.id === id);
-      return check && matches(this.query, id, check.name, kind, meaning, when) ? { ...check, topic: kind, meaning, when } : [];
+      const suspensions = frame.suspensions.filter(({ invariant }) => invariant === id);
+      return check && matches(this.query, id, check.name, kind, meaning, when) ? { ...check, topic: kind, meaning, when, suspensions } : [];
     });
     return html`${this.filterBox("Filter invariants", invariants.length > 0)}
       ${(verdict.kind === "running" && !verdict.text) || frame.violations.length > 0 ? nothing : html`<p class="verdict"><b>${VERDICTS[verdict.kind] ?? verdict.kind.replace("-", " ")}</b> ${verdict.text}</p>`}
@@ -184,8 +192,8 @@ export class Checks extends CatalogPanel {
   }
 }
 
-/** @param {import("../../pure/types.js").Check & { meaning: string, when: string }} invariant */
-function invariantRow({ id, name, state, compared, meaning, when }) {
+/** @param {import("../../pure/types.js").Check & { meaning: string, when: string, suspensions: import("../../pure/types.js").Frame["suspensions"] }} invariant */
+function invariantRow({ id, name, state, compared, meaning, when, suspensions }) {
   const icon = state === "holds" ? "M2.5 8.5l3.6 3.8L13.5 4" : "M3 3l10 10M13 3L3 13";
   return html`<li>
     <svg class=${state} viewBox="0 0 16 16" role="img" aria-label=${state}><path d=${icon} fill="none" stroke="currentColor" stroke-width="2"/></svg>
@@ -193,6 +201,7 @@ function invariantRow({ id, name, state, compared, meaning, when }) {
     <span class="soft small num">${compared > 0 ? `${countText(compared)} ${compared === 1 ? "check" : "checks"}` : nothing}</span>
     <span class="text">${meaning}</span>
     <span class="text soft"><i>Checked:</i> ${when}</span>
+    ${suspensions.map(({ ticks, text }) => html`<span class="text suspended"><b>Suspended for ${durationText(ticks)}:</b> ${text}.</span>`)}
   </li>`;
 }
 

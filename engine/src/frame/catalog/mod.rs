@@ -204,7 +204,7 @@ fn when_checked(invariant: Invariant) -> &'static str {
         Invariant::StorageConsistency => {
             "By a background scan of the logs, and in full after convergence."
         }
-        Invariant::StablePrimary => "When a replica leaves a view.",
+        Invariant::StablePrimary => "Periodically, and when a replica leaves a view.",
     }
 }
 

@@ -14,6 +14,7 @@ use serde::Serialize;
 
 use super::faults::{action_texts, undo_all};
 use crate::ids::{GroupId, ReplicaId, TICK_MICROS, View};
+use crate::oracle::{ActiveFaults, Deadlines};
 use crate::scenario::Verb;
 use crate::sim::Simulator;
 use crate::sim::client::connection::Connection;
@@ -164,6 +165,14 @@ pub(super) fn diagnose_with(
     };
     named.retain(|it| context::is_named(it, cause.is_none(), is_stalled));
     let remedy = undo_all(&named);
+    let mut context = context::describe(&members, &named);
+    if !matches!(
+        phase,
+        GroupPhase::Normal | GroupPhase::FirstCommit | GroupPhase::NoQuorum
+    ) && let Some(timeout) = Deadlines::new(simulator.pace()).short_timeout()
+    {
+        context += &format!("Expected stall: {timeout}. ");
+    }
     Diagnosis {
         phase,
         cause,
@@ -175,7 +184,7 @@ pub(super) fn diagnose_with(
         is_reachable: connections(simulator, group).any(|it| members.is_connected(it, primary.id)),
         waited_ticks,
         is_stalled,
-        context: context::describe(&members, &named),
+        context,
         text,
         undo: action_texts(&remedy),
         remedy,

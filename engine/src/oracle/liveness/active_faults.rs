@@ -2,6 +2,7 @@
 
 use std::cell::OnceCell;
 
+use super::deadlines::{Deadlines, ShortTimeout};
 use crate::ids::{GroupId, Process, REPLICAS_MAX, ReplicaId};
 use crate::vsr::ReplicaSet;
 
@@ -69,6 +70,13 @@ pub trait ActiveFaults {
     /// Whether a directed link delivers every message, apart from random packet loss.
     fn is_free(&self, from: Process, to: Process) -> bool;
 
+    /// The mean delay of a directed link, or `None` if a lasting fault stops some of its messages.
+    /// Unlike [`Self::is_free`], this admits added delay, added loss and brief clogs. Unstable.
+    #[doc(hidden)]
+    fn link_delay(&self, from: Process, to: Process) -> Option<u32> {
+        self.is_free(from, to).then(|| self.pace().delay_mean_ticks)
+    }
+
     /// Returns a proof, from the contents of their disks, that the replicas in `core` cannot make
     /// progress, or `None` if they can. Expensive: call it only just before reporting a violation.
     fn proven_stall(&self, group: GroupId, core: &[ReplicaId]) -> Option<String>;
@@ -79,38 +87,66 @@ pub trait ActiveFaults {
 pub(in crate::oracle) struct Connectivity {
     pub(in crate::oracle) timing: Timing,
     pub(in crate::oracle) healthy: ReplicaSet,
-    /// For each replica, the replicas connected to it in both directions, including itself.
+    /// For each replica, those that it can exchange messages with in time, including itself.
     connected: [ReplicaSet; REPLICAS_MAX as usize],
+    /// The longest mean delay between two connected replicas.
+    pub(in crate::oracle) delay: u32,
+    /// The timeout that keeps two healthy replicas from counting as connected, if there is one.
+    pub(in crate::oracle) short_timeout: Option<ShortTimeout>,
 }
 
 impl Connectivity {
     fn compute(faults: &dyn ActiveFaults, replica_count: u8) -> Self {
-        let mut connected = [ReplicaSet::NONE; REPLICAS_MAX as usize];
-        for one in (0..replica_count).map(ReplicaId) {
-            let peers = &mut connected[usize::from(one.0)];
-            *peers = peers.with(one);
+        let replicas = (0..replica_count).map(ReplicaId);
+        let mut this = Self {
+            timing: faults.pace(),
+            healthy: replicas.clone().filter(|&it| faults.is_hale(it)).collect(),
+            connected: [ReplicaSet::NONE; REPLICAS_MAX as usize],
+            delay: 0,
+            short_timeout: None,
+        };
+        for one in replicas {
+            this.connected[usize::from(one.0)].insert(one);
             for other in (0..one.0).map(ReplicaId) {
-                let (from, to) = (Process::Replica(one), Process::Replica(other));
-                if faults.is_free(from, to) && faults.is_free(to, from) {
-                    for (from, to) in [(one, other), (other, one)] {
-                        let peers = &mut connected[usize::from(from.0)];
-                        *peers = peers.with(to);
+                let ends = (Process::Replica(one), Process::Replica(other));
+                let Some(delay) = two_way_delay(faults, ends) else {
+                    continue;
+                };
+                let deadlines = Deadlines::new(this.timing).with_delay(delay);
+                if let Some(timeout) = deadlines.short_timeout() {
+                    if this.healthy.contains(one) && this.healthy.contains(other) {
+                        this.short_timeout = Some(timeout);
                     }
+                    continue;
                 }
+                this.connected[usize::from(one.0)].insert(other);
+                this.connected[usize::from(other.0)].insert(one);
+                this.delay = this.delay.max(delay);
             }
         }
-        let replicas = (0..replica_count).map(ReplicaId);
-        Self {
-            timing: faults.pace(),
-            healthy: replicas.filter(|&it| faults.is_hale(it)).collect(),
-            connected,
-        }
+        this
     }
 
     /// Returns the replicas connected to `replica` in both directions, including itself.
     pub(in crate::oracle) fn connected_to(&self, replica: ReplicaId) -> ReplicaSet {
         self.connected[usize::from(replica.0)]
     }
+
+    pub(in crate::oracle) fn deadlines(&self) -> Deadlines {
+        Deadlines::new(self.timing).with_delay(self.delay)
+    }
+}
+
+/// The mean delay of the slower direction, if two processes can exchange messages.
+pub(in crate::oracle) fn two_way_delay(
+    faults: &dyn ActiveFaults,
+    (one, other): (Process, Process),
+) -> Option<u32> {
+    Some(
+        faults
+            .link_delay(one, other)?
+            .max(faults.link_delay(other, one)?),
+    )
 }
 
 /// Computes a tick's `Connectivity` on first use, and shares it among all groups.

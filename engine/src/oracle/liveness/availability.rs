@@ -3,15 +3,19 @@
 //! (TigerBeetle, *Simulation Testing For Liveness*). Active faults are sampled periodically.
 //!
 //! Core replicas are running and not paused, have healthy disks, can vote or soon will, and stay connected in
-//! both directions. Other replicas may suffer any fault (stories a31 and a33 to a35). The deadline allows
-//! twice the current view-change timeout, including backoff, for each replica, since any candidate primary
-//! may be down.
+//! both directions. Other replicas may suffer any fault (stories a31 and a33 to a35). `deadlines` derives the
+//! limit from the timeouts, the latency and the packets that were lost.
 //!
 //! Exceptions:
 //!
-//! - Nothing is required when network delays approach the protocol's timeouts.
-//! - With random packet loss or link overflow, the deadline is longer and views are not counted. Nor are they
-//!   counted when repair and probe timeouts far exceed the view-change timeout.
+//! - Two replicas are not connected if a timeout is too short for the latency between them.
+//! - Views are counted only while no packet of the core is lost or late, and latency and retries are well
+//!   within the view-change timeout.
+//! - A delayed packet, such as a heartbeat of a primary that has since crashed, extends the deadline by the
+//!   time that it spent in flight during the wait.
+//! - If lost packets depose a new primary, the client is given the time to find the next one.
+//! - A new primary may have to fetch its log, so each body that the core is sent for the first time restarts
+//!   the deadline.
 //! - A wiped replica is outside the core until it is rebuilt.
 //! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried during the wait,
 //!   and the deadline runs from the end of the stall.
@@ -23,17 +27,19 @@
 
 use std::collections::VecDeque;
 
-use super::active_faults::{ActiveFaults, CHECK_INTERVAL, Connectivity, LazyConnectivity, Timing};
+use super::active_faults::{
+    ActiveFaults, CHECK_INTERVAL, Connectivity, LazyConnectivity, Timing, two_way_delay,
+};
+use super::deadlines::{Deadlines, Losses, Transit};
+use super::suspension::Reason;
 use crate::collections::VecSet;
-use crate::ids::{CLIENTS_MAX, ClientId, Process, ReplicaId, Tick, View};
+use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, ReplicaId, Tick, View};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
 use crate::oracle::violation::{Report, format_seconds};
+use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
-
-/// The window in which view changes are counted, in view change timeouts.
-const VIEW_WINDOW: u64 = 10;
 
 /// View change timeouts between costly attempts to prove a stall. Shorter than any deadline.
 const PROOF_INTERVAL: u64 = 4;
@@ -45,6 +51,21 @@ struct ClientWait {
     requested_at: Option<Tick>,
     /// Since when the client has been connected to every running replica.
     connected_since: Option<Tick>,
+}
+
+/// A period in which a healthy quorum owes a reply, and what the network did to it.
+#[derive(Debug, Default)]
+struct Outage {
+    since: Tick,
+    /// The longest mean delay and view change backoff so far. Neither shrinks when it ends, because
+    /// that time is already spent.
+    delay: u32,
+    backoff: u32,
+    losses: Losses,
+    /// The longest time that a packet for the core has spent in flight in this period.
+    in_flight: u64,
+    /// The number of views that started after a packet was lost or late.
+    new_primaries: u64,
 }
 
 /// Many view changes in a short time.
@@ -71,9 +92,14 @@ pub(in crate::oracle) struct Availability {
     last_proof: (Tick, bool),
     /// When the last expected stall was found to be over.
     stall_end: Tick,
-    /// When the current wait for a reply began, and its longest allowance in ticks. The allowance
-    /// does not shrink when a view change backoff ends, because that time is already spent.
-    deadline: (Tick, u64),
+    outage: Option<Outage>,
+    /// The bodies that the core has been sent since the last reply.
+    bodies: VecSet<(ReplicaId, Op)>,
+    /// The delay beyond which a packet counts as lost.
+    late_after: u64,
+    /// When a packet within the core was last lost or late.
+    last_loss: Option<Tick>,
+    view_window: Option<u64>,
     /// The healthy, mutually connected replicas, or none if they are too few for a quorum.
     core: ReplicaSet,
     core_since: Tick,
@@ -99,7 +125,11 @@ impl Availability {
             last_reply: Tick(0),
             last_proof: (Tick(0), false),
             stall_end: Tick(0),
-            deadline: (Tick(0), 0),
+            outage: None,
+            bodies: VecSet::new(),
+            late_after: u64::MAX,
+            last_loss: None,
+            view_window: None,
             core: ReplicaSet::NONE,
             core_since: Tick(0),
             timing: None,
@@ -124,6 +154,60 @@ impl Availability {
         }
         self.last_reply = tick;
         self.reported_timeout = false;
+        self.outage = None;
+        self.bodies.clear();
+    }
+
+    pub(in crate::oracle) fn on_packet(&mut self, packet: &Transit, now: Tick) {
+        let in_core = |end| matches!(end, Process::Replica(it) if self.core.contains(it));
+        let is_internal = in_core(packet.from) && in_core(packet.to);
+        if is_internal && packet.failed(self.late_after) {
+            self.last_loss = Some(now);
+        }
+        let Some(outage) = &mut self.outage else {
+            return;
+        };
+        if packet.fate == PacketOutcome::Delivered && in_core(packet.to) {
+            outage.in_flight = outage
+                .in_flight
+                .max(packet.ticks.min(now.0 - outage.since.0));
+        }
+        let has_client = [packet.from, packet.to]
+            .iter()
+            .any(|it| matches!(it, Process::Client(_)));
+        // Other clients may be cut off, and the deadline already allows for replicas that are down.
+        let is_lasting = matches!(
+            packet.fate,
+            PacketOutcome::Cut
+                | PacketOutcome::Partitioned
+                | PacketOutcome::Filtered
+                | PacketOutcome::TargetDown
+        );
+        if is_internal {
+            outage.losses.record(packet, self.late_after);
+        } else if has_client && !is_lasting {
+            let late_after = self.late_after.max(4 * u64::from(outage.delay));
+            outage.losses.record(packet, late_after);
+        }
+    }
+
+    /// Takes a replica out of the core, because it may be back before the next periodic check.
+    pub(in crate::oracle) fn on_down_or_booting(&mut self, replica: ReplicaId) {
+        self.core = self.core.without(ReplicaSet::one(replica));
+    }
+
+    pub(in crate::oracle) fn on_primary_active(&mut self) {
+        if let Some(outage) = &mut self.outage {
+            outage.new_primaries += u64::from(self.last_loss >= Some(outage.since));
+        }
+    }
+
+    /// Records that an entry's body was sent to a replica. Restarts the deadline if it is news.
+    pub(in crate::oracle) fn on_body_served(&mut self, replica: ReplicaId, op: Op, tick: Tick) {
+        if self.outage.is_some() && self.core.contains(replica) && self.bodies.insert((replica, op))
+        {
+            self.stall_end = tick;
+        }
     }
 
     /// Records that a snapshot chunk was sent to a replica. Extends the deadline if commits need it.
@@ -156,12 +240,11 @@ impl Availability {
         let Some(first) = self.entered.pop_front() else {
             return;
         };
-        let counts = |timing: &Timing| !timing.lossy && timing.lets_views_start();
-        let Some(timing) = self.timing.filter(counts) else {
+        let Some(window) = self.view_window else {
             return;
         };
-        let window = VIEW_WINDOW * u64::from(timing.view_change_wait_ticks);
-        let was_healthy = !self.core.is_empty() && self.core_since <= first;
+        let was_healthy =
+            !self.core.is_empty() && self.core_since <= first && self.last_loss < Some(first);
         let ticks = tick.0 - first.0;
         if was_healthy && ticks < window && !self.reported_burst {
             self.burst = Some(ViewBurst {
@@ -226,13 +309,12 @@ impl Availability {
         let connectivity = lazy.get();
         let timing = connectivity.timing;
         let same_timing = self.timing.replace(timing) == Some(timing);
-        let core = if timing.has_low_latency() {
-            self.find_healthy_quorum(members, connectivity)
-        } else {
-            ReplicaSet::NONE
-        };
-        if core != self.core || core.is_empty() || !same_timing {
-            self.core = core;
+        let deadlines = connectivity.deadlines();
+        (self.late_after, self.view_window) = (deadlines.late_after(), deadlines.view_window());
+        let core = self.find_healthy_quorum(members, connectivity);
+        let before = std::mem::replace(&mut self.core, core);
+        // A part of the previous quorum has been healthy for just as long.
+        if !core.without(before).is_empty() || core.is_empty() || !same_timing {
             self.core_since = view.tick;
             self.reported_burst = false;
             self.burst = None;
@@ -242,15 +324,31 @@ impl Availability {
             && members.iter().filter(can_ack).count() < usize::from(self.replication);
         self.chunks = awaits_transfer.then(|| self.chunks.take().unwrap_or_default());
         self.check_view_burst(view, report);
-        let Some((client, since)) = self.longest_wait(members, view) else {
-            return;
+        let wait = self.longest_wait(members, view);
+        let reason = match wait {
+            Some(wait) if !core.is_empty() => {
+                return self.check_deadline(wait, members, (view, connectivity), report);
+            }
+            _ if !core.is_empty() => Reason::ClientCutOff,
+            _ => connectivity
+                .short_timeout
+                .map_or(Reason::NoQuorum, Reason::Timeouts),
         };
-        if self.core.is_empty() {
-            return;
+        self.outage = None;
+        if self.is_waiting() {
+            report.suspended(Invariant::Availability, reason);
         }
-        report.count_check(Invariant::Availability);
+    }
+
+    fn check_deadline(
+        &mut self,
+        (client, since, client_delay): (ClientId, Tick, u32),
+        members: &[MemberView],
+        (view, connectivity): (&ClusterView, &Connectivity),
+        report: &mut Report,
+    ) {
+        let timing = connectivity.timing;
         let since = since.max(self.core_since).max(self.last_reply);
-        let allowed = reply_deadline_ticks(&timing, self.replica_count, self.core, members);
         let (tried, was_stalled) = self.last_proof;
         if view.tick.0 - since.max(tried).0
             > PROOF_INTERVAL * u64::from(timing.view_change_wait_ticks)
@@ -261,12 +359,25 @@ impl Availability {
                 self.stall_end = view.tick;
             }
         }
+        if self.last_proof.1 && self.last_proof.0 >= since {
+            report.suspended(Invariant::Availability, Reason::ExpectedStall);
+        } else {
+            report.count_check(Invariant::Availability);
+        }
         let since = since.max(self.stall_end);
-        let allowed = match self.deadline {
-            (start, before) if start == since => allowed.max(before),
-            _ => allowed,
-        };
-        self.deadline = (since, allowed);
+        self.outage.take_if(|it| it.since != since);
+        let outage = self.outage.get_or_insert_with(|| Outage {
+            since,
+            ..Outage::default()
+        });
+        let core = members.iter().filter(|it| self.core.contains(it.replica));
+        outage.backoff = core.fold(outage.backoff, |most, it| most.max(it.view_change_wait));
+        outage.delay = outage.delay.max(connectivity.delay).max(client_delay);
+        let deadlines = Deadlines::new(timing).with_delay(outage.delay);
+        let sizes = (self.replica_count, self.replica_count - self.core.len());
+        let allowed = deadlines.reply(sizes, outage.backoff, outage.losses.wasted_attempts())
+            + outage.in_flight
+            + outage.new_primaries * deadlines.client_round(self.replica_count);
         if view.tick.0 - since.0 > allowed && !self.reported_timeout {
             self.reported_timeout = true;
             self.report_timeout(client, since, view, report);
@@ -302,34 +413,35 @@ impl Availability {
         );
     }
 
-    /// Returns the longest-waiting client that can reach every running replica, and its start tick.
+    /// Returns the longest-waiting client that can reach every running replica, since when it
+    /// has waited, and the mean delay to the farthest replica.
     fn longest_wait(
         &mut self,
         members: &[MemberView],
         view: &ClusterView,
-    ) -> Option<(ClientId, Tick)> {
-        let mut longest: Option<(ClientId, Tick)> = None;
+    ) -> Option<(ClientId, Tick, u32)> {
+        let mut longest: Option<(ClientId, Tick, u32)> = None;
         for (index, waiting) in (0_u8..).zip(&mut self.clients) {
             let client = ClientId(index);
             let Some(requested_at) = waiting.requested_at else {
                 waiting.connected_since = None;
                 continue;
             };
-            if !reaches_all_replicas(client, members, view.weather) {
+            let Some(delay) = delay_to_all_replicas(client, members, view.weather) else {
                 waiting.connected_since = None;
                 continue;
-            }
+            };
             let connected_since = *waiting.connected_since.get_or_insert(view.tick);
             let since = requested_at.max(connected_since);
-            if longest.is_none_or(|(_, other)| since < other) {
-                longest = Some((client, since));
+            if longest.is_none_or(|(_, other, _)| since < other) {
+                longest = Some((client, since, delay));
             }
         }
         longest
     }
 
     /// Returns a quorum of healthy, mutually connected replicas: the previous one if it still
-    /// qualifies, otherwise the largest, preferring lower ids.
+    /// qualifies, or else its largest part that does, or else the largest, preferring lower ids.
     fn find_healthy_quorum(
         &self,
         members: &[MemberView],
@@ -350,32 +462,37 @@ impl Availability {
                 || core.without(untrusted).len() >= self.view_change
         };
         let holds = |core: ReplicaSet| {
-            can_choose(core)
+            core.len() >= self.core_min
+                && can_choose(core)
                 && core.without(healthy).is_empty()
                 && core
                     .iter()
                     .all(|one| core.without(connectivity.connected_to(one)).is_empty())
         };
-        if !self.core.is_empty() && holds(self.core) {
+        if holds(self.core) {
             return self.core;
         }
-        subsets(healthy)
-            .filter(|core| core.len() >= self.core_min && holds(*core))
-            .fold(ReplicaSet::NONE, |best, core| {
-                if core.len() > best.len() { core } else { best }
-            })
+        let largest_in = |replicas| {
+            subsets(replicas)
+                .filter(|core| holds(*core))
+                .reduce(|best, core| if core.len() > best.len() { core } else { best })
+        };
+        largest_in(healthy.intersection(self.core))
+            .or_else(|| largest_in(healthy))
+            .unwrap_or(ReplicaSet::NONE)
     }
 }
 
-fn reaches_all_replicas(
+/// The mean delay between a client and the farthest running replica, if it reaches them all.
+fn delay_to_all_replicas(
     client: ClientId,
     members: &[MemberView],
     faults: &dyn ActiveFaults,
-) -> bool {
-    let client = Process::Client(client);
-    members.iter().filter(|member| member.up).all(|member| {
-        let replica = Process::Replica(member.replica);
-        faults.is_free(client, replica) && faults.is_free(replica, client)
+) -> Option<u32> {
+    let mut running = members.iter().filter(|member| member.up);
+    running.try_fold(0, |longest: u32, member| {
+        let ends = (Process::Client(client), Process::Replica(member.replica));
+        Some(longest.max(two_way_delay(faults, ends)?))
     })
 }
 
@@ -399,30 +516,6 @@ fn subsets(all: ReplicaSet) -> impl Iterator<Item = ReplicaSet> {
             .map(|(_, &replica)| replica)
             .collect()
     })
-}
-
-/// Returns the number of ticks within which some client must get a reply.
-fn reply_deadline_ticks(
-    timing: &Timing,
-    replica_count: u8,
-    core: ReplicaSet,
-    members: &[MemberView],
-) -> u64 {
-    let waits = members
-        .iter()
-        .filter(|member| core.contains(member.replica));
-    let wait = waits.map(|member| member.view_change_wait).max();
-    // Backoff extends the deadline only up to its limit, whatever a replica reports.
-    let base = u64::from(timing.view_change_wait_ticks);
-    let wait = u64::from(wait.unwrap_or(0)).clamp(base, 16 * base);
-    let turns = u64::from(replica_count) + 2;
-    let probing = u64::from(timing.probe_ticks) * (u64::from(timing.probe_attempts_max) + 2);
-    let allowed = 2 * wait * turns
-        + 2 * u64::from(timing.heartbeat_wait_ticks)
-        + u64::from(timing.abdicate_ticks)
-        + probing
-        + turns * u64::from(timing.client_retry_ticks);
-    if timing.lossy { 4 * allowed } else { allowed }
 }
 
 #[cfg(test)]

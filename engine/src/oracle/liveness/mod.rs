@@ -3,7 +3,10 @@
 pub(super) mod active_faults;
 pub(super) mod availability;
 pub(super) mod convergence;
+pub(super) mod deadlines;
 pub(super) mod no_lost_wakeup;
 pub(super) mod repair_progress;
 pub(super) mod stable_primary;
+pub(super) mod stable_sessions;
 pub(super) mod stall;
+pub(super) mod suspension;

@@ -8,20 +8,23 @@
 //! deadline: its first gap moves, or it is sent a body or snapshot chunk that it was not sent before. That is
 //! read from its log and the network, not from its events. This applies only within the view's log, and not while a
 //! restarted replica looks for the primary. The peer must be normal and hold the entry in memory and intact
-//! on disk. Any fault on either replica or the links between them restarts the deadline. Random packet loss
-//! and long delays extend or suspend it.
+//! on disk. Any lasting fault on either replica or the links between them restarts the deadline, and latency
+//! and loss extend it. A wiped replica must make progress too, while it reaches a primary and enough backups.
 //!
 //! Third, a state transfer that is superseded by newer checkpoints completes within a few attempts. The same
 //! exceptions apply. Any crash or restart resets the count, because a crashed source loses the snapshots that
 //! it had pinned.
 
-use super::active_faults::{CHECK_INTERVAL, Timing};
+use super::active_faults::{CHECK_INTERVAL, Timing, two_way_delay};
+use super::deadlines::{Deadlines, Losses, Transit};
+use super::suspension::Reason;
 use crate::collections::VecSet;
 use crate::ids::{Checksum, Op, Process, ReplicaId, Tick, View};
 use crate::oracle::canonical_log::CanonicalLog;
 use crate::oracle::invariant::Invariant;
-use crate::oracle::view::{ClusterView, MemberView};
+use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
 use crate::oracle::violation::{Report, format_seconds};
+use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
@@ -30,11 +33,6 @@ const REPEATS_MAX: u32 = 3;
 
 /// From how many snapshots a replica may fetch chunks without completing one.
 const TRANSFER_ATTEMPTS_MAX: usize = 4;
-
-/// How many rounds of repair requests to every peer the deadline allows. More with packet loss: if
-/// one packet in six is lost in each direction, about one request in four fails.
-const ROUNDS: u64 = 4;
-const ROUNDS_LOSSY: u64 = 16;
 
 /// One replica's progress in log repair and state transfer.
 #[derive(Debug, Default)]
@@ -54,6 +52,12 @@ struct Wait {
     hole: Op,
     log_view: View,
     timing: Timing,
+    /// The peer that can help, and the longest mean delay to it so far.
+    source: (ReplicaId, u32),
+    /// The packets between the replica and that peer since the last progress.
+    losses: Losses,
+    /// Whether a request may have timed out, after which the replica asks another peer.
+    has_timed_out: bool,
     /// When the replica last made progress, or `None` if it has since the last check.
     since: Option<Tick>,
     /// What the replica has been sent in this period.
@@ -66,13 +70,17 @@ struct Wait {
 #[derive(Debug)]
 pub(in crate::oracle) struct RepairProgress {
     replicas: Vec<RepairState>,
+    /// The number of peers that must respond to a wiped replica.
+    rebuild_quorum: u8,
 }
 
 impl RepairProgress {
-    pub(in crate::oracle) fn new(replica_count: u8) -> Self {
+    pub(in crate::oracle) fn new(config: &ClusterConfig) -> Self {
+        let replica_count = config.replica_count;
         let states = (0..replica_count).map(|_| RepairState::default());
         Self {
             replicas: states.collect(),
+            rebuild_quorum: config.quorums.blocking_view_change(replica_count),
         }
     }
 
@@ -152,6 +160,17 @@ impl RepairProgress {
         }
     }
 
+    pub(in crate::oracle) fn on_packet(&mut self, packet: &Transit) {
+        let (Process::Replica(from), Process::Replica(to)) = (packet.from, packet.to) else {
+            return;
+        };
+        for replica in [from, to] {
+            if let Some(wait) = self.wait_of(replica) {
+                wait.record(packet);
+            }
+        }
+    }
+
     /// Called when a replica goes down or boots, which also loses the snapshots that it was serving.
     pub(in crate::oracle) fn on_down_or_booting(&mut self, replica: ReplicaId) {
         if let Some(state) = self.state_of(replica) {
@@ -193,10 +212,43 @@ impl RepairProgress {
         if !view.tick.0.is_multiple_of(CHECK_INTERVAL) {
             return;
         }
-        for member in members {
-            if let Some(state) = self.state_of(member.replica) {
-                state.check_progress(member, members, canonical, view, report);
+        for (member, state) in members.iter().zip(&mut self.replicas) {
+            if !needs_repair(member, canonical) {
+                state.wait = None;
+                continue;
             }
+            let previous = state.wait.as_ref().map(|it| it.source.0);
+            let source = match member.status {
+                Status::Rebuilding if !can_rebuild(member, members, self.rebuild_quorum, view) => {
+                    None
+                }
+                _ => find_repair_source(member, members, previous, canonical, view),
+            };
+            match source {
+                Some(source) => state.check_progress(member, source, members.len(), view, report),
+                None => {
+                    state.wait = None;
+                    report.suspended(Invariant::RepairProgress, Reason::NoSource);
+                }
+            }
+        }
+    }
+}
+
+impl Wait {
+    fn deadlines(&self) -> Deadlines {
+        Deadlines::new(self.timing).with_delay(self.source.1)
+    }
+
+    fn record(&mut self, packet: &Transit) {
+        let source = Process::Replica(self.source.0);
+        // A rebuild also needs the responses of other peers, whose random losses matter as much.
+        let is_random = matches!(packet.fate, PacketOutcome::Lost | PacketOutcome::Evicted);
+        self.has_timed_out |= packet.failed(u64::from(self.timing.repair_retry_ticks) / 2);
+        if packet.from == source || packet.to == source {
+            self.losses.record(packet, self.deadlines().late_after());
+        } else if is_random || packet.fate == PacketOutcome::Delivered {
+            self.losses.record(packet, u64::MAX);
         }
     }
 }
@@ -205,49 +257,49 @@ impl RepairState {
     fn check_progress(
         &mut self,
         member: &MemberView,
-        members: &[MemberView],
-        canonical: &CanonicalLog,
+        (source, delay): (ReplicaId, u32),
+        replicas: usize,
         view: &ClusterView,
         report: &mut Report,
     ) {
-        let hole = if member.needs_state {
-            member.commit_min.next()
-        } else {
-            member.held.next()
-        };
-        let source = needs_repair(member)
-            .then(|| find_repair_source(member, hole, members, canonical, view));
-        let Some(source) = source.flatten() else {
-            self.wait = None;
-            return;
-        };
-        let timing = view.weather.pace();
-        let log_view = member.log_view;
+        let (hole, log_view, timing) = (first_hole(member), member.log_view, view.weather.pace());
         self.wait
             .take_if(|it| (it.hole, it.log_view, it.timing) != (hole, log_view, timing));
         let wait = self.wait.get_or_insert_with(|| Wait {
             hole,
             log_view,
             timing,
+            source: (source, delay),
+            losses: Losses::default(),
+            has_timed_out: false,
             since: None,
             bodies: VecSet::new(),
             chunks: VecSet::new(),
             snapshots: VecSet::new(),
         });
-        if !timing.lossy && wait.snapshots.len() > TRANSFER_ATTEMPTS_MAX {
+        if wait.source.0 != source {
+            wait.since = None;
+        }
+        wait.source = (source, delay.max(wait.source.1));
+        // After timeouts, the replica may be fetching a different snapshot from each peer.
+        let peers = if wait.has_timed_out { replicas - 1 } else { 0 };
+        if wait.snapshots.len() > TRANSFER_ATTEMPTS_MAX + peers {
             report_transfer_livelock(member.replica, wait.snapshots.len(), report);
             wait.snapshots.clear();
         }
         let Some(since) = wait.since else {
             wait.since = Some(view.tick);
+            wait.losses = Losses::default();
             self.reported_timeout = false;
             return;
         };
         report.count_check(Invariant::RepairProgress);
-        let (waited, deadline) = (
-            view.tick.0 - since.0,
-            repair_deadline_ticks(&timing, members.len()),
-        );
+        let (deadlines, wasted) = (wait.deadlines(), wait.losses.wasted_attempts());
+        let mut deadline = deadlines.repair(u8::try_from(replicas).unwrap_or(u8::MAX), wasted);
+        if member.status == Status::Rebuilding {
+            deadline += deadlines.rebuild(wasted);
+        }
+        let waited = view.tick.0 - since.0;
         if waited > deadline && !std::mem::replace(&mut self.reported_timeout, true) {
             let replica = member.replica;
             report.violated(
@@ -262,6 +314,8 @@ impl RepairState {
                 |owners| {
                     let what = if member.needs_state {
                         "a snapshot".to_string()
+                    } else if !member.fetchable {
+                        describe_missing(member, hole)
                     } else {
                         owners.describe_op(hole)
                     };
@@ -297,67 +351,101 @@ fn report_transfer_livelock(replica: ReplicaId, begun: usize, report: &mut Repor
 fn describe_missing(member: &MemberView, hole: Op) -> String {
     if member.needs_state {
         format!("all or part of a snapshot at op {hole} or later")
-    } else {
+    } else if member.fetchable {
         format!("the body of op {hole}")
+    } else {
+        "the log for its rebuild".to_string()
     }
 }
 
-/// Whether a replica is missing entries or a snapshot, and is in a state to request them.
-fn needs_repair(member: &MemberView) -> bool {
-    let can_request = match member.status {
-        Status::Normal | Status::ViewChange => member.log_view == member.view,
-        // A wiped replica may have no log to repair yet. I14 checks that it keeps probing.
-        Status::Recovering | Status::RecoveringHead | Status::Rebuilding => false,
+fn first_hole(member: &MemberView) -> Op {
+    if member.needs_state {
+        member.commit_min.next()
+    } else {
+        member.held.next()
+    }
+}
+
+/// Whether a replica is missing committed entries or a snapshot, and is in a state to request them.
+fn needs_repair(member: &MemberView, canonical: &CanonicalLog) -> bool {
+    let is_missing_data =
+        member.needs_state || member.fetchable && canonical.checksum(first_hole(member)).is_some();
+    let is_lagging = match member.status {
+        Status::Normal | Status::ViewChange => is_missing_data && member.log_view == member.view,
+        Status::Rebuilding => true,
+        Status::Recovering | Status::RecoveringHead => false,
     };
     let waits_for_disk = member.needs_state && member.writes_pending > 0;
-    let is_missing_data = member.needs_state || member.fetchable;
-    member.up && is_missing_data && can_request && !waits_for_disk
+    member.up && is_lagging && !waits_for_disk
 }
 
-/// Returns a healthy, connected peer with the committed op `hole`, or a snapshot that covers it.
+/// The mean delay to a peer that is healthy, connected and in normal status.
+fn delay_to(peer: &MemberView, member: &MemberView, view: &ClusterView) -> Option<u32> {
+    let is_able = peer.replica != member.replica
+        && peer.up
+        && peer.status == Status::Normal
+        && view.weather.is_hale(peer.replica);
+    let ends = (
+        Process::Replica(member.replica),
+        Process::Replica(peer.replica),
+    );
+    is_able.then(|| two_way_delay(view.weather, ends))?
+}
+
+/// Whether a wiped replica reaches the primary of a view that it may join, and `quorum` replicas of
+/// that view in all.
+fn can_rebuild(
+    member: &MemberView,
+    members: &[MemberView],
+    quorum: u8,
+    view: &ClusterView,
+) -> bool {
+    let peers = || {
+        members
+            .iter()
+            .filter(|it| delay_to(it, member, view).is_some())
+    };
+    peers().any(|primary| {
+        primary.view.0 as usize % members.len() == usize::from(primary.replica.0)
+            && primary.view >= member.view
+            && peers().filter(|it| it.view == primary.view).count() >= usize::from(quorum)
+    })
+}
+
+/// Returns a healthy, connected peer with the committed op that `member` lacks, or a snapshot that
+/// covers it, and the mean delay to that peer. Prefers the `previous` one.
 fn find_repair_source(
     member: &MemberView,
-    hole: Op,
     members: &[MemberView],
+    previous: Option<ReplicaId>,
     canonical: &CanonicalLog,
     view: &ClusterView,
-) -> Option<ReplicaId> {
+) -> Option<(ReplicaId, u32)> {
+    if !view.weather.is_hale(member.replica) {
+        return None;
+    }
+    let (hole, logs) = (first_hole(member), view.logs);
     let committed = canonical.checksum(hole);
-    if committed.is_none() && !member.needs_state {
-        return None;
-    }
-    let (faults, logs) = (view.weather, view.logs);
-    if !faults.pace().has_low_latency() || !faults.is_hale(member.replica) {
-        return None;
-    }
-    let requester = Process::Replica(member.replica);
-    let can_serve = |peer: &&MemberView| {
+    let can_serve = |peer: &MemberView| {
         let (replica, group) = (peer.replica, peer.group);
-        let other = Process::Replica(replica);
-        replica != member.replica
-            && peer.up
-            && peer.status == Status::Normal
-            && faults.is_hale(replica)
-            && faults.is_free(requester, other)
-            && faults.is_free(other, requester)
-            && if member.needs_state {
-                peer.checkpoint >= hole
-                    && peer.commit_min >= peer.checkpoint
-                    && peer.head >= member.head
-            } else {
-                logs.checksum_at(replica, group, hole) == committed
-                    && logs.durable_checksum(replica, group, hole) == committed
-            }
+        if member.needs_state {
+            peer.checkpoint >= hole
+                && peer.commit_min >= peer.checkpoint
+                && peer.head >= member.head
+        } else if member.fetchable {
+            committed.is_some()
+                && logs.checksum_at(replica, group, hole) == committed
+                && logs.durable_checksum(replica, group, hole) == committed
+        } else {
+            // A wiped replica that knows of nothing to fetch needs a primary's log.
+            peer.view.0 as usize % members.len() == usize::from(replica.0)
+        }
     };
-    members.iter().find(can_serve).map(|peer| peer.replica)
-}
-
-/// Returns the ticks within which repair must make progress, allowing several requests per peer.
-fn repair_deadline_ticks(timing: &Timing, members: usize) -> u64 {
-    let rounds = if timing.lossy { ROUNDS_LOSSY } else { ROUNDS };
-    let attempt =
-        2 * u64::from(timing.repair_retry_ticks) + 10 * u64::from(timing.delay_mean_ticks);
-    rounds * attempt * members as u64
+    let previous = members.iter().filter(|it| Some(it.replica) == previous);
+    previous.chain(members).find_map(|peer| {
+        let delay = delay_to(peer, member, view)?;
+        can_serve(peer).then_some((peer.replica, delay))
+    })
 }
 
 #[cfg(test)]

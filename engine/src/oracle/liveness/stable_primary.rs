@@ -1,26 +1,30 @@
-//! I19, stable primary: a running primary with a healthy disk is not replaced while it stays
-//! connected to a replication quorum in both directions. The remaining replicas are too few to vote
-//! it out, so a connected one must have voted without cause (Viewstamped Replication Revisited,
-//! section 4.2). A voter's stated reason is used only in the report.
+//! I19, stable primary: a running primary with a healthy disk is replaced only if a view-change quorum
+//! had a reason to vote against it (Viewstamped Replication Revisited, section 4.2). Reasons are read from
+//! the faults and from what the network delivered, so the check holds at any latency and loss rate. A
+//! voter's stated reason is used only in the report.
 //!
-//! Exceptions:
+//! - A backup has a reason while it or the primary is unhealthy or outside the view, and when no heartbeat
+//!   was delivered to it for the heartbeat timeout. The next heartbeat ends the reason.
+//! - The primary has a reason once it has abdicated after a whole timeout without a commit.
+//! - Silence and abdication are no reason for a replication quorum whose links to the primary have long
+//!   delivered every packet in time, because the protocol itself caused them.
+//! - A vote that was sent with a reason counts from its delivery, however late, until it expires.
 //!
-//! - A cause may be old. The cluster must have been healthy for long enough to cover Prepare backoff,
-//!   abdication, the heartbeat timeout and the lifetime of votes.
-//! - A replica that restarted, needs state transfer or is rebuilding cannot ack, so it is not part of the
-//!   quorum.
-//! - A view that never started has no primary to replace. I16 counts those views.
-//! - Random packet loss, link overflow, long delays and a changed timeout setting can all fire a timeout.
-//! - Replicas whose disks lack a committed body stall there. I17's proof is tried before reporting.
+//! Exceptions: a view that never started has no primary to replace, and I16 counts those views. Replicas
+//! whose disks lack a committed body stall there, so I17's proof is tried before reporting.
 
 use super::active_faults::{CHECK_INTERVAL, Connectivity, LazyConnectivity, Timing};
-use crate::ids::{ReplicaId, Tick, View};
+use super::deadlines::{Deadlines, Transit};
+use super::suspension::Reason;
+use crate::ids::{Op, Process, ReplicaId, Tick, View};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
 use crate::oracle::violation::Report;
+use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::LeaveCause;
 use crate::vsr::io::Status;
+use crate::vsr::message::{Frame, Message};
 
 /// A view that ended in a view change, and the first replica to leave it.
 #[derive(Clone, Copy, Debug)]
@@ -29,54 +33,96 @@ struct ViewExit {
     by: ReplicaId,
 }
 
-/// Checks that a healthy primary connected to a quorum is not deposed (I19).
+/// What one replica has experienced in the active view.
+#[derive(Clone, Copy, Debug, Default)]
+struct Voter {
+    /// When a heartbeat was last delivered to it.
+    heard: Tick,
+    /// The highest Prepare delivered to it. Only a higher one is a heartbeat.
+    newest_prepare: Op,
+    /// When it was last found to have a reason to vote, or `None` if that reason has ended.
+    reason: Option<Tick>,
+    /// When its last reason ended. Votes sent later have none.
+    reason_ended: Tick,
+    /// When the last vote that it sent with a reason expires.
+    vote_expires: Tick,
+    /// Since when it and the primary have been healthy, and have got each other's packets in time.
+    clean_since: Option<Tick>,
+    /// The view that it last voted to leave, and its stated reason.
+    stated: Option<(View, LeaveCause)>,
+}
+
+/// Checks that a healthy primary is not deposed without a reason (I19).
 #[derive(Debug)]
 pub(in crate::oracle) struct StablePrimary {
     replica_count: u8,
-    /// Enough replicas to commit, and to keep the rest from voting the primary out.
-    peers_min: u8,
+    replication: u8,
+    /// Enough replicas to keep the rest from voting the primary out.
+    blocking: u8,
     timing: Option<Timing>,
-    /// For each pair of replicas (see `pair_index`), since when both have been healthy and
-    /// connected. A replica paired with itself gives the time since it became healthy.
-    healthy_since: Vec<Option<Tick>>,
+    harmless_delay: u64,
+    voters: Vec<Voter>,
+    /// A replication quorum with long clean links to the primary, or nobody.
+    settled: ReplicaSet,
     /// The highest view that any replica has entered.
     newest: View,
-    /// The highest view whose primary reached normal status.
-    last_active_view: Option<View>,
-    /// The view that each replica last voted to leave, and its stated reason.
-    votes: Vec<Option<(View, LeaveCause)>>,
-    /// When each replica last sent a StartViewChange.
-    vote_sent: Vec<Tick>,
-    /// For each replica, the senders of the votes that the network delivered and it has not counted.
-    votes_delivered: Vec<ReplicaSet>,
+    /// That view and its primary, from when the primary reached normal status until it goes down.
+    active: Option<(View, ReplicaId)>,
+    /// When the primary last committed an op or started its view.
+    last_commit: Tick,
+    /// Whether a replica voted in this tick, so that its reason must be looked for now.
+    has_new_vote: bool,
     /// A view change to check at the end of the tick.
     pending_exit: Option<ViewExit>,
 }
 
 impl StablePrimary {
     pub(in crate::oracle) fn new(config: &ClusterConfig) -> Self {
-        let (count, quorums) = (usize::from(config.replica_count), config.quorums);
         Self {
             replica_count: config.replica_count,
-            peers_min: quorums
-                .replication
-                .max(quorums.blocking_view_change(config.replica_count)),
+            replication: config.quorums.replication,
+            blocking: config.quorums.blocking_view_change(config.replica_count),
             timing: None,
-            healthy_since: vec![None; count * count],
+            harmless_delay: u64::MAX,
+            voters: vec![Voter::default(); usize::from(config.replica_count)],
+            settled: ReplicaSet::NONE,
             newest: View(0),
-            last_active_view: Some(View(0)),
-            votes: vec![None; count],
-            vote_sent: vec![Tick(0); count],
-            votes_delivered: vec![ReplicaSet::NONE; count],
+            active: Some((View(0), ReplicaId(0))),
+            last_commit: Tick(0),
+            has_new_vote: false,
             pending_exit: None,
         }
     }
 
-    /// Called when the primary of `view` reaches normal status. Restarts its healthy period,
-    /// because it was silent while repairing its log and votes cast meanwhile may still be valid.
-    pub(in crate::oracle) fn on_primary_active(&mut self, view: View) {
-        self.last_active_view = self.last_active_view.max(Some(view));
-        self.reset_healthy_period(view.primary(self.replica_count));
+    fn voter(&mut self, replica: ReplicaId) -> &mut Voter {
+        &mut self.voters[usize::from(replica.0)]
+    }
+
+    fn is_primary(&self, replica: ReplicaId) -> bool {
+        self.active.is_some_and(|(_, primary)| primary == replica)
+    }
+
+    fn vote_expiry(&self, delivered: Tick) -> Tick {
+        let ticks = self.timing.map_or(0, |it| it.vote_expiry_ticks);
+        Tick(delivered.0 + u64::from(ticks) + 1)
+    }
+
+    /// Called when the primary of `view` reaches normal status. It was silent while repairing its
+    /// log, so votes cast meanwhile may still be valid.
+    pub(in crate::oracle) fn on_primary_active(&mut self, view: View, now: Tick) {
+        // View 0 is active from the start, and a primary that creates the group again does not resume it.
+        if view < self.newest || view == View(0) {
+            return;
+        }
+        (self.newest, self.last_commit) = (view, now);
+        self.active = Some((view, view.primary(self.replica_count)));
+        self.settled = ReplicaSet::NONE;
+        let voter = Voter {
+            reason: Some(now),
+            vote_expires: self.vote_expiry(now),
+            ..Voter::default()
+        };
+        self.voters.fill(voter);
     }
 
     pub(in crate::oracle) fn record_vote_cause(
@@ -85,134 +131,283 @@ impl StablePrimary {
         view: View,
         cause: LeaveCause,
     ) {
-        if let Some(vote) = self.votes.get_mut(usize::from(by.0)) {
-            *vote = Some((view, cause));
+        self.voter(by).stated = Some((view, cause));
+        self.has_new_vote = true;
+    }
+
+    pub(in crate::oracle) fn on_commit(&mut self, replica: ReplicaId, now: Tick) {
+        if self.is_primary(replica) {
+            self.last_commit = now;
         }
     }
 
-    pub(in crate::oracle) fn on_vote_sent(&mut self, by: ReplicaId, now: Tick) {
-        self.vote_sent[usize::from(by.0)] = now;
+    /// Looks for the reason at once, because a commit later in this tick would hide it.
+    pub(in crate::oracle) fn on_abdicated(&mut self, replica: ReplicaId, now: Tick) {
+        if self.is_primary(replica) && self.may_abdicate(now) {
+            self.voter(replica).reason = Some(now);
+        }
     }
 
-    pub(in crate::oracle) fn on_vote_delivered(&mut self, from: ReplicaId, to: ReplicaId) {
-        let senders = &mut self.votes_delivered[usize::from(to.0)];
-        *senders = senders.with(from);
+    fn may_abdicate(&self, now: Tick) -> bool {
+        let timeout = self.timing.map_or(0, |it| it.abdicate_ticks);
+        self.settled.is_empty() && now.0 >= self.last_commit.0 + u64::from(timeout)
     }
 
-    /// Restarts the sender's healthy period if its vote was delayed by a clog, a hold or a pause,
-    /// since the vote may have been justified when it was sent.
-    pub(in crate::oracle) fn on_vote_counted(&mut self, from: ReplicaId, by: ReplicaId, now: Tick) {
-        let senders = &mut self.votes_delivered[usize::from(by.0)];
-        if !senders.contains(from) {
+    fn has_missed_heartbeats(&self, replica: ReplicaId, now: Tick) -> bool {
+        let timeout = self.timing.map_or(0, |it| it.heartbeat_wait_ticks);
+        let heard = self.voters[usize::from(replica.0)].heard;
+        !self.settled.contains(replica) && now.0 >= heard.0 + u64::from(timeout)
+    }
+
+    /// Called for each packet that a replica sends, with the delay that the network gave it.
+    pub(in crate::oracle) fn on_sent(&mut self, frame: &Frame, delay: u64) {
+        if delay > self.harmless_delay {
+            self.on_link_failed(frame.from, frame.to);
+        }
+    }
+
+    fn on_link_failed(&mut self, from: Process, to: Process) {
+        let (Process::Replica(from), Process::Replica(to)) = (from, to) else {
+            return;
+        };
+        for (one, other) in [(from, to), (to, from)] {
+            if self.is_primary(one) {
+                self.unsettle(other);
+            }
+        }
+    }
+
+    fn unsettle(&mut self, replica: ReplicaId) {
+        self.voter(replica).clean_since = None;
+        self.settled = self.settled.without(ReplicaSet::one(replica));
+        if self.is_primary(replica) || self.settled.len() < self.replication {
+            self.settled = ReplicaSet::NONE;
+        }
+    }
+
+    /// Called when a packet for a replica, which has executed up to `executed`, leaves the network.
+    pub(in crate::oracle) fn on_packet(
+        &mut self,
+        packet: &Transit,
+        frame: &Frame,
+        executed: Op,
+        now: Tick,
+    ) {
+        let (Process::Replica(from), Process::Replica(to), Some((view, primary))) =
+            (packet.from, packet.to, self.active)
+        else {
+            return;
+        };
+        if packet.failed(self.harmless_delay) {
+            self.on_link_failed(packet.from, packet.to);
+        }
+        if packet.fate != PacketOutcome::Delivered || frame.view != view {
             return;
         }
-        *senders = senders.without(ReplicaSet::one(from));
-        let age = now.0 - self.vote_sent[usize::from(from.0)].0;
-        if self
-            .timing
-            .is_some_and(|timing| age > 20 * u64::from(timing.delay_mean_ticks))
-        {
-            self.reset_healthy_period(from);
+        let commit_max = match &frame.message {
+            Message::StartViewChange => {
+                return self.on_vote_delivered((from, to), packet.ticks, now);
+            }
+            Message::Commit { commit_max } if from == primary => *commit_max,
+            Message::Prepare {
+                prepare,
+                commit_max,
+            } if prepare.header.op > self.voter(to).newest_prepare => {
+                self.voter(to).newest_prepare = prepare.header.op;
+                *commit_max
+            }
+            _ => return,
+        };
+        // A backup distrusts a heartbeat that newer ones have overtaken.
+        if commit_max >= executed {
+            if self.has_missed_heartbeats(to, now) {
+                self.voter(to).reason = Some(Tick(now.0.saturating_sub(1)));
+            }
+            self.voter(to).heard = now;
         }
     }
 
-    /// Called when a replica enters a higher view. Only the first to enter it needs a cause.
+    fn on_vote_delivered(&mut self, (from, to): (ReplicaId, ReplicaId), delay: u64, now: Tick) {
+        let expires = self.vote_expiry(now);
+        let voter = self.voter(from);
+        if voter.reason.is_none() && now.0 - delay > voter.reason_ended.0 {
+            return;
+        }
+        voter.vote_expires = expires;
+        // A backup joins a primary that keeps voting.
+        if self.is_primary(from) {
+            self.voter(to).reason = Some(now);
+        }
+    }
+
+    /// Called when a replica enters a higher view. Only the first to enter it needs a reason.
     pub(in crate::oracle) fn on_view_entered(&mut self, by: ReplicaId, from: View, view: View) {
-        if view <= self.newest {
-            return;
+        if view > self.newest && self.active.is_some_and(|(active, _)| active == from) {
+            self.pending_exit.get_or_insert(ViewExit { view: from, by });
         }
-        self.newest = view;
-        if self.last_active_view == Some(from) {
-            self.pending_exit = Some(ViewExit { view: from, by });
-        }
+        self.newest = self.newest.max(view);
     }
 
-    /// Restarts a replica's healthy period, for a disruption that the periodic check could miss.
-    pub(in crate::oracle) fn reset_healthy_period(&mut self, replica: ReplicaId) {
+    /// Gives a replica a reason to vote, for a disruption that the periodic check could miss.
+    pub(in crate::oracle) fn disrupt(&mut self, replica: ReplicaId, now: Tick) {
+        self.unsettle(replica);
+        self.voter(replica).reason = Some(now);
+    }
+
+    /// A restarted primary never resumes its view.
+    pub(in crate::oracle) fn on_down_or_booting(&mut self, replica: ReplicaId, now: Tick) {
+        self.disrupt(replica, now);
+        self.active.take_if(|(_, primary)| *primary == replica);
+    }
+
+    /// Called when a pause ends. The replica only now counts the votes in its inbox.
+    pub(in crate::oracle) fn on_resumed(&mut self, replica: ReplicaId, now: Tick) {
+        let (is_primary, expires) = (self.is_primary(replica), self.vote_expiry(now));
         for other in (0..self.replica_count).map(ReplicaId) {
-            let index = self.pair_index(replica, other);
-            self.healthy_since[index] = None;
+            if is_primary || other == replica {
+                self.disrupt(other, now);
+            }
+            let voter = self.voter(other);
+            if voter.vote_expires > Tick(0) {
+                voter.vote_expires = expires;
+            }
         }
     }
 
-    fn pair_index(&self, one: ReplicaId, other: ReplicaId) -> usize {
-        let (low, high) = (one.min(other), one.max(other));
-        usize::from(low.0) * usize::from(self.replica_count) + usize::from(high.0)
-    }
-
-    /// Updates the replicas' health periodically, and checks each view change in the same tick.
+    /// Updates the replicas' reasons periodically and at each vote, and checks each view change in
+    /// the same tick.
     pub(in crate::oracle) fn check_periodically(
         &mut self,
         members: &[MemberView],
         (view, connectivity): (&ClusterView, &LazyConnectivity),
         report: &mut Report,
     ) {
-        if self.pending_exit.is_none() && !view.tick.0.is_multiple_of(CHECK_INTERVAL) {
+        let (exit, now) = (self.pending_exit.take(), view.tick);
+        let has_new_vote = std::mem::take(&mut self.has_new_vote);
+        let is_due = self.timing.is_none() || now.0.is_multiple_of(CHECK_INTERVAL);
+        if exit.is_none() && !has_new_vote && !is_due {
             return;
         }
-        self.update_healthy_periods(members, view.tick, connectivity.get());
-        let (exit, Some(timing)) = (self.pending_exit.take(), self.timing) else {
-            return;
+        let connectivity = connectivity.get();
+        self.update_timing(connectivity.timing, now);
+        self.active
+            .take_if(|(active, _)| exit.is_none() && *active < self.newest);
+        let Some((active, primary)) = self.active else {
+            return report.suspended(Invariant::StablePrimary, Reason::NoPrimary);
         };
-        let Some(active_view) = exit.map(|exit| exit.view).or(self.last_active_view) else {
-            return;
-        };
-        let primary = active_view.primary(self.replica_count);
-        let (quorum, since) = self.stable_peers(primary, view.tick, grace_ticks(&timing));
-        if quorum.len() < self.peers_min {
-            return;
+        self.update_settled(members, primary, (view, connectivity));
+        if !self.update_reasons(members, (active, primary), connectivity, now) {
+            return report.suspended(Invariant::StablePrimary, Reason::NoPrimary);
+        }
+        let (loyal, since) = self.loyal_replicas(now);
+        if loyal.len() < self.blocking {
+            return report.suspended(Invariant::StablePrimary, Reason::ValidVotes);
         }
         report.count_check(Invariant::StablePrimary);
-        let Some(exit) = exit else {
+        let Some(exit) = exit.filter(|it| it.view == active) else {
             return;
         };
-        let core: Vec<ReplicaId> = quorum.iter().collect();
-        if view.weather.proven_stall(report.group, &core).is_none() {
-            self.report_deposed_primary(exit, primary, (quorum, since), report);
+        let core: Vec<ReplicaId> = loyal.iter().collect();
+        let is_stalled = members[usize::from(primary.0)].abdicated
+            || now.0 >= self.last_commit.0 + u64::from(connectivity.timing.abdicate_ticks);
+        if !is_stalled || view.weather.proven_stall(report.group, &core).is_none() {
+            self.report_deposed_primary(exit, primary, (loyal, since), report);
         }
     }
 
-    fn update_healthy_periods(
-        &mut self,
-        members: &[MemberView],
-        now: Tick,
-        connectivity: &Connectivity,
-    ) {
-        let timing = connectivity.timing;
-        let before = self.timing.replace(timing);
-        let is_same = before.is_none_or(|before| before == timing);
-        if !is_same || timing.lossy || !timing.has_low_latency() {
-            self.healthy_since.fill(None);
-            return;
-        }
-        let able = members.iter().filter(|member| can_participate(member));
-        let able: ReplicaSet = able.map(|member| member.replica).collect();
-        let healthy = able.intersection(connectivity.healthy);
-        for one in (0..self.replica_count).map(ReplicaId) {
-            let partners = match healthy.contains(one) {
-                true => healthy.intersection(connectivity.connected_to(one)),
-                false => ReplicaSet::NONE,
-            };
-            for other in (one.0..self.replica_count).map(ReplicaId) {
-                let index = self.pair_index(one, other);
-                let since = &mut self.healthy_since[index];
-                *since = partners.contains(other).then(|| since.unwrap_or(now));
+    /// A change of settings disrupts every replica, and may prolong the votes that they hold.
+    fn update_timing(&mut self, timing: Timing, now: Tick) {
+        self.harmless_delay = Deadlines::new(timing).harmless_delay();
+        if self
+            .timing
+            .replace(timing)
+            .is_some_and(|before| before != timing)
+        {
+            for replica in (0..self.replica_count).map(ReplicaId) {
+                self.on_resumed(replica, now);
             }
         }
     }
 
-    /// Returns the replicas that have been healthy and connected to `primary` for at least `ticks`,
-    /// including the primary itself, and since when that has been true of all of them.
-    fn stable_peers(&self, primary: ReplicaId, now: Tick, ticks: u64) -> (ReplicaSet, Tick) {
-        let others = (0..self.replica_count).map(ReplicaId);
-        let since = others.filter_map(|other| {
-            Some((other, self.healthy_since[self.pair_index(primary, other)]?))
-        });
-        let for_long = since.filter(|(_, since)| since.0 + ticks <= now.0);
-        for_long.fold(
-            (ReplicaSet::NONE, Tick(0)),
-            |(all, latest), (other, since)| (all.with(other), latest.max(since)),
-        )
+    fn update_settled(
+        &mut self,
+        members: &[MemberView],
+        primary: ReplicaId,
+        (view, connectivity): (&ClusterView, &Connectivity),
+    ) {
+        let is_able =
+            |it: &MemberView| can_participate(it) && connectivity.healthy.contains(it.replica);
+        let is_primary_able = is_able(&members[usize::from(primary.0)]);
+        let settling = connectivity.deadlines().settling(self.replica_count);
+        let mut settled = ReplicaSet::NONE;
+        for (member, voter) in members.iter().zip(&mut self.voters) {
+            let (one, other) = (Process::Replica(primary), Process::Replica(member.replica));
+            let is_clean = is_primary_able
+                && is_able(member)
+                && view.weather.is_free(one, other)
+                && view.weather.is_free(other, one);
+            voter.clean_since = is_clean.then(|| voter.clean_since.unwrap_or(view.tick));
+            if voter
+                .clean_since
+                .is_some_and(|it| it.0 + settling <= view.tick.0)
+            {
+                settled.insert(member.replica);
+            }
+        }
+        let can_commit = settled.contains(primary) && settled.len() >= self.replication;
+        self.settled = if can_commit {
+            settled
+        } else {
+            ReplicaSet::NONE
+        };
+    }
+
+    /// Begins and ends the replicas' reasons to vote. Returns whether the primary has none.
+    fn update_reasons(
+        &mut self,
+        members: &[MemberView],
+        (view, primary): (View, ReplicaId),
+        connectivity: &Connectivity,
+        now: Tick,
+    ) -> bool {
+        // A replica that has just left the view did so as its member.
+        let is_in_view = |it: &MemberView| {
+            let has_joined = it.view > view || it.view == view && it.status == Status::Normal;
+            it.up && has_joined && connectivity.healthy.contains(it.replica)
+        };
+        let leader = &members[usize::from(primary.0)];
+        let has_stalled = (leader.abdicated
+            || leader.view > view && self.voter(primary).reason.is_some())
+            && self.may_abdicate(now);
+        let is_healthy = is_in_view(leader) && !has_stalled;
+        for member in members {
+            let replica = member.replica;
+            let is_settled = self.settled.contains(replica);
+            let is_silent = replica != primary && self.has_missed_heartbeats(replica, now);
+            let voter = self.voter(replica);
+            if !is_healthy || is_silent || !is_settled && !is_in_view(member) {
+                voter.reason = Some(now);
+            }
+            let has_ended = voter.reason.is_some_and(|found| {
+                found < now && (replica == primary || is_settled || voter.heard > found)
+            });
+            if has_ended && member.view <= view {
+                (voter.reason, voter.reason_ended) = (None, now);
+            }
+        }
+        is_healthy
+    }
+
+    /// Returns the replicas without a reason to vote or a valid vote, and since when that holds.
+    fn loyal_replicas(&self, now: Tick) -> (ReplicaSet, Tick) {
+        let (mut loyal, mut since) = (ReplicaSet::NONE, Tick(0));
+        for (replica, voter) in (0..).map(ReplicaId).zip(&self.voters) {
+            if voter.reason.is_none() && voter.vote_expires <= now {
+                loyal.insert(replica);
+                since = since.max(voter.clean_since.unwrap_or(now).min(voter.reason_ended));
+            }
+        }
+        (loyal, since)
     }
 
     fn report_deposed_primary(
@@ -222,8 +417,8 @@ impl StablePrimary {
         (quorum, since): (ReplicaSet, Tick),
         report: &mut Report,
     ) {
-        let reasons = (0_u8..).map(ReplicaId).zip(&self.votes);
-        let reasons = reasons.filter_map(|(by, vote)| match vote {
+        let reasons = (0_u8..).map(ReplicaId).zip(&self.voters);
+        let reasons = reasons.filter_map(|(by, voter)| match &voter.stated {
             Some((view, cause)) if *view == exit.view => {
                 Some(format!("R{by} {}", describe_cause(*cause)))
             }
@@ -250,19 +445,6 @@ impl StablePrimary {
 fn can_participate(member: &MemberView) -> bool {
     let takes_part = matches!(member.status, Status::Normal | Status::ViewChange);
     member.up && takes_part && !member.needs_state
-}
-
-/// Returns how long after a fault ends it can still cause a view change: the time to resend an
-/// unacked Prepare (by when the primary may have abdicated), plus the backups' heartbeat timeout,
-/// plus the lifetime of their votes.
-fn grace_ticks(timing: &Timing) -> u64 {
-    let waits = [
-        timing.resend_ticks_max,
-        timing.heartbeat_wait_ticks,
-        timing.vote_expiry_ticks,
-        2 * timing.heartbeat_ticks,
-    ];
-    waits.into_iter().map(u64::from).sum()
 }
 
 /// Describes a replica's reason for voting, as a phrase that follows its name.

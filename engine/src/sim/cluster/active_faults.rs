@@ -43,6 +43,10 @@ impl ActiveFaults for Cluster {
         self.network.is_healthy(self.tick.0, from, to)
     }
 
+    fn link_delay(&self, from: Process, to: Process) -> Option<u32> {
+        self.network.mean_delay(self.tick.0, from, to)
+    }
+
     fn proven_stall(&self, group: GroupId, core: &[ReplicaId]) -> Option<String> {
         let disks: Vec<DurableState> = core
             .iter()

@@ -108,7 +108,7 @@ impl Cluster {
             let channel_max = self.run.shards.channel_frames_max as usize;
             if depths.between_high >= channel_max {
                 let oracles = &mut self.record_mut().oracles;
-                oracles.record_full_channel(member.replica);
+                oracles.record_full_channel(member.replica, self.tick);
             }
             // A high-water mark is reported only if it exceeds the limit.
             let if_over = |high, max| if high > max { saturating_u32(high) } else { 0 };

@@ -561,6 +561,22 @@ impl<P: Payload> Network<P> {
             && user.loss_per_million.is_none()
     }
 
+    /// The mean delay of a packet sent now, or `None` if a lasting fault stops some messages.
+    pub(crate) fn mean_delay(&self, now: u64, from: Process, to: Process) -> Option<u32> {
+        let index = link_index(from, to);
+        let (link, options) = (&self.links[index], &self.options);
+        let loss = link.manual.loss_per_million;
+        let is_open = link.is_open(now + BRIEF_CLOG_TICKS)
+            && link.types.filtered.is_empty()
+            && !link.holds_any()
+            && loss.unwrap_or(options.loss_per_million) < 1_000_000;
+        let drawn = options.delay_mean_ticks.max(options.delay_min_ticks);
+        let delay = link.manual.exact_delay_ticks;
+        let delay = delay.unwrap_or(drawn.saturating_add(link.manual.extra_delay_ticks));
+        let clog = u32::try_from(link.clogged_until().saturating_sub(now)).ok()?;
+        is_open.then(|| delay.saturating_add(clog + u32::from(self.region_latency[index])))
+    }
+
     /// Whether the link delivers messages of the given type and group.
     #[must_use]
     pub fn passes(

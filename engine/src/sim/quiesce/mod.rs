@@ -8,7 +8,7 @@ pub(super) mod timeouts;
 
 use crate::digest::checksum_words;
 use crate::ids::{Checksum, GroupId, ReplicaId, Tick};
-use crate::oracle::{ClusterView, Unconverged, check_converged};
+use crate::oracle::{ActiveFaults, ClusterView, Deadlines, Unconverged, check_converged};
 use crate::prng::{Purpose, Rng};
 use crate::scenario::{Setting, Verb};
 use crate::sim::client_pool::ClientPool;
@@ -51,6 +51,8 @@ pub struct Quiesce {
     last_progress: Option<Checksum>,
     /// The expected stall after which the whole cluster was healed.
     stall: Option<ExpectedStall>,
+    /// Whether that stall was due to a timeout that is too short for the network.
+    is_livelocked: bool,
     /// Whether the whole cluster must be healed in the next tick.
     pub(super) is_heal_due: bool,
 }
@@ -84,6 +86,7 @@ impl Quiesce {
             interval_ticks,
             interval_end: Tick(cluster.tick.0 + interval_ticks),
             last_progress: None,
+            is_livelocked: stalled.as_ref().is_some_and(|it| it.is_livelocked),
             stall: stalled.and_then(|it| it.stall),
             is_heal_due: false,
         }
@@ -205,6 +208,7 @@ impl Quiesce {
     /// Handles a group that missed the deadline although no data that it needs is lost.
     fn on_deadline(&mut self, cluster: &Cluster, group: GroupId, text: String) -> Option<Outcome> {
         if let Some(reason) = unusable_timeouts(cluster) {
+            self.is_livelocked = Deadlines::new(cluster.pace()).short_timeout().is_some();
             let (cause, proof) = (StallCause::Timeouts, format!("{text}, and {reason}"));
             return self.on_expected_stall(cluster, ExpectedStall { cause, proof });
         }
@@ -255,7 +259,14 @@ impl Quiesce {
         final_checks::audit_durability(cluster);
         final_checks::audit_state_machines(cluster);
         cluster.record_mut().record_violations();
-        self.outcome = Some(outcome);
+        // Convergence under other timeouts shows that no data was lost, not that this run converges.
+        self.outcome = Some(match (outcome, &self.stall) {
+            (Outcome::Converged, Some(stall)) if self.is_livelocked => Outcome::Excused(format!(
+                "{}. The cluster converged only after the timeouts were reset",
+                stall.proof
+            )),
+            (outcome, _) => outcome,
+        });
     }
 
     /// The groups in which the healed replicas have not converged, each with the first reason.

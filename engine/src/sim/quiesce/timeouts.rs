@@ -1,5 +1,6 @@
 //! Derives from the run's timeouts how long convergence may take, and whether it can be expected.
 
+use crate::oracle::{ActiveFaults, Deadlines};
 use crate::scenario::{Setting, Values};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
@@ -16,8 +17,6 @@ const ATTEMPTS_PER_REPLICA: u64 = 2;
 const BOUND_TICKS_MAX: u64 = 1_000_000;
 /// How long a cluster whose timeouts are too short to converge runs before they are reset.
 const TRIAL_TICKS: u64 = 5_000;
-/// A request, an fsync and a response on the healed network, within one region.
-const ROUND_TRIP_TICKS: u32 = 10;
 
 /// How long a healed core may take to converge.
 pub(super) fn convergence_ticks(cluster: &Cluster) -> u64 {
@@ -47,22 +46,8 @@ fn convergence_bound(cluster: &Cluster) -> u64 {
 
 /// Explains why the timeouts do not guarantee convergence even on a healed network, if they do not.
 pub(super) fn unusable_timeouts(cluster: &Cluster) -> Option<String> {
-    let knobs = &cluster.run.knobs;
-    let backed_off = 16 * knobs.view_change_wait_ticks;
-    let rtt = ROUND_TRIP_TICKS + 2 * cluster.network.region_latency_max();
-    let heartbeat_wait = knobs.heartbeat_wait_ticks;
-    let heartbeat_gap = knobs.heartbeat_ticks + rtt;
-    let needs = [
-        (Setting::ViewChangeWait, backed_off, 6 * rtt),
-        (Setting::HeartbeatWait, heartbeat_wait, heartbeat_gap),
-        (Setting::Abdicate, knobs.abdicate_ticks, 2 * rtt),
-        (Setting::VoteExpiry, knobs.vote_expiry_ticks, rtt),
-    ];
-    if let Some((setting, ..)) = needs.into_iter().find(|(_, have, need)| have < need) {
-        let (name, ticks) = (setting.name(), setting.read(&cluster.run));
-        return Some(format!(
-            "{name}={ticks} is too short for the network's latency"
-        ));
+    if let Some(timeout) = Deadlines::new(cluster.pace()).short_timeout() {
+        return Some(timeout.to_string());
     }
     let bound = convergence_bound(cluster);
     (bound > BOUND_TICKS_MAX)

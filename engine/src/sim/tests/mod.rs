@@ -2,6 +2,7 @@
 
 mod configuration;
 mod deployment;
+mod liveness;
 mod page_cache;
 mod repair;
 mod targeted_faults;

@@ -142,8 +142,8 @@ fn no_reply_is_required_under_exempt_conditions() {
             let (client, replica) = (Process::Client(ClientId(0)), Process::Replica(ReplicaId(2)));
             world.active_faults.blocked = vec![(client, replica)];
         }),
-        ("latency is close to the timeouts", |world| {
-            world.active_faults.timing.delay_mean_ticks = 26;
+        ("a round trip is longer than a timeout", |world| {
+            world.active_faults.timing.delay_mean_ticks = 250;
         }),
         ("an expected stall", |world| {
             world.active_faults.stall = Some("op 2 may have been committed".to_owned());
@@ -159,6 +159,43 @@ fn no_reply_is_required_under_exempt_conditions() {
         wait(&mut world, LONG);
         assert_eq!(world.violation_count(Invariant::Availability), 0, "{name}");
     }
+}
+
+#[test]
+fn only_packets_that_were_lost_extend_the_reply_deadline() {
+    let mut world = FakeCluster::new(3);
+    world.active_faults.timing.lossy = true;
+    send_request(&mut world);
+    wait(&mut world, 10_000);
+    assert_eq!(world.violation_count(Invariant::Availability), 1);
+    let mut world = FakeCluster::new(3);
+    send_request(&mut world);
+    world.wait_with_loss(15_000);
+    assert_eq!(world.violation_count(Invariant::Availability), 0);
+    world.wait_with_loss(10_000);
+    assert_eq!(world.violation_count(Invariant::Availability), 1);
+}
+
+#[test]
+fn losing_a_spare_replica_does_not_restart_the_reply_deadline() {
+    let mut world = FakeCluster::new(3);
+    send_request(&mut world);
+    wait(&mut world, 5_000);
+    world.crash(2);
+    wait(&mut world, 5_000);
+    assert_eq!(world.violation_count(Invariant::Availability), 1);
+}
+
+#[test]
+fn restarts_between_two_checks_explain_view_changes() {
+    let mut world = FakeCluster::new(3);
+    for view in 1..=10 {
+        wait(&mut world, 20);
+        world.restart(0);
+        world.restart(1);
+        enter_view(&mut world, view);
+    }
+    assert_eq!(world.violation_count(Invariant::Availability), 0);
 }
 
 #[test]
@@ -202,7 +239,7 @@ fn frequent_view_changes_in_a_healthy_cluster_are_a_violation() {
         wait(&mut world, 500);
     }
     assert_eq!(world.violation_count(Invariant::Availability), 1);
-    let text = &world.violations()[0].text;
+    let text = &world.violations().last().unwrap().text;
     assert!(
         text.starts_with("7 views started within 3000 ticks, up to view 7"),
         "{text}"
@@ -259,11 +296,10 @@ fn view_changes_are_not_counted_under_unworkable_timeouts() {
 #[test]
 fn view_changes_are_not_counted_under_packet_loss_or_partition() {
     let mut world = FakeCluster::new(3);
-    world.active_faults.timing.lossy = true;
     wait(&mut world, 100);
     for view in 1..=20 {
         enter_view(&mut world, view);
-        wait(&mut world, 500);
+        world.wait_with_loss(500);
     }
     assert_eq!(world.violation_count(Invariant::Availability), 0);
     let mut world = FakeCluster::new(3);

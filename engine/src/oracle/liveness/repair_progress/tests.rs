@@ -262,7 +262,7 @@ fn state_transfer_may_stall_if_no_peer_has_a_snapshot() {
 #[test]
 fn no_repair_progress_is_required_under_exempt_conditions() {
     type Change = fn(&mut FakeCluster);
-    let exemptions: [(&str, Change); 10] = [
+    let exemptions: [(&str, Change); 9] = [
         ("down", |world| world.members[1].up = false),
         ("recovering", |world| {
             world.members[1].status = Status::Recovering;
@@ -291,9 +291,6 @@ fn no_repair_progress_is_required_under_exempt_conditions() {
             }
         }),
         ("not committed", |world| world.members[1].held = Op(9)),
-        ("high latency", |world| {
-            world.active_faults.timing.delay_mean_ticks = 40;
-        }),
     ];
     for (name, exempt) in exemptions {
         let mut world = cluster_with_lagging_replica();
@@ -328,9 +325,30 @@ fn intermittent_faults_restart_the_repair_deadline() {
 #[test]
 fn packet_loss_extends_the_repair_deadline() {
     let mut world = cluster_with_lagging_replica();
-    world.active_faults.timing.lossy = true;
-    wait(&mut world, 10_000);
+    world.wait_with_loss(10_000);
     assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
-    wait(&mut world, 3_000);
+    world.wait_with_loss(3_000);
     assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
+}
+
+#[test]
+fn latency_extends_the_repair_deadline() {
+    let mut world = cluster_with_lagging_replica();
+    world.active_faults.timing.delay_mean_ticks = 40;
+    wait(&mut world, 7_000);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
+    wait(&mut world, 500);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
+}
+
+#[test]
+fn a_rebuild_must_progress_while_a_primary_and_enough_backups_respond() {
+    for (unhealthy, violations) in [(vec![], 1), (vec![0], 0), (vec![2], 0)] {
+        let mut world = FakeCluster::new(3);
+        world.oracles.disk_wiped(ReplicaId(1));
+        world.members[1].status = Status::Rebuilding;
+        world.active_faults.unhealthy = unhealthy.into_iter().map(ReplicaId).collect();
+        wait(&mut world, 5_000);
+        assert_eq!(world.violation_count(Invariant::RepairProgress), violations);
+    }
 }

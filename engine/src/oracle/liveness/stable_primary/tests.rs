@@ -1,9 +1,8 @@
 //! View changes with and without a valid cause.
 
 use super::*;
-use crate::ids::{Process, ShardId};
+use crate::ids::ShardId;
 use crate::oracle::testing::{FakeCluster, GROUP};
-use crate::trace::{EventKind, PacketOutcome};
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::EnterCause;
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -70,7 +69,7 @@ fn reported_overflow_justifies_a_view_change_only_if_a_channel_was_full() {
         };
         world.protocol_event(0, ProtocolEvent::Hosting(overflow));
         if was_full {
-            world.oracles.record_full_channel(ReplicaId(0));
+            world.oracles.record_full_channel(ReplicaId(0), world.now());
         }
         vote_and_leave_view(&mut world, 1, 0);
         assert_eq!(world.violation_count(Invariant::StablePrimary), violations);
@@ -78,28 +77,34 @@ fn reported_overflow_justifies_a_view_change_only_if_a_channel_was_full() {
 }
 
 #[test]
-fn late_vote_justifies_a_view_change_only_if_it_was_delivered() {
-    for (fate, violations) in [(PacketOutcome::Delivered, 0), (PacketOutcome::Lost, 1)] {
+fn late_votes_justify_a_view_change_only_if_sent_with_a_reason_and_delivered() {
+    use PacketOutcome::{Delivered, Lost};
+    for (age, fate, violations) in [(LONG, Delivered, 0), (LONG, Lost, 1), (10, Delivered, 1)] {
         let mut world = FakeCluster::new(3);
+        world.active_faults.unhealthy = vec![ReplicaId(0)];
+        wait(&mut world, 100);
+        world.active_faults.unhealthy.clear();
         wait(&mut world, LONG);
-        let (view, from, have, need) = (View(0), ReplicaId(0), 1, 2);
-        world.event(EventKind::Ended {
-            from: Process::Replica(from),
-            to: Process::Replica(ReplicaId(1)),
-            packet: 1,
-            group: GROUP,
-            kind: MessageKind::StartViewChange,
-            fate,
-        });
-        world.protocol_event(
-            1,
-            ProtocolEvent::LeaveCounted {
-                view,
-                from,
-                have,
-                need,
-            },
-        );
+        for link in [(1, 2), (2, 1)] {
+            world.end_packet(link, Message::StartViewChange, age, fate);
+        }
+        vote_and_leave_view(&mut world, 1, 0);
+        assert_eq!(world.violation_count(Invariant::StablePrimary), violations);
+    }
+}
+
+#[test]
+fn under_packet_loss_only_a_whole_timeout_of_silence_justifies_a_vote() {
+    for (silence, violations) in [(499, 1), (500, 0)] {
+        let mut world = FakeCluster::new(3);
+        for _ in 0..10 {
+            world.wait_with_loss(300);
+            for to in [1, 2] {
+                let heartbeat = Message::Commit { commit_max: Op(0) };
+                world.end_packet((0, to), heartbeat, 1, PacketOutcome::Delivered);
+            }
+        }
+        world.wait_with_loss(silence);
         vote_and_leave_view(&mut world, 1, 0);
         assert_eq!(world.violation_count(Invariant::StablePrimary), violations);
     }
@@ -123,7 +128,7 @@ fn faults_outside_the_quorum_do_not_justify_a_view_change() {
 #[test]
 fn view_change_with_a_valid_cause_is_allowed() {
     type Change = fn(&mut FakeCluster);
-    let causes: [(&str, Change); 10] = [
+    let causes: [(&str, Change); 8] = [
         ("the primary is down", |world| world.members[0].up = false),
         ("the primary cannot send", |world| {
             block(world, 0, 1);
@@ -148,12 +153,6 @@ fn view_change_with_a_valid_cause_is_allowed() {
             world.members[1].needs_state = true;
             world.members[2].needs_state = true;
         }),
-        ("packets are lost", |world| {
-            world.active_faults.timing.lossy = true
-        }),
-        ("latency is close to the timeouts", |world| {
-            world.active_faults.timing.delay_mean_ticks = 26;
-        }),
         ("a committed body is lost", |world| {
             world.active_faults.stall = Some("op 2 is gone".to_owned());
         }),
@@ -169,9 +168,12 @@ fn view_change_with_a_valid_cause_is_allowed() {
 
 #[test]
 fn past_fault_justifies_a_view_change_only_within_the_grace_period() {
-    let grace = grace_ticks(&FakeCluster::new(3).active_faults.timing);
-    assert_eq!(grace, 800 + 500 + 500 + 100);
-    for (since, found) in [(grace - 2 * CHECK_INTERVAL, 0), (grace + CHECK_INTERVAL, 1)] {
+    let grace = Deadlines::new(FakeCluster::new(3).active_faults.timing).settling(3);
+    assert_eq!(grace, 790 + 800 + 100);
+    for (since, found) in [
+        (grace - 2 * CHECK_INTERVAL, 0),
+        (grace + 2 * CHECK_INTERVAL, 1),
+    ] {
         let mut world = FakeCluster::new(3);
         wait(&mut world, LONG);
         world.active_faults.unhealthy = vec![ReplicaId(0)];
@@ -222,6 +224,7 @@ fn backup_restart_does_not_mask_a_fault_on_the_primary() {
 fn only_an_established_primary_must_not_be_deposed() {
     for (since, found) in [(0, 0), (LONG, 1)] {
         let mut world = FakeCluster::new(3);
+        world.restart(0);
         enter_view(&mut world, 1, 0, 1, EnterCause::Forfeit);
         wait(&mut world, LONG);
         vote_and_leave_view(&mut world, 1, 1);

@@ -1,0 +1,103 @@
+//! Whole runs in which the liveness checks must scale with timeouts, latency and loss.
+
+use crate::frame::diagnose;
+use crate::ids::GROUP_PARTITION_0;
+use crate::oracle::Invariant;
+use crate::run::{Simulation, VerdictKind};
+use crate::testing::{assert_verdict, simulate, simulate_and_quiesce, simulate_to_convergence};
+
+fn violated(url: &str, ticks: u32) -> Vec<Invariant> {
+    let violations = simulate(url, ticks).violations();
+    let mut invariants: Vec<_> = violations.iter().map(|it| it.property).collect();
+    invariants.dedup();
+    invariants
+}
+
+fn suspensions(sim: &Simulation, invariant: Invariant) -> Vec<&'static str> {
+    let all = sim.suspensions().into_iter();
+    all.filter(|it| it.invariant == invariant)
+        .map(|it| it.reason)
+        .collect()
+}
+
+#[test]
+fn an_outage_is_found_despite_short_timeouts_latency_and_loss() {
+    for settings in [
+        "heartbeat-wait=100&act=",
+        "loss=0.1&act=",
+        "regions=3&region-latency=60&act=",
+        "act=1.delay.1to2.80_",
+        "clog=0.002&clog-mean=10&act=",
+    ] {
+        let url = format!("v=1&{settings}200.mute.12-0");
+        assert_eq!(violated(&url, 30_000), [], "{url}");
+        let found = violated(&format!("{url}&mutations=M37"), 30_000);
+        assert_eq!(found, [Invariant::Availability], "{url}");
+    }
+}
+
+#[test]
+fn a_needless_view_change_is_found_despite_latency_and_loss() {
+    for settings in [
+        "loss=0.1",
+        "regions=3&region-latency=60",
+        "heartbeat-wait=100",
+    ] {
+        let url = format!("v=1&{settings}&act=500.mute.0-2");
+        assert_eq!(violated(&url, 2_000), [], "{url}");
+        let found = violated(&format!("{url}&mutations=M36"), 2_000);
+        assert_eq!(found, [Invariant::StablePrimary], "{url}");
+    }
+}
+
+#[test]
+fn a_wipe_does_not_excuse_an_endless_state_transfer() {
+    let url = "v=1&clients=8&delay-mean=2&load=0&retry=20&slots=24&state-chunk=16&retention=512\
+        &do=0.warm.1_a0.crash.2_a0.load.1000000_when-commit-300.wipe.2_a0.restart.2";
+    assert_eq!(violated(url, 4_000), []);
+    let found = violated(&format!("{url}&mutations=M42"), 4_000);
+    assert_eq!(found, [Invariant::RepairProgress]);
+}
+
+#[test]
+fn delayed_heartbeats_of_a_crashed_primary_extend_the_reply_deadline() {
+    let sim = simulate_to_convergence(
+        "v=1&load=0&capacity=256&view-change-wait=60&abdicate=100&probe=10&retry=10&do=0.warm.1\
+         _a0.delay.0to12.400_a100.delay.0to12.800_a100.delay.0to12.1200_a100.delay.0to12.1600\
+         _a100.delay.0to12.2000_a2500.crash.0_a0.write.c0",
+        6_000,
+    );
+    assert_eq!(sim.totals().replies, 2, "the write is answered");
+}
+
+#[test]
+fn a_livelock_from_a_short_timeout_is_an_expected_stall_that_names_it() {
+    let url = "v=1&regions=3&region-latency=100&view-change-wait=3&act=500.crash.0_600.restart.0";
+    let reason = "view-change-wait=3 is too short for a round trip of 2.1 seconds";
+    let sim = simulate(url, 3_000);
+    let diagnosis = diagnose(sim.simulator(), GROUP_PARTITION_0);
+    assert!(diagnosis.context.contains(reason), "{diagnosis:?}");
+    assert_eq!(suspensions(&sim, Invariant::Availability), ["timeouts"]);
+    assert_eq!(sim.suspensions()[0].text, reason);
+    let sim = simulate_and_quiesce(url, 3_000);
+    assert_verdict(&sim, VerdictKind::Excused);
+    assert!(sim.verdict().text.contains(reason), "{:?}", sim.verdict());
+}
+
+#[test]
+fn suspensions_are_reported_with_their_reason_and_length() {
+    assert_eq!(simulate("v=1&loss=0.05", 3_000).suspensions(), []);
+    let sim = simulate("v=1&load=1&act=100.crash.1_100.crash.2", 900);
+    assert_eq!(suspensions(&sim, Invariant::Availability), ["no-quorum"]);
+    assert!((784..=816).contains(&sim.suspensions()[0].ticks));
+    let sim = simulate("v=1&load=1&act=100.cut.c0-1_100.cut.c0-0", 900);
+    assert_eq!(
+        suspensions(&sim, Invariant::Availability),
+        ["client-cut-off"]
+    );
+    let sim = simulate("v=1&act=100.crash.0", 1_000);
+    assert_eq!(
+        suspensions(&sim, Invariant::StablePrimary),
+        ["no-primary", "valid-votes"]
+    );
+}
