@@ -298,6 +298,14 @@ impl Log {
         entries.filter_map(|op| self.prepare(op).cloned()).collect()
     }
 
+    /// Takes the half-written entries up to `executed`. They were proven when they were executed, but a later
+    /// log moves `proven_from` above them.
+    pub(super) fn take_executed_disputed(&mut self, executed: Op) -> Vec<Rc<Prepare>> {
+        let later = self.disputed.split_off(&executed.next());
+        let entries = std::mem::replace(&mut self.disputed, later).into_iter();
+        entries.filter_map(|op| self.prepare(op).cloned()).collect()
+    }
+
     /// Whether the WAL slot of `op` was corrupt at boot and has not been rewritten.
     #[must_use]
     pub fn is_damaged(&self, op: Op) -> bool {

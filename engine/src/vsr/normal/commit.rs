@@ -36,7 +36,8 @@ impl Replica {
         }
         // Only a view's log, not the one recovered at boot, can resolve a half-written slot.
         if self.may_repair() {
-            for prepare in self.log.take_proven_disputed() {
+            let executed = self.log.take_executed_disputed(self.commit_min);
+            for prepare in executed.into_iter().chain(self.log.take_proven_disputed()) {
                 self.write_prepare(&prepare, ctx);
             }
         }
