@@ -26,6 +26,12 @@ pub enum Slot {
         /// The checksum of the previous entry.
         parent: Checksum,
     },
+    /// A readable body beside the header of another entry, which may have been acked. It is a copy wherever the
+    /// hash chain names it.
+    Disputed {
+        checksum: Checksum,
+        parent: Checksum,
+    },
 }
 
 /// The on-disk state of one op on one replica.
@@ -75,7 +81,7 @@ impl DurableState {
     fn may_have_acked(&self, op: Op, expected: Option<Checksum>) -> bool {
         match self.slot(op) {
             _ if !self.trusted => true,
-            Slot::Damaged => true,
+            Slot::Damaged | Slot::Disputed { .. } => true,
             Slot::Empty => op <= self.checkpoint,
             Slot::HeaderOnly(_) => false,
             Slot::Body { checksum, .. } => expected.is_none_or(|expected| expected == checksum),
@@ -84,7 +90,9 @@ impl DurableState {
 
     fn has_body(&self, op: Op, expected: Option<Checksum>) -> bool {
         match self.slot(op) {
-            Slot::Body { checksum, .. } => Some(checksum) == expected,
+            Slot::Body { checksum, .. } | Slot::Disputed { checksum, .. } => {
+                Some(checksum) == expected
+            }
             Slot::Damaged | Slot::Empty | Slot::HeaderOnly(_) => false,
         }
     }
@@ -325,8 +333,10 @@ impl DurableLog {
 /// Returns the parent checksum of an entry, from any replica that has its body.
 fn parent_of(core: &[DurableState], op: Op, expected: Option<Checksum>) -> Option<Checksum> {
     core.iter().find_map(|disk| match disk.slot(op) {
-        Slot::Body { checksum, parent } if Some(checksum) == expected => Some(parent),
-        Slot::Body { .. } | Slot::Damaged | Slot::Empty | Slot::HeaderOnly(_) => None,
+        Slot::Body { checksum, parent } | Slot::Disputed { checksum, parent } => {
+            (Some(checksum) == expected).then_some(parent)
+        }
+        Slot::Damaged | Slot::Empty | Slot::HeaderOnly(_) => None,
     })
 }
 
@@ -501,6 +511,22 @@ mod tests {
             Some(Stall::BodyLost { op: Op(2) })
         );
         core[1] = disk(1, 0, 3, "bbb");
+        assert_eq!(prove_missing_body(&core), None);
+    }
+
+    #[test]
+    fn a_half_overwritten_entry_is_a_copy_if_the_hash_chain_names_it() {
+        let mut core = [disk(0, 0, 3, "b.b"), disk(1, 0, 3, "b.b")];
+        let disputed = |checksum| Slot::Disputed {
+            checksum: Checksum(checksum),
+            parent: Checksum(1),
+        };
+        core[0].slots[1].slot = disputed(1_002);
+        assert_eq!(
+            prove_missing_body(&core),
+            Some(Stall::BodyLost { op: Op(2) })
+        );
+        core[0].slots[1].slot = disputed(2);
         assert_eq!(prove_missing_body(&core), None);
     }
 

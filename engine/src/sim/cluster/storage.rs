@@ -265,7 +265,7 @@ impl Storage<'_> {
                 if !is_named && self.conflicts_with_header(prepare) {
                     // The header's entry may have been acked, with its prepare lost to a
                     // misdirected write.
-                    Slot::Damaged
+                    Slot::Disputed { checksum, parent }
                 } else {
                     Slot::Body { checksum, parent }
                 }
