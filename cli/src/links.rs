@@ -29,7 +29,7 @@ pub(crate) fn read_with_text(given: &str) -> Result<FoundLink, InputError> {
         );
     }
     warn_if_other_epoch(&found.run);
-    if let Some(warning) = found.run.quorum_warning() {
+    for warning in found.run.quorum_warnings() {
         out::note!("{warning}");
     }
     Ok(found)

@@ -50,7 +50,7 @@ impl RunFlags {
     /// The warnings for a run that [`RunFlags::to_run`] returned, one line each.
     #[must_use]
     pub fn warnings(&self, run: &Run) -> Vec<String> {
-        let mut warnings = Vec::from_iter(run.quorum_warning());
+        let mut warnings = run.quorum_warnings();
         for given in self.overrides().unwrap_or_default() {
             if let Some(rounded) = given.setting.rounded(given.text) {
                 let (name, text) = (self.flag_text(given.setting), given.text);

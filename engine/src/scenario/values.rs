@@ -55,6 +55,17 @@ impl Values {
         self.quorums().warning(self.cluster.replicas)
     }
 
+    /// The warnings about configured quorums, one line each. Unstable: only for the CLI.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn quorum_warnings(&self) -> Vec<String> {
+        let (quorums, count) = (self.quorums(), self.cluster.replicas);
+        let disk_loss = quorums
+            .disk_loss_warning(count)
+            .filter(|_| quorums != Quorums::of(count));
+        self.quorum_warning().into_iter().chain(disk_loss).collect()
+    }
+
     /// Adds replicas until the configured quorums fit. It is for a cluster size that was drawn at random.
     pub(crate) fn grow_to_fit_quorums(&mut self) {
         let deployment = self.deployment();

@@ -55,6 +55,22 @@ impl Quorums {
             .max(self.blocking_view_change(replica_count))
     }
 
+    /// Explains how one lost disk stops the cluster for ever with these quorums, if it does.
+    pub(crate) fn disk_loss_warning(self, replica_count: u8) -> Option<String> {
+        let reason = match self.view_change {
+            _ if replica_count == 1 => return None,
+            1 => "a wiped replica is never rebuilt",
+            all if all == replica_count => {
+                "a wiped primary is never replaced, because it cannot vote"
+            }
+            _ => return None,
+        };
+        Some(format!(
+            "One lost disk can be fatal: with a view change quorum of {}, {reason}",
+            self.view_change
+        ))
+    }
+
     /// Explains why these quorums are unsafe, if they are.
     pub(crate) fn warning(self, replica_count: u8) -> Option<String> {
         let Self {

@@ -49,6 +49,13 @@ export const quorumStyles = css`
   }
 `;
 
+/** @param {number} count of replicas @param {number} toElect the view change quorum */
+function diskLossWarning(count, toElect) {
+  if (count === 1 || (toElect > 1 && toElect < count)) return "";
+  const reason = toElect === 1 ? "a wiped replica is never rebuilt" : "a wiped primary is never replaced, because it cannot vote";
+  return ` One lost disk can be fatal: ${reason}.`;
+}
+
 /** @param {number} count of replicas @param {number} toCommit the replication quorum @param {number} toElect the view change quorum */
 export function quorumPicture(count, toCommit, toElect) {
   const names = nodeNames(count, "R");
@@ -65,6 +72,6 @@ export function quorumPicture(count, toCommit, toElect) {
       ${names.map((name) => html`<span class="member ${shared.includes(name) ? "shared" : ""}">${name}</span>`)}
       <span class="elect" .style=${`grid-area: 3 / span ${toElect} / 4 / -1`}>view change quorum</span>
     </div>
-    <figcaption>${meaning}</figcaption>
+    <figcaption>${meaning}${diskLossWarning(count, toElect)}</figcaption>
   </figure>`;
 }

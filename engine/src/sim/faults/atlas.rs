@@ -5,13 +5,14 @@ use super::checkpoint_corruption::{
 };
 use super::damage;
 use super::nemesis::ReplicaView;
-use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick};
+use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::journal::{self, Block, Sector, Zone};
 use crate::oracle::BrokenAssumption;
 use crate::scenario::{Action, Setting, Verb, WalPart};
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::storage::{BlockState, Storage};
 use crate::vsr::io::Status;
+use crate::vsr::kind::MessageKind;
 
 /// Whether a random fault has an effect now, and is survivable if the fault atlas is enabled.
 pub(super) fn allows_random_fault(cluster: &Cluster, action: Action) -> bool {
@@ -59,7 +60,14 @@ pub(crate) fn is_survivable(cluster: &Cluster, action: Action) -> bool {
         Verb::Wipe(replica) => may_wipe(cluster, replica),
         Verb::CorruptSnapshot(replica) => may_lose_snapshot(cluster, replica, group),
         Verb::CorruptSuperblock(replica, copy) => may_lose_superblock_copy(storage(replica), copy),
-        Verb::FailSync(replica) => has_voters_without(cluster, replica),
+        Verb::FailSync(replica) => {
+            has_voters_without(cluster, replica) && !is_irreplaceable(cluster, replica)
+        }
+        Verb::Crash(replica) | Verb::Kill(replica) => !is_irreplaceable(cluster, replica),
+        Verb::FailRegion(region, true) => {
+            let replicas = cluster.run.replicas_in(region);
+            !replicas.iter().any(|it| is_irreplaceable(cluster, it))
+        }
         // Both slots need an intact redundant header, or the replica cannot detect the overwrite.
         Verb::Misdirect(replica, op, to) => [op, to].into_iter().all(|op| {
             is_within_budget(cluster, replica, group, op)
@@ -103,11 +111,12 @@ fn prepare_matches_header(storage: Storage, op: Op) -> bool {
     }
 }
 
-/// Whether the cluster can rebuild a replica's disk: the others can form a view and intersect every
-/// view change quorum, none of them is rebuilding, and every op stays within its fault budget.
+/// Whether the cluster can rebuild a replica's disk: the others can form a view or keep the current one, they
+/// intersect every view change quorum, none of them is rebuilding, and every op stays within its fault budget.
 fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
     let mut groups = cluster.groups.iter();
-    (2..cluster.run.cluster.replicas).contains(&cluster.quorums().view_change)
+    cluster.quorums().view_change > 1
+        && (!needs_every_vote(cluster) || keeps_its_primaries_without(cluster, replica))
         && groups.all(|&group| {
             let ops = cluster.storage(replica, group).prepares().into_iter();
             // A wipe also takes away this replica's nack of an op that only others have written.
@@ -117,6 +126,57 @@ fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
                 && !is_snapshot_needed(cluster, replica, group)
                 && ops.all(|op| is_within_budget(cluster, replica, group, op))
         })
+}
+
+fn needs_every_vote(cluster: &Cluster) -> bool {
+    cluster.quorums().view_change == cluster.run.cluster.replicas
+}
+
+/// The highest view that any disk of the group records.
+fn durable_view(cluster: &Cluster, group: GroupId) -> View {
+    let views = cluster
+        .storages(group)
+        .filter_map(|it| Some(it.superblock()?.view));
+    views.max().unwrap_or_default()
+}
+
+/// Whether each group has another primary that will stay, because the view change that `replica` must vote for
+/// cannot start. R0 is the primary of every group that is created later.
+fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId) -> bool {
+    let mut packets = cluster.network.packets();
+    let has_vote_in_flight = packets.any(|it| {
+        it.from == Process::Replica(replica)
+            && it.packet.payload.frame.message.kind() == MessageKind::StartViewChange
+    });
+    let is_steady = |other: ReplicaId, group: GroupId| {
+        let view = durable_view(cluster, group);
+        let running = cluster.group(other, group);
+        nemesis_view(cluster, other).can_vote
+            && running.is_some_and(|running| {
+                let state = &running.borrow().replica;
+                (state.status(), state.view()) == (Status::Normal, view)
+                    && state.primary() != replica
+                    && !state.leave_votes(state.timers().now()).contains(replica)
+            })
+    };
+    let mut others = cluster.replica_ids().filter(|&it| it != replica);
+    replica != ReplicaId(0)
+        && !has_vote_in_flight
+        && others.all(|other| cluster.groups.iter().all(|&group| is_steady(other, group)))
+}
+
+/// Whether a wiped replica can be rebuilt only from this primary, because a view change needs every vote.
+fn is_irreplaceable(cluster: &Cluster, replica: ReplicaId) -> bool {
+    let was_wiped = |other: ReplicaId| {
+        let metadata = cluster.storage(other, GROUP_METADATA).superblock();
+        metadata.is_none_or(|it| it.rebuilding || it.rebuilt.is_some())
+    };
+    let rebuilds_a_peer = |&group: &GroupId| {
+        let mut peers = cluster.storages(group).filter(|it| it.replica != replica);
+        peers.any(|it| it.is_rebuilding() && was_wiped(it.replica))
+            && durable_view(cluster, group).primary(cluster.run.cluster.replicas) == replica
+    };
+    needs_every_vote(cluster) && cluster.groups.iter().any(rebuilds_a_peer)
 }
 
 /// Whether enough other replicas can vote, by the same limit as for random crashes. A failed fsync
@@ -186,6 +246,23 @@ mod tests {
         sim.advance_ticks(1);
         assert!(state(&sim.simulator().cluster, Zone::Headers) == BlockState::Absent);
         assert!(!is_survivable(&sim.simulator().cluster, wipe));
+    }
+
+    #[test]
+    fn a_backup_may_be_wiped_if_a_view_change_needs_every_vote() {
+        for quorums in ["replicas=2", "replication-quorum=2&view-change-quorum=3"] {
+            let warm = format!("v=1&{quorums}&load=0&do=0.warm.1");
+            assert!(!allows(&format!("{warm}_a60.crash.0"), "wipe.0"));
+            let down = format!("{warm}_a60.crash.1");
+            assert!(allows(&down, "wipe.1") && allows(&down, "crash.0"));
+            // The rebuild needs R0, and no view change can replace it.
+            let wiped = format!("{down}_a0.wipe.1");
+            assert!(!allows(&wiped, "crash.0") && !allows(&wiped, "kill.0"));
+            let rebuilt = format!("{wiped}_a1.restart.1");
+            assert!(allows(&rebuilt, "crash.0"));
+            let simulation = simulate_to_convergence(&rebuilt, 1_000);
+            assert!(simulation.record().oracles.is_within_atlas());
+        }
     }
 
     #[test]

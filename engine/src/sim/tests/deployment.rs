@@ -186,7 +186,7 @@ fn event_text_uses_the_configured_quorums() {
 }
 
 #[test]
-fn a_wipe_is_survivable_unless_the_view_change_quorum_is_one_or_all() {
+fn a_wipe_of_the_primary_is_survivable_unless_the_view_change_quorum_is_one_or_all() {
     for (view_change, is_survivable) in [(1, false), (2, true), (3, true), (4, false)] {
         let url = format!("v=1&replicas=4&replication-quorum=4&view-change-quorum={view_change}");
         let url = format!("{url}&do=0.warm.1_a0.crash.0");
