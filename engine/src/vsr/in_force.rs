@@ -35,10 +35,12 @@ impl Replica {
     pub(super) fn merge_logs(
         &self,
         senders: &[&DoViewChange],
+        own: &DoViewChange,
         ctx: &mut Context<'_>,
     ) -> Result<Merge, Conflict> {
         let count = self.config.replica_count;
-        let merge_with = |mutations: Mutations| dvc_merge::merge(senders, count, mutations);
+        let merge_with =
+            |mutations: Mutations| dvc_merge::merge_for(Some(own), senders, count, mutations);
         let merged = merge_with(self.mutations);
         for mutation in self.mutations.iter() {
             if merged != merge_with(self.mutations.with(mutation, false)) {

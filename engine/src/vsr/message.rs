@@ -96,7 +96,8 @@ pub struct DoViewChange {
     pub commit_max: Op,
     pub head: Op,
     /// Ops `commit_max + 1..=head` in ascending order, preceded by `commit_max` itself if its
-    /// header is known. With an inventory, one more entry follows for each of its bodies.
+    /// header is known. With an inventory, the last entry of each recent view that ends below them comes
+    /// first, and one more entry follows for each of the inventory's bodies.
     pub entries: Vec<DvcEntry>,
     /// Whether corruption may hide entries above `head`.
     pub uncertain: bool,
@@ -130,7 +131,8 @@ pub struct Inventory {
 pub struct StartView {
     /// The highest op that the sender knows to be committed.
     pub commit_max: Op,
-    /// The hash-chained headers of ops `commit_max..=head`, except that op 0 may be omitted.
+    /// The hash-chained headers of ops `commit_max..=head`, except that op 0 may be omitted. In a
+    /// `replicated` group, the last header of each recent view that ends below them comes first.
     pub suffix: Vec<Rc<Header>>,
     /// The incarnation of the replica that requested this message, or zero if it is unsolicited.
     pub answers: Incarnation,
@@ -142,9 +144,14 @@ impl StartView {
     /// Returns the last op of the announced log.
     #[must_use]
     pub fn head(&self) -> Op {
-        self.suffix
+        self.log()
             .last()
             .map_or(self.commit_max, |header| header.op)
+    }
+
+    /// Returns the hash-chained headers that end at the head, without the lineage before them.
+    pub(crate) fn log(&self) -> &[Rc<Header>] {
+        &self.suffix[self.suffix.partition_point(|it| it.op < self.commit_max)..]
     }
 
     fn mix_into(&self, hash: u64) -> u64 {
@@ -414,10 +421,17 @@ impl Message {
 }
 
 impl DoViewChange {
-    /// The entries of the sender's log, without the extra ones that list other bodies it holds.
-    pub(crate) fn log(&self) -> &[DvcEntry] {
+    /// The lineage and the log, without the extra entries that list other bodies the sender holds.
+    pub(super) fn listed(&self) -> &[DvcEntry] {
         let bodies = self.inventory.as_ref().map_or(0, |it| it.bodies.len());
         &self.entries[..self.entries.len().saturating_sub(bodies)]
+    }
+
+    /// The consecutive entries of the sender's log, from its commit point.
+    pub(crate) fn log(&self) -> &[DvcEntry] {
+        let listed = self.listed();
+        let is_lineage = |it: &DvcEntry| self.inventory.is_some() && it.op < self.commit_max;
+        &listed[listed.partition_point(is_lineage)..]
     }
 
     /// Returns the entry for `op` in the sender's log.
@@ -428,9 +442,13 @@ impl DoViewChange {
 
     /// Returns the header with this checksum, if the sender holds its body.
     pub(super) fn body(&self, checksum: Checksum) -> Option<&Rc<Header>> {
+        self.bodies().find(|header| header.checksum == checksum)
+    }
+
+    /// The headers of the bodies that the sender holds.
+    pub(super) fn bodies(&self) -> impl Iterator<Item = &Rc<Header>> {
         let held = self.entries.iter().filter(|it| it.vote == Vote::Present);
         held.filter_map(|it| it.header.as_ref())
-            .find(|header| header.checksum == checksum)
     }
 
     fn mix_into(&self, hash: u64) -> u64 {

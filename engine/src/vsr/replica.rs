@@ -35,6 +35,7 @@ use crate::vsr::sync::repair::Repair;
 use crate::vsr::sync::state_server::StateServer;
 use crate::vsr::sync::state_transfer::Transfer;
 use crate::vsr::timeout::{Timer, Timers};
+use crate::vsr::view_change::lineage::Lineage;
 
 /// The environment in which a replica handles an input: clocks, state machine and effect buffer.
 pub struct Context<'a> {
@@ -73,6 +74,8 @@ pub struct Replica {
     /// The op of the last snapshot that this incarnation loaded.
     pub(super) restored_checkpoint: Op,
     pub(super) log: Log,
+    /// Complete only in a `replicated` group. Otherwise it starts at the suffix that was last installed or recovered.
+    pub(super) lineage: Lineage,
     /// In a `replicated` group, the last entry written to the WAL at each op above the checkpoint. The
     /// log may have skipped or dropped it, and it may be the only copy left.
     pub(super) wal_bodies: VecMap<Op, Rc<Prepare>>,
@@ -139,6 +142,7 @@ impl Replica {
             checkpoint: superblock.checkpoint.clone(),
             restored_checkpoint: superblock.checkpoint.op(),
             log: Log::from_checkpoint(Rc::clone(&superblock.checkpoint.header)),
+            lineage: Lineage::of(superblock.log_view, &superblock.suffix),
             wal_bodies: VecMap::new(),
             sessions: Sessions::new(knobs.sessions_max),
             timers: Timers::default(),
@@ -303,7 +307,7 @@ impl Replica {
             lives: self.min_incarnations,
             rebuilding: self.status == Status::Rebuilding,
             rebuilt: self.rebuild.completed_head(),
-            suffix: self.suffix(),
+            suffix: self.lineage_and_suffix().into(),
         });
         self.superblock_in_flight = Some(Rc::clone(&superblock));
         self.superblock_dirty = false;

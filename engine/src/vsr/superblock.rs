@@ -34,7 +34,8 @@ pub struct Superblock {
     pub rebuilding: bool,
     /// The log's head after a rebuild, if any. Ops up to it may have been acked before the wipe.
     pub rebuilt: Option<Op>,
-    /// The headers of ops `commit_max..=head` in the log of `log_view`.
+    /// The headers of ops `commit_max..=head` in the log of `log_view`. In a `replicated` group, the last header
+    /// of each recent view that ends below them comes first (protocol section 9).
     pub suffix: Rc<[Rc<Header>]>,
 }
 
@@ -42,9 +43,15 @@ impl Superblock {
     /// Returns the last op of the log that this superblock records.
     #[must_use]
     pub fn head(&self) -> Op {
-        self.suffix
-            .last()
-            .map_or(self.checkpoint.op(), |header| header.op)
+        let last = self.suffix.last().map(|header| header.op);
+        last.unwrap_or_default().max(self.checkpoint.op())
+    }
+
+    /// Returns the hash-chained headers that end at the head, without the lineage before them.
+    pub(crate) fn log(&self) -> &[Rc<Header>] {
+        let last = self.suffix.last().map_or(Op(0), |header| header.op);
+        let first = self.commit_max.min(last);
+        &self.suffix[self.suffix.partition_point(|header| header.op < first)..]
     }
 }
 

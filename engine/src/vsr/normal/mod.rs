@@ -572,7 +572,10 @@ impl Replica {
         {
             return Err(Ignored::Duplicate { op });
         }
-        let mut filled = self.log.fill(prepare);
+        let mut filled = match self.is_from_another_log(&prepare.header) {
+            true => Err(FillError::ChecksumMismatch),
+            false => self.log.fill(prepare),
+        };
         if filled == Err(FillError::ChecksumMismatch)
             && self.log.prepare(op).is_none()
             && self.mutation_applies(Mutation::SkipRepairChecksum, ctx)
@@ -601,6 +604,15 @@ impl Replica {
         self.execute(ctx);
         self.finish_view_start(ctx);
         Ok(())
+    }
+
+    /// Whether an entry would fill a gap from the commit point up, although another view prepared it. The suffix
+    /// lists every such op that `log_view` inherited, and a DoViewChange presents them all as that view's.
+    fn is_from_another_log(&self, header: &Header) -> bool {
+        let head = self.log.head();
+        (self.commit_max.min(head)..=head).contains(&header.op)
+            && self.log.state(header.op) == SlotState::Missing
+            && header.view != self.log_view
     }
 
     pub(super) fn on_heartbeat(&mut self, sender: Sender, commit_max: Op, ctx: &mut Context<'_>) {

@@ -1,4 +1,4 @@
-//! Backoff of probes and votes while no peer is heard (protocol section 6).
+//! Backoff of probes, votes and DoViewChanges while no peer is heard (protocol section 6).
 //!
 //! A replica that lags in the metadata log may host dozens of groups that its peers have deleted. At the full rate,
 //! their retries saturate its links and starve the metadata repair that would delete them.
@@ -19,6 +19,14 @@ impl Replica {
         self.timers.start(Timer::Probe, ticks);
     }
 
+    /// Schedules the next DoViewChange. A new primary sends no probes, so these count instead.
+    pub(in crate::vsr) fn schedule_next_do_view_change(&mut self) {
+        let count = u32::from(self.is_primary());
+        self.phase.silent_probes = self.phase.silent_probes.saturating_add(count);
+        let ticks = self.retry_interval(self.knobs.vote_resend_ticks);
+        self.timers.start(Timer::DoViewChangeResend, ticks);
+    }
+
     /// Returns `ticks` with backoff, which delays recovery by at most one view-change timeout.
     pub(in crate::vsr) fn retry_interval(&self, ticks: u32) -> u32 {
         if self.phase.silent_probes <= SILENT_PROBES_MAX {
@@ -29,10 +37,47 @@ impl Replica {
         slowed.min(self.knobs.view_change_wait_ticks).max(ticks)
     }
 
-    /// Ends the backoff after a message from a peer, and resends our vote, which may have expired.
+    /// Ends the backoff after a message from a peer, and resends our vote, which may have expired, and our log.
     pub(in crate::vsr) fn end_backoff(&mut self, ctx: &mut Context<'_>) {
         if std::mem::take(&mut self.phase.silent_probes) > SILENT_PROBES_MAX {
             self.send_start_view_change(ctx);
+            if self.timers.is_running(Timer::DoViewChangeResend) {
+                self.timers.start(Timer::DoViewChangeResend, 1);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::vsr::kind::MessageKind;
+    use crate::vsr::message::Message;
+    use crate::vsr::testing::Cluster;
+
+    #[test]
+    fn a_view_change_without_peers_slows_down_and_resumes_when_one_returns() {
+        // R1 is the primary of view 1, and R2 a backup.
+        for r in [1, 2] {
+            let mut cluster = Cluster::new(3);
+            cluster.isolate(r);
+            cluster.inject(0, r, 1, Message::StartViewChange);
+            cluster.run(12_000);
+            cluster.clear_history();
+            let resend = u64::from(cluster.knobs().vote_resend_ticks);
+            cluster.run(40 * resend);
+            let sent = cluster.count_sent(r, MessageKind::DoViewChange);
+            assert_eq!(sent, 2 * 40 / 8, "R{r}");
+
+            cluster.inject(
+                0,
+                r,
+                0,
+                Message::Commit {
+                    commit_max: crate::ids::Op(0),
+                },
+            );
+            cluster.run(1);
+            assert_eq!(cluster.count_sent(r, MessageKind::DoViewChange), sent + 2);
         }
     }
 }

@@ -148,14 +148,15 @@ impl Replica {
     /// reaches them, and checkpointed entries are only tracked for repair. Returns whether mutation
     /// M56 dropped entries after a gap.
     fn recover_log(&mut self, prepares: &[Rc<Prepare>], damaged: &[DamagedSlot]) -> bool {
-        let suffix = Rc::clone(&self.durable.suffix);
+        let durable = Rc::clone(&self.durable);
+        let suffix = durable.log();
         let suffix_first = suffix.first().map_or(Op(1), |header| header.op);
         let suffix_head = self.durable.head();
         if suffix_first > self.journal_limit().next() {
             self.marks.hit(Mark::SuffixBeyondWal);
             self.log.skip_to(suffix_first.previous());
         }
-        for header in suffix.iter() {
+        for header in suffix {
             self.log.insert_header(header);
         }
         let ends_at_gap = self.mutations.contains(Mutation::TruncateAtGap);

@@ -459,3 +459,46 @@ fn lost_start_view_is_requested_again() {
     assert_eq!(cluster.replica(0).view(), View(1));
     assert_eq!(cluster.replica(0).status(), Status::Normal);
 }
+
+#[test]
+fn a_half_overwritten_entry_that_executes_at_boot_is_rewritten() {
+    // R4 crashes between the prepare and the header of the entry that replaces op 5, during its rebuild.
+    let link = "v=1&replicas=5&clients=2&load=0&do=0.warm.1_a60.crash.4_a0.wipe.4_a0.filter.0to123.Prepare\
+        _a0.filter.0123to4.RepairPrepare.op1_a0.write.c0_a20.restart.4_when-r4-disk-5.cut.04c0-123\
+        _when-r1-primary.write.c1.to1_when-reply.write.c1_when-reply.filter.0123to4.none.op1\
+        _a0.filter.0123to4.RepairPrepare.op5_a0.join.4-123_when-r4-disk-6.filter.123to4.none.op5\
+        _when-r4-commit-6.heal_a2.crash.4_a1.restart.4";
+    let simulation = crate::testing::simulate_to_convergence(link, 2_000);
+    assert_eq!(simulation.totals().acked_ops_lost, 0);
+}
+
+#[test]
+fn a_gap_above_the_commit_point_is_not_filled_from_an_older_log() {
+    let mut cluster = Cluster::new(3);
+    cluster.warm_up(0);
+    // R0 prepares ops 2 to 4 alone. View 1 replaces them, and R2 fsyncs only op 4.
+    cluster.isolate(0);
+    (0..3).for_each(|_| drop(cluster.write(0, 0)));
+    assert!(cluster.run_until(2_000, |it| it.primary() == Some(1)));
+    cluster.slow_disk(2);
+    (0..3).for_each(|_| drop(cluster.write(1, 0)));
+    cluster.run_until_idle();
+    cluster.finish_op(2, 4);
+    cluster.crash(2);
+    cluster.fast_disk(2);
+    cluster.block(1, 2, MessageKind::Prepare);
+    cluster.block(1, 2, MessageKind::RepairPrepare);
+    cluster.block(1, 2, MessageKind::StartView);
+    cluster.restart(2);
+    cluster.run(1);
+    // A StartView from the start of the view, delayed, lets R2 rejoin with its own log and repair it.
+    let (_, view, start) = cluster.start_views(1).remove(0);
+    cluster.inject(1, 2, view.0, Message::StartView(start));
+    let prepare = Rc::clone(&cluster.wal_prepares(0)[1]);
+    cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
+    // Both DoViewChanges now describe view 1.
+    cluster.inject(1, 2, 2, Message::StartViewChange);
+    cluster.run(200);
+    assert_eq!(cluster.replica(2).log_view(), View(2));
+    cluster.assert_replicas_agree();
+}

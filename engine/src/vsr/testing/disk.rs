@@ -51,6 +51,16 @@ impl Cluster {
         self.finish_where(r, is_superblock, "superblock");
     }
 
+    /// Completes every pending write but those to the WAL. Returns whether there were any.
+    pub(crate) fn finish_all_but_prepares(&mut self, r: u8) -> bool {
+        let is_other = |write: &Write| !matches!(write, Write::Prepare(_));
+        let has_any = self.node(r).writes.iter().any(is_other);
+        while self.node(r).writes.iter().any(is_other) {
+            self.finish_where(r, is_other, "superblock or snapshot");
+        }
+        has_any
+    }
+
     /// Completes the pending WAL write of `op`, even if earlier writes are still pending.
     pub(crate) fn finish_op(&mut self, r: u8, op: u64) {
         let is_op = |write: &Write| match write {

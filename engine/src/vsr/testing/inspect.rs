@@ -88,6 +88,19 @@ impl Cluster {
         executed.collect()
     }
 
+    /// Returns the checksum of every body that is in a WAL, or in the log of a running replica.
+    pub(crate) fn copies(&self) -> Vec<Checksum> {
+        let mut copies = Vec::new();
+        for r in 0..self.replica_count() {
+            copies.extend(self.wal_prepares(r));
+            if self.is_up(r) {
+                let log = self.replica(r).log();
+                copies.extend((1..=log.head().0).filter_map(|op| log.prepare(Op(op)).cloned()));
+            }
+        }
+        copies.iter().map(|it| it.header.checksum).collect()
+    }
+
     /// Asserts that all replicas executed the same entries in order, and reached the same states.
     pub(crate) fn assert_replicas_agree(&self) {
         let mut executed: BTreeMap<Op, (Checksum, Checksum)> = BTreeMap::new();

@@ -76,6 +76,15 @@ impl Cluster {
         self.input(to, Input::Frame(frame));
     }
 
+    /// Delivers the last message of this kind that was sent on a link, even if the link dropped it.
+    pub(crate) fn deliver_last_sent(&mut self, from: u8, to: u8, kind: MessageKind) {
+        let mut sent = self.sent.iter().rev();
+        let last = sent.find(|it| (it.0, it.1, it.3.kind()) == (from, to, kind));
+        let (_, _, view, message) = last.expect("such a message was sent").clone();
+        let frame = self.frame(from, ReplicaId(to), view, message);
+        self.input(to, Input::Frame(frame));
+    }
+
     pub(crate) fn drop_in_flight(&mut self) {
         self.links.clear();
     }

@@ -363,20 +363,23 @@ impl Cluster {
 
     fn send(&mut self, r: u8, to: ReplicaId, view: View, message: Message) {
         self.assert_view_durable_before_send(r, view, &message);
-        let incarnation = self.incarnation_of(r);
-        let frame = Frame {
+        let frame = self.frame(r, to, view, message.clone());
+        let is_blocked = self.blocked.contains(&(r, to.0, message.kind()));
+        self.sent.push((r, to.0, view, message));
+        if !is_blocked && !self.cut.contains(&(r, to.0)) {
+            self.links.entry((r, to.0)).or_default().push_back(frame);
+        }
+    }
+
+    fn frame(&self, r: u8, to: ReplicaId, view: View, message: Message) -> Frame {
+        Frame {
             group: GROUP_PARTITION_0,
             from: Process::Replica(ReplicaId(r)),
             to: Process::Replica(to),
             replica_count: self.replica_count(),
             view,
-            incarnation,
-            message: message.clone(),
-        };
-        let is_blocked = self.blocked.contains(&(r, to.0, message.kind()));
-        self.sent.push((r, to.0, view, message));
-        if !is_blocked && !self.cut.contains(&(r, to.0)) {
-            self.links.entry((r, to.0)).or_default().push_back(frame);
+            incarnation: self.incarnation_of(r),
+            message,
         }
     }
 

@@ -4,6 +4,7 @@
 pub mod dvc_merge;
 pub(super) mod forfeit;
 pub(super) mod lagging_primary;
+pub(super) mod lineage;
 pub(super) mod start_view;
 mod survivors;
 
@@ -26,6 +27,7 @@ use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
 use crate::vsr::view_change::dvc_merge::Merge;
+use crate::vsr::view_change::lineage::Lineage;
 
 /// The view-change timeout doubles at most this many times, to 16×.
 const WAIT_DOUBLINGS_MAX: u32 = 4;
@@ -236,8 +238,7 @@ impl Replica {
         if !is_changing || self.phase.stage.has_chosen_log() {
             return;
         }
-        self.timers
-            .start(Timer::DoViewChangeResend, self.knobs.vote_resend_ticks);
+        self.schedule_next_do_view_change();
         let may_send =
             self.is_durable() || self.mutation_applies(Mutation::SendDoViewChangeBeforeSync, ctx);
         if !may_send {
@@ -274,7 +275,12 @@ impl Replica {
             header: self.log.header(op).map(Rc::clone),
             vote: self.vote_on(op),
         });
-        let mut entries = entries.collect();
+        let lineage = self.lineage_below(commit_max).map(|header| DvcEntry {
+            op: header.op,
+            header: Some(Rc::clone(header)),
+            vote: Vote::Abstain,
+        });
+        let mut entries = lineage.chain(entries).collect();
         let inventory = self
             .acks_from_memory()
             .then(|| self.take_inventory(&mut entries));
@@ -383,12 +389,12 @@ impl Replica {
 
     /// Tries to choose the view's log from the DoViewChange messages, once they include our own.
     fn merge(&mut self, ctx: &mut Context<'_>) {
-        if self.phase.do_view_changes[usize::from(self.config.replica.0)].is_none() {
+        let Some((_, own)) = &self.phase.do_view_changes[usize::from(self.config.replica.0)] else {
             return;
-        }
+        };
         let logs = self.valid_do_view_changes(ctx);
         let senders: Vec<&DoViewChange> = logs.iter().map(Rc::as_ref).collect();
-        let mut merge = match self.merge_logs(&senders, ctx) {
+        let mut merge = match self.merge_logs(&senders, own, ctx) {
             Ok(merge) => merge,
             Err(conflict) => {
                 self.fail_assertion(
@@ -422,7 +428,7 @@ impl Replica {
             view: self.view,
             outcome: merge.outcome,
         });
-        self.install_merged_log(&merge, ctx);
+        self.install_merged_log(&merge, &senders, ctx);
         self.report_merge(if is_own_log {
             MergeResult::OwnLog(merge)
         } else {
@@ -469,7 +475,12 @@ impl Replica {
     }
 
     /// Installs the merged log, if any, and persists it with `log_view` in one superblock write.
-    fn install_merged_log(&mut self, merge: &Merge, ctx: &mut Context<'_>) {
+    fn install_merged_log(
+        &mut self,
+        merge: &Merge,
+        senders: &[&DoViewChange],
+        ctx: &mut Context<'_>,
+    ) {
         let (MergeOutcome::Chosen { head, commit_max }
         | MergeOutcome::ChosenAtRisk { head, commit_max }) = merge.outcome
         else {
@@ -492,6 +503,7 @@ impl Replica {
             .flatten()
             .map(|(_, dvc)| dvc.checkpoint);
         let checkpoint = checkpoints.max().unwrap_or_default();
+        self.lineage = Lineage::canonical(senders).continued(self.view, &merge.suffix);
         self.install_log(&merge.suffix, (head, commit_max), checkpoint, ctx);
         let above = head.0.saturating_sub(self.commit_max.0);
         self.phase.acks = (0..above).map(|_| ReplicaSet::default()).collect();
@@ -578,7 +590,7 @@ impl Replica {
         // A backup's `commit_max` can exceed its head.
         StartView {
             commit_max: self.commit_max.min(self.log.head()),
-            suffix: self.suffix().to_vec(),
+            suffix: self.lineage_and_suffix(),
             answers: requester_incarnation,
             checkpoint: self.servable_checkpoint(),
         }

@@ -27,6 +27,7 @@ use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
+use crate::vsr::view_change::lineage::Lineage;
 
 impl Replica {
     pub(in crate::vsr) fn on_start_view(
@@ -164,7 +165,10 @@ impl Replica {
         } else {
             let known = (start.head(), start.commit_max);
             let kept = self.suffix_with_own_headers(start, ctx);
-            let suffix = kept.as_ref().unwrap_or(&start.suffix);
+            let suffix = kept.as_deref().unwrap_or(start.log());
+            if self.log_view != view {
+                self.lineage = Lineage::of(view, &start.suffix);
+            }
             self.install_log(suffix, known, start.checkpoint, ctx);
         }
         if self.is_halted() {
@@ -195,8 +199,8 @@ impl Replica {
             return None;
         }
         let ours = |header: &Rc<Header>| Rc::clone(self.log.header(header.op).unwrap_or(header));
-        let kept: Vec<_> = start.suffix.iter().map(ours).collect();
-        (kept != start.suffix && self.mutation_applies(Mutation::IgnoreStartViewHeaders, ctx))
+        let kept: Vec<_> = start.log().iter().map(ours).collect();
+        (kept != start.log() && self.mutation_applies(Mutation::IgnoreStartViewHeaders, ctx))
             .then_some(kept)
     }
 

@@ -1,21 +1,20 @@
 //! Recovery from data loss in a `replicated` group (protocol section 9). With all logs present, the new
-//! view keeps the longest surviving prefix of the canonical chain.
+//! view keeps the longest surviving prefix of the canonical log.
 //!
 //! Any op that no running replica has executed may have lost its last copy, even if it is known to be
 //! committed. So the rule ignores commit numbers, and a replica forgets its own when it installs a new log.
 
-use std::cmp::Reverse;
 use std::rc::Rc;
 
 use super::dvc_merge::{Decision, Merge, highest_known_commit};
-use crate::collections::{VecMap, sort_by_key};
-use crate::ids::{Checksum, Op, View};
+use super::lineage::Lineage;
+use crate::ids::Op;
 use crate::vsr::entry::Prepare;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, DvcEntry, Inventory, Vote};
 use crate::vsr::replica::{Context, Replica};
 
-/// Starts at the newest state that any replica has, and follows the canonical chain for as long as
+/// Starts at the newest state that any replica has, and follows the canonical log for as long as
 /// some replica holds the next body. `senders` must be all replicas.
 pub(super) fn longest_surviving_prefix(senders: &[&DoViewChange]) -> Merge {
     let states = senders.iter().filter_map(|dvc| match &dvc.inventory {
@@ -26,22 +25,26 @@ pub(super) fn longest_surviving_prefix(senders: &[&DoViewChange]) -> Merge {
     let executed = tip.map_or(Op(0), |header| header.op);
     let mut suffix = Vec::from_iter(tip.filter(|_| executed.0 > 0).cloned());
     let mut decisions = Vec::new();
-    let chain = canonical_chain(senders);
+    let lineage = Lineage::canonical(senders);
     let (_, canonical_head) = senders
         .iter()
         .map(|dvc| (dvc.log_view, dvc.head))
         .max()
         .unwrap_or_default();
-    for op in (executed.0 + 1..=canonical_head.0).map(Op) {
+    for op in (executed.0 + 1..).map(Op) {
         let (mut copies, mut nacks, mut next) = (0, 0, None);
         for dvc in senders {
-            let body = chain.get(&op).and_then(|&(_, checksum)| dvc.body(checksum));
+            let body = lineage.body(dvc, op);
             copies += u8::from(body.is_some());
             nacks += u8::from(body.is_none() && dvc.trusted);
             next = next.or(body);
         }
         tip = next.filter(|next| tip.is_none_or(|tip| tip.checksum == next.parent));
         let kept = tip.is_some();
+        // A backup can write an entry before its `log_view` is durable, so copies may lie beyond the canonical head.
+        if !kept && op > canonical_head {
+            break;
+        }
         decisions.push(Decision {
             op,
             kept,
@@ -58,35 +61,6 @@ pub(super) fn longest_surviving_prefix(senders: &[&DoViewChange]) -> Merge {
         decisions,
         suffix,
     }
-}
-
-/// For each op, finds the latest view whose entry there is known, and that entry's checksum. A view's
-/// log contains the entries that its replicas list, those prepared in it, and all their ancestors.
-pub(super) fn canonical_chain(senders: &[&DoViewChange]) -> VecMap<Op, (View, Checksum)> {
-    let mut headers = Vec::new();
-    for dvc in senders {
-        for (index, entry) in dvc.entries.iter().enumerate() {
-            if let Some(header) = &entry.header {
-                let is_listed = index < dvc.log().len();
-                headers.push((if is_listed { dvc.log_view } else { header.view }, header));
-            }
-        }
-    }
-    sort_by_key(&mut headers, |(_, header)| Reverse(header.op));
-    let mut chain = VecMap::new();
-    for (mut view, header) in headers {
-        for (op, checksum) in [
-            (header.op, header.checksum),
-            (header.op.previous(), header.parent),
-        ] {
-            let latest = chain.entry(op).or_insert((view, checksum));
-            *latest = (view, checksum).max(*latest);
-            if latest.1 == checksum {
-                view = latest.0;
-            }
-        }
-    }
-    chain
 }
 
 impl Replica {
@@ -145,12 +119,10 @@ impl Replica {
         }
     }
 
-    /// Fills gaps in the log from this replica's own WAL, which may have the only copy. Above the commit
-    /// point the header must be known, because a DoViewChange presents those entries as the view's.
+    /// Fills gaps in the log from this replica's own WAL, which may have the only copy.
     pub(in crate::vsr) fn repair_from_own_wal(&mut self, ctx: &mut Context<'_>) {
         for op in (self.log.held_through().0 + 1..=self.last_fetchable().0).map(Op) {
-            let may_fill = op < self.commit_max || self.log.header(op).is_some();
-            if may_fill && let Some(prepare) = self.wal_bodies.get(&op).cloned() {
+            if let Some(prepare) = self.wal_bodies.get(&op).cloned() {
                 // A body that the log already has, or rejects, needs no further handling.
                 let _ = self.fill_missing_body(&prepare, true, ctx);
             }
@@ -160,6 +132,12 @@ impl Replica {
 
 #[cfg(test)]
 mod tests;
+
+#[cfg(test)]
+mod choices;
+
+#[cfg(test)]
+mod deep_model;
 
 #[cfg(test)]
 mod model;

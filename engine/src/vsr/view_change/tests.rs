@@ -503,3 +503,12 @@ fn unfetchable_op_fails_at_most_one_view_change_per_primary() {
     };
     assert!(cluster.events.iter().any(waited));
 }
+
+#[test]
+fn a_new_primary_keeps_a_nacked_op_that_it_holds() {
+    // R0's disk ignores fsync and loses an acknowledged op, so R0 and R2 nack it. R1 has it.
+    let link = "v=1&load=0&probe=10&do=0.warm.1_a60.lie.0_a0.cut.2-01_a0.filter.0to1.Commit_a0.write.c0\
+        _when-reply.crash.0_a0.lie.0.off_a0.hang.1_a0.heal_a1.restart.0_a200.hang.1.off";
+    let simulation = crate::testing::simulate_to_convergence(link, 2_000);
+    assert_eq!(simulation.totals().acked_ops_lost, 0);
+}

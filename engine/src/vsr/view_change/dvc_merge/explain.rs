@@ -11,7 +11,7 @@ use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
-use crate::vsr::view_change::survivors::canonical_chain;
+use crate::vsr::view_change::lineage::Lineage;
 
 /// How a merge picks the log that the new view continues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -34,7 +34,7 @@ pub(crate) enum MergeBasis {
 pub(crate) enum OpVerdict {
     /// Kept without a vote, because a sender knows that it is committed.
     Committed,
-    /// Kept, because it has a copy and no nack quorum.
+    /// Kept, because it has a copy and no nack quorum, or the new primary holds it.
     Kept,
     /// Kept without a vote, because the primary's own log has it.
     InOwnLog,
@@ -128,7 +128,7 @@ pub(crate) fn explain(
         None if is_at_risk => head.unwrap_or_default(),
         None => input.commit_max,
     };
-    let chain = canonical_chain(senders);
+    let lineage = Lineage::canonical(senders);
     let mut explained = Vec::new();
     for &op in ops {
         let decision = merge.decisions.iter().find(|decision| decision.op == op);
@@ -152,7 +152,7 @@ pub(crate) fn explain(
             header = header.or_else(|| input.committed_header(op));
         } else if decision.is_some() && is_at_risk {
             for dvc in senders {
-                votes.push(match chain.get(&op).and_then(|&(_, id)| dvc.body(id)) {
+                votes.push(match lineage.body(dvc, op) {
                     Some(_) => Vote::Present,
                     None => counted(Vote::Nack, dvc),
                 });

@@ -51,6 +51,16 @@ pub fn merge(
     replica_count: u8,
     mutations: Mutations,
 ) -> Result<Merge, Conflict> {
+    merge_for(None, senders, replica_count, mutations)
+}
+
+/// Like [`merge`], but also keeps the nacked ops that `primary` holds.
+pub(in crate::vsr) fn merge_for(
+    primary: Option<&DoViewChange>,
+    senders: &[&DoViewChange],
+    replica_count: u8,
+    mutations: Mutations,
+) -> Result<Merge, Conflict> {
     let quorums = mutations.quorums(replica_count);
     let voters = senders.iter().filter(|dvc| !dvc.rebuilding);
     let have = u8::try_from(voters.count()).unwrap_or(u8::MAX);
@@ -68,6 +78,7 @@ pub fn merge(
     let merge = if trusted >= quorums.view_change {
         merge_by_nacks(
             &MergeInput::new(senders, mutations),
+            primary,
             quorums.nack,
             all_answered,
         )?
@@ -85,6 +96,7 @@ pub fn merge(
 /// Chooses a log that has every committed op: only a nack quorum truncates one.
 fn merge_by_nacks(
     input: &MergeInput<'_>,
+    primary: Option<&DoViewChange>,
     nack_quorum: u8,
     all_answered: bool,
 ) -> Result<Merge, Conflict> {
@@ -100,7 +112,12 @@ fn merge_by_nacks(
     for op in (input.commit_max.0 + 1..=input.head_max.0).map(Op) {
         let tally = input.tally(op)?;
         let has_copy = tally.copies > 0 && tally.header.is_some();
-        if tally.nacks >= nack_quorum || (!has_copy && drops_undecided) {
+        // Keeping an op of the canonical log is always safe, and one that the primary holds cannot delay the view.
+        // It may even be committed, if a disk that ignores fsync has turned an ack into a nack.
+        let wanted = tally.header.as_ref().map(|header| header.checksum);
+        let is_at_hand =
+            has_copy && primary.is_some_and(|it| input.vote(it, op, wanted) == Vote::Present);
+        if (tally.nacks >= nack_quorum && !is_at_hand) || (!has_copy && drops_undecided) {
             decisions.push(tally.to_decision(op, false));
             break;
         }

@@ -5,58 +5,13 @@
 //! model then works out which ops have a copy left, from the disks and memories alone, and requires the
 //! new view's log to be exactly the longest prefix of those.
 
-use crate::ids::{Checksum, Op};
+use super::choices::{Choices, REPLICAS, SHORT_TIMEOUTS, TICKS_MAX};
+use crate::ids::Checksum;
 use crate::vsr::Replica;
 use crate::vsr::kind::MessageKind;
-use crate::vsr::knobs::Knobs;
 use crate::vsr::status::Status;
 use crate::vsr::superblock::Durability;
 use crate::vsr::testing::Cluster;
-
-const REPLICAS: [u8; 3] = [0, 1, 2];
-const TICKS_MAX: u64 = 2_000;
-
-const SHORT_TIMEOUTS: Knobs = Knobs {
-    heartbeat_ticks: 4,
-    heartbeat_wait_ticks: 30,
-    view_change_wait_ticks: 200,
-    prepare_resend_ticks: 1,
-    probe_ticks: 2,
-    probe_attempts_max: 1,
-    repair_retry_ticks: 2,
-    jitter: false,
-    ..Knobs::DEFAULT
-};
-
-/// Enumerates all choice sequences depth first, by replaying the last with its end advanced.
-#[derive(Debug, Default)]
-struct Choices {
-    /// The index taken and the number of options, at each choice.
-    path: Vec<(usize, usize)>,
-    depth: usize,
-}
-
-impl Choices {
-    fn pick<T: Copy>(&mut self, options: &[T]) -> T {
-        if self.depth == self.path.len() {
-            self.path.push((0, options.len()));
-        }
-        self.depth += 1;
-        options[self.path[self.depth - 1].0]
-    }
-
-    /// Moves to the next sequence. Returns false after the last one.
-    fn advance(&mut self) -> bool {
-        self.depth = 0;
-        while let Some((index, options)) = self.path.pop() {
-            if index + 1 < options {
-                self.path.push((index + 1, options));
-                return true;
-            }
-        }
-        false
-    }
-}
 
 struct History<'a> {
     choices: &'a mut Choices,
@@ -197,17 +152,12 @@ impl History<'_> {
         self.cluster.drop_in_flight();
         crashed.iter().for_each(|&r| self.cluster.crash(r));
         wiped.into_iter().for_each(|r| self.cluster.wipe(r));
-        let mut copies = Vec::new();
-        for r in REPLICAS {
-            copies.extend(self.cluster.wal_prepares(r));
-            if self.cluster.is_up(r) {
-                let log = self.cluster.replica(r).log();
-                copies.extend((1..=log.head().0).filter_map(|op| log.prepare(Op(op)).cloned()));
-            }
-        }
-        let has_copy =
-            |&&checksum: &&Checksum| copies.iter().any(|it| it.header.checksum == checksum);
-        let surviving = self.acked.iter().take_while(has_copy).count();
+        let copies = self.cluster.copies();
+        let surviving = self
+            .acked
+            .iter()
+            .take_while(|it| copies.contains(it))
+            .count();
         self.lost.push(self.acked.split_off(surviving).len());
         self.cluster.heal();
         REPLICAS.into_iter().for_each(|r| self.cluster.fast_disk(r));

@@ -1,4 +1,4 @@
-//! Scripted data loss in a `replicated` group. `model.rs` checks every short history.
+//! Scripted data loss in a `replicated` group. `model.rs` and `deep_model.rs` check every short history.
 
 use std::rc::Rc;
 
@@ -44,6 +44,18 @@ fn fsynced_ops_below_a_lost_op_survive_although_no_replica_has_executed_them() {
     let link = "v=1&load=0&delay-mean=1&durability=replicated&do=0.warm.1_a20.slow.0.999_a0.slow.1.999\
         _a0.warm.5_a20.crash.2_a0.warm.2_a0.restart.2_a40.crash.0_a0.crash.1_a0.slow.0.1_a0.slow.1.1\
         _a1.restart.0_a0.restart.1_a0.expect-executed-c0-6-012_a0.expect-not-r0-head-8";
+    assert_eq!(acked_ops_lost(link), 2);
+}
+
+#[test]
+fn an_entry_that_a_later_view_restored_survives_the_loss_of_the_entries_above_it() {
+    // View 1 replaces op 7, and a later view restores and commits it. A power cut then takes ops 8 and 9.
+    let link = "v=1&clients=3&delay-mean=1&load=0&heartbeat=5&heartbeat-wait=30&view-change-wait=60\
+        &durability=replicated&do=0.warm.1_a20.cut.0-12_a0.write.c0_a0.filter.1to2.Prepare-Commit-StartView\
+        _when-r1-primary.write.c1.to1_when-r1-disk-7.cut.1c1-02_a0.join.0-2_when-r2-disk-7.expect-replied-c0-2\
+        _a0.slow.0.1000_a0.slow.2.1000_a0.write.c2_when-reply.write.c2_when-reply.slow.0.1_a0.slow.2.1\
+        _a10.join.1-02_a0.filter.02to012.Prepare-Commit-RepairPrepare_when-new-view.crash.1_a15.crash.0\
+        _a0.crash.2_a0.heal_a1.restart.0_a0.restart.1_a0.restart.2";
     assert_eq!(acked_ops_lost(link), 2);
 }
 
@@ -125,10 +137,16 @@ fn a_body_from_a_replaced_log_is_not_a_copy() {
     let chosen = |a: DoViewChange, b: DoViewChange| {
         merge(&[&stale, &a, &b], 3, Mutations::NONE).unwrap().suffix
     };
-    // Op 2 of view 1 is known only as the parent of op 3.
+    let restarted = |log_view, log: &[Rc<Header>], bodies: &[Rc<Header>]| {
+        let mut dvc = restarted(log_view, log, bodies);
+        let (op, header, vote) = (Op(1), Some(Rc::clone(&old[0])), Vote::Abstain);
+        dvc.entries.insert(0, DvcEntry { op, header, vote });
+        dvc
+    };
+    // The lineage says that view 0 ends at op 1.
     let without_bodies = || restarted(1, &new[2..], &[]);
     assert_eq!(chosen(without_bodies(), without_bodies()), old[..1]);
-    // No header links op 2 of view 1 to op 4, but it was prepared later than the stale one.
+    // No header links op 2 of view 1 to op 4, but the lineage names its view.
     let holder = restarted(1, &new[3..], &new[1..2]);
     assert_eq!(chosen(holder, restarted(1, &new[3..], &[])), new[..2]);
 }
