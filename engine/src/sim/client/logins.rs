@@ -18,6 +18,7 @@ struct ReplicaLogin {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct PendingLogin {
+    /// The number of the first attempt. A reply to it or to any retry completes the login.
     number: u64,
     sent_at: Tick,
     /// The account index, or `None` for a login that is expected to fail.
@@ -108,8 +109,10 @@ impl Logins {
     ) {
         self.count += 1;
         let number = self.count;
-        self.replica_mut(to).pending = Some(PendingLogin {
-            number,
+        let pending = &mut self.replica_mut(to).pending;
+        let retried = pending.filter(|it| by.is_some() && it.account == by);
+        *pending = Some(PendingLogin {
+            number: retried.map_or(number, |it| it.number),
             sent_at: at,
             account: by,
         });
@@ -161,7 +164,7 @@ impl Logins {
     ) -> bool {
         let account_index = self.account_index;
         let state = self.replica_mut(from);
-        let Some(pending) = state.pending.filter(|pending| pending.number == number) else {
+        let Some(pending) = state.pending.filter(|pending| pending.number <= number) else {
             return false;
         };
         state.pending = None;
@@ -258,10 +261,9 @@ mod tests {
         let sent = [login(R1, 1, "root"), login(R1, 2, "root")];
         assert_eq!(fixture.sent(), sent);
         assert!(
-            !fixture.reply_to_login(R1, 1, true),
-            "the first login timed out"
+            fixture.reply_to_login(R1, 1, true),
+            "the round trip may be longer than the timeout"
         );
-        assert!(fixture.reply_to_login(R1, 2, true));
         assert!(!fixture.reply_to_login(R1, 2, true), "a duplicate");
     }
 
