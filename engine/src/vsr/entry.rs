@@ -34,7 +34,7 @@ pub struct Header {
     /// The primary's virtual time. It increases strictly along the log.
     pub timestamp_micros: u64,
     pub client: ClientId,
-    /// The client's session number, or zero for a registration.
+    /// The client's session number. A registration has its previous session, or zero for its first.
     pub session: Op,
     /// The request number within the session, or zero for a registration.
     pub request: RequestNumber,

@@ -24,7 +24,7 @@ pub type MinIncarnations = [Incarnation; REPLICAS_MAX as usize];
 #[derive(Debug, PartialEq, Eq)]
 pub struct Request {
     pub client: ClientId,
-    /// The session number, or zero for a registration.
+    /// The session number. A registration has the client's previous session, or zero for its first.
     pub session: Op,
     /// The request number within the session, or zero for a registration.
     pub request: RequestNumber,

@@ -9,7 +9,7 @@ use crate::scenario::{GroupName, Run, Verb};
 use crate::trace::labels::{count, list, request};
 use crate::trace::{Event, EventClass, EventKind, PacketOutcome, class_of};
 use crate::vsr::ReplicaSet;
-use crate::vsr::entry::Header;
+use crate::vsr::entry::{Header, Operation};
 use crate::vsr::events::protocol::{AckDurability, ProtocolEvent, SnapshotEvent};
 use crate::vsr::message::{Frame, Message};
 
@@ -278,7 +278,7 @@ impl OpHistory {
                 EventKind::Noted { .. } => {
                     let id = |it: &Header| (it.group, it.client, it.session, it.request);
                     if let Some(executed) = header_in(earlier).filter(|it| id(it) == id(&header))
-                        && executed.session != Op(0)
+                        && executed.operation == Operation::Machine
                         && executed.op != self.op
                     {
                         duplicate = format!("; it was already executed as op {}", executed.op);

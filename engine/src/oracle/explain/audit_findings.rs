@@ -7,6 +7,7 @@ use crate::ids::{ClientId, Op};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Violation;
 use crate::trace::EventKind;
+use crate::vsr::entry::Operation;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Prepare, Reply};
 
@@ -67,7 +68,9 @@ pub(in crate::oracle) fn summarize(
         (Invariant::Durability, _) => {
             "a replica is missing messages that were acknowledged to clients".to_string()
         }
-        (Invariant::ExactlyOnce, Some(AuditedEvent::Executed { prepare, effect })) => {
+        (Invariant::ExactlyOnce, Some(AuditedEvent::Executed { prepare, effect }))
+            if prepare.header.operation == Operation::Machine =>
+        {
             let request = request_owners::describe_prepare(prepare);
             if *effect {
                 format!(
@@ -77,7 +80,7 @@ pub(in crate::oracle) fn summarize(
                 format!("{request} was skipped although it was new and its session was open")
             }
         }
-        (Invariant::ExactlyOnce, None) => violation.text.clone(),
+        (Invariant::ExactlyOnce, _) => violation.text.clone(),
         (Invariant::Linearizability, Some(AuditedEvent::Replied { client, reply })) => {
             let what = match reply.request.0 {
                 0 => "to its session registration".to_string(),

@@ -1,6 +1,6 @@
 //! I5, exactly once: a request (client, session epoch, number) takes effect at most once, and not at all if
 //! it commits under an expired session (protocol section 8). Request numbers increase within a session, so a
-//! watermark is enough. Register requests are excluded, since each opens a new session.
+//! watermark is enough. The auditor checks that a registration takes effect at most once.
 //!
 //! Each op is checked at its first execution. The checker derives sessions from the log, and takes evictions
 //! from the replicas. The auditor checks those, and rejected requests, against its own session table.

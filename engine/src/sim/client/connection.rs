@@ -108,7 +108,8 @@ pub struct Connection {
     request_timeout_ticks: u32,
     pub(in crate::sim) retries_to_all: bool,
     session: Option<Op>,
-    /// The newest session so far. A stale register reply must not revive an older one.
+    /// The newest session so far. A registration asks for a newer one, and a stale reply must not
+    /// revive an older one.
     newest_session: Op,
     request: RequestNumber,
     in_flight: Option<InFlight>,
@@ -327,7 +328,8 @@ impl Connection {
     }
 
     fn register(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
-        self.start_request(now, Op(0), Operation::Register, Rc::from([]), out);
+        let previous = self.newest_session;
+        self.start_request(now, previous, Operation::Register, Rc::from([]), out);
     }
 
     fn start_request(
@@ -379,7 +381,7 @@ impl Connection {
             client: self.id,
             group: self.group,
             to,
-            session: request.session,
+            session: self.session(),
             request: request.request,
             attempts: in_flight.sends,
             body_checksum: request.body_checksum,

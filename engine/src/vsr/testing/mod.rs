@@ -505,7 +505,13 @@ impl Cluster {
 
     /// Registers `client` at primary `r` and returns its session number. Panics without a reply.
     pub(crate) fn open_session(&mut self, r: u8, client: u8) -> Op {
-        self.send_request(r, &request(client, Op(0), 0, ""));
+        let previous = self.client_sessions.get(&ClientId(client));
+        let registration = Request {
+            session: previous.map_or(Op(0), |it| it.0),
+            body: Rc::from([]),
+            ..*request(client, Op(0), 0, "")
+        };
+        self.send_request(r, &Rc::new(registration));
         self.run_until_idle();
         let reply = self
             .last_reply(client)

@@ -109,8 +109,16 @@ struct Executed {
 /// A client's most recently executed session registrations.
 #[derive(Debug, Default)]
 struct Registrations {
-    recent: Vec<(Op, Checksum)>,
+    recent: Vec<Registration>,
     is_truncated: bool,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+struct Registration {
+    op: Op,
+    checksum: Checksum,
+    /// The session that it returns: its own op, unless it is a repeat.
+    session: Op,
 }
 
 impl Auditor {
@@ -261,22 +269,40 @@ impl Auditor {
         }
         match header.operation {
             Operation::Root => {}
-            Operation::Register => self.register(header),
+            Operation::Register => self.register(header, effect),
             Operation::Machine => self.execute(prepare, effect),
         }
     }
 
-    fn register(&mut self, header: &Header) {
-        let client = header.client;
-        self.sessions.register(client, header.op);
+    fn register(&mut self, header: &Header, effect: bool) {
+        let (client, op, checksum) = (header.client, header.op, header.checksum);
+        let existing = self.sessions.session_after(client, header.session);
+        let wrong = match existing {
+            Some(session) if effect => Some(format!("is a repeat, but replaced session {session}")),
+            None if !effect => Some("opened no session".to_owned()),
+            _ => None,
+        };
+        if let Some(wrong) = wrong.filter(|_| !self.is_out_of_sync) {
+            let text = format!("C{client}'s registration at op {op} {wrong}");
+            self.report_entry(AuditInvariant::I5, header, text);
+        }
+        // Mirror the replica even if it was wrong, so that one bug is reported once.
+        if effect {
+            self.sessions.register(client, op);
+        }
+        let session = existing.filter(|_| !effect).unwrap_or(op);
         let registers = self.registrations.entry(client).or_default();
         if registers.recent.len() == REGISTERS_MAX {
             registers.recent.remove(0);
             registers.is_truncated = true;
         }
-        registers.recent.push((header.op, header.checksum));
+        registers.recent.push(Registration {
+            op,
+            checksum,
+            session,
+        });
         // Requests from the client's older sessions can no longer take effect.
-        let of_client = (client, Op(0), RequestNumber(0))..(client, header.op, RequestNumber(0));
+        let of_client = (client, Op(0), RequestNumber(0))..(client, session, RequestNumber(0));
         let dead: Vec<_> = self
             .in_flight
             .range(of_client)
@@ -432,14 +458,18 @@ impl Auditor {
 
     fn check_register(&mut self, client: ClientId, reply: &Reply) {
         let known = self.registrations.get(&client);
-        let is_known =
-            known.is_some_and(|known| known.recent.contains(&(reply.op, reply.checksum)));
+        let claimed = Registration {
+            op: reply.op,
+            checksum: reply.checksum,
+            session: reply.session,
+        };
+        let is_known = known.is_some_and(|known| known.recent.contains(&claimed));
         let may_be_older = known.is_some_and(|known| {
-            known.is_truncated && known.recent.first().is_some_and(|(op, _)| reply.op < *op)
+            known.is_truncated && known.recent.first().is_some_and(|it| reply.op < it.op)
         });
-        if reply.session != reply.op || !(is_known || may_be_older) {
+        if reply.session > reply.op || !(is_known || may_be_older) {
             let text = format!(
-                "C{client} got session {} from op {}, which did not open it",
+                "C{client} got session {} from op {}, which did not return it",
                 reply.session, reply.op
             );
             self.report_reply(AuditInvariant::I6, client, reply, text);

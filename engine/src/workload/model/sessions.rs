@@ -42,6 +42,13 @@ impl Sessions {
         Self { max, open, evicted }
     }
 
+    /// The client's open session, if it is newer than `previous`. It answers a registration that
+    /// names `previous`.
+    pub(in crate::workload) fn session_after(&self, client: ClientId, previous: Op) -> Option<Op> {
+        let open = self.open.iter().find(|it| it.client == client)?;
+        Some(open.epoch).filter(|&epoch| epoch > previous)
+    }
+
     /// Opens a session. If the table is full, evicts the session with the oldest last commit.
     pub(in crate::workload) fn register(&mut self, client: ClientId, epoch: Op) {
         self.open.retain(|session| session.client != client);

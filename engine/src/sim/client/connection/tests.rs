@@ -101,13 +101,12 @@ impl Fixture {
         else {
             panic!("{event:?}");
         };
-        assert_eq!(
-            (event_to, *session, *request),
-            (to, sent.session, sent.request)
-        );
+        let is_register = sent.operation == Operation::Register;
+        let reported = if is_register { Op(0) } else { sent.session };
+        assert_eq!((event_to, *session, *request), (to, reported, sent.request));
         assert_eq!(*body_checksum, checksum_bytes(&sent.body));
         assert_eq!(sent.body_checksum, *body_checksum);
-        Some((to.0, session.0, request.0, *attempts))
+        Some((to.0, sent.session.0, request.0, *attempts))
     }
 
     fn accepted_reply(&self) -> bool {
@@ -272,7 +271,7 @@ fn evicted_client_drops_its_session_and_registers_again() {
         fixture.submit(10, b"a", None).unwrap();
         fixture.evict(12, 5, 1, rejection);
         assert!(fixture.lost_session());
-        assert_eq!(fixture.sent_request(), Some((0, 0, 0, 0)));
+        assert_eq!(fixture.sent_request(), Some((0, 5, 0, 0)));
         assert_eq!(fixture.client.state(), ConnectionState::Registering);
         assert_eq!(fixture.client.pending_body(), None);
     }

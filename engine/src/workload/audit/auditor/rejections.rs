@@ -93,7 +93,7 @@ impl Auditor {
                     .registrations
                     .get(&client)
                     .and_then(|it| it.recent.last());
-                let is_replaced = newest.is_some_and(|&(op, _)| op > session);
+                let is_replaced = newest.is_some_and(|it| it.session > session);
                 (!is_replaced).then_some("the client has no newer session")
             }
             Some((request, Rejection::RequestTooOld)) => sessions

@@ -56,12 +56,12 @@ impl State {
     fn execute(&mut self, (Prepare { header, body }, effect): &(Prepare, bool)) {
         self.executed = header.op;
         match header.operation {
-            Operation::Register => self.sessions.register(header.client, header.op),
+            Operation::Register if *effect => self.sessions.register(header.client, header.op),
             Operation::Machine if *effect => {
                 self.sessions.record_execution(header);
                 self.model.apply(body);
             }
-            Operation::Root | Operation::Machine => {}
+            Operation::Root | Operation::Register | Operation::Machine => {}
         }
     }
 }
@@ -104,7 +104,7 @@ impl Auditor {
             let header = &entry.0.header;
             if header.op <= head {
                 state.execute(entry);
-            } else if header.operation == Operation::Register {
+            } else if header.operation == Operation::Register && entry.1 {
                 self.losses.sessions.push((header.client, header.op));
             }
             header.op <= head
@@ -115,7 +115,7 @@ impl Auditor {
         self.sessions = state.sessions;
         self.model = ReferenceModel::Partition(state.model);
         for (_, registrations) in self.registrations.iter_mut() {
-            registrations.recent.retain(|&(op, _)| op <= head);
+            registrations.recent.retain(|it| it.op <= head);
         }
         for (_, sent) in self.in_flight.iter_mut() {
             sent.acked_when_sent = sent.acked_when_sent.min(head);

@@ -77,7 +77,7 @@ impl Fixture {
     }
 
     fn register(&mut self, client: ClientId) -> Reply {
-        let prepare = self.prepare(client, 0, 0, Rc::from([]));
+        let prepare = self.prepare(client, self.op, 0, Rc::from([]));
         self.auditor.on_committed(&prepare, true);
         Self::reply_to(&prepare, prepare.header.op, Rc::from([]))
     }
@@ -501,6 +501,22 @@ fn session_without_a_registration_is_detected() {
 }
 
 #[test]
+fn repeated_registration_must_return_the_open_session() {
+    let violations = |previous, effect, session| {
+        let mut fixture = Fixture::new();
+        let entry = fixture.prepare(C0, previous, 0, Rc::from([]));
+        fixture.auditor.on_committed(&entry, effect);
+        fixture.deliver_reply(&Fixture::reply_to(&entry, Op(session), Rc::from([])));
+        fixture.take_violations()
+    };
+    assert_eq!(violations(0, false, 1), []);
+    assert_eq!(violations(1, true, 3), []);
+    assert_eq!(violations(0, true, 3), [AuditInvariant::I5]);
+    assert_eq!(violations(1, false, 3), [AuditInvariant::I5]);
+    assert_eq!(violations(0, false, 3), [AuditInvariant::I6]);
+}
+
+#[test]
 fn late_reply_to_an_old_registration_is_allowed() {
     let mut fixture = Fixture::new();
     let mut first = fixture.register(C0);
@@ -509,7 +525,7 @@ fn late_reply_to_an_old_registration_is_allowed() {
     }
     fixture.deliver_reply(&first);
     assert_eq!(fixture.take_violations(), []);
-    first.session = Op(1);
+    first.session = first.op.next();
     fixture.deliver_reply(&first);
     assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
 }
