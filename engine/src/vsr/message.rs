@@ -37,7 +37,7 @@ pub struct Request {
 #[derive(Debug, PartialEq, Eq)]
 pub struct Reply {
     pub client: ClientId,
-    /// The session number. For a registration, this is the new session.
+    /// The session number. For a registration, this is the session to use from now on.
     pub session: Op,
     pub request: RequestNumber,
     /// The op at which the request was executed.

@@ -382,6 +382,8 @@ fn describe_execution(prepare: &Prepare, effect: bool) -> String {
     };
     if effect {
         format!("executed op {}: {what}", header.op)
+    } else if header.operation == Operation::Register {
+        format!("executed op {} as a no-op: {what} is a repeat", header.op)
     } else {
         format!(
             "executed op {} as a no-op: {what} is a duplicate or its session has ended",

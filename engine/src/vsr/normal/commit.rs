@@ -130,7 +130,7 @@ impl Replica {
         if let Some((client, session)) = executed.evicted {
             ctx.emit(ProtocolEvent::SessionEvicted { client, session });
         }
-        if header.operation == Operation::Register {
+        if header.operation == Operation::Register && executed.effect {
             ctx.emit(ProtocolEvent::SessionOpened {
                 client: header.client,
                 session: header.op,

@@ -75,6 +75,7 @@ impl Sessions {
     /// Classifies a request before it is prepared. `executed` is the last executed op.
     #[must_use]
     pub fn classify(&self, request: &Request, executed: Op) -> Verdict {
+        // Even a repeat goes through the log, since a deposed primary could return an ended session.
         if request.operation == Operation::Register {
             return Verdict::New;
         }
@@ -152,7 +153,29 @@ impl Sessions {
         executed
     }
 
+    /// Returns a session that is newer than the client's previous one, and opens it if there is
+    /// none. So a repeat, or a late copy of an older registration, changes nothing.
     fn register(&mut self, prepare: &Prepare) -> Executed {
+        let header = &prepare.header;
+        let open = self.sessions.get(&header.client).map(|it| it.epoch);
+        let newer = open.filter(|&epoch| epoch > header.session);
+        let evicted = newer.is_none().then(|| self.open(prepare)).flatten();
+        Executed {
+            answer: Ok(Rc::new(Reply {
+                client: header.client,
+                session: newer.unwrap_or(header.op),
+                request: RequestNumber(0),
+                op: header.op,
+                checksum: header.checksum,
+                result: Rc::from([]),
+            })),
+            effect: newer.is_none(),
+            evicted,
+        }
+    }
+
+    /// Opens a session, and returns the one that was evicted to make space.
+    fn open(&mut self, prepare: &Prepare) -> Option<(ClientId, Op)> {
         let client = prepare.header.client;
         let is_known = self.sessions.contains_key(&client);
         let is_full = self.sessions.len() as u64 >= u64::from(self.sessions_max);
@@ -168,18 +191,7 @@ impl Sessions {
             replies: VecDeque::new(),
         };
         self.sessions.insert(client, session);
-        Executed {
-            answer: Ok(Rc::new(Reply {
-                client,
-                session: epoch,
-                request: RequestNumber(0),
-                op: epoch,
-                checksum: prepare.header.checksum,
-                result: Rc::from([]),
-            })),
-            effect: true,
-            evicted,
-        }
+        evicted
     }
 
     /// Evicts the session whose last op is oldest. There are no ties, since an op has one client.

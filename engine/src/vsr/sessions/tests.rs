@@ -25,10 +25,15 @@ impl Table {
         }
     }
 
-    /// Executes a request as the next op. Session 0 makes it a registration.
+    /// Executes a request as the next op. Request number 0 makes it a registration.
     fn execute(&mut self, client: u8, session: Op, number: u64, body: &str) -> Executed {
         self.op += 1;
-        let sent = request(client, session, number, body);
+        let sent = request(
+            client,
+            if number == 0 { Op(0) } else { session },
+            number,
+            body,
+        );
         let header = Header {
             op: Op(self.op),
             client: sent.client,
@@ -46,7 +51,11 @@ impl Table {
     }
 
     fn register(&mut self, client: u8) -> Op {
-        let executed = self.execute(client, Op(0), 0, "");
+        self.register_after(client, Op(0))
+    }
+
+    fn register_after(&mut self, client: u8, previous: Op) -> Op {
+        let executed = self.execute(client, previous, 0, "");
         executed
             .answer
             .expect("a registration gets a reply")
@@ -148,12 +157,52 @@ fn registering_again_replaces_the_session_without_evicting_others() {
     let mut table = Table::new(2);
     let old = table.register(0);
     table.register(1);
-    let executed = table.execute(0, Op(0), 0, "");
+    let executed = table.execute(0, old, 0, "");
     assert_eq!(executed.evicted, None);
     let new = executed.answer.unwrap().session;
     let rejected = table.classify(0, old, 1, "x");
     assert_eq!(rejected, Verdict::Rejected(Rejection::SessionTooOld));
     assert_eq!(table.classify(0, new, 1, "x"), Verdict::New);
+}
+
+#[test]
+fn repeated_registration_returns_the_open_session_and_keeps_its_replies() {
+    let mut table = Table::new(8);
+    let first = table.register(0);
+    assert_eq!(table.register(0), first);
+    let second = table.register_after(0, first);
+    assert_eq!(second, Op(3));
+    let paid = table.execute(0, second, 1, "pay").answer.unwrap();
+    table.sessions = table.sessions.decode(&table.sessions.encode()).unwrap();
+    for previous in [first, Op(0)] {
+        let repeat = table.execute(0, previous, 0, "");
+        assert_eq!(
+            (repeat.answer.unwrap().session, repeat.effect),
+            (second, false)
+        );
+    }
+    assert_eq!(
+        table.classify(0, second, 1, "pay"),
+        Verdict::Duplicate(paid)
+    );
+}
+
+#[test]
+fn restarted_client_gets_an_unused_session_by_registering_twice() {
+    let mut table = Table::new(8);
+    let old = table.register(0);
+    table.execute(0, old, 1, "pay");
+    let learned = table.register(0);
+    let new = table.register_after(0, learned);
+    assert_eq!(table.classify(0, new, 1, "pay"), Verdict::New);
+}
+
+#[test]
+fn evicted_client_gets_a_new_session() {
+    let mut table = Table::new(1);
+    let evicted = table.register(0);
+    table.register(1);
+    assert_eq!(table.register_after(0, evicted), Op(3));
 }
 
 #[test]
@@ -176,7 +225,7 @@ fn the_session_is_checked_again_at_execution() {
     let executed = table.execute(0, gone, 1, "x");
     assert_eq!(executed.answer, Err(Rejection::NoSession));
     assert!(!executed.effect);
-    table.register(1);
+    table.register_after(1, replaced);
     let executed = table.execute(1, replaced, 1, "x");
     assert_eq!(executed.answer, Err(Rejection::SessionTooOld));
     assert!(!executed.effect);

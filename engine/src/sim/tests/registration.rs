@@ -1,0 +1,61 @@
+//! A repeated registration returns the same session (protocol section 8).
+
+use crate::run::Simulation;
+use crate::testing::{count_protocol_events, simulate_to_convergence};
+use crate::vsr::entry::Operation;
+use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+
+/// Counts the registrations that a replica executed as no-ops.
+fn repeats(sim: &Simulation, replica: u8) -> usize {
+    count_protocol_events(sim, |by, event| {
+        matches!(event, ProtocolEvent::Executed { prepare, effect: false, .. }
+            if by.0 == replica && prepare.header.operation == Operation::Register)
+    })
+}
+
+#[test]
+fn clients_that_retry_quickly_keep_their_sessions() {
+    for keys in [
+        "retry=15&retry-to=all",
+        "retry=5",
+        "retry=5&clients=4&plane=mixed&partitions=2&replay=0.3&delay-mean=8",
+        "retry=3&retry-to=all&durability=replicated&replay=0.3&act=30.crash.0_700.restart.0",
+    ] {
+        let url = format!("v=1&client-regions=b&region-latency=10&{keys}");
+        let sim = simulate_to_convergence(&url, 1_500);
+        let totals = sim.totals();
+        assert!(repeats(&sim, 1) > 0, "{keys}");
+        assert!(totals.replies >= 5, "{keys}: {} replies", totals.replies);
+        assert_eq!(totals.sessions_lost, 0, "{keys}");
+    }
+}
+
+#[test]
+fn clients_that_change_their_user_get_replies_despite_late_registrations() {
+    let url = "v=1&client-regions=b&region-latency=10&retry=5&retry-to=all&clients=3&shell=1\
+               &plane=metadata&load=0.5&replay=0.3";
+    let sim = simulate_to_convergence(url, 3_000);
+    let opened = count_protocol_events(&sim, |by, event| {
+        by.0 == 0 && matches!(event, ProtocolEvent::SessionOpened { .. })
+    });
+    assert!(opened > 6 && repeats(&sim, 0) > 6, "{opened} sessions");
+    assert!(sim.totals().replies > 100, "{:?}", sim.totals());
+}
+
+#[test]
+fn late_registration_changes_nothing_after_state_transfer_and_a_view_change() {
+    // C0's retry to R1 is held until R1 has rebuilt from a snapshot and become the primary.
+    let script = "0.hold.c0to1.Request_0.delay.0toc0.20_100.set.retry.200_100.delay.0toc0.0\
+                  _100.warm.40_a0.crash.1_a0.wipe.1_a0.restart.1_a600.crash.0\
+                  _when-r1-primary.release.c0to1_a50.warm.2";
+    let sim = simulate_to_convergence(&format!("v=1&load=0&retry=10&do={script}"), 3_000);
+    let transfers = count_protocol_events(&sim, |by, event| {
+        by.0 == 1
+            && matches!(
+                event,
+                ProtocolEvent::State(SnapshotEvent::TransferFinished { .. })
+            )
+    });
+    assert!(transfers > 0 && repeats(&sim, 1) > 0);
+    assert_eq!((sim.totals().replies, sim.totals().sessions_lost), (42, 0));
+}
