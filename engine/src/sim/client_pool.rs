@@ -29,6 +29,25 @@ pub struct WarmUp {
     group: GroupId,
     /// The remaining writes of each client.
     left: Vec<u32>,
+    /// Whether each client's request in flight is one of these writes.
+    is_writing: Vec<bool>,
+}
+
+impl WarmUp {
+    /// A write whose session is lost is never acknowledged, so another takes its place.
+    fn observe(&mut self, client: ClientId, event: &EventKind) {
+        let index = usize::from(client.0);
+        match event {
+            _ if event.group() != Some(self.group) => {}
+            EventKind::Replied { reply, .. } if reply.request.0 > 0 => {
+                self.is_writing[index] = false
+            }
+            EventKind::SessionLost { .. } => {
+                self.left[index] += u32::from(std::mem::take(&mut self.is_writing[index]));
+            }
+            _ => {}
+        }
+    }
 }
 
 pub(crate) struct ClientPool {
@@ -138,6 +157,9 @@ impl ClientPool {
         for effect in self.effects.drain(..) {
             match effect {
                 ConnectionEffect::Event(kind) => {
+                    if let Some(warm_up) = &mut self.warm_up {
+                        warm_up.observe(client, &kind);
+                    }
                     let state = &self.all[usize::from(client.0)];
                     let event = with_hashed_secrets(cluster, state, kind);
                     cluster.world.push(event);
@@ -200,7 +222,12 @@ impl ClientPool {
             }
             Verb::Warm(writes) => {
                 let left = vec![writes; self.all.len()];
-                self.warm_up = Some(WarmUp { group, left });
+                let is_writing = vec![false; self.all.len()];
+                self.warm_up = Some(WarmUp {
+                    group,
+                    left,
+                    is_writing,
+                });
             }
             _ => {}
         }
@@ -264,6 +291,7 @@ impl ClientPool {
             let is_ready = self.all[usize::from(index)].is_ready(group);
             if *left > 0 && is_ready {
                 *left -= 1;
+                warm_up.is_writing[usize::from(index)] = true;
                 let body = self.next_write(cluster, client, group);
                 self.submit(cluster, (client, group), body, None);
             }

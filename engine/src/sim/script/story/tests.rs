@@ -210,3 +210,13 @@ fn end_story_cancels_actions_from_its_own_tick_on() {
         assert_verdict(&sim, VerdictKind::Converged);
     }
 }
+
+#[test]
+fn warm_up_replaces_the_writes_of_evicted_sessions() {
+    let mut sim =
+        crate::testing::simulation_from_url("v=1&load=0&clients=3&sessions=2&do=0.warm.3");
+    sim.advance_ticks(3_000);
+    assert!(!sim.simulator().is_story_active());
+    assert!(sim.totals().sessions_lost > 0);
+    assert_eq!(sim.totals().replies, 9);
+}
