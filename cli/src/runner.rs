@@ -57,11 +57,14 @@ pub(crate) struct Stall {
 }
 
 impl Outcome {
-    /// Adds the history of the first violation, if there is one.
+    /// Adds the history of the first violation or of an expected stall, if there is one.
     pub(crate) fn explained(mut self) -> Self {
         // The link has the actions that the run added, such as the start of the quiesce phase.
         if let Ok(run) = decode(&self.link) {
-            self.history = explanation::history(&run, &self.violations);
+            self.history = match self.verdict {
+                VerdictKind::Excused => explanation::stall_history(&run),
+                _ => explanation::history(&run, &self.violations),
+            };
         }
         self
     }

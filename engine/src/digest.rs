@@ -53,3 +53,30 @@ impl RunHash {
         self.0
     }
 }
+
+/// One named part of a replicated state, for reporting how two states differ.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Field {
+    pub(crate) name: String,
+    pub(crate) value: u64,
+    /// Whether the value is a hash, which tells a reader nothing.
+    pub(crate) is_hash: bool,
+}
+
+impl Field {
+    pub(crate) fn number(name: std::fmt::Arguments<'_>, value: u64) -> Self {
+        let (name, is_hash) = (name.to_string(), false);
+        Self {
+            name,
+            value,
+            is_hash,
+        }
+    }
+
+    pub(crate) fn hash(name: std::fmt::Arguments<'_>, hash: Checksum) -> Self {
+        Self {
+            is_hash: true,
+            ..Self::number(name, hash.0)
+        }
+    }
+}

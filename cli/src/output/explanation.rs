@@ -1,6 +1,7 @@
-//! Explains a failing run as the page does: the history that led to its violation.
+//! Explains a failing run as the page does: the history that led to its violation or stall.
 
 use engine::frame::{History, HistoryReplay, ViolationFrame};
+use engine::oracle::Invariant;
 use engine::scenario::Run;
 
 use crate::output::summary::counted;
@@ -16,6 +17,12 @@ pub(crate) fn history(run: &Run, violations: &[ViolationFrame]) -> Option<Histor
     Some(replay.finish(until)).filter(|history| !history.lines.is_empty())
 }
 
+/// Explains the expected stall in which a run ends at `run.at`.
+pub(crate) fn stall_history(run: &Run) -> Option<History> {
+    let replay = HistoryReplay::of_violation(run, Invariant::Convergence).ok()?;
+    Some(replay.finish(run.at?.tick)).filter(|history| !history.lines.is_empty())
+}
+
 /// Formats a history under a label that is padded to `width` columns.
 pub(crate) fn text(history: Option<&History>, width: usize) -> String {
     let Some(history) = history else {
@@ -23,7 +30,10 @@ pub(crate) fn text(history: Option<&History>, width: usize) -> String {
     };
     let mut title = match history.op {
         Some(op) => format!("history of op {op}, by tick"),
-        None => "steps before the violation, by tick".to_owned(),
+        None if history.lines.iter().any(|line| line.is_violation) => {
+            "steps before the violation, by tick".to_owned()
+        }
+        None => "steps before the stall, by tick".to_owned(),
     };
     if history.omitted > 0 {
         title += &format!(

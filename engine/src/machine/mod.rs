@@ -17,6 +17,7 @@ pub use metadata::{Genesis, GroupChange, Metadata, PartitionGroup};
 pub use partition::{Partition, RETENTION_DEFAULT, RETENTION_MAX};
 pub use wire::NAME_BYTES_MAX;
 
+use crate::digest::Field;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId};
 use crate::vsr::io::{Malformed, StateMachine};
 use crate::vsr::message::Prepare;
@@ -53,6 +54,19 @@ impl Machine {
             Self::Metadata(_) => None,
             Self::Partition(partition) => Some(partition),
         }
+    }
+
+    /// Lists the replicated state in a fixed order.
+    pub(crate) fn fields(&self) -> Vec<Field> {
+        let mut fields = match self {
+            Self::Metadata(metadata) => metadata.fields(),
+            Self::Partition(partition) => partition.fields(),
+        };
+        fields.push(Field::hash(
+            format_args!("the digest of executed commands"),
+            self.digest(),
+        ));
+        fields
     }
 
     /// See [`Metadata::take_changes`]. A topic partition never reports any.

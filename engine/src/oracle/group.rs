@@ -180,10 +180,14 @@ impl Group {
     }
 
     /// Explains why the replicas in `core` have not converged, from their last observed state.
-    pub(super) fn describe_divergence(&self, core: ReplicaSet) -> String {
+    pub(super) fn describe_divergence(
+        &self,
+        core: ReplicaSet,
+        reason: &convergence::Unconverged,
+    ) -> String {
         let seen = self.seen.iter().flatten();
         let members = seen.filter(|member| core.contains(member.replica));
-        convergence::describe_divergence(&members.collect::<Vec<_>>())
+        convergence::describe_divergence(&members.collect::<Vec<_>>(), reason)
     }
 
     /// Called when a replica crashes, stops or begins to boot.

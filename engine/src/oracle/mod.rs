@@ -460,7 +460,7 @@ impl Oracles {
     ) {
         let (known, mut report) = self.group_and_report(tick, group);
         let text = format!("the core ({core}) did not converge: {}", reason.text);
-        let summary = known.describe_divergence(core);
+        let summary = known.describe_divergence(core, reason);
         report.violated(Invariant::Convergence, None, core, text, |_| summary);
     }
 

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick};
+use crate::machine::Machine;
 use crate::scenario::{
     self, Action, ClientFacts, GroupName, ObservedCluster, ReplicaFacts, Run, Story, TimedAction,
     Verb,
@@ -96,6 +97,15 @@ impl Simulator {
     #[must_use]
     pub fn wal_prepares(&self, replica: ReplicaId, group: GroupId) -> Vec<Rc<Prepare>> {
         self.cluster.storage(replica, group).at_boot().prepares()
+    }
+
+    /// A group's state machine before op 1.
+    pub(crate) fn initial_machine(&self, group: GroupId) -> Machine {
+        Machine::new(
+            group,
+            &self.cluster.genesis,
+            self.cluster.run.workload.retention,
+        )
     }
 
     pub(crate) fn has_entry(

@@ -154,6 +154,7 @@ export class Checks extends CatalogPanel {
     });
     return html`${this.filterBox("Filter invariants", invariants.length > 0)}
       ${(verdict.kind === "running" && !verdict.text) || frame.violations.length > 0 ? nothing : html`<p class="verdict"><b>${VERDICTS[verdict.kind] ?? verdict.kind.replace("-", " ")}</b> ${verdict.text}</p>`}
+      ${verdict.kind === "excused" && !isAhead ? html`<p class="row"><button @click=${() => this.app.store.showHistory("I12")}>Show history</button></p>` : nothing}
       ${isAhead ? html`<vsr-history .app=${this.app}></vsr-history>` : nothing}
       ${frame.violations.length === 0 ? nothing : this.#violations(frame)}
       ${byTopic(invariants).map(([kind, group]) => html`<section><h2>${kind} invariants</h2><ul>${group.map(invariantRow)}</ul></section>`)}`;

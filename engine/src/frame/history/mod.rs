@@ -4,8 +4,10 @@
 //! the run that it describes is never touched.
 
 mod departure;
+mod divergence;
 mod op;
 mod overview;
+mod stuck_op;
 #[cfg(test)]
 #[cfg(not(target_arch = "wasm32"))]
 mod tests;
@@ -19,6 +21,7 @@ use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::scenario::Run;
 use crate::trace::{Event, Recorder, Recording, Row};
+use crate::vsr::ReplicaSet;
 use crate::vsr::mutation::Mutation;
 use op::OpHistory;
 use violation::ViolationReplay;
@@ -36,9 +39,9 @@ const READ_TICKS: u64 = 8;
 pub struct History {
     /// Absent if the invariant was not violated.
     pub group: Option<GroupId>,
-    /// Absent if the violation is not about one op.
+    /// Absent if the violation is not about one op. For a stall, the op that is stuck.
     pub op: Option<Op>,
-    /// The violation that the history explains, in plain language.
+    /// The violation or expected stall that the history explains, in plain language.
     pub violation: Option<String>,
     /// Oldest first. Empty if the op was never prepared, or the invariant was not violated.
     pub lines: Vec<HistoryLine>,
@@ -108,7 +111,8 @@ impl HistoryReplay {
         Ok(Self(Subject::Op(Box::new((replay, history)))))
     }
 
-    /// Explains the first violation of an invariant.
+    /// Explains the first violation of an invariant. For convergence, an expected stall that ends
+    /// the run counts too.
     ///
     /// # Errors
     /// If the run is invalid.
@@ -128,7 +132,7 @@ impl HistoryReplay {
                 replay.read(&mut |sim, event| {
                     history.observe(sim, event);
                 });
-                is_done.then(|| history.summary())
+                is_done.then(|| history.summary(op::LINES_MAX, ReplicaSet::NONE))
             }
             Subject::Violation(replay) => replay.advance(until),
         }

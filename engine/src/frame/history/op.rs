@@ -10,10 +10,10 @@ use crate::trace::labels::{count, list, request};
 use crate::trace::{Event, EventClass, EventKind, PacketOutcome, class_of};
 use crate::vsr::ReplicaSet;
 use crate::vsr::entry::{Header, Operation};
-use crate::vsr::events::protocol::{AckDurability, ProtocolEvent, SnapshotEvent};
+use crate::vsr::events::protocol::{AckDurability, MergeOutcome, ProtocolEvent, SnapshotEvent};
 use crate::vsr::message::{Frame, Message};
 
-const LINES_MAX: usize = 14;
+pub(super) const LINES_MAX: usize = 14;
 
 /// A long history always keeps this many lines at its start and its end.
 const FIRST_LINES: usize = 2;
@@ -28,6 +28,8 @@ enum Weight {
     Normal,
     /// No line is shared across this step.
     Major,
+    /// Like `Major`, but left out last: a fault that destroyed a copy of the op.
+    Loss,
 }
 
 /// A line whose text is "{replicas} {line.text} {entry's name}{suffix}".
@@ -63,7 +65,7 @@ struct Holder {
 
 pub(super) struct OpHistory {
     group: GroupId,
-    op: Op,
+    pub(super) op: Op,
     quorum: u8,
     /// Also reports crashes of replicas that have executed the op.
     is_explaining: bool,
@@ -75,6 +77,7 @@ pub(super) struct OpHistory {
     in_flight: Vec<(u64, Rc<Frame>)>,
     /// The replicas that went down before they had fsynced the op.
     pub(super) lost_unsynced: ReplicaSet,
+    has_blocked_merge: bool,
     /// The number of the latest event about the op.
     latest: Option<u64>,
 }
@@ -92,6 +95,7 @@ impl OpHistory {
             messages: Vec::new(),
             in_flight: Vec::new(),
             lost_unsynced: ReplicaSet::NONE,
+            has_blocked_merge: false,
             latest: None,
         }
     }
@@ -201,6 +205,15 @@ impl OpHistory {
                 if op == ours =>
             {
                 self.quote(sim, event, Weight::Minor);
+            }
+            ProtocolEvent::Merged {
+                outcome: MergeOutcome::Undecidable { op },
+                ..
+            } if op == ours => {
+                // Each later view change repeats this.
+                if !std::mem::replace(&mut self.has_blocked_merge, true) {
+                    self.quote(sim, event, Weight::Major);
+                }
             }
             ProtocolEvent::ViewEntered { .. } => {
                 self.holders[index].acks = None;
@@ -395,7 +408,7 @@ impl OpHistory {
                 _ => false,
             };
             if is_damaged {
-                self.quote(sim, event, Weight::Major);
+                self.quote(sim, event, Weight::Loss);
             }
             return;
         }
@@ -412,8 +425,17 @@ impl OpHistory {
         // What a later incarnation finds on disk is reported when it boots.
         if !std::mem::replace(&mut holder.is_synced, true) {
             self.lost_unsynced.insert(by);
-            let phrase = ("went down without having fsynced", Some(entry), "");
-            self.add(event, by, phrase, Weight::Major);
+            let torn = match event.kind {
+                EventKind::Crashed {
+                    writes_torn: torn @ 1..,
+                    ..
+                } => {
+                    format!("; the crash tore {}", count(torn.into(), "write"))
+                }
+                _ => String::new(),
+            };
+            let phrase = ("went down without having fsynced", Some(entry), &*torn);
+            self.add(event, by, phrase, Weight::Loss);
         } else if self.is_explaining || !self.entries[entry].executed.contains(by) {
             self.add(event, by, ("went down", None, ""), Weight::Minor);
         }
@@ -479,7 +501,7 @@ impl OpHistory {
                 return step.line.events.append(&mut new.line.events);
             }
             // Each replica's own steps stay in order.
-            if step.weight == Weight::Major || !step.replicas.intersection(new.replicas).is_empty()
+            if step.weight >= Weight::Major || !step.replicas.intersection(new.replicas).is_empty()
             {
                 break;
             }
@@ -487,11 +509,26 @@ impl OpHistory {
         self.steps.push(new);
     }
 
-    pub(super) fn summary(&self) -> History {
+    /// Shortens the history to `lines_max` lines. The steps of the replicas in `focus` are left
+    /// out later than others.
+    pub(super) fn summary(&self, lines_max: usize, focus: ReplicaSet) -> History {
+        let rank = |step: &Step| {
+            let is_focus =
+                step.weight > Weight::Minor && !step.replicas.intersection(focus).is_empty();
+            (
+                if is_focus {
+                    step.weight.max(Weight::Major)
+                } else {
+                    step.weight
+                },
+                is_focus,
+            )
+        };
+        let last_lines = if focus.is_empty() { LAST_LINES } else { 0 };
         let mut steps: Vec<&Step> = self.steps.iter().collect();
-        while steps.len() > LINES_MAX {
-            let middle = FIRST_LINES..steps.len() - LAST_LINES;
-            let least = middle.min_by_key(|&index| steps[index].weight);
+        while steps.len() > lines_max {
+            let middle = FIRST_LINES..steps.len() - last_lines;
+            let least = middle.min_by_key(|&index| rank(steps[index]));
             steps.remove(least.unwrap_or(FIRST_LINES));
         }
         History {

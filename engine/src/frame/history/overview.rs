@@ -1,11 +1,13 @@
 //! The history of a violation that is not about one op: faults, view changes, and the main
 //! decisions of the replicas involved.
 
+use super::departure::is_liveness;
 use super::{History, HistoryLine, sentence};
 use crate::ids::View;
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
-use crate::trace::{Event, EventKind, is_major};
+use crate::scenario::Verb;
+use crate::trace::{Actor, Event, EventKind, is_major};
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 
 const LINES_MAX: usize = 9;
@@ -13,9 +15,41 @@ const LINES_MAX: usize = 9;
 /// Lines kept from just before the first departure, however long ago it was.
 const LINES_BEFORE_DEPARTURE: usize = 3;
 
+/// What a line means for a stall.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    /// A fault whose effect outlasts it, because it destroyed data.
+    Loss,
+    /// Any other fault, or its end.
+    Fault,
+    Decision,
+    /// The quiesce phase ends faults, but a stall that outlasts it began earlier.
+    Healing,
+}
+
+impl Role {
+    fn of(kind: &EventKind) -> Self {
+        match kind {
+            EventKind::Acted(act) => match act.action.verb {
+                Verb::Settle => Self::Healing,
+                _ if act.by == Actor::Settle => Self::Healing,
+                Verb::Wipe(_) | Verb::CorruptSnapshot(_) | Verb::Boot(..) => Self::Loss,
+                _ => Self::Fault,
+            },
+            EventKind::Crashed {
+                writes_torn: 1.., ..
+            } => Self::Loss,
+            EventKind::Crashed { .. } | EventKind::Stopped { .. } => Self::Fault,
+            _ => Self::Decision,
+        }
+    }
+}
+
 #[derive(Default)]
 pub(super) struct Overview {
     lines: Vec<HistoryLine>,
+    /// One for each line.
+    roles: Vec<Role>,
     newest_view: View,
 }
 
@@ -30,7 +64,10 @@ impl Overview {
         match recent.find(|line| line.text == text) {
             // A retry shares the line of its first attempt, but each fault gets its own.
             Some(line) if event.kind.group().is_some() => line.events.push(event.number),
-            _ => self.lines.push(HistoryLine::new(event, text)),
+            _ => {
+                self.lines.push(HistoryLine::new(event, text));
+                self.roles.push(Role::of(&event.kind));
+            }
         }
     }
 
@@ -39,6 +76,15 @@ impl Overview {
             EventKind::Noted { replica, note, .. } => (*replica, note),
             EventKind::Replied { .. } => return violation.property == Invariant::Linearizability,
             EventKind::Violated(_) => return false,
+            // These are too small for the timeline, but enough to stall a group.
+            EventKind::Acted(act) if is_liveness(violation.property) => {
+                use Verb::{Delay, DelayExactly, Drop, Filter, Set};
+                let is_small = matches!(
+                    act.action.verb,
+                    Delay(..) | DelayExactly(..) | Drop(_) | Filter(..) | Set(..)
+                );
+                return is_small || is_major(kind);
+            }
             other => return is_major(other),
         };
         let is_involved = violation.replicas.contains(replica);
@@ -56,6 +102,46 @@ impl Overview {
             | ProtocolEvent::LogAdopted { .. }
             | ProtocolEvent::RepairRequested { .. } => is_alone,
             _ => is_major(kind),
+        }
+    }
+
+    /// Keeps how a stall began, rather than the timeouts that repeat until it is reported: the last
+    /// losses and faults, and the decisions around the last of them. Beside the history of a stuck
+    /// op, it keeps fewer.
+    pub(super) fn stall_summary(&self, violation: &Violation, has_op: bool) -> History {
+        let [losses, faults, before, after] = if has_op { [2, 2, 0, 0] } else { [3, 4, 2, 4] };
+        let last = match violation.property {
+            Invariant::Convergence => 0,
+            // The votes that deposed the primary.
+            Invariant::StablePrimary => 4,
+            _ => 1,
+        };
+        let with_role = |role| (0..self.roles.len()).filter(move |&it| self.roles[it] == role);
+        let onset = with_role(Role::Fault)
+            .next_back()
+            .max(with_role(Role::Loss).next_back());
+        let decisions = || with_role(Role::Decision);
+        let mut kept: Vec<usize> = decisions().rev().take(last).collect();
+        kept.extend(
+            decisions()
+                .rev()
+                .filter(|&it| Some(it) < onset)
+                .take(before),
+        );
+        kept.extend(decisions().filter(|&it| Some(it) > onset).take(after));
+        kept.extend(with_role(Role::Loss).rev().take(losses));
+        kept.extend(with_role(Role::Fault).rev().take(faults));
+        let lines = self
+            .lines
+            .iter()
+            .enumerate()
+            .filter(|it| kept.contains(&it.0));
+        let lines: Vec<HistoryLine> = lines.map(|it| it.1.clone()).collect();
+        History {
+            group: Some(violation.group),
+            omitted: self.lines.len() - lines.len(),
+            lines,
+            ..History::default()
         }
     }
 

@@ -6,6 +6,7 @@ use super::*;
 use crate::fuzz::{FuzzOptions, FuzzRun, Limit, MUTANTS, Reaches, ShrinkInput, Strategy, shrink};
 use crate::ids::GROUP_PARTITION_0;
 use crate::oracle::Violation;
+use crate::run::VerdictKind;
 use crate::scenario::decode;
 use crate::testing::simulation_from_run;
 use crate::trace::EventKind;
@@ -42,7 +43,7 @@ fn assert_in_order(history: &History, parts: &[&str]) {
 /// Returns the blamed rule, after checking that the marked event is a real hit of that rule.
 fn blamed_rule(run: &Run, history: &History) -> Mutation {
     let all = text(history);
-    assert!(history.lines.len() <= 18, "{all}");
+    assert!(history.lines.len() <= 22, "{all}");
     assert!(history.lines.is_sorted_by_key(|line| line.tick), "{all}");
     assert!(history.lines.last().unwrap().is_violation, "{all}");
     let mut marked = history.lines.iter().filter(|line| line.departure.is_some());
@@ -181,15 +182,22 @@ fn the_mark_is_on_the_hit_that_mattered() {
                 "C1 got the reply",
             ],
         ),
+        // The vote that deposed the primary was cast long before.
+        (
+            "v=1&story=m20&mutations=M20",
+            Invariant::StablePrimary,
+            &["R1 voted to leave view 0", "heal", ">> R2 skipped rule M20"],
+        ),
         // A stall begins with the first of many hits.
         (
             "v=1&story=a49&mutations=M38",
             Invariant::RepairProgress,
             &[
-                "R2 restarted",
+                "R2 crashed",
                 ">> R2 skipped rule M38",
                 "requested repair",
                 "requested repair",
+                "missing on R2",
             ],
         ),
     ] {
@@ -213,6 +221,98 @@ fn a_fault_outside_the_model_is_blamed_instead_of_an_unrelated_rule() {
             "{}",
             text(&history)
         );
+    }
+}
+
+/// Runs a URL through the quiesce phase, and explains why it did not converge.
+fn explain_stall(link: &str, verdict: VerdictKind) -> History {
+    let mut sim = crate::testing::simulate(link, 1_500);
+    assert_eq!(sim.finish().kind, verdict, "{link}");
+    explain(&decode(&sim.link()).unwrap(), Invariant::Convergence)
+}
+
+#[test]
+fn an_expected_stall_leads_to_the_faults_that_destroyed_its_data() {
+    let unseen =
+        "0.warm.1_a20.cut.2-01_a0.filter.0to1.Commit_a0.write.c0_when-reply.crash.0_a0.crash.1";
+    let down = "a60.crash.0_a0.crash.1_a0.crash.2";
+    for (script, op, steps) in [
+        (
+            format!("{unseen}_a0.wipe.0_a0.corrupt.1.op3.both_a10.restart.0_a0.restart.1_a0.heal"),
+            Some(Op(3)),
+            &[
+                "R0 prepared",
+                "wipe R0's disk",
+                ">> story: corrupt",
+                "Op 3 is now unreadable on R1; missing on R0 and R2",
+            ][..],
+        ),
+        (
+            format!(
+                "0.warm.4_{down}_a0.corrupt.0.op3.both_a0.corrupt.1.op3.both_a0.corrupt.2.op3.both"
+            ),
+            Some(Op(3)),
+            &[
+                "R0 prepared",
+                "on R0's disk",
+                "on R1's disk",
+                "on R2's disk",
+                "unreadable on R0, R1 and R2",
+            ],
+        ),
+        (
+            format!(
+                "0.warm.40_{down}_a0.corrupt-snapshot.0_a0.corrupt-snapshot.1_a0.corrupt-snapshot.2"
+            ),
+            None,
+            &["R0 crashed", "snapshot", ">>", "snapshot"],
+        ),
+        (
+            format!("0.warm.1_{down}_a0.wipe.1_a0.wipe.2"),
+            Some(Op(1)),
+            &["wipe R1's disk", ">> story: wipe R2's disk"],
+        ),
+    ] {
+        let history = explain_stall(&format!("v=1&load=0&do={script}"), VerdictKind::Excused);
+        assert_eq!(history.op, op, "{}", text(&history));
+        assert_in_order(&history, steps);
+        assert!(text(&history).ends_with("Expected stall\n"));
+        assert!(!history.violation.unwrap().contains("outside the core"));
+    }
+}
+
+#[test]
+fn a_stall_shows_its_stuck_op_instead_of_the_last_timeouts() {
+    let mutant = MUTANTS
+        .iter()
+        .find(|it| it.mutation.name() == "M67")
+        .unwrap();
+    let mut sim = simulation_from_run(mutant.story_run(mutant.mutations()));
+    sim.advance_ticks(10_000);
+    sim.quiesce();
+    let history = explain(&decode(&sim.link()).unwrap(), Invariant::Convergence);
+    assert_in_order(&history, &["prepared", ">> R2 skipped rule M67", "is now"]);
+    assert!(!text(&history).contains("timed out"), "{}", text(&history));
+}
+
+#[test]
+fn diverged_state_names_the_field_and_the_last_snapshot() {
+    for (rule, parts) in [
+        (
+            "M24",
+            [
+                "C0's session is missing",
+                "R2 last restored the snapshot of op 32",
+            ],
+        ),
+        ("M28", ["but the log gives", "R2 has restored no snapshot"]),
+    ] {
+        let mutant = MUTANTS
+            .iter()
+            .find(|it| it.mutation.name() == rule)
+            .unwrap();
+        let history = explain(&mutant.story_run(mutant.mutations()), Invariant::EqualState);
+        assert_in_order(&history, &parts);
     }
 }
 

@@ -1,16 +1,23 @@
-//! Explains a violation in three stages: one replay finds it, a second collects the history of its
-//! op, and further ones find the first departure from the protocol.
+//! Explains a violation or an expected stall in three stages: one replay finds it, a second collects
+//! the history of its op, and further ones find the first departure from the protocol.
 
 use super::departure::{DepartureSearch, is_liveness};
-use super::op::OpHistory;
+use super::divergence::Divergence;
+use super::op::{LINES_MAX, OpHistory};
 use super::overview::Overview;
-use super::{Departure, History, HistoryLine, Replay, sentence};
+use super::{Departure, History, HistoryLine, Replay, sentence, stuck_op};
 use crate::ids::{Op, Tick};
 use crate::oracle::{BrokenAssumption, Invariant, Violation};
-use crate::run::Simulation;
-use crate::scenario::Run;
+use crate::run::{Simulation, VerdictKind};
+use crate::scenario::{Run, Verb};
 use crate::trace::{Event, EventClass, EventKind, Recording, class_of};
 use crate::vsr::ReplicaSet;
+
+/// A stuck op's history leaves room for the faults around it.
+const STUCK_OP_LINES_MAX: usize = 11;
+
+/// An op younger than this is merely in flight, and does not explain a stall.
+const STUCK_TICKS_MIN: u64 = 200;
 
 pub(super) struct ViolationReplay {
     run: Run,
@@ -23,11 +30,14 @@ pub(super) struct ViolationReplay {
 struct Explanation {
     violation: Violation,
     words: String,
+    /// Whether this is an expected stall, which stands in for a violation of convergence.
+    is_expected: bool,
     /// Whether only the checks at the end of a run find the violation.
     needs_final_checks: bool,
     broken_assumptions: Vec<(Tick, BrokenAssumption)>,
     op: Option<OpHistory>,
     overview: Overview,
+    divergence: Option<Divergence>,
     search: DepartureSearch,
     /// The first fault outside the model, and whether it is about the op.
     fault: Option<(HistoryLine, bool)>,
@@ -66,7 +76,11 @@ impl ViolationReplay {
             return None;
         }
         let (violation, needs_final_checks) = (&found.violation, found.needs_final_checks);
-        let op = found.op.as_ref().and(violation.op);
+        let op = found
+            .op
+            .as_ref()
+            .and(violation.op)
+            .filter(|_| !is_liveness(violation.property));
         let recurs = |sim: &mut Simulation, is_over: bool| {
             if is_over && needs_final_checks {
                 sim.search_histories();
@@ -89,6 +103,9 @@ impl ViolationReplay {
             sim.search_histories();
             self.found = Explanation::find(sim, self.invariant, true);
         }
+        if self.found.is_none() && is_over && self.invariant == Invariant::Convergence {
+            self.found = Explanation::of_expected_stall(sim);
+        }
         if self.found.is_none() {
             return is_over.then(History::default);
         }
@@ -102,25 +119,64 @@ impl Explanation {
         let record = sim.record();
         let violations = record.oracles.violations();
         let index = violations.iter().position(|it| it.property == invariant)?;
-        let violation = violations[index].clone();
-        // A stale read names the last op that its replica had executed, which is not at fault.
-        let is_about_op = !is_liveness(invariant) && invariant != Invariant::Linearizability;
-        let op = violation.op.filter(|&op| is_about_op && op > Op(0));
+        let words = record.oracles.summaries()[index].to_string();
         Some(Self {
-            words: record.oracles.summaries()[index].to_string(),
             needs_final_checks,
-            broken_assumptions: record.oracles.broken_assumptions().to_vec(),
-            op: op.map(|op| OpHistory::new(sim.run(), violation.group, op, true)),
+            ..Self::new(sim, violations[index].clone(), words)
+        })
+    }
+
+    fn of_expected_stall(sim: &Simulation) -> Option<Self> {
+        let verdict = Some(sim.verdict()).filter(|it| it.kind == VerdictKind::Excused)?;
+        let stall = Violation {
+            property: Invariant::Convergence,
+            tick: sim.now(),
+            group: stuck_op::stalled_group(sim)?,
+            op: None,
+            replicas: sim
+                .simulator()
+                .quiesce_state()?
+                .core
+                .iter()
+                .copied()
+                .collect(),
+            text: String::new(),
+        };
+        Some(Self {
+            is_expected: true,
+            ..Self::new(sim, stall, format!("Expected stall: {}.", verdict.text))
+        })
+    }
+
+    fn new(sim: &Simulation, violation: Violation, words: String) -> Self {
+        let (invariant, group) = (violation.property, violation.group);
+        let op = match invariant {
+            // A stale read names the last op that its replica had executed, which is not at fault.
+            Invariant::Linearizability => None,
+            _ if is_liveness(invariant) => stuck_op::find(sim, group),
+            _ => violation.op.filter(|&op| op > Op(0)),
+        };
+        Self {
+            words,
+            is_expected: false,
+            needs_final_checks: false,
+            broken_assumptions: sim.record().oracles.broken_assumptions().to_vec(),
+            op: op.map(|op| OpHistory::new(sim.run(), group, op, true)),
             overview: Overview::default(),
+            divergence: (invariant == Invariant::EqualState).then(|| Divergence::new(group)),
             search: DepartureSearch::default(),
             fault: None,
             trigger: None,
             end: None,
             violation,
-        })
+        }
     }
 
     fn observe(&mut self, sim: &Simulation, event: &Event) {
+        // States are compared at the end of the tick.
+        if let Some(divergence) = &mut self.divergence {
+            divergence.observe(sim, event);
+        }
         if self.end.is_some() {
             return;
         }
@@ -132,7 +188,10 @@ impl Explanation {
         }
         let is_about_op = self.op.as_mut().is_some_and(|op| op.observe(sim, event));
         self.overview.observe(sim, event, &self.violation);
-        self.search.observe(event, is_about_op);
+        if !self.is_expected {
+            self.search
+                .observe(event, is_about_op && !is_liveness(self.violation.property));
+        }
         let is_ours = event.kind.group() == Some(self.violation.group);
         let class = class_of(&event.kind);
         let is_decision = !matches!(class, EventClass::Packet | EventClass::Timer);
@@ -143,8 +202,16 @@ impl Explanation {
     }
 
     fn check_assumptions(&mut self, sim: &Simulation, event: &Event, is_about_op: bool) {
+        let has_stuck_op = self.op.is_some() && is_liveness(self.violation.property);
         let is_this_event = |fault: BrokenAssumption| match (fault, &event.kind) {
-            (BrokenAssumption::Damage(action), EventKind::Acted(act)) => act.action == action,
+            (BrokenAssumption::Damage(action), EventKind::Acted(act)) => {
+                // Damage to one op does not explain why another is stuck.
+                let is_to_an_op = matches!(
+                    action.verb,
+                    Verb::Corrupt(..) | Verb::Punch(..) | Verb::Misdirect(..)
+                );
+                act.action == action && (is_about_op || !is_to_an_op || !has_stuck_op)
+            }
             (BrokenAssumption::IgnoredFsync(at), EventKind::Crashed { replica, .. }) => {
                 at == *replica
             }
@@ -175,10 +242,20 @@ impl Explanation {
             added.extend(self.fault.iter().map(|(line, _)| line.clone()));
         }
         let departure = added.iter().flat_map(|line| &line.events).min().copied();
-        let of_op = self.op.as_ref().map(OpHistory::summary);
-        let mut history = of_op
-            .filter(|history| !history.lines.is_empty())
-            .unwrap_or_else(|| self.overview.summary(violation, departure));
+        let is_stall = is_liveness(violation.property);
+        let mut history = if is_stall {
+            self.stall_history(sim)
+        } else {
+            let of_op = self
+                .op
+                .as_ref()
+                .map(|op| op.summary(LINES_MAX, ReplicaSet::NONE));
+            of_op
+                .filter(|history| !history.lines.is_empty())
+                .unwrap_or_else(|| self.overview.summary(violation, departure))
+        };
+        let difference = self.divergence.as_ref().and_then(|it| it.find(sim));
+        added.extend(difference.iter().filter_map(|it| it.restore.clone()));
         let end = self.end.as_ref();
         let (tick, step) = (violation.tick, end.map_or(0, |end| end.step));
         let trigger = self.trigger.as_ref();
@@ -190,15 +267,44 @@ impl Explanation {
         for line in added {
             insert(&mut history.lines, line);
         }
-        history.lines.push(HistoryLine {
+        let last_line = |text| HistoryLine {
             tick,
             step,
-            text: format!("Violation: {}", violation.property.name()),
-            events: end.iter().map(|end| end.number).collect(),
+            text,
+            events: Vec::new(),
             departure: None,
-            is_violation: true,
+            is_violation: false,
+        };
+        let stuck = history.op.filter(|_| is_stall);
+        let copies = stuck.map(|op| stuck_op::describe_copies(sim, violation.group, op));
+        let state = copies.or(difference.map(|it| it.text));
+        history.lines.extend(state.map(last_line));
+        history.lines.push(if self.is_expected {
+            last_line("Expected stall".to_owned())
+        } else {
+            HistoryLine {
+                events: end.iter().map(|end| end.number).collect(),
+                is_violation: true,
+                ..last_line(format!("Violation: {}", violation.property.name()))
+            }
         });
         history.violation = Some(self.words.clone());
+        history
+    }
+
+    /// The history of the stuck op, if there is one, among the faults that began the stall.
+    fn stall_history(&self, sim: &Simulation) -> History {
+        let is_old = |line: &HistoryLine| line.tick.0 + STUCK_TICKS_MIN <= self.violation.tick.0;
+        let of_op = self.op.as_ref().map(|it| {
+            let lacking = stuck_op::replicas_lacking(sim, self.violation.group, it.op);
+            it.summary(STUCK_OP_LINES_MAX, lacking)
+        });
+        let Some(mut history) = of_op.filter(|it| it.lines.first().is_some_and(is_old)) else {
+            return self.overview.stall_summary(&self.violation, false);
+        };
+        for line in self.overview.stall_summary(&self.violation, true).lines {
+            insert(&mut history.lines, line);
+        }
         history
     }
 }

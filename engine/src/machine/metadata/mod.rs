@@ -25,7 +25,7 @@ pub use streams::{
 pub use users::{StoredPassword, TOKENS_MAX, Token, USERS_MAX, User};
 
 use crate::collections::{VecMap, sort_by_key};
-use crate::digest::{checksum_bytes, mix};
+use crate::digest::{Field, checksum_bytes, mix};
 use crate::ids::{
     Checksum, ClientId, ConsumerGroupId, GroupId, Op, PARTITIONS_MAX, StreamId, TopicId, UserId,
 };
@@ -244,6 +244,34 @@ impl Metadata {
             }
             Modified::User(user) => self.update_digest(snapshot::checksum_of_user(self, user)),
         }
+    }
+
+    pub(super) fn fields(&self) -> Vec<Field> {
+        let mut fields = Vec::new();
+        for &id in self.streams.keys() {
+            fields.push(Field::hash(
+                format_args!("stream {}", id.0),
+                snapshot::checksum_of_stream(self, id),
+            ));
+        }
+        for &id in self.users.keys() {
+            fields.push(Field::hash(
+                format_args!("user {}", id.0),
+                snapshot::checksum_of_user(self, id),
+            ));
+        }
+        for (entity, id) in [
+            ("stream", self.last.stream.0),
+            ("topic", self.last.topic.0),
+            ("user", self.last.user.0),
+            ("consumer group", self.last.consumer_group.0),
+        ] {
+            fields.push(Field::number(
+                format_args!("the last {entity} id"),
+                id.into(),
+            ));
+        }
+        fields
     }
 
     /// Returns the topic partitions created or deleted since the last call, in order. A snapshot

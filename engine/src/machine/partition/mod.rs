@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use super::codec::{Answer, Command, PINNED_MAX, Payloads, PayloadsBuilder, Refusal};
 use crate::collections::VecMap;
-use crate::digest::{checksum_bytes, mix};
+use crate::digest::{Field, checksum_bytes, mix};
 use crate::ids::Checksum;
 use crate::vsr::io::{Malformed, StateMachine};
 use crate::vsr::message::{Operation, Prepare};
@@ -213,6 +213,31 @@ impl Partition {
         }
         let after = self.batches.partition_point(|batch| batch.first <= offset);
         after.saturating_sub(1)
+    }
+
+    pub(super) fn fields(&self) -> Vec<Field> {
+        let mut fields = vec![Field::number(
+            format_args!("the next offset"),
+            self.next_offset,
+        )];
+        for (offset, payload) in self.messages() {
+            fields.push(Field::hash(
+                format_args!("the message at offset {offset}"),
+                checksum_bytes(payload),
+            ));
+        }
+        for (consumer, &offset) in self.consumers.iter() {
+            fields.push(Field::number(
+                format_args!("the offset of consumer {consumer}"),
+                offset,
+            ));
+        }
+        let pinned = checksum_bytes(&self.poll_pinned());
+        fields.push(Field::hash(
+            format_args!("the list of pinned messages"),
+            pinned,
+        ));
+        fields
     }
 
     fn update_digest(&mut self, word: u64) {

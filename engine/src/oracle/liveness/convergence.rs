@@ -41,7 +41,11 @@ pub fn check_converged(
 }
 
 /// Summarizes a failure to converge, naming a replica that is in an older view or not normal.
-pub(in crate::oracle) fn describe_divergence(members: &[&MemberView]) -> String {
+/// If there is none, it repeats `reason`.
+pub(in crate::oracle) fn describe_divergence(
+    members: &[&MemberView],
+    reason: &Unconverged,
+) -> String {
     let newest = members.iter().map(|member| member.view).max();
     let behind = members.iter().find(|member| Some(member.view) < newest);
     let idle = members
@@ -57,7 +61,7 @@ pub(in crate::oracle) fn describe_divergence(members: &[&MemberView]) -> String 
             };
             format!("R{} is still {waits}", idle.replica)
         }
-        (None, None) => "they agree on the primary but make no progress".to_string(),
+        (None, None) => reason.text.clone(),
     };
     format!("the replicas did not converge after faults stopped: {reason}")
 }

@@ -163,7 +163,9 @@ impl std::fmt::Display for Stall {
                     write!(f, "{may_have} may have acked it, ")?;
                 }
                 if *outside > 0 {
-                    write!(f, "{outside} outside the core cannot be reached, ")?;
+                    // They are unreachable, or rebuilding after a wipe.
+                    let noun = if *outside == 1 { "replica" } else { "replicas" };
+                    write!(f, "{outside} other {noun} cannot vote, ")?;
                 }
                 if !never.is_empty() {
                     write!(f, "{never} never wrote it, ")?;
@@ -450,7 +452,7 @@ mod tests {
         let stall = find_stall(&core, 3).expect("op 2 cannot be decided");
         assert_eq!(
             stall.to_string(),
-            "op 2 may have been committed: R1 may have acked it, 1 outside the core cannot be reached, R2 \
+            "op 2 may have been committed: R1 may have acked it, 1 other replica cannot vote, R2 \
              never wrote it, the replication quorum is 2, and no reachable replica has its body"
         );
         let healed = [disk(0, 0, 1, "bbb"), core[0].clone(), core[1].clone()];

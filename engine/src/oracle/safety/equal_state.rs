@@ -32,10 +32,7 @@ pub(in crate::oracle) fn check_execution(
         Invariant::EqualState,
         Some(op),
         others.with(replica),
-        format!(
-            "after op {op}, R{replica} has state {digest} but {whose} had {}",
-            record.digest
-        ),
+        format!("after op {op}, the state of R{replica} differs from that of {whose}"),
         |owners| {
             let entry = owners.describe_entry(op, record.checksum);
             if others.is_empty() {

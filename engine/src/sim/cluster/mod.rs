@@ -79,7 +79,7 @@ pub(crate) struct Cluster {
     /// The metadata op that `groups` reflects.
     groups_op: Op,
     /// The initial state of the metadata group, the same on every replica.
-    genesis: Genesis,
+    pub(in crate::sim) genesis: Genesis,
     /// The tick at which a timeout setting last changed.
     pub(crate) timeouts_changed: Option<Tick>,
     /// Each replica's state in each group after the last tick, ordered by group and then replica.

@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use super::{REPLIES_KEPT, Session, Sessions};
 use crate::collections::VecMap;
+use crate::digest::{Field, checksum_bytes, mix};
 use crate::ids::{Checksum, ClientId, Op, RequestNumber};
 use crate::vsr::io::Malformed;
 use crate::vsr::message::Reply;
@@ -38,6 +39,35 @@ impl Sessions {
             }
         }
         out.finish()
+    }
+
+    pub(crate) fn fields(&self) -> Vec<Field> {
+        let mut fields = Vec::new();
+        for (client, session) in self.sessions.iter() {
+            let replies = session
+                .replies
+                .iter()
+                .map(|(_, reply)| checksum_bytes(&reply.result));
+            let replies = Checksum(replies.fold(0, |all, reply| mix(all, reply.0)));
+            fields.extend([
+                Field::number(format_args!("C{client}'s session"), session.epoch.0),
+                Field::number(
+                    format_args!("C{client}'s latest request"),
+                    session.latest_request.0,
+                ),
+                Field::number(format_args!("C{client}'s last op"), session.last_op.0),
+                Field::hash(
+                    format_args!("C{client}'s user"),
+                    checksum_bytes(&session.owner),
+                ),
+                Field::hash(format_args!("C{client}'s reply cache"), replies),
+            ]);
+        }
+        fields.push(Field::hash(
+            format_args!("the digest of the session table"),
+            self.digest(),
+        ));
+        fields
     }
 
     /// Decodes a table, taking its capacity from `self`.
