@@ -65,6 +65,8 @@ export function followAddress({ store, now }, open) {
     look = isNew ? "" : JSON.stringify(seen);
     try {
       if (isNew) history.pushState(seen, "", pageUrl(link ?? "", ""));
+      // The query of an archived run, such as an experiment's keys, is for the build in the frame.
+      else if (store.state.earlier) history.replaceState(seen, "", `#${link}`);
       else history.replaceState(seen, "", pageUrl(link ?? location.hash, seen.view));
       known = location.hash;
     } catch {

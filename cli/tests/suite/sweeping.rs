@@ -153,6 +153,18 @@ const EARLIER: &[(u32, &str, &str, u64)] = &[
         "--ticks 600 --faults swarm --actions view-change",
         0,
     ),
+    (
+        4,
+        include_str!("museum/epoch-4-swarm.jsonl"),
+        "--ticks 1000 --faults swarm --replicas 3 --mutations M23",
+        1,
+    ),
+    (
+        4,
+        include_str!("museum/epoch-4-actions.jsonl"),
+        "--ticks 600 --actions recovery --replication-quorum 2 --regions 2",
+        0,
+    ),
 ];
 
 #[test]

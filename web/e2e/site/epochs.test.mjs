@@ -125,6 +125,19 @@ test("a story URL from 74866c6 can be edited in that build, and in the current o
   await person.close();
 });
 
+const needsEpoch4 = { skip: existsSync(join(dist, "v/4/index.html")) ? false : "the build of epoch 4 is not in dist/v/4" };
+
+test("an experiment URL from 990ed43c runs in that build, and in the current one", needsEpoch4, async () => {
+  const person = await Person.calm(site);
+  await person.page.goto(`${site.url}?view=experiment&vary=replicas%3D3%2C5&seeds=2&ticks=300#v=1&seed=7&epoch=4`);
+  await frameOf(person).getByText("Finished: 4 runs").waitFor();
+  await frameOf(person).locator("body").evaluate(() => history.replaceState(null, "", "#v=1&seed=7&at=5&epoch=4"));
+  await addressSays(person, /at=5/);
+  await person.page.getByRole("link", { name: "Open in the current build" }).click();
+  await person.page.getByText("Finished: 4 runs").waitFor();
+  await person.close();
+});
+
 test("the line above an earlier build takes its theme", needsEarlier, async () => {
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#${await earlierLink()}`);
