@@ -1,4 +1,4 @@
-/** Starts the engine download for the page's loading screen or a pressed embed, and moves their progress bar. */
+/** Starts the engine download for the page's loading screen or an activated embed, and updates the progress bar. */
 
 import { downloadEngine } from "../sim/download.js";
 

@@ -1,16 +1,16 @@
-/** Records pictures that follow each other as a short film, where a browser can. Must never know what they show. */
+/** Records a sequence of SVG images as a short video, with `MediaRecorder`. */
 
 import { drawOn } from "./picture-files.js";
 
 const FRAMES_A_SECOND = 15;
 const BITS_A_SECOND = 4_000_000;
-/** The first that a browser records is taken. */
+/** Video formats in order of preference. */
 const KINDS = [
   { type: "video/webm", ending: "webm" },
   { type: "video/mp4", ending: "mp4" },
 ];
 
-/** @returns {{ type: string, ending: string } | null} nothing where the browser records none */
+/** @returns {{ type: string, ending: string } | null} the first supported format; null if the browser cannot record video */
 export function filmKind() {
   if (typeof MediaRecorder === "undefined" || !("captureStream" in HTMLCanvasElement.prototype)) return null;
   return KINDS.find(({ type }) => MediaRecorder.isTypeSupported(type)) ?? null;
@@ -20,7 +20,7 @@ export function filmKind() {
  * @param {object} film
  * @param {string} film.type
  * @param {number} film.seconds
- * @param {() => { svg: string, width: number, height: number } | null} film.next the picture of this moment; nothing ends the film
+ * @param {() => { svg: string, width: number, height: number } | null} film.next returns the current image, or null to stop recording
  * @returns {Promise<Blob>}
  */
 export async function filmOf({ type, seconds, next }) {

@@ -9,7 +9,7 @@ export function setHiddenByHost(isHidden) {
   isHiddenByHost = isHidden;
 }
 
-/** @returns {() => boolean} whether this page is visible now; time stops while it is not */
+/** @returns {() => boolean} a function that tells whether this page is visible; playback stops while it is not */
 export function followSight() {
   let isOnScreen = true;
   if (isEmbed) new IntersectionObserver((entries) => (isOnScreen = entries.at(-1)?.isIntersecting ?? true)).observe(document.documentElement);

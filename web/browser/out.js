@@ -1,10 +1,7 @@
-/**
- * A way out of a figure, into a tab of its own. A page may box its frames in so that they open none: then the address is there to
- * be copied. Must never lead anywhere but where its link does.
- */
+/** Opens a link from an embed in a new tab. If the host's sandbox blocks popups, it shows the URL for copying instead. */
 
 /**
- * @param {MouseEvent} event a press on a link that opens a new tab
+ * @param {MouseEvent} event a click on a link with `target="_blank"`
  */
 export function goOut(event) {
   const link = /** @type {HTMLAnchorElement} */ (event.currentTarget);

@@ -1,4 +1,4 @@
-/** Makes files of an SVG text: itself, or its pixels. Must never know what it shows. */
+/** Converts SVG markup to SVG and PNG files, and downloads them. */
 
 /** @typedef {{ svg: string, width: number, height: number }} Picture */
 
@@ -52,6 +52,6 @@ export function save(file, name) {
   anchor.href = address;
   anchor.download = name;
   anchor.click();
-  // Some browsers read the file only after the press.
+  // Some browsers read the blob only after the click handler has returned.
   setTimeout(() => URL.revokeObjectURL(address), 10_000);
 }

@@ -1,9 +1,6 @@
-/**
- * An SVG element as it is seen, as a picture of its own: its styles come with it, and nothing of the page does. Must never know what it
- * shows.
- */
+/** Exports an on-screen SVG element as a standalone image, with its computed styles inlined. */
 
-/** What of a style a picture needs. */
+/** The CSS properties to inline. */
 const STYLES = [
   "fill",
   "fill-opacity",
@@ -22,7 +19,7 @@ const STYLES = [
 
 /**
  * @param {SVGSVGElement} svg
- * @returns {string} what is in it
+ * @returns {string} the element's children as markup, with inlined styles
  */
 function inside(svg) {
   const copy = /** @type {SVGSVGElement} */ (svg.cloneNode(true));
@@ -34,7 +31,7 @@ function inside(svg) {
     twin?.removeAttribute("class");
     for (const name of STYLES) twin?.setAttribute(name, style.getPropertyValue(name));
   }
-  // What only a pointer meets.
+  // Remove tooltips and invisible click targets.
   for (const [index, element] of elements.entries()) {
     if (element.tagName === "title" || element.classList.contains("hit")) copies[index]?.remove();
   }
@@ -43,8 +40,9 @@ function inside(svg) {
 
 /**
  * @param {SVGSVGElement} svg
- * @param {{ x: number, y: number, width: number, height: number }} box of it that is in sight
- * @param {{ over: SVGSVGElement | null, paper: string, faces: string }} how over: what stands on it, whatever is in sight
+ * @param {{ x: number, y: number, width: number, height: number }} box the visible part of the SVG
+ * @param {{ over: SVGSVGElement | null, paper: string, faces: string }} how over: an overlay that does not scroll; paper: the background
+ *   colour; faces: `@font-face` rules
  * @returns {{ svg: string, width: number, height: number }}
  */
 export function seenPicture(svg, { x, y, width, height }, { over, paper, faces }) {

@@ -1,13 +1,13 @@
-/** Tells when somebody touches the page in any way: what goes on by itself waits for them. Must never know what. */
+/** Reports any pointer, key or wheel input, so that auto-advancing story cards can wait for the user. */
 
 const KINDS = /** @type {const} */ (["pointerdown", "keydown", "wheel"]);
 
 /**
  * @param {() => void} tell
- * @returns {() => void} ends it
+ * @returns {() => void} removes the listeners
  */
 export function listenToTouches(tell) {
-  // Before anybody else hears of it, and also where somebody keeps it to themselves.
+  // Use the capture phase, so that `stopPropagation` cannot hide an event.
   for (const kind of KINDS) window.addEventListener(kind, tell, { capture: true, passive: true });
   return () => {
     for (const kind of KINDS) window.removeEventListener(kind, tell, { capture: true });

@@ -34,7 +34,7 @@ export function viewQuery(state) {
   if (scene === "experiment" && state.experiment && branch) writeExperiment(state.experiment, linkOf(branch, null), query);
   const other = beside && branchOf(beside.app.store.state);
   if (other) {
-    // Encoded, so that a search for the run in a pasted URL does not find two.
+    // Base64 keeps the parser of pasted URLs from finding two runs in one URL.
     query.set("compare", btoa(linkOf(other, null)).replaceAll("=", ""));
     for (const name of beside.names) query.append("name", name);
   }
@@ -45,7 +45,8 @@ export function viewQuery(state) {
  * Unknown views and groups are ignored: they must not keep the run from opening.
  * @param {import("../state/parts.js").App} app
  * @param {string} search
- * @param {boolean} isFromStart the URL names no moment and is not being revisited, so a story may choose the view
+ * @param {boolean} isFromStart whether the URL has no position and is not a history entry being revisited, so that a story may choose the
+ *   view
  */
 export async function showView({ store, now, beside }, search, isFromStart) {
   const query = new URLSearchParams(search);
@@ -65,7 +66,7 @@ export async function showView({ store, now, beside }, search, isFromStart) {
 }
 
 /**
- * Going back to an experiment shows its results again without running it twice.
+ * Opens the experiment in the URL. An unchanged one is left alone, so that Back shows its results without rerunning it.
  * @param {import("../state/store.js").Store} store
  * @param {URLSearchParams} query
  */

@@ -34,7 +34,7 @@ async function open(link) {
   await person.stands();
 }
 
-/** Rests at the end, because a tap that follows a fling would only stop it. */
+/** Holds still before lifting, because a tap that follows a fling would only stop the scrolling. */
 async function swipe(x, y, dx, dy) {
   for (const part of [0, 0.3, 0.6, 1]) {
     await finger.send("Input.dispatchTouchEvent", { type: part === 0 ? "touchStart" : "touchMove", touchPoints: [{ x: x + dx * part, y: y + dy * part }], timestamp: Date.now() / 1000 });
@@ -187,7 +187,7 @@ test("what a card refers to is on its screen: a read's result, the group, timest
 
   await open("v=1&story=tick");
   await person.button("Next poll").waitFor();
-  // A share URL that names a moment and no view was made in the Cluster view.
+  // A share URL with a tick and no view opens in the Cluster view, whatever its story.
   await person.open("v=1&story=tick&at=61");
   await person.replica(0).waitFor();
 });

@@ -13,7 +13,7 @@ export class RandomInput {
   #page;
   #state;
   #stories;
-  /** History entries that are known to lie behind the current one, so that Back stays on the site. */
+  /** The number of history entries known to precede the current one, so that Back stays on the site. */
   #depth = 0;
 
   /**

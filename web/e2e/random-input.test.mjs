@@ -40,7 +40,7 @@ async function runSeed(site, seed, stories) {
   const person = await Person.calm(site, { hasTouch: true, reducedMotion: seed % 2 === 0 ? "reduce" : "no-preference" });
   const { page } = person;
   await page.addInitScript(() => {
-    // Links lead off the page under test.
+    // Block links, which would navigate away from the page under test.
     addEventListener("click", (event) => event.composedPath().some((each) => each instanceof HTMLAnchorElement) && event.preventDefault(), true);
   });
   page.on("pageerror", (error) => person.complaints.push(error.stack ?? ""));

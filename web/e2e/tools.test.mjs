@@ -1,7 +1,4 @@
-/**
- * What explains a run, in every size that has more than a stage: by mouse, by finger and by keys. What the tools find is tested elsewhere.
- * It must never reach a control in a way that a person cannot.
- */
+/** The analysis views work by mouse, touch and keyboard at every screen size that has them. Their results are tested elsewhere. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";

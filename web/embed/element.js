@@ -1,6 +1,6 @@
 /**
- * `<vsr-playground>`: shows the run that its attributes or content describe, in a frame that the page can control. It is built
- * as a classic script, because a cross-origin module needs CORS headers. It counts towards the size of an unpressed embed.
+ * `<vsr-playground>`: shows the run that its attributes or content describe, in an iframe that the host page can control. It is built as a
+ * classic script, because a cross-origin module needs CORS headers. It loads before Play, so it must stay small.
  */
 
 import { RUN_MAX, written } from "../pure/messages.js";
@@ -27,7 +27,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   #fallback = Object.assign(document.createElement("slot"), { name: "fallback" });
   /** @type {HTMLIFrameElement | null} */
   #frame = null;
-  /** What the frame was last told. */
+  /** The configuration that was last sent to the iframe. */
   #applied = { page: "", run: "", settings: "", query: "", theme: "" };
   /** Commands sent before the frame was listening. @type {Command[] | null} */
   #pending = [];
@@ -40,7 +40,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   /** @type {import("../pure/messages.js").Status | null} */
   #status = null;
   #state = "";
-  /** The link of the moment in the last status. */
+  /** The link, with its tick, from the last status message. */
   #position = "";
   #neededHeight = 0;
   #isVisible = true;
@@ -69,7 +69,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     clearInterval(this.#timer);
     this.#frame?.remove();
     this.#frame = null;
-    // A detached frame loses its document, so the next one is brought back to the same moment.
+    // A detached iframe loses its document, so queue commands that restore the same position in the next one.
     if (this.#pending) return;
     this.#pending = [...this.#loaded];
     if (this.#position) this.#pending.push({ type: "restore", link: this.#position });
@@ -187,7 +187,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   #resize() {
     const length = (/** @type {string} */ name) => this.getAttribute(name)?.trim().replace(/^[\d.]+$/, "$&px").replace(/[;{}]/g, "");
     const height = length("height");
-    // Each view besides the cluster, and a challenge's card, get their room now, so that Play does not change the height.
+    // Reserve space for each extra view and for a challenge's card, so that Play does not change the height.
     const extras = (this.getAttribute("show")?.match(/\b(?!cl)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) + Number(/challenge=|Goal:/.test(this.#applied.run));
     const size = height ? `height:${height}` : `aspect-ratio:5/3;max-height:520px;min-height:max(${this.#neededHeight}px,clamp(420px,1000px - 100vw,520px) + ${extras * 160}px)`;
     const layout =

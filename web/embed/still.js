@@ -1,6 +1,6 @@
 /**
- * An embed before it is pressed: poster, caption and Play button. It loads the simulator only on demand. It is built as a classic
- * script, because a sandboxed frame loads modules only with CORS headers. It must stay small.
+ * An embed's placeholder before Play: poster, caption and Play button. It loads the simulator on demand, and must stay small. It is built
+ * as a classic script, because a sandboxed frame loads modules only with CORS headers.
  */
 
 import { goOut } from "../browser/out.js";
@@ -42,7 +42,7 @@ function draw() {
   const look = theme === "dark" || (theme !== "light" && dark.matches) ? "dark" : "light";
   const tick = Number(setting("at"));
   document.documentElement.dataset.theme = look;
-  // Without a poster of that moment, an idle cluster would be mistaken for it.
+  // Without a poster for that tick, show a note: an idle cluster would be mistaken for the real state.
   const note = !runInUrl() ? "This embed is empty" : !still && tick ? `Press Play to open tick ${tick}` : "";
   drawPoster(picture, { views, still, look, note, replicas: Number(setting("replicas") || 3), clients: Number(setting("clients")) });
   report({ type: "height", height: preferredHeight() });
@@ -61,7 +61,7 @@ async function show() {
   const story = setting("story");
   leave.hash = run;
   leave.search = setting("poll") && `view=executor&poll=${setting("poll")}`;
-  // A story's text has no link until the engine has read it.
+  // A story given as Markdown has no link until the engine has parsed it.
   leave.hidden = Boolean(title);
   setCaption(title);
   if (still || !story) return;
@@ -74,7 +74,7 @@ async function show() {
     if (!Number(setting("at"))) still = known.still + others.join("");
     setCaption(known.title);
   } catch {
-    // The idle cluster stays.
+    // Keep the default poster of an idle cluster.
   }
 }
 

@@ -32,7 +32,7 @@ export function enableSearch() {
     if (key === "Escape") close();
     if (key === "Enter") list.querySelector("a")?.click();
   });
-  // The results hide the article, which a link within this page must be able to scroll.
+  // The search results hide the article, so close them before a link scrolls to an anchor in it.
   document.addEventListener("click", ({ target }) => target instanceof HTMLAnchorElement && close());
 }
 

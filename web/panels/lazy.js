@@ -59,7 +59,7 @@ export function lazy(name, load) {
 }
 
 /**
- * A retry cannot help if a chunk that the view imports has failed, or if the site was updated. A reload keeps the run.
+ * Offers Reload as well as Retry, since a retry cannot help if a nested import failed or the site was updated. A reload keeps the run.
  * @param {unknown} error from `onDemand`
  * @param {() => void} retry
  */

@@ -25,7 +25,7 @@ export function fullLabel({ kind, client, request, text }) {
 }
 
 /**
- * The newest ops, preceded by pinned ops that would otherwise have scrolled away. Those get at most half of the columns by default.
+ * Chooses the log table's columns: the newest ops, preceded by older pinned ops. By default, those get at most half of the columns.
  * @param {number} newest
  * @param {number} count
  * @param {number[]} pinned most important first
@@ -39,7 +39,7 @@ export function logColumns(newest, count, pinned, pinnedMax = Math.floor(count /
 }
 
 /**
- * The engine rewrites hex as plain text in URLs where it can.
+ * Hex-encodes the text, so that any character is safe. The engine shortens it to plain text in URLs where it can.
  * @param {number} client
  * @param {string} text
  * @returns {string}

@@ -1,4 +1,4 @@
-/** Turns the engine's active faults into chips, and partitions into actions. */
+/** Turns the engine's active faults into labelled undo buttons, and network partitions into script actions. */
 
 import { nodesIn, regionOf } from "./stage/regions.js";
 import { isClient, isWalled, nodeLabel, nodeNames, splitOf, splitText } from "./stage/sides.js";
@@ -30,7 +30,7 @@ export function primaryOf({ replicas }) {
 /** @param {string} verb @param {string[]} from @param {string[]} to */
 const between = (verb, from, to) => `${verb}.${[...from].sort().join("")}-${[...to].sort().join("")}`;
 
-/** @param {Link[]} cuts @returns {string[]} few `join` actions that restore exactly these links */
+/** @param {Link[]} cuts @returns {string[]} a short list of `join` actions that restore exactly these links */
 function joinActs(cuts) {
   /** @type {Map<string, Set<string>>} */
   const peers = new Map();
@@ -50,7 +50,7 @@ function groupBy(items, keyOf) {
   return groups;
 }
 
-/** @param {Split} split @returns {boolean} whether any link crosses it */
+/** @param {Split} split @returns {boolean} whether it has at least two non-empty sides and a replica */
 export function isValidSplit({ sides }) {
   return sides.filter((side) => side.length > 0).length > 1 && sides.flat().some((node) => !isClient(node));
 }
@@ -111,14 +111,14 @@ const UNDO = {
   "random-hold": ["Heal network", "heal"],
 };
 
-/** @param {Frame} frame @returns {Fault[]} one for each of the engine's spans, but only one for all that make up the partition on screen */
+/** @param {Frame} frame @returns {Fault[]} the active faults, with all cuts of the displayed network partition merged into one entry */
 export function activeFaults(frame) {
   const split = splitOf(clusterOf(frame));
   const linksOf = (/** @type {FaultSpan} */ { links }) => links.map((link) => link.split("to")).map(([from = "", to = ""]) => ({ from, to }));
   const crosses = (/** @type {Link} */ { from, to }) => isWalled(split, from, to);
   const cuts = frame.active_faults.filter(({ kind }) => kind === "cut" || kind === "random-partition");
   const wall = cuts.filter((span) => linksOf(span).some(crosses));
-  /** A span that the wall covers in part leaves a chip for each other link. @param {FaultSpan} span @returns {Fault[]} */
+  /** Returns an entry for each of the fault's links that does not cross the partition. @param {FaultSpan} span @returns {Fault[]} */
   const rest = (span) =>
     [...groupBy(linksOf(span).filter((link) => !crosses(link)), ({ from, to }) => wireEnds(from, to).join()).values()].map((links) => {
       const label = `${nodeLabel(links[0].from)}${links.length > 1 ? "–" : " → "}${nodeLabel(links[0].to)} cut`;

@@ -23,7 +23,7 @@ export function entryText(entry) {
 }
 
 /**
- * What an acknowledged message outlives, by the durability of its topic.
+ * What an acknowledged message survives, by its topic's durability setting.
  * @type {Record<string, string>}
  */
 export const DURABILITIES = {
@@ -31,7 +31,7 @@ export const DURABILITIES = {
   replicated: "An acknowledged message is in the memory of a quorum: it is lost if a quorum crashes at once, and the next view reports the loss.",
 };
 
-/** What clients ask for, by the engine's names. @type {Record<string, string>} */
+/** Labels for the request mixes, by the engine's name for each. @type {Record<string, string>} */
 export const PLANES = { partition: "messages", metadata: "metadata", mixed: "messages and metadata", uniform: "all operations, uniformly", lifecycle: "messages, with topic creation and deletion", consumer: "mostly reads", producer: "writes only" };
 
 /** @type {Record<string, string>} */
@@ -56,7 +56,7 @@ export function timerText(timer) {
 }
 
 /**
- * A row of the log says what its process did; apart from the log it needs to say who.
+ * Prefixes an event's text with its replica or client, for use outside the event log.
  * @param {Pick<import("./types.js").EventRow, "replica" | "client" | "text">} row
  * @returns {string}
  */

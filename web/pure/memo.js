@@ -1,4 +1,4 @@
-/** Remembers the results of a fixed sequence of computations between passes, by their position in the sequence. */
+/** Memoises a fixed sequence of computations from one pass to the next. Each result is keyed by its position in the sequence. */
 
 /** @typedef {<T>(inputs: unknown, compute: () => T) => T} Memo inputs are compared as JSON */
 

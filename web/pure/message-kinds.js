@@ -27,7 +27,7 @@ export const KINDS = /** @type {const} */ ([
   "LoginReply",
 ]);
 
-/** Kinds by which clients and replicas talk, by who says them. */
+/** Message kinds from clients to replicas (`up`), and back (`down`). */
 export const CLIENT_KINDS = { up: ["Request", "Login"], down: ["Reply", "Eviction", "LoginReply"] };
 
 /** Kinds that travel between replicas, for filters. */
@@ -58,7 +58,7 @@ const CLASSES = [
   "client",
 ];
 
-/** Kinds that answer or acknowledge; drawn hollow. */
+/** Replies and acks, which are drawn hollow. */
 const ANSWERS = new Set([2, 3, 12, 18, 20]);
 
 /**

@@ -1,6 +1,6 @@
 /**
- * What a page and the figure in it say to each other: plain objects under one name and version. Both sides read them here, so
- * that nothing gets further that has another form, another size, or was meant for somebody else. Pure: must never know a window.
+ * The `postMessage` protocol between a host page and an embed. Both sides validate incoming messages here, and ignore any with the wrong
+ * app name, version, shape or size.
  */
 
 export const APP = "vsr-playground";
@@ -14,23 +14,23 @@ const TEXT_MAX = 4000;
 
 /**
  * @typedef {object} Status
- * @property {boolean} isRunning the engine is there; before, there is a picture alone
+ * @property {boolean} isRunning whether the engine has loaded; until then the embed shows only its poster
  * @property {boolean} isPlaying
  * @property {number} tick
- * @property {number | null} step the card of the story that stands, or came last; nothing where no story is told
- * @property {number} steps how many cards it has
- * @property {string} title of that card
- * @property {boolean} isViolated a property is violated
+ * @property {number | null} step the index of the current or most recent story card; null without a story
+ * @property {number} steps the number of cards in the story
+ * @property {string} title of the current card
+ * @property {boolean} isViolated whether an invariant is violated
  */
 
 /**
  * @typedef {{ type: "start" } | { type: "play" } | { type: "pause" } | { type: "seek", tick: number } | { type: "step", to: number | null }
  *   | { type: "load", run: string, settings?: string | null } | { type: "act", action: string } | { type: "reset" }
  *   | { type: "restore", link: string } | { type: "configure", query: string } | { type: "visible", isVisible: boolean }
- *   | { type: "theme", theme: "auto" | "light" | "dark" }} Command what a page asks of its figure
+ *   | { type: "theme", theme: "auto" | "light" | "dark" }} Command a message from the host page to the embed
  * @typedef {{ type: "ready" } | { type: "height", height: number, needed?: number | null } | { type: "status", status: Status, link?: string | null }
  *   | { type: "key", key: string, code: string, keyCode: number, shiftKey: boolean, altKey: boolean, ctrlKey: boolean, metaKey: boolean }
- *   | { type: "state", link: string }} Report what a figure tells the page around it
+ *   | { type: "state", link: string }} Report a message from the embed to the host page
  */
 
 /** @typedef {(value: unknown) => boolean} Is */
@@ -52,7 +52,7 @@ const STATUS = {
   isViolated: isFlag,
 };
 
-/** Which keys each has, beside its type. @type {Record<string, Record<string, Is>>} */
+/** The validator of each field, by message type. @type {Record<string, Record<string, Is>>} */
 const COMMANDS = {
   start: {},
   play: {},
@@ -78,7 +78,7 @@ const REPORTS = {
 };
 
 /**
- * @param {unknown} data of a message from anybody
+ * @param {unknown} data of an untrusted message
  * @returns {Command | null}
  */
 export function readCommand(data) {
@@ -86,7 +86,7 @@ export function readCommand(data) {
 }
 
 /**
- * @param {unknown} data of a message from anybody
+ * @param {unknown} data of an untrusted message
  * @returns {Report | null}
  */
 export function readReport(data) {
@@ -95,7 +95,7 @@ export function readReport(data) {
 
 /**
  * @param {Command | Report} message
- * @returns {Record<string, unknown>} as it is sent
+ * @returns {Record<string, unknown>} the message with the app name and protocol version added
  */
 export function written(message) {
   return { app: APP, version: VERSION, ...message };
@@ -117,7 +117,7 @@ function read(data, forms) {
 /**
  * @param {unknown} value
  * @param {Record<string, Is>} form
- * @returns {Record<string, unknown> | null} the keys of that form alone; nothing where one is missing, or has another form
+ * @returns {Record<string, unknown> | null} only the fields that `form` lists; null if one is missing or invalid
  */
 function takeKeys(value, form) {
   if (typeof value !== "object" || value === null) return null;

@@ -21,7 +21,7 @@ export function randomSeed() {
 /**
  * @param {string} link of the current run, with the settings of its story spelled out
  * @param {Record<string, string | number | null>} changes
- * @returns {string} differs only in these settings, and in those that a new fault profile stands for
+ * @returns {string} the link with these changes, and with the settings that a new fault profile implies
  */
 export function newRunLink(link, changes) {
   const profile = changes.faults;

@@ -2,7 +2,7 @@
 
 /**
  * @param {import("./types.js").LogEntry} entry
- * @returns {boolean} the disk could not give it back
+ * @returns {boolean} whether the entry is unreadable on disk
  */
 export function isDamaged(entry) {
   return entry.damaged === true || /** @type {string} */ (entry.state) === "damaged";
@@ -10,7 +10,7 @@ export function isDamaged(entry) {
 
 /**
  * @param {import("./types.js").Replica} replica
- * @returns {boolean} a hundredth of a second and more, or on its way there
+ * @returns {boolean} whether the clock is off by at least 10 ms, or is drifting
  */
 export function isClockOff({ clock }) {
   return Math.abs(clock.offset_micros) >= 10_000 || clock.drift_ppm !== 0;
@@ -18,7 +18,7 @@ export function isClockOff({ clock }) {
 
 /**
  * @param {import("./types.js").Replica} replica
- * @returns {string[]} what is wrong with its disk, in words
+ * @returns {string[]} a description of each of its disk faults
  */
 export function diskTroubles({ disk, log }) {
   const damaged = log.filter(isDamaged).length;
@@ -35,18 +35,18 @@ export function diskTroubles({ disk, log }) {
   ].filter((text) => text !== "");
 }
 
-/** @param {string | undefined} role @returns {boolean} whether it is that of a replica without a process */
+/** @param {string | undefined} role @returns {boolean} whether the role means that the process is not running */
 export const isDownRole = (role) => role === "crashed" || role === "killed" || role === "exited";
 
-/** @param {import("./types.js").Replica} replica @returns {boolean} whether a crash can still take its page cache */
+/** @param {import("./types.js").Replica} replica @returns {boolean} whether the machine is on, so that a power cut can still lose its page cache */
 export const hasPower = ({ up, disk }) => up || disk.killed;
 
-/** The timers whose end changes what a replica is, in the order in which they decide. */
+/** The timers that the page shows on a replica, highest priority first. */
 export const DECIDING = ["view-change-wait", "heartbeat-wait", "abdicate", "probe", "heartbeat"];
 
 /**
  * @param {import("./types.js").Replica} replica
- * @returns {{ timer: string, left: number, of: number } | null} the timer that decides next
+ * @returns {{ timer: string, left: number, of: number } | null} its highest-priority running timer
  */
 export function decidingTimer(replica) {
   for (const name of DECIDING) {
@@ -58,7 +58,7 @@ export function decidingTimer(replica) {
 
 /**
  * @param {import("./types.js").Replica} replica
- * @returns {string} what it is, in one or two words
+ * @returns {string} its role or status, in one or two words
  */
 export function roleOf(replica) {
   if (!replica.up) return replica.disk.killed ? "killed" : replica.disk.starts_again === null ? "crashed" : "exited";
@@ -73,7 +73,7 @@ export function roleOf(replica) {
 /**
  * @param {import("./types.js").Replica} replica
  * @param {import("./types.js").Diagnosis} diagnosis
- * @returns {string} the same, with the truth where the replica is wrong about itself
+ * @returns {string} like `roleOf`, but "stale primary" for a deposed primary that does not know it yet
  */
 export function roleInTruth(replica, diagnosis) {
   return diagnosis.stale_primaries.includes(replica.id) ? "stale primary" : roleOf(replica);

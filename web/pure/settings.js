@@ -98,7 +98,7 @@ const CONTROLS = {
 const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 /**
- * A setting without a row above is named after its key.
+ * A setting that is missing from `CONTROLS` gets a label derived from its key.
  * @param {Setting} setting
  * @returns {Control}
  */

@@ -1,10 +1,10 @@
-/** The playback speed as a URL writes it, and the defaults that follow from it. */
+/** Reads and writes the playback speed in URLs, and derives the default duration of a clog from it. */
 
 import { PACES } from "./format.js";
 
-/** @typedef {{ isAutoPace: boolean, pace: number, skipsQuiet: boolean }} Speed pace: ticks a second */
+/** @typedef {{ isAutoPace: boolean, pace: number, skipsQuiet: boolean }} Speed pace: ticks per second */
 
-/** Under the automatic speed, `pace` is how fast a story approaches a card. @type {Speed} */
+/** The automatic speed. Here `pace` is the speed to which a story slows down near a card. @type {Speed} */
 export const AUTO = { isAutoPace: true, pace: 2, skipsQuiet: true };
 
 /** At a fixed speed, a clog lasts at most this long on screen. */
@@ -36,7 +36,7 @@ export function paceIndex(pace) {
 }
 
 /**
- * Twice the heartbeat timeout, so that the cluster has to react, unless a slow fixed speed would make that outlast the viewer.
+ * The default duration of a clog: twice the heartbeat timeout, so that the cluster has to react. It is shorter at slow fixed speeds.
  * @param {Speed & { frame: import("./types.js").Frame | null }} state
  * @returns {number} ticks
  */

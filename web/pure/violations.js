@@ -5,7 +5,7 @@ import { groupNameOf, isShown } from "./groups.js";
 /**
  * @param {import("./types.js").Frame} frame
  * @param {number} replica
- * @returns {Set<number>} ops at which a property is violated that this replica is concerned in
+ * @returns {Set<number>} the ops at which this replica is involved in a violation
  */
 export function brokenOps({ violations, group, groups }, replica) {
   const isHere = (/** @type {import("./types.js").Violation} */ violation) =>
@@ -14,11 +14,11 @@ export function brokenOps({ violations, group, groups }, replica) {
 }
 
 /**
- * One bug often breaks a property again and again: what is told is the first time, and how often. Of several that broke in
- * the same tick, what a client would notice comes first.
+ * One bug often violates an invariant repeatedly, so this keeps the first violation of each, and a count. Within a tick, violations that a
+ * client can observe come first.
  * @template {{ property: string, tick: number, felt: boolean }} V
  * @param {V[]} violations in the order in which they were found
- * @returns {{ property: string, first: V, count: number }[]} one for each property
+ * @returns {{ property: string, first: V, count: number }[]} one entry per invariant
  */
 export function violatedProperties(violations) {
   /** @type {Map<string, { property: string, first: V, count: number }>} */

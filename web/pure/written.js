@@ -1,17 +1,14 @@
-/**
- * Where a write is that a person had a client ask for: with the client, on its way, in the log, or answered. What a frame does not
- * prove is not said. Pure: must never know the store or the simulator.
- */
+/** Describes the progress of a write that the user triggered: queued, in flight, in the log, acknowledged or lost. */
 
 import { listText } from "./format.js";
 
 /** @typedef {import("./types.js").Frame} Frame */
 /** @typedef {import("./types.js").EventRow} EventRow */
-/** @typedef {{ client: number, group: string, session: number, number: number }} Request by the number that its client gave it */
+/** @typedef {{ client: number, group: string, session: number, number: number }} Request identifies a request by its client's session and request number */
 
 /**
  * @param {string} act `731.write.c0.queued`
- * @returns {{ client: number, group: string } | null} who writes, and where; nothing where it is no write
+ * @returns {{ client: number, group: string } | null} the client and group of a write action; null for other actions
  */
 export function writerOf(act) {
   const found = /^\d+\.(?:write\.c(\d)|send\.c(\d)\.[^.]+)/.exec(act);
@@ -20,8 +17,8 @@ export function writerOf(act) {
 
 /**
  * @param {string} act
- * @param {Frame} frame of the very tick in which it was done
- * @returns {Request | null} nothing where its client had no session yet, and so no numbers
+ * @param {Frame} frame at the tick of the action
+ * @returns {Request | null} null if the client had no session yet, and so no request numbers
  */
 export function requestOf(act, frame) {
   const writer = writerOf(act);
@@ -33,8 +30,8 @@ export function requestOf(act, frame) {
 /**
  * @param {Request} request
  * @param {Frame} frame
- * @param {EventRow[]} rows the events until then, the last ones at least
- * @returns {{ title: string, text: string } | null} nothing where its client has another session by now
+ * @param {EventRow[]} rows the recent events
+ * @returns {{ title: string, text: string } | null} null if the client has since started another session
  */
 export function tellRequest(request, frame, rows) {
   const client = frame.clients.find(({ id }) => id === request.client);
@@ -63,10 +60,10 @@ export function tellRequest(request, frame, rows) {
  * @param {import("./types.js").Client} client
  * @param {Frame} frame
  * @param {EventRow[]} rows
- * @returns {number[]} the replicas on whose disks is what the client waits for
+ * @returns {number[]} the replicas that have the client's pending request on disk
  */
 function holdersOf({ id, since_tick: since }, { group, replicas, replica_count: count }, rows) {
-  // A primary gives the request its place. Who executes an op speaks of its view, too, and may still be at the one before.
+  // Find the event in which a primary assigned the op. Events for executing an op have a view, and may be about the previous request.
   const placed = rows.findLast(
     (row) => row.class === "replication" && row.client === id && row.group === group && row.view === null && row.tick >= (since ?? 0),
   );

@@ -1,4 +1,4 @@
-/** Decompresses the engine while it downloads, then compiles it. This is apart from the download to keep the boot script small. */
+/** Decompresses the engine while it downloads, then compiles it. This is separate from `download.js` to keep the boot script small. */
 
 import xz from "xz-decompress";
 import { BROWSERS } from "../pure/browsers.js";
@@ -9,7 +9,7 @@ import { BROWSERS } from "../pure/browsers.js";
  */
 export async function compileEngine({ body, verified }) {
   const compiled = new Response(new xz.XzReadableStream(body)).arrayBuffer().then((bytes) => WebAssembly.compile(bytes));
-  // A broken download fails both ways, and the verification has the better message.
+  // A corrupt download fails both compilation and verification. Report the latter, whose message is clearer.
   compiled.catch(() => {});
   await verified;
   return compiled.catch((cause) => {

@@ -9,7 +9,7 @@ const FAILED = "The download failed. Check your connection and reload the page."
 /** A module that only declares a function type with a `v128` parameter. */
 const SIMD_PROBE = [0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, 1, 5, 1, 0x60, 1, 0x7b, 0];
 
-/** @typedef {{ body: ReadableStream<Uint8Array>, verified: Promise<void> }} Download the body must not run until it is verified */
+/** @typedef {{ body: ReadableStream<Uint8Array>, verified: Promise<void> }} Download the body must not be executed until `verified` resolves */
 
 /**
  * @param {string} base the URL of any file beside the engine

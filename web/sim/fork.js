@@ -1,10 +1,10 @@
-/** A second wasm instance that takes over a run's memory, so that it can run ahead and leave the run untouched. */
+/** A second wasm instance that copies a run's memory, so that it can run ahead without affecting the run. */
 
 /** @typedef {import("../pure/types.js").Playground} Playground */
 /** @typedef {{ handle: Playground, memory: WebAssembly.Memory }} Instance */
 
 const PAGE_BYTES = 65_536;
-/** The allocator forgets what an earlier lookahead grew the memory by, so a fork this much larger than its source is replaced. */
+/** A copy resets the allocator, which leaks any memory that the fork grew by. So a fork this much larger than its source is replaced. */
 const SLACK_BYTES_MAX = 16 * 1024 * 1024;
 
 export class Fork {

@@ -1,38 +1,38 @@
 /**
- * Images of a memory, kept small: a page that is as it was in an earlier image is shared with it, and of one that changed a
- * little only the difference is kept. Must never know what the memory is of, or when an image was taken.
+ * Compact snapshots of a wasm memory. An unchanged page is shared with the previous snapshot, and a slightly changed one is stored as an
+ * XOR delta.
  */
 
 import { PAGE_BYTES } from "./packs.js";
 import { Slots } from "./slots.js";
 
 const PAGE_WORDS = PAGE_BYTES / Int32Array.BYTES_PER_ELEMENT;
-/** What a wasm memory grows by. */
+/** The size of a wasm page, the unit of `memory.grow`. */
 const GROWTH_BYTES = 65_536;
-/** A page that differs by more is kept by itself, and later ones are compared to it. */
+/** A page with a larger delta is stored whole, and becomes the base of later deltas. */
 const DIFFERENCE_BYTES_MAX = 1024;
-/** The page of zeros: most of a memory was only reserved. */
+/** The slot of the all-zero page. Most of a wasm memory is reserved but unused. */
 const ZEROS = 0;
 
-/** @typedef {number[]} Image the slots of its pages */
+/** @typedef {number[]} Image a snapshot: the slot of each page */
 
-/** Takes images of one memory, and puts them back. */
+/** Takes and restores snapshots of one memory. */
 export class Images {
   #memory;
   #sumAt;
   #packer;
-  /** Each holds a packed page, or what a page differs by from another. */
+  /** Each slot holds a compressed page, or its delta from a base page. */
   #slots = new Slots();
-  /** The sum of each page, by its slot. */
+  /** The checksum of each page, by slot. */
   #sums = [0];
-  /** The page that each is the difference from; what differs from zeros is kept by itself. */
+  /** The slot of each delta's base page; `ZEROS` for a page that is stored whole. */
   #bases = [ZEROS];
-  /** How many images have it, and differences from it. */
+  /** Reference count by slot: the snapshots and deltas that use the page. */
   #owners = [1];
 
   /**
    * @param {WebAssembly.Memory} memory
-   * @param {import("./sums.js").SumAt} sumAt of its pages
+   * @param {import("./sums.js").SumAt} sumAt computes a page's checksum
    * @param {import("./packs.js").Packer} packer
    */
   constructor(memory, sumAt, packer) {
@@ -43,14 +43,14 @@ export class Images {
     this.#slots.keep(packer.pack());
   }
 
-  /** @returns {number} what all images take */
+  /** @returns {number} the total size of all snapshots */
   get bytes() {
     return this.#slots.bytes;
   }
 
   /**
-   * @param {Image} before an earlier one
-   * @returns {Image} the memory as it is
+   * @param {Image} before an earlier snapshot to share pages with
+   * @returns {Image} a snapshot of the current memory
    */
   take(before) {
     const words = new Int32Array(this.#memory.buffer);
@@ -66,7 +66,7 @@ export class Images {
   }
 
   /**
-   * Writes an image back. What the memory grew by since stays as it is.
+   * Restores a snapshot. Memory beyond the snapshot's size is left unchanged.
    * @param {Image} image
    */
   restore(image) {
@@ -87,7 +87,7 @@ export class Images {
     }
   }
 
-  /** @param {Image} image one that nobody needs any more */
+  /** @param {Image} image a snapshot to release */
   drop(image) {
     for (const page of image) this.#disown(page);
   }
@@ -95,7 +95,7 @@ export class Images {
   /**
    * @param {number} sum
    * @param {Int32Array} words
-   * @param {number} last what the page was before
+   * @param {number} last the slot of this page in the previous snapshot
    * @returns {number}
    */
   #keep(sum, words, last) {
@@ -109,7 +109,7 @@ export class Images {
     return this.#add(sum, packer.pack(), ZEROS);
   }
 
-  /** @param {number} page changes the one in the packer by it */
+  /** @param {number} page the slot to XOR into the packer's page buffer */
   #put(page) {
     if (page !== ZEROS) this.#packer.put(this.#slots.read(page));
   }

@@ -1,14 +1,14 @@
-/** Packets as the engine hands them over, a row of numbers each, by the names that the page has. Must never call the engine. */
+/** Decodes the engine's flat array of numbers into packet objects. */
 
 import { nameOf } from "../pure/stage/geometry.js";
 import { groupNameOf } from "../pure/groups.js";
 
-/** Numbers of one packet. */
+/** Array elements per packet. */
 const STRIDE = 11;
 
 /**
  * @param {Float64Array | number[]} numbers
- * @param {import("../pure/types.js").GroupSummary[]} groups those of the frame, by which packets are named
+ * @param {import("../pure/types.js").GroupSummary[]} groups the frame's groups, to turn group ids into names
  * @returns {import("../pure/types.js").Packet[]}
  */
 export function packetsOf(numbers, groups) {

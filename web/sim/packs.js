@@ -1,27 +1,30 @@
-/** Packs pages of a memory, by the module of `packs.wat`. Must never know what is in them, or which of them are kept. */
+/** Compresses memory pages with `packs.wat`, which stores each 32-bit word in 0, 1, 2 or 4 bytes. */
 
-/** What is packed at once. */
+/** The unit of compression. */
 export const PAGE_BYTES = 4096;
-/** Where `packs.wat` has its things. */
+/** Offsets in the memory of `packs.wat`: the output buffer, the two shuffle tables and the length table. */
 const PACKED = 0x1000;
 const TOGETHER = 0x3000;
 const APART = 0x4000;
 const LENGTHS = 0x5000;
-/** Bytes that a word may take, by the two bits that say so: the lower in the lower half of a byte, the higher in the other. */
+/**
+ * A word's packed size in bytes, by its two-bit code. A control byte has the low bits of four codes in its low nibble, and the high bits in
+ * its high nibble.
+ */
 const SIZES = [0, 1, 2, 4];
-/** Four words, whose bytes are moved at once. */
+/** The four words of a SIMD vector. */
 const LANES = [0, 1, 2, 3];
 const WORD_BYTES = 4;
-/** No byte comes from there, but a zero. */
+/** An out-of-range swizzle index, which yields a zero byte. */
 const NOWHERE = 0xff;
 
-/** A page, and room to pack it. */
+/** A page buffer, with functions to compress it and to XOR compressed data into it. */
 export class Packer {
   #room;
   #pack;
   #put;
 
-  /** @param {BufferSource} code of `packs.wat` */
+  /** @param {BufferSource} code the compiled `packs.wat` */
   constructor(code) {
     const exports = new WebAssembly.Instance(new WebAssembly.Module(code)).exports;
     const { memory, pack, put } = /** @type {{ memory: WebAssembly.Memory, pack: () => number, put: () => void }} */ (
@@ -30,18 +33,18 @@ export class Packer {
     this.#room = new Uint8Array(memory.buffer);
     this.#pack = pack;
     this.#put = put;
-    /** The page. */
+    /** The page buffer. */
     this.page = new Int32Array(memory.buffer, 0, PAGE_BYTES / WORD_BYTES);
     for (let sizes = 0; sizes <= 0xff; sizes += 1) this.#tell(sizes);
   }
 
-  /** @returns {Uint8Array} the page as it is now, packed; good until something else is packed or put here */
+  /** @returns {Uint8Array} the compressed page buffer; valid until the next `pack` or `put` */
   pack() {
     return this.#room.subarray(PACKED, PACKED + this.#pack());
   }
 
   /**
-   * Changes the page by what was packed: twice the same is as if nothing was done.
+   * XORs a compressed page into the page buffer.
    * @param {Uint8Array} packed
    */
   put(packed) {
@@ -50,7 +53,7 @@ export class Packer {
   }
 
   /**
-   * Writes into the tables how four words of such sizes are moved.
+   * Fills in the shuffle and length tables for one control byte.
    * @param {number} sizes
    */
   #tell(sizes) {

@@ -1,30 +1,30 @@
 /**
- * Room for a great many small things that come and go. They are known by numbers: an array or an object for each would take
- * longer to make than to fill, and a browser would look at all of them whenever it cleans up. Must never know what they are.
+ * A slab allocator for many small byte arrays, addressed by slot number. One typed array for each would be slow to allocate and to
+ * garbage-collect.
  */
 
 const CHUNK_BYTES = 1024 * 1024;
-/** The length of every slot is a multiple of it. */
+/** Slot sizes are multiples of this. */
 const UNIT_BYTES = 64;
 
-/** Room that grows as it is needed, and is given back as a whole. */
+/** Grows by whole chunks and never shrinks. Freed slots are reused. */
 export class Slots {
   /** @type {Uint8Array[]} */
   #chunks = [];
-  /** What of the last chunk is taken. */
+  /** Bytes allocated in the last chunk. */
   #taken = CHUNK_BYTES;
-  /** Where each slot begins, from the first chunk on. @type {number[]} */
+  /** The byte offset of each slot, counted across all chunks. @type {number[]} */
   #starts = [];
   /** @type {number[]} */
   #units = [];
-  /** Slots that are free, by their units. @type {number[][]} */
+  /** Free lists, indexed by slot size in units. @type {number[][]} */
   #free = [];
-  /** What the slots take that are not free. */
+  /** The total size of the slots in use. */
   bytes = 0;
 
   /**
-   * @param {Uint8Array} bytes no more than fit into a chunk
-   * @returns {number} the slot that holds them; the first has the number 0
+   * @param {Uint8Array} bytes at most `CHUNK_BYTES` long
+   * @returns {number} the slot that now holds a copy; slots are numbered from 0
    */
   keep(bytes) {
     const units = Math.ceil(bytes.length / UNIT_BYTES);
@@ -36,7 +36,7 @@ export class Slots {
 
   /**
    * @param {number} slot
-   * @returns {Uint8Array} what it holds, with whatever is behind it
+   * @returns {Uint8Array} the slot's bytes, including its padding
    */
   read(slot) {
     const start = this.#starts[slot] ?? 0;
@@ -45,7 +45,7 @@ export class Slots {
     return chunk.subarray(from, from + (this.#units[slot] ?? 0) * UNIT_BYTES);
   }
 
-  /** @param {number} slot that nobody reads any more */
+  /** @param {number} slot must not be read afterwards */
   free(slot) {
     const units = this.#units[slot] ?? 0;
     this.bytes -= units * UNIT_BYTES;

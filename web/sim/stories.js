@@ -93,7 +93,7 @@ export async function callParser(name, ...args) {
 }
 
 /**
- * Starts what a URL will need while the engine is still downloading. Errors are reported when it is opened.
+ * Prefetches the story or parser that a URL needs while the engine is still downloading. Errors are reported when the URL is opened.
  * @param {string} link
  */
 export function prefetchStory(link) {

@@ -1,9 +1,9 @@
-/** Sums of the pages of a wasm memory, taken by a module that looks into it. Must never know what the memory is of. */
+/** Computes checksums of the pages of a wasm memory, with a small wasm module that imports that memory. */
 
-/** @typedef {(at: number) => number} SumAt the sum of the page that begins at a byte */
+/** @typedef {(at: number) => number} SumAt returns the checksum of the page that starts at a byte offset */
 
 /**
- * @param {BufferSource} code of `sums.wat`
+ * @param {BufferSource} code the compiled `sums.wat`
  * @param {WebAssembly.Memory} memory
  * @returns {SumAt}
  */

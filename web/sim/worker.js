@@ -1,7 +1,4 @@
-/**
- * The way into a worker: starts an engine of its own there, which from then on hears what the page wants. Must never know what
- * that is.
- */
+/** The web worker's entry point. It starts its own engine instance, which then handles all further messages. */
 
 self.onmessage = async (/** @type {MessageEvent<{ module: WebAssembly.Module, glue: string }>} */ { data }) => {
   const { makeGlue } = await import(data.glue);

@@ -1,6 +1,6 @@
 /**
- * A second run beside the shown one, in step with it: the same story with the rules in force that the other lacks, or another future. It
- * stands on parts of its own, and follows whatever a person does with time. Must never change the run that it follows.
+ * Plays a second run in lockstep beside the shown one: the same story with its rules enabled, or another branch. The second run has its own
+ * store and engine, follows the shown run's position, and never changes it.
  */
 
 import { mergeLink, positionText, runOf, valueIn } from "../pure/link.js";
@@ -12,35 +12,35 @@ import { nextSlice } from "./slices.js";
 import { branchOf } from "./store.js";
 
 /**
- * @typedef {object} Parts those of the second run, as far as it is led from here
+ * @typedef {object} Parts the state modules of the second run
  * @property {{ store: import("./store.js").Store, opener: import("./opener.js").Opener, now: import("./now.js").Now }} app
  * @property {import("./travel.js").Travel} travel
  */
 
 /**
  * @typedef {object} Pairing
- * @property {string} other the link of the run that is to stand beside
- * @property {[string, string]} names of the shown one, and of that
- * @property {number} until how far both are known
- * @property {() => boolean} isGood whether they still belong beside each other
+ * @property {string} other the link of the second run
+ * @property {[string, string]} names labels of the shown run and the second run
+ * @property {number} until the last tick to search for a divergence
+ * @property {() => boolean} isGood whether the comparison still applies to the shown run
  */
 
 /**
- * @typedef {object} Parting where two runs go different ways
+ * @typedef {object} Parting the point at which two runs diverge
  * @property {number} tick
  * @property {number | null} number of the first event that only the shown run has
- * @property {string} here what happens there in the shown run, in words; nothing where it goes on as before
- * @property {string} there what happens in the other
+ * @property {string} here the shown run's first differing event; empty if only the other run has one
+ * @property {string} there the same for the second run
  */
 
-/** Events of a tick that are compared. */
+/** The most events of one tick that are compared. */
 const EVENTS_MAX = 400;
-/** What comes before the two part is seen for so long. */
+/** Playback starts this many ticks before the runs diverge. */
 const LEAD_TICKS = 12;
-/** Longest stretch of script that looking ahead may take from a frame. */
+/** How long the search for the divergence may block the main thread before it yields. */
 const SLICE_MS = 5;
 
-/** One for the page. */
+/** Opens and closes the side-by-side view. */
 export class Beside {
   #store;
   #time;
@@ -60,7 +60,7 @@ export class Beside {
     this.#makeParts = makeParts;
   }
 
-  /** The story that is shown without its rules, and with them. */
+  /** Compares the shown story, which has rules disabled, with the same story with them enabled. */
   async openRules() {
     const whole = this.#linkBeside();
     const count = this.#store.state.frame?.mutations.filter(({ on }) => on).length ?? 0;
@@ -70,7 +70,7 @@ export class Beside {
   }
 
   /**
-   * The shown future, and another one.
+   * Compares the shown branch with another one.
    * @param {number} id of a branch
    */
   async openBranch(id) {
@@ -96,7 +96,7 @@ export class Beside {
   }
 
   /**
-   * Shows both, from shortly before they part, and lets them run.
+   * Shows both runs, and plays them from shortly before they diverge.
    * @param {Pairing} pairing
    * @param {boolean} replays false to stay at the current tick
    */
@@ -120,7 +120,7 @@ export class Beside {
     if (isWanted()) this.#store.play();
   }
 
-  /** The shown run has the stage alone again. */
+  /** Closes the second run. */
   close() {
     this.#turns += 1;
     this.#leave?.();
@@ -138,25 +138,25 @@ export class Beside {
       const { shown } = this.#store.state;
       if (positionText(shown) === seen) return;
       seen = positionText(shown);
-      // Inside a tick each has events of its own: there the other stands at the tick's beginning.
+      // The runs have different events within a tick, so the second run waits at the start of the tick.
       const tick = shown.step > 0 ? shown.tick - 1 : shown.tick;
       void travel.go(app.store.state.branch, { tick: Math.max(0, tick), step: 0 });
     };
     this.#leave = this.#store.subscribe(() => {
-      // Another run, or an act in this one: what stood beside it is of the past.
+      // Opening another run, or acting in this one, invalidates the comparison.
       if (isGood()) go();
       else this.close();
     });
     go();
   }
 
-  /** @returns {string | null} the shown run */
+  /** @returns {string | null} the link of the shown run */
   #linkShown() {
     const branch = branchOf(this.#store.state);
     return branch && linkOf(branch, null);
   }
 
-  /** @returns {string | null} the shown run with the rules of its story; nothing where it lacks none */
+  /** @returns {string | null} the link of the shown run with its story's rules enabled; null if they already are */
   #linkBeside() {
     const branch = branchOf(this.#store.state);
     if (!branch?.telling) return null;
@@ -171,7 +171,7 @@ export class Beside {
  * @param {string} other
  * @param {number} ticksMax
  * @param {() => boolean} isWanted
- * @returns {Promise<Parting | null>} where the runs of both links go different ways first
+ * @returns {Promise<Parting | null>} the first divergence between the two runs, up to `ticksMax`
  */
 async function partingOf(one, other, ticksMax, isWanted) {
   const [here, there] = [(await Engine.make()).start(one), (await Engine.make()).start(other)];
@@ -186,7 +186,7 @@ async function partingOf(one, other, ticksMax, isWanted) {
       start = performance.now();
     }
   } catch (error) {
-    // The run that is shown comes to the same place, and says so.
+    // Ignore an engine crash here: the shown run reports it when it reaches the same tick.
     if (!(error instanceof EngineTrap)) throw error;
   }
   return null;

@@ -1,6 +1,6 @@
 /**
- * Follows the last write that a person asked for in a run. Which request it became is read off the tick in which it was asked
- * for; who comes from elsewhere did not see that tick, and it is played anew. Must never touch the run that is shown.
+ * Tracks the user's latest write, for its caption. The write's request number is read from the frame at its tick. If that tick was skipped,
+ * by a seek or a URL, it is replayed in a second engine.
  */
 
 import { mergeLink, tickOf } from "../pure/link.js";
@@ -8,18 +8,18 @@ import { requestOf, tellRequest, writerOf } from "../pure/written.js";
 
 /** @typedef {import("../pure/types.js").Frame} Frame */
 
-/** One for a run. */
+/** Tracks writes in one run. */
 export class Errand {
   #cluster;
   #ahead;
   #tell;
-  /** The acts up to the write, and the request that it became, where that is known. */
+  /** The actions up to the write, and the resulting request once it is known. */
   #known = { acts: "", request: /** @type {import("../pure/written.js").Request | null} */ (null) };
 
   /**
-   * @param {string} cluster the link of the run without acts
+   * @param {string} cluster the link of the run without its actions
    * @param {typeof import("./story/lookahead.js").playAhead} ahead
-   * @param {() => void} tell that more is known
+   * @param {() => void} tell called when a replay has identified the request
    */
   constructor(cluster, ahead, tell) {
     this.#cluster = cluster;
@@ -29,9 +29,10 @@ export class Errand {
 
   /**
    * @param {Frame} frame
-   * @param {string[]} acts of the person, until now
+   * @param {string[]} acts the user's actions so far
    * @param {import("../pure/types.js").EventRow[]} rows
-   * @returns {{ title: string, text: string } | null} where the write is; nothing where there is none, or it is not known
+   * @returns {{ title: string, text: string } | null} a caption on the write's progress; null if there is no write or it is not identified
+   *   yet
    */
   words(frame, acts, rows) {
     const last = acts.findLastIndex((act) => writerOf(act) !== null);
@@ -49,7 +50,7 @@ export class Errand {
 
   /**
    * @param {string} acts
-   * @param {string} act the last of them
+   * @param {string} act the last of `acts`, which is the write
    */
   async #find(acts, act) {
     const tick = tickOf(act);

@@ -1,6 +1,6 @@
 /**
- * Keeps the store's forecast: runs a copy of the shown run ahead, in slices, once the page has time for it. A prediction is
- * reused for as long as it holds, and none is made during a seek or a scrub.
+ * Keeps the predictions in `state.forecast` up to date, by running a copy of the shown run ahead in time slices. A prediction is reused
+ * while it is valid, and none is made during a seek.
  */
 
 import { isValidSplit, partitionActs } from "../pure/faults.js";
@@ -17,15 +17,15 @@ import { branchOf } from "./store.js";
  * @typedef {{ key: string, step: number, prediction: Prediction | null }} Answer prediction: null if running ahead failed
  */
 
-/** A paused page runs ahead once it has shown the same moment for this long. */
+/** While paused, predict only after the position has been unchanged for this long. */
 const SETTLE_MS = 60;
 const SLICE_MS = 4;
 const SLICE_EVENTS = 500;
-/** Running ahead takes at most one part in this many of the page's time. */
+/** Predictions may use at most 1/DUTY of the main thread's time. */
 const DUTY = 20;
-/** Playback faster than this, in ticks a second, would outrun a prediction. */
+/** Playback faster than this, in ticks per second, would outrun a prediction. */
 const PACE_MAX = 640;
-/** During playback, answers other than the timeline are renewed after this many ticks. */
+/** During playback, predictions other than `timeline` are recomputed after this many ticks. */
 const RENEW_TICKS = 100;
 /** @type {Question[]} */
 const QUESTIONS = ["timeline", "sides", "remedy"];
@@ -40,7 +40,7 @@ export class Forecaster {
   #timer = 0;
   #isRunning = false;
   #restUntil = 0;
-  /** Counts the changes to the branch's actions. Their number would miss an undo followed by another action. */
+  /** Counts changes to the branch's actions. The length of the list would not detect an undo followed by another action. */
   #revision = 0;
 
   /** @param {import("./store.js").Store} store @param {import("./travel.js").Travel} travel */
@@ -50,7 +50,7 @@ export class Forecaster {
     store.subscribe((state) => {
       const seen = [state.frame, state.tool, state.isPlaying, branchOf(state)?.acts];
       if (seen.every((value, index) => value === this.#seen[index])) return;
-      // The user waits for the answer to an action.
+      // After a user action, predict at once instead of throttling.
       if (seen[1] !== this.#seen[1] || seen[3] !== this.#seen[3]) this.#restUntil = 0;
       if (seen[3] !== this.#seen[3]) this.#revision += 1;
       this.#seen = seen;
@@ -66,7 +66,7 @@ export class Forecaster {
     return isValidSplit(tool.draft) ? partitionActs(frame, tool.draft) : [];
   }
 
-  /** @param {Question} question @returns {string} equal for as long as an answer may be shown */
+  /** @param {Question} question @returns {string} a cache key: the prediction is valid while it stays the same */
   #keyOf(question) {
     const { state } = this.#store;
     const run = [state.branch, this.#revision, state.frame?.group].join();
@@ -86,7 +86,7 @@ export class Forecaster {
     if (QUESTIONS.some((question) => forecast[question] !== before[question])) this.#store.change({ forecast });
   }
 
-  /** @returns {Question | undefined} the most urgent one without a fresh answer */
+  /** @returns {Question | undefined} the most urgent prediction that is missing or outdated */
   #nextQuestion() {
     const { frame, isPlaying, pace } = this.#store.state;
     if (!frame || (isPlaying && pace > PACE_MAX)) return undefined;
@@ -119,7 +119,7 @@ export class Forecaster {
     if (!sim || !this.#nextQuestion()) return;
     this.#isRunning = true;
     let costMs = 0;
-    // During playback the first answer may be due again before the last is known, so ask a limited number.
+    // Bound the loop, because during playback the first prediction may expire before the last is done.
     for (const _ of QUESTIONS) costMs += await this.#answerNext(sim);
     this.#isRunning = false;
     this.#restUntil = performance.now() + costMs * DUTY;
@@ -147,7 +147,7 @@ export class Forecaster {
         start = performance.now();
       }
     } catch (error) {
-      // The shown run reports the trap if it gets there.
+      // Ignore an engine crash here: the shown run reports it if it reaches the same tick.
       if (!(error instanceof EngineTrap)) throw error;
     }
     this.#answers[question] = answer;

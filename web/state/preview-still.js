@@ -1,4 +1,4 @@
-/** Replays a run that is not on screen, to get the poster of one of its moments. */
+/** Replays a run that is not on screen, to get its poster at a given tick. */
 
 import { codeOf, stillOf } from "../pure/share/still.js";
 import { Engine } from "../sim/engine.js";

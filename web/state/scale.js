@@ -1,22 +1,20 @@
-/**
- * The scale of time, the same for all that is drawn over it: scrubber, charts, odds. Pure: must never know who draws.
- */
+/** The time axis shared by the timeline and the charts. */
 
 import { pathTo } from "./branches.js";
 import { liveOf } from "./store.js";
 
 /** @typedef {import("./branches.js").Branch} Branch */
 
-/** The scale shows at least this much, so that the start is not a single block. */
+/** The minimum length of the axis in ticks, so that a new run does not fill it at once. */
 const TICKS_LEAST = 200;
-/** Beside a branch that is so many times as long, the shown one would be a sliver: then the other runs out of the picture. */
+/** The axis is at most this many times as long as the shown branch. Longer branches are clipped. */
 const LONGER_MAX = 4;
-/** Other branches that are seen with the shown one. */
+/** The most other branches that the timeline shows. */
 export const RAILS_MAX = 3;
 
 /**
  * @param {import("./store.js").State} state
- * @returns {number} the last tick of the scale: branches that are seen together stand on one
+ * @returns {number} the last tick of the axis, which covers the other visible branches too
  */
 export function endOf(state) {
   const live = Math.max(TICKS_LEAST, liveOf(state).tick);
@@ -26,7 +24,7 @@ export function endOf(state) {
 }
 
 /**
- * The other branches of the shown run, the newest first, each from where it goes another way.
+ * The other branches of the shown run, newest first, each with the tick at which it diverges from the shown one.
  * @param {Branch[]} branches
  * @param {number} shown
  * @returns {{ other: Branch, from: number }[]}

@@ -1,23 +1,23 @@
 /**
- * Chooses which milestones the automatic speed slows down for, and for how long. In a busy run a budget limits the slow share
- * of the time, and a view change is shown to its end once it is begun.
+ * Chooses the protocol milestones for which automatic playback slows down. A time budget limits how much of a busy run is slow, but a view
+ * change, once shown, is shown to its end.
  */
 
 /** @typedef {import("../pure/types.js").Milestone} Milestone */
 
-/** Long enough to read one line. */
+/** How long a milestone stays on screen: enough to read one line. */
 const DWELL_MS = 1600;
-/** A line then stays for this many ticks, so that nothing flashes between two phases. */
+/** Its caption then stays for this many ticks, so that it does not flicker between two phases. */
 const LINGER_TICKS = 8;
-/** Replicas often repair or recover together. Within this many ticks, the first one stands for all. */
+/** Replicas often repair or recover together. Within this many ticks, only the first one is shown. */
 const TOGETHER_TICKS = 30;
-/** The slow time that one action by the user can earn: two view changes, or one and its aftermath. */
+/** The slow-playback budget after a user action: enough for two view changes, or one and its aftermath. */
 const BUDGET_MS = 16_000;
-/** Each millisecond at normal speed earns this much, so a long run is slow for about a third of the time. */
+/** Budget earned per millisecond at normal speed, so a long run is slow for about a third of the time. */
 const REFILL = 0.5;
 
 export class Spotlight {
-  /** The first one is on screen. @type {Milestone[]} */
+  /** The milestones to show. The first is on screen. @type {Milestone[]} */
   #queue = [];
   #leftMs = 0;
   #budgetMs = BUDGET_MS;
@@ -36,7 +36,7 @@ export class Spotlight {
     return this.#leftMs + DWELL_MS * Math.max(0, this.#queue.length - 1);
   }
 
-  /** The user acted or went elsewhere, and wants to see what follows. */
+  /** Call this after a user action or a seek, whose consequences should always be shown. */
   refill() {
     this.#budgetMs = BUDGET_MS;
   }
@@ -68,9 +68,9 @@ export class Spotlight {
   }
 
   /**
-   * Lesser events leave a reserve, or frequent repairs would use up the time that a view change needs.
+   * Repairs and recoveries must leave a reserve, or they would use up the budget that a view change needs.
    * @param {Milestone} milestone
-   * @returns {number} the budget that it takes to begin showing it
+   * @returns {number} the budget required to start showing it
    */
   #cost({ kind }) {
     return kind === "repair" || kind === "recovery" ? 2 * DWELL_MS : DWELL_MS;

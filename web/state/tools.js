@@ -1,4 +1,4 @@
-/** The armed fault tool, and what picking a replica, client or link does while it is armed. */
+/** The selected ("armed") fault tool, and what clicking a replica, client or link does with it. */
 
 import { activeFaults, isValidSplit, partitionActs } from "../pure/faults.js";
 import { hasPower } from "../pure/replica-state.js";
@@ -77,7 +77,7 @@ export class Tools {
     return { kind: "partition", name, draft: { sides: [...others, last], flow: current?.flow ?? "both", isDraft: true } };
   }
 
-  /** @param {Split | null} split @returns {Split | null} with its sides where the user put them */
+  /** @param {Split | null} split @returns {Split | null} the partition, with its sides in the order that the user chose */
   arrange(split) {
     return arrangeLike(split, this.#applied?.run === branchOf(this.#store.state)?.run ? (this.#applied?.draft ?? null) : null);
   }
@@ -100,7 +100,11 @@ export class Tools {
     return replica !== undefined && REPLICA_ACTS[name](replica);
   }
 
-  /** Uses the armed tool on a node, or selects the node if none is armed. @param {string} node @param {boolean} [extend] the selection */
+  /**
+   * Uses the armed tool on a node, or selects the node if no tool is armed.
+   * @param {string} node
+   * @param {boolean} [extend] whether to add to the selection
+   */
   pickNode(node, extend = false) {
     const { tool } = this.#store.state;
     if (!tool) {
@@ -116,7 +120,7 @@ export class Tools {
     else if (this.accepts(node)) this.pickLink(tool.from, node);
   }
 
-  /** Uses the armed tool on a link, or selects the link if none is armed. @param {string} from @param {string} to */
+  /** Uses the armed tool on a link, or selects the link if no tool is armed. @param {string} from @param {string} to */
   pickLink(from, to) {
     const { tool } = this.#store.state;
     if (!tool) this.#store.selectWire(from, to);
@@ -137,7 +141,7 @@ export class Tools {
     this.#editDraft(({ sides }) => ({ sides: sides.map((nodes, index) => [...nodes.filter((other) => other !== node), ...(index === side ? [node] : [])].sort()) }));
   }
 
-  /** Only two sides can have a direction. */
+  /** Adds an empty side, and resets the direction, since only a two-sided partition can be one-way. */
   addSide() {
     this.#editDraft(({ sides }) => ({ sides: [...sides, []], flow: "both" }));
   }

@@ -1,4 +1,4 @@
-/** The layout of messages over time, on rows written by hand. It must never need an engine. */
+/** The layout of the message diagram, tested on hand-written events without an engine. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

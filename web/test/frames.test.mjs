@@ -1,4 +1,4 @@
-/** The page's compact frames against the engine's whole ones. */
+/** Checks that the page rebuilds the engine's full frames from compact ones. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

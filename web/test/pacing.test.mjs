@@ -1,4 +1,4 @@
-/** The automatic speed against the real engine, without a browser. */
+/** Tests the automatic playback speed against the real engine, without a browser. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-/** Where two logs part. */
+/** Finding the op at which two runs' logs diverge. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-/** The controls of the settings panels against the engine's catalog, and the panels' filter. */
+/** Checks the settings panels' controls against the engine's catalog, and tests their filter. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

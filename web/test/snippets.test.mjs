@@ -1,4 +1,4 @@
-/** Code for posts: whatever a caption says, it stays a caption. */
+/** Embed snippets: a caption is escaped in every format. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

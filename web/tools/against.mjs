@@ -40,7 +40,7 @@ await server.close();
  */
 async function open(url) {
   const page = await site.browser.newPage();
-  // A text file gives the site's origin without a running cluster.
+  // Load a text file, to be on the site's origin without starting a cluster.
   await page.goto(`${url}style.css`);
   return (links) => page.evaluate(time, { glue: `${url}sim-wasm.js`, links });
 }

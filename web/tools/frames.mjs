@@ -1,13 +1,10 @@
-/**
- * How the page keeps its frames where there is most to do: scrolling through messages over time, and opening a long run. A figure here
- * is never a test.
- */
+/** Benchmarks frame times under the heaviest loads: scrolling the message diagram, and opening a long run. It asserts nothing. */
 
 import { Person } from "../e2e/person.mjs";
 
-/** @typedef {{ page: string, what: number, meanMs: number, worstMs: number }} Frames what: messages, or ticks */
+/** @typedef {{ page: string, what: number, meanMs: number, worstMs: number }} Frames what: the number of messages or ticks */
 
-/** Everybody asks all the time. */
+/** A large, busy cluster that sends many messages. */
 const DENSE = "v=1&seed=7&replicas=9&clients=8&load=0.01&plane=producer&heartbeat=3&heartbeat-wait=100&at=3000";
 const LONG_TICKS = 100_000;
 
@@ -27,7 +24,7 @@ async function scroll(site) {
   const diagram = person.page.getByRole("group", { name: "Messages over time" });
   const frames = await diagram.evaluate(async (element) => {
     const next = () => new Promise(requestAnimationFrame);
-    // All that is known of what came before is read, as long as somebody scrolls back.
+    // Scrolling to the start repeatedly loads the earlier events.
     for (let turn = 0; turn < 80; turn += 1) {
       element.scrollLeft = 0;
       await next();
@@ -68,7 +65,7 @@ async function open(site) {
     }
     return { what: ticks, meanMs: gaps.reduce((sum, gap) => sum + gap, 0) / gaps.length, worstMs: Math.max(...gaps) };
   }, LONG_TICKS);
-  // In the same page: what loads with it is another figure.
+  // Change only the hash, so that page load time is not measured.
   await person.page.evaluate((link) => (location.hash = link), `v=1&seed=7&clients=2&load=0.1&at=${LONG_TICKS}`);
   const found = await frames;
   await person.close();

@@ -1,9 +1,9 @@
-/** A second minifier pass for the scripts of an unpressed embed, which has a budget of 16 KiB. It saves about 7% after gzip. */
+/** A second minifier pass for the scripts that an embed loads before Play, which have a budget of 16 KiB. It saves about 7% after gzip. */
 
 import { readFile, writeFile } from "node:fs/promises";
 import { minify } from "terser";
 
-/** Fields of the drawing's own records. They never cross a script boundary and are never looked up by a string. */
+/** Property names that are safe to mangle: they never cross a script boundary and are never looked up by a string. */
 const PRIVATE_FIELDS =
   /^(is(Broken|ClockOff|Clogged|Damaged|Draft|Open|Queued)|has(DiskTrouble|More|Quorum)|canCommit|ticksLeft|quorums?|radius|regions|walls|footer|bends|sides|bridge|flow|lanes|packets|cells|nodes|control|angle|hue|ink|soft|faint|edge|within|flag|needs|waiting|queued|wait|marks|labels|half|take|request|replicas|clients?|target|views?|stage|sheet|rule|names|look|sign|faults|delay|note|lines|kind|block|scale|part|number|one)$/;
 

@@ -1,6 +1,4 @@
-/**
- * Plays Runs in wasm under Node, from the page that `cargo xtask` built. It must never know what is in a link.
- */
+/** Runs share links in Node, on the wasm engine that `cargo xtask` built. */
 
 import { readFile } from "node:fs/promises";
 import { advance } from "./facade.mjs";
@@ -9,7 +7,7 @@ import { dist } from "./server.mjs";
 
 /** @typedef {(link: string, ticks: number) => Promise<import("./facade.mjs").Advanced>} Runner */
 
-/** @returns {Promise<Runner>} which reuses one instance until it traps */
+/** @returns {Promise<Runner>} a runner that reuses one wasm instance until it traps */
 export async function nodeRunner() {
   const wasm = new WebAssembly.Module(await readFile(`${dist}sim-wasm_bg.wasm`));
   let glue = glueUrl(dist);

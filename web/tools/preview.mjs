@@ -1,6 +1,6 @@
 /**
- * Draws `web/preview.png` anew, which chats and search engines show beside a link to the page: `node web/tools/preview.mjs`, after
- * a build, for a change of how the stage is drawn. It must never run in a build, which needs no browser.
+ * Regenerates `web/preview.png`, the link preview for chats and search engines. After changing the cluster drawing, build the site and run
+ * `node web/tools/preview.mjs`. It is not part of the build, because it needs a browser.
  */
 
 import { readFile, writeFile } from "node:fs/promises";
@@ -28,7 +28,7 @@ const { svg, width, height } = slideOf({
   draw: (form) => pictureOf(still, form),
 });
 await page.setViewportSize({ width, height });
-// The page has the type that the picture names.
+// Render inside the page, which has loaded the fonts that the image uses.
 await page.evaluate((drawn) => {
   document.body.innerHTML = drawn;
   document.body.style.margin = "0";

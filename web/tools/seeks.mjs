@@ -1,4 +1,4 @@
-/** How long it takes to go to any moment of a long run. A figure here is never a test. */
+/** Benchmarks seeks to random ticks of a long run. It asserts nothing. */
 
 import { Person } from "../e2e/person.mjs";
 
@@ -27,14 +27,14 @@ export async function measureSeeks(site, { ticks = TICKS, seeks = SEEKS } = {}) 
       async ([ticks, seeks]) => {
         const { app } = /** @type {any} */ (document.querySelector("vsr-page"));
         const took = [];
-        // Any moment, and the same ones each time.
+        // A fixed-seed PRNG, so that every run of the benchmark seeks to the same ticks.
         let place = 1;
         for (let seek = 0; seek < seeks; seek += 1) {
           place = (place * 48_271) % 2_147_483_647;
           const start = performance.now();
           await app.time.seek({ tick: place % ticks, step: 0 });
           took.push(performance.now() - start);
-          // The next begins once this one is painted.
+          // Wait for the paint before the next seek.
           await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
         }
         return took.sort((one, other) => one - other);

@@ -1,7 +1,4 @@
-/**
- * A picture's code for each built-in story, so that a post which names one shows it before anything runs. It plays them in the
- * engine that was just built. Must never know how a picture is drawn.
- */
+/** Generates the poster of each built-in story with the engine that was just built, so that an embed can show it before Play. */
 
 import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -21,9 +18,9 @@ const TICKS_MAX = 20_000;
 /** Enough events to hold the messages that a poster shows. */
 const EVENTS = 200;
 
-/** @param {string} folder that holds the engine, and gets `stills/` */
+/** @param {string} folder the built site, to which `stills/` is added */
 export async function writeStills(folder) {
-  // A folder of a page says nothing of modules, and not every Node guesses.
+  // Copy the glue to an `.mjs` file, because older Node versions do not load a `.js` file outside a package as a module.
   const scratch = await mkdtemp(join(tmpdir(), "vsr-stills-"));
   try {
     await copyFile(join(folder, "sim-wasm.js"), join(scratch, "sim-wasm.mjs"));
@@ -39,7 +36,7 @@ export async function writeStills(folder) {
       const goTo = (card) => {
         while (run.tick() < TICKS_MAX && run.cards_reached() < Math.min(card + 1, cards.length)) run.advance_ticks(1);
       };
-      // Play starts at the poster, so that is the first card.
+      // Play starts from the poster's tick, so the poster shows the first card.
       goTo(0);
       const tick = run.tick();
       const other = new glue.Playground(comparisonOf(link, "", rules)?.other ?? link);
@@ -61,7 +58,7 @@ export async function writeStills(folder) {
       const show = tableCues(cues).length > 0 ? "cluster logs" : undefined;
       await writeFile(join(folder, "stills", `${name}.json`), JSON.stringify({ title, still, tick, show }));
     }
-    // The shelf shows them all at once.
+    // The story library loads all thumbnails from one file.
     await writeFile(join(folder, "stills.json"), JSON.stringify(all));
   } finally {
     await rm(scratch, { recursive: true });

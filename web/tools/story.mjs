@@ -1,8 +1,6 @@
 /**
- * The table of built-in stories: each as it is written and without its rules, as the native binary just played it and
- * again in wasm under Node. `cargo xtask stories` calls it with the native binary's output.
- *
- * Usage: node web/tools/story.mjs NATIVE.jsonl. It must never know what is in a link.
+ * Checks every built-in story, with and without its rules, by comparing the native binary's results with wasm under Node.
+ * `cargo xtask stories` calls it. Usage: node web/tools/story.mjs NATIVE.jsonl
  */
 
 import { readFile } from "node:fs/promises";
@@ -17,7 +15,7 @@ if (nativePath === undefined || more.length > 0) {
 /** @type {import("./table.mjs").Story[]} */
 const stories = readLines(await readFile(nativePath, "utf8"));
 const run = await nodeRunner();
-/** @type {Map<string, string>} what came of a link in wasm; what threw is its message, which equals no hash */
+/** @type {Map<string, string>} each link's hash and verdict in wasm, or its error message, which matches no hash */
 const wasm = new Map();
 for (const form of stories.flatMap((story) => [story, story.without ?? story])) {
   if (wasm.has(form.link)) continue;

@@ -1,4 +1,4 @@
-/** How long a first visit waits until it sees a packet move, and what it loads for that. A figure here is never a test. */
+/** Benchmarks a first visit: the time until a packet moves, and the bytes downloaded by then. It asserts nothing. */
 
 import { gzipSync, constants } from "node:zlib";
 
@@ -28,7 +28,7 @@ async function measure(site, name, visits, network) {
   const moving = [];
   let download = { gzipBytes: 0, fontBytes: 0 };
   for (let visit = 0; visit < visits; visit += 1) {
-    // A context of its own has nothing stored.
+    // A new browser context has an empty cache.
     const { page, close } = await site.open({ viewport: { width: 1440, height: 900 } });
     const weigh = watchDownloads(page);
     page.setDefaultTimeout(120_000);
@@ -72,14 +72,14 @@ export function watchDownloads(page) {
   };
 }
 
-/** Runs in the page: notes when the cluster was painted first, and when a packet had moved. */
+/** Runs in the page: records when the cluster is first painted, and when a packet first moves. */
 function watch() {
   /** @type {{ shownMs: number, movingMs: number }} */
   const seen = { shownMs: 0, movingMs: 0 };
   /** @type {any} */ (globalThis).firstSeen = seen;
   const look = () => {
     const state = /** @type {any} */ (document.querySelector("vsr-page"))?.app?.store.state;
-    // What is known in this frame was painted in the one before.
+    // State seen in this animation frame was painted in the previous one.
     if (state?.frame) seen.shownMs ||= performance.now();
     if (state?.shown.tick > 0 && state.packets.length > 0) {
       requestAnimationFrame(() => {

@@ -1,4 +1,4 @@
-/** Turns the text of a wasm module into its bytes. Must never know what a module is for. */
+/** Compiles a WebAssembly text file to its binary form. */
 
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";

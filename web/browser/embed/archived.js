@@ -1,6 +1,6 @@
 /**
- * Plays an embed that is pinned to an earlier epoch. That epoch's own `embed.html` runs in a nested frame, and messages are
- * relayed between it and the host page. Archived builds never change, so only their public message API is used.
+ * Plays an embed that is pinned to an earlier engine epoch. That epoch's own `embed.html` runs in a nested frame, and messages are relayed
+ * between it and the host page. Archived builds never change, so only their public message API is used.
  */
 
 import { actsOf, actsUpTo, mergeLink, valueIn } from "../../pure/link.js";
@@ -10,7 +10,7 @@ import { report } from "./parent.js";
 
 /** @typedef {import("../../pure/messages.js").Command} Command */
 
-/** Epoch 1 had no embed page. This epoch's embed has no `act` command. */
+/** The first epoch that has an embed page. Its embed has no `act` command. */
 export const FIRST_EMBED_EPOCH = 2;
 
 /** The frame of an archived build, covering this page. */
@@ -39,7 +39,7 @@ export class ArchivedEmbed {
     this.#frame.style.cssText = "position: fixed; inset: 0; width: 100%; height: 100%; border: 0";
     this.#frame.src = `${site}embed.html?${query}#${link}`;
     document.body.append(this.#frame);
-    // Without a command it would wait for a second press on its own poster.
+    // Without a command, the nested embed would show its own poster and wait for a second click.
     this.send({ type: "load", run: link });
   }
 
@@ -58,7 +58,7 @@ export class ArchivedEmbed {
     this.#frame.remove();
   }
 
-  /** Runs are deterministic, so replaying with one more action equals performing it. @param {string} action */
+  /** Runs are deterministic, so replaying with one more action is the same as performing it live. @param {string} action */
   #reloadWith(action) {
     const earlier = actsUpTo(actsOf(this.#link), this.#tick);
     this.#tick += 1;
@@ -77,7 +77,7 @@ export class ArchivedEmbed {
       const view = this.#frame.contentDocument?.defaultView;
       if (view) forwardKeys(view);
     } else if (message?.type === "key") {
-      // Keys are read from the frame itself, by today's rules, unless a sandbox hides its document.
+      // `forwardKeys` already listens inside the frame. Relay the old build's key reports only if a sandbox prevents that.
       if (!this.#frame.contentDocument) report(message);
     } else if (message?.type === "status") {
       this.#tick = message.status.tick;

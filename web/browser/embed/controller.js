@@ -1,4 +1,4 @@
-/** Runs an embed: opens the run in the frame's URL, in the build of its epoch, and executes the host page's commands in order. */
+/** Runs an embed: opens the run in the frame's URL with the build for its engine epoch, and executes the host page's commands in order. */
 
 import { parseFollow } from "../../pure/analysis/history.js";
 import { parseTable, tableCues } from "../../pure/table/choice.js";
@@ -21,14 +21,14 @@ import { reportState, reportStatus } from "./reports.js";
 
 /** @typedef {import("../../pure/messages.js").Command} Command */
 
-/** What reveal.js posts to the plain iframes of a slide. @type {Map<unknown, Command>} */
+/** The messages that reveal.js posts to a slide's iframes, and the commands that they map to. @type {Map<unknown, Command>} */
 const SLIDE_MESSAGES = new Map([
   ["slide:start", { type: "visible", isVisible: true }],
   ["slide:stop", { type: "visible", isVisible: false }],
 ]);
 
 export class EmbedController {
-  /** The original link of a run whose own build cannot be embedded. */
+  /** The original link, if the run's epoch has no embeddable build and it plays on the current engine instead. */
   exactReplay = "";
 
   #app;
@@ -37,13 +37,13 @@ export class EmbedController {
   #queue = [];
   #isWorking = false;
   #query = location.search;
-  /** What Reset goes back to. */
+  /** The run that Reset reopens. */
   #source = { run: runInUrl(), settings: "" };
   /** The run was just opened, so Play must not skip its first card. */
   #isFresh = true;
   /** Play was pressed on a challenge's poster. It takes effect with the first action, even under reduced motion. */
   #isPlayDeferred = false;
-  /** The host steps from card to card, so cards must not advance by themselves. */
+  /** Whether the host page is stepping through the cards, which then must not auto-advance. */
   #isHostStepping = false;
   /** @type {ArchivedEmbed | null} */
   #archived = null;
@@ -62,13 +62,13 @@ export class EmbedController {
     return optionsOf(this.#query, this.#source.run);
   }
 
-  /** The author named no run, so the built-in opening stands in. */
+  /** Whether the author named no run, in which case the opening story is shown. */
   get isEmpty() {
     return this.#source.run === "";
   }
 
   get views() {
-    // A story that chooses a table needs the place where it is drawn.
+    // A story with `Show:` directives needs the log table.
     const byStory = tableCues(branchOf(this.#app.store.state)?.telling?.cues).length > 0 ? "cluster logs" : null;
     return viewsIn(this.options.get("show") ?? byStory, this.options.has("compare"));
   }
@@ -100,7 +100,7 @@ export class EmbedController {
 
   /** @param {Command} command */
   enqueue(command) {
-    // A scrolling page asks for many places, and only the last one matters.
+    // Coalesce commands: a host that seeks on scroll sends many, and only the last one matters.
     if (command.type !== "act" && this.#queue.at(-1)?.type === command.type) this.#queue.pop();
     this.#queue.push(command);
     if (!this.#isWorking) void this.#work();
@@ -162,28 +162,30 @@ export class EmbedController {
     const { store } = this.#app;
     const { earlier, shown } = store.state;
     const tick = earlier || shown.tick > 0 || this.options.get("still") ? 0 : await posterTick(branchOf(store.state)?.cluster ?? "");
-    // An empty embed's poster shows no story.
+    // An empty embed's poster does not show the story, so there is no tick to match.
     if (tick === 0 || this.isEmpty) return this.#execute({ type: "play" });
     await this.#execute({ type: "seek", tick });
-    // The card there is read first, and then the story goes on.
+    // Playback first holds the card at that tick for its reading time, and then continues.
     store.play();
   }
 
-  /** A challenge has a time limit, a poll is gone with the next tick, and an experiment does not play its run. */
+  /**
+   * Whether to start paused: a challenge has a time limit, a selected poll lasts only one tick, and an experiment does not play its run.
+   */
   async #waitsForReader() {
     const { state } = this.#app.store;
     if (this.options.has("poll") || this.views.join() === "experiment") return true;
     return state.earlier ? isChallenge(state.earlier.link) : Boolean(challengeOf(state));
   }
 
-  /** The author chose a moment, and the poster could not show it. */
+  /** Whether the author chose a tick that the poster could not show. The embed then starts paused at it. */
   #isMomentUnseen() {
     const { earlier, shown } = this.#app.store.state;
     const tick = earlier ? Number(valueIn(earlier.link, "at")) : shown.tick;
     return tick > 0 && !this.options.has("autoplay") && (!this.options.get("still") || this.views.includes("executor"));
   }
 
-  /** The fault tools work only while the scene is the cluster, so it wins over the views beside it. */
+  /** Applies the view options. The cluster takes precedence over other views, because the fault tools work only in it. */
   #showScene() {
     this.#app.store.showScene(SCENES.find((scene) => scene === this.views[0]) ?? "stage");
     this.#app.store.showTable(parseTable(this.options));
@@ -247,7 +249,7 @@ export class EmbedController {
         return hand.actAndFinishTick(...command.action.trim().split(/\s+/));
       case "step":
         if (caption === null || caption.step === "challenge") return time.stepEvent();
-        // A numbered card belongs to text that the reader is looking at now, so there is no time to play there.
+        // Jump straight to a numbered card, because it belongs to the text that the reader is looking at now.
         if (command.to === null) return audience.goOn();
         return audience.showCard(Math.min(command.to, caption.told.count));
     }

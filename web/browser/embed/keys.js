@@ -2,7 +2,7 @@
 
 import { report } from "./parent.js";
 
-/** What a presentation remote sends, and the way out of a host's dialog. */
+/** Keys that always go to the host: those of a presentation remote, and Escape for closing its dialogs. */
 const HOST_KEYS = ["PageUp", "PageDown", "Escape"];
 
 /** @param {import("../../state/parts.js").App} app */
@@ -37,9 +37,9 @@ export function forwardKeys(view) {
 }
 
 /**
- * Documentation sites turn the page on a letter or an arrow, which would discard the run of a reader who is working in the diagram.
- * A presenter who only clicked a replica to crash it still expects the arrows to change the slide.
- * @param {Element} target has the focus
+ * Whether the embed keeps a key from the host. Documentation sites navigate on letters and arrows, which would discard the reader's run.
+ * But a presenter who only clicked a replica still expects the arrows to change the slide.
+ * @param {Element} target the focused element
  * @param {string} key
  * @param {boolean} isClicked the focus came from a pointer, not from Tab
  */

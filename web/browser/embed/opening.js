@@ -1,4 +1,4 @@
-/** Decides how an embed opens: with which options, at which poll, and whether time runs once the poster is pressed. */
+/** Decides how an embed opens: its options, its selected poll, and whether it plays when the poster is clicked. */
 
 import { EXPERIMENT_KEYS } from "../../pure/analysis/experiment.js";
 import { parseCursor } from "../../pure/analysis/schedule.js";
@@ -8,7 +8,7 @@ import { parseStory } from "../../sim/stories.js";
 import { decodeCompared } from "../view-query.js";
 
 /**
- * A share URL says in its query how the run was being viewed. The author's own options take precedence.
+ * Merges the view options in a share URL's query with the author's options, which take precedence.
  * @param {string} query the author's options
  * @param {string} run a link, a whole URL or a story
  * @returns {URLSearchParams}

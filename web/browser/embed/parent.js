@@ -1,4 +1,4 @@
-/** What both the poster and the running embed need for talking to the host page. It is part of the poster script, so it must stay small. */
+/** Messaging helpers that the poster and the running embed share. They are part of the poster script, so they must stay small. */
 
 import { written } from "../../pure/messages.js";
 

@@ -55,7 +55,7 @@ test("who scrolls away from the moment is left there while time goes on", async 
   await person.view("Messages");
   const diagram = person.page.getByRole("group", { name: "Messages over time" });
   const place = () => diagram.evaluate((scroll) => scroll.scrollLeft);
-  // It opens where the run stands, behind what is read back.
+  // The diagram opens scrolled to the current tick, after the earlier events that it loads.
   await person.page.waitForFunction((scroll) => (scroll?.scrollLeft ?? 0) > 1000, await diagram.elementHandle());
   await diagram.evaluate((scroll) => scroll.scrollTo(200, 0));
   await person.button("Play").click();

@@ -17,7 +17,7 @@ after(() => host.close());
 /**
  * @param {import("playwright-core").Page} page
  * @param {string} selector
- * @returns {Promise<any>} what the figure last told
+ * @returns {Promise<any>} the embed's last reported status
  */
 const statusOf = (page, selector = "vsr-playground") => page.locator(selector).evaluate((figure) => /** @type {any} */ (figure).status);
 
@@ -146,7 +146,7 @@ test("it takes neither the focus nor the scroll of its page, and stands still wh
   await page.mouse.move(box.x + 200, box.y + 100);
   await page.mouse.wheel(0, 1500);
   await page.waitForFunction(() => scrollY > 1000);
-  // What passed while it left the screen is told late.
+  // The embed learns that it is off screen, and reports its tick, only after a delay.
   await page.waitForTimeout(600);
   const { tick } = await statusOf(page, "#near");
   await page.waitForTimeout(1000);

@@ -15,7 +15,7 @@ const CAPTION = "Poll *2* & <more>";
 const CHALLENGE = "# Quick\n\nMake R1 the primary.\n\nSettings: `load=0`\n\nGoal: `r1-primary`\n\nTools: crash\n\nTime limit: 10 s\n\n## Setup\n\n    0.warm.1\n";
 
 /**
- * Presses the poster, and waits until the embed has carried that out: commands run in order, so a new caption comes after it.
+ * Clicks the poster and waits for the embed to start. Commands run in order, so a later caption change proves that it has.
  * @returns whether the run is playing then
  */
 async function isPlayingAfterPress(page, id) {

@@ -22,10 +22,10 @@ function testEach(title, body) {
 }
 
 /**
- * Has a browser run a function in a page beside the site, which lies below `./site/` there.
+ * Runs a function in the browser, on a blank page that has the built site at `./site/`.
  * @template Given, Found
  * @param {import("./launchers.mjs").Launch} launch
- * @param {(given: Given) => Promise<Found>} work takes nothing but its argument and what browsers have
+ * @param {(given: Given) => Promise<Found>} work is serialised, so it may use only its argument and browser globals
  * @param {Given} given
  * @param {AbortSignal} signal of the test: the browser must not outlive it
  * @returns {Promise<Found>}
@@ -111,7 +111,7 @@ testEach("a URL opens verified, and an embed runs when it is pressed", async (la
     /** @type {(node: any) => string} */
     const textOf = (node) => [node.textContent, ...[...node.querySelectorAll("*")].map((each) => (each.shadowRoot ? textOf(each.shadowRoot) : ""))].join(" ");
     await until(() => /verified/i.test(textOf(again.contentDocument)));
-    // A figure that nobody sees stands still.
+    // An off-screen embed does not play, so remove the frames above it.
     first.remove();
     again.remove();
     const figure = open("./site/embed.html#v=1&story=a3");

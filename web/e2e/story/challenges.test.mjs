@@ -17,7 +17,7 @@ after(() => host?.close());
 const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
 const SKIP = "Skip 5 s";
 
-/** Button names, nodes, and `from C1` to choose the client. Each is followed by skipping to the verdict. */
+/** Each solution is a list of clicks: button names, nodes, and `from C1` to choose the client. The test then skips to the verdict. */
 const SOLUTIONS = {
   failover: "Crash, R0",
   "view-change": "Clog, R0, R1, Clog, R0, R2",

@@ -1,6 +1,6 @@
 /**
- * Random editing in two tabs loses no story: every text that stood for a few seconds can be found again under Drafts or Versions.
- * For a longer run: `VSR_EDITOR_SEEDS=20 node --test web/e2e/story/editor-random.test.mjs`.
+ * Random editing in two tabs loses no story: every text left unchanged for a few seconds is still under Drafts or Versions. For a longer
+ * run: `VSR_EDITOR_SEEDS=20 node --test web/e2e/story/editor-random.test.mjs`.
  */
 
 import assert from "node:assert/strict";

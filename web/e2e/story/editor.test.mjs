@@ -172,7 +172,7 @@ test("adding an action keeps the header, and captions are flagged once they are 
   const mine = generated.replace(/^.*?(?=Settings)/s, header).replace(/^R0 is down\./m, "My own sentence. $&");
   const addAction = async (markdown, title) => {
     await replaceText(person, markdown);
-    // Sooner than the pause in typing that the preview waits for.
+    // Act before the preview's typing debounce has fired.
     await person.button("Send").dispatchEvent("click");
     await person.page.getByText(title).filter({ visible: true }).first().waitFor();
     await openEditor(person, "Add my actions");

@@ -25,7 +25,7 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await shelf.getByRole("heading", { name: "Start here" }).waitFor();
     assert.ok((await shelf.getByRole("listitem").count()) >= 50);
     await person.picture(`shelf-${form}`);
-    // The search has the focus: somebody types, and goes on by keyboard alone.
+    // The search box has the focus, so the keyboard alone can find and open a story.
     await page.keyboard.type("unclean leader election");
     await page.keyboard.press("Tab");
     await page.keyboard.press("Enter");
@@ -81,7 +81,7 @@ test("a search without results says so", async () => {
   await person.page.getByRole("searchbox", { name: "Search the stories" }).waitFor();
   await person.page.keyboard.type("blockchain");
   await person.page.getByText("No stories match.").waitFor();
-  // The first press empties the search, as everywhere.
+  // The first Escape only clears the search box.
   await person.page.keyboard.press("Escape");
   await person.page.keyboard.press("Escape");
   await person.page.getByRole("dialog").waitFor({ state: "hidden" });

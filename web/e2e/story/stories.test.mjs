@@ -67,10 +67,10 @@ async function drop(person, text, name = "story.md") {
 const cardOf = (person) => person.page.getByRole("article", { name: "Story" });
 
 /**
- * Lets the page's own time pass until a card is there.
+ * Advances the page's virtual clock until the card with this title is shown.
  * @param {Person} person
  * @param {string} title
- * @param {number} ms at most
+ * @param {number} ms the time limit
  */
 async function passUntil(person, title, ms) {
   const heading = cardOf(person).getByRole("heading", { name: title });

@@ -107,7 +107,10 @@ export class Send extends Panel {
     this.requestUpdate();
   }
 
-  /** Acts in the topic partition on screen. The metadata group holds no messages, so it gives way to the first one. @param {string} action */
+  /**
+   * Performs an action in the topic partition on screen. The metadata group holds no messages, so from there it switches to the first one.
+   * @param {string} action
+   */
   #act(action) {
     const { group = "g0", groups = [] } = this.state.frame ?? {};
     if (group === "meta" && groups.length > 1) this.app.now.showGroup("g0");

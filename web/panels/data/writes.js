@@ -1,4 +1,4 @@
-/** The visitor's writes with their state, and the result of the last read. Takes no space until there is one. */
+/** Lists the user's writes with their state, and the result of the last read. It takes no space while empty. */
 
 import { css, html, nothing } from "lit";
 import { clockText } from "../../pure/format.js";
@@ -97,7 +97,7 @@ export class Writes extends Panel {
 
   constructor() {
     super();
-    /** A story on a small screen has room for the read's result alone. @type {"read" | "writes" | null} */
+    /** Limits what is shown. A story on a small screen has room only for the read's result. @type {"read" | "writes" | null} */
     this.only = null;
   }
 

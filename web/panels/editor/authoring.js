@@ -5,7 +5,7 @@ import { hasStoredDrafts } from "../../state/editor/draft-keys.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 
-/** Once the editor has been opened, there may be drafts that storage refused. */
+/** Whether to offer the Drafts button. Once the editor has been opened, there may be drafts that exist only in memory. */
 export function hasUsedEditor() {
   return customElements.get("vsr-editor") !== undefined || hasStoredDrafts();
 }

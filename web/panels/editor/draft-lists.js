@@ -53,7 +53,7 @@ class DraftList extends StoredList {
   #row(draft) {
     const title = titleOf(draft.text);
     const isUnsaved = drafts.failure(draft.id) !== null;
-    // A story that was pasted over is found by its title here.
+    // List earlier titles too, so that a story that was overwritten by a paste can be found.
     const others = [...new Set(drafts.versions(draft.id).map(({ text }) => titleOf(text)))].filter((other) => !title.startsWith(other) && other !== titleOf(""));
     return html`<li>
       <button class="draft" @click=${() => this.session.open(isUnsaved ? drafts.save(draft, draft.text) : draft)}>

@@ -40,14 +40,14 @@ export class StoryEditor extends Panel {
   #view = null;
   /** @type {EditorSession["problems"]} */
   #marked = [];
-  /** The values of `session.opened` for which the view was made, and for which versions are listed. */
+  /** The values of `session.opened` when the CodeMirror view was created, and when the version list was opened. */
   #viewOf = 0;
   #versionsOf = 0;
   #listeners = new AbortController();
 
   constructor() {
     super();
-    // The page would take these as shortcuts, or as a run to open.
+    // Stop these events here, or the page would treat them as shortcuts or as a run to open.
     for (const type of ["keydown", "paste", "drop"]) {
       this.addEventListener(type, (event) => {
         if (this.#view && event.composedPath().includes(this.#view.contentDOM)) event.stopPropagation();
@@ -73,7 +73,7 @@ export class StoryEditor extends Panel {
     super.disconnectedCallback();
     this.#listeners.abort();
     const { draft } = this.#session;
-    // The page is rebuilt after a long seek. The next panel must resume this draft, not make it again.
+    // The page is rebuilt after a long seek. The next editor panel must reopen this draft instead of creating another.
     if (draft && this.state.editor === this.#request) this.app.store.openEditor({ kind: "restore", id: draft.id });
     this.#session.open(null);
   }
@@ -178,7 +178,7 @@ export class StoryEditor extends Panel {
     save(new Blob([await this.#session.fileText()], { type: "text/markdown" }), `${name}.md`);
   }
 
-  /** @param {() => void} then runs once the current text is shown from its cover */
+  /** @param {() => void} then runs once the current text is previewed at its cover card */
   async #fromStart(then) {
     if (await this.#session.rewind()) return then();
     const [problem] = this.#session.errors;

@@ -67,7 +67,7 @@ export class Embed extends Panel {
     const dock = state.follow === null ? nothing : historyDock(app);
     const caption = options.get("caption") ?? (state.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
     if (controller.views.join() === "experiment") {
-      // The run is only the experiment's input, so it has no tools or timeline, and its story's title is no caption.
+      // An experiment only uses the run as input, so omit the tools, the timeline and the story's title.
       return html`<vsr-banners .app=${app}></vsr-banners>
         <main class="views">${EMBED_VIEWS.experiment.render(app, [])}</main>
         <footer><span class="credit" dir="auto">${options.get("caption")}</span><vsr-leave .app=${app}></vsr-leave></footer>`;
@@ -117,7 +117,7 @@ export class Embed extends Panel {
     return [EMBED_VIEWS.compare, ...names.filter((name) => name !== "cluster").map((name) => EMBED_VIEWS[name])];
   }
 
-  /** Tells the host the least height that fits everything. Within one run it never shrinks, so the text below does not jump with each card. */
+  /** Reports the minimum height to the host. Within one run it never shrinks, so the host's text does not jump with each card. */
   #reportHeight() {
     const grid = this.renderRoot.querySelector(".views");
     if (!grid || innerWidth === 0) return;

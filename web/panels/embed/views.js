@@ -11,8 +11,8 @@ import "../stage/stage.js";
  * @typedef {object} EmbedView
  * @property {string} label
  * @property {(app: import("../panel.js").App, controls: string[]) => unknown} render
- * @property {((replicas: number, width: number) => number) | null} height the least height at which it is readable; null for the
- *   log table, which has a row of its own
+ * @property {((replicas: number, width: number) => number) | null} height the minimum readable height; null for the log table, which has a
+ *   row of its own
  */
 
 const clusterHeight = (/** @type {number} */ replicas) => (replicas > 5 ? 180 : 140);

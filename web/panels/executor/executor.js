@@ -56,7 +56,7 @@ export class ExecutorView extends Panel {
 
   /** @override */
   updated() {
-    // While playing, a finished replay must not start the next one before the panel has rested.
+    // During playback, a finished replay must not trigger the next one, which would bypass the redraw throttle.
     if (!(this.#isReplayed && this.state.isPlaying)) this.#stepper?.refresh();
     this.#isReplayed = false;
     const selected = this.#stepper?.selected ?? null;
@@ -66,7 +66,11 @@ export class ExecutorView extends Panel {
     if (!this.state.isPlaying) this.#reveal(".body", ".failure, .running");
   }
 
-  /** Unlike `scrollIntoView`, this leaves the page around an embed alone. @param {string} scroller @param {string} target */
+  /**
+   * Scrolls a target into view. Unlike `scrollIntoView`, this does not scroll an embed's host page.
+   * @param {string} scroller
+   * @param {string} target
+   */
   #reveal(scroller, target) {
     const box = this.renderRoot.querySelector(scroller);
     const inner = box?.querySelector(target)?.getBoundingClientRect();
@@ -125,7 +129,7 @@ export class ExecutorView extends Panel {
     });
   }
 
-  /** Crashes and violations stay on show for the rest of their tick. @param {Selected} selected */
+  /** Crashes and violations stay visible for the rest of their tick. @param {Selected} selected */
   #crashes({ schedule, index, moment }) {
     const crashes = schedule.moments.slice(0, index + 1).flatMap(({ effects }) => effects.filter(({ kind }) => kind === "crash"));
     const violation = schedule.rows.findLast((row) => row.class === "violation" && row.number < moment.events.end);

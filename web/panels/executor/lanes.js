@@ -13,7 +13,7 @@ import { isSameTask, taskLabel, tasksAfter, taskStatus } from "../../pure/analys
  */
 export function lanes(selected, stepper, store) {
   const { schedule, index, moment } = selected;
-  // A poll is shown as the scheduler saw it when it chose.
+  // Show the task states from just before the poll, as the scheduler saw them.
   const shown = moment.poll ? index - 1 : index;
   const tasks = tasksAfter(schedule, shown);
   const { selection } = store.state;

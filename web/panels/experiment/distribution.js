@@ -1,4 +1,4 @@
-/** The distribution of a figure in each variant, on one axis: a point for each run, which opens it, or a histogram of all requests. */
+/** Plots a metric's distribution for each variant on a shared axis: one clickable point per run, or a histogram of all requests. */
 
 import { css, html, LitElement, nothing, svg } from "lit";
 import { axisValues } from "../../pure/analysis/axis.js";
@@ -21,7 +21,7 @@ import { shared } from "../panel.js";
 
 const PPM = 1_000_000;
 
-/** Spreads neighbouring points evenly over the height of a row, in percent. @param {number} rank */
+/** A point's vertical position in percent. Golden-ratio steps keep neighbouring points apart. @param {number} rank */
 const heightOf = (rank) => Math.round(14 + ((0.5 + rank * 0.618) % 1) * 72);
 
 export class Distribution extends LitElement {
@@ -166,7 +166,7 @@ function histogram({ label, latency_histogram: counts, latency_ticks: latency },
 }
 
 /**
- * Starts at zero, or for availability ends at 100%. Runs that never recovered get a place beyond its end.
+ * The axis starts at zero, or for availability ends at 100%. Runs that never recovered are drawn past its end.
  * @param {import("../../pure/types.js").Metric} metric
  * @param {Point[]} points
  * @returns {Axis}

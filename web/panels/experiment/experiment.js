@@ -93,7 +93,7 @@ export class ExperimentView extends Panel {
 
   /** @type {import("../../pure/types.js").Catalog["settings"]} */
   #settings = [];
-  /** The request in the store when this view last looked. @type {unknown} */
+  /** The store's experiment request at the last update. @type {unknown} */
   #seen = null;
 
   get #experimenter() {
@@ -169,7 +169,7 @@ export class ExperimentView extends Panel {
   /** @param {Event} event */
   #submit(event) {
     event.preventDefault();
-    // The shown run stops playing, which leaves the cores to the workers.
+    // Pause playback, to leave the CPU to the workers.
     this.app.audience.touch();
     this.app.store.takeOver();
     const { key, values, seeds, ticks } = fields;

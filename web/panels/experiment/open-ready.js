@@ -1,7 +1,7 @@
-/** Opens an experiment of the library. */
+/** Opens a built-in experiment from the story library. */
 
 /**
- * Shows its run, so that the visitor can look at it and change it, and has the Compare view start it.
+ * Opens the experiment's base run, and starts the experiment in the Compare view.
  * @param {import("../panel.js").App} app
  * @param {import("../../pure/analysis/ready-experiments.js").ReadyExperiment} ready
  */

@@ -228,7 +228,7 @@ function table(summaries) {
   </table></div>`;
 }
 
-/** Means, because unlike percentiles they add up. @param {Summary[]} summaries */
+/** Splits the failover time into phases. It uses means, because unlike percentiles they add up. @param {Summary[]} summaries */
 function phases(summaries) {
   const rows = summaries.filter(({ detection_ticks }) => detection_ticks).map((summary) => ({ label: summary.label, means: PHASES.map(([key]) => (summary[key]?.sum ?? 0) / (summary[key]?.count ?? 1)) }));
   if (rows.length === 0) return nothing;

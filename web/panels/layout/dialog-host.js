@@ -38,7 +38,7 @@ export class DialogHost extends Panel {
   /** @type {{ id: NonNullable<import("../../state/store.js").State["dialog"]>, error: unknown } | null} */
   #failure = null;
 
-  /** The dialog that should be open but has not arrived. */
+  /** The dialog that should be open but is still downloading. */
   get #pending() {
     const dialog = DIALOGS[this.state.dialog ?? ""];
     return dialog && !this.#loaded.has(dialog) ? dialog : null;

@@ -113,7 +113,7 @@ export class Header extends Panel {
           display: none;
         }
       }
-      /* The story library lists them too. */
+      /* Hide the Challenges button where space is short. The story library lists them too. */
       @media (width < 520px), (760px <= width < 1080px) {
         .challenges {
           display: none;

@@ -173,11 +173,11 @@ export const pageStyles = css`
     .compact .screen vsr-matrix {
       flex-basis: max(${logsHeight} + 15px, var(--tallest, 0px));
     }
-    /* A story that chooses its tables is about them. The cluster gives way first. */
+    /* A story that selects table modes is about the log table, so the cluster shrinks first. */
     .compact .screen.tables .logs {
       flex-shrink: 100;
     }
-    /* Each replica and link still has its menu, and the tools return when the reader acts or closes the story. */
+    /* Hide the toolbar during a story on a short screen. Replicas and links still have their menus. */
     @media (height < 700px) {
       .compact .needs-no-tools .toolbar {
         display: none;
@@ -241,7 +241,7 @@ export const pageStyles = css`
     vsr-card {
       border-top: 1px solid var(--rule);
     }
-    /* The verdict and the hints come and go inside a box that stays. */
+    /* A fixed height, so that the layout does not shift when a hint or the verdict appears. */
     .compact .challenge vsr-card {
       flex: 0 1 270px;
     }

@@ -1,7 +1,4 @@
-/**
- * Two runs side by side, in step: the one that a person steers, and another that follows. Where they part is said, and where their logs
- * part is marked in both. Must never steer either.
- */
+/** Two runs side by side in lockstep. The user controls the first and the second follows. It shows where their events and logs diverge. */
 
 import { css, html, nothing } from "lit";
 import { partingOp } from "../../pure/analysis/divergence.js";
@@ -12,7 +9,7 @@ import { diagram } from "./secondary.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 
-/** Both stages, with their logs. */
+/** Both clusters, with their logs. */
 export class Pair extends Panel {
   /** @override */
   static styles = [
@@ -158,7 +155,7 @@ export class Pair extends Panel {
         ${diagram(html`<vsr-diagram .app=${this.app}></vsr-diagram>`)}
       </section>`;
     }
-    // What is done in the second would be done to a run that only follows.
+    // The second run only follows the first, so it is inert.
     return html`
       <section aria-label=${here}>
         <div class="head"><h2>${here}</h2>${stateOf(frame, parted)}</div>

@@ -2,14 +2,14 @@
 
 import { unsafeCSS } from "lit";
 
-/** Two columns. */
+/** The two-column layout. */
 export const wide = unsafeCSS("(width > 820px) and (height >= 520px)");
-/** A phone on its side, or a zoomed laptop. */
+/** A phone in landscape, or a zoomed laptop. */
 export const short = unsafeCSS("(width >= 600px) and (height < 520px)");
-/** One column. */
+/** The one-column layout. */
 export const upright = unsafeCSS("(width <= 820px) and (height >= 520px), (width < 600px)");
 
-/** The log table's box, given `--replicas`. It does not follow its content, so that a view change does not move the cluster. */
+/** The log table's height, given `--replicas`. It is independent of the content, so that a view change does not move the cluster. */
 export const logsHeight = unsafeCSS("calc(140px + var(--replicas) * 20px)");
-/** Where room is short: just the mode buttons, the op numbers and a row for each replica, up to five. */
+/** The log table's minimum height: the mode buttons, the op numbers and up to five replica rows. */
 export const logsMinHeight = unsafeCSS("calc(54px + min(var(--replicas), 5) * 18px)");

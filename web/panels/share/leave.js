@@ -1,4 +1,4 @@
-/** From a figure in somebody's page to the whole playground, at the very moment that is seen. Must never change the run. */
+/** An embed's "Open in the playground" link, which opens the run at the current tick. */
 
 import { css, html, svg } from "lit";
 import { goOut } from "../../browser/out.js";
@@ -6,7 +6,7 @@ import { viewQuery } from "../../browser/view-query.js";
 import { cursorOf } from "../../pure/analysis/schedule.js";
 import { shared, Panel } from "../panel.js";
 
-/** A link that knows where it leads when it is used. */
+/** Its `href` is computed only when the link is about to be used. */
 export class Leave extends Panel {
   /** @override */
   static styles = [
@@ -59,7 +59,7 @@ export class Leave extends Panel {
       }}><span>Open in the playground</span>${svg`<svg viewBox="0 0 16 16" aria-hidden="true"><path d="M6.5 3H3v10h10V9.5M9.5 2.5h4v4M13.2 2.8L7.6 8.4" fill="none" stroke="currentColor" stroke-width="1.5"/></svg>`}</a>`;
   }
 
-  /** Every tick has a link of its own; the one that is seen counts. @param {HTMLAnchorElement} link */
+  /** Points the link at the current tick and view. @param {HTMLAnchorElement} link */
   #aim(link) {
     const query = viewQuery(cursorOf(this.state) ? { ...this.state, scene: "executor" } : this.state);
     link.href = `./${query && `?${query}`}#${this.app.now.link()}`;

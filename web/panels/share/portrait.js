@@ -1,4 +1,4 @@
-/** The moment that is seen as a picture of its own, for posts and slides. Must never change the run. */
+/** Exports the current tick as an image or a short video, for posts and slides. */
 
 import { css, html, nothing } from "lit";
 import { filmKind, filmOf } from "../../browser/film.js";
@@ -19,13 +19,13 @@ const SUBJECTS = { stage: "Cluster", logs: "Logs" };
 /**
  * @param {Readonly<import("../../state/store.js").State>} state
  * @param {string} extension
- * @returns {string} the name that an image of a tick is saved under
+ * @returns {string} the file name for an image of that tick
  */
 export function imageName({ frame, shown }, extension, tick = shown.tick) {
   return `vsr-${frame?.seed ?? ""}-${tick}.${extension}`;
 }
 
-/** A preview, and its files. With the `png-only` attribute it offers no other format. */
+/** A preview with export buttons. With the `png-only` attribute it offers no other format. */
 export class Portrait extends Panel {
   /** @override */
   static styles = [
@@ -132,7 +132,7 @@ export class Portrait extends Panel {
     await this.#keep(kind, () => (kind === "png" ? pngOf(picture) : svgFile(picture.svg)));
   }
 
-  /** What follows, as long as the film takes; then the moment that was seen is seen again. */
+  /** Records the next few seconds of playback, then seeks back to where it started. */
   async #film() {
     const kind = filmKind();
     const { shown, isPlaying } = this.state;

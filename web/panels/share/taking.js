@@ -1,4 +1,4 @@
-/** The styles of what *Share* gives besides the link: choices, and below them what they lead to. */
+/** Styles shared by the Share dialog's embed and image tabs: options above, and the result below. */
 
 import { css } from "lit";
 

@@ -74,7 +74,7 @@ export class ActiveFaults extends FaultPanel {
   /** @override */
   render() {
     const { faults } = this.app.tools;
-    // A finger scrolls instead.
+    // On a touch screen, dragging scrolls instead of partitioning.
     const canPartition = this.allows("partition") && !matchMedia("(pointer: coarse)").matches && (this.state.frame?.replica_count ?? 0) > 1;
     return html`<div role="group" aria-label="Active faults" tabindex="-1">
       ${
@@ -90,7 +90,7 @@ export class ActiveFaults extends FaultPanel {
     const [flow, change] = NEXT_FLOW[split?.flow ?? "both"];
     const canResume = verb === "Resume" && challengeOf(this.state)?.tools.includes("pause");
     const remove = () => {
-      // The button is about to disappear.
+      // Move the focus first, because the button is about to disappear.
       /** @type {HTMLElement} */ (this.renderRoot.querySelector("[role=group]")).focus({ preventScroll: true });
       void this.app.hand.act(...undo);
     };

@@ -1,4 +1,4 @@
-/** What the fault controls share: the `controls` property, icons and button styles. */
+/** Shared by the fault controls: the `controls` property, icons and button styles. */
 
 import { css, html, unsafeCSS } from "lit";
 import { allows } from "../../pure/faults.js";

@@ -1,4 +1,4 @@
-/** The row of fault buttons. Each arms a tool, and the stage then asks for its target. */
+/** The row of fault buttons. Each selects a tool, and the user then picks its target in the cluster. */
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";

@@ -1,4 +1,4 @@
-/** Turns pointer and keyboard input on the stage into picks, drags between sides, and the drag-to-partition gesture. */
+/** Turns pointer and keyboard input on the cluster drawing into selections, moves between partition sides, and drag-to-partition. */
 
 import { visibleLinks } from "../../pure/stage/draw-network.js";
 import { cutAlong } from "../../pure/stage/partition-draft.js";
@@ -29,7 +29,10 @@ export class Gestures {
     return press?.isDrag && press.node && this.#stage.state.tool?.kind === "partition" ? { [press.node]: press.to } : null;
   }
 
-  /** The line being drawn: across the cluster to partition it, or between the ends of a link. A finger scrolls unless Partition is armed. */
+  /**
+   * The line being dragged: across the cluster to partition it, or between the ends of a link. Touch scrolls unless the Partition tool is
+   * active.
+   */
   get stroke() {
     const press = this.#press;
     const kind = this.#stage.state.tool?.kind;
@@ -44,7 +47,7 @@ export class Gestures {
     const point = this.#pointOf(event);
     const isTouch = event.pointerType !== "mouse";
     const node = nodeNear(layout, point, state.tool && state.tool.kind !== "link" ? 20 : 5);
-    // Packets move, so the one under the pointer is noted now.
+    // Packets move, so record the one under the pointer at press time.
     const packet = state.tool ? undefined : this.#stage.packetNear(point, isTouch ? 18 : 11)?.key;
     this.#press = { from: point, to: point, node, packet, isDrag: false, isTouch };
     /** @type {Element} */ (event.currentTarget).setPointerCapture(event.pointerId);

@@ -9,7 +9,7 @@ import { Panel, shared } from "../panel.js";
 
 /** During playback a stall is reported only after this long, because shorter ones would flash. */
 const STALL_MS = 900;
-/** The box keeps its height, so a longer text gets the first of these styles in which it fits. In the last, it scrolls. */
+/** Text styles from largest to smallest. The box has a fixed height, so the text gets the first that fits. The last one scrolls. */
 const FITS = ["", "small", "smaller", "scrolls"];
 
 export class Narration extends Panel {
@@ -100,7 +100,7 @@ export class Narration extends Panel {
   /** When the engine began to report the current stall. @type {number | null} */
   #stalledSince = null;
   #sizes = new ResizeObserver(() => this.#fit());
-  /** What was last fitted. A countdown changes the text but not its length. */
+  /** The element and text length at the last fit. A countdown changes the text but not its length, and needs no refit. */
   #fitted = { element: /** @type {Element | null} */ (null), length: 0 };
 
   /** @override */
@@ -120,7 +120,7 @@ export class Narration extends Panel {
     const element = this.renderRoot.querySelector(".text");
     const length = element?.textContent?.length ?? 0;
     if (element !== this.#fitted.element || length !== this.#fitted.length) {
-      // Observing anew calls back after the frame's own layout, so measuring does not force an earlier one.
+      // Re-observing triggers a callback after the browser's next layout, which avoids forcing a reflow.
       this.#sizes.unobserve(this);
       this.#sizes.observe(this);
     }
@@ -132,7 +132,7 @@ export class Narration extends Panel {
     if (!(text instanceof HTMLElement)) return;
     for (const fit of FITS) {
       text.dataset.fit = fit;
-      // Descenders stick out of a tight line.
+      // Allow 3 px for descenders, which overflow a tight line.
       if (text.scrollHeight <= text.clientHeight + 3) break;
     }
     if (text.dataset.fit === "scrolls" && text.matches("p > *")) text.tabIndex = 0;

@@ -1,4 +1,4 @@
-/** A picture of a replication quorum and a view change quorum that overlap as little as they can, and what that means. */
+/** A diagram and explanation of the smallest overlap between a replication quorum and a view change quorum. */
 
 import { css, html } from "lit";
 import { nodeNames } from "../../pure/stage/sides.js";

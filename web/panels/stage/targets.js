@@ -83,7 +83,7 @@ function linkButtons(frame, layout, selection) {
   );
 }
 
-/** Outlines the log cell of the op that is pointed at. @param {number | null} op @param {Frame} frame @param {Layout} layout */
+/** Outlines the log cells of the hovered op. @param {number | null} op @param {Frame} frame @param {Layout} layout */
 export function litCells(op, { replicas }, layout) {
   const { radius } = layout;
   const index = op === null ? -1 : op - Math.max(CELLS, ...replicas.map(({ head }) => head)) + CELLS - 1;

@@ -1,6 +1,6 @@
 /**
- * The bar below the stage while a tool is armed: what to pick, the tool's options, and the partition builder's controls. It covers
- * what follows it and takes no room, so that arming a tool moves nothing.
+ * The bar shown while a fault tool is active: a prompt for its target, its options, and the partition builder's controls. It overlays the
+ * content below it, so that selecting a tool does not shift the layout.
  */
 
 import { css, html, nothing } from "lit";
@@ -166,7 +166,7 @@ export class ToolPrompt extends Panel {
   /** @param {import("../../pure/stage/sides.js").Split} draft @param {unknown} cancel */
   #builder(draft, cancel) {
     const { tools } = this.app;
-    // Evaluated again on a press, because the primary may have changed.
+    // Recomputed on click, because the primary may have changed since the render.
     const presets = () => (this.state.frame ? partitionPresets(this.state.frame) : []);
     return html`<div class="bar" role="group" aria-label="Partition builder">
       <p class="hint">Pick replicas to move them, or drag across the cluster</p>

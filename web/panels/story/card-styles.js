@@ -5,7 +5,7 @@ import { short, upright } from "../layout/sizes.js";
 import { figure } from "../panel.js";
 
 export const cardStyles = css`
-  /* As high as its words are, until there is no more room: then they scroll, and the presses stay. */
+  /* As tall as its text. When space runs out, the text scrolls and the buttons stay visible. */
   :host {
     display: flex;
     flex-direction: column;
@@ -134,7 +134,7 @@ export const cardStyles = css`
     flex: 0 1 auto;
     text-overflow: ellipsis;
   }
-  /* How long it waits for somebody who reads. */
+  /* The progress bar of the auto-advance countdown. */
   i {
     position: absolute;
     left: 0;
@@ -197,7 +197,7 @@ export const cardStyles = css`
     .spacer {
       min-height: 156px;
     }
-    /* A low screen cannot keep that room free while the story explains the run. */
+    /* A short screen has no space to reserve for them while the story's cards are showing. */
     @media (height < 760px) {
       .content:has(.counts) .spacer {
         min-height: 0;

@@ -1,7 +1,4 @@
-/**
- * A card of a story that is told: its words, its question, and how to go on. The words are an author's: they are shown as text,
- * and nothing in them is ever markup. Must never choose what is told.
- */
+/** The story card: its text, quiz and navigation buttons. The text is untrusted, so it is never rendered as HTML. */
 
 import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
@@ -21,11 +18,11 @@ import { sourceLinks } from "./sources.js";
 /** @typedef {import("../../state/store.js").Told} Told */
 /** @typedef {{ spans: import("../../pure/types.js").Span[] }[]} Formatted */
 /** @typedef {{ label: string, work: () => unknown, isMain?: boolean, isOff?: boolean, kind?: "step" | "optional", more?: string | undefined }} Press
- *   more: what is said where there is room; step: of one width whatever its label; optional: left out on a phone */
+ *   a button. more: extra text shown if there is room; step: fixed width; optional: hidden on a phone */
 
 const challengeCard = lazy("the challenge", () => import("./challenge-card.js"));
 
-/** What stands of a story. */
+/** Renders `state.caption`. */
 export class StoryCardBox extends Panel {
   /** @override */
   static styles = [shared, cardStyles];
@@ -106,7 +103,7 @@ export class StoryCardBox extends Panel {
   /**
    * @param {import("../../state/store.js").CaptionStep} step
    * @param {Told} told
-   * @returns {Press[]} the obvious one first
+   * @returns {Press[]} the card's buttons, the main one first
    */
   #presses(step, { number, answers, chosen, hasRules, hasWritten, ahead }) {
     const { audience } = this.app;
@@ -119,9 +116,9 @@ export class StoryCardBox extends Panel {
     const again = { label: "Replay", work: () => audience.again(), ...(offersChallenge && { kind: "optional" }) };
     const mend = { label: "Restore the rule", work: () => audience.mend(), isMain: step === "broke" };
     const more = storyAfter(stories, story?.name ?? null)?.title;
-    // A figure tells what its post is about, and leads to no other story.
+    // An embed shows only its author's story, so it has no "Next story" button.
     const next = isEmbed ? [] : [{ label: "Next story", more, work: () => audience.next() }];
-    // A story leaves something to do: to break its rule, or, where it has none, to write. Who has done so is led on.
+    // At the end, suggest disabling the story's rule, or sending a write if it has none. After that, suggest the next story.
     const invites = hasRules ? { label: "Break it", work: () => audience.breakIt(), isMain: true } : { label: "Write something", work: () => audience.write(), isMain: true };
     const compare = { label: "Show side by side", more: "with and without the rule", work: () => this.app.beside.openRules(), isMain: true };
     const broke = beside ? [{ ...mend, isMain: true }, ...next] : [compare, { ...mend, isMain: false }, ...next];
@@ -138,7 +135,7 @@ export class StoryCardBox extends Panel {
       over: leads,
       stuck: [again, ...back, ...next],
       aside: [{ label: "Back to the story", work: () => audience.comeBack(), isMain: true }],
-      // Its place is kept until it is known where to: else the press would meet the next button.
+      // "Skip ahead" is disabled, not hidden, until its target is known, so that a click does not hit the next button instead.
       without: ahead === "nothing" ? [mend] : [{ label: "Skip ahead", work: () => audience.skip(), isOff: ahead === "sought" }, mend],
       broke,
     };
@@ -146,7 +143,10 @@ export class StoryCardBox extends Panel {
   }
 }
 
-/** An embed is on no path. @param {import("../../pure/types.js").Telling | null | undefined} story */
+/**
+ * The closing text of a learning path. Embeds and "Break it" runs have none.
+ * @param {import("../../pure/types.js").Telling | null | undefined} story
+ */
 function endingOf(story) {
   return isEmbed || story?.isBrokenRun ? undefined : pathEnding(story?.name);
 }
@@ -158,7 +158,7 @@ function head({ title, step, told: { story, number, count } }) {
 
 /**
  * @param {string} title
- * @param {string} text its paragraphs, a line each
+ * @param {string} text one paragraph per line
  * @param {Formatted} formatted
  */
 function wordsOf(title, text, formatted) {
@@ -172,7 +172,7 @@ function paragraphs(text, formatted) {
 }
 
 /**
- * The card that stays on the way to the next one. Its title is no heading, since it no longer describes the present.
+ * The previous card, which stays visible until the next one. Its title is not a heading, since it no longer describes the current tick.
  * @param {import("../../pure/types.js").StoryCard} card
  * @param {Formatted} formatted
  */

@@ -125,7 +125,7 @@ export class ChallengeCard extends Panel {
     `,
   ];
 
-  /** The solution URL, shown for copying by hand where the clipboard is refused. */
+  /** The solution URL, shown for manual copying if clipboard access is denied. */
   #uncopied = "";
   /** @type {Ruling | null} */
   #announced = null;

@@ -24,7 +24,7 @@ const EXPERIMENTS = {
   title: "Experiments",
   description: "Each runs hundreds of seeds in your browser, and compares the values of one setting.",
   isNumbered: false,
-  // They have as much of a story as the list and the search read.
+  // Experiments are listed as stories, with only the fields that the list and the search read.
   stories: READY_EXPERIMENTS.map(({ title, hook, tags }) => /** @type {Telling} */ (/** @type {unknown} */ ({ title, hook, tags, shelf: "Experiments", rules: [], sources: [], cards: [] }))),
 };
 
@@ -166,7 +166,7 @@ export class ShelfDialog extends Dialog {
   #download = "idle";
   /** @type {StorySearch | null} built on the first search */
   #search = null;
-  /** @type {Record<string, string> | null} codes of the stories' pictures, once the shelf was opened */
+  /** @type {Record<string, string> | null} the poster code of each story's thumbnail, loaded when the library first opens */
   #stills = null;
   /** @type {Map<string, string>} */
   #drawn = new Map();
@@ -297,7 +297,7 @@ export class ShelfDialog extends Dialog {
   async #loadStills() {
     this.#stills = {};
     const response = await fetch(new URL("./stills.json", import.meta.url)).catch(() => null);
-    // Without pictures the shelf is one of words.
+    // Thumbnails are optional.
     if (!response?.ok) return;
     this.#stills = await response.json();
     this.requestUpdate();

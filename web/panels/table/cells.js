@@ -1,9 +1,9 @@
-/** What every mode of the log table shares: the styles of a cell, and what selecting it does. */
+/** Shared by all modes of the log table: cell styles, and the click handler that opens an op's history. */
 
 import { css } from "lit";
 
 /**
- * Follows the op of the cell that was clicked, or in which Enter was pressed.
+ * Opens the history of the op whose cell was clicked, or activated with Enter.
  * @param {import("../panel.js").App} app
  * @param {Event} event
  */

@@ -17,7 +17,7 @@ import { modeStyles, TableMode } from "./mode.js";
 const COLUMN = 56;
 const LABELS = 140;
 const NOTES = 420;
-/** More notes would push a phone's story card off screen. The cells still tell the rest. */
+/** More notes would push a phone's story card off screen. The rest are available by selecting a cell. */
 const STACKED_NOTES_MAX = 3;
 
 const cracked = html`<svg viewBox="0 0 24 19" aria-hidden="true">${crack(0, 0, 24, 19)}</svg>`;
@@ -102,7 +102,7 @@ export class Disks extends TableMode {
     `,
   ];
 
-  /** While the run is seeking, the last disks stay. @type {DiskTable[]} */
+  /** The last disk state that was read, shown while a seek is in progress. @type {DiskTable[]} */
   #disks = [];
 
   /** @override */
@@ -187,7 +187,7 @@ function walCell(cell, { durable, wal, recovery }, op, { note, isAsked, isUp }) 
   const isDamaged = isBroken(found.prepare) || isBroken(found.header);
   const isDurable = found.prepare === "fsynced" && found.header === "fsynced" && !found.is_truncated;
   const look = isDamaged ? "broken" : `${hueOf(found.view ?? 0)} ${isDurable ? "committed" : found.prepare}`;
-  // Only a crash tears a write, so a running replica has found this one at its last boot.
+  // Only a crash tears a write, so a running replica found this one during its last recovery.
   const isTruncated = found.is_truncated || (isUp && found.prepare === "torn" && recovered?.action === "truncate");
   return cell(text, html`<span class="c ${look} ${isTruncated ? "struck" : ""}"><bdi>${slotWord(found)}</bdi>${isDamaged ? cracked : nothing}${badge}</span>`, kind);
 }

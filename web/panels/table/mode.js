@@ -1,4 +1,4 @@
-/** What the view change and disk modes of the log table share: a table beside or above its explanation, and cells that explain themselves. */
+/** The base of the log table's view change and disk modes: a table with notes beside or below it, and a description for each cell. */
 
 import { css, html, nothing } from "lit";
 import { followedOp } from "../../pure/analysis/history.js";
@@ -108,17 +108,20 @@ export class TableMode extends Panel {
   /** @override */
   static properties = { ...Panel.properties, width: { attribute: false }, isCompact: { attribute: false }, choice: { attribute: false }, changes: { attribute: false } };
 
-  /** The cell that is pointed at or focused, as `row.column`. @type {string | null} */
+  /** The hovered or focused cell, as `row.column`. @type {string | null} */
   #cell = null;
 
   constructor() {
     super();
     this.width = 600;
-    /** The mode buttons are above the table, as on a phone, and every line counts. */
+    /** Whether to save vertical space, as on a phone, where the mode buttons are above the table. */
     this.isCompact = false;
     /** @type {import("../../pure/table/choice.js").TableChoice} */
     this.choice = { mode: null, view: null, ops: null };
-    /** A new object for every frame, so the log table's redraws are this element's too. @type {import("../../pure/types.js").RecentChanges | null} */
+    /**
+     * A new object for every frame, so this element redraws whenever the log table does.
+     * @type {import("../../pure/types.js").RecentChanges | null}
+     */
     this.changes = null;
   }
 
@@ -132,7 +135,7 @@ export class TableMode extends Panel {
   }
 
   /**
-   * @param {number} notes the width that the notes would like beside the table
+   * @param {number} notes the preferred width of the notes beside the table
    * @returns {number} the width that is left for the table
    */
   tableWidth(notes) {
@@ -155,7 +158,7 @@ export class TableMode extends Panel {
    * @param {unknown} parts.title
    * @param {(number | undefined)[]} parts.ops the op of each column of cells
    * @param {(cell: (text: string, content: unknown, kind?: string) => unknown, nextRow: () => void) => unknown} parts.rows makes its cells with `cell`
-   * @param {unknown} parts.notes replaced by a cell's text while that is pointed at or focused
+   * @param {unknown} parts.notes replaced by a cell's description while that cell is hovered or focused
    */
   layout({ label, title, ops, rows, notes }) {
     let [row, column] = [0, 0];

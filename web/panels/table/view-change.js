@@ -66,7 +66,7 @@ export class ViewChange extends TableMode {
     `,
   ];
 
-  /** While the run is seeking, the last table stays. @type {Table | null} */
+  /** The last table that was read, shown while a seek is in progress. @type {Table | null} */
   #table = null;
 
   /** @override */
@@ -139,7 +139,7 @@ export class ViewChange extends TableMode {
 
   /**
    * @param {Table} table
-   * @returns {number[]} the indexes of the ops that fit: those under discussion, then those where something was lost or is awaited, then the newest
+   * @returns {number[]} the indexes of the ops that fit, preferring the selected range, then dropped or undecided ops, then the newest
    */
   #columns({ ops, rows, merge, by_rule }) {
     const count = Math.max(2, Math.floor((this.tableWidth(NOTES) - LABELS) / COLUMN));

@@ -8,7 +8,7 @@ import { quorumPicture, quorumStyles } from "../stage/quorums.js";
 
 /**
  * @typedef {object} Form
- * @property {(key: string, fallback: string | number) => string} value what the next run would start with
+ * @property {(key: string, fallback: string | number) => string} value the value that the next run would start with
  * @property {(key: string, value: string) => void} edit
  */
 

@@ -1,7 +1,7 @@
 /**
- * Messages over time: a lane a process, a message an arrow with its fate, what is big as marks, faults that last as bands. Time runs
- * rightwards, and downwards where there is little width. A run that stands beside the shown one has lanes of its own on the same scale.
- * Only what is in sight is drawn. Must never keep a place of its own: a press goes there.
+ * The message diagram: a lane per process, an arrow per message, markers for major events and bands for active faults. Time runs to the
+ * right, or downwards on a narrow screen. A side-by-side run gets its own lanes on the same time axis. Only the visible part is drawn, and
+ * clicking seeks.
  */
 
 import { css, html, nothing, svg } from "lit";
@@ -29,15 +29,15 @@ import { axisStyles, timeAxis } from "./diagram-axis.js";
 /** @typedef {import("../../pure/analysis/latency.js").Breakdown} Breakdown */
 /** @typedef {NonNullable<ReturnType<typeof markOf>> & { lane: string | null, op: number | null }} Told */
 /** @typedef {Told & { place: number }} Mark */
-/** @typedef {(name: string) => number} Lane where a lane stands across time */
+/** @typedef {(name: string) => number} Lane returns a lane's position across the time axis, in pixels */
 
 /**
- * @typedef {object} Track the lanes of a run
+ * @typedef {object} Track the lanes of one run
  * @property {{ store: import("../../state/store.js").Store }} app
  * @property {Unrolled<Told>} unrolled
  * @property {string[]} lanes
  * @property {Lane} lane
- * @property {[number, number]} sides from where to where they reach across time
+ * @property {[number, number]} sides where its lanes start and end, across the time axis
  */
 
 /** Below this width time runs downwards. */
@@ -46,17 +46,17 @@ const HEAD = { wide: 50, narrow: 30 };
 /** Room for the labels of the time axis. */
 const GUTTER = { wide: 24, narrow: 44 };
 const END = 26;
-/** Between the lanes of two runs. */
+/** The gap between the lanes of two runs, in pixels. */
 const APART = 20;
-/** Lanes go on a little behind the end. */
+/** How far lanes extend past the last tick, in pixels. */
 const TAIL = 16;
-/** Beyond so many messages the oldest are forgotten with the log. */
+/** Above this many arrows, the diagram is rebuilt from the loaded events, which drops the oldest. */
 const ARROWS_MAX = 30_000;
-/** Drawn beyond what is in sight, so that scrolling meets no gap. */
+/** Pixels drawn beyond each end of the viewport, so that scrolling shows no gap. */
 const SPARE = 200;
-/** Where more arrows are in sight, names would lie on all of them. */
+/** With more visible arrows than this, their labels are omitted. */
 const NAMED_MAX = 250;
-/** How far a lost message gets. */
+/** The fraction of its arrow at which a lost message ends. */
 const LOST = 0.62;
 const SIZE = 4.5;
 /** The offsets of the rows in which a view or a fault may be labelled. */
@@ -65,19 +65,19 @@ const LABEL_ROWS = [0, 16, 32, 48, 64, 80];
 /** @typedef {import("../../pure/analysis/diagram.js").Point} Point */
 
 /**
- * @typedef {object} View what is in sight
- * @property {(along: number, over: number) => Point} at a place along and across time
- * @property {number} end along time
+ * @typedef {object} View the geometry of the viewport
+ * @property {(along: number, over: number) => Point} at converts a position along and across the time axis to SVG coordinates
+ * @property {number} end the position of the last tick on the time axis
  * @property {number} across
- * @property {number} gutter where the time axis runs
+ * @property {number} gutter the offset of the time axis from the edge
  * @property {boolean} isDown time runs downwards
  * @property {number} from
  * @property {number} to
  * @property {(start: number, end: number) => boolean} isSeen
- * @property {import("../../pure/analysis/diagram.js").Box[]} labels those placed so far
+ * @property {import("../../pure/analysis/diagram.js").Box[]} labels the labels placed so far
  */
 
-/** A picture that may be long. */
+/** A scrollable SVG that follows the current tick. */
 export class Diagram extends Panel {
   /** @override */
   static styles = [
@@ -261,16 +261,16 @@ export class Diagram extends Panel {
 
   #size = { width: 800, height: 400 };
   #place = 0;
-  /** The place for which it was drawn last. */
+  /** The scroll offset at the last render. */
   #drawn = 0;
-  /** Where the shown moment stands. */
+  /** The position of the current tick on the time axis. */
   #now = 0;
   #hasHeartbeats = false;
-  /** What is known of each run, also behind the shown moment once that was farther on. */
+  /** The layout of each run. After a rewind it still includes the later events. */
   #known = { of: "", scale: new Scale(), runs: /** @type {Unrolled<Told>[]} */ ([]) };
-  /** How far before the shown moment the sight begins, while what comes before it is read. @type {number | null} */
+  /** The distance from the viewport's start to the current tick, restored after earlier events have loaded. @type {number | null} */
   #kept = null;
-  /** Whether the shown moment is kept in sight: until somebody scrolls away from it. */
+  /** Whether to keep the current tick in view. It turns off when the user scrolls away. */
   #isFollowing = true;
   #words = "";
   /** The caption of the selected message, unless that is about an op. */
@@ -314,7 +314,7 @@ export class Diagram extends Panel {
     return this.#size.width < NARROW;
   }
 
-  /** The log ends at the shown moment; what was seen behind it is kept for as long as it is the same future. */
+  /** Adds new events to the layout. The event log ends at the current tick, but later events are kept while the branch stays the same. */
   #unrolled() {
     const { beside } = this.state;
     const apps = beside ? [this.app, beside.app] : [this.app];
@@ -340,12 +340,12 @@ export class Diagram extends Panel {
       while (first > 0 && (rows[first - 1]?.number ?? 0) > (runs[index]?.last ?? -1)) first -= 1;
       return rows.slice(first);
     });
-    // Of two runs that are in step, one is read before the other.
+    // One of two side-by-side runs is updated before the other, so add events only up to the tick that both have reached.
     const until = apps.length === 1 ? Infinity : Math.min(...states.map(({ shown }) => shown.tick));
     takeInOrder(runs, fresh, until);
     runs.forEach((run, index) => {
       const { frame } = states[index];
-      // An earlier moment does not know when its faults will end.
+      // Keep the spans from the latest tick seen, because an earlier frame does not know when its faults will end.
       if (!frame || (frame.tick <= run.bands.tick && frame.next_event <= run.bands.next)) return;
       const spans = apps[index].now.faultHistory(run.rows[0]?.tick ?? 0);
       if (spans) run.bands = { tick: frame.tick, next: frame.next_event, spans };
@@ -430,7 +430,7 @@ export class Diagram extends Panel {
   }
 
   /**
-   * Faults that last.
+   * Draws a band for the duration of each fault.
    * @param {Track} track
    * @param {Scale} scale
    * @param {View} view
@@ -502,14 +502,14 @@ export class Diagram extends Panel {
     const places = tracks.flatMap(({ lanes, lane }) => lanes.map(lane));
     const history = shownHistory(this.state);
     const followed = this.state.lit === null && history?.messages.length ? new Set(history.messages) : null;
-    // The followed op's messages choose their places first.
+    // Messages of the selected op get their labels placed first.
     const first = inSight.filter(({ arrow, isOwn }) => isOwn && followed?.has(arrow.sent.number));
     const names = placeNames(
       [...new Set([...first, ...(inSight.length > NAMED_MAX ? [] : inSight)])].map(({ arrow, a, b }) => ({ key: arrow, text: packetText(arrow.kind, arrow.sent.op ?? -1), a, b })),
       ({ top, bottom, left, right }) => (isDown ? top : left) < this.#place + head || (isDown ? right > this.#size.width : places.some((place) => place > top && place < bottom)),
       labels,
     );
-    // What stays in sight keeps its elements.
+    // Keyed, so that arrows that stay visible keep their DOM elements.
     return repeat(
       inSight,
       ({ arrow, isOwn }) => `${isOwn} ${arrow.packet}`,
@@ -540,9 +540,9 @@ export class Diagram extends Panel {
    * @param {Arrow} arrow
    * @param {Point} a
    * @param {Point} b
-   * @param {Point | undefined} name where its name stands, if there is room
-   * @param {Breakdown | null} way what is lit
-   * @param {Set<number> | null} followed the events that sent the followed op's messages
+   * @param {Point | undefined} name the position of its label, if there is room
+   * @param {Breakdown | null} way the latency breakdown of the highlighted request
+   * @param {Set<number> | null} followed the numbers of the events that sent the selected op's messages
    */
   #arrow(arrow, a, b, name, way, followed) {
     const { sent, met, fate, kind } = arrow;
@@ -661,7 +661,7 @@ export class Diagram extends Panel {
   /** @param {Event} event */
   #scrolled(event) {
     const place = this.#placeOf(/** @type {Element} */ (event.currentTarget));
-    // Else it followed by itself.
+    // Ignore scroll events caused by this component's own scrolling.
     if (place === this.#place) return;
     const isBack = place < this.#place;
     this.#place = place;
@@ -670,14 +670,14 @@ export class Diagram extends Panel {
     if (Math.abs(place - this.#drawn) > SPARE / 2) this.requestUpdate();
   }
 
-  /** What comes before the log is laid out in front, and what is in sight stays there. */
+  /** Loads earlier events, without moving the visible part. */
   #readBack() {
     const { rowsVersion } = this.state;
     this.app.now.readBack();
     if (this.state.rowsVersion !== rowsVersion) this.#kept = this.#now - this.#place;
   }
 
-  /** @returns {number} how far the shown moment lies outside of what is in sight; below 0 before it */
+  /** @returns {number} how far the current tick is outside the viewport, in pixels; negative if before it */
   #missesNow() {
     const now = this.#now - this.#place;
     return now < 0 ? now : Math.max(0, now - this.#followRange);
@@ -701,15 +701,15 @@ export class Diagram extends Panel {
     this.#place = this.#placeOf(scroll);
     const misses = this.#isFollowing ? this.#missesNow() : 0;
     if (misses !== 0) {
-      // A little more than it takes, so that not every tick moves the picture.
-      // Overshooting the whole range would scroll back and forth forever.
+      // Scroll a little further than needed, so that the view does not move on every tick. Overshooting the whole range would scroll back
+      // and forth forever.
       const by = misses + Math.sign(misses) * Math.min(SPARE, this.#followRange / 2);
       scroll.scrollBy(this.#isDown ? { top: by } : { left: by });
       this.#place = this.#placeOf(scroll);
     }
     // Rendering can move the scroll position again, so an immediate update could loop without yielding.
     if (this.#place !== before) requestAnimationFrame(() => this.requestUpdate());
-    // Where few ticks are full of messages, the log is shorter than the room that there is.
+    // Load earlier events if the diagram does not fill the viewport, or the highlighted request starts before them.
     const { isPlaying, beside } = this.state;
     const isShort = this.#isDown ? scroll.scrollHeight <= scroll.clientHeight : scroll.scrollWidth <= scroll.clientWidth;
     if ((isShort || this.#isRequestCut) && !isPlaying && !beside && this.#kept === null) this.#readBack();
@@ -717,7 +717,7 @@ export class Diagram extends Panel {
 }
 
 /**
- * What is drawn of the rows of one run, in their order: what is big, and each op when the first replica knows it committed.
+ * Returns a function that gives the marker for each event, in order: major events, and the first commit of each op.
  * @returns {(row: EventRow) => Told | null}
  */
 function tellings() {
@@ -733,10 +733,10 @@ function tellings() {
 }
 
 /**
- * Hands rows to the runs that they are of, all in the order of their ticks, since these share a scale.
+ * Adds new events to their runs' layouts in tick order across all runs, because the runs share a time axis.
  * @param {Unrolled<Told>[]} runs
- * @param {EventRow[][]} fresh rows of each
- * @param {number} until a tick
+ * @param {EventRow[][]} fresh the new events of each run
+ * @param {number} until the last tick to add
  */
 function takeInOrder(runs, fresh, until) {
   const next = fresh.map(() => 0);
@@ -756,7 +756,7 @@ function takeInOrder(runs, fresh, until) {
  * @param {number} along
  * @param {[number, number]} sides
  * @param {View["at"]} at
- * @param {number} to where it ends along time, if it runs along it
+ * @param {number} to the end position on the time axis, for a line along it
  */
 function lineOf(kind, along, sides, at, to = along) {
   const [a, b] = [at(along, sides[0]), at(to, sides[1])];
@@ -774,7 +774,7 @@ function textAt(kind, { x, y }, text) {
 
 /**
  * @param {EventRow} row
- * @returns {string | null} the lane of whom it is about
+ * @returns {string | null} the lane of the event's replica or client
  */
 function laneOf({ replica, client }) {
   if (replica !== null) return String(replica);
@@ -786,7 +786,7 @@ function laneOf({ replica, client }) {
  * @param {Mark[]} marks
  * @param {number} end
  * @param {boolean} isUpNow decides if no crash or restart is among the loaded events
- * @returns {{ from: number, to: number, isUp: boolean }[]} when its process was up, and when not
+ * @returns {{ from: number, to: number, isUp: boolean }[]} the intervals in which the process was up or down
  */
 function stretchesOf(lane, marks, end, isUpNow) {
   const turns = marks.filter((mark) => mark.lane === lane && (mark.kind === "crash" || mark.kind === "restart"));
@@ -801,10 +801,10 @@ function stretchesOf(lane, marks, end, isUpNow) {
 
 /**
  * @param {Arrow} arrow
- * @param {number} known the end of all that is known
+ * @param {number} known the end of the time axis
  * @param {(along: number, over: number) => Point} at
  * @param {(name: string) => number} lane
- * @returns {{ a: Point, b: Point }} what was lost ends on its way
+ * @returns {{ a: Point, b: Point }} the arrow's ends; a lost or in-flight message stops partway
  */
 function endsOf({ from, to, start, end: met, fate }, known, at, lane) {
   const end = Math.min(met, known);

@@ -45,7 +45,7 @@ export class Slowest extends Panel {
     `,
   ];
 
-  /** Breakdowns outlive the events that they were computed from. @type {Map<string, string>} */
+  /** Cached, so that a breakdown stays available after its events are unloaded. @type {Map<string, string>} */
   #known = new Map();
   #needsEvents = false;
   #timer = 0;
@@ -102,7 +102,7 @@ export class Slowest extends Panel {
     now.showGroup(groupNameOf(this.state.frame?.groups ?? [], group));
     if (!isEmbed) store.showScene("messages");
     await time.seek({ tick, step: 0 });
-    // The layout has changed under the pointer, and its leave event clears the highlight.
+    // Wait a frame: the layout change triggers a `pointerleave`, which would clear the highlight.
     requestAnimationFrame(() => store.light(op));
   }
 }

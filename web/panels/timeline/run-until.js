@@ -118,7 +118,7 @@ export class RunUntil extends Panel {
     };
   }
 
-  /** @param {string} goal @param {string} never begins the message for a goal that is not reached */
+  /** @param {string} goal @param {string} never the start of the message shown if the goal is not reached */
   async #run(goal, never) {
     this.cancel();
     const search = { controller: new AbortController(), ticks: 0 };

@@ -3,21 +3,21 @@
 /** @typedef {import("../types.js").Second} Second */
 
 export const SECOND_TICKS = 100;
-/** More columns than this would lie on each other. */
+/** With more columns than this, the bars would overlap. */
 const COLUMNS_MAX = 240;
 
 /**
- * @typedef {object} Column some seconds
+ * @typedef {object} Column statistics of one or more consecutive seconds
  * @property {number} from its first tick
  * @property {number} to the tick after its last
- * @property {number} replies a second
- * @property {number} median ticks that half of the clients waited at most; of several seconds that of the slowest
+ * @property {number} replies per second
+ * @property {number} median p50 latency in ticks; the maximum if the column spans several seconds
  * @property {number} slowest
  */
 
 /**
  * @param {Second[]} seconds
- * @param {number} end the last tick of the scale
+ * @param {number} end the last tick of the timeline
  * @returns {Column[]}
  */
 export function columnsOf(seconds, end) {

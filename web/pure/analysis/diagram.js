@@ -11,30 +11,30 @@ import { classOf, KINDS } from "../message-kinds.js";
  * @typedef {object} Arrow
  * @property {string} packet
  * @property {number} kind
- * @property {string} from a lane
- * @property {string} to a lane
- * @property {number} start along time
- * @property {number} end along time; endless while it is under way
+ * @property {string} from the sender's lane
+ * @property {string} to the receiver's lane
+ * @property {number} start position on the time axis
+ * @property {number} end position on the time axis; Infinity while the message is in flight
  * @property {"delivered" | "lost" | "under way"} fate
  * @property {EventRow} sent
- * @property {EventRow | null} met what became of it
+ * @property {EventRow | null} met the event that delivered or dropped it
  */
 
-/** @typedef {{ at: number, ticks: number }} Fold a quiet stretch that is drawn short */
+/** @typedef {{ at: number, ticks: number }} Fold an idle period that is drawn collapsed */
 
-/** A tick in which something happens takes so much. */
+/** Pixels per tick on the time axis. */
 const TICK = 22;
-/** So many quiet ticks are drawn as they are. */
+/** Idle periods of more ticks than this are collapsed. */
 const QUIET = 3;
 const FOLD = 46;
 const LABEL_TICKS = 5;
 
-/** How far apart two ticks stand, with nothing between them. */
+/** The distance in pixels between two consecutive events that are `gap` ticks apart. */
 const apart = (/** @type {number} */ gap) => (gap > QUIET ? FOLD : gap * TICK);
 
-/** Places along time of ticks, which grows at its end as the run goes on; what has a place keeps it. */
+/** Maps ticks to positions on the time axis. It is append-only, so nothing moves as the run goes on. */
 export class Scale {
-  /** @type {number[]} in which something happens */
+  /** @type {number[]} the ticks that have events */
   #ticks = [];
   /** @type {number[]} */
   #places = [];
@@ -44,12 +44,12 @@ export class Scale {
   /** Round ticks to label on the time axis, and the first tick after each fold. @type {{ tick: number, at: number }[]} */
   labels = [];
 
-  /** The last tick in which something happens. */
+  /** The last tick that has an event. */
   get last() {
     return this.#ticks.at(-1) ?? 0;
   }
 
-  /** @param {number} tick in which something happens, not before those that were given */
+  /** @param {number} tick of an event; calls must come in tick order */
   reach(tick) {
     const fold = this.foldUpTo(tick);
     if (fold) this.folds.push(fold);
@@ -64,7 +64,7 @@ export class Scale {
 
   /**
    * @param {number} tick
-   * @returns {Fold | null} the quiet stretch that ends with it, behind all that happened
+   * @returns {Fold | null} the idle period between the last event and `tick`, if it is long enough to collapse
    */
   foldUpTo(tick) {
     const gap = tick - (this.#ticks.at(-1) ?? tick);
@@ -84,7 +84,7 @@ export class Scale {
 
   /**
    * @param {number} place
-   * @param {number} now the last tick that there is
+   * @param {number} now the current tick
    * @returns {number}
    */
   tickAt(place, now) {
@@ -95,10 +95,10 @@ export class Scale {
 }
 
 /**
- * @param {number[]} from rising
+ * @param {number[]} from ascending
  * @param {number[]} to
  * @param {number} value
- * @returns {number} what stands where it would stand
+ * @returns {number} `value` mapped from `from` to `to` by linear interpolation
  */
 function between(from, to, value) {
   let [low, high] = [0, from.length - 1];
@@ -113,7 +113,7 @@ function between(from, to, value) {
 }
 
 /**
- * Pairs what was sent with what became of it, row by row.
+ * Builds the arrows and marks incrementally, by pairing each send event with its delivery or drop.
  * @template Mark
  */
 export class Unrolled {
@@ -121,11 +121,11 @@ export class Unrolled {
   bands = { tick: -1, next: -1, spans: [] };
   /** @type {EventRow[]} */
   rows = [];
-  /** @type {Arrow[]} by when they were sent */
+  /** @type {Arrow[]} in send order */
   arrows = [];
   /** @type {(Mark & { place: number })[]} */
   marks = [];
-  /** Of the rows that were taken. */
+  /** The numbers of the first and last event added. */
   first = Infinity;
   last = -1;
   /** @type {Map<string, Arrow>} */
@@ -134,9 +134,9 @@ export class Unrolled {
   #markOf;
 
   /**
-   * @param {(row: EventRow) => boolean} isSeen whether a row is drawn at all
-   * @param {(row: EventRow) => Mark | null} markOf what is drawn besides messages
-   * @param {Scale} scale which others may grow, too, as long as all rows come in the order of their ticks
+   * @param {(row: EventRow) => boolean} isSeen whether to draw the event
+   * @param {(row: EventRow) => Mark | null} markOf the marker for an event, if it has one
+   * @param {Scale} scale may be shared between diagrams, as long as all events are added in tick order
    */
   constructor(isSeen, markOf, scale = new Scale()) {
     this.scale = scale;
@@ -144,7 +144,7 @@ export class Unrolled {
     this.#markOf = markOf;
   }
 
-  /** @param {EventRow} row behind those that were taken; one that was is passed over */
+  /** @param {EventRow} row the next event; ignored if it was already added */
   take(row) {
     if (row.number <= this.last) return;
     this.first = Math.min(this.first, row.number);
@@ -162,7 +162,7 @@ export class Unrolled {
       return;
     }
     const arrow = this.#underWay.get(row.packet);
-    // The log may begin between the two.
+    // The send may be older than the first event of the log.
     if (!arrow) return;
     this.#underWay.delete(row.packet);
     this.scale.reach(row.tick);
@@ -188,17 +188,17 @@ export class Unrolled {
 
 /** @typedef {{ left: number, right: number, top: number, bottom: number }} Box */
 
-/** The height of a label, and a generous width for its letters. */
+/** A label's height, and an upper bound on the width of a character, in pixels. */
 const NAME = { height: 16, letter: 6.4 };
-/** Where on its line a name may stand, by preference. */
+/** Candidate label positions as fractions of the arrow's length, best first. */
 const PLACES = [0.5, 0.36, 0.64, 0.24, 0.76];
 
 /**
  * Puts a label at the first free place, and adds its box to `taken`.
  * @param {string} text
- * @param {Point[]} places where its baseline could start, by preference
+ * @param {Point[]} places candidate start points of its baseline, best first
  * @param {Box[]} taken
- * @param {(box: Box) => boolean} isTaken by something other than a label
+ * @param {(box: Box) => boolean} isTaken whether something other than a label occupies the box
  * @returns {Point | undefined}
  */
 export function placeLabel(text, places, taken, isTaken = () => false) {
@@ -213,12 +213,12 @@ export function placeLabel(text, places, taken, isTaken = () => false) {
 }
 
 /**
- * Finds each name a place beside its line where it covers no other; who comes first chooses first.
+ * Places each label beside its line without overlap. Earlier lines have priority.
  * @template Key
  * @param {{ key: Key, text: string, a: Point, b: Point }[]} lines
- * @param {(box: Box) => boolean} isTaken by something else that is drawn
+ * @param {(box: Box) => boolean} isTaken whether something other than a label occupies the box
  * @param {Box[]} taken the labels that are already placed
- * @returns {Map<Key, Point>} where each begins; those that found none have none
+ * @returns {Map<Key, Point>} the start point of each label that fits
  */
 export function placeNames(lines, isTaken, taken = []) {
   /** @type {Map<Key, Point>} */
@@ -233,7 +233,7 @@ export function placeNames(lines, isTaken, taken = []) {
 
 /**
  * @param {EventRow} row
- * @returns {boolean} whether it is a message of those that fill every stretch
+ * @returns {boolean} whether the event is about a heartbeat message
  */
 export function isHeartbeat(row) {
   return row.packet !== null && classOf(kindOf(row)) === "heartbeat";
@@ -247,7 +247,7 @@ function kindOf({ kind }) {
 /**
  * @param {number} replicas
  * @param {number} clients
- * @returns {string[]} from the first lane to the last
+ * @returns {string[]} the lane names in drawing order: clients, then replicas
  */
 export function lanesOf(replicas, clients) {
   return [...Array.from({ length: clients }, (_, id) => `c${id}`), ...Array.from({ length: replicas }, (_, id) => String(id))];

@@ -6,13 +6,13 @@
 /**
  * @param {Frame} one
  * @param {Frame} other
- * @returns {number | null} the first op that is committed in one of them, and is not there or another one's in the other
+ * @returns {number | null} the first op that is committed in one run, and missing or different in the other
  */
 export function partingOp(one, other) {
   const [here, there] = [entriesOf(one), entriesOf(other)];
   const differs = (/** @type {Map<number, LogEntry>} */ log, /** @type {Map<number, LogEntry>} */ beside) =>
     [...log.values()].filter(({ op, state, checksum }) => state === "committed" && beside.get(op)?.checksum !== checksum).map(({ op }) => op);
-  // A log is seen from where its window begins: what lies before that in one of them says nothing.
+  // A frame has only the tail of each log, so compare only the ops that both tails cover.
   const first = Math.max(firstOf(here), firstOf(there));
   const ops = [...differs(here, there), ...differs(there, here)].filter((op) => op >= first);
   return ops.length === 0 ? null : Math.min(...ops);
@@ -20,7 +20,7 @@ export function partingOp(one, other) {
 
 /**
  * @param {Frame} frame
- * @returns {Map<number, LogEntry>} the newest log that somebody follows, by op
+ * @returns {Map<number, LogEntry>} the most up-to-date log among the running replicas, by op
  */
 function entriesOf({ replicas }) {
   const [newest] = replicas.filter(({ up }) => up).toSorted((a, b) => b.log_view - a.log_view || b.commit_min - a.commit_min || b.head - a.head);

@@ -1,4 +1,4 @@
-/** The words and numbers of the Compare view: suggested values, and the rows of its table. */
+/** Text for the Compare view: suggested values, and the rows of its table. */
 
 import { countText, durationText } from "../format.js";
 import { controlOf, numberOf } from "../settings.js";
@@ -32,7 +32,7 @@ const SUGGESTED = {
 
 /**
  * @param {import("../settings.js").Setting} setting
- * @returns {string} values around the current one, as a person would type them
+ * @returns {string} a comma-separated list of values around the current one
  */
 export function suggestedValues(setting) {
   const { key, value, is_probability } = setting;
@@ -56,7 +56,7 @@ export const availabilityText = (ppm) => `${Math.floor(ppm / 100) / 100} %`;
 /** @param {number} count */
 export const runsText = (count) => `${countText(count)} ${count === 1 ? "run" : "runs"}`;
 
-/** The figures that each run has one of. @type {Record<Metric, { label: string, text: (value: number) => string }>} */
+/** The metrics that have one value per run. @type {Record<Metric, { label: string, text: (value: number) => string }>} */
 export const METRICS = {
   failover: { label: "Failover time", text: durationText },
   latency_p50: { label: "Latency p50", text: durationText },
@@ -93,7 +93,7 @@ export const TABLE_ROWS = [
 
 /**
  * @param {Summary} summary
- * @returns {string[]} what a reader must know to trust the variant's figures
+ * @returns {string[]} caveats to show with the variant's results
  */
 export function notesOf({ label, unsafe_quorums, runs_with_missed_actions, retimed_runs }) {
   return [

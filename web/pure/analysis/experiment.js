@@ -1,4 +1,4 @@
-/** An experiment as a request and as URL parameters. The engine parses the text of its fields. */
+/** Converts an experiment request to URL parameters and a CLI command. The engine parses the fields' text. */
 
 import { runOf } from "../link.js";
 
@@ -22,7 +22,7 @@ export function writeExperiment({ base, vary, seeds, ticks }, shown, query) {
   query.set("vary", vary);
   query.set("seeds", seeds);
   if (ticks !== "") query.set("ticks", ticks);
-  // Encoded, so that a search for the run in a pasted URL does not find two.
+  // Base64 keeps the parser of pasted URLs from finding two runs in one URL.
   if (runOf(base) !== runOf(shown)) query.set("base", btoa(base).replaceAll("=", ""));
 }
 
@@ -38,7 +38,7 @@ export function parseExperiment(query, shown) {
   try {
     base = atob(base);
   } catch {
-    // A link is not base64. The engine reads or rejects it.
+    // Not base64, so treat it as a plain link, which the engine validates.
   }
   return { base: runOf(base), vary, seeds: query.get("seeds") || SEEDS_DEFAULT, ticks: query.get("ticks") ?? "" };
 }

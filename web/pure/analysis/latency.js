@@ -34,7 +34,7 @@ export function breakdownOf(reply, trace) {
   const requests = rows.filter((row) => row.kind === "Request" && row.from === `c${client}` && row.fate === null);
   if (!trace.some((row) => row.tick < sent) && requests[0]?.tick !== sent) return null;
 
-  // Executing an op also names its client, but carries a view.
+  // The event for executing an op also names the client. Unlike the event for preparing it, that one has a view.
   const prepares = rows.filter((row) => row.class === "replication" && row.client === client && row.op === op && row.view === null);
   const commit = rows.find((row) => (row.commit ?? 0) >= op && row.number > (prepares[0]?.number ?? Infinity));
   if (!commit) return null;
@@ -45,7 +45,7 @@ export function breakdownOf(reply, trace) {
   const replies = rows.filter((row) => row.kind === "Reply" && row.op === op && row.to === `c${client}` && row.number > commit.number);
   const delivered = replies.findLast((row) => row.fate === "delivered");
   const first = replies.find((row) => row.fate === null);
-  // A duplicated packet has the cause of its original.
+  // A duplicated packet has the same `cause` as the original.
   const last = replies.find((row) => row.fate === null && row.cause === delivered?.cause);
   if (!prepare || !first || !last) return null;
 

@@ -1,4 +1,4 @@
-/** The experiments in the library. `test/experiment/ready.test.mjs` checks each reading against the figures. */
+/** The built-in experiments. `test/experiment/ready.test.mjs` checks each `reading` against the measured results. */
 
 import { pairsOf, runOf } from "../link.js";
 
@@ -73,7 +73,7 @@ export const READY_EXPERIMENTS = [
 
 /**
  * @param {ExperimentRequest} request
- * @returns {ReadyExperiment | undefined} the experiment whose reading is true of this request's results
+ * @returns {ReadyExperiment | undefined} the built-in experiment that equals this request, so that its `reading` applies
  */
 export function findReady(request) {
   const keyOf = (/** @type {ExperimentRequest} */ { base, vary, seeds, ticks }) => [pairsOf(runOf(base)).sort(), vary, seeds, ticks].join("|").replaceAll(" ", "");

@@ -1,4 +1,4 @@
-/** Reads the schedule of one tick. */
+/** Helpers for the Executor view, which shows one tick as a list of moments: simulator phases and task polls. */
 
 /** @typedef {import("../types.js").TaskView} Task */
 /** @typedef {import("../types.js").TaskPoll} Poll */
@@ -7,7 +7,8 @@
 /** @typedef {import("../types.js").TickSchedule} Schedule */
 /**
  * @typedef {Task["id"]} TaskKey
- * @typedef {{ tick: number, name: string, at: import("../link.js").Position }} PollCursor a moment, selected while the timeline is at `at`
+ * @typedef {{ tick: number, name: string, at: import("../link.js").Position }} PollCursor the selected poll or phase; valid while the
+ *   timeline is at `at`
  */
 
 export const PHASES = {
@@ -47,7 +48,7 @@ export function tasksAfter({ moments }, index) {
 }
 
 /**
- * The timeline counts events, and many polls have none.
+ * Timeline positions count events, and many polls emit none, so several polls can share a position.
  * @param {number} tick
  * @param {Moment} moment
  * @returns {import("../link.js").Position} the last timeline position that the moment has reached
@@ -59,7 +60,7 @@ export function positionOf(tick, { phase, step }) {
 
 /**
  * @param {{ poll: PollCursor | null, shown: import("../link.js").Position }} state
- * @returns {PollCursor | null} nothing once the timeline has moved elsewhere
+ * @returns {PollCursor | null} the selected poll; null once the timeline has moved elsewhere
  */
 export function cursorOf({ poll, shown }) {
   return poll?.at.tick === shown.tick && poll.at.step === shown.step ? poll : null;
@@ -68,7 +69,7 @@ export function cursorOf({ poll, shown }) {
 /**
  * @param {string | null} text `65.3` or `65.deliver`
  * @param {import("../link.js").Position} at
- * @returns {PollCursor | null} nothing unless it names a moment next to `at`
+ * @returns {PollCursor | null} null unless its tick is that of `at` or the next one
  */
 export function parseCursor(text, at) {
   const [, tick, name] = /^([1-9]\d*)\.([\w-]+)$/.exec(text ?? "") ?? [];

@@ -1,4 +1,4 @@
-/** Draft captions: what was done at a moment of a run, and what changed since the previous card. */
+/** Generates captions for story cards: the actions at a tick, and what changed since the previous card. */
 
 import { narrate } from "../stage/narration.js";
 import { countWords } from "../story/playback.js";
@@ -6,9 +6,9 @@ import { violatedProperties } from "../violations.js";
 
 /** @typedef {import("../types.js").Frame} Frame */
 /** @typedef {ReturnType<typeof summarize>} Summary */
-/** @typedef {{ title: string, text: string, weight: number }} Change weight: the heaviest change names its card */
+/** @typedef {{ title: string, text: string, weight: number }} Change the change with the highest weight becomes the card's title */
 
-/** The engine's limit for a card. */
+/** The story parser's limit on the words of a card. */
 const WORDS_MAX = 30;
 const QUOTE_LENGTH_MAX = 32;
 const ACTIONS_NAMED = 3;
@@ -50,7 +50,7 @@ export function summarize(frame) {
 /**
  * @param {Summary} before
  * @param {Summary} after
- * @returns {Change[]} heaviest first
+ * @returns {Change[]} highest weight first
  */
 export function changesBetween(before, after) {
   /** @type {Change[]} */
@@ -78,14 +78,14 @@ export function changesBetween(before, after) {
   } else if (after.phase === "available" && before.commit > 0) {
     for (const id of rejoined.filter((id) => id !== primary)) add(2, `R${id} rejoins`, `R${id} is now a backup in view ${view}.`);
   }
-  // The narration already states these two.
+  // These two need no text, because the narration already states them.
   if (after.phase === "no-quorum" && before.phase !== "no-quorum") add(1.5, "The quorum is lost", "");
   for (const id of after.down) if (!before.down.includes(id)) add(1, `R${id} ${after.killed.includes(id) ? "is killed" : "crashes"}`, "");
   return changes.sort((a, b) => b.weight - a.weight);
 }
 
 /**
- * @param {string[]} actions in words
+ * @param {string[]} actions their descriptions
  * @param {Summary} before at the previous card
  * @param {Summary} after
  * @returns {{ title: string, text: string }} plain text; no title if nothing notable happened
@@ -124,7 +124,7 @@ function fit(texts) {
 }
 
 /**
- * A card needs an action to fix its tick. An expectation does that without affecting the cluster.
+ * A card takes its tick from an action. An `expect-` action provides one without affecting the cluster.
  * @param {Frame} frame
  * @returns {string} an `expect-` action that passes at the start of the next tick
  */

@@ -10,7 +10,7 @@ const TRIGGERS = [
   { label: "a10.", detail: "trigger: 10 ticks after the previous action" },
 ];
 
-/** The lines that a card may have, as may the text above the first card. */
+/** The directives allowed in a card, and in the text above the first card. */
 const CUES = [
   { label: "Show", detail: "the mode and range of the log table" },
   { label: "Follow", detail: "open the history of an op or a violation" },
@@ -47,14 +47,14 @@ const suffixed = (terms, suffix) => terms.map(({ label, detail }) => ({ label: l
 export function completionsFor(before, place, vocabulary) {
   if (place === "code") return inAction(before.split(/[\s_]/).at(-1) ?? "", vocabulary);
   if (/^[a-z]*$/i.test(before)) {
-    // Many paragraphs start with the first letter of a cue.
+    // Wait for a second letter, since many ordinary paragraphs start with the same letter as a directive.
     if (place === "card" && before.length === 1) return null;
     return { typed: before, options: suffixed(startingWith(place === "card" ? CUES : [...vocabulary.fields, ...CUES], before), ": ") };
   }
   const [, name, value = ""] = /^[-*_ ]*(\w+)[*_]*:[*_` ]*(.*)/.exec(before) ?? [];
   const field = name?.toLowerCase();
   if (field === "show" || field === "follow") return inCue(field, value, vocabulary);
-  // With further words the line may be narration, where Enter must not insert a condition.
+  // A line with more words may be ordinary prose, where Enter must not insert a completion.
   if (field === "wait" && /^[\w-]*$/.test(value) && !/^\d/.test(value)) return inCondition(value, vocabulary, []);
   if (place === "card") return null;
   const typed = before.split(/[^\w.-]/).at(-1) ?? "";
@@ -79,7 +79,7 @@ export function completionsFor(before, place, vocabulary) {
 }
 
 /**
- * Matches only from the start of a value, because with other words the line is narration.
+ * Completes a `Show:` or `Follow:` value. It matches only from the start, because any other line is ordinary prose.
  * @param {"show" | "follow"} cue
  * @param {string} value
  * @param {Vocabulary} vocabulary
@@ -106,7 +106,13 @@ function inAction(action, vocabulary) {
   return { typed: verb, options: verb === action ? [...TRIGGERS, ...verbs] : verbs };
 }
 
-/** The examples follow the replica that was typed. @param {string} text @param {Vocabulary} vocabulary @param {Term[]} goals @returns {Completions} */
+/**
+ * The suggested conditions name the replica that the author has typed.
+ * @param {string} text
+ * @param {Vocabulary} vocabulary
+ * @param {Term[]} goals
+ * @returns {Completions}
+ */
 function inCondition(text, { conditions, conditions_by_replica }, goals) {
   const typed = text.replace(/^not-/, "");
   return { typed, options: [...goals, ...(conditions_by_replica[Number(/^r(\d)/.exec(typed)?.[1])] ?? conditions)] };

@@ -7,7 +7,7 @@ import { captionOf, changesBetween } from "./captions.js";
  * @typedef {object} Moment a tick that may become a card
  * @property {number} tick
  * @property {{ action: string, words: string, tick: number }[]} actions
- * @property {string} expectation stands in for the actions if there are none
+ * @property {string} expectation an `expect-` action that fixes the card's tick if there are no other actions
  * @property {import("./captions.js").Summary} summary
  * @property {{ title: string, body: string }[]} cards Markdown of the original story's cards at this tick
  */
@@ -24,7 +24,7 @@ export const escapeMarkdown = (text) => text.replace(/[\p{Cc}\u2028\u2029]/gu, "
 /**
  * @param {string} settings URL keys
  * @param {Moment[]} recorded from tick 0
- * @param {string} keptHeader of the story that the run continues
+ * @param {string} keptHeader the Markdown header of the story that the run continues, if any
  * @returns {{ markdown: string, end: number }} end: the last tick, which is earlier than recorded if the script would not fit a URL
  */
 export function composeStory(settings, [start, ...recorded], keptHeader = "") {
@@ -109,7 +109,7 @@ function codeBlock(script) {
 
 /**
  * @param {import("../types.js").Telling} story
- * @returns {Moment["cards"]} without their scripts
+ * @returns {Moment["cards"]} the story's cards as Markdown, without their actions
  */
 export function cardsAsMarkdown(story) {
   return story.cards.map(({ title, text, answers, invites = [] }, index) => {

@@ -7,11 +7,11 @@ import { capitalize, captionOf, changesBetween, pendingWrites } from "./captions
 import { escapeMarkdown } from "./compose.js";
 
 /** @typedef {import("./captions.js").Summary} Summary */
-/** @typedef {{ summary: Summary, actions: string[] | null }} Observation at a card. actions: in words; null if unknown */
+/** @typedef {{ summary: Summary, actions: string[] | null }} Observation the state at a card, and the descriptions of its actions (null if unknown) */
 /**
  * @typedef {object} StaleCaption
  * @property {number} line of the heading
- * @property {string} title if it is stale
+ * @property {string} title the title if it is stale, otherwise empty
  * @property {string[]} sentences the stale ones
  * @property {{ title: string, text: string }} fresh what replaces them
  */
@@ -55,7 +55,10 @@ const STATE_WORDING = [
   "R# (still has a quorum in view #|is the primary of view # and has a quorum)",
   "# packets? (is|are) queued on clogged links",
 ];
-/** Wordings that only stored drafts have, with a test of whether each still fits. @type {[string, (summary: Summary) => boolean][]} */
+/**
+ * Phrases that earlier releases generated and stored drafts may contain, each with a test of whether it is still true.
+ * @type {[string, (summary: Summary) => boolean][]}
+ */
 const EARLIER_WORDING = [
   ["LIST (is|are) cut off( from the primary)?", ({ hasBlockedLink }) => hasBlockedLink],
   ["No quorum: a (commit|view change) needs # of # connected, and the largest group has #", ({ phase }) => phase === "no-quorum"],
@@ -84,7 +87,7 @@ export const isGeneratedWording = (text) => STATE.test(shapeOf(text));
 const fitsEarlierWording = (text, summary) => EARLIER_WORDING.some(([wording, fits]) => fits(summary) && patternOf([wording]).test(shapeOf(text)));
 
 /**
- * Compares with an empty past, so that adding or deleting a card does not make its neighbour stale.
+ * Diffs against a blank state, not the previous card, so that adding or deleting a card does not make its neighbour stale.
  * @param {Summary} summary
  * @returns {Set<string>} every statement that could be generated for this state
  */

@@ -1,12 +1,12 @@
 /** Compares versions of a draft, to decide which to keep and how to label them. */
 
-/** A version is minor if the next one lacks at most this many of its characters, and at most this share of them. */
+/** A version is minor, and may be dropped, if the next one loses at most this many characters and this fraction of its text. */
 const MINOR = { length: 80, share: 0.1 };
 
 /** @param {string} text */
 export const titleOf = (text) => /^(?:#|title:)[ \t]+(.{1,80})/imu.exec(text)?.[1].replaceAll("\\", "") ?? "Untitled story";
 
-/** @param {string} before @param {string} after @returns {number} the length of the range that one edit replaced */
+/** @param {string} before @param {string} after @returns {number} the number of characters that were replaced, treating the change as a single edit */
 export function removedLength(before, after) {
   const shorter = Math.min(before.length, after.length);
   let [start, end] = [0, 0];
@@ -15,7 +15,7 @@ export function removedLength(before, after) {
   return before.length - start - end;
 }
 
-/** @param {string} older @param {string} newer @returns {number} the characters of the words that only `older` has */
+/** @param {string} older @param {string} newer @returns {number} the total length of the words that only `older` has */
 function lostLength(older, newer) {
   /** @type {Map<string, number>} */
   const counts = new Map();
@@ -33,7 +33,7 @@ export function isMinorLoss(older, newer, lost = lostLength(older, newer)) {
 /**
  * @template {{ text: string, savedAt: number }} Version
  * @param {Version[]} history newest first
- * @returns {Version | undefined} the minor version that loses least to its successor; of equals, the one that stood shortest
+ * @returns {Version | undefined} the minor version that loses the least text if dropped; on a tie, the shortest-lived one
  */
 export function leastNeeded(history) {
   const minor = history.slice(1).flatMap((version, index) => {

@@ -44,7 +44,7 @@ export function pictureOf(still, { width, height, look }) {
 }
 
 /**
- * Like `pictureOf`, with the regions and the packets' names. The poster has a size budget, and does without them.
+ * Like `pictureOf`, but adds the regions and packet labels. Posters omit them to keep their script small.
  * @param {import("../types.js").Frame} frame
  * @param {Still} still
  * @param {Parameters<typeof pictureOf>[1]} form

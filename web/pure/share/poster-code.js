@@ -30,11 +30,11 @@ import { FATES, STANDINGS } from "../table/view-change-text.js";
  * @property {() => import("../types.js").DiskTable[] | null} disks
  */
 
-/** Colours between the first five view hues and the rest, where stored posters have them. */
+/** Colour indexes of text and axes. Stored posters have them at 5 and 6, so the view colours skip those. */
 const TEXT = 5;
 const AXIS = 6;
 const colourOf = (/** @type {number} */ view) => hueIndex(view) + (hueIndex(view) < TEXT ? 0 : 2);
-/** Row labels stand left of this. */
+/** The width of the row labels, in thousandths of the pane. */
 const LEFT = 108;
 const WIDTH = 864;
 /** Rounded coordinates compress better. */
@@ -86,7 +86,7 @@ function executor({ frame: { replicas } }) {
   });
 }
 
-/** The mode that the running embed starts in. @param {Moment} moment */
+/** Sketches the log table in the mode that the embed will start in. @param {Moment} moment */
 function logTable(moment) {
   const { frame, choice, tables } = moment;
   const changes = tables.recentChanges();

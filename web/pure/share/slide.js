@@ -3,7 +3,7 @@
 import { PALETTES } from "../stage/palette.js";
 import { isRightToLeft, wrapText } from "./wrap.js";
 
-/** The drawing's own units; both sizes are made of them. */
+/** The slide's size in SVG units. Each export size is a multiple of it. */
 const WIDTH = 960;
 const HEIGHT = 540;
 const MARGIN = 32;
@@ -12,7 +12,7 @@ const TEXT = { size: 18, line: 25, linesMax: 10 };
 /** How much wider the title's font is than the text's. */
 const BOLD_SERIF = 1.1;
 
-/** How many pixels each unit takes. */
+/** The export sizes. `scale` is in pixels per SVG unit. */
 export const SLIDE_SIZES = { post: { name: "a post, 1200 × 675", scale: 1.25 }, slide: { name: "a slide, 1920 × 1080", scale: 2 } };
 
 /** @typedef {keyof typeof SLIDE_SIZES} SlideSize */
@@ -23,8 +23,9 @@ export const SLIDE_SIZES = { post: { name: "a post, 1200 × 675", scale: 1.25 },
  * @param {string} slide.text
  * @param {import("../stage/palette.js").Look} slide.look
  * @param {SlideSize} slide.size
- * @param {string} slide.faces `@font-face` rules that bring the type along
- * @param {(form: { width: number, height: number, look: import("../stage/palette.js").Look }) => string} slide.draw makes an SVG text of that size
+ * @param {string} slide.faces `@font-face` rules that embed the fonts
+ * @param {(form: { width: number, height: number, look: import("../stage/palette.js").Look }) => string} slide.draw returns the drawing as
+ *   SVG markup of the given size
  * @returns {{ svg: string, width: number, height: number }}
  */
 export function slideOf({ title, text, look, size, faces, draw }) {

@@ -29,8 +29,8 @@ export const FILE_KINDS = {
 const STYLE = "border:0;border-radius:8px";
 
 /**
- * The frames are not lazy: a lazy frame that was never scrolled to prints as an empty box. The link stands outside the frame, because
- * browsers ignore a frame's content and sanitisers remove it.
+ * Returns the embed code. The iframe is not lazy, because one that was never scrolled to prints as an empty box. The link is outside the
+ * iframe, because browsers ignore an iframe's content and sanitisers remove it.
  * @param {FileKind} kind
  * @param {Embed} embed
  * @returns {string}
@@ -56,7 +56,7 @@ export function codeFor(kind, { address, page, image, caption, height }) {
     case "hugo": {
       const hugoTitle = '{{ .Get "title" | htmlUnescape }}';
       const frame = `<iframe src="{{ .Get "src" | safeURL }}" title="${hugoTitle}" width="100%" height="{{ .Get "height" }}" style="${STYLE}" allow="clipboard-write"></iframe>`;
-      // Calls that were pasted before the shortcode had a link have no `href`.
+      // Posts written for an earlier version of the shortcode pass no `href`.
       const shortcode = withLink(frame, '{{ or (.Get "href") (.Get "src") | safeURL }}', hugoTitle);
       return `${shortcode}\n\n{{< vsr src=${quoted(address)} href=${quoted(page)} title=${quoted(name)} height="${height}" >}}`;
     }

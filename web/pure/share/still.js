@@ -12,23 +12,23 @@ import { staysClogged } from "../wires.js";
 import { classOf, isAboutOp } from "../message-kinds.js";
 import { decidingTimer, diskTroubles, isClockOff, isDamaged, roleInTruth } from "../replica-state.js";
 
-/** @typedef {{ state: "" | "known" | "done", hue: number, isDamaged: boolean }} StillCell an op at the end of the log; hue: of its view */
+/** @typedef {{ state: "" | "known" | "done", hue: number, isDamaged: boolean }} StillCell an op in the tail of a log; hue: the colour index of its view */
 
 /**
  * @typedef {object} StillReplica
  * @property {string} role
  * @property {number} view
- * @property {number} wait how much is left of the time that decides next, 0 to 1
+ * @property {number} wait the fraction of its current timeout that is left, 0 to 1
  * @property {StillCell[]} cells
  * @property {boolean} hasDiskTrouble
  * @property {boolean} isClockOff
- * @property {boolean} isBroken concerned in a violation
+ * @property {boolean} isBroken whether it is involved in an invariant violation
  */
 
 /** @typedef {{ state: "idle" | "registers" | "asks", request: number, target: number, queued: number }} StillClient */
 
 /**
- * @typedef {object} StillLane one direction of a link on which something lies
+ * @typedef {object} StillLane one direction of a network link that has a fault
  * @property {string} from
  * @property {string} to
  * @property {"" | "cut" | "partitioned"} block
@@ -36,17 +36,17 @@ import { decidingTimer, diskTroubles, isClockOff, isDamaged, roleInTruth } from 
  * @property {number} waiting
  * @property {number} ticksLeft of the clog; 0 if it lasts until healed
  * @property {"" | "filter" | "hold"} sign
- * @property {number} delay ticks more than usual
+ * @property {number} delay extra latency, in ticks
  */
 
-/** @typedef {{ from: string, to: string, kind: number, hue: number, op: number, part: number, isQueued: boolean }} StillPacket part: of its way, 0 to 1; op: -1 for none */
+/** @typedef {{ from: string, to: string, kind: number, hue: number, op: number, part: number, isQueued: boolean }} StillPacket part: progress along its link, 0 to 1; op: -1 for none */
 
-/** @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../stage/sides.js").Outlook[] | null }} Still quorums: replication and view change; outlooks: by replica, null in older codes */
+/** @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../stage/sides.js").Outlook[] | null }} Still a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes */
 
 /** Ops shown as cells below a replica. */
 export const CELLS = 8;
 
-/** By their place in the list, which is what a code has: new ones go to its end. */
+/** Codes store an index into this list, so add new roles at the end. */
 const ROLES = ["backup", "primary", "stale primary", "view change", "recovering", "rebuilding", "starting", "paused", "crashed", "killed", "exited"];
 const CELL_STATES = /** @type {const} */ (["", "known", "done"]);
 const CLIENT_STATES = /** @type {const} */ (["idle", "registers", "asks"]);
@@ -55,9 +55,9 @@ const SIGNS = /** @type {const} */ (["", "filter", "hold"]);
 
 const FORM = "1";
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-/** An address has room for so many; packets that say least are left out beyond it. */
+/** The length limit of a code in a URL. The least informative packets are dropped to meet it. */
 const LENGTH_MAX = 200;
-/** Longer than any that was ever made. */
+/** Longer than any code that a release has produced. */
 const READ_MAX = 1000;
 
 /**
@@ -107,7 +107,7 @@ export function stillOf(frame, packets, now, forecast = {}) {
 /** @type {WeakMap<import("../types.js").Frame, Still>} */
 const clusters = /* @__PURE__ */ new WeakMap();
 
-/** The still of a frame without its packets, cached because several panels need it. @param {import("../types.js").Frame} frame */
+/** The snapshot of a frame without its packets, cached because several panels need it. @param {import("../types.js").Frame} frame */
 export function clusterOf(frame) {
   const still = clusters.get(frame) ?? stillOf(frame, [], frame.tick);
   clusters.set(frame, still);
@@ -166,10 +166,10 @@ function laneWith(wire, { tick, active_faults: spans, faults }) {
 
 /**
  * @param {Still} still
- * @returns {string} letters that an address takes as they are
+ * @returns {string} the snapshot as URL-safe text
  */
 export function codeOf(still) {
-  // Heartbeats say least.
+  // Sort heartbeats and queued packets last, so that they are dropped first.
   const packets = [...still.packets].sort((a, b) => Number(isQuiet(a)) - Number(isQuiet(b)));
   for (;;) {
     const code = write({ ...still, packets });
@@ -248,7 +248,7 @@ function write({ replicas, clients, lanes, packets, quorums, outlooks }) {
 
 /**
  * @param {string} code
- * @returns {Still | null} nothing where it is none, or was cut off
+ * @returns {Still | null} null if the code is invalid or truncated
  */
 export function readStill(code) {
   if (!code.startsWith(FORM) || code.length > READ_MAX) return null;
@@ -303,7 +303,7 @@ export function readStill(code) {
  * @template T
  * @param {number} count
  * @param {() => T} make
- * @returns {T[]} made one after the other
+ * @returns {T[]} the results of `count` calls, in order
  */
 function repeat(count, make) {
   const made = [];
@@ -316,7 +316,7 @@ function bitsFor(count) {
   return Math.ceil(Math.log2(Math.max(2, count)));
 }
 
-/** Six bits a letter. */
+/** Writes a bit stream as base64url, six bits per character. */
 class Writer {
   #text = "";
   #letter = 0;
@@ -342,7 +342,7 @@ class Writer {
     this.put(Number(value), 1);
   }
 
-  /** Small numbers are short: three bits at a time, the lowest first. @param {number} value */
+  /** Writes a varint: three bits at a time, lowest first, each group with a continuation bit. @param {number} value */
   number(value) {
     this.put((value >= 8 ? 8 : 0) | (value % 8), 4);
     if (value >= 8) this.number(Math.floor(value / 8));
@@ -354,7 +354,7 @@ class Writer {
   }
 }
 
-/** Throws a `RangeError` on what no writer wrote. */
+/** Reads a bit stream from `Writer`. Throws a `RangeError` on malformed input. */
 class Reader {
   #text;
   #at = 0;

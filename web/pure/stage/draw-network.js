@@ -1,4 +1,4 @@
-/** Draws the network as SVG markup: links, the regions and walls of a partition, and faults on single links. */
+/** Draws the network as SVG markup: links, faults on links, and a network partition as boxes with walls between them. */
 
 import { isDownRole } from "../replica-state.js";
 import { curveOf, curvePath, OBSTACLE, placeOf, pointOn, round } from "./geometry.js";
@@ -33,14 +33,19 @@ export function drawRegions(still, { split, regions, scale, footer }, { quorum, 
 /** @param {Layout} layout */
 export function drawWalls({ split, regions: [region], walls, scale, radius }) {
   if (!split || !region) return "";
-  // A bridge stands in a gap between two halves.
+  // Leave a gap in the wall for a bridge, the replica that reaches both sides.
   const height = split.bridge ? Math.max(0, region.height / 2 - radius - 22) : region.height;
   const piece = drawWall(height, scale, split.flow);
   const wall = tag("g", { opacity: split.isDraft ? 0.5 : 1 }, piece + (split.bridge ? at({ x: 0, y: region.height - height }, piece) : ""));
   return walls.map((x) => at({ x, y: region.y }, wall)).join("");
 }
 
-/** A wall from the origin downwards. @param {number} height @param {number} scale @param {import("./sides.js").Flow} flow */
+/**
+ * Draws the wall between two sides of a network partition, from the origin downwards.
+ * @param {number} height
+ * @param {number} scale
+ * @param {import("./sides.js").Flow} flow
+ */
 export function drawWall(height, scale, flow) {
   const w = round(6 * scale);
   let stripes = "";
@@ -85,7 +90,7 @@ function pinnedClients(still, { split }) {
 }
 
 /**
- * The links worth drawing. A wall stands for those that cross it, and a client shows only the one it uses, unless others have a fault.
+ * The links to draw. Those that cross a partition's wall are omitted, and a client shows only its current link and any faulty ones.
  * @param {Still} still
  * @param {Layout} layout
  * @returns {{ a: string, b: string, faults: import("../share/still.js").StillLane[] }[]}
@@ -122,7 +127,7 @@ export function drawLinks(still, layout, { edge, ink }) {
   /** @type {{ x: number, y: number, half: number }[]} */
   const placed = Object.values(layout.nodes).flatMap(({ x, y }) => [
     ...[-0.5, 0.4, 1.3].map((part) => ({ x, y: y + part * layout.radius, half: layout.radius * 0.8 })),
-    // The role, under the log cells.
+    // Reserve the space of the role label, under the log cells.
     { x, y: y + layout.radius + 20, half: 2 * size },
   ]);
   for (const { a, b, faults } of links) {
@@ -148,7 +153,7 @@ export function drawLinks(still, layout, { edge, ink }) {
       y: Math.max(size, middle.y + dy),
       half,
     }));
-    // Beside a steep link, above a flat one: the label must not hide the queue.
+    // Put the label beside a steep link and above a flat one, so that it does not hide the queue.
     if (Math.abs(Math.abs(curveOf(layout, a, b).angle) - 90) < 65) spots.push(...spots.splice(0, 2));
     const spot = spots.find(({ x, y }) => placed.every((other) => Math.abs(other.x - x) > other.half + half || Math.abs(other.y - y) > size * 1.6));
     if (spot) placed.push(spot);

@@ -75,7 +75,7 @@ export function drawCells({ cells, role }, r, { stage, ink, rule, faint, views }
 /**
  * @param {import("../share/still.js").StillClient} client
  * @param {number} id
- * @param {import("./geometry.js").Point} half of its box
+ * @param {import("./geometry.js").Point} half half the width and height of its box
  * @param {Palette} colours
  */
 export function drawClient({ state, request, queued }, id, { x, y }, { sheet, edge, ink, soft, on }) {

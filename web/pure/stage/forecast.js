@@ -1,4 +1,7 @@
-/** Which predictions a frame needs, for how long they hold, and what they say about each replica. */
+/**
+ * Decides which predictions (from running a copy of the run ahead) a frame needs, how long they stay valid, and what they say about each
+ * replica.
+ */
 
 /**
  * @typedef {import("../types.js").Frame} Frame
@@ -7,7 +10,7 @@
  * @typedef {Partial<Record<Question, import("../types.js").Prediction>>} Forecast the predictions that hold for a frame
  */
 
-/** @param {Frame} frame @param {boolean} isSplit whether the picture shows sides @returns {Question[]} most urgent first */
+/** @param {Frame} frame @param {boolean} isSplit whether a network partition is drawn @returns {Question[]} most urgent first */
 export function questionsFor({ diagnosis }, isSplit) {
   /** @type {[Question, boolean][]} */
   const questions = [
@@ -18,7 +21,7 @@ export function questionsFor({ diagnosis }, isSplit) {
   return questions.flatMap(([question, isNeeded]) => (isNeeded ? [question] : []));
 }
 
-/** @param {Frame} frame @returns {string} the answers to `sides` and `remedy` are shown only while this stays the same */
+/** @param {Frame} frame @returns {string} a cache key: the `sides` and `remedy` predictions are valid while it stays the same */
 export function situationOf({ diagnosis, active_faults: faults }) {
   const lasting = faults.filter(({ kind }) => kind !== "random-clog" && kind !== "random-hold");
   return [diagnosis.view, diagnosis.quorum.length > 0, ...lasting.map(({ label }) => label)].join();
@@ -27,7 +30,7 @@ export function situationOf({ diagnosis, active_faults: faults }) {
 /**
  * @param {Frame} frame
  * @param {Forecast} forecast
- * @param {boolean} [isDraft] the sides are a preview, which the diagnosis knows nothing of
+ * @param {boolean} [isDraft] whether the partition is only a preview, which the engine's diagnosis does not cover
  * @returns {Outlook[]} by replica
  */
 export function outlooksOf({ replicas, diagnosis }, { sides }, isDraft = false) {

@@ -4,9 +4,9 @@ import { behindObstacle, OBSTACLE, progressOf } from "./geometry.js";
 import { KINDS } from "../message-kinds.js";
 
 /** @typedef {import("../types.js").Packet} Packet */
-/** @typedef {{ packet: Packet, part: number, isQueued: boolean }} OnWay part: of its link, 0 to 1; isQueued: behind another one */
+/** @typedef {{ packet: Packet, part: number, isQueued: boolean }} OnWay part: progress along its link, 0 to 1; isQueued: waiting behind another packet */
 
-/** Of a long queue the rest stand where this one does. */
+/** Packets beyond this position in a queue are drawn on top of each other. */
 const QUEUE_MAX = 8;
 
 /**
@@ -26,7 +26,7 @@ export function onTheirWay(packets, links, now) {
     const place = queues.get(lane) ?? 0;
     if (isStopped) queues.set(lane, place + 1);
     const progress = progressOf(packet.sent, packet.due, now);
-    // What a wall or a filter will take is taken when due; until then it stands before it.
+    // A cut or filter drops a packet only when it is due. Until then, draw it just before the obstacle.
     const isLost = link !== undefined && (link.cut || link.partitioned || link.filtered.includes(KINDS[packet.kind] ?? ""));
     const reach = isLost ? Math.min(progress, OBSTACLE - 0.03) : progress;
     return { packet, part: behindObstacle(reach, isStopped, Math.min(place, QUEUE_MAX)), isQueued: isStopped && place > 0 };

@@ -1,4 +1,4 @@
-/** The cluster drawing in cached pieces, for the live stage. It is apart from `picture.js` to keep the poster small. */
+/** The cluster drawing in cached layers, for the live view. It is separate from `picture.js` to keep the poster's script small. */
 
 import { drawLinks, drawRegions, drawWalls } from "./draw-network.js";
 import { drawCells, drawClient, drawReplica, drawTimer, drawWarnings } from "./draw-nodes.js";

@@ -20,7 +20,7 @@ import { isClient, nodeNames, sideOf } from "./sides.js";
  * @property {Layout} [target] during a transition, the final layout, for which links are routed
  */
 
-/** The least radius at which a replica shows its role, its log cells and its view. */
+/** The minimum radius at which a replica shows its role, its log cells and its view. */
 export const DETAIL = { role: 15, cells: 21, view: 27 };
 const RADIUS = { min: 7, max: 50 };
 
@@ -83,7 +83,7 @@ function placeSides(layout, area, replicas, clients, split) {
     });
     return Math.ceil(names.length / perRow) * step.y;
   };
-  // In a draft every replica has a slot on both sides, so moving one does not move the next target.
+  // While a partition is being edited, every replica has a slot on both sides, so that moving one does not shift the others.
   const slots = sides.map((side) => (isDraft ? replicas : side.filter((node) => !isClient(node))));
   const gap = bridge ? 90 * scale : Math.min(48 * scale, area.width / (4 * sides.length));
   const unit = (area.width - gap * (sides.length - 1)) / slots.reduce((sum, { length }) => sum + length + 3, 0);
@@ -125,7 +125,7 @@ function largestRadius(box, count) {
  * @param {Rect} box
  * @param {number} count
  * @param {number} radius
- * @returns {Point[] | undefined} undefined if they do not fit; at the least radius, the best attempt
+ * @returns {Point[] | undefined} undefined if they do not fit; at the minimum radius, the best attempt
  */
 function arrange(box, count, radius) {
   const caption = captionHeight(radius);

@@ -1,4 +1,4 @@
-/** The line for a milestone that playback has slowed down for. */
+/** The caption for a protocol milestone, such as a timeout or a log merge, at which playback slows down. */
 
 /** @type {Record<import("../types.js").MilestoneKind, string>} */
 const LABELS = {

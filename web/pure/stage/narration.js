@@ -1,4 +1,4 @@
-/** The line under the cluster: the engine's diagnosis, and the next thing that its lookahead saw happen. */
+/** The status line under the cluster: the engine's diagnosis, and a countdown to the next predicted event. */
 
 /**
  * @typedef {import("../types.js").Frame} Frame
@@ -40,7 +40,7 @@ function countdown({ tick, step, diagnosis: { phase, view } }, timeline) {
   const next = (/** @type {number[]} */ ticks) => (ticks.find((at) => at >= first) ?? Number.POSITIVE_INFINITY) - tick;
   const commit = next(timeline.commits);
   const change = next(timeline.view_changes.flatMap(([at, entered]) => (entered > view ? [at] : [])));
-  // An abdication is news only if the backups are not about to time out anyway.
+  // Mention an abdication only if the backups are not about to time out anyway.
   const abdication = phase === "normal" ? next(timeline.abdications) : Number.POSITIVE_INFINITY;
   const left = Math.min(commit, change, abdication);
   if (!Number.isFinite(left) || (left < COUNTDOWN_TICKS_MIN && phase !== "timeout")) return "";

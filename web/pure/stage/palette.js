@@ -3,7 +3,7 @@
 /** @typedef {"light" | "dark"} Look */
 /** @typedef {{ stage: string, sheet: string, ink: string, soft: string, faint: string, edge: string, rule: string, on: string, bad: string, quorum: string, views: string[] }} Palette */
 
-/** How many hues there are; views further on take them again, with their number beside. */
+/** The number of view colours. Later views reuse them. */
 const HUES = 8;
 
 /** Faults are black on hazard yellow in both themes. Red is reserved for violations. */

@@ -1,4 +1,4 @@
-/** Edits a network partition as the user sees it: cuts its sides along a line, and keeps them in the order in which they were built. */
+/** Edits a network partition in the drawing: splits its sides along a dragged line, and keeps their left-to-right order. */
 
 import { leftOf } from "./geometry.js";
 import { isClient, sideOf } from "./sides.js";
@@ -27,7 +27,7 @@ export function cutAlong(layout, from, to) {
 }
 
 /**
- * Links do not say which side is the left one, so that comes from the draft that the user applied.
+ * Orders the sides as in the draft that the user applied, since the engine's cut links do not say which side is on the left.
  * @param {Split | null} split
  * @param {Split | null} draft
  * @returns {Split | null} unchanged unless it divides the replicas as the draft does

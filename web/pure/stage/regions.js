@@ -1,4 +1,4 @@
-/** Lays out and draws a cluster that spans regions. It is apart from `layout.js` and `picture.js` to keep the poster small. */
+/** Lays out and draws a cluster that spans regions. It is separate from `layout.js` and `picture.js` to keep the poster's script small. */
 
 import { hasPower } from "../replica-state.js";
 import { placeOf } from "./geometry.js";

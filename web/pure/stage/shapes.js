@@ -3,9 +3,9 @@
 import { round } from "./geometry.js";
 
 /**
- * @param {string} role as `roleInTruth` says
+ * @param {string} role from `roleInTruth`
  * @param {number} s its size
- * @returns {{ d: string, isOpen: boolean } | null} around 0 0; isOpen: a line, not a face
+ * @returns {{ d: string, isOpen: boolean } | null} a path centred on the origin; isOpen: stroke it instead of filling it
  */
 export function badgePath(role, s) {
   const at = (/** @type {number} */ x, /** @type {number} */ y) => `${round(s * x)} ${round(s * y)}`;
@@ -41,7 +41,7 @@ export function crackPath(x, y, width, height) {
 
 /**
  * @param {number} s
- * @returns {[string, string]} a disk around 0 0: its body, and the edge of its lid
+ * @returns {[string, string]} the paths of a disk icon centred on the origin: its body, and the rim of its top
  */
 export function diskPaths(s) {
   const [w, top, low] = [round(s), round(s * 0.55), round(s * 0.4)];
@@ -50,7 +50,7 @@ export function diskPaths(s) {
 
 /**
  * @param {number} s
- * @returns {string} the hands of a clock around 0 0
+ * @returns {string} the path of a clock's hands, centred on the origin
  */
 export function clockHands(s) {
   return `M0 ${round(-s * 0.6)}V0L${round(s * 0.5)} ${round(s * 0.3)}`;
@@ -58,7 +58,7 @@ export function clockHands(s) {
 
 /**
  * @param {number} s
- * @returns {[string, string]} a warning around 0 0: its triangle, and the mark in it
+ * @returns {[string, string]} the paths of a warning icon centred on the origin: its triangle and exclamation mark
  */
 export function alarmPaths(s) {
   const w = round(s);
@@ -68,7 +68,7 @@ export function alarmPaths(s) {
 /**
  * @param {import("../message-kinds.js").PacketClass} kind
  * @param {number} s
- * @returns {string} a packet around 0 0
+ * @returns {string} the path of a packet, centred on the origin
  */
 export function packetPath(kind, s) {
   const at = (/** @type {number} */ x, /** @type {number} */ y) => `${round(s * x)} ${round(s * y)}`;
@@ -86,7 +86,7 @@ export function packetPath(kind, s) {
   }
 }
 
-/** @param {number} size @returns {string} an X around 0 0 */
+/** @param {number} size @returns {string} the path of an X, centred on the origin */
 export function crossPath(size) {
   const s = round(size);
   return `M${-s} ${-s}L${s} ${s}M${s} ${-s}L${-s} ${s}`;

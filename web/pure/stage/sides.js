@@ -14,7 +14,8 @@ import { isDownRole } from "../replica-state.js";
  * @property {string} [bridge] a replica that still reaches both sides
  * @property {boolean} [isDraft] still being built, so a side may be empty
  * @typedef {Pick<import("../share/still.js").Still, "replicas" | "clients" | "lanes" | "quorums" | "outlooks">} Cluster
- * @typedef {typeof OUTLOOKS[number]} Outlook what the engine says of a replica; `quorum`: it follows a primary that has one; `miscounts`: it may commit without one
+ * @typedef {typeof OUTLOOKS[number]} Outlook the engine's prediction for a replica; `quorum`: its primary has a quorum; `miscounts`: a
+ *   disabled rule may let it commit without one
  */
 
 /** Poster codes store the index, so new ones go at the end. */
@@ -36,7 +37,7 @@ export const sideOf = (split, node) => split?.sides.findIndex((side) => side.inc
  * @param {Split | null} split
  * @param {string} from
  * @param {string} to
- * @returns {boolean} whether a wall blocks this direction
+ * @returns {boolean} whether the network partition blocks packets from `from` to `to`
  */
 export function isWalled(split, from, to) {
   const [a, b] = [sideOf(split, from), sideOf(split, to)];
@@ -77,7 +78,7 @@ function splitAmong(nodes, isCut) {
 
 /**
  * @param {Cluster} cluster
- * @returns {Split | null} null if no wall describes the cuts
+ * @returns {Split | null} null if the cut links do not divide the cluster into sides
  */
 export function splitOf(cluster) {
   if (!cluster.lanes.some(({ block }) => block)) return null;
@@ -108,7 +109,7 @@ export function splitOf(cluster) {
 }
 
 /**
- * Labels each side with the engine's outlook for its replicas. Without one, the label only counts them.
+ * Labels each side with the engine's prediction for its replicas, or without one, with the number of running replicas.
  * @param {Cluster} cluster
  * @param {Split} split
  * @returns {{ hasQuorum: boolean, title: string, detail: string }[]} by side
@@ -123,10 +124,10 @@ export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect]
     const running = members.filter((id) => !isDownRole(replicas[id]?.role ?? "") && replicas[id]?.role !== "paused").length;
     const has = (/** @type {Outlook} */ outlook) => members.some((id) => outlooks?.[id] === outlook);
     const label = (/** @type {string} */ title, detail = "") => ({ hasQuorum: title === "has quorum", title, detail });
-    // A side counts on the bridge too, so its own size says nothing.
+    // A side can also use the bridge replica, so its own size does not decide whether it has a quorum.
     const isShort = !bridge && running < toCommit;
     if (has("commits") || has("elects")) {
-      // Only a disabled rule does this.
+      // Committing without a quorum is possible only with a disabled rule.
       if (isShort) return label("commits", "without a quorum");
       return label("has quorum", has("commits") ? "can commit" : "can elect a primary");
     }
@@ -138,7 +139,7 @@ export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect]
       if (!bridge && !hasPrimary && running < toElect) return label("no quorum", `has ${running}, needs ${toElect} to elect`);
       return label(has("no-quorum") || isElsewhere ? "no quorum" : "cannot commit");
     }
-    // Poster codes of earlier releases have no outlooks, and keep the label that they had.
+    // Poster codes from earlier releases have no predictions, and keep their original label.
     return label(!outlooks && !bridge && running >= toElect ? "has quorum" : `${running} running`);
   });
 }

@@ -1,4 +1,4 @@
-/** The types of a challenge, and what its ruling means at the tick on screen. */
+/** Types for challenges, and the progress of an attempt at the tick on screen. */
 
 /**
  * @typedef {import("../types.js").RulingOutcome} Outcome
@@ -7,11 +7,12 @@
  * @typedef {{ terms: () => Terms, advance: (ticks: number) => Ruling | null }} Judge
  * @typedef {{ watch: () => void, ticksLeft: (tick: number) => number, end: () => void }} Referee
  * @typedef {Terms & { idle: Ruling, next: { name: string | null, title: string } | null, makeReferee: (store: any) => Referee }} Challenge
- *   idle: the ruling on doing nothing; next: the following built-in challenge; makeReferee: keeps its code out of the first download
+ *   idle: the judge's result for an attempt with no actions; next: the following built-in challenge; makeReferee: a factory, so that the
+ *   referee's code loads on demand
  */
 
 /**
- * A ruling covers the whole timeline, so whatever lies after the shown position is left out.
+ * The judge's result (`ruling`) covers the whole run, so this ignores everything after the shown position.
  * @param {Ruling | null} ruling
  * @param {import("../link.js").Position} shown
  * @returns {{ used: number, heldSeconds: number, verdict: Ruling | null }}

@@ -1,4 +1,4 @@
-/** The sections of the story library: ordered paths first, then the remaining stories by topic. */
+/** The sections of the story library: ordered learning paths first, then the remaining stories by topic. */
 
 /** @typedef {import("../types.js").StoryEntry} StoryEntry */
 /** @typedef {{ title: string, description: string, isNumbered: boolean }} Heading */
@@ -28,7 +28,7 @@ export const PATHS = [
 
 /**
  * @param {string | null | undefined} name of a built-in story
- * @returns {string | undefined} the closing words of the path that it ends
+ * @returns {string | undefined} the closing text of the learning path whose last story this is
  */
 export function pathEnding(name) {
   return PATHS.find(({ ids }) => ids.at(-1) === name)?.ending;

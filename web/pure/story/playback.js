@@ -9,16 +9,16 @@ import { STORY_BYTES_MAX } from "./url.js";
 /** @typedef {import("../types.js").StoryEntry} StoryEntry */
 
 const WORDS_PER_SECOND = 3;
-/** Even a word alone is looked at for so long. */
+/** Minimum time that a card stays on screen. */
 const READ_MS_MIN = 2000;
-/** A question waits for longer than it takes to read. */
+/** Extra time to think about a quiz card. */
 const THINK_MS = 10_000;
-/** Seconds in which the way to a card gathers speed, and loses it again. */
+/** The time constant, in seconds, with which playback speeds up and slows down between cards. */
 const EASE_SECONDS = 1.2;
 
 /**
  * @param {Telling} telling
- * @returns {StoryCard[]} its cards, behind a cover with the title
+ * @returns {StoryCard[]} its cards, preceded by a cover card with the title
  */
 export function cardsOf({ title, hook, cards, rules, isBrokenRun }) {
   const cover = isBrokenRun ? `With ${rules.length === 1 ? "rule" : "rules"} ${rules.join(" and ")} disabled` : title;
@@ -39,7 +39,7 @@ const mutationsIn = (link) => valueIn(link, "mutations")?.split("-") ?? [];
 /**
  * @param {Telling} telling
  * @param {string} link of its run
- * @returns {Telling} with the cards below "Break it", if it has some and exactly its rules are disabled
+ * @returns {Telling} the story with the cards of its "Break it" section, if it has one and the run disables exactly the story's rules
  */
 export function narrationFor(telling, link) {
   if (!telling.broken || !isWithoutRules(telling, link)) return telling;
@@ -52,7 +52,7 @@ export function narrationFor(telling, link) {
  * @param {Telling} telling
  * @param {"speed" | "group"} kind
  * @param {number} card
- * @returns {string | null} the value of the last such line up to that card
+ * @returns {string | null} the value of the last `kind` directive, such as `Speed:`, at or before that card
  */
 export function playbackSetting({ playback }, kind, card) {
   const value = playback.findLast((cue) => cue.setting.kind === kind && cue.card <= card)?.setting.value;
@@ -71,7 +71,7 @@ export function playsThrough({ playback, cards }, card) {
 
 /**
  * @param {StoryCard} card
- * @returns {number} milliseconds after which somebody has read it
+ * @returns {number} the estimated reading time in milliseconds
  */
 export function readingMs({ title, text, answers }) {
   const words = countWords([title, text, ...answers.map((answer) => answer.text)].join(" "));
@@ -92,9 +92,9 @@ export function countWords(text) {
 }
 
 /**
- * @param {number[]} ticks at which the cards come, as far as known
+ * @param {number[]} ticks the tick of each card, as far as known
  * @param {number} tick
- * @returns {{ standing: number[], before: number }} the cards of this very tick, and the last one that came until now
+ * @returns {{ standing: number[], before: number }} the cards at exactly this tick, and the last card at or before it
  */
 export function cardsAt(ticks, tick) {
   const standing = ticks.flatMap((at, index) => (at === tick ? [index] : []));
@@ -102,11 +102,11 @@ export function cardsAt(ticks, tick) {
 }
 
 /**
- * A card tells what has come about just before it, so time is slow there, and where the one before was left.
- * @param {number} pace ticks a second at both ends
+ * Plays slowly near a card, because it describes what has just happened, and faster in between.
+ * @param {number} pace ticks per second at a card
  * @param {number} gone ticks since the last card
  * @param {number} left ticks until the next one
- * @returns {number} ticks a second
+ * @returns {number} ticks per second
  */
 export function paceBetween(pace, gone, left) {
   return pace + Math.max(0, Math.min(gone, left)) / EASE_SECONDS;
@@ -114,7 +114,7 @@ export function paceBetween(pace, gone, left) {
 
 /**
  * @param {StoryEntry[]} stories the built-in ones
- * @param {string | null} name of the one that was told; nothing where it is none of them
+ * @param {string | null} name of the current story; null if it is not built in
  * @returns {StoryEntry | undefined} the next story in library order, wrapping around
  */
 export function storyAfter(stories, name) {
@@ -134,7 +134,7 @@ export function isTitled(text) {
 /**
  * @param {Telling} telling
  * @param {string} link
- * @returns {boolean} whether the run of a link is the story's, whatever was done in it and whichever rules are out
+ * @returns {boolean} whether the link is the story's run, ignoring user actions and disabled rules
  */
 export function isOfStory(telling, link) {
   const bare = (/** @type {string} */ each) => runOf(mergeLink(each, { act: null, mutations: null }));
@@ -144,7 +144,7 @@ export function isOfStory(telling, link) {
 /**
  * @param {Telling} telling
  * @param {string} link of its run
- * @returns {boolean} whether other rules are out than the story is told with
+ * @returns {boolean} whether the link disables different rules than the story does
  */
 export function isWithoutRules(telling, link) {
   return valueIn(link, "mutations") !== valueIn(telling.link, "mutations");

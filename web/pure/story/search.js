@@ -105,7 +105,7 @@ export class StorySearch {
 
   /**
    * @param {string} word
-   * @returns {string[]} known words that it begins, or else that it misspells
+   * @returns {string[]} known words that start with it, or else those one typo away
    */
   #guesses(word) {
     const known = [...this.#vocabulary];

@@ -66,7 +66,7 @@ export function withStory(link, packed) {
 /**
  * @param {string} link
  * @param {Pick<import("../types.js").Telling, "name" | "packed" | "challenge_fields"> | null | undefined} story
- * @returns {string} the link with what the run itself does not say: a custom story's text, or a built-in challenge's id
+ * @returns {string} the link, plus a custom story's text or a built-in challenge's id
  */
 export function withSource(link, story) {
   return story?.name && story.challenge_fields ? `${link}&challenge=${story.name}` : withStory(link, story?.packed);

@@ -64,7 +64,7 @@ export function cuedTable(cues, caption) {
 
 /**
  * @param {TableChoice} choice
- * @param {number | null} current the view change that would appear by itself
+ * @param {number | null} current the view change in progress, which the table shows by default
  * @returns {typeof TABLE_MODES[number]}
  */
 export function modeOf({ mode, view }, current) {

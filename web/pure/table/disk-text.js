@@ -1,4 +1,4 @@
-/** Puts the state of WAL slots, superblocks and snapshots, and recovery's decisions, into words. */
+/** Describes the state of WAL slots, superblocks and snapshots, and recovery's decisions. */
 
 import { opsText } from "./choice.js";
 
@@ -47,7 +47,7 @@ export function slotText({ slot, op, view, prepare, header, is_truncated }) {
 
 /**
  * @param {RecoveredSlot} slot
- * @returns {string} what the boot found, and what it did
+ * @returns {string} what recovery found in the slot, and what it did
  */
 export function recoveryText({ found, is_torn, action, mutation }) {
   const damage = is_torn ? "torn" : "corrupt";
@@ -100,7 +100,7 @@ export function newestCopy({ durable }) {
 
 /**
  * @param {DiskTable[]} disks
- * @returns {string} what the newest durable superblocks say, unless they differ too much for a line or two
+ * @returns {string} the newest durable view and commit of each replica, or a hint if they differ too much to list
  */
 export function superblockSummary(disks) {
   /** @type {Map<string, string[]>} */

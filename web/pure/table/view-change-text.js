@@ -1,4 +1,4 @@
-/** Puts the engine's account of a view change into sentences. */
+/** Describes a view change in sentences, from the engine's table of it. */
 
 import { opsText } from "./choice.js";
 
@@ -83,7 +83,7 @@ export function countOf({ have, need }) {
 
 /**
  * @param {Table} table
- * @param {boolean} isBrief leave out what the table says too: the committed ops, and the winner of a merge that cannot finish
+ * @param {boolean} isBrief omit what the table already shows: the committed ops, and the winner of a merge that cannot finish
  * @returns {string[]} why a log won or what the merge waits for, then the verdicts
  */
 export function explanationOf(table, isBrief) {
@@ -102,7 +102,7 @@ export function explanationOf(table, isBrief) {
 
 /**
  * @param {Table} table
- * @returns {string} what the disabled rules would have done; empty if the same
+ * @returns {string} how the merge would have ended with all rules enabled; empty if the same
  */
 export function byRuleText({ by_rule, mutations, ops }) {
   if (!by_rule) return "";

@@ -21,7 +21,7 @@ import { branchOf } from "../store.js";
  */
 
 const WORKERS_MAX = 8;
-/** The least time between two summaries. It grows with their cost, so that they leave the cores to the workers. */
+/** The minimum time between two summaries. Slow summaries are spaced further apart, to leave the CPU to the workers. */
 const REFRESH_MS = 200;
 
 /** @type {WeakMap<object, Experimenter>} */
@@ -36,7 +36,7 @@ export class Experimenter {
   #results = null;
   /** @type {() => void} */
   #cancel = () => {};
-  /** The last run whose link was taken from the results. */
+  /** The link of the run that was last opened from the results. */
   #opened = "";
 
   /** The instance outlives the view, so results survive a visit to one of their runs. @param {import("../store.js").Store} store */
@@ -62,7 +62,7 @@ export class Experimenter {
   /**
    * A rejected request leaves the last experiment as it is.
    * @param {ExperimentRequest} request
-   * @returns {Promise<string>} why it was rejected, or nothing
+   * @returns {Promise<string>} why it was rejected; empty if it started
    */
   async start(request) {
     this.requested = request;
@@ -76,7 +76,7 @@ export class Experimenter {
     return "";
   }
 
-  /** Keeps the results so far. */
+  /** Stops the workers, and keeps the results so far. */
   cancel() {
     this.#cancel();
   }

@@ -88,7 +88,7 @@ export class PollStepper {
     });
   }
 
-  /** @param {string} stream is reseeded in a fork, which then plays beside the original */
+  /** @param {string} stream the PRNG stream to reseed in a new branch, which then plays beside the original */
   async reseed(stream) {
     const { store, hand, beside } = this.#app;
     const { branch, branches, shown } = store.state;

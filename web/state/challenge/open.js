@@ -8,7 +8,7 @@ import { judge, Referee } from "./referee.js";
 
 /**
  * @param {string} id
- * @param {string} link generated ones have an epoch and are complete; any other lists changes to the challenge's setup
+ * @param {string} link a complete link if it has an epoch, as generated ones do; otherwise overrides of the challenge's settings
  * @returns {Promise<{ story: Telling, link: string }>}
  */
 export async function findChallenge(id, link) {

@@ -1,4 +1,4 @@
-/** Keeps the store's ruling up to date with the timeline on screen, by running the engine's judge in a second instance. */
+/** Keeps the verdict on a challenge attempt (`state.ruling`) up to date, by running the engine's judge in a second instance. */
 
 import { ticksToVerdict } from "../../pure/story/challenge.js";
 import { Engine } from "../../sim/engine.js";
@@ -16,7 +16,7 @@ const CHUNK_TICKS = 100;
  * @param {Telling} story
  * @param {string} attempt a link
  * @param {() => boolean} isWanted
- * @returns the terms, and the ruling unless it is no longer wanted
+ * @returns the challenge's terms, and the judge's result unless it was cancelled
  */
 export async function judge(story, attempt, isWanted) {
   const fields = (story.challenge_fields ?? []).map(({ name, value }) => `${name}:${value.replaceAll("\n", " ")}`);
@@ -31,7 +31,7 @@ export async function judge(story, attempt, isWanted) {
   return { terms: running.terms(), ruling };
 }
 
-/** One for each run of a challenge. */
+/** Judges the attempts in one run of a challenge, and pauses playback at the verdict. */
 export class Referee {
   #store;
   /** The link that was last handed to the judge. */
@@ -52,13 +52,13 @@ export class Referee {
     else if (this.ticksLeft(state.shown.tick - 1) === 1) this.#store.change({ isPlaying: false, isSkipping: false });
   }
 
-  /** @param {number} tick @returns {number} how far playback may go; it waits for the judge */
+  /** @param {number} tick @returns {number} how many ticks playback may advance; 0 while the judge is running */
   ticksLeft(tick) {
     const { isJudging, ruling } = this.#store.state;
     return isJudging ? 0 : ticksToVerdict(ruling, tick);
   }
 
-  /** Another run has opened. */
+  /** Call this when another run opens. */
   end() {
     this.#attempt = "";
     this.#store.change({ ruling: null, isJudging: false });

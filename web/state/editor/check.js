@@ -27,7 +27,10 @@ import { actionsSince, EVENTS_MAX } from "./record.js";
 const FRAME_TICKS = 256;
 
 export class StoryChecker {
-  /** Most edits change only captions. @type {{ key: string, trial: Trial } | null} */
+  /**
+   * The last result of running the script. It is cached, because most edits change only captions.
+   * @type {{ key: string, trial: Trial } | null}
+   */
   #cached = null;
   /** @type {{ key: string, reached: number } | null} */
   #brokenCards = null;

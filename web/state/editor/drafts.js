@@ -12,9 +12,9 @@ import { DRAFT_PREFIX } from "./draft-keys.js";
 const VERSION_PREFIX = "vsr-version:";
 /** The only release that stored drafts without their epoch. */
 const UNRECORDED_EPOCH = 3;
-/** Text that stood this long becomes a version at the next edit. */
+/** Text that was unchanged for this long is kept as a version at the next edit. */
 const PAUSE_MS = 2000;
-/** So does text from which this many characters are removed. */
+/** Text is also kept as a version when an edit removes this many characters. */
 const REMOVED_MIN = 20;
 /** Above this, a draft's minor versions are thinned out. */
 const VERSIONS_MAX = 50;
@@ -32,7 +32,10 @@ export class Drafts {
   #unsaved = new Map();
   /** The draft before the current series of deletions, so that a held Backspace counts as one removal. @type {Draft | null} */
   #beforeDeletions = null;
-  /** Each text is kept once, or tabs could wake each other with their writes for ever. @type {Draft | null} */
+  /**
+   * The draft that `reconcile` last saved. Saving it only once stops two tabs from triggering each other's storage events for ever.
+   * @type {Draft | null}
+   */
   #reconciled = null;
 
   /** @param {() => Storage} storage throws where the browser blocks it @param {() => number} now */
@@ -67,7 +70,7 @@ export class Drafts {
   }
 
   /**
-   * Keeps the previous text as a version if it stood for a while, or if much of it is removed.
+   * Saves the draft. The previous text becomes a version if it was unchanged for a while, or if much of it is removed.
    * @param {Draft} previous as this tab last read or saved it
    * @param {string} text
    * @param {number} epoch
@@ -92,7 +95,7 @@ export class Drafts {
   /**
    * Adds a version to a draft.
    * @param {Draft} version
-   * @param {Draft} draft as it is, or is about to be
+   * @param {Draft} draft the draft's current or next state
    */
   keep(version, draft = version) {
     const prefix = `${VERSION_PREFIX}${draft.id}:`;
@@ -100,12 +103,15 @@ export class Drafts {
     if (version.text.trim() === "" || versions.some(({ text, epoch }) => text === version.text && epoch === version.epoch)) return;
     const record = { ...version, id: newId() };
     const reason = this.#write(prefix, record);
-    // A full storage has better uses for its last bytes than a minor version.
+    // When storage is full, a minor version is not worth retrying.
     if (reason === "blocked" || (reason && !isMinorLoss(version.text, draft.text))) this.#unsaved.set(prefix + record.id, { record, base: "", reason });
     if (versions.length >= VERSIONS_MAX && reason !== "full") this.#dropMinorVersion(draft.id, this.versions(draft.id));
   }
 
-  /** Call when another tab has written, so that the text shown here outlives this tab. @param {Draft} shown */
+  /**
+   * Call this when another tab has written to storage, so that the text shown here is not lost when this tab closes.
+   * @param {Draft} shown
+   */
   reconcile(shown) {
     if (this.failure(shown.id)) return;
     const stored = this.#read(DRAFT_PREFIX, shown.id);
@@ -116,7 +122,7 @@ export class Drafts {
     }
   }
 
-  /** @param {Draft} draft @returns {() => void} undoes it */
+  /** @param {Draft} draft @returns {() => void} a function that undoes the deletion */
   delete(draft) {
     const versions = this.versions(draft.id);
     for (const { id } of versions) this.#remove(`${VERSION_PREFIX}${draft.id}:${id}`);

@@ -10,9 +10,9 @@ import { currentEpoch, statedEpoch, withEpoch } from "./epoch.js";
 import { Pacer } from "./pacer.js";
 import { recordMoments } from "./record.js";
 
-/** A run that has not started yet still gets something to show. */
+/** The length of the story if the run is still at tick 0. */
 const UNSTARTED_TICKS = 100;
-/** Makes a header parse as a story. */
+/** Appended to a header so that it parses as a story. */
 const SAMPLE_CARD = "\n\n## Sample card\n";
 
 /**
@@ -24,7 +24,7 @@ export async function storyFromRun({ cluster, acts, live, telling }, group) {
   const last = Math.max(live.tick, ...acts.map(tickOf)) || UNSTARTED_TICKS;
   const cards = telling && !telling.challenge_fields && !isWithoutRules(telling, cluster) ? cardsAsMarkdown(telling) : [];
   const [settings, sim] = await Promise.all([callParser("story_settings", cluster), start(cluster, acts)]);
-  // A visitor who interrupts a built-in story is making a story of their own.
+  // Keep the header only of a custom story. Changing a built-in one makes a new story.
   const header = telling?.words ? await headerOf(telling, settings) : "";
   const { markdown, end } = composeStory(settings, await recordMoments(sim, { acts, end: last, group, cards, stops: cards.length > 0 && telling ? telling.stops : "" }), header);
   if (end < last) return { markdown, warning: `The story ends at tick ${end} of ${last}, because more actions would not fit in a URL.` };
@@ -39,8 +39,8 @@ export async function storyFromRun({ cluster, acts, live, telling }, group) {
 }
 
 /**
- * The header as its author wrote it. It is rebuilt from its fields where that text would not do: it sets a challenge, some
- * fields are below the cards, or the run has other settings.
+ * Returns the story's header as its author wrote it. It is regenerated from the parsed fields if it defines a challenge, if some fields
+ * come after the cards, or if the run has other settings.
  * @param {import("../../pure/types.js").Telling} story
  * @param {string} settings of the run
  */
@@ -63,7 +63,7 @@ async function start(link, acts) {
 }
 
 /**
- * The run hash cannot be compared, because it covers expectations too.
+ * The state to compare between a run and its story. The run hash would differ, because it includes `expect-` actions.
  * @param {import("../../sim/engine.js").Sim} sim
  * @param {string} group
  */

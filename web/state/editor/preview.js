@@ -40,7 +40,7 @@ export class Preview {
     return this.#queue;
   }
 
-  /** Keeps the run on screen as a history entry and a branch when the next story is shown. */
+  /** Stops the next preview from replacing the run on screen, which then stays in the browser history and the branch list. */
   release() {
     this.#run = null;
   }
@@ -60,7 +60,7 @@ export class Preview {
     else if (!(await this.#open(story, story.challenge_fields ? null : ticks[card]))) return;
     if (store.state.caption === null) audience.resume();
     await audience.showCard(card);
-    // This makes the address bar follow, so that a reload shows the same card.
+    // This updates the address bar, so that a reload shows the same card.
     store.takeOver();
   }
 

@@ -13,9 +13,9 @@ import { Pacer } from "./pacer.js";
 /** @typedef {{ acts: string[], end: number, group: string, cards: Moment["cards"], stops: string }} Source cards, stops: of the run's story */
 
 const NO_EFFECT = /^(expect-|never-|end-story$)/;
-/** Frames are expensive, so they get rarer as the last action recedes. */
+/** Reading a frame is expensive, so the sampling interval grows by one tick for every this many ticks since the last action. */
 const SAMPLING = 50;
-/** Changes this close to a reaction, such as backups joining a new view, share its card. */
+/** Changes within this many ticks of the first one, such as backups joining a new view, share its card. */
 const REACTION_TICKS = 12;
 export const EVENTS_MAX = 30_000;
 
@@ -80,7 +80,7 @@ export async function recordMoments(sim, { acts, end, group, cards, stops }) {
 }
 
 /**
- * Looks ahead and rewinds.
+ * Runs the story ahead, then rewinds the simulator to tick 0.
  * @param {Sim} sim
  * @param {number} end
  * @param {string} stops
@@ -122,7 +122,7 @@ export function actionsSince(sim, frame) {
 }
 
 /**
- * Where the original story has cards, its actions stay on them.
+ * Merges the moments between the original story's cards into those cards, so that no new cards appear between them.
  * @param {Moment[]} moments
  */
 function foldIntoCards(moments) {

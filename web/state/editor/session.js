@@ -45,9 +45,12 @@ export class EditorSession {
   warning = "";
   /** @type {import("./check.js").StaleCaption[]} */
   stale = [];
-  /** Set if the draft is not of the current epoch. link: plays it on its own. @type {{ draft: number, current: number, link: string | null } | null} */
+  /**
+   * Set if the draft was written for another engine epoch. `link` opens it in that epoch's build.
+   * @type {{ draft: number, current: number, link: string | null } | null}
+   */
   otherEpoch = null;
-  /** Rises whenever a draft is opened, which needs a new view. */
+  /** Incremented whenever a draft is opened, so that the panel rebuilds its text editor. */
   opened = 0;
   /** @type {() => Promise<import("../../pure/editor/completion.js").Vocabulary>} */
   vocabulary = async () => {
@@ -62,7 +65,7 @@ export class EditorSession {
   #changed;
   #preview;
   #checker = new StoryChecker();
-  /** Rises with each edit, so that results for older text are dropped. */
+  /** Incremented by each edit, so that results for older text are dropped. */
   #version = 0;
   #timer = 0;
   #line = 1;

@@ -5,7 +5,7 @@ import { branchOf } from "../store.js";
 
 /**
  * @param {Readonly<import("../store.js").State>} state
- * @returns {string | null} what the current card follows
+ * @returns {string | null} the op or invariant that the current card's `Follow:` line names
  */
 export function cardFollow(state) {
   return cuedFollow(branchOf(state)?.telling?.cues, state.caption);
@@ -21,7 +21,7 @@ export function openCuedHistories(store) {
     const [before, isSameCard] = [cued, card === state.caption?.told.number];
     [cued, card] = [cardFollow(state), state.caption?.told.number];
     if (cued === before && (isSameCard || cued === null)) return;
-    // A share URL can open before its card is known, and what its sender chose at that moment wins.
+    // A share URL can open a history before its card is known. The URL's choice then takes precedence.
     const isChosen = state.follow !== null && state.follow !== before;
     if (!isChosen || (cued !== null && state.followedAt !== state.shown.tick)) store.showHistory(cued);
   });

@@ -1,11 +1,11 @@
-/** When a user's action cancels the rest of a story's script. */
+/** Decides when a user action cancels the rest of a story's script. */
 
 import { actsUpTo } from "../../pure/link.js";
 import { branchOf } from "../store.js";
 
 export const END_STORY = "end-story";
 
-/** These ask how the same script goes under other conditions, so it has to keep running. */
+/** These actions vary the conditions under which the script runs, so they do not cancel it. */
 const VARIATIONS = /^(mutate|luck|pick|reseed|set|profile|load)\./;
 
 /** @param {string[]} acts with their ticks */

@@ -4,21 +4,21 @@ import { valueIn } from "../../pure/link.js";
 import { Engine, EngineTrap } from "../../sim/engine.js";
 import { nextSlice } from "../slices.js";
 
-/** Longest stretch of script that it may take from a frame. */
+/** How long the lookahead may block the main thread before it yields. */
 const SLICE_MS = 5;
-/** A story is over by then. */
+/** The most ticks that a story may take. */
 export const STORY_TICKS_MAX = 100_000;
-/** What has not broken without a rule by then may still do so once all faults are over. */
+/** If a disabled rule causes no violation within this many ticks, it may still cause one in the quiesce phase. */
 const STORM_TICKS = 10_000;
-/** What is dear to ask of an engine is asked this seldom. */
+/** The verdict is expensive to compute, so it is checked only at this interval, in ticks. */
 const ASK_TICKS = 64;
 
-/** A run that comes to one of these has shown all that it will. */
+/** Verdicts that end a run. */
 const ENDS = new Set(["violation", "converged", "excused", "stuck", "engine-fault"]);
-/** What goes on until something is wrong. */
+/** Verdicts of a run in which nothing has gone wrong yet. */
 const GOES_ON = new Set(["running", "vacuous"]);
 
-/** @typedef {(sim: import("../../sim/engine.js").Sim, tick: number) => boolean} See looks at each tick; whether to go on */
+/** @typedef {(sim: import("../../sim/engine.js").Sim, tick: number) => boolean} See called at each tick; returns whether to continue */
 
 /**
  * @param {string} link
@@ -38,7 +38,7 @@ export async function playAhead(link, ticksMax, see) {
       start = performance.now();
     }
   } catch (error) {
-    // The run that is shown comes to the same place, and says so.
+    // Ignore an engine crash here: the shown run reports it when it reaches the same tick.
     if (!(error instanceof EngineTrap)) throw error;
   }
 }
@@ -53,9 +53,9 @@ export function storyDeadline(link) {
 }
 
 /**
- * Some rules are for what comes after all faults: without them nothing is wrong before.
- * @param {string} link of a run that lacks rules
- * @returns {Promise<string | null>} the act that ends all faults, where it takes that to see what breaks
+ * Some disabled rules cause a violation only in the quiesce phase, after fault injection stops.
+ * @param {string} link of a run with disabled rules
+ * @returns {Promise<string | null>} the action that starts the quiesce phase; null if a violation occurs without it
  */
 export async function endingAct(link) {
   let isBroken = false;
@@ -63,19 +63,19 @@ export async function endingAct(link) {
     isBroken = tick % ASK_TICKS === 0 && sim.verdict().kind === "violation";
     return !isBroken;
   });
-  // In the tick after, as `workload-fuzz` does: which replicas stay is drawn anew for each tick.
+  // Use the same tick as `workload-fuzz`, because the replicas that stay up during quiesce are drawn per tick.
   return isBroken ? null : `${STORM_TICKS + 1}.settle`;
 }
 
-/** Where time will hold in the run of a story, as far as it was played ahead. */
+/** The ticks at which a story's playback will pause, found by running it ahead. */
 export class Outlook {
-  /** The ticks at which time holds: those of the cards, the cover first, or that of a violation. @type {number[]} */
+  /** The tick of each card, starting with the cover, or the tick of the first violation. @type {number[]} */
   ticks = [];
-  /** Up to which tick all this is known. */
+  /** The last tick that the lookahead has reached; Infinity once it has finished. */
   known = 0;
-  /** The last tick before the story does anything. */
+  /** The last tick before the story's first action. */
   quietUntil = 0;
-  /** Why the cards that are left will not come. */
+  /** Why the remaining cards are never reached; empty if they are. */
   stuck = "";
   #ahead;
   #tell;
@@ -83,14 +83,14 @@ export class Outlook {
 
   /**
    * @param {typeof playAhead} ahead
-   * @param {() => void} tell that more is known
+   * @param {() => void} tell called when there are new results
    */
   constructor(ahead, tell) {
     this.#ahead = ahead;
     this.#tell = tell;
   }
 
-  /** Nobody wants to know any more. */
+  /** Cancels the lookahead. */
   end() {
     this.#isEnded = true;
   }
@@ -109,7 +109,7 @@ export class Outlook {
       if (sim.storyDone() === 0 && ticks.length === 1) this.quietUntil = tick;
       this.known = tick;
       if (tick === 1 || ticks[ticks.length - 1] === tick) this.#tell();
-      // The verdict also says so when the cluster has quiesced and later actions are still to come.
+      // The verdict is also `story-stuck` when the cluster has quiesced with actions still to come, so the frame decides.
       if (!isBrokenRun && tick % ASK_TICKS === 0 && sim.verdict().kind === "story-stuck") this.stuck = sim.frame().story.stuck ?? "";
       if (tick === deadline && reached < cards.length) this.stuck ||= `What it waits for does not happen within ${deadline} ticks.`;
       return reached < cards.length && this.stuck === "";
@@ -123,7 +123,7 @@ export class Outlook {
       this.known = tick;
       const { kind } = sim.verdict();
       if (GOES_ON.has(kind)) return true;
-      // A story that waits in vain hides what else is wrong.
+      // A `story-stuck` verdict can mask a violation, so check the frame.
       const [first] = sim.frame().violations;
       if (first) this.ticks.push(first.tick);
       return !first && !ENDS.has(kind);

@@ -1,4 +1,4 @@
-/** The reader's actions in a story: next, back, quiz answers, "Break it", resuming, and the final write. */
+/** The user's actions in a story: next, back, quiz answers, "Break it", resuming, and the final write. */
 
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
@@ -12,7 +12,7 @@ import { END_STORY, isStoryRunning } from "./exit.js";
 const LOOK_MS = 50;
 const FOUND_MS_MAX = 10_000;
 
-/** One for the page. */
+/** The story commands that the card's buttons and an embed's host call. */
 export class Audience {
   #store;
   #opener;
@@ -52,35 +52,35 @@ export class Audience {
     if (group !== null && group !== frame?.group) queueMicrotask(() => now.showGroup(group));
   }
 
-  /** What stands was read: time goes on; where it does already, straight to the next card. */
+  /** The Next button: leaves the current card, resumes playback, or if already playing, skips to the next card. */
   async goOn() {
     if (this.#teller.isHolding) this.#teller.goOn();
     else if (!this.#store.state.isPlaying) this.#store.play();
     else await this.skip();
   }
 
-  /** Straight to what comes next. */
+  /** Seeks to the next card. */
   async skip() {
     await this.#goTo(this.#teller.last + 1);
   }
 
-  /** @param {number} card by its number; 0 is the cover */
+  /** @param {number} card its index; 0 is the cover */
   async showCard(card) {
     if (branchOf(this.#store.state)?.telling?.challenge) return;
-    // When each comes is found out by playing ahead, which may take longer than opening the run.
+    // Wait for the lookahead to find the card's tick, which may take longer than opening the run.
     for (let left = FOUND_MS_MAX; this.#teller.tickOf(card) === null && left > 0; left -= LOOK_MS) {
       await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
     }
     await this.#goTo(card);
   }
 
-  /** The card before, with the stage as it stood then. */
+  /** Seeks to the previous card. */
   async back() {
     await this.#goTo(this.#teller.isHolding ? this.#teller.last - 1 : this.#teller.last);
   }
 
   /**
-   * Another story, from its first card.
+   * Opens a story at its first card.
    * @param {import("../../pure/types.js").StoryEntry} story
    */
   async open(story) {
@@ -96,7 +96,7 @@ export class Audience {
     return builtInChallenges();
   }
 
-  /** The one that stands behind this on the shelf. */
+  /** Opens the next story in the library. */
   async next() {
     const story = storyAfter(this.#store.state.stories, branchOf(this.#store.state)?.telling?.name ?? null);
     if (story) await this.open(story);
@@ -107,30 +107,30 @@ export class Audience {
     return storyLibrary();
   }
 
-  /** From the start. */
+  /** Replays the story from its cover. */
   async again() {
     await this.#goTo(0);
     if (!this.#store.state.isCalm) this.#store.play();
   }
 
-  /** A request of their own, and time to see what becomes of it. */
+  /** Sends a write for the user, and resumes playback to show its progress. */
   async write() {
     const { frame } = this.#store.state;
     if (frame) await this.perform(writeAct(frame));
   }
 
-  /** @param {string} action one that a card offers */
+  /** @param {string} action an action that a card suggests */
   async perform(action) {
     await this.#hand.act(action);
     this.#store.play();
   }
 
-  /** @param {number} answer by its place; -1 to be shown */
+  /** @param {number} answer its index; -1 reveals the right answer */
   answer(answer) {
     this.#teller.answer(answer);
   }
 
-  /** Somebody presses something: time waits for them. */
+  /** Cancels the current card's auto-advance, because the user is interacting with the page. */
   touch() {
     this.#teller.touch();
   }
@@ -159,42 +159,42 @@ export class Audience {
     this.#teller.dismiss();
   }
 
-  /** They are wanted again. */
+  /** Shows the cards again after `hide`. */
   resume() {
     this.#revealCard();
     this.#teller.resume();
   }
 
-  /** From what a person did in the run, back to the card at which they left the story. */
+  /** Returns to the last card before the user's first action. */
   async comeBack() {
     const [first] = branchOf(this.#store.state)?.acts ?? [];
     if (first !== undefined) await this.#goTo(this.#teller.lastAt(tickOf(first) - 1));
   }
 
-  /** The same run without the rules that the story is about, until something breaks. */
+  /** Replays the current story with its rules disabled, up to the first violation. */
   async breakIt() {
     const { telling } = branchOf(this.#store.state) ?? {};
     if (telling) await this.breakStory(telling);
   }
 
-  /** @param {import("../../pure/types.js").StoryEntry} story is played without its rules */
+  /** @param {import("../../pure/types.js").StoryEntry} story the story to play with its rules disabled */
   async breakStory(story) {
     this.#revealCard();
     const without = brokenLink(story);
-    // The opener reports a failed download.
+    // A failed download is reported by `opener.open` below.
     const { broken, isBrokenRun } = (await builtInStory(story.name).catch(() => null)) ?? story;
     const isNarrated = Boolean(broken || isBrokenRun);
     const act = isNarrated ? null : await endingAct(without);
     await this.#opener.open(mergeLink(without, { act }), { isCalm: isNarrated && this.#store.state.isCalm, isGiven: true, words: story.words || null });
   }
 
-  /** The story again, with its rules. */
+  /** Reopens the story with its rules enabled. */
   async mend() {
     const { telling } = branchOf(this.#store.state) ?? {};
     if (telling) await this.open(telling);
   }
 
-  /** An open panel hides the card, and some views hide the run. */
+  /** Closes whatever hides the card or the run: the side panel and some views. */
   #revealCard() {
     this.#store.closeDrawer();
     if (hidesRun(this.#store.state.scene)) this.#store.showScene("stage");
@@ -204,7 +204,7 @@ export class Audience {
   async #goTo(card) {
     const tick = this.#teller.tickOf(card);
     const run = branchOf(this.#store.state)?.run;
-    // Who presses on may have opened another story by the time this one is there.
+    // The user may open another story during the awaits below.
     const isLeft = () => this.#opener.isBusy || branchOf(this.#store.state)?.run !== run;
     if (tick === null || isLeft()) return;
     this.#store.change({ isPlaying: false, isSkipping: false });
@@ -215,7 +215,7 @@ export class Audience {
     if (!isBroken && !isLeft()) this.#teller.stand(card);
   }
 
-  /** @returns {number} a branch of the run in which nobody does anything */
+  /** @returns {number} the id of a branch of this run without user actions, created if necessary */
   #untouched() {
     const { branches } = this.#store.state;
     const branch = branchOf(this.#store.state);

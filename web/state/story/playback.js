@@ -1,6 +1,6 @@
 /**
- * Chooses the current story card, its pause and the playback speed until the next. The card depends only on the position in the
- * run, so seeking and playing agree. This module never advances the run.
+ * Chooses the current story card, how long it pauses playback, and the speed until the next one. The card depends only on the position in
+ * the run, so seeking and playing agree. This module never advances the run.
  */
 
 import { mergeLink, tickOf } from "../../pure/link.js";
@@ -18,7 +18,7 @@ import { hasEndedStory } from "./exit.js";
 /** @typedef {import("../../pure/types.js").StoryCard} StoryCard */
 /** @typedef {import("../store.js").Caption} Caption */
 /** @typedef {{ telling: import("../../pure/types.js").Telling, isBroken: boolean, given: string[], cards: StoryCard[], outlook: Outlook, errand: Errand }} Tale
- *   isBroken: the run is the story's, but for the rules that are out; given: the acts that belong to such a run */
+ *   isBroken: the story's rules are disabled and no cards narrate that; given: actions that came with such a run, not from the user */
 
 /** Long enough to see which answer was right. */
 const ANSWERED_MS = 2500;
@@ -27,24 +27,24 @@ const YOURS = "Crash a replica, partition the network or clog a link, and watch 
 const LEFT = { title: "You left the story.", text: "The rest of its script is cancelled. Faults that it already injected stay until you undo them." };
 const CHANGED = { title: "You changed the run.", text: "The story’s script continues, but its outcome may differ." };
 
-/** One for the page; it says nothing in runs without a story that has words. */
+/** Drives the story card in `state.caption`. It does nothing in a run without a story. */
 export class Teller {
   #store;
   #ahead;
   /** @type {Tale | null} */
   #tale = null;
-  /** Takes the place of the cards in a challenge. @type {import("../../pure/story/challenge.js").Referee | null} */
+  /** Replaces the cards in a challenge. @type {import("../../pure/story/challenge.js").Referee | null} */
   #referee = null;
   #isDismissed = false;
-  /** What a person did in this run, until now. @type {string[]} */
+  /** The user's actions up to the shown tick. @type {string[]} */
   #acts = [];
-  /** The card for which time holds; of several in one tick the others wait. @type {number | null} */
+  /** The card at which playback is paused. Cards of the same tick are shown one after another. @type {number | null} */
   #card = null;
-  /** The card that was read last, and where. */
+  /** The card that the user last moved on from, and its tick. */
   #read = NOTHING_READ;
-  /** What was answered; -1 where somebody wanted to be shown. @type {number | null} */
+  /** The index of the chosen quiz answer; -1 if the user asked to see the right one. @type {number | null} */
   #chosen = null;
-  /** Milliseconds until time goes on by itself; nothing where it waits for a press. @type {number | null} */
+  /** Milliseconds until the card auto-advances; null if it waits for the user. @type {number | null} */
   #restMs = null;
   /** @type {{ frame: Frame, acts: string[] } | null} */
   #seen = null;
@@ -58,24 +58,24 @@ export class Teller {
     this.#ahead = ahead;
   }
 
-  /** @returns {boolean} whether time holds for a card */
+  /** @returns {boolean} whether playback is paused at a card */
   get isHolding() {
     return this.#card !== null;
   }
 
-  /** @returns {boolean} whether the run lacks rules of its story: then what comes next is what breaks */
+  /** @returns {boolean} whether the story's rules are disabled, so that playback heads for a violation instead of a card */
   get isBroken() {
     return this.#tale?.isBroken ?? false;
   }
 
-  /** @returns {number} the card that stands, or came last; -1 before all */
+  /** @returns {number} the current or most recent card; -1 before the first */
   get last() {
     return this.#card ?? this.lastAt(this.#store.state.shown.tick);
   }
 
   /**
    * @param {number} tick
-   * @returns {number} the last card that came until then; -1 before all
+   * @returns {number} the last card at or before the tick; -1 if none
    */
   lastAt(tick) {
     return cardsAt(this.#tale?.outlook.ticks ?? [], tick).before;
@@ -83,7 +83,7 @@ export class Teller {
 
   /**
    * @param {number} card
-   * @returns {number | null} the tick at which it comes, where that is known
+   * @returns {number | null} the card's tick; null if the lookahead has not reached it
    */
   tickOf(card) {
     return this.#tale?.outlook.ticks[card] ?? null;
@@ -99,7 +99,7 @@ export class Teller {
   }
 
   /**
-   * Another run begins.
+   * Resets the state for a newly opened run, and starts its lookahead.
    * @param {import("../branches.js").Branch} branch
    */
   begin({ telling, cluster, acts }) {
@@ -121,7 +121,7 @@ export class Teller {
     void (isBroken ? outlook.findBreak(mergeLink(cluster, { act: given.join("_") || null })) : outlook.findCards(cluster, telling));
   }
 
-  /** @param {import("../../pure/types.js").Telling} telling the same script and card positions, with other text */
+  /** @param {import("../../pure/types.js").Telling} telling the same script and card positions, with new text */
   revise(telling) {
     if (!this.#tale) return;
     this.#tale = { ...this.#tale, telling, cards: cardsOf(telling) };
@@ -129,14 +129,14 @@ export class Teller {
     this.#lookAgain();
   }
 
-  /** The story is not wanted, until it is resumed. */
+  /** Hides the cards until `resume`. */
   dismiss() {
     this.#isDismissed = true;
     this.#card = null;
     if (this.#tale || this.#referee) this.#store.change({ caption: null });
   }
 
-  /** The story is wanted again. */
+  /** Shows the cards again after `dismiss`. */
   resume() {
     this.#isDismissed = false;
     this.#lookAgain();
@@ -144,7 +144,7 @@ export class Teller {
 
   /**
    * @param {Frame} frame
-   * @param {string[]} acts of the person, until now
+   * @param {string[]} acts the user's actions up to this frame
    */
   watch(frame, acts) {
     this.#seen = { frame, acts };
@@ -175,7 +175,7 @@ export class Teller {
   }
 
   /**
-   * A card stands, and time holds for it: until it was read, where time came here by itself.
+   * Shows a card and pauses playback. If playback was running, the card auto-advances after its reading time.
    * @param {number} card
    */
   stand(card) {
@@ -190,20 +190,20 @@ export class Teller {
     this.#show(this.#standing(card, content));
   }
 
-  /** A card's own `Show:` replaces what the visitor chose at another moment. @param {number} card */
+  /** A card's `Show:` directive overrides a table mode that the user chose at another tick. @param {number} card */
   #enter(card) {
     const { table, shown } = this.#store.state;
     if (table && table.tick !== shown.tick && tableCues(this.#tale?.telling.cues).some((cue) => cue.card === card)) this.#store.showTable(null);
   }
 
-  /** With reduced motion or the visitor's own speed, every card pauses. @param {number} card */
+  /** Whether playback continues under this card. With reduced motion or a manual speed, every card pauses. @param {number} card */
   #playsThrough(card) {
     const { isCalm, isAutoPace } = this.#store.state;
     const isAlone = this.tickOf(card + 1) !== this.tickOf(card);
     return this.#tale !== null && !isCalm && isAutoPace && isAlone && playsThrough(this.#tale.telling, card);
   }
 
-  /** What stands was read: the next card of this tick comes, or time goes on. A question shows its answer first. */
+  /** Advances to the next card of this tick, or resumes playback. An unanswered quiz reveals its answer first. */
   goOn() {
     const card = this.#card;
     if (card === null) return;
@@ -222,7 +222,7 @@ export class Teller {
     this.#lookAgain();
   }
 
-  /** @param {number} answer by its place; -1 to be shown */
+  /** @param {number} answer its index; -1 reveals the right answer */
   answer(answer) {
     const card = this.#card;
     const content = card === null ? undefined : this.#tale?.cards[card];
@@ -234,7 +234,7 @@ export class Teller {
     this.#store.say(`${verdictOf(content, answer)} ${right.join(", ")}`);
   }
 
-  /** Somebody is about something: time waits for a press. */
+  /** Cancels the current card's auto-advance, because the user is interacting with the page. */
   touch() {
     if (this.#restMs === null) return;
     this.#restMs = null;
@@ -242,10 +242,10 @@ export class Teller {
     if (caption) this.#store.change({ caption: { ...caption, told: { ...caption.told, restMs: null } } });
   }
 
-  /** @param {number} ms that passed while nobody touched anything */
+  /** @param {number} ms the time elapsed since the last call, for the auto-advance countdown */
   pass(ms) {
     if (this.#card === null || this.#store.state.dialog !== null) return;
-    // Somebody let time run while a card stood: that is read first.
+    // If the user pressed Play at a card, pause again and start its countdown.
     if (this.#store.state.isPlaying) this.stand(this.#card);
     if (this.#restMs === null) return;
     this.#restMs -= ms;
@@ -254,7 +254,7 @@ export class Teller {
 
   /**
    * @param {import("../store.js").State} state
-   * @returns {number | null} ticks a second, or nothing where the person's own pace holds
+   * @returns {number | null} the story's speed in ticks per second; null to use the user's speed
    */
   pace({ pace, shown, skipsQuiet, isAutoPace }) {
     const left = this.ticksLeft(shown.tick);
@@ -272,7 +272,7 @@ export class Teller {
 
   /**
    * @param {number} tick
-   * @returns {number} ticks that may pass before time holds, as far as known
+   * @returns {number} how many ticks playback may advance before the next card, or the end of the lookahead
    */
   ticksLeft(tick) {
     if (this.#referee && !this.#isDismissed) return this.#referee.ticksLeft(tick);
@@ -282,7 +282,7 @@ export class Teller {
   }
 
   /**
-   * Under a cover time runs, until the story does something.
+   * Whether playback pauses at this card. The cover does so only if the story's first action comes at once.
    * @param {number} card
    */
   #holds(card) {
@@ -295,7 +295,7 @@ export class Teller {
     return card === (this.#tale?.cards.length ?? 0) - 1;
   }
 
-  /** What is known of the run is more than before. */
+  /** Updates the caption after the lookahead or the story has changed. */
   #lookAgain() {
     if (this.#seen) this.watch(this.#seen.frame, this.#seen.acts);
   }
@@ -313,7 +313,7 @@ export class Teller {
   }
 
   /**
-   * What is said where time does not hold: nothing that could be over by now.
+   * The caption for when playback is not paused at a card.
    * @param {Tale} tale
    * @param {Frame} frame
    * @returns {Caption}
@@ -322,7 +322,7 @@ export class Teller {
     const [first] = this.#acts;
     const before = this.lastAt(first === undefined ? frame.tick : tickOf(first) - 1);
     const told = this.#told(before);
-    // Once its cards no longer apply, a narrated broken run is like any other with disabled rules.
+    // After its last card or a user action, a "Break it" run gets the generic caption for disabled rules.
     if (isBroken || (telling.isBrokenRun && frame.violations.length > 0 && (first !== undefined || this.#isLast(before)))) {
       const out = frame.mutations.filter(({ on }) => on);
       const isOver = frame.violations.length > 0;
@@ -331,7 +331,7 @@ export class Teller {
       const isSought = outlook.ticks.length === 0 && outlook.known !== Number.POSITIVE_INFINITY;
       const isKnown = outlook.ticks.some((tick) => tick > frame.tick);
       const ahead = isOver || first !== undefined ? "nothing" : isSought ? "sought" : isKnown ? "known" : "nothing";
-      // What it did to people names the rule as well.
+      // A violation's description already names the disabled rule.
       const [worst] = violatedProperties(frame.violations);
       return { step: isOver ? "broke" : "without", title, text: worst?.first.words ?? "", told: { ...told, out: worst ? [] : out, ahead } };
     }
@@ -391,7 +391,7 @@ function spoken({ title, text }) {
 /**
  * @param {StoryCard} card
  * @param {number} answer
- * @returns {string} whether it was right, in a word
+ * @returns {string} the feedback on a quiz answer; empty if the answer was only revealed
  */
 function verdictOf({ answers }, answer) {
   if (answer < 0) return "";

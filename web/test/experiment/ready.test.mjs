@@ -1,4 +1,4 @@
-/** Each ready experiment's reading, claim by claim, against the figures that the page shows for it. */
+/** Checks each claim in a built-in experiment's explanation against its measured results. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

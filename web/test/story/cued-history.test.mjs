@@ -11,7 +11,7 @@ test("the follow parameter names an op or an invariant, and anything else is ign
   for (const [follow, expected] of Object.entries(cases)) assert.equal(parseFollow(new URLSearchParams({ follow })), expected, follow);
 });
 
-/** Returns a store with a story open, and a function that shows a card at a tick and returns what is then followed. */
+/** Returns a store with a story open, and a function that shows a card at a tick and returns the history that is then open. */
 function storyWith(cues) {
   const store = new Store();
   openCuedHistories(store);

@@ -1,4 +1,4 @@
-/** Stories that are told: what stands at a place, and when time goes on. */
+/** Story playback: which card is shown at a tick, and when it advances. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -23,11 +23,11 @@ const story = (cards = [card("All agree", 2, "Each has it."), ASKS, card("The en
   stops: cards.map((each) => each.after_actions).join(" "), playback: [],
 });
 
-/** Where the actions of the story are done, each with the tick at which it is. */
+/** The tick at which each of the story's actions completes. */
 const DONE = [1, 3, 8, 20];
 
 /**
- * A teller over a store, and time that a test lets pass.
+ * Sets up story playback over a store and a fake engine, with time controlled by the test.
  * @param {import("../../pure/types.js").Telling} telling
  * @param {string} cluster
  * @param {{ violatedAt?: number, done?: number[], isCalm?: boolean }} how
@@ -61,7 +61,7 @@ async function tell(telling = story(), cluster = RUN, { violatedAt = 0, done = D
   if (!isCalm) store.play();
   await new Promise((resolve) => setTimeout(resolve));
   const says = () => store.state.caption?.title;
-  /** Plays as the page does, until time holds. */
+  /** Advances as the page does, until a card pauses playback. */
   const play = () => {
     while (store.state.isPlaying && !teller.isHolding) at(store.state.shown.tick + Math.min(7, teller.ticksLeft(store.state.shown.tick)));
   };

@@ -1,4 +1,4 @@
-/** The hand-written types of the wasm module's calls, job requests and packets, against the built module. */
+/** Checks the hand-written types of the wasm module's calls, job requests and packets against the built module. */
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -39,7 +39,7 @@ const ARGUMENTS = {
   advance_lookahead: [1e6],
 };
 
-/** @returns {string[]} TypeScript statements that hold what each call really returns against its declared type */
+/** @returns {string[]} TypeScript statements that check each call's actual result against its declared type */
 function resultChecks() {
   const run = new Playground(RUN);
   run.advance_ticks(900);

@@ -1,4 +1,4 @@
-/** Reads what the page shows at one moment, through the functions that it draws with, and checks each claim against the run's future. */
+/** Computes what the page shows at one tick, with the page's own functions, and checks each claim against what the run then does. */
 
 import { isGeneratedWording } from "../../pure/editor/stale-captions.js";
 import { activeFaults } from "../../pure/faults.js";
@@ -17,16 +17,16 @@ import { withCacheFaults } from "../../sim/frames.js";
 
 const STALL_TICKS = 200;
 const TOLERANCE_TICKS = 50;
-/** How long something that is said to happen may take, and how long to watch for something that is said not to. */
+/** Ticks to wait for an event that the page predicts, and ticks to watch for one that it rules out. */
 const PATIENCE_TICKS = 40_000;
 const VIGIL_TICKS = 3000;
 
 const COUNTDOWNS = { "The next commit is": COMMIT, "The next view change begins": /began a view change/, "The primary abdicates": /abdicated in view/ };
 const DAMAGE = /wiped|may have lost ops|no log has a copy|needs more logs|repairing its log/;
-/** What a span is called in `rawFaults`. The others cannot be seen in raw fields. */
+/** The name of each kind of fault in `rawFaults`. Kinds that are not listed have no raw frame field. */
 const RAW_NAMES = { crashed: "down", killed: "down", exited: "down", paused: "paused", "full-disk": "full", "hung-disk": "hung", "slow-disk": "slow", "ignored-fsync": "lies", "clock-skew": "skew", cut: "cut", "random-partition": "cut", clog: "clog", delay: "delay", filter: "filter", hold: "hold" };
 
-/** What a paused page shows. The labels go through a poster code. @param {Run} run @param {Copy} copy */
+/** What a paused page shows. The partition labels take a round trip through a poster code. @param {Run} run @param {Copy} copy */
 export function shownAt(run, copy) {
   const frame = withCacheFaults(run.frame());
   const split = splitOf(stillOf(frame, [], frame.tick));
@@ -85,7 +85,8 @@ function checkSpans({ frame, chips }, copy, judge) {
   if (!byChips) for (const act of frame.heal) run.act(act);
   run.advance_to(frame.tick + 1, 0);
   const after = withCacheFaults(run.frame());
-  // A replica may stop by itself, no action turns random kills and hangs off, and a fault may begin in the rest of the tick that is shown.
+  // Ignore new faults: a replica may exit by itself, no action disables random kills and hangs, and a fault may begin later in the shown
+  // tick.
   /** @param {import("../../pure/types.js").FaultSpan} span */
   const isNew = ({ by, from, label, links }) =>
     from > frame.tick ? by === null || (by === "nemesis" && links.length === 0) : frame.step > 0 && !frame.active_faults.some((span) => span.label === label);
@@ -94,7 +95,7 @@ function checkSpans({ frame, chips }, copy, judge) {
   judge("undoing every span leaves no fault", left.length === 0, left.join());
 }
 
-/** Statements about the present. @param {Shown} shown @param {Judge} judge */
+/** Checks the status line's statements about the current state. @param {Shown} shown @param {Judge} judge */
 function checkFacts({ frame, text }, judge) {
   const raw = rawFaults(frame);
   const ids = (/** @type {string} */ list) => list.match(/(?<=R)\d|(?<=C)\d/g) ? [...list.matchAll(/([RC])(\d)/g)].map(([, kind, id]) => (kind === "C" ? `c${id}` : id)) : [];
@@ -134,7 +135,7 @@ function checkCountdown({ frame, text }, copy, judge) {
   }
 }
 
-/** Keeps the faults as they are and sends writes. @param {Shown} shown @param {Copy} copy @param {Judge} judge */
+/** Checks the quorum labels, by freezing the faults and sending writes. @param {Shown} shown @param {Copy} copy @param {Judge} judge */
 function checkQuorums({ frame, split, labels, text }, copy, judge) {
   const known = new Set(frame.replicas.flatMap(({ log }) => log.map(({ checksum }) => checksum)));
   const committed = Math.max(...frame.replicas.map(({ commit_max: op }) => op));
@@ -188,7 +189,12 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
   for (const claim of claims) if (seen.has(claim) || !isCutShort) judge(claim.claim, seen.has(claim) === claim.isExpected, split ? splitText(split) : "");
 }
 
-/** Keeps the faults as they are, and sends writes. @param {Shown} shown @param {Copy} copy @param {Judge} judge */
+/**
+ * Checks the claims about who can ack, by freezing the faults and sending writes.
+ * @param {Shown} shown
+ * @param {Copy} copy
+ * @param {Judge} judge
+ */
 function checkAcks({ frame, text }, copy, judge) {
   const blocked = /([^.]*) cannot ack new ops/.exec(text)?.[1].match(/(?<=R)\d/g)?.map(Number);
   const primary = /R(\d) [^.]*has a quorum/.exec(text)?.[1];
@@ -203,7 +209,7 @@ function checkAcks({ frame, text }, copy, judge) {
     // A quorum is of no use if requests are blocked, or if acks take longer than the timeouts.
   } else if (![...rawFaults(frame), ...frame.active_faults.map(({ kind }) => kind)].some((fault) => /c\d|filter|^hold|delay|slow/.test(fault))) {
     const end = watch(run, frame, { ticks: PATIENCE_TICKS, writes: true }, (later, previous) => isDisturbed(frame, later) || hasCommitted(run, previous, later));
-    // Nor can a client write whose session was lost with the log.
+    // A client whose session was lost with the log cannot write either, so that case passes.
     judge("“has a quorum” commits", end !== null || (frame.totals.acked_ops_lost > 0 && firstEvent(run, frame, /opened its session has not been executed/) !== null));
   }
 }
@@ -211,7 +217,7 @@ function checkAcks({ frame, text }, copy, judge) {
 /**
  * A stall is a wait of more than two seconds during which nothing commits.
  * @param {Shown} shown @param {Run} run @param {Copy} copy @param {Judge} judge
- * @returns {"none" | "explained" | "unexplained"} for one that has lasted that long already
+ * @returns {"none" | "explained" | "unexplained"} whether a stall that has already lasted that long has a named cause
  */
 function checkStall({ frame, tone, text }, run, copy, judge) {
   const oldest = (/** @type {Frame} */ { clients }) => Math.min(...clients.map(({ since_tick: since }) => since ?? Number.POSITIVE_INFINITY));
@@ -234,7 +240,7 @@ function checkStall({ frame, tone, text }, run, copy, judge) {
 
   const { undo, cause } = frame.diagnosis;
   const hopeless = /Healing brings no commit within ([\d.]+)/.exec(text)?.[1];
-  // The page promises nothing about the faults that the rest of the tick on show will inject.
+  // The page makes no claim about faults that are injected later in the shown tick.
   const rest = copy();
   rest.advance_to(frame.tick, 0);
   if (!hopeless && eventsSince(rest, frame.next_event).some(({ by, up }) => by === "person" || by === "story" || up === false)) return "none";

@@ -1,4 +1,7 @@
-/** Observes a run's real future through actions, raw frame fields and the event log. It uses no diagnosis, span or prediction. */
+/**
+ * Observes what a run actually does next, using only actions, raw frame fields and the event log, so that it is independent of the engine's
+ * diagnosis.
+ */
 
 import { withCacheFaults } from "../../sim/frames.js";
 
@@ -6,7 +9,7 @@ import { withCacheFaults } from "../../sim/frames.js";
 /** @typedef {import("../../pure/types.js").Playground} Run */
 
 const RANDOM_RATES = "partition unpartition clog hold hold-all crash restart cluster-crash cluster-restart view-change-crash wipe lie slow disk-full sync-fail read-fail rot misdirect snapshot-rot superblock-rot".split(" ");
-/** A clog that ends sooner is latency. */
+/** A clog that ends within this many ticks counts as latency, not as a fault. */
 const BRIEF_TICKS = 100;
 const PAGE = 100;
 
@@ -31,7 +34,7 @@ export function rawFaults({ replicas, links, tick }) {
   ];
 }
 
-/** @param {Frame} frame @returns {number | undefined} a name passes to another group when a topic partition is deleted */
+/** @param {Frame} frame @returns {number | undefined} the group's id, since its name is reused when a topic partition is deleted */
 export const groupOf = (frame) => frame.groups.find(({ name }) => name === frame.group)?.id;
 
 /** @param {Frame} frame */
@@ -65,7 +68,7 @@ export function healEverything({ replicas }) {
   return ["heal", ...replicas.flatMap(({ id }) => [`resume.${id}`, `fill.${id}.off`, `hang.${id}.off`, `slow.${id}.1`, `restart.${id}`])];
 }
 
-/** @param {Run} run @param {string[]} acts replace the rest of the script, in the next tick */
+/** @param {Run} run @param {string[]} acts actions that replace the rest of the script, applied at the next tick */
 export function replan(run, acts) {
   run.plan(["end-story", ...acts].map((act) => `${run.tick() + 1}.${act}`).join("_"));
 }
@@ -94,7 +97,7 @@ export function eventsSince(run, from) {
 
 /** @param {Run} run @param {Frame} before @param {Frame} after @returns {boolean} whether a primary committed in between */
 export function hasCommitted(run, before, after) {
-  // Reading the event log is slow, so look for a sign first. After a restart, a new view may commit the same op again.
+  // Reading the event log is slow, so check the counters first. After a restart, a new view may commit the same op again.
   const hasMoved = after.totals.commits > before.totals.commits || after.replicas.some(({ commit_max: op, view }, id) => op !== before.replicas[id].commit_max || view !== before.replicas[id].view);
   return hasMoved && firstEvent(run, before, COMMIT) !== null;
 }

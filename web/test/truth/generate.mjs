@@ -148,6 +148,6 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
   }
   const first = pick(ticks) + below(pick([1, 20, 600]));
   const last = Math.max(first, tick) + 1 + below(pick([300, 800, 2500]));
-  // After a user's action, the page stands in the middle of a tick.
+  // After a user action the page is in the middle of a tick, so test that too.
   return { link: link(), moments: [{ tick: first, step: pick([0, 0, 1]), group: group() }, { tick: last, step: 0, group: group() }] };
 }

@@ -1,7 +1,6 @@
 /**
- * The truth test: checks what the page says about generated runs against their futures. For a long run on the last build:
- *
- *     node web/test/truth/runs.mjs 1..10000
+ * Checks the page's claims about generated runs against what those runs actually do next. For a long run on the last build:
+ * `node web/test/truth/runs.mjs 1..10000`
  */
 
 import { readFile } from "node:fs/promises";
@@ -110,7 +109,7 @@ export class Tally {
 }
 
 /**
- * The bands that cover an earlier moment must be the faults that were active then.
+ * Checks that the diagram's fault bands at an earlier tick match the faults that were active then.
  * @param {import("../../pure/types.js").Playground} run @param {import("../../pure/types.js").Frame} earlier @param {import("./claims.mjs").Judge} judge
  */
 function checkBands(run, { tick, active_faults: active }, judge) {

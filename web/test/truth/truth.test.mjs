@@ -1,4 +1,4 @@
-/** A quick slice of the truth test, and runs for which the page once said something false. */
+/** A short run of the checks in `runs.mjs`, and regression tests for false statements by the page. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -10,7 +10,7 @@ import { Syntax, Unnameable, angled, tagged } from "./syntax.mjs";
 
 /** @typedef {import("./syntax.mjs").Node} Node */
 
-/** Unstable or incidental, so no program depends on them. */
+/** Traits that are unstable or incidental, so that no program depends on them. */
 const IGNORED_TRAITS = /^(Drop|Freeze|StructuralPartialEq|TrivialClone|UnsafeUnpin|UnwindSafe|RefUnwindSafe)$/;
 const PRELUDE = `#![allow(warnings)]
 fn any<T>() -> T { unreachable!() }
