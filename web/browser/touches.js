@@ -1,15 +1,15 @@
 /** Reports any pointer, key or wheel input, so that auto-advancing story cards can wait for the user. */
 
-const KINDS = /** @type {const} */ (["pointerdown", "keydown", "wheel"]);
+const INPUT_EVENTS = /** @type {const} */ (["pointerdown", "keydown", "wheel"]);
 
 /**
- * @param {() => void} tell
+ * @param {() => void} onInput
  * @returns {() => void} removes the listeners
  */
-export function listenToTouches(tell) {
+export function listenToTouches(onInput) {
   // Use the capture phase, so that `stopPropagation` cannot hide an event.
-  for (const kind of KINDS) window.addEventListener(kind, tell, { capture: true, passive: true });
+  for (const kind of INPUT_EVENTS) window.addEventListener(kind, onInput, { capture: true, passive: true });
   return () => {
-    for (const kind of KINDS) window.removeEventListener(kind, tell, { capture: true });
+    for (const kind of INPUT_EVENTS) window.removeEventListener(kind, onInput, { capture: true });
   };
 }

@@ -3,7 +3,7 @@
  * as a classic script, because a sandboxed frame loads modules only with CORS headers.
  */
 
-import { goOut } from "../browser/out.js";
+import { openInNewTab } from "../browser/new-tab.js";
 import { LISTENING, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
 import { viewsIn } from "../pure/embed-options.js";
 import { APP, written } from "../pure/messages.js";
@@ -127,7 +127,7 @@ dark.addEventListener("change", draw);
 play.hidden = false;
 play.addEventListener("click", press);
 picture.addEventListener("click", press);
-leave.addEventListener("click", goOut);
+leave.addEventListener("click", openInNewTab);
 if (query.get("autoplay") === "1" && !matchMedia("(prefers-reduced-motion: reduce)").matches) {
   new IntersectionObserver(([entry]) => entry?.isIntersecting && press(), { threshold: AUTOPLAY_VISIBLE }).observe(picture);
 }

@@ -59,7 +59,7 @@ const CLASSES = [
 ];
 
 /** Replies and acks, which are drawn hollow. */
-const ANSWERS = new Set([2, 3, 12, 18, 20]);
+const REPLY_KINDS = new Set([2, 3, 12, 18, 20]);
 
 /**
  * @param {number} kind
@@ -74,7 +74,7 @@ export function classOf(kind) {
  * @returns {boolean}
  */
 export function isAnswer(kind) {
-  return ANSWERS.has(kind);
+  return REPLY_KINDS.has(kind);
 }
 
 /**

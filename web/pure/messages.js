@@ -33,48 +33,48 @@ const TEXT_MAX = 4000;
  *   | { type: "state", link: string }} Report a message from the embed to the host page
  */
 
-/** @typedef {(value: unknown) => boolean} Is */
+/** @typedef {(value: unknown) => boolean} Validator */
 
 // The annotations let the bundler drop the tables below from scripts that only send messages.
-const isText = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) => typeof value === "string" && value.length <= max;
-const isWhole = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) => Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
-const isFlag = (/** @type {unknown} */ value) => typeof value === "boolean";
-const isNothingOr = /* @__NO_SIDE_EFFECTS__ */ (/** @type {Is} */ is) => (/** @type {unknown} */ value) => value === null || is(value);
+const isStringUpTo = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) => typeof value === "string" && value.length <= max;
+const isIntegerUpTo = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) => Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
+const isBoolean = (/** @type {unknown} */ value) => typeof value === "boolean";
+const isNullOr = /* @__NO_SIDE_EFFECTS__ */ (/** @type {Validator} */ is) => (/** @type {unknown} */ value) => value === null || is(value);
 
-/** @type {Record<string, Is>} */
+/** @type {Record<string, Validator>} */
 const STATUS = {
-  isRunning: isFlag,
-  isPlaying: isFlag,
-  tick: isWhole(TICK_MAX),
-  step: isNothingOr(isWhole(STEP_MAX)),
-  steps: isWhole(STEP_MAX),
-  title: isText(TEXT_MAX),
-  isViolated: isFlag,
+  isRunning: isBoolean,
+  isPlaying: isBoolean,
+  tick: isIntegerUpTo(TICK_MAX),
+  step: isNullOr(isIntegerUpTo(STEP_MAX)),
+  steps: isIntegerUpTo(STEP_MAX),
+  title: isStringUpTo(TEXT_MAX),
+  isViolated: isBoolean,
 };
 
-/** The validator of each field, by message type. @type {Record<string, Record<string, Is>>} */
+/** The validator of each field, by message type. @type {Record<string, Record<string, Validator>>} */
 const COMMANDS = {
   start: {},
   play: {},
   pause: {},
-  seek: { tick: isWhole(TICK_MAX) },
-  step: { to: isNothingOr(isWhole(STEP_MAX)) },
-  load: { run: isText(RUN_MAX), settings: isNothingOr(isText(RUN_MAX)) },
-  act: { action: isText(TEXT_MAX) },
+  seek: { tick: isIntegerUpTo(TICK_MAX) },
+  step: { to: isNullOr(isIntegerUpTo(STEP_MAX)) },
+  load: { run: isStringUpTo(RUN_MAX), settings: isNullOr(isStringUpTo(RUN_MAX)) },
+  act: { action: isStringUpTo(TEXT_MAX) },
   reset: {},
-  restore: { link: isText(RUN_MAX) },
-  configure: { query: isText(RUN_MAX) },
-  visible: { isVisible: isFlag },
+  restore: { link: isStringUpTo(RUN_MAX) },
+  configure: { query: isStringUpTo(RUN_MAX) },
+  visible: { isVisible: isBoolean },
   theme: { theme: (value) => value === "auto" || value === "light" || value === "dark" },
 };
 
-/** @type {Record<string, Record<string, Is>>} */
+/** @type {Record<string, Record<string, Validator>>} */
 const REPORTS = {
   ready: {},
-  height: { height: isWhole(HEIGHT_MAX), needed: isNothingOr(isWhole(HEIGHT_MAX)) },
-  status: { status: (value) => takeKeys(value, STATUS) !== null, link: isNothingOr(isText(RUN_MAX)) },
-  key: { key: isText(TEXT_MAX), code: isText(TEXT_MAX), keyCode: isWhole(255), shiftKey: isFlag, altKey: isFlag, ctrlKey: isFlag, metaKey: isFlag },
-  state: { link: isText(RUN_MAX) },
+  height: { height: isIntegerUpTo(HEIGHT_MAX), needed: isNullOr(isIntegerUpTo(HEIGHT_MAX)) },
+  status: { status: (value) => pickValidFields(value, STATUS) !== null, link: isNullOr(isStringUpTo(RUN_MAX)) },
+  key: { key: isStringUpTo(TEXT_MAX), code: isStringUpTo(TEXT_MAX), keyCode: isIntegerUpTo(255), shiftKey: isBoolean, altKey: isBoolean, ctrlKey: isBoolean, metaKey: isBoolean },
+  state: { link: isStringUpTo(RUN_MAX) },
 };
 
 /**
@@ -103,23 +103,23 @@ export function written(message) {
 
 /**
  * @param {unknown} data
- * @param {Record<string, Record<string, Is>>} forms
+ * @param {Record<string, Record<string, Validator>>} schemas
  * @returns {Record<string, unknown> | null}
  */
-function read(data, forms) {
+function read(data, schemas) {
   if (typeof data !== "object" || data === null) return null;
   const { app, version, type } = /** @type {Record<string, unknown>} */ (data);
-  if (app !== APP || version !== VERSION || typeof type !== "string" || !Object.hasOwn(forms, type)) return null;
-  const taken = takeKeys(data, forms[type] ?? {});
+  if (app !== APP || version !== VERSION || typeof type !== "string" || !Object.hasOwn(schemas, type)) return null;
+  const taken = pickValidFields(data, schemas[type] ?? {});
   return taken && { type, ...taken };
 }
 
 /**
  * @param {unknown} value
- * @param {Record<string, Is>} form
+ * @param {Record<string, Validator>} form
  * @returns {Record<string, unknown> | null} only the fields that `form` lists; null if one is missing or invalid
  */
-function takeKeys(value, form) {
+function pickValidFields(value, form) {
   if (typeof value !== "object" || value === null) return null;
   const given = /** @type {Record<string, unknown>} */ (value);
   const keys = Object.entries(form);

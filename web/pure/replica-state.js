@@ -20,7 +20,7 @@ export function isClockOff({ clock }) {
  * @param {import("./types.js").Replica} replica
  * @returns {string[]} a description of each of its disk faults
  */
-export function diskTroubles({ disk, log }) {
+export function diskFaults({ disk, log }) {
   const damaged = log.filter(isDamaged).length;
   return [
     damaged > 0 ? `${damaged} damaged on disk` : "",
@@ -42,14 +42,14 @@ export const isDownRole = (role) => role === "crashed" || role === "killed" || r
 export const hasPower = ({ up, disk }) => up || disk.killed;
 
 /** The timers that the page shows on a replica, highest priority first. */
-export const DECIDING = ["view-change-wait", "heartbeat-wait", "abdicate", "probe", "heartbeat"];
+export const DISPLAYED_TIMERS = ["view-change-wait", "heartbeat-wait", "abdicate", "probe", "heartbeat"];
 
 /**
  * @param {import("./types.js").Replica} replica
  * @returns {{ timer: string, left: number, of: number } | null} its highest-priority running timer
  */
-export function decidingTimer(replica) {
-  for (const name of DECIDING) {
+export function displayedTimer(replica) {
+  for (const name of DISPLAYED_TIMERS) {
     const found = replica.timers.find(({ timer }) => timer === name);
     if (found) return found;
   }

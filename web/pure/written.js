@@ -33,7 +33,7 @@ export function requestOf(act, frame) {
  * @param {EventRow[]} rows the recent events
  * @returns {{ title: string, text: string } | null} null if the client has since started another session
  */
-export function tellRequest(request, frame, rows) {
+export function describeWrite(request, frame, rows) {
   const client = frame.clients.find(({ id }) => id === request.client);
   if (!client || frame.group !== request.group || client.session !== request.session) return null;
   const who = `C${client.id}`;
@@ -52,8 +52,8 @@ export function tellRequest(request, frame, rows) {
     return { title: "The write is in the log.", text };
   }
   const target = frame.replicas[client.target];
-  const means = !target?.up ? `, which is down. After a timeout it retries on ${frame.retries_to_all ? "all replicas" : "the next replica"}.` : target.primary ? ", the primary." : " and is waiting for the reply.";
-  return { title: "The write is in flight.", text: `${who} sent it to R${client.target}${means}` };
+  const outcome = !target?.up ? `, which is down. After a timeout it retries on ${frame.retries_to_all ? "all replicas" : "the next replica"}.` : target.primary ? ", the primary." : " and is waiting for the reply.";
+  return { title: "The write is in flight.", text: `${who} sent it to R${client.target}${outcome}` };
 }
 
 /**
@@ -64,11 +64,11 @@ export function tellRequest(request, frame, rows) {
  */
 function holdersOf({ id, since_tick: since }, { group, replicas, replica_count: count }, rows) {
   // Find the event in which a primary assigned the op. Events for executing an op have a view, and may be about the previous request.
-  const placed = rows.findLast(
+  const prepare = rows.findLast(
     (row) => row.class === "replication" && row.client === id && row.group === group && row.view === null && row.tick >= (since ?? 0),
   );
-  if (!placed) return [];
-  const isIt = (/** @type {import("./types.js").LogEntry} */ { op, view, state }) =>
-    op === placed.op && view !== null && view % count === placed.replica && (state === "prepared" || state === "committed");
-  return replicas.filter(({ log }) => log.some(isIt)).map((replica) => replica.id);
+  if (!prepare) return [];
+  const isRequestEntry = (/** @type {import("./types.js").LogEntry} */ { op, view, state }) =>
+    op === prepare.op && view !== null && view % count === prepare.replica && (state === "prepared" || state === "committed");
+  return replicas.filter(({ log }) => log.some(isRequestEntry)).map((replica) => replica.id);
 }

@@ -8,9 +8,9 @@ import { Slots } from "./slots.js";
 
 const PAGE_WORDS = PAGE_BYTES / Int32Array.BYTES_PER_ELEMENT;
 /** The size of a wasm page, the unit of `memory.grow`. */
-const GROWTH_BYTES = 65_536;
+const WASM_PAGE_BYTES = 65_536;
 /** A page with a larger delta is stored whole, and becomes the base of later deltas. */
-const DIFFERENCE_BYTES_MAX = 1024;
+const DELTA_BYTES_MAX = 1024;
 /** The slot of the all-zero page. Most of a wasm memory is reserved but unused. */
 const ZEROS = 0;
 
@@ -24,11 +24,11 @@ export class Images {
   /** Each slot holds a compressed page, or its delta from a base page. */
   #slots = new Slots();
   /** The checksum of each page, by slot. */
-  #sums = [0];
+  #checksums = [0];
   /** The slot of each delta's base page; `ZEROS` for a page that is stored whole. */
   #bases = [ZEROS];
   /** Reference count by slot: the snapshots and deltas that use the page. */
-  #owners = [1];
+  #refCounts = [1];
 
   /**
    * @param {WebAssembly.Memory} memory
@@ -58,8 +58,8 @@ export class Images {
     for (let start = 0; start < words.length; start += PAGE_WORDS) {
       const last = before[start / PAGE_WORDS] ?? ZEROS;
       const sum = this.#sumAt(start * Int32Array.BYTES_PER_ELEMENT);
-      const page = sum === this.#sums[last] ? last : this.#keep(sum, words.subarray(start, start + PAGE_WORDS), last);
-      this.#own(page);
+      const page = sum === this.#checksums[last] ? last : this.#storePage(sum, words.subarray(start, start + PAGE_WORDS), last);
+      this.#retain(page);
       pages.push(page);
     }
     return pages;
@@ -71,7 +71,7 @@ export class Images {
    */
   restore(image) {
     const missing = image.length * PAGE_BYTES - this.#memory.buffer.byteLength;
-    if (missing > 0) this.#memory.grow(missing / GROWTH_BYTES);
+    if (missing > 0) this.#memory.grow(missing / WASM_PAGE_BYTES);
     const words = new Int32Array(this.#memory.buffer);
     const { page } = this.#packer;
     for (const [place, slot] of image.entries()) {
@@ -81,15 +81,15 @@ export class Images {
         continue;
       }
       page.fill(0);
-      this.#put(this.#bases[slot] ?? ZEROS);
-      this.#put(slot);
+      this.#xorIntoPacker(this.#bases[slot] ?? ZEROS);
+      this.#xorIntoPacker(slot);
       words.set(page, start);
     }
   }
 
   /** @param {Image} image a snapshot to release */
   drop(image) {
-    for (const page of image) this.#disown(page);
+    for (const page of image) this.#release(page);
   }
 
   /**
@@ -98,19 +98,19 @@ export class Images {
    * @param {number} last the slot of this page in the previous snapshot
    * @returns {number}
    */
-  #keep(sum, words, last) {
+  #storePage(sum, words, last) {
     const packer = this.#packer;
     const base = this.#bases[last] || last;
     packer.page.set(words);
-    this.#put(base);
-    const difference = packer.pack();
-    if (base === ZEROS || difference.length <= DIFFERENCE_BYTES_MAX) return this.#add(sum, difference, base);
+    this.#xorIntoPacker(base);
+    const delta = packer.pack();
+    if (base === ZEROS || delta.length <= DELTA_BYTES_MAX) return this.#add(sum, delta, base);
     packer.page.set(words);
     return this.#add(sum, packer.pack(), ZEROS);
   }
 
   /** @param {number} page the slot to XOR into the packer's page buffer */
-  #put(page) {
+  #xorIntoPacker(page) {
     if (page !== ZEROS) this.#packer.put(this.#slots.read(page));
   }
 
@@ -122,24 +122,24 @@ export class Images {
    */
   #add(sum, packed, base) {
     const page = this.#slots.keep(packed);
-    this.#sums[page] = sum;
+    this.#checksums[page] = sum;
     this.#bases[page] = base;
-    this.#owners[page] = 0;
-    this.#own(base);
+    this.#refCounts[page] = 0;
+    this.#retain(base);
     return page;
   }
 
   /** @param {number} page */
-  #own(page) {
-    this.#owners[page] = (this.#owners[page] ?? 0) + 1;
+  #retain(page) {
+    this.#refCounts[page] = (this.#refCounts[page] ?? 0) + 1;
   }
 
   /** @param {number} page */
-  #disown(page) {
-    const owners = (this.#owners[page] ?? 0) - 1;
-    this.#owners[page] = owners;
-    if (owners > 0) return;
+  #release(page) {
+    const refCount = (this.#refCounts[page] ?? 0) - 1;
+    this.#refCounts[page] = refCount;
+    if (refCount > 0) return;
     this.#slots.free(page);
-    this.#disown(this.#bases[page] ?? ZEROS);
+    this.#release(this.#bases[page] ?? ZEROS);
   }
 }

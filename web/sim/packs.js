@@ -4,8 +4,8 @@
 export const PAGE_BYTES = 4096;
 /** Offsets in the memory of `packs.wat`: the output buffer, the two shuffle tables and the length table. */
 const PACKED = 0x1000;
-const TOGETHER = 0x3000;
-const APART = 0x4000;
+const PACK_SHUFFLES = 0x3000;
+const UNPACK_SHUFFLES = 0x4000;
 const LENGTHS = 0x5000;
 /**
  * A word's packed size in bytes, by its two-bit code. A control byte has the low bits of four codes in its low nibble, and the high bits in
@@ -16,11 +16,11 @@ const SIZES = [0, 1, 2, 4];
 const LANES = [0, 1, 2, 3];
 const WORD_BYTES = 4;
 /** An out-of-range swizzle index, which yields a zero byte. */
-const NOWHERE = 0xff;
+const ZERO_LANE = 0xff;
 
 /** A page buffer, with functions to compress it and to XOR compressed data into it. */
 export class Packer {
-  #room;
+  #bytes;
   #pack;
   #put;
 
@@ -30,17 +30,17 @@ export class Packer {
     const { memory, pack, put } = /** @type {{ memory: WebAssembly.Memory, pack: () => number, put: () => void }} */ (
       /** @type {unknown} */ (exports)
     );
-    this.#room = new Uint8Array(memory.buffer);
+    this.#bytes = new Uint8Array(memory.buffer);
     this.#pack = pack;
     this.#put = put;
     /** The page buffer. */
     this.page = new Int32Array(memory.buffer, 0, PAGE_BYTES / WORD_BYTES);
-    for (let sizes = 0; sizes <= 0xff; sizes += 1) this.#tell(sizes);
+    for (let sizes = 0; sizes <= 0xff; sizes += 1) this.#fillTables(sizes);
   }
 
   /** @returns {Uint8Array} the compressed page buffer; valid until the next `pack` or `put` */
   pack() {
-    return this.#room.subarray(PACKED, PACKED + this.#pack());
+    return this.#bytes.subarray(PACKED, PACKED + this.#pack());
   }
 
   /**
@@ -48,7 +48,7 @@ export class Packer {
    * @param {Uint8Array} packed
    */
   put(packed) {
-    this.#room.set(packed, PACKED);
+    this.#bytes.set(packed, PACKED);
     this.#put();
   }
 
@@ -56,17 +56,17 @@ export class Packer {
    * Fills in the shuffle and length tables for one control byte.
    * @param {number} sizes
    */
-  #tell(sizes) {
-    const together = this.#room.subarray(TOGETHER + sizes * 16, TOGETHER + sizes * 16 + 16).fill(NOWHERE);
-    const apart = this.#room.subarray(APART + sizes * 16, APART + sizes * 16 + 16).fill(NOWHERE);
+  #fillTables(sizes) {
+    const packShuffle = this.#bytes.subarray(PACK_SHUFFLES + sizes * 16, PACK_SHUFFLES + sizes * 16 + 16).fill(ZERO_LANE);
+    const unpackShuffle = this.#bytes.subarray(UNPACK_SHUFFLES + sizes * 16, UNPACK_SHUFFLES + sizes * 16 + 16).fill(ZERO_LANE);
     let length = 0;
     for (const lane of LANES) {
       const bytes = SIZES[((sizes >> lane) & 1) + 2 * ((sizes >> (lane + 4)) & 1)] ?? 0;
       for (let byte = 0; byte < bytes; byte += 1, length += 1) {
-        together[length] = lane * WORD_BYTES + byte;
-        apart[lane * WORD_BYTES + byte] = length;
+        packShuffle[length] = lane * WORD_BYTES + byte;
+        unpackShuffle[lane * WORD_BYTES + byte] = length;
       }
     }
-    this.#room[LENGTHS + sizes] = length;
+    this.#bytes[LENGTHS + sizes] = length;
   }
 }

@@ -12,7 +12,7 @@ export class Slots {
   /** @type {Uint8Array[]} */
   #chunks = [];
   /** Bytes allocated in the last chunk. */
-  #taken = CHUNK_BYTES;
+  #lastChunkUsed = CHUNK_BYTES;
   /** The byte offset of each slot, counted across all chunks. @type {number[]} */
   #starts = [];
   /** @type {number[]} */
@@ -28,7 +28,7 @@ export class Slots {
    */
   keep(bytes) {
     const units = Math.ceil(bytes.length / UNIT_BYTES);
-    const slot = this.#free[units]?.pop() ?? this.#cut(units);
+    const slot = this.#free[units]?.pop() ?? this.#allocate(units);
     this.bytes += units * UNIT_BYTES;
     this.read(slot).set(bytes);
     return slot;
@@ -56,14 +56,14 @@ export class Slots {
    * @param {number} units
    * @returns {number}
    */
-  #cut(units) {
+  #allocate(units) {
     this.#free[units] ??= [];
-    if (this.#taken + units * UNIT_BYTES > CHUNK_BYTES) {
+    if (this.#lastChunkUsed + units * UNIT_BYTES > CHUNK_BYTES) {
       this.#chunks.push(new Uint8Array(CHUNK_BYTES));
-      this.#taken = 0;
+      this.#lastChunkUsed = 0;
     }
-    this.#starts.push((this.#chunks.length - 1) * CHUNK_BYTES + this.#taken);
-    this.#taken += units * UNIT_BYTES;
+    this.#starts.push((this.#chunks.length - 1) * CHUNK_BYTES + this.#lastChunkUsed);
+    this.#lastChunkUsed += units * UNIT_BYTES;
     return this.#units.push(units) - 1;
   }
 }

@@ -26,7 +26,7 @@ import { branchOf } from "./store.js";
  */
 
 /**
- * @typedef {object} Parting the point at which two runs diverge
+ * @typedef {object} Divergence the point at which two runs diverge
  * @property {number} tick
  * @property {number | null} number of the first event that only the shown run has
  * @property {string} here the shown run's first differing event; empty if only the other run has one
@@ -46,8 +46,8 @@ export class Beside {
   #time;
   #makeParts;
   /** @type {(() => void) | null} */
-  #leave = null;
-  #turns = 0;
+  #unsubscribe = null;
+  #generation = 0;
 
   /**
    * @param {import("./store.js").Store} store
@@ -62,11 +62,11 @@ export class Beside {
 
   /** Compares the shown story, which has rules disabled, with the same story with them enabled. */
   async openRules() {
-    const whole = this.#linkBeside();
+    const withRules = this.#linkWithRules();
     const count = this.#store.state.frame?.mutations.filter(({ on }) => on).length ?? 0;
     const rules = count === 1 ? "the rule" : "the rules";
-    if (whole === null) return;
-    await this.#open({ other: whole, names: [`Without ${rules}`, `With ${rules}`], until: this.#store.state.shown.tick, isGood: () => this.#linkBeside() === whole });
+    if (withRules === null) return;
+    await this.#open({ other: withRules, names: [`Without ${rules}`, `With ${rules}`], until: this.#store.state.shown.tick, isGood: () => this.#linkWithRules() === withRules });
   }
 
   /**
@@ -78,7 +78,7 @@ export class Beside {
     const [own, other] = [branchOf(this.#store.state), branches.find((branch) => branch.id === id)];
     if (!own || !other) return;
     const link = linkOf(own, null);
-    await this.#open({ other: linkOf(other, null), names: [own.name, other.name], until: Math.min(own.live.tick, other.live.tick), isGood: () => this.#linkShown() === link });
+    await this.#open({ other: linkOf(other, null), names: [own.name, other.name], until: Math.min(own.live.tick, other.live.tick), isGood: () => this.#shownLink() === link });
   }
 
   /**
@@ -87,9 +87,9 @@ export class Beside {
    * @param {[string, string]} names
    */
   async restore(other, names) {
-    const link = this.#linkShown();
+    const link = this.#shownLink();
     try {
-      await this.#open({ other: runOf(other), names, until: this.#store.state.shown.tick, isGood: () => this.#linkShown() === link }, false);
+      await this.#open({ other: runOf(other), names, until: this.#store.state.shown.tick, isGood: () => this.#shownLink() === link }, false);
     } catch (error) {
       this.#store.notify(`The side-by-side run in this URL cannot be opened: ${messageOf(error)}`, "warn");
     }
@@ -102,13 +102,13 @@ export class Beside {
    */
   async #open({ other, names, until, isGood }, replays = true) {
     this.close();
-    this.#turns += 1;
-    const turn = this.#turns;
-    const isWanted = () => turn === this.#turns;
-    const link = this.#linkShown();
+    this.#generation += 1;
+    const generation = this.#generation;
+    const isWanted = () => generation === this.#generation;
+    const link = this.#shownLink();
     if (link === null) return;
     const parts = this.#makeParts();
-    const [parting] = await Promise.all([partingOf(link, other, until, isWanted), parts.app.opener.open(other, { isCalm: true })]);
+    const [parting] = await Promise.all([findDivergence(link, other, until, isWanted), parts.app.opener.open(other, { isCalm: true })]);
     if (!isWanted() || !isGood()) return;
     this.#store.change({ beside: { app: parts.app, names, parting } });
     this.#store.showTable(this.#store.state.table);
@@ -122,9 +122,9 @@ export class Beside {
 
   /** Closes the second run. */
   close() {
-    this.#turns += 1;
-    this.#leave?.();
-    this.#leave = null;
+    this.#generation += 1;
+    this.#unsubscribe?.();
+    this.#unsubscribe = null;
     if (this.#store.state.beside !== null) this.#store.change({ beside: null });
   }
 
@@ -142,7 +142,7 @@ export class Beside {
       const tick = shown.step > 0 ? shown.tick - 1 : shown.tick;
       void travel.go(app.store.state.branch, { tick: Math.max(0, tick), step: 0 });
     };
-    this.#leave = this.#store.subscribe(() => {
+    this.#unsubscribe = this.#store.subscribe(() => {
       // Opening another run, or acting in this one, invalidates the comparison.
       if (isGood()) go();
       else this.close();
@@ -151,18 +151,18 @@ export class Beside {
   }
 
   /** @returns {string | null} the link of the shown run */
-  #linkShown() {
+  #shownLink() {
     const branch = branchOf(this.#store.state);
     return branch && linkOf(branch, null);
   }
 
   /** @returns {string | null} the link of the shown run with its story's rules enabled; null if they already are */
-  #linkBeside() {
+  #linkWithRules() {
     const branch = branchOf(this.#store.state);
     if (!branch?.telling) return null;
     const link = linkOf(branch, null);
-    const whole = mergeLink(link, { mutations: valueIn(branch.telling.link, "mutations") });
-    return whole === link ? null : whole;
+    const withRules = mergeLink(link, { mutations: valueIn(branch.telling.link, "mutations") });
+    return withRules === link ? null : withRules;
   }
 }
 
@@ -171,9 +171,9 @@ export class Beside {
  * @param {string} other
  * @param {number} ticksMax
  * @param {() => boolean} isWanted
- * @returns {Promise<Parting | null>} the first divergence between the two runs, up to `ticksMax`
+ * @returns {Promise<Divergence | null>} the first divergence between the two runs, up to `ticksMax`
  */
-async function partingOf(one, other, ticksMax, isWanted) {
+async function findDivergence(one, other, ticksMax, isWanted) {
   const [here, there] = [(await Engine.make()).start(one), (await Engine.make()).start(other)];
   let start = performance.now();
   try {
@@ -196,7 +196,7 @@ async function partingOf(one, other, ticksMax, isWanted) {
  * @param {number} tick
  * @param {import("../sim/engine.js").Sim} here
  * @param {import("../sim/engine.js").Sim} there
- * @returns {Parting}
+ * @returns {Divergence}
  */
 function differenceAt(tick, here, there) {
   const [own, others] = [here, there].map((sim) => {

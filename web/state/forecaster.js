@@ -39,7 +39,7 @@ export class Forecaster {
   #seen = [];
   #timer = 0;
   #isRunning = false;
-  #restUntil = 0;
+  #throttledUntil = 0;
   /** Counts changes to the branch's actions. The length of the list would not detect an undo followed by another action. */
   #revision = 0;
 
@@ -51,7 +51,7 @@ export class Forecaster {
       const seen = [state.frame, state.tool, state.isPlaying, branchOf(state)?.acts];
       if (seen.every((value, index) => value === this.#seen[index])) return;
       // After a user action, predict at once instead of throttling.
-      if (seen[1] !== this.#seen[1] || seen[3] !== this.#seen[3]) this.#restUntil = 0;
+      if (seen[1] !== this.#seen[1] || seen[3] !== this.#seen[3]) this.#throttledUntil = 0;
       if (seen[3] !== this.#seen[3]) this.#revision += 1;
       this.#seen = seen;
       this.#publish();
@@ -109,7 +109,7 @@ export class Forecaster {
     clearTimeout(this.#timer);
     this.#timer = 0;
     if (isPlaying && !this.#nextQuestion()) return;
-    const rest = this.#restUntil - performance.now();
+    const rest = this.#throttledUntil - performance.now();
     this.#timer = setTimeout(() => void this.#run(), isPlaying ? rest : SETTLE_MS);
   }
 
@@ -122,7 +122,7 @@ export class Forecaster {
     // Bound the loop, because during playback the first prediction may expire before the last is done.
     for (const _ of QUESTIONS) costMs += await this.#answerNext(sim);
     this.#isRunning = false;
-    this.#restUntil = performance.now() + costMs * DUTY;
+    this.#throttledUntil = performance.now() + costMs * DUTY;
     this.#schedule();
   }
 

@@ -3,7 +3,7 @@
  * hold state of its own.
  */
 
-import { Audience } from "./story/navigation.js";
+import { StoryNavigation } from "./story/navigation.js";
 import { Beside } from "./beside.js";
 import { Forecaster } from "./forecaster.js";
 import { Hand } from "./hand.js";
@@ -16,7 +16,7 @@ import { Reader } from "./reader.js";
 import { Recorder } from "./recorder.js";
 import { Store } from "./store.js";
 import { openCuedHistories } from "./story/cued-history.js";
-import { Teller } from "./story/playback.js";
+import { StoryPlayback } from "./story/playback.js";
 import { Time } from "./time.js";
 import { Tools } from "./tools.js";
 import { Travel } from "./travel.js";
@@ -32,7 +32,7 @@ export function makeParts(clock = null) {
   const store = new Store();
   const player = new Player(store);
   const recorder = new Recorder(store);
-  const teller = new Teller(store);
+  const teller = new StoryPlayback(store);
   openCuedHistories(store);
   const reader = new Reader(store, player, recorder, teller);
   const travel = new Travel(store, recorder, reader);
@@ -42,7 +42,7 @@ export function makeParts(clock = null) {
   const hand = new Hand(store, opener, travel, player);
   const tools = new Tools(store, hand);
   const now = new Now(store, opener, travel, clock ?? player, recorder);
-  const audience = new Audience(store, opener, travel, hand, teller, now);
+  const audience = new StoryNavigation(store, opener, travel, hand, teller, now);
   /** @type {() => import("./beside.js").Parts} */
   const makeOthers = () => makeParts(player);
   const beside = new Beside(store, time, makeOthers);

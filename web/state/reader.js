@@ -24,7 +24,7 @@ export class Reader {
    * @param {import("./store.js").Store} store
    * @param {import("./player.js").Player} player
    * @param {import("./recorder.js").Recorder} recorder
-   * @param {import("./story/playback.js").Teller} teller
+   * @param {import("./story/playback.js").StoryPlayback} teller
    */
   constructor(store, player, recorder, teller) {
     this.#store = store;

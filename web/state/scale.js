@@ -6,9 +6,9 @@ import { liveOf } from "./store.js";
 /** @typedef {import("./branches.js").Branch} Branch */
 
 /** The minimum length of the axis in ticks, so that a new run does not fill it at once. */
-const TICKS_LEAST = 200;
+const TICKS_MIN = 200;
 /** The axis is at most this many times as long as the shown branch. Longer branches are clipped. */
-const LONGER_MAX = 4;
+const LENGTH_RATIO_MAX = 4;
 /** The most other branches that the timeline shows. */
 export const RAILS_MAX = 3;
 
@@ -17,10 +17,10 @@ export const RAILS_MAX = 3;
  * @returns {number} the last tick of the axis, which covers the other visible branches too
  */
 export function endOf(state) {
-  const live = Math.max(TICKS_LEAST, liveOf(state).tick);
+  const live = Math.max(TICKS_MIN, liveOf(state).tick);
   const others = railsOf(state.branches, state.branch).slice(0, RAILS_MAX);
   const longest = Math.max(live, ...others.map(({ other }) => other.live.tick));
-  return Math.min(longest, live * LONGER_MAX);
+  return Math.min(longest, live * LENGTH_RATIO_MAX);
 }
 
 /**

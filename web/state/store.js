@@ -110,7 +110,7 @@ import { linkOf } from "./branches.js";
  * @property {Caption | null} caption
  * @property {import("../pure/story/challenge.js").Ruling | null} ruling on the shown branch of a challenge
  * @property {boolean} isJudging the ruling is out of date
- * @property {{ app: { store: Store, now: import("./now.js").Now }, names: [string, string], parting: import("./beside.js").Parting | null } | null} beside
+ * @property {{ app: { store: Store, now: import("./now.js").Now }, names: [string, string], parting: import("./beside.js").Divergence | null } | null} beside
  *   a run that is shown beside this one, in step with it, with a name for each; parting: where they go different ways first, as far as both are known
  * @property {string} said
  */

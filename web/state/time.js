@@ -21,7 +21,7 @@ export class Time {
    * @param {import("./opener.js").Opener} opener
    * @param {import("./travel.js").Travel} travel
    * @param {import("./player.js").Player} player
-   * @param {import("./story/playback.js").Teller} teller
+   * @param {import("./story/playback.js").StoryPlayback} teller
    */
   constructor(store, opener, travel, player, teller) {
     this.#store = store;

@@ -30,7 +30,7 @@ export async function runUntil({ store, time }, goal, signal, onProgress) {
     return signal.aborted || state.isPlaying || state.branch !== branch.id || comparePositions(state.shown, shown) !== 0;
   };
   let sliceStart = performance.now();
-  const breathe = async () => {
+  const yieldIfDue = async () => {
     if (performance.now() - sliceStart < SLICE_MS) return;
     await nextSlice();
     sliceStart = performance.now();
@@ -41,7 +41,7 @@ export async function runUntil({ store, time }, goal, signal, onProgress) {
   sim.setUntil(goal);
   for (let left = shown.tick - 1; left > 0 && !isCancelled(); left -= CHUNK_TICKS) {
     sim.advanceTicks(Math.min(left, CHUNK_TICKS));
-    await breathe();
+    await yieldIfDue();
   }
   if (isCancelled()) return { is: "cancelled" };
   sim.advanceTo(shown.tick, shown.step);
@@ -58,7 +58,7 @@ export async function runUntil({ store, time }, goal, signal, onProgress) {
       return { is: "reached", text: `Tick ${at.tick}: ${reached.row ? rowText(reached.row) : `${goal} is true`}.` };
     }
     onProgress(ticks);
-    await breathe();
+    await yieldIfDue();
   }
   return { is: "never" };
 }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isHeartbeat, lanesOf, placeNames, Scale, Unrolled } from "../pure/analysis/diagram.js";
+import { isHeartbeat, lanesOf, placeNames, Scale, DiagramLayout } from "../pure/analysis/diagram.js";
 
 /** @typedef {import("../pure/types.js").EventRow} EventRow */
 
@@ -24,12 +24,12 @@ function row(tick, packet, fate, kind = "Prepare") {
  * @param {(row: EventRow) => { tick: number } | null} markOf
  */
 function unroll(rows, markOf = () => null) {
-  const unrolled = new Unrolled((row) => !isHeartbeat(row), markOf);
+  const unrolled = new DiagramLayout((row) => !isHeartbeat(row), markOf);
   for (const each of rows) unrolled.take(each);
   return unrolled;
 }
 
-test("quiet stretches fold, and each place leads back to its tick", () => {
+test("idle periods collapse, and each position maps back to its tick", () => {
   const scale = new Scale();
   for (const tick of [10, 11, 13, 500, 501]) scale.reach(tick);
   assert.deepEqual(scale.folds.map(({ ticks }) => ticks), [487]);
@@ -41,7 +41,7 @@ test("quiet stretches fold, and each place leads back to its tick", () => {
   assert.equal(scale.foldUpTo(900)?.ticks, 399);
 });
 
-test("what has a place keeps it while the run goes on", () => {
+test("positions do not move as the run goes on", () => {
   const scale = new Scale();
   scale.reach(10);
   const [next, far] = [scale.at(11), scale.at(400)];
@@ -53,7 +53,7 @@ test("what has a place keeps it while the run goes on", () => {
   assert.equal(other.at(400), far);
 });
 
-test("a message is an arrow from where it was sent to what became of it", () => {
+test("a message is an arrow from its send to its delivery or drop", () => {
   const rows = [
     row(5, "0to1.1", null),
     row(5, "0to2.1", null),
@@ -72,7 +72,7 @@ test("a message is an arrow from where it was sent to what became of it", () => 
   assert.equal(unrolled.arrows.length, 3, "a row that comes again is passed over");
 });
 
-test("what is marked is never folded away", () => {
+test("a marked event is never collapsed", () => {
   const messages = [row(5, "0to1.1", null), row(6, "0to1.1", "delivered")];
   const crash = { ...row(400, "", null, ""), packet: null };
   const { scale, marks } = unroll([...messages, crash], (each) => (each === crash ? each : null));
@@ -91,7 +91,7 @@ test("clients have the first lanes", () => {
   assert.deepEqual(lanesOf(3, 2), ["c0", "c1", "0", "1", "2"]);
 });
 
-test("names cover neither each other nor what else is drawn", () => {
+test("labels overlap neither each other nor other shapes", () => {
   const line = (/** @type {number} */ key, /** @type {number} */ x) => ({ key, text: "Prepare 9", a: { x, y: 0 }, b: { x: x + 10, y: 100 } });
   const places = placeNames([line(1, 0), line(2, 4), line(3, 8), line(4, 300)], ({ top, bottom }) => top < 50 && bottom > 50);
   const heights = [1, 2, 3].map((key) => places.get(key)?.y ?? 0).sort((a, b) => a - b);

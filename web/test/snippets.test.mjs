@@ -8,7 +8,7 @@ import { codeFor } from "../pure/share/snippets.js";
 const FIGURE = { address: "https://example.org/embed.html?theme=dark&still=1AB#v=1&seed=7", page: "https://example.org/#v=1&seed=7", image: "vsr-7-0.png", caption: 'It says "<b>{no}</b>"\nand goes on', height: 420 };
 const KINDS = /** @type {const} */ (["html", "markdown", "mdx", "hugo", "mdbook"]);
 
-test("each kind of file gets the address, the height and the caption, and nothing of the caption is code", () => {
+test("each format has the URL, the height and the escaped caption", () => {
   for (const kind of KINDS) {
     const code = codeFor(kind, FIGURE);
     assert.ok(code.includes("420"), kind);

@@ -16,7 +16,7 @@ after(() => site?.close());
 const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
 for (const [where, options] of /** @type {const} */ ([["beside the panels", {}], ["on a phone", phone]])) {
-  test(`a message leads to its moment, and what came after stays in sight, ${where}`, async () => {
+  test(`clicking a message seeks to it, and later messages stay visible, ${where}`, async () => {
     const person = await Person.calm(site, options);
     await person.open("v=1&story=a1&at=640");
     await person.view("Messages");
@@ -49,7 +49,7 @@ test("only the faults that last into the visible part are labelled", async () =>
   await person.close();
 });
 
-test("who scrolls away from the moment is left there while time goes on", async () => {
+test("scrolling away from the current tick stops the diagram from following playback", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=7&clients=1&at=3000");
   await person.view("Messages");

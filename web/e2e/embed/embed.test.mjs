@@ -32,7 +32,7 @@ const until = (page, selector, wanted) =>
     return status && new Function("status", `return ${condition}`)(status);
   }, [selector, wanted]);
 
-test("before it is pressed it is a picture of the moment with its words, under 16 KiB, and then it runs", async () => {
+test("before Play an embed is a poster and caption under 16 KiB, and then it runs", async () => {
   const { page, context, answers, complaints } = await post('<vsr-playground story="a3" height="400"></vsr-playground>');
   const figure = frameOf(page);
   await figure.getByText("The new primary lacks a committed op").waitFor();
@@ -66,7 +66,7 @@ test("the largest poster of a second view is also under 16 KiB", async () => {
   await close();
 });
 
-test("the page drives it, and hears when a step is reached", async () => {
+test("the host page controls an embed, and receives its step events", async () => {
   const { page, context, complaints } = await post('<vsr-playground story="a3"></vsr-playground>');
   await page.evaluate(() => {
     const figure = /** @type {any} */ (document.querySelector("vsr-playground"));
@@ -85,7 +85,7 @@ test("the page drives it, and hears when a step is reached", async () => {
   await context.close();
 });
 
-test("what it is wrapped round runs, and reads without the script", async () => {
+test("wrapped content runs, and is readable without the script", async () => {
   const story = "# Mine\n\nA story of my own.\n\nSettings: `load=0`\n\n## One\n\n    0.warm.1\n\nIt wrote.\n";
   const body = `<vsr-playground><pre>${story}</pre></vsr-playground>`;
   const { page, context } = await post(body);
@@ -124,7 +124,7 @@ test("it runs where the browser refuses storage to frames", async () => {
   await context.close();
 });
 
-test("boxed in, it says where it runs instead of standing blank", async () => {
+test("a sandboxed embed links to the playground instead of staying blank", async () => {
   const { page, context } = await post(`<iframe sandbox="allow-scripts" width="700" height="320" src="${site.url}embed.html#v=1&seed=7"></iframe>`);
   const figure = page.locator("iframe").contentFrame();
   await figure.getByRole("button", { name: "Play" }).click();
@@ -133,7 +133,7 @@ test("boxed in, it says where it runs instead of standing blank", async () => {
   await context.close();
 });
 
-test("it takes neither the focus nor the scroll of its page, and stands still where nobody sees it", async () => {
+test("an embed takes neither focus nor scrolling from its host, and pauses off screen", async () => {
   const far = '<div style="height: 2000px"></div>';
   const { page, context } = await post(`<input id="mine"><vsr-playground id="near" seed="7" height="300"></vsr-playground>${far}<vsr-playground id="far" seed="8"></vsr-playground>${far}`);
   await page.locator("#mine").focus();
@@ -155,7 +155,7 @@ test("it takes neither the focus nor the scroll of its page, and stands still wh
   await context.close();
 });
 
-test("a finger scrolls its page, also over a figure, pressed or not", async () => {
+test("touch scrolls the host page over an embed, before and after Play", async () => {
   const figures = ["near", "next"].map((id) => `<vsr-playground id="${id}" seed="7" height="300"></vsr-playground>`).join("");
   const { page, context } = await post(`${figures}<div style="height: 3000px"></div>`, { hasTouch: true, viewport: { width: 390, height: 844 } });
   await page.evaluate(() => /** @type {any} */ (document.querySelector("#near")).play());
@@ -176,7 +176,7 @@ test("a finger scrolls its page, also over a figure, pressed or not", async () =
   await context.close();
 });
 
-test("of several, one that goes far does not hold up the others; and one may be given another address at any time", async () => {
+test("a long seek in one embed does not block the others, and an embed can load another URL at any time", async () => {
   const { page, context, complaints } = await post('<vsr-playground id="a" seed="1" height="260"></vsr-playground><vsr-playground id="b" seed="2" height="260"></vsr-playground><vsr-playground id="c" seed="3" height="260"></vsr-playground>');
   await page.evaluate(() => {
     const [a, b, c] = /** @type {any[]} */ ([...document.querySelectorAll("vsr-playground")]);
@@ -212,7 +212,7 @@ test("three embeds stay under 100 MiB after five minutes of virtual time each", 
   await close();
 });
 
-test("the code that Share gives is the figure, in a page of another origin", async () => {
+test("the embed code from Share works on another origin", async () => {
   const { page, close } = await site.open({ reducedMotion: "reduce" });
   await page.goto(`${site.url}#v=1&story=a3&at=300`);
   await page.getByRole("button", { name: "Share" }).click();
@@ -230,7 +230,7 @@ test("the code that Share gives is the figure, in a page of another origin", asy
   await given.context.close();
 });
 
-test("a story of one's own is told in the figure that Share gives, from the moment on that was seen", async () => {
+test("a custom story plays in the embed from Share, starting at the shared tick", async () => {
   const words = "# Far away\n\nOne of three answers late.\n\nSettings: `load=0&delay-mean=1`\n\n## It is far away\n\n    0.warm.1\n    a0.write.c0\n\nEvery copy takes longer.\n\n## Nobody noticed\n\n    when-replied-c0-2.expect-primary\n\nTwo of three were enough.";
   const { page, close } = await site.open({ reducedMotion: "reduce" });
   await page.goto(site.url);
@@ -279,7 +279,7 @@ test("every piece of code in the manual does what it says", async () => {
 });
 
 for (const width of [1440, 820, 390]) {
-  test(`the sample post is led by buttons and by scrolling, ${width} px wide`, async () => {
+  test(`the sample post is driven by buttons and by scrolling, ${width} px wide`, async () => {
     const { page, picture, close } = await site.open({ viewport: { width, height: 900 } });
     const inBoth = async (/** @type {string} */ moment) => {
       for (const colorScheme of /** @type {const} */ (["light", "dark"])) {

@@ -22,7 +22,7 @@ async function share(way) {
   return { person, page: person.page };
 }
 
-test("the moment is saved as a picture, of the stage or of the logs, for a post or a slide", async () => {
+test("the cluster or the logs are saved as an image, for a post or a slide", async () => {
   const { person, page } = await share("Image");
   const save = async (/** @type {string} */ kind) => {
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: `Save as ${kind}` }).click()]);
@@ -43,7 +43,7 @@ test("the moment is saved as a picture, of the stage or of the logs, for a post 
   await person.close();
 });
 
-test("what follows is recorded as a film, and then the moment is seen again", async () => {
+test("recording a video plays ahead, then returns to the starting tick", async () => {
   const { person, page } = await share("Image");
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: /^Record/ }).click()]);
   assert.equal(download.suggestedFilename(), "vsr-211-640.webm");
@@ -90,7 +90,7 @@ test("where the clipboard is refused, the code for a post is selected instead", 
   await person.close();
 });
 
-test("a page from before its site was built again never runs with the new engine", async () => {
+test("a cached page never runs with the engine of a later build", async () => {
   const context = await site.browser.newContext();
   const page = await context.newPage();
   const emptyModule = Buffer.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);

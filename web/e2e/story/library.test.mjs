@@ -16,7 +16,7 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
   ["wide", { width: 1440, height: 900 }, "light"],
   ["phone", { width: 390, height: 844 }, "dark"],
 ])) {
-  test(`a story is one press away, found and told on a ${form} page`, async () => {
+  test(`a story is found in the library and played on a ${form} page`, async () => {
     const person = await Person.calm(site, { viewport, colorScheme });
     const { page } = person;
     await person.open("");
@@ -58,7 +58,7 @@ test("sections, tags and sources can be browsed by touch", async () => {
   await person.close();
 });
 
-test("a rule leads to what breaks without it", async () => {
+test("a rule links to the violation that disabling it causes", async () => {
   const person = await Person.hasty(site, { reducedMotion: "no-preference" });
   const { page } = person;
   await person.open("");

@@ -81,7 +81,7 @@ async function passUntil(person, title, ms) {
   throw new Error(`after ${ms} ms the story is not at “${title}”: ${await cardOf(person).innerText()}`);
 }
 
-test("a story that is dropped is told from its first card to its end without a touch", async () => {
+test("a dropped story plays from its first card to its end without input", async () => {
   const person = await Person.clocked(site);
   await person.open("v=1&load=0");
   await drop(person, STORY);
@@ -102,7 +102,7 @@ test("a story that is dropped is told from its first card to its end without a t
   await person.close();
 });
 
-test("by hand a story goes on at once, and one card back shows the stage as it stood then", async () => {
+test("Next advances at once, and Back shows the cluster at the previous card", async () => {
   const person = await Person.hasty(site);
   await person.open("v=1&load=0");
   await drop(person, STORY);
@@ -165,7 +165,7 @@ test("a card can show another group, and the beginner path has an ending", async
   await person.close();
 });
 
-test("who acts in the middle of a story has a run of their own, and a way back to the card", async () => {
+test("an action in the middle of a story forks the run, and offers a way back to the card", async () => {
   const person = await Person.hasty(site);
   await person.open("v=1&load=0");
   await drop(person, STORY);
@@ -186,7 +186,7 @@ test("who acts in the middle of a story has a run of their own, and a way back t
   await person.close();
 });
 
-test("a story with a wrong line says which, tells the rest, and runs nothing of its author's", async () => {
+test("a story with an invalid line names it, plays the rest, and executes none of its markup", async () => {
   const person = await Person.hasty(site);
   await person.open("v=1&load=0");
   const text = STORY.replace("crash.0 filter", "crassh.0 crash.0 filter").replace("*safe*", "<img src=x onerror=alert(1)>");

@@ -15,7 +15,7 @@ import "../timeline/timeline.js";
 import "../timeline/transport.js";
 import { EmbedController } from "../../browser/embed/controller.js";
 import { preferredHeight, report } from "../../browser/embed/parent.js";
-import { goOut } from "../../browser/out.js";
+import { openInNewTab } from "../../browser/new-tab.js";
 import { controlsIn, isFreeRun } from "../../pure/embed-options.js";
 import { branchOf } from "../../state/store.js";
 import { dockStyles, historyDock } from "../history/dock.js";
@@ -137,7 +137,7 @@ export class Embed extends Panel {
 function olderVersionNote(link) {
   return html`<p class="note" role="note">
     This run was recorded with an older version and may play differently here.
-    <a href="./#${link}" target="_blank" rel="noopener" @click=${goOut}>Open the exact replay</a>
+    <a href="./#${link}" target="_blank" rel="noopener" @click=${openInNewTab}>Open the exact replay</a>
   </p>`;
 }
 

@@ -1,7 +1,7 @@
 /** Two runs side by side in lockstep. The user controls the first and the second follows. It shows where their events and logs diverge. */
 
 import { css, html, nothing } from "lit";
-import { partingOp } from "../../pure/analysis/divergence.js";
+import { firstDivergentOp } from "../../pure/analysis/divergence.js";
 import { figure, shared, Panel } from "../panel.js";
 import "../stage/matrix.js";
 import "../stage/stage.js";
@@ -140,7 +140,7 @@ export class Pair extends Panel {
     const { frame, beside, scene } = this.state;
     const other = beside?.app.store.state.frame;
     if (!frame || !beside || !other) return nothing;
-    const parted = frame.tick === other.tick ? partingOp(frame, other) : null;
+    const parted = frame.tick === other.tick ? firstDivergentOp(frame, other) : null;
     const [here, there] = beside.names;
     const { parting } = beside;
     const close = html`<button class="quiet close" aria-label="Close the side-by-side view" @click=${() => this.app.beside.close()}>×</button>`;

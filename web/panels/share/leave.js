@@ -1,13 +1,13 @@
 /** An embed's "Open in the playground" link, which opens the run at the current tick. */
 
 import { css, html, svg } from "lit";
-import { goOut } from "../../browser/out.js";
+import { openInNewTab } from "../../browser/new-tab.js";
 import { viewQuery } from "../../browser/view-query.js";
 import { cursorOf } from "../../pure/analysis/schedule.js";
 import { shared, Panel } from "../panel.js";
 
 /** Its `href` is computed only when the link is about to be used. */
-export class Leave extends Panel {
+export class OpenInPlayground extends Panel {
   /** @override */
   static styles = [
     shared,
@@ -51,19 +51,19 @@ export class Leave extends Panel {
 
   /** @override */
   render() {
-    const aim = (/** @type {Event} */ event) => this.#aim(/** @type {HTMLAnchorElement} */ (event.currentTarget));
+    const updateHref = (/** @type {Event} */ event) => this.#updateHref(/** @type {HTMLAnchorElement} */ (event.currentTarget));
     return html`<a href="./" target="_blank" rel="noopener" title="Open in the playground"
-      @pointerdown=${aim} @focus=${aim} @keydown=${aim} @contextmenu=${aim} @click=${(/** @type {MouseEvent} */ event) => {
-        aim(event);
-        goOut(event);
+      @pointerdown=${updateHref} @focus=${updateHref} @keydown=${updateHref} @contextmenu=${updateHref} @click=${(/** @type {MouseEvent} */ event) => {
+        updateHref(event);
+        openInNewTab(event);
       }}><span>Open in the playground</span>${svg`<svg viewBox="0 0 16 16" aria-hidden="true"><path d="M6.5 3H3v10h10V9.5M9.5 2.5h4v4M13.2 2.8L7.6 8.4" fill="none" stroke="currentColor" stroke-width="1.5"/></svg>`}</a>`;
   }
 
   /** Points the link at the current tick and view. @param {HTMLAnchorElement} link */
-  #aim(link) {
+  #updateHref(link) {
     const query = viewQuery(cursorOf(this.state) ? { ...this.state, scene: "executor" } : this.state);
     link.href = `./${query && `?${query}`}#${this.app.now.link()}`;
   }
 }
 
-customElements.define("vsr-leave", Leave);
+customElements.define("vsr-leave", OpenInPlayground);

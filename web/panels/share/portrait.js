@@ -1,7 +1,7 @@
 /** Exports the current tick as an image or a short video, for posts and slides. */
 
 import { css, html, nothing } from "lit";
-import { filmKind, filmOf } from "../../browser/film.js";
+import { videoFormat, recordVideo } from "../../browser/video.js";
 import { facesInline } from "../../browser/fonts.js";
 import { pngOf, save, svgFile } from "../../browser/picture-files.js";
 import { logPictureOf } from "../../pure/share/log-picture.js";
@@ -9,11 +9,11 @@ import { detailedPictureOf } from "../../pure/share/picture.js";
 import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
 import { stillOf } from "../../pure/share/still.js";
 import { shared, Panel } from "../panel.js";
-import { taking } from "./taking.js";
+import { exportStyles } from "./export-styles.js";
 
 /** @typedef {import("../../pure/share/slide.js").SlideSize} SlideSize */
 
-const FILM_SECONDS = 5;
+const VIDEO_SECONDS = 5;
 const SUBJECTS = { stage: "Cluster", logs: "Logs" };
 
 /**
@@ -26,11 +26,11 @@ export function imageName({ frame, shown }, extension, tick = shown.tick) {
 }
 
 /** A preview with export buttons. With the `png-only` attribute it offers no other format. */
-export class Portrait extends Panel {
+export class ImageExport extends Panel {
   /** @override */
   static styles = [
     shared,
-    taking,
+    exportStyles,
     css`
       .preview {
         aspect-ratio: 16 / 9;
@@ -41,13 +41,13 @@ export class Portrait extends Panel {
   /** @type {keyof typeof SUBJECTS} */
   #subject = "stage";
   /** @type {import("../../pure/stage/palette.js").Look} */
-  #look = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  #theme = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
   /** @type {SlideSize} */
   #size = "post";
-  #hasWords = true;
-  #faces = "";
-  #said = "";
-  #isFilming = false;
+  #hasCaption = true;
+  #fontFaces = "";
+  #status = "";
+  #isRecording = false;
   /** @type {{ svg: string, address: string }} */
   #shown = { svg: "", address: "" };
 
@@ -55,7 +55,7 @@ export class Portrait extends Panel {
   connectedCallback() {
     super.connectedCallback();
     void facesInline().then((faces) => {
-      this.#faces = faces;
+      this.#fontFaces = faces;
       this.requestUpdate();
     });
   }
@@ -71,10 +71,10 @@ export class Portrait extends Panel {
     const { frame, packets, caption, forecast } = this.state;
     if (!frame) return null;
     const still = stillOf(frame, packets, this.app.now.ticks, forecast);
-    const words = this.#hasWords && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
+    const words = this.#hasCaption && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
     /** @type {Parameters<typeof slideOf>[0]["draw"]} */
     const draw = (form) => (this.#subject === "logs" ? logPictureOf(frame, form) : detailedPictureOf(frame, still, form));
-    return slideOf({ title: words.title, text: words.text, look: this.#look, size: this.#size, faces: this.#faces, draw });
+    return slideOf({ title: words.title, text: words.text, look: this.#theme, size: this.#size, faces: this.#fontFaces, draw });
   }
 
   /** @param {string} svg */
@@ -101,26 +101,26 @@ export class Portrait extends Panel {
     return html`<div class="fields">
         ${choice("Content", SUBJECTS, this.#subject, (value) => (this.#subject = /** @type {keyof typeof SUBJECTS} */ (value)))}
         ${choice("Size", sizes, this.#size, (value) => (this.#size = /** @type {SlideSize} */ (value)))}
-        ${choice("Theme", { light: "light", dark: "dark" }, this.#look, (value) => (this.#look = /** @type {import("../../pure/stage/palette.js").Look} */ (value)))}
+        ${choice("Theme", { light: "light", dark: "dark" }, this.#theme, (value) => (this.#theme = /** @type {import("../../pure/stage/palette.js").Look} */ (value)))}
         ${
           this.state.caption
-            ? html`<label class="check"><input type="checkbox" .checked=${this.#hasWords} @change=${() => this.#set(() => (this.#hasWords = !this.#hasWords))} /><span>Include the story text</span></label>`
+            ? html`<label class="check"><input type="checkbox" .checked=${this.#hasCaption} @change=${() => this.#set(() => (this.#hasCaption = !this.#hasCaption))} /><span>Include the story text</span></label>`
             : nothing
         }
       </div>
       <img class="preview" alt="Preview" src=${this.#addressOf(picture.svg)} />
       <div class="row">
-        <button class="main" ?disabled=${this.#isFilming} @click=${() => this.#save(picture, "png")}>Save as PNG</button>
-        <button ?hidden=${isPngOnly} ?disabled=${this.#isFilming} @click=${() => this.#save(picture, "svg")}>Save as SVG</button>
-        ${filmKind() && !isPngOnly ? html`<button ?disabled=${this.#isFilming} @click=${this.#film}>Record ${FILM_SECONDS} seconds</button>` : nothing}
-        <span role="status">${this.#said}</span>
+        <button class="main" ?disabled=${this.#isRecording} @click=${() => this.#save(picture, "png")}>Save as PNG</button>
+        <button ?hidden=${isPngOnly} ?disabled=${this.#isRecording} @click=${() => this.#save(picture, "svg")}>Save as SVG</button>
+        ${videoFormat() && !isPngOnly ? html`<button ?disabled=${this.#isRecording} @click=${this.#record}>Record ${VIDEO_SECONDS} seconds</button>` : nothing}
+        <span role="status">${this.#status}</span>
       </div>`;
   }
 
   /** @param {() => void} change */
   #set(change) {
     change();
-    this.#said = "";
+    this.#status = "";
     this.requestUpdate();
   }
 
@@ -129,21 +129,21 @@ export class Portrait extends Panel {
    * @param {"png" | "svg"} kind
    */
   async #save(picture, kind) {
-    await this.#keep(kind, () => (kind === "png" ? pngOf(picture) : svgFile(picture.svg)));
+    await this.#download(kind, () => (kind === "png" ? pngOf(picture) : svgFile(picture.svg)));
   }
 
   /** Records the next few seconds of playback, then seeks back to where it started. */
-  async #film() {
-    const kind = filmKind();
+  async #record() {
+    const kind = videoFormat();
     const { shown, isPlaying } = this.state;
     const { time } = this.app;
     if (!kind) return;
-    this.#isFilming = true;
-    this.#said = "Recording…";
+    this.#isRecording = true;
+    this.#status = "Recording…";
     this.requestUpdate();
     if (!isPlaying) time.togglePlay();
-    await this.#keep(kind.ending, () => filmOf({ type: kind.type, seconds: FILM_SECONDS, next: () => (this.isConnected ? this.#picture() : null) }), shown.tick);
-    this.#isFilming = false;
+    await this.#download(kind.ending, () => recordVideo({ type: kind.type, seconds: VIDEO_SECONDS, next: () => (this.isConnected ? this.#picture() : null) }), shown.tick);
+    this.#isRecording = false;
     await time.seek(shown);
     this.requestUpdate();
   }
@@ -153,15 +153,15 @@ export class Portrait extends Panel {
    * @param {() => Blob | Promise<Blob>} make
    * @param {number} [tick]
    */
-  async #keep(ending, make, tick = this.state.shown.tick) {
+  async #download(ending, make, tick = this.state.shown.tick) {
     try {
       save(await make(), imageName(this.state, ending, tick));
-      this.#said = "Saved.";
+      this.#status = "Saved.";
     } catch (error) {
-      this.#said = error instanceof Error ? error.message : String(error);
+      this.#status = error instanceof Error ? error.message : String(error);
     }
     this.requestUpdate();
   }
 }
 
-customElements.define("vsr-portrait", Portrait);
+customElements.define("vsr-portrait", ImageExport);

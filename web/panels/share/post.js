@@ -20,7 +20,7 @@ import { branchOf } from "../../state/store.js";
 import { EMBED_VIEWS } from "../embed/views.js";
 import { Panel, shared } from "../panel.js";
 import { imageName } from "./portrait.js";
-import { taking } from "./taking.js";
+import { exportStyles } from "./export-styles.js";
 
 /** @typedef {import("../../pure/share/snippets.js").FileKind} FileKind */
 
@@ -32,7 +32,7 @@ export class Post extends Panel {
   /** @override */
   static styles = [
     shared,
-    taking,
+    exportStyles,
     css`
       .wide {
         flex: 1 1 100%;

@@ -10,7 +10,7 @@ import { regionOf } from "../../pure/stage/regions.js";
 import { isClient, nodeLabel, nodeNames, quorumsBySide, sideOf } from "../../pure/stage/sides.js";
 import { CELLS, clusterOf } from "../../pure/share/still.js";
 import { wireOf, wireWords } from "../../pure/wires.js";
-import { diskTroubles, isClockOff, roleInTruth } from "../../pure/replica-state.js";
+import { diskFaults, isClockOff, roleInTruth } from "../../pure/replica-state.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 /** @typedef {import("../../pure/stage/layout.js").Layout} Layout */
@@ -51,7 +51,7 @@ function describeNode(frame, node) {
   const facts = [
     `Replica ${node}, ${roleInTruth(replica, frame.diagnosis)}, view ${replica.view}`,
     replica.up && `committed ${replica.commit_min} of ${replica.head}`,
-    ...diskTroubles(replica),
+    ...diskFaults(replica),
     isClockOff(replica) && "clock skew",
     frame.violations.some(({ replicas }) => replicas.includes(replica.id)) && "involved in a violation",
   ];

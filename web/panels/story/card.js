@@ -17,7 +17,7 @@ import { sourceLinks } from "./sources.js";
 
 /** @typedef {import("../../state/store.js").Told} Told */
 /** @typedef {{ spans: import("../../pure/types.js").Span[] }[]} Formatted */
-/** @typedef {{ label: string, work: () => unknown, isMain?: boolean, isOff?: boolean, kind?: "step" | "optional", more?: string | undefined }} Press
+/** @typedef {{ label: string, work: () => unknown, isMain?: boolean, isOff?: boolean, kind?: "step" | "optional", more?: string | undefined }} CardButton
  *   a button. more: extra text shown if there is room; step: fixed width; optional: hidden on a phone */
 
 const challengeCard = lazy("the challenge", () => import("./challenge-card.js"));
@@ -56,7 +56,7 @@ export class StoryCardBox extends Panel {
           </div>
           ${guard([story], () => story && spacers(story))}
         </div>
-        ${row(this.#presses(caption.step, told), told)}
+        ${row(this.#buttons(caption.step, told), told)}
       </div>
       <button class="quiet close" aria-label="Close the story" @click=${() => this.app.audience.dismiss()}>×</button>
     </article>`;
@@ -68,7 +68,7 @@ export class StoryCardBox extends Panel {
    */
   #offers({ step, told }) {
     const story = branchOf(this.state)?.telling;
-    const labels = this.#presses(step, told).map(({ label }) => label);
+    const labels = this.#buttons(step, told).map(({ label }) => label);
     const offers = story?.cards[told.number - 1]?.invites?.filter(({ text }) => !labels.includes(text)) ?? [];
     if (offers.length === 0 || !(step === "card" || (["end", "over"].includes(step) && !story?.name))) return nothing;
     return html`<div class="answers" role="group" aria-label="Suggested actions">
@@ -103,16 +103,16 @@ export class StoryCardBox extends Panel {
   /**
    * @param {import("../../state/store.js").CaptionStep} step
    * @param {Told} told
-   * @returns {Press[]} the card's buttons, the main one first
+   * @returns {CardButton[]} the card's buttons, the main one first
    */
-  #presses(step, { number, answers, chosen, hasRules, hasWritten, ahead }) {
+  #buttons(step, { number, answers, chosen, hasRules, hasWritten, ahead }) {
     const { audience } = this.app;
     const { beside, isPlaying, stories } = this.state;
     const goOn = () => audience.goOn();
     const back = number > 0 ? [{ label: "Back", work: () => audience.back() }] : [];
     const story = branchOf(this.state)?.telling;
     const offersChallenge = (!isEmbed && story?.name === "opening") || endingOf(story) !== undefined;
-    /** @type {Press} */
+    /** @type {CardButton} */
     const again = { label: "Replay", work: () => audience.again(), ...(offersChallenge && { kind: "optional" }) };
     const mend = { label: "Restore the rule", work: () => audience.mend(), isMain: step === "broke" };
     const more = storyAfter(stories, story?.name ?? null)?.title;
@@ -122,24 +122,24 @@ export class StoryCardBox extends Panel {
     const invites = hasRules ? { label: "Break it", work: () => audience.breakIt(), isMain: true } : { label: "Write something", work: () => audience.write(), isMain: true };
     const compare = { label: "Show side by side", more: "with and without the rule", work: () => this.app.beside.openRules(), isMain: true };
     const broke = beside ? [{ ...mend, isMain: true }, ...next] : [compare, { ...mend, isMain: false }, ...next];
-    const leads = story?.isBrokenRun ? broke : hasWritten && !hasRules ? [...next.map((press) => ({ ...press, isMain: true })), again] : [invites, ...next, again];
+    const endButtons = story?.isBrokenRun ? broke : hasWritten && !hasRules ? [...next.map((press) => ({ ...press, isMain: true })), again] : [invites, ...next, again];
     // A phone's header has no room for the Challenges button.
-    if (offersChallenge) leads.push({ label: "Try a challenge", work: async () => this.app.store.showDialog("challenges") });
-    const isAsked = answers.length > 0 && chosen === null;
-    /** @type {Record<import("../../state/store.js").CaptionStep, Press[]>} */
-    const presses = {
-      card: [{ label: isAsked ? "Show me" : "Next", work: goOn, isMain: !isAsked, kind: "step" }, ...back],
+    if (offersChallenge) endButtons.push({ label: "Try a challenge", work: async () => this.app.store.showDialog("challenges") });
+    const isQuizOpen = answers.length > 0 && chosen === null;
+    /** @type {Record<import("../../state/store.js").CaptionStep, CardButton[]>} */
+    const buttons = {
+      card: [{ label: isQuizOpen ? "Show me" : "Next", work: goOn, isMain: !isQuizOpen, kind: "step" }, ...back],
       way: [{ label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying, kind: "step" }, ...back],
       challenge: [],
-      end: leads,
-      over: leads,
+      end: endButtons,
+      over: endButtons,
       stuck: [again, ...back, ...next],
       aside: [{ label: "Back to the story", work: () => audience.comeBack(), isMain: true }],
       // "Skip ahead" is disabled, not hidden, until its target is known, so that a click does not hit the next button instead.
       without: ahead === "nothing" ? [mend] : [{ label: "Skip ahead", work: () => audience.skip(), isOff: ahead === "sought" }, mend],
       broke,
     };
-    return presses[step];
+    return buttons[step];
   }
 }
 
@@ -215,14 +215,14 @@ function answersOf(answers, formatted, chosen, take = () => {}) {
 }
 
 /**
- * @param {Press[]} presses
+ * @param {CardButton[]} buttons
  * @param {Told | null} told
  */
-function row(presses, told = null) {
+function row(buttons, told = null) {
   const restMs = told?.restMs ?? null;
   const fill = restMs === null ? nothing : keyed(`${told?.number} ${told?.chosen}`, html`<i></i>`);
   return html`<div class="row">
-    ${presses.map(
+    ${buttons.map(
       ({ label, more, work, isMain, isOff, kind = "" }, index) =>
         html`<button class="${isMain ? "main" : ""} ${more ? "long" : ""} ${kind}" title=${more ?? nothing} ?disabled=${isOff ?? false} @click=${work}>${label}${more ? html`<span class="more">: ${more}</span>` : nothing}${index === 0 ? fill : nothing}</button>`,
     )}

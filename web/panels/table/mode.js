@@ -162,13 +162,13 @@ export class TableMode extends Panel {
    */
   layout({ label, title, ops, rows, notes }) {
     let [row, column] = [0, 0];
-    let [told, hasTabStop] = ["", false];
+    let [description, hasTabStop] = ["", false];
     const cell = (/** @type {string} */ text, /** @type {unknown} */ content, kind = "") => {
       const op = ops[column];
       const key = `${row}.${column++}`;
       const tabIndex = hasTabStop ? -1 : 0;
       hasTabStop = true;
-      if (key === this.#cell) told = text;
+      if (key === this.#cell) description = text;
       return html`<td class=${kind} data-cell=${key} data-op=${op ?? nothing} tabindex=${tabIndex} aria-label=${text}>${content}</td>`;
     };
     const body = rows(cell, () => {
@@ -176,10 +176,10 @@ export class TableMode extends Panel {
     });
     return html`<div class="mode ${this.isStacked ? "stacked" : ""} ${this.isCompact ? "compact" : ""}">
       <div class="title">${title}</div>
-      <table aria-label=${label} class="num" @pointerover=${this.#point} @pointerleave=${this.#leave} @focusin=${this.#point} @focusout=${() => this.#tell(null)} @click=${(/** @type {Event} */ event) => followCell(this.app, event)} @keydown=${this.#keyed}>${body}</table>
+      <table aria-label=${label} class="num" @pointerover=${this.#point} @pointerleave=${this.#leave} @focusin=${this.#point} @focusout=${() => this.#describe(null)} @click=${(/** @type {Event} */ event) => followCell(this.app, event)} @keydown=${this.#onKeydown}>${body}</table>
       <div class="notes" tabindex=${this.isStacked ? -1 : 0}>
-        <div class=${told ? "covered" : ""}>${notes}</div>
-        ${told ? html`<p class="told" aria-hidden="true">${told}</p>` : ""}
+        <div class=${description ? "covered" : ""}>${notes}</div>
+        ${description ? html`<p class="told" aria-hidden="true">${description}</p>` : ""}
       </div>
     </div>`;
   }
@@ -197,22 +197,22 @@ export class TableMode extends Panel {
 
   /** @param {Event} event */
   #point(event) {
-    this.#tell(/** @type {Element} */ (event.target).closest("td")?.dataset.cell ?? null);
+    this.#describe(/** @type {Element} */ (event.target).closest("td")?.dataset.cell ?? null);
   }
 
   #leave() {
-    this.#tell(this.shadowRoot?.activeElement?.getAttribute("data-cell") ?? null);
+    this.#describe(this.shadowRoot?.activeElement?.getAttribute("data-cell") ?? null);
   }
 
   /** @param {string | null} cell */
-  #tell(cell) {
+  #describe(cell) {
     if (cell === this.#cell) return;
     this.#cell = cell;
     this.requestUpdate();
   }
 
   /** @param {KeyboardEvent} event */
-  #keyed(event) {
+  #onKeydown(event) {
     if (event.key === "Enter") followCell(this.app, event);
     const step = { ArrowLeft: [0, -1], ArrowRight: [0, 1], ArrowUp: [-1, 0], ArrowDown: [1, 0] }[event.key];
     if (!step || event.shiftKey) return;

@@ -8,9 +8,9 @@ import { css, html, nothing, svg } from "lit";
 import { repeat } from "lit/directives/repeat.js";
 import { facesInline } from "../../browser/fonts.js";
 import { pngOf, save, svgFile } from "../../browser/picture-files.js";
-import { seenPicture } from "../../browser/seen.js";
+import { exportVisibleSvg } from "../../browser/svg-export.js";
 import { round } from "../../pure/stage/geometry.js";
-import { isHeartbeat, lanesOf, placeLabel, placeNames, Scale, Unrolled } from "../../pure/analysis/diagram.js";
+import { isHeartbeat, lanesOf, placeLabel, placeNames, Scale, DiagramLayout } from "../../pure/analysis/diagram.js";
 import { shownHistory } from "../../pure/analysis/history.js";
 import { isShown } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
@@ -27,14 +27,14 @@ import { axisStyles, timeAxis } from "./diagram-axis.js";
 /** @typedef {import("../../pure/analysis/diagram.js").Arrow} Arrow */
 /** @typedef {import("../../pure/types.js").EventRow} EventRow */
 /** @typedef {import("../../pure/analysis/latency.js").Breakdown} Breakdown */
-/** @typedef {NonNullable<ReturnType<typeof markOf>> & { lane: string | null, op: number | null }} Told */
-/** @typedef {Told & { place: number }} Mark */
+/** @typedef {NonNullable<ReturnType<typeof markOf>> & { lane: string | null, op: number | null }} MarkerInfo */
+/** @typedef {MarkerInfo & { place: number }} Mark */
 /** @typedef {(name: string) => number} Lane returns a lane's position across the time axis, in pixels */
 
 /**
  * @typedef {object} Track the lanes of one run
  * @property {{ store: import("../../state/store.js").Store }} app
- * @property {Unrolled<Told>} unrolled
+ * @property {DiagramLayout<MarkerInfo>} layout
  * @property {string[]} lanes
  * @property {Lane} lane
  * @property {[number, number]} sides where its lanes start and end, across the time axis
@@ -47,17 +47,17 @@ const HEAD = { wide: 50, narrow: 30 };
 const GUTTER = { wide: 24, narrow: 44 };
 const END = 26;
 /** The gap between the lanes of two runs, in pixels. */
-const APART = 20;
+const TRACK_GAP = 20;
 /** How far lanes extend past the last tick, in pixels. */
 const TAIL = 16;
 /** Above this many arrows, the diagram is rebuilt from the loaded events, which drops the oldest. */
 const ARROWS_MAX = 30_000;
 /** Pixels drawn beyond each end of the viewport, so that scrolling shows no gap. */
-const SPARE = 200;
+const OVERSCAN = 200;
 /** With more visible arrows than this, their labels are omitted. */
-const NAMED_MAX = 250;
+const LABELLED_ARROWS_MAX = 250;
 /** The fraction of its arrow at which a lost message ends. */
-const LOST = 0.62;
+const LOST_REACH = 0.62;
 const SIZE = 4.5;
 /** The offsets of the rows in which a view or a fault may be labelled. */
 const LABEL_ROWS = [0, 16, 32, 48, 64, 80];
@@ -260,19 +260,19 @@ export class Diagram extends Panel {
   ];
 
   #size = { width: 800, height: 400 };
-  #place = 0;
+  #scrollOffset = 0;
   /** The scroll offset at the last render. */
-  #drawn = 0;
+  #renderedOffset = 0;
   /** The position of the current tick on the time axis. */
   #now = 0;
   #hasHeartbeats = false;
   /** The layout of each run. After a rewind it still includes the later events. */
-  #known = { of: "", scale: new Scale(), runs: /** @type {Unrolled<Told>[]} */ ([]) };
+  #layout = { of: "", scale: new Scale(), runs: /** @type {DiagramLayout<MarkerInfo>[]} */ ([]) };
   /** The distance from the viewport's start to the current tick, restored after earlier events have loaded. @type {number | null} */
-  #kept = null;
+  #scrollAnchor = null;
   /** Whether to keep the current tick in view. It turns off when the user scrolls away. */
   #isFollowing = true;
-  #words = "";
+  #hoverText = "";
   /** The caption of the selected message, unless that is about an op. */
   #selected = "";
   /** The highlighted request was sent before the first loaded event. */
@@ -315,26 +315,26 @@ export class Diagram extends Panel {
   }
 
   /** Adds new events to the layout. The event log ends at the current tick, but later events are kept while the branch stays the same. */
-  #unrolled() {
+  #updateLayout() {
     const { beside } = this.state;
     const apps = beside ? [this.app, beside.app] : [this.app];
     const states = apps.map(({ store }) => store.state);
     const of = [this.#hasHeartbeats, ...states.map(({ branch, frame }) => `${branch} ${frame?.group}`)].join();
-    const isLost = (/** @type {Unrolled<Told>} */ { first, arrows }, /** @type {number} */ index) => (states[index]?.rows[0]?.number ?? first) < first || arrows.length > ARROWS_MAX;
-    if (this.#known.of !== of || this.#known.runs.some(isLost)) {
+    const isLost = (/** @type {DiagramLayout<MarkerInfo>} */ { first, arrows }, /** @type {number} */ index) => (states[index]?.rows[0]?.number ?? first) < first || arrows.length > ARROWS_MAX;
+    if (this.#layout.of !== of || this.#layout.runs.some(isLost)) {
       const hasHeartbeats = this.#hasHeartbeats;
       const scale = new Scale();
-      const runs = states.map(({ frame }) => new Unrolled((row) => isShown(row, frame) && (hasHeartbeats || !isHeartbeat(row)), tellings(), scale));
-      const [previous] = this.#known.runs;
+      const runs = states.map(({ frame }) => new DiagramLayout((row) => isShown(row, frame) && (hasHeartbeats || !isHeartbeat(row)), markerBuilder(), scale));
+      const [previous] = this.#layout.runs;
       const { rows } = this.state;
       const last = rows.at(-1)?.number ?? -1;
       // Earlier rows were loaded. Keep the later ones too, if there is no gap before them.
-      if (this.#known.of === of && !beside && previous && previous.first <= last && previous.arrows.length <= ARROWS_MAX) {
+      if (this.#layout.of === of && !beside && previous && previous.first <= last && previous.arrows.length <= ARROWS_MAX) {
         takeInOrder(runs, [[...rows, ...previous.rows.filter(({ number }) => number > last)]], Infinity);
       }
-      this.#known = { of, scale, runs };
+      this.#layout = { of, scale, runs };
     }
-    const { runs } = this.#known;
+    const { runs } = this.#layout;
     const fresh = states.map(({ rows }, index) => {
       let first = rows.length;
       while (first > 0 && (rows[first - 1]?.number ?? 0) > (runs[index]?.last ?? -1)) first -= 1;
@@ -350,25 +350,25 @@ export class Diagram extends Panel {
       const spans = apps[index].now.faultHistory(run.rows[0]?.tick ?? 0);
       if (spans) run.bands = { tick: frame.tick, next: frame.next_event, spans };
     });
-    return { apps, runs, scale: this.#known.scale };
+    return { apps, runs, scale: this.#layout.scale };
   }
 
   /**
-   * @param {{ apps: { store: import("../../state/store.js").Store }[], runs: Unrolled<Told>[] }} known
+   * @param {{ apps: { store: import("../../state/store.js").Store }[], runs: DiagramLayout<MarkerInfo>[] }} known
    * @param {number} across
    * @returns {Track[]}
    */
   #tracks({ apps, runs }, across) {
     const lanes = apps.map(({ store: { state } }) => lanesOf(state.frame?.replica_count ?? 0, state.frame?.client_count ?? 0));
     const count = lanes.reduce((all, { length }) => all + length, 0);
-    const room = (across - this.#gutter - 8 - APART * (apps.length - 1)) / count;
+    const room = (across - this.#gutter - 8 - TRACK_GAP * (apps.length - 1)) / count;
     let start = this.#gutter;
     return apps.flatMap((app, index) => {
-      const [unrolled, names] = [runs[index], lanes[index]];
-      if (!unrolled || !names) return [];
+      const [layout, names] = [runs[index], lanes[index]];
+      if (!layout || !names) return [];
       const from = start;
-      start += names.length * room + APART;
-      return { app, unrolled, lanes: names, lane: (name) => from + (names.indexOf(name) + 0.5) * room, sides: [from, from + names.length * room] };
+      start += names.length * room + TRACK_GAP;
+      return { app, layout, lanes: names, lane: (name) => from + (names.indexOf(name) + 0.5) * room, sides: [from, from + names.length * room] };
     });
   }
 
@@ -382,8 +382,8 @@ export class Diagram extends Panel {
     const { frame, shown, beside } = this.state;
     const lit = this.state.lit ?? shownHistory(this.state)?.op ?? null;
     if (!frame) return nothing;
-    this.#drawn = this.#place;
-    const known = this.#unrolled();
+    this.#renderedOffset = this.#scrollOffset;
+    const known = this.#updateLayout();
     const { scale } = known;
     const isDown = this.#isDown;
     const head = isDown ? HEAD.narrow : HEAD.wide;
@@ -391,31 +391,31 @@ export class Diagram extends Panel {
     const tracks = this.#tracks(known, across);
     const [own] = tracks;
     if (!own) return nothing;
-    const { rows } = own.unrolled;
+    const { rows } = own.layout;
     const reply = lit === null ? undefined : rows.findLast((row) => row.op === lit && row.waited_ticks !== null);
-    const way = reply ? breakdownOf(reply, rows) : null;
-    this.#isRequestCut = reply !== undefined && way === null && (rows[0]?.tick ?? 0) >= reply.tick - (reply.waited_ticks ?? 0);
+    const breakdown = reply ? breakdownOf(reply, rows) : null;
+    this.#isRequestCut = reply !== undefined && breakdown === null && (rows[0]?.tick ?? 0) >= reply.tick - (reply.waited_ticks ?? 0);
     const last = Math.max(shown.tick, scale.last);
     const end = scale.at(last);
     const length = head + end + END;
     this.#now = head + scale.at(shown.tick);
     const [width, height] = isDown ? [across, Math.max(length, this.#size.height)] : [Math.max(length, this.#size.width), across];
     const at = (/** @type {number} */ along, /** @type {number} */ over) => (isDown ? { x: round(over), y: round(head + along) } : { x: round(head + along), y: round(over) });
-    const from = this.#place - head - SPARE;
-    const to = this.#place + (isDown ? this.#size.height : this.#size.width) + SPARE;
+    const from = this.#scrollOffset - head - OVERSCAN;
+    const to = this.#scrollOffset + (isDown ? this.#size.height : this.#size.width) + OVERSCAN;
     /** @type {View} */
     const view = { at, end, across, gutter: this.#gutter, isDown, from, to, isSeen: (start, end) => end >= from && start <= to, labels: [] };
     const part = beside?.parting?.tick ?? null;
     const partName = part === null || part > last ? undefined : placeLabel("runs diverge", [at(scale.at(part) + (isDown ? -4 : 4), view.gutter + 13)], view.labels);
     const views = tracks.map((track) => this.#views(track, view));
-    return html`<div class="scroll" tabindex="0" role="group" aria-label="Messages over time" @scroll=${this.#scrolled}>
-        <svg class="all" width=${width} height=${height} @click=${(/** @type {MouseEvent} */ event) => this.#pressed(event, scale, head)}>
+    return html`<div class="scroll" tabindex="0" role="group" aria-label="Messages over time" @scroll=${this.#onScroll}>
+        <svg class="all" width=${width} height=${height} @click=${(/** @type {MouseEvent} */ event) => this.#onClick(event, scale, head)}>
           ${tracks.map((track) => this.#lanes(track, view))}
           ${timeAxis(scale, last, view)}
           ${tracks.map((track) => this.#bands(track, scale, view))}
           ${views}
-          ${this.#arrows(tracks, way, head, view)}
-          ${tracks.map((track) => track.unrolled.marks.filter(({ place }) => view.isSeen(place, place)).map((mark) => this.#mark(mark, at, track.lane)))}
+          ${this.#arrows(tracks, breakdown, head, view)}
+          ${tracks.map((track) => track.layout.marks.filter(({ place }) => view.isSeen(place, place)).map((mark) => this.#mark(mark, at, track.lane)))}
           ${this.#steps(own, scale, view)}
           ${part === null || !partName ? nothing : svg`${lineOf("part", scale.at(part), [view.gutter, across - 6], at)}${textAt("part-text", partName, "runs diverge")}`}
           ${lineOf("now", scale.at(shown.tick), [view.gutter, across - 6], at)}
@@ -423,7 +423,7 @@ export class Diagram extends Panel {
       </div>
       ${this.#names(tracks, across, head)}
       <div class="foot">
-        <p role="status">${this.#words || this.#selected || (way ? breakdownText(way) : "Select a message to go to it and follow its op. On the axis, // skips idle time and ◆ starts or ends a fault.")}</p>
+        <p role="status">${this.#hoverText || this.#selected || (breakdown ? breakdownText(breakdown) : "Select a message to go to it and follow its op. On the axis, // skips idle time and ◆ starts or ends a fault.")}</p>
         <span class="save">Save as <button class="link" @click=${() => this.#save("png")}>PNG</button> <button class="link" @click=${() => this.#save("svg")}>SVG</button></span>
         <label class="check"><input type="checkbox" .checked=${this.#hasHeartbeats} @change=${this.#toggleHeartbeats} /><span>Heartbeats</span></label>
       </div>`;
@@ -435,13 +435,13 @@ export class Diagram extends Panel {
    * @param {Scale} scale
    * @param {View} view
    */
-  #bands({ unrolled, sides }, scale, { at, end, isSeen, labels }) {
-    return unrolled.bands.spans.map(({ from, until: to, label: text }) => {
+  #bands({ layout, sides }, scale, { at, end, isSeen, labels }) {
+    return layout.bands.spans.map(({ from, until: to, label: text }) => {
       const [start, stop] = [scale.at(from), Math.min(end + TAIL, to === null ? end + TAIL : scale.at(to))];
       if (!isSeen(start, stop)) return nothing;
       const [a, b] = [at(start, sides[0]), at(stop, sides[1])];
       // The label follows the scroll position, but not beyond the end of its band.
-      const begins = Math.max(start, this.#place + 6);
+      const begins = Math.max(start, this.#scrollOffset + 6);
       const places = LABEL_ROWS.map((row) => (this.#isDown ? at(begins + 12 + row, sides[0] + 2) : at(begins + 4, sides[1] - 3 - row)));
       const place = begins <= stop ? placeLabel(text, places, labels) : undefined;
       // Bands overlap, so a line under each label shows how long that fault lasted.
@@ -454,16 +454,16 @@ export class Diagram extends Panel {
    * @param {Track} track
    * @param {View} view
    */
-  #lanes({ unrolled: { marks }, lanes, lane, app }, { at, end }) {
+  #lanes({ layout: { marks }, lanes, lane, app }, { at, end }) {
     const isUpNow = (/** @type {string} */ name) => app.store.state.frame?.replicas[Number(name)]?.up ?? true;
-    return lanes.flatMap((name) => stretchesOf(name, marks, end, isUpNow(name)).map(({ from, to, isUp }) => lineOf(`lane ${isUp ? "" : "down"}`, from, [lane(name), lane(name)], at, to)));
+    return lanes.flatMap((name) => uptimeIntervals(name, marks, end, isUpNow(name)).map(({ from, to, isUp }) => lineOf(`lane ${isUp ? "" : "down"}`, from, [lane(name), lane(name)], at, to)));
   }
 
   /**
    * @param {Track} track
    * @param {View} view
    */
-  #views({ unrolled: { marks }, sides }, { at, isSeen, labels }) {
+  #views({ layout: { marks }, sides }, { at, isSeen, labels }) {
     const views = marks.filter(({ kind, op, place }) => kind === "view" && op !== null && isSeen(place, place));
     return views.map(({ place, view }) => {
       const text = `view ${view}`;
@@ -478,9 +478,9 @@ export class Diagram extends Panel {
    * @param {Scale} scale
    * @param {View} view
    */
-  #steps({ unrolled, lane }, scale, { at, isSeen }) {
+  #steps({ layout, lane }, scale, { at, isSeen }) {
     const texts = new Map(shownHistory(this.state)?.lines.flatMap(({ events, text }) => events.map((number) => /** @type {const} */ ([number, text]))));
-    return (texts.size === 0 ? [] : unrolled.rows.filter(({ number }) => texts.has(number))).map((row) => {
+    return (texts.size === 0 ? [] : layout.rows.filter(({ number }) => texts.has(number))).map((row) => {
       const [name, place] = [laneOf(row), scale.at(row.tick)];
       if (name === null || row.big || !isSeen(place, place)) return nothing;
       const { x, y } = at(place, lane(name));
@@ -490,30 +490,30 @@ export class Diagram extends Panel {
 
   /**
    * @param {Track[]} tracks
-   * @param {Breakdown | null} way
+   * @param {Breakdown | null} breakdown
    * @param {number} head
    * @param {View} view
    */
-  #arrows(tracks, way, head, { at, end, isSeen, labels }) {
+  #arrows(tracks, breakdown, head, { at, end, isSeen, labels }) {
     const isDown = this.#isDown;
-    const inSight = tracks.flatMap(({ unrolled, lane, app }) =>
-      unrolled.arrows.filter((arrow) => isSeen(arrow.start, arrow.end)).map((arrow) => ({ arrow, isOwn: app === this.app, ...endsOf(arrow, end, at, lane) })),
+    const visibleArrows = tracks.flatMap(({ layout, lane, app }) =>
+      layout.arrows.filter((arrow) => isSeen(arrow.start, arrow.end)).map((arrow) => ({ arrow, isOwn: app === this.app, ...endsOf(arrow, end, at, lane) })),
     );
     const places = tracks.flatMap(({ lanes, lane }) => lanes.map(lane));
     const history = shownHistory(this.state);
     const followed = this.state.lit === null && history?.messages.length ? new Set(history.messages) : null;
     // Messages of the selected op get their labels placed first.
-    const first = inSight.filter(({ arrow, isOwn }) => isOwn && followed?.has(arrow.sent.number));
+    const first = visibleArrows.filter(({ arrow, isOwn }) => isOwn && followed?.has(arrow.sent.number));
     const names = placeNames(
-      [...new Set([...first, ...(inSight.length > NAMED_MAX ? [] : inSight)])].map(({ arrow, a, b }) => ({ key: arrow, text: packetText(arrow.kind, arrow.sent.op ?? -1), a, b })),
-      ({ top, bottom, left, right }) => (isDown ? top : left) < this.#place + head || (isDown ? right > this.#size.width : places.some((place) => place > top && place < bottom)),
+      [...new Set([...first, ...(visibleArrows.length > LABELLED_ARROWS_MAX ? [] : visibleArrows)])].map(({ arrow, a, b }) => ({ key: arrow, text: packetText(arrow.kind, arrow.sent.op ?? -1), a, b })),
+      ({ top, bottom, left, right }) => (isDown ? top : left) < this.#scrollOffset + head || (isDown ? right > this.#size.width : places.some((place) => place > top && place < bottom)),
       labels,
     );
     // Keyed, so that arrows that stay visible keep their DOM elements.
     return repeat(
-      inSight,
+      visibleArrows,
       ({ arrow, isOwn }) => `${isOwn} ${arrow.packet}`,
-      ({ arrow, isOwn, a, b }) => this.#arrow(arrow, a, b, names.get(arrow), isOwn ? way : null, isOwn ? followed : null),
+      ({ arrow, isOwn, a, b }) => this.#arrow(arrow, a, b, names.get(arrow), isOwn ? breakdown : null, isOwn ? followed : null),
     );
   }
 
@@ -541,13 +541,13 @@ export class Diagram extends Panel {
    * @param {Point} a
    * @param {Point} b
    * @param {Point | undefined} name the position of its label, if there is room
-   * @param {Breakdown | null} way the latency breakdown of the highlighted request
+   * @param {Breakdown | null} breakdown the latency breakdown of the highlighted request
    * @param {Set<number> | null} followed the numbers of the events that sent the selected op's messages
    */
-  #arrow(arrow, a, b, name, way, followed) {
+  #arrow(arrow, a, b, name, breakdown, followed) {
     const { sent, met, fate, kind } = arrow;
     const { lit } = this.state;
-    const isLit = lit === null ? followed?.has(sent.number) : ((sent.op === lit && isAboutOp(kind) && sent.tick >= (way?.sent ?? 0)) || way?.requests.has(arrow.packet) === true);
+    const isLit = lit === null ? followed?.has(sent.number) : ((sent.op === lit && isAboutOp(kind) && sent.tick >= (breakdown?.sent ?? 0)) || breakdown?.requests.has(arrow.packet) === true);
     const form = classOf(kind);
     const classes = [
       "arrow",
@@ -560,7 +560,7 @@ export class Diagram extends Panel {
     ];
     const d = `M${a.x} ${a.y}L${b.x} ${b.y}`;
     const words = rowText(met ?? sent);
-    return svg`<g class=${classes.join(" ")} @click=${(/** @type {Event} */ event) => this.#go(event, arrow)} @pointerenter=${() => this.#say(words)} @pointerleave=${() => this.#say("")}>
+    return svg`<g class=${classes.join(" ")} @click=${(/** @type {Event} */ event) => this.#go(event, arrow)} @pointerenter=${() => this.#setHoverText(words)} @pointerleave=${() => this.#setHoverText("")}>
       <path class="hit" d=${d}/>
       <path class="line" d=${d}/>
       ${fate === "lost" ? svg`<path class="end" d="M${b.x - 4} ${b.y - 4}l8 8m0 -8l-8 8"/>` : svg`<path class="tip" d=${packetPath(form, SIZE)} transform="translate(${b.x} ${b.y})"/>`}
@@ -576,7 +576,7 @@ export class Diagram extends Panel {
   #mark(mark, at, lane) {
     if (mark.kind === "wire") {
       const { x, y } = at(mark.place, this.#gutter);
-      return svg`<path class="mark" d="M${x - 5} ${y}l5 -5l5 5l-5 5Z" @pointerenter=${() => this.#say(mark.text)} @pointerleave=${() => this.#say("")}/>`;
+      return svg`<path class="mark" d="M${x - 5} ${y}l5 -5l5 5l-5 5Z" @pointerenter=${() => this.#setHoverText(mark.text)} @pointerleave=${() => this.#setHoverText("")}/>`;
     }
     if (mark.lane === null || mark.kind === "view") return nothing;
     const { x, y } = at(mark.place, lane(mark.lane));
@@ -590,9 +590,9 @@ export class Diagram extends Panel {
   }
 
   /** @param {string} words */
-  #say(words) {
-    if (this.#words === words) return;
-    this.#words = words;
+  #setHoverText(words) {
+    if (this.#hoverText === words) return;
+    this.#hoverText = words;
     this.requestUpdate();
   }
 
@@ -602,7 +602,7 @@ export class Diagram extends Panel {
     const scroll = this.renderRoot.querySelector(".scroll");
     if (!all || !scroll) return;
     const box = { x: scroll.scrollLeft, y: scroll.scrollTop, width: scroll.clientWidth, height: scroll.clientHeight };
-    const picture = seenPicture(all, box, { over: names ?? null, paper: getComputedStyle(this).backgroundColor, faces: await facesInline() });
+    const picture = exportVisibleSvg(all, box, { over: names ?? null, paper: getComputedStyle(this).backgroundColor, faces: await facesInline() });
     save(kind === "png" ? await pngOf(picture) : svgFile(picture.svg), `vsr-messages-${this.state.frame?.seed ?? ""}-${this.state.shown.tick}.${kind}`);
   }
 
@@ -620,10 +620,10 @@ export class Diagram extends Panel {
     const { store } = this.app;
     const row = met ?? sent;
     // Other messages name an op too, such as a log's head, but do not carry it.
-    const isOwn = this.#known.runs[0]?.rows.includes(sent);
+    const isOwn = this.#layout.runs[0]?.rows.includes(sent);
     const op = !isOwn ? null : isAboutOp(kind) ? row.op : sent.kind === "Request" ? this.#preparedAs(row) : null;
     this.#selected = op ? "" : rowText(row);
-    this.#words = "";
+    this.#hoverText = "";
     this.requestUpdate();
     store.light(null);
     if (op) store.showHistory(String(op));
@@ -636,7 +636,7 @@ export class Diagram extends Panel {
    */
   #preparedAs({ number, tick, replica, client }) {
     const isPrepare = (/** @type {EventRow} */ row) => row.number > number && row.tick === tick && row.class === "replication" && row.replica === replica && row.client === client && row.view === null;
-    return this.#known.runs[0]?.rows.find(isPrepare)?.op ?? null;
+    return this.#layout.runs[0]?.rows.find(isPrepare)?.op ?? null;
   }
 
   /**
@@ -644,7 +644,7 @@ export class Diagram extends Panel {
    * @param {Scale} scale
    * @param {number} head
    */
-  #pressed(event, scale, head) {
+  #onClick(event, scale, head) {
     const box = /** @type {Element} */ (event.currentTarget).getBoundingClientRect();
     const along = (this.#isDown ? event.clientY - box.top : event.clientX - box.left) - head;
     this.#selected = "";
@@ -654,32 +654,32 @@ export class Diagram extends Panel {
   }
 
   /** @param {Element} scroll */
-  #placeOf(scroll) {
+  #offsetOf(scroll) {
     return this.#isDown ? scroll.scrollTop : scroll.scrollLeft;
   }
 
   /** @param {Event} event */
-  #scrolled(event) {
-    const place = this.#placeOf(/** @type {Element} */ (event.currentTarget));
+  #onScroll(event) {
+    const place = this.#offsetOf(/** @type {Element} */ (event.currentTarget));
     // Ignore scroll events caused by this component's own scrolling.
-    if (place === this.#place) return;
-    const isBack = place < this.#place;
-    this.#place = place;
-    this.#isFollowing = this.#missesNow() === 0;
-    if (isBack && place < SPARE && this.#kept === null) this.#readBack();
-    if (Math.abs(place - this.#drawn) > SPARE / 2) this.requestUpdate();
+    if (place === this.#scrollOffset) return;
+    const isBack = place < this.#scrollOffset;
+    this.#scrollOffset = place;
+    this.#isFollowing = this.#distanceOutOfView() === 0;
+    if (isBack && place < OVERSCAN && this.#scrollAnchor === null) this.#loadEarlierEvents();
+    if (Math.abs(place - this.#renderedOffset) > OVERSCAN / 2) this.requestUpdate();
   }
 
   /** Loads earlier events, without moving the visible part. */
-  #readBack() {
+  #loadEarlierEvents() {
     const { rowsVersion } = this.state;
     this.app.now.readBack();
-    if (this.state.rowsVersion !== rowsVersion) this.#kept = this.#now - this.#place;
+    if (this.state.rowsVersion !== rowsVersion) this.#scrollAnchor = this.#now - this.#scrollOffset;
   }
 
   /** @returns {number} how far the current tick is outside the viewport, in pixels; negative if before it */
-  #missesNow() {
-    const now = this.#now - this.#place;
+  #distanceOutOfView() {
+    const now = this.#now - this.#scrollOffset;
     return now < 0 ? now : Math.max(0, now - this.#followRange);
   }
 
@@ -692,35 +692,35 @@ export class Diagram extends Panel {
   updated() {
     const scroll = this.renderRoot.querySelector(".scroll");
     if (!scroll) return;
-    const before = this.#place;
-    if (this.#kept !== null) {
-      const place = this.#now - this.#kept;
-      this.#kept = null;
+    const before = this.#scrollOffset;
+    if (this.#scrollAnchor !== null) {
+      const place = this.#now - this.#scrollAnchor;
+      this.#scrollAnchor = null;
       scroll.scrollTo(this.#isDown ? { top: place } : { left: place });
     }
-    this.#place = this.#placeOf(scroll);
-    const misses = this.#isFollowing ? this.#missesNow() : 0;
-    if (misses !== 0) {
+    this.#scrollOffset = this.#offsetOf(scroll);
+    const distance = this.#isFollowing ? this.#distanceOutOfView() : 0;
+    if (distance !== 0) {
       // Scroll a little further than needed, so that the view does not move on every tick. Overshooting the whole range would scroll back
       // and forth forever.
-      const by = misses + Math.sign(misses) * Math.min(SPARE, this.#followRange / 2);
+      const by = distance + Math.sign(distance) * Math.min(OVERSCAN, this.#followRange / 2);
       scroll.scrollBy(this.#isDown ? { top: by } : { left: by });
-      this.#place = this.#placeOf(scroll);
+      this.#scrollOffset = this.#offsetOf(scroll);
     }
     // Rendering can move the scroll position again, so an immediate update could loop without yielding.
-    if (this.#place !== before) requestAnimationFrame(() => this.requestUpdate());
+    if (this.#scrollOffset !== before) requestAnimationFrame(() => this.requestUpdate());
     // Load earlier events if the diagram does not fill the viewport, or the highlighted request starts before them.
     const { isPlaying, beside } = this.state;
     const isShort = this.#isDown ? scroll.scrollHeight <= scroll.clientHeight : scroll.scrollWidth <= scroll.clientWidth;
-    if ((isShort || this.#isRequestCut) && !isPlaying && !beside && this.#kept === null) this.#readBack();
+    if ((isShort || this.#isRequestCut) && !isPlaying && !beside && this.#scrollAnchor === null) this.#loadEarlierEvents();
   }
 }
 
 /**
  * Returns a function that gives the marker for each event, in order: major events, and the first commit of each op.
- * @returns {(row: EventRow) => Told | null}
+ * @returns {(row: EventRow) => MarkerInfo | null}
  */
-function tellings() {
+function markerBuilder() {
   let committed = 0;
   return (row) => {
     const mark = markOf(row);
@@ -734,7 +734,7 @@ function tellings() {
 
 /**
  * Adds new events to their runs' layouts in tick order across all runs, because the runs share a time axis.
- * @param {Unrolled<Told>[]} runs
+ * @param {DiagramLayout<MarkerInfo>[]} runs
  * @param {EventRow[][]} fresh the new events of each run
  * @param {number} until the last tick to add
  */
@@ -788,7 +788,7 @@ function laneOf({ replica, client }) {
  * @param {boolean} isUpNow decides if no crash or restart is among the loaded events
  * @returns {{ from: number, to: number, isUp: boolean }[]} the intervals in which the process was up or down
  */
-function stretchesOf(lane, marks, end, isUpNow) {
+function uptimeIntervals(lane, marks, end, isUpNow) {
   const turns = marks.filter((mark) => mark.lane === lane && (mark.kind === "crash" || mark.kind === "restart"));
   const stretches = [{ from: 0, to: end + TAIL, isUp: turns[0] ? turns[0].kind !== "restart" : isUpNow }];
   for (const { kind, place: from } of turns) {
@@ -808,7 +808,7 @@ function stretchesOf(lane, marks, end, isUpNow) {
  */
 function endsOf({ from, to, start, end: met, fate }, known, at, lane) {
   const end = Math.min(met, known);
-  const reach = fate === "delivered" ? 1 : LOST;
+  const reach = fate === "delivered" ? 1 : LOST_REACH;
   const [first, last] = [lane(from), lane(to)];
   return { a: at(start, first), b: at(start + (end - start) * reach, first + (last - first) * reach) };
 }

@@ -23,21 +23,21 @@ import { classOf, KINDS } from "../message-kinds.js";
 /** @typedef {{ at: number, ticks: number }} Fold an idle period that is drawn collapsed */
 
 /** Pixels per tick on the time axis. */
-const TICK = 22;
+const TICK_PX = 22;
 /** Idle periods of more ticks than this are collapsed. */
-const QUIET = 3;
-const FOLD = 46;
+const IDLE_TICKS_MAX = 3;
+const FOLD_PX = 46;
 const LABEL_TICKS = 5;
 
 /** The distance in pixels between two consecutive events that are `gap` ticks apart. */
-const apart = (/** @type {number} */ gap) => (gap > QUIET ? FOLD : gap * TICK);
+const gapPixels = (/** @type {number} */ gap) => (gap > IDLE_TICKS_MAX ? FOLD_PX : gap * TICK_PX);
 
 /** Maps ticks to positions on the time axis. It is append-only, so nothing moves as the run goes on. */
 export class Scale {
   /** @type {number[]} the ticks that have events */
   #ticks = [];
   /** @type {number[]} */
-  #places = [];
+  #positions = [];
   /** @type {Fold[]} */
   folds = [];
 
@@ -57,8 +57,8 @@ export class Scale {
     const isStart = fold !== null || this.#ticks.length === 0;
     const labelled = isStart ? tick : tick - (tick % LABEL_TICKS);
     const at = this.at(labelled);
-    if (isStart || (labelled > this.last && at - (this.labels.at(-1)?.at ?? 0) >= FOLD)) this.labels.push({ tick: labelled, at });
-    this.#places.push(this.at(tick));
+    if (isStart || (labelled > this.last && at - (this.labels.at(-1)?.at ?? 0) >= FOLD_PX)) this.labels.push({ tick: labelled, at });
+    this.#positions.push(this.at(tick));
     this.#ticks.push(tick);
   }
 
@@ -68,7 +68,7 @@ export class Scale {
    */
   foldUpTo(tick) {
     const gap = tick - (this.#ticks.at(-1) ?? tick);
-    return gap > QUIET ? { at: (this.#places.at(-1) ?? 0) + FOLD / 2, ticks: gap } : null;
+    return gap > IDLE_TICKS_MAX ? { at: (this.#positions.at(-1) ?? 0) + FOLD_PX / 2, ticks: gap } : null;
   }
 
   /**
@@ -77,9 +77,9 @@ export class Scale {
    */
   at(tick) {
     const last = this.#ticks.at(-1);
-    if (last === undefined) return TICK;
-    if (tick > last) return (this.#places.at(-1) ?? 0) + apart(tick - last);
-    return between(this.#ticks, this.#places, tick);
+    if (last === undefined) return TICK_PX;
+    if (tick > last) return (this.#positions.at(-1) ?? 0) + gapPixels(tick - last);
+    return interpolate(this.#ticks, this.#positions, tick);
   }
 
   /**
@@ -88,9 +88,9 @@ export class Scale {
    * @returns {number}
    */
   tickAt(place, now) {
-    const [last, end] = [this.#ticks.at(-1) ?? now, this.#places.at(-1) ?? 0];
-    if (place <= end) return between(this.#places, this.#ticks, place);
-    return between([end, this.at(now)], [last, now], place);
+    const [last, end] = [this.#ticks.at(-1) ?? now, this.#positions.at(-1) ?? 0];
+    if (place <= end) return interpolate(this.#positions, this.#ticks, place);
+    return interpolate([end, this.at(now)], [last, now], place);
   }
 }
 
@@ -100,7 +100,7 @@ export class Scale {
  * @param {number} value
  * @returns {number} `value` mapped from `from` to `to` by linear interpolation
  */
-function between(from, to, value) {
+function interpolate(from, to, value) {
   let [low, high] = [0, from.length - 1];
   while (high - low > 1) {
     const middle = (low + high) >> 1;
@@ -116,7 +116,7 @@ function between(from, to, value) {
  * Builds the arrows and marks incrementally, by pairing each send event with its delivery or drop.
  * @template Mark
  */
-export class Unrolled {
+export class DiagramLayout {
   /** The engine's fault spans, as of the latest tick that was shown. @type {{ tick: number, next: number, spans: import("../types.js").FaultSpan[] }} */
   bands = { tick: -1, next: -1, spans: [] };
   /** @type {EventRow[]} */
@@ -129,7 +129,7 @@ export class Unrolled {
   first = Infinity;
   last = -1;
   /** @type {Map<string, Arrow>} */
-  #underWay = new Map();
+  #inFlight = new Map();
   #isSeen;
   #markOf;
 
@@ -161,10 +161,10 @@ export class Unrolled {
       this.#send(row, row.packet);
       return;
     }
-    const arrow = this.#underWay.get(row.packet);
+    const arrow = this.#inFlight.get(row.packet);
     // The send may be older than the first event of the log.
     if (!arrow) return;
-    this.#underWay.delete(row.packet);
+    this.#inFlight.delete(row.packet);
     this.scale.reach(row.tick);
     arrow.end = this.scale.at(row.tick);
     arrow.fate = row.fate === "delivered" ? "delivered" : "lost";
@@ -179,7 +179,7 @@ export class Unrolled {
     this.scale.reach(sent.tick);
     /** @type {Arrow} */
     const arrow = { packet, kind: kindOf(sent), from: sent.from ?? "", to: sent.to ?? "", start: this.scale.at(sent.tick), end: Infinity, fate: "under way", sent, met: null };
-    this.#underWay.set(packet, arrow);
+    this.#inFlight.set(packet, arrow);
     this.arrows.push(arrow);
   }
 }
@@ -189,9 +189,9 @@ export class Unrolled {
 /** @typedef {{ left: number, right: number, top: number, bottom: number }} Box */
 
 /** A label's height, and an upper bound on the width of a character, in pixels. */
-const NAME = { height: 16, letter: 6.4 };
+const LABEL = { height: 16, letter: 6.4 };
 /** Candidate label positions as fractions of the arrow's length, best first. */
-const PLACES = [0.5, 0.36, 0.64, 0.24, 0.76];
+const LABEL_POSITIONS = [0.5, 0.36, 0.64, 0.24, 0.76];
 
 /**
  * Puts a label at the first free place, and adds its box to `taken`.
@@ -203,7 +203,7 @@ const PLACES = [0.5, 0.36, 0.64, 0.24, 0.76];
  */
 export function placeLabel(text, places, taken, isTaken = () => false) {
   for (const place of places) {
-    const box = { left: place.x - 2, right: place.x + text.length * NAME.letter, top: place.y + 4 - NAME.height, bottom: place.y + 4 };
+    const box = { left: place.x - 2, right: place.x + text.length * LABEL.letter, top: place.y + 4 - LABEL.height, bottom: place.y + 4 };
     const covers = taken.some((other) => box.left < other.right && box.right > other.left && box.top < other.bottom && box.bottom > other.top);
     if (covers || isTaken(box)) continue;
     taken.push(box);
@@ -224,7 +224,7 @@ export function placeNames(lines, isTaken, taken = []) {
   /** @type {Map<Key, Point>} */
   const places = new Map();
   for (const { key, text, a, b } of lines) {
-    const beside = PLACES.map((part) => ({ x: a.x + (b.x - a.x) * part + 6, y: a.y + (b.y - a.y) * part + 4 }));
+    const beside = LABEL_POSITIONS.map((part) => ({ x: a.x + (b.x - a.x) * part + 6, y: a.y + (b.y - a.y) * part + 4 }));
     const place = placeLabel(text, beside, taken, isTaken);
     if (place) places.set(key, place);
   }

@@ -8,7 +8,7 @@
  * @param {Frame} other
  * @returns {number | null} the first op that is committed in one run, and missing or different in the other
  */
-export function partingOp(one, other) {
+export function firstDivergentOp(one, other) {
   const [here, there] = [entriesOf(one), entriesOf(other)];
   const differs = (/** @type {Map<number, LogEntry>} */ log, /** @type {Map<number, LogEntry>} */ beside) =>
     [...log.values()].filter(({ op, state, checksum }) => state === "committed" && beside.get(op)?.checksum !== checksum).map(({ op }) => op);

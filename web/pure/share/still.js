@@ -10,7 +10,7 @@ import { hueIndex } from "../stage/palette.js";
 import { onTheirWay } from "../stage/in-flight.js";
 import { staysClogged } from "../wires.js";
 import { classOf, isAboutOp } from "../message-kinds.js";
-import { decidingTimer, diskTroubles, isClockOff, isDamaged, roleInTruth } from "../replica-state.js";
+import { displayedTimer, diskFaults, isClockOff, isDamaged, roleInTruth } from "../replica-state.js";
 
 /** @typedef {{ state: "" | "known" | "done", hue: number, isDamaged: boolean }} StillCell an op in the tail of a log; hue: the colour index of its view */
 
@@ -53,8 +53,8 @@ const CLIENT_STATES = /** @type {const} */ (["idle", "registers", "asks"]);
 const BLOCKS = /** @type {const} */ (["", "cut", "partitioned"]);
 const SIGNS = /** @type {const} */ (["", "filter", "hold"]);
 
-const FORM = "1";
-const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+const FORMAT_VERSION = "1";
+const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 /** The length limit of a code in a URL. The least informative packets are dropped to meet it. */
 const LENGTH_MAX = 200;
 /** Longer than any code that a release has produced. */
@@ -72,13 +72,13 @@ export function stillOf(frame, packets, now, forecast = {}) {
   const seen = packets.length === 0 ? [] : onTheirWay(packets, frame.links, now).filter(({ packet }) => isShown(packet, frame));
   return {
     replicas: frame.replicas.map((replica) => {
-      const timer = replica.up && !replica.paused ? decidingTimer(replica) : null;
+      const timer = replica.up && !replica.paused ? displayedTimer(replica) : null;
       return {
         role: roleInTruth(replica, frame.diagnosis),
         view: replica.view,
         wait: timer ? timer.left / Math.max(1, timer.of) : 0,
         cells: Array.from({ length: CELLS }, (_, index) => cellOf(replica, newest - CELLS + 1 + index)),
-        hasDiskTrouble: diskTroubles(replica).length > 0,
+        hasDiskTrouble: diskFaults(replica).length > 0,
         isClockOff: isClockOff(replica),
         isBroken: frame.violations.some(({ replicas }) => replicas.includes(replica.id)),
       };
@@ -188,7 +188,7 @@ function isQuiet({ kind, isQueued }) {
  * @returns {string}
  */
 function write({ replicas, clients, lanes, packets, quorums, outlooks }) {
-  const bits = new Writer();
+  const bits = new BitWriter();
   const ends = bitsFor(replicas.length + clients.length);
   const end = (/** @type {string} */ name) => bits.put(name.startsWith("c") ? replicas.length + Number(name.slice(1)) : Number(name), ends);
   bits.put(replicas.length, 4);
@@ -243,7 +243,7 @@ function write({ replicas, clients, lanes, packets, quorums, outlooks }) {
   for (const { isClogged, ticksLeft } of lanes) if (isClogged) bits.number(ticksLeft);
   bits.flag(outlooks !== null);
   for (const outlook of outlooks ?? []) bits.put(OUTLOOKS.indexOf(outlook), 3);
-  return FORM + bits.text();
+  return FORMAT_VERSION + bits.text();
 }
 
 /**
@@ -251,8 +251,8 @@ function write({ replicas, clients, lanes, packets, quorums, outlooks }) {
  * @returns {Still | null} null if the code is invalid or truncated
  */
 export function readStill(code) {
-  if (!code.startsWith(FORM) || code.length > READ_MAX) return null;
-  const bits = new Reader(code.slice(1));
+  if (!code.startsWith(FORMAT_VERSION) || code.length > READ_MAX) return null;
+  const bits = new BitReader(code.slice(1));
   try {
     const replicaCount = bits.within(1, 9, 4);
     const clientCount = bits.within(0, 8, 4);
@@ -317,7 +317,7 @@ function bitsFor(count) {
 }
 
 /** Writes a bit stream as base64url, six bits per character. */
-class Writer {
+class BitWriter {
   #text = "";
   #letter = 0;
   #filled = 0;
@@ -331,7 +331,7 @@ class Writer {
       this.#letter = (this.#letter << 1) | ((value >> bit) & 1);
       this.#filled += 1;
       if (this.#filled < 6) continue;
-      this.#text += LETTERS[this.#letter];
+      this.#text += BASE64URL[this.#letter];
       this.#letter = 0;
       this.#filled = 0;
     }
@@ -350,12 +350,12 @@ class Writer {
 
   /** @returns {string} */
   text() {
-    return this.#filled === 0 ? this.#text : this.#text + LETTERS[this.#letter << (6 - this.#filled)];
+    return this.#filled === 0 ? this.#text : this.#text + BASE64URL[this.#letter << (6 - this.#filled)];
   }
 }
 
-/** Reads a bit stream from `Writer`. Throws a `RangeError` on malformed input. */
-class Reader {
+/** Reads a bit stream from `BitWriter`. Throws a `RangeError` on malformed input. */
+class BitReader {
   #text;
   #at = 0;
 
@@ -371,7 +371,7 @@ class Reader {
   take(width) {
     let value = 0;
     for (let bit = 0; bit < width; bit += 1) {
-      const letter = LETTERS.indexOf(this.#text.charAt(Math.floor(this.#at / 6)) || " ");
+      const letter = BASE64URL.indexOf(this.#text.charAt(Math.floor(this.#at / 6)) || " ");
       if (letter < 0) throw new RangeError("no such letter");
       value = (value << 1) | ((letter >> (5 - (this.#at % 6))) & 1);
       this.#at += 1;

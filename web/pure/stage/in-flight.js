@@ -4,7 +4,7 @@ import { behindObstacle, OBSTACLE, progressOf } from "./geometry.js";
 import { KINDS } from "../message-kinds.js";
 
 /** @typedef {import("../types.js").Packet} Packet */
-/** @typedef {{ packet: Packet, part: number, isQueued: boolean }} OnWay part: progress along its link, 0 to 1; isQueued: waiting behind another packet */
+/** @typedef {{ packet: Packet, part: number, isQueued: boolean }} PacketPosition part: progress along its link, 0 to 1; isQueued: waiting behind another packet */
 
 /** Packets beyond this position in a queue are drawn on top of each other. */
 const QUEUE_MAX = 8;
@@ -13,7 +13,7 @@ const QUEUE_MAX = 8;
  * @param {Packet[]} packets
  * @param {import("../types.js").Wire[]} links
  * @param {number} now virtual time in ticks, with a fraction
- * @returns {OnWay[]}
+ * @returns {PacketPosition[]}
  */
 export function onTheirWay(packets, links, now) {
   /** @type {Map<string, number>} */

@@ -104,12 +104,12 @@ export function cardsAt(ticks, tick) {
 /**
  * Plays slowly near a card, because it describes what has just happened, and faster in between.
  * @param {number} pace ticks per second at a card
- * @param {number} gone ticks since the last card
+ * @param {number} ticksSince ticks since the last card
  * @param {number} left ticks until the next one
  * @returns {number} ticks per second
  */
-export function paceBetween(pace, gone, left) {
-  return pace + Math.max(0, Math.min(gone, left)) / EASE_SECONDS;
+export function paceBetween(pace, ticksSince, left) {
+  return pace + Math.max(0, Math.min(ticksSince, left)) / EASE_SECONDS;
 }
 
 /**

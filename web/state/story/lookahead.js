@@ -9,30 +9,30 @@ const SLICE_MS = 5;
 /** The most ticks that a story may take. */
 export const STORY_TICKS_MAX = 100_000;
 /** If a disabled rule causes no violation within this many ticks, it may still cause one in the quiesce phase. */
-const STORM_TICKS = 10_000;
+const FAULT_PHASE_TICKS = 10_000;
 /** The verdict is expensive to compute, so it is checked only at this interval, in ticks. */
-const ASK_TICKS = 64;
+const VERDICT_INTERVAL_TICKS = 64;
 
 /** Verdicts that end a run. */
-const ENDS = new Set(["violation", "converged", "excused", "stuck", "engine-fault"]);
+const FINAL_VERDICTS = new Set(["violation", "converged", "excused", "stuck", "engine-fault"]);
 /** Verdicts of a run in which nothing has gone wrong yet. */
-const GOES_ON = new Set(["running", "vacuous"]);
+const PENDING_VERDICTS = new Set(["running", "vacuous"]);
 
-/** @typedef {(sim: import("../../sim/engine.js").Sim, tick: number) => boolean} See called at each tick; returns whether to continue */
+/** @typedef {(sim: import("../../sim/engine.js").Sim, tick: number) => boolean} OnTick called at each tick; returns whether to continue */
 
 /**
  * @param {string} link
  * @param {number} ticksMax
- * @param {See} see
+ * @param {OnTick} onTick
  */
-export async function playAhead(link, ticksMax, see) {
+export async function playAhead(link, ticksMax, onTick) {
   const engine = await Engine.make();
   try {
     const sim = engine.start(link);
     let start = performance.now();
     for (let tick = 0; tick <= ticksMax; tick += 1) {
       if (tick > 0) sim.advanceTicks(1);
-      if (!see(sim, tick)) return;
+      if (!onTick(sim, tick)) return;
       if (performance.now() - start < SLICE_MS) continue;
       await nextSlice();
       start = performance.now();
@@ -57,18 +57,18 @@ export function storyDeadline(link) {
  * @param {string} link of a run with disabled rules
  * @returns {Promise<string | null>} the action that starts the quiesce phase; null if a violation occurs without it
  */
-export async function endingAct(link) {
+export async function quiesceAction(link) {
   let isBroken = false;
-  await playAhead(link, STORM_TICKS, (sim, tick) => {
-    isBroken = tick % ASK_TICKS === 0 && sim.verdict().kind === "violation";
+  await playAhead(link, FAULT_PHASE_TICKS, (sim, tick) => {
+    isBroken = tick % VERDICT_INTERVAL_TICKS === 0 && sim.verdict().kind === "violation";
     return !isBroken;
   });
   // Use the same tick as `workload-fuzz`, because the replicas that stay up during quiesce are drawn per tick.
-  return isBroken ? null : `${STORM_TICKS + 1}.settle`;
+  return isBroken ? null : `${FAULT_PHASE_TICKS + 1}.settle`;
 }
 
 /** The ticks at which a story's playback will pause, found by running it ahead. */
-export class Outlook {
+export class StoryLookahead {
   /** The tick of each card, starting with the cover, or the tick of the first violation. @type {number[]} */
   ticks = [];
   /** The last tick that the lookahead has reached; Infinity once it has finished. */
@@ -77,22 +77,22 @@ export class Outlook {
   quietUntil = 0;
   /** Why the remaining cards are never reached; empty if they are. */
   stuck = "";
-  #ahead;
-  #tell;
-  #isEnded = false;
+  #playAhead;
+  #onChange;
+  #isCancelled = false;
 
   /**
    * @param {typeof playAhead} ahead
-   * @param {() => void} tell called when there are new results
+   * @param {() => void} onChange called when there are new results
    */
-  constructor(ahead, tell) {
-    this.#ahead = ahead;
-    this.#tell = tell;
+  constructor(ahead, onChange) {
+    this.#playAhead = ahead;
+    this.#onChange = onChange;
   }
 
   /** Cancels the lookahead. */
   end() {
-    this.#isEnded = true;
+    this.#isCancelled = true;
   }
 
   /**
@@ -108,9 +108,9 @@ export class Outlook {
       while (ticks.length <= reached) ticks.push(tick);
       if (sim.storyDone() === 0 && ticks.length === 1) this.quietUntil = tick;
       this.known = tick;
-      if (tick === 1 || ticks[ticks.length - 1] === tick) this.#tell();
+      if (tick === 1 || ticks[ticks.length - 1] === tick) this.#onChange();
       // The verdict is also `story-stuck` when the cluster has quiesced with actions still to come, so the frame decides.
-      if (!isBrokenRun && tick % ASK_TICKS === 0 && sim.verdict().kind === "story-stuck") this.stuck = sim.frame().story.stuck ?? "";
+      if (!isBrokenRun && tick % VERDICT_INTERVAL_TICKS === 0 && sim.verdict().kind === "story-stuck") this.stuck = sim.frame().story.stuck ?? "";
       if (tick === deadline && reached < cards.length) this.stuck ||= `What it waits for does not happen within ${deadline} ticks.`;
       return reached < cards.length && this.stuck === "";
     });
@@ -119,25 +119,25 @@ export class Outlook {
   /** @param {string} link */
   async findBreak(link) {
     await this.#play(link, STORY_TICKS_MAX, (sim, tick) => {
-      if (tick % ASK_TICKS !== 0) return true;
+      if (tick % VERDICT_INTERVAL_TICKS !== 0) return true;
       this.known = tick;
       const { kind } = sim.verdict();
-      if (GOES_ON.has(kind)) return true;
+      if (PENDING_VERDICTS.has(kind)) return true;
       // A `story-stuck` verdict can mask a violation, so check the frame.
       const [first] = sim.frame().violations;
       if (first) this.ticks.push(first.tick);
-      return !first && !ENDS.has(kind);
+      return !first && !FINAL_VERDICTS.has(kind);
     });
   }
 
   /**
    * @param {string} link
    * @param {number} ticksMax
-   * @param {See} see
+   * @param {OnTick} onTick
    */
-  async #play(link, ticksMax, see) {
-    await this.#ahead(link, ticksMax, (sim, tick) => !this.#isEnded && see(sim, tick));
+  async #play(link, ticksMax, onTick) {
+    await this.#playAhead(link, ticksMax, (sim, tick) => !this.#isCancelled && onTick(sim, tick));
     this.known = Number.POSITIVE_INFINITY;
-    if (!this.#isEnded) this.#tell();
+    if (!this.#isCancelled) this.#onChange();
   }
 }

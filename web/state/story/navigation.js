@@ -5,20 +5,20 @@ import { mergeLink, tickOf } from "../../pure/link.js";
 import { brokenLink, isAboutExecutor, playbackSetting, storyAfter } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
-import { endingAct } from "./lookahead.js";
+import { quiesceAction } from "./lookahead.js";
 import { branchOf, hidesRun } from "../store.js";
 import { END_STORY, isStoryRunning } from "./exit.js";
 
-const LOOK_MS = 50;
-const FOUND_MS_MAX = 10_000;
+const POLL_MS = 50;
+const LOOKAHEAD_TIMEOUT_MS = 10_000;
 
 /** The story commands that the card's buttons and an embed's host call. */
-export class Audience {
+export class StoryNavigation {
   #store;
   #opener;
   #travel;
   #hand;
-  #teller;
+  #playback;
   /** @type {import("../store.js").Caption | null} */
   #caption = null;
 
@@ -27,15 +27,15 @@ export class Audience {
    * @param {import("../opener.js").Opener} opener
    * @param {import("../travel.js").Travel} travel
    * @param {import("../hand.js").Hand} hand
-   * @param {import("./playback.js").Teller} teller
+   * @param {import("./playback.js").StoryPlayback} playback
    * @param {import("../now.js").Now} now
    */
-  constructor(store, opener, travel, hand, teller, now) {
+  constructor(store, opener, travel, hand, playback, now) {
     this.#store = store;
     this.#opener = opener;
     this.#travel = travel;
     this.#hand = hand;
-    this.#teller = teller;
+    this.#playback = playback;
     store.subscribe(() => this.#showCardGroup(now));
   }
 
@@ -54,29 +54,29 @@ export class Audience {
 
   /** The Next button: leaves the current card, resumes playback, or if already playing, skips to the next card. */
   async goOn() {
-    if (this.#teller.isHolding) this.#teller.goOn();
+    if (this.#playback.isHolding) this.#playback.goOn();
     else if (!this.#store.state.isPlaying) this.#store.play();
     else await this.skip();
   }
 
   /** Seeks to the next card. */
   async skip() {
-    await this.#goTo(this.#teller.last + 1);
+    await this.#goTo(this.#playback.last + 1);
   }
 
   /** @param {number} card its index; 0 is the cover */
   async showCard(card) {
     if (branchOf(this.#store.state)?.telling?.challenge) return;
     // Wait for the lookahead to find the card's tick, which may take longer than opening the run.
-    for (let left = FOUND_MS_MAX; this.#teller.tickOf(card) === null && left > 0; left -= LOOK_MS) {
-      await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    for (let left = LOOKAHEAD_TIMEOUT_MS; this.#playback.tickOf(card) === null && left > 0; left -= POLL_MS) {
+      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
     await this.#goTo(card);
   }
 
   /** Seeks to the previous card. */
   async back() {
-    await this.#goTo(this.#teller.isHolding ? this.#teller.last - 1 : this.#teller.last);
+    await this.#goTo(this.#playback.isHolding ? this.#playback.last - 1 : this.#playback.last);
   }
 
   /**
@@ -127,17 +127,17 @@ export class Audience {
 
   /** @param {number} answer its index; -1 reveals the right answer */
   answer(answer) {
-    this.#teller.answer(answer);
+    this.#playback.answer(answer);
   }
 
   /** Cancels the current card's auto-advance, because the user is interacting with the page. */
   touch() {
-    this.#teller.touch();
+    this.#playback.touch();
   }
 
   /** Closes the story: cancels the rest of its script and lets the cluster run on. */
   async dismiss() {
-    const wasHolding = this.#teller.isHolding;
+    const wasHolding = this.#playback.isHolding;
     this.hide();
     await this.#travel.settled();
     if (isStoryRunning(this.#store.state)) await this.#hand.act(END_STORY);
@@ -151,24 +151,24 @@ export class Audience {
   revise(telling) {
     const run = branchOf(this.#store.state)?.run;
     this.#store.change({ branches: this.#store.state.branches.map((branch) => (branch.run === run ? { ...branch, telling } : branch)) });
-    this.#teller.revise(telling);
+    this.#playback.revise(telling);
   }
 
   /** Hides the cards without changing the run. */
   hide() {
-    this.#teller.dismiss();
+    this.#playback.dismiss();
   }
 
   /** Shows the cards again after `hide`. */
   resume() {
     this.#revealCard();
-    this.#teller.resume();
+    this.#playback.resume();
   }
 
   /** Returns to the last card before the user's first action. */
   async comeBack() {
     const [first] = branchOf(this.#store.state)?.acts ?? [];
-    if (first !== undefined) await this.#goTo(this.#teller.lastAt(tickOf(first) - 1));
+    if (first !== undefined) await this.#goTo(this.#playback.lastAt(tickOf(first) - 1));
   }
 
   /** Replays the current story with its rules disabled, up to the first violation. */
@@ -184,7 +184,7 @@ export class Audience {
     // A failed download is reported by `opener.open` below.
     const { broken, isBrokenRun } = (await builtInStory(story.name).catch(() => null)) ?? story;
     const isNarrated = Boolean(broken || isBrokenRun);
-    const act = isNarrated ? null : await endingAct(without);
+    const act = isNarrated ? null : await quiesceAction(without);
     await this.#opener.open(mergeLink(without, { act }), { isCalm: isNarrated && this.#store.state.isCalm, isGiven: true, words: story.words || null });
   }
 
@@ -202,21 +202,21 @@ export class Audience {
 
   /** @param {number} card */
   async #goTo(card) {
-    const tick = this.#teller.tickOf(card);
+    const tick = this.#playback.tickOf(card);
     const run = branchOf(this.#store.state)?.run;
     // The user may open another story during the awaits below.
-    const isLeft = () => this.#opener.isBusy || branchOf(this.#store.state)?.run !== run;
-    if (tick === null || isLeft()) return;
+    const hasLeftRun = () => this.#opener.isBusy || branchOf(this.#store.state)?.run !== run;
+    if (tick === null || hasLeftRun()) return;
     this.#store.change({ isPlaying: false, isSkipping: false });
     await this.#travel.settled();
-    if (isLeft()) return;
-    const { isBroken } = this.#teller;
-    await this.#travel.go(isBroken ? this.#store.state.branch : this.#untouched(), { tick, step: 0 });
-    if (!isBroken && !isLeft()) this.#teller.stand(card);
+    if (hasLeftRun()) return;
+    const { isBroken } = this.#playback;
+    await this.#travel.go(isBroken ? this.#store.state.branch : this.#branchWithoutActions(), { tick, step: 0 });
+    if (!isBroken && !hasLeftRun()) this.#playback.stand(card);
   }
 
   /** @returns {number} the id of a branch of this run without user actions, created if necessary */
-  #untouched() {
+  #branchWithoutActions() {
     const { branches } = this.#store.state;
     const branch = branchOf(this.#store.state);
     if (!branch) throw new Error("no branch is shown");

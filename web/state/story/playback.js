@@ -9,30 +9,30 @@ import { cardsAt, cardsOf, isWithoutRules, paceBetween, playbackSetting, playsTh
 import { tableCues } from "../../pure/table/choice.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { writerOf } from "../../pure/written.js";
-import { Errand } from "../errand.js";
+import { TrackedWrite } from "../tracked-write.js";
 import { branchOf } from "../store.js";
-import { Outlook, playAhead } from "./lookahead.js";
+import { StoryLookahead, playAhead } from "./lookahead.js";
 import { hasEndedStory } from "./exit.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 /** @typedef {import("../../pure/types.js").StoryCard} StoryCard */
 /** @typedef {import("../store.js").Caption} Caption */
-/** @typedef {{ telling: import("../../pure/types.js").Telling, isBroken: boolean, given: string[], cards: StoryCard[], outlook: Outlook, errand: Errand }} Tale
+/** @typedef {{ telling: import("../../pure/types.js").Telling, isBroken: boolean, given: string[], cards: StoryCard[], lookahead: StoryLookahead, trackedWrite: TrackedWrite }} ActiveStory
  *   isBroken: the story's rules are disabled and no cards narrate that; given: actions that came with such a run, not from the user */
 
 /** Long enough to see which answer was right. */
 const ANSWERED_MS = 2500;
 const NOTHING_READ = { card: -1, tick: -1 };
-const YOURS = "Crash a replica, partition the network or clog a link, and watch the cluster react.";
+const TRY_IT_TEXT = "Crash a replica, partition the network or clog a link, and watch the cluster react.";
 const LEFT = { title: "You left the story.", text: "The rest of its script is cancelled. Faults that it already injected stay until you undo them." };
 const CHANGED = { title: "You changed the run.", text: "The story’s script continues, but its outcome may differ." };
 
 /** Drives the story card in `state.caption`. It does nothing in a run without a story. */
-export class Teller {
+export class StoryPlayback {
   #store;
-  #ahead;
-  /** @type {Tale | null} */
-  #tale = null;
+  #playAhead;
+  /** @type {ActiveStory | null} */
+  #story = null;
   /** Replaces the cards in a challenge. @type {import("../../pure/story/challenge.js").Referee | null} */
   #referee = null;
   #isDismissed = false;
@@ -45,7 +45,7 @@ export class Teller {
   /** The index of the chosen quiz answer; -1 if the user asked to see the right one. @type {number | null} */
   #chosen = null;
   /** Milliseconds until the card auto-advances; null if it waits for the user. @type {number | null} */
-  #restMs = null;
+  #autoAdvanceMs = null;
   /** @type {{ frame: Frame, acts: string[] } | null} */
   #seen = null;
 
@@ -55,7 +55,7 @@ export class Teller {
    */
   constructor(store, ahead = playAhead) {
     this.#store = store;
-    this.#ahead = ahead;
+    this.#playAhead = ahead;
   }
 
   /** @returns {boolean} whether playback is paused at a card */
@@ -65,7 +65,7 @@ export class Teller {
 
   /** @returns {boolean} whether the story's rules are disabled, so that playback heads for a violation instead of a card */
   get isBroken() {
-    return this.#tale?.isBroken ?? false;
+    return this.#story?.isBroken ?? false;
   }
 
   /** @returns {number} the current or most recent card; -1 before the first */
@@ -78,7 +78,7 @@ export class Teller {
    * @returns {number} the last card at or before the tick; -1 if none
    */
   lastAt(tick) {
-    return cardsAt(this.#tale?.outlook.ticks ?? [], tick).before;
+    return cardsAt(this.#story?.lookahead.ticks ?? [], tick).before;
   }
 
   /**
@@ -86,16 +86,16 @@ export class Teller {
    * @returns {number | null} the card's tick; null if the lookahead has not reached it
    */
   tickOf(card) {
-    return this.#tale?.outlook.ticks[card] ?? null;
+    return this.#story?.lookahead.ticks[card] ?? null;
   }
 
   /** @param {number} tick @returns {boolean} whether a later card will pause the run for a violation at that tick */
   willExplain(tick) {
-    if (!this.#tale || this.#isDismissed || this.isBroken) return false;
-    const { telling, cards, outlook } = this.#tale;
+    if (!this.#story || this.#isDismissed || this.isBroken) return false;
+    const { telling, cards, lookahead } = this.#story;
     if (telling.isBrokenRun) return !this.isHolding && this.lastAt(tick) < cards.length - 1;
     // A script that waits for a violation sees it one tick later.
-    return outlook.ticks.includes(tick + 1);
+    return lookahead.ticks.includes(tick + 1);
   }
 
   /**
@@ -103,8 +103,8 @@ export class Teller {
    * @param {import("../branches.js").Branch} branch
    */
   begin({ telling, cluster, acts }) {
-    this.#tale?.outlook.end();
-    this.#tale = null;
+    this.#story?.lookahead.end();
+    this.#story = null;
     this.#isDismissed = false;
     this.#card = null;
     this.#read = NOTHING_READ;
@@ -112,34 +112,34 @@ export class Teller {
     this.#referee?.end();
     this.#referee = telling?.challenge?.makeReferee(this.#store) ?? null;
     if (!telling || this.#referee) return;
-    const tell = () => this.#lookAgain();
-    const outlook = new Outlook(this.#ahead, tell);
+    const onChange = () => this.#refresh();
+    const lookahead = new StoryLookahead(this.#playAhead, onChange);
     const isBroken = isWithoutRules(telling, cluster) && !telling.isBrokenRun;
     const cards = cardsOf(telling);
     const given = isBroken ? acts : [];
-    this.#tale = { telling, isBroken, given, cards, outlook, errand: new Errand(cluster, this.#ahead, tell) };
-    void (isBroken ? outlook.findBreak(mergeLink(cluster, { act: given.join("_") || null })) : outlook.findCards(cluster, telling));
+    this.#story = { telling, isBroken, given, cards, lookahead, trackedWrite: new TrackedWrite(cluster, this.#playAhead, onChange) };
+    void (isBroken ? lookahead.findBreak(mergeLink(cluster, { act: given.join("_") || null })) : lookahead.findCards(cluster, telling));
   }
 
   /** @param {import("../../pure/types.js").Telling} telling the same script and card positions, with new text */
   revise(telling) {
-    if (!this.#tale) return;
-    this.#tale = { ...this.#tale, telling, cards: cardsOf(telling) };
+    if (!this.#story) return;
+    this.#story = { ...this.#story, telling, cards: cardsOf(telling) };
     this.#card = null;
-    this.#lookAgain();
+    this.#refresh();
   }
 
   /** Hides the cards until `resume`. */
   dismiss() {
     this.#isDismissed = true;
     this.#card = null;
-    if (this.#tale || this.#referee) this.#store.change({ caption: null });
+    if (this.#story || this.#referee) this.#store.change({ caption: null });
   }
 
   /** Shows the cards again after `dismiss`. */
   resume() {
     this.#isDismissed = false;
-    this.#lookAgain();
+    this.#refresh();
   }
 
   /**
@@ -148,27 +148,27 @@ export class Teller {
    */
   watch(frame, acts) {
     this.#seen = { frame, acts };
-    this.#acts = acts.filter((act) => !this.#tale?.given.includes(act));
+    this.#acts = acts.filter((act) => !this.#story?.given.includes(act));
     if (this.#referee && !this.#isDismissed) {
       this.#referee.watch();
-      this.#show({ step: "challenge", title: branchOf(this.#store.state)?.telling?.title ?? "", text: "", told: this.#told(0) });
+      this.#show({ step: "challenge", title: branchOf(this.#store.state)?.telling?.title ?? "", text: "", told: this.#cardState(0) });
     }
-    if (!this.#tale || this.#isDismissed) return;
-    const { isBroken, outlook } = this.#tale;
+    if (!this.#story || this.#isDismissed) return;
+    const { isBroken, lookahead } = this.#story;
     const { tick, step } = frame;
     if (tick !== this.#read.tick) this.#read = NOTHING_READ;
     // A card stays up while the reader steps through the polls of its tick.
-    const isTold = !isBroken && acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.scene === "executor"));
-    const standing = isTold ? cardsAt(outlook.ticks, tick).standing.filter((card) => this.#holds(card)) : [];
+    const showsCards = !isBroken && acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.scene === "executor"));
+    const standing = showsCards ? cardsAt(lookahead.ticks, tick).standing.filter((card) => this.#pausesAt(card)) : [];
     const card = standing.find((index) => index > this.#read.card);
     if (card !== undefined && this.#card === null && this.#store.state.isPlaying && this.#playsThrough(card)) {
       this.#read = { card, tick };
       this.#enter(card);
-      this.#show(this.#passing(this.#tale, frame));
-      this.#store.say(spoken(this.#tale.cards[card]));
+      this.#show(this.#playingCaption(this.#story, frame));
+      this.#store.say(spoken(this.#story.cards[card]));
     } else if (card === undefined) {
       this.#card = null;
-      this.#show(this.#passing(this.#tale, frame));
+      this.#show(this.#playingCaption(this.#story, frame));
     } else if (this.#card === null || !standing.includes(this.#card)) {
       this.stand(card);
     }
@@ -179,35 +179,35 @@ export class Teller {
    * @param {number} card
    */
   stand(card) {
-    const content = this.#tale?.cards[card];
-    if (!content || this.#isDismissed || !this.#holds(card)) return;
+    const content = this.#story?.cards[card];
+    if (!content || this.#isDismissed || !this.#pausesAt(card)) return;
     const { isCalm, isPlaying } = this.#store.state;
     this.#enter(card);
     this.#card = card;
     this.#chosen = null;
-    this.#restMs = isCalm || !isPlaying || this.#isLast(card) ? null : readingMs(content);
+    this.#autoAdvanceMs = isCalm || !isPlaying || this.#isLast(card) ? null : readingMs(content);
     this.#store.change({ isPlaying: false, isSkipping: false });
-    this.#show(this.#standing(card, content));
+    this.#show(this.#pausedCaption(card, content));
   }
 
   /** A card's `Show:` directive overrides a table mode that the user chose at another tick. @param {number} card */
   #enter(card) {
     const { table, shown } = this.#store.state;
-    if (table && table.tick !== shown.tick && tableCues(this.#tale?.telling.cues).some((cue) => cue.card === card)) this.#store.showTable(null);
+    if (table && table.tick !== shown.tick && tableCues(this.#story?.telling.cues).some((cue) => cue.card === card)) this.#store.showTable(null);
   }
 
   /** Whether playback continues under this card. With reduced motion or a manual speed, every card pauses. @param {number} card */
   #playsThrough(card) {
     const { isCalm, isAutoPace } = this.#store.state;
     const isAlone = this.tickOf(card + 1) !== this.tickOf(card);
-    return this.#tale !== null && !isCalm && isAutoPace && isAlone && playsThrough(this.#tale.telling, card);
+    return this.#story !== null && !isCalm && isAutoPace && isAlone && playsThrough(this.#story.telling, card);
   }
 
   /** Advances to the next card of this tick, or resumes playback. An unanswered quiz reveals its answer first. */
   goOn() {
     const card = this.#card;
     if (card === null) return;
-    if (this.#chosen === null && (this.#tale?.cards[card]?.answers.length ?? 0) > 0) {
+    if (this.#chosen === null && (this.#story?.cards[card]?.answers.length ?? 0) > 0) {
       this.answer(-1);
       return;
     }
@@ -219,25 +219,25 @@ export class Teller {
       return;
     }
     this.#card = null;
-    this.#lookAgain();
+    this.#refresh();
   }
 
   /** @param {number} answer its index; -1 reveals the right answer */
   answer(answer) {
     const card = this.#card;
-    const content = card === null ? undefined : this.#tale?.cards[card];
+    const content = card === null ? undefined : this.#story?.cards[card];
     if (card === null || !content || this.#chosen !== null) return;
     this.#chosen = answer;
-    this.#restMs = this.#isLast(card) || this.#store.state.isCalm ? null : ANSWERED_MS;
-    this.#show(this.#standing(card, content));
+    this.#autoAdvanceMs = this.#isLast(card) || this.#store.state.isCalm ? null : ANSWERED_MS;
+    this.#show(this.#pausedCaption(card, content));
     const right = content.answers.filter((answer) => answer.is_right).map(({ text }) => text);
     this.#store.say(`${verdictOf(content, answer)} ${right.join(", ")}`);
   }
 
   /** Cancels the current card's auto-advance, because the user is interacting with the page. */
   touch() {
-    if (this.#restMs === null) return;
-    this.#restMs = null;
+    if (this.#autoAdvanceMs === null) return;
+    this.#autoAdvanceMs = null;
     const { caption } = this.#store.state;
     if (caption) this.#store.change({ caption: { ...caption, told: { ...caption.told, restMs: null } } });
   }
@@ -247,9 +247,9 @@ export class Teller {
     if (this.#card === null || this.#store.state.dialog !== null) return;
     // If the user pressed Play at a card, pause again and start its countdown.
     if (this.#store.state.isPlaying) this.stand(this.#card);
-    if (this.#restMs === null) return;
-    this.#restMs -= ms;
-    if (this.#restMs <= 0) this.goOn();
+    if (this.#autoAdvanceMs === null) return;
+    this.#autoAdvanceMs -= ms;
+    if (this.#autoAdvanceMs <= 0) this.goOn();
   }
 
   /**
@@ -258,16 +258,16 @@ export class Teller {
    */
   pace({ pace, shown, skipsQuiet, isAutoPace }) {
     const left = this.ticksLeft(shown.tick);
-    if (!this.#tale || !skipsQuiet || left === Number.POSITIVE_INFINITY) return null;
-    const { telling, cards, outlook } = this.#tale;
+    if (!this.#story || !skipsQuiet || left === Number.POSITIVE_INFINITY) return null;
+    const { telling, cards, lookahead } = this.#story;
     const last = this.lastAt(shown.tick);
-    const gone = shown.tick - (this.tickOf(last) ?? 0);
+    const ticksSince = shown.tick - (this.tickOf(last) ?? 0);
     const chosen = speedIn(new URLSearchParams({ speed: playbackSetting(telling, "speed", last) ?? "" }));
-    const speed = isAutoPace && !chosen.isAutoPace && !this.isBroken ? chosen.pace : paceBetween(pace, gone, left);
-    if (!this.isBroken && this.#playsThrough(last)) return Math.min(speed, ((gone + left) * 1000) / readingMs(cards[last]));
+    const speed = isAutoPace && !chosen.isAutoPace && !this.isBroken ? chosen.pace : paceBetween(pace, ticksSince, left);
+    if (!this.isBroken && this.#playsThrough(last)) return Math.min(speed, ((ticksSince + left) * 1000) / readingMs(cards[last]));
     const [cover] = cards;
-    if (!cover || shown.tick > outlook.quietUntil) return speed;
-    return Math.min(speed, Math.max(pace, (outlook.quietUntil * 1000) / readingMs(cover)));
+    if (!cover || shown.tick > lookahead.quietUntil) return speed;
+    return Math.min(speed, Math.max(pace, (lookahead.quietUntil * 1000) / readingMs(cover)));
   }
 
   /**
@@ -276,8 +276,8 @@ export class Teller {
    */
   ticksLeft(tick) {
     if (this.#referee && !this.#isDismissed) return this.#referee.ticksLeft(tick);
-    if (!this.#tale || this.#isDismissed || this.#acts.length > 0) return Number.POSITIVE_INFINITY;
-    const { ticks, known } = this.#tale.outlook;
+    if (!this.#story || this.#isDismissed || this.#acts.length > 0) return Number.POSITIVE_INFINITY;
+    const { ticks, known } = this.#story.lookahead;
     return (ticks.find((at) => at > tick) ?? Math.max(tick, known)) - tick;
   }
 
@@ -285,18 +285,18 @@ export class Teller {
    * Whether playback pauses at this card. The cover does so only if the story's first action comes at once.
    * @param {number} card
    */
-  #holds(card) {
-    const { known = 0, quietUntil = 0 } = this.#tale?.outlook ?? {};
+  #pausesAt(card) {
+    const { known = 0, quietUntil = 0 } = this.#story?.lookahead ?? {};
     return card > 0 || (known > 0 && quietUntil === 0);
   }
 
   /** @param {number} card */
   #isLast(card) {
-    return card === (this.#tale?.cards.length ?? 0) - 1;
+    return card === (this.#story?.cards.length ?? 0) - 1;
   }
 
   /** Updates the caption after the lookahead or the story has changed. */
-  #lookAgain() {
+  #refresh() {
     if (this.#seen) this.watch(this.#seen.frame, this.#seen.acts);
   }
 
@@ -305,48 +305,48 @@ export class Teller {
    * @param {StoryCard} content
    * @returns {Caption}
    */
-  #standing(card, content) {
+  #pausedCaption(card, content) {
     const isOpen = this.#chosen === null && content.answers.length > 0;
     const verdict = this.#chosen === null ? "" : verdictOf(content, this.#chosen);
-    const told = { ...this.#told(card), answers: content.answers, chosen: this.#chosen, verdict, restMs: this.#restMs };
+    const told = { ...this.#cardState(card), answers: content.answers, chosen: this.#chosen, verdict, restMs: this.#autoAdvanceMs };
     return { step: this.#isLast(card) && !isOpen ? "end" : "card", title: content.title, text: content.text, told };
   }
 
   /**
    * The caption for when playback is not paused at a card.
-   * @param {Tale} tale
+   * @param {ActiveStory} tale
    * @param {Frame} frame
    * @returns {Caption}
    */
-  #passing({ telling, isBroken, cards, outlook, errand }, frame) {
+  #playingCaption({ telling, isBroken, cards, lookahead, trackedWrite }, frame) {
     const [first] = this.#acts;
     const before = this.lastAt(first === undefined ? frame.tick : tickOf(first) - 1);
-    const told = this.#told(before);
+    const told = this.#cardState(before);
     // After its last card or a user action, a "Break it" run gets the generic caption for disabled rules.
     if (isBroken || (telling.isBrokenRun && frame.violations.length > 0 && (first !== undefined || this.#isLast(before)))) {
       const out = frame.mutations.filter(({ on }) => on);
       const isOver = frame.violations.length > 0;
-      const isVain = outlook.known === Number.POSITIVE_INFINITY && outlook.ticks.length === 0;
-      const title = isOver ? "An invariant is violated." : isVain ? "No invariant is violated in this run." : `${out.length === 1 ? "One rule" : `${out.length} rules`} disabled`;
-      const isSought = outlook.ticks.length === 0 && outlook.known !== Number.POSITIVE_INFINITY;
-      const isKnown = outlook.ticks.some((tick) => tick > frame.tick);
-      const ahead = isOver || first !== undefined ? "nothing" : isSought ? "sought" : isKnown ? "known" : "nothing";
+      const isHarmless = lookahead.known === Number.POSITIVE_INFINITY && lookahead.ticks.length === 0;
+      const title = isOver ? "An invariant is violated." : isHarmless ? "No invariant is violated in this run." : `${out.length === 1 ? "One rule" : `${out.length} rules`} disabled`;
+      const isSearching = lookahead.ticks.length === 0 && lookahead.known !== Number.POSITIVE_INFINITY;
+      const isKnown = lookahead.ticks.some((tick) => tick > frame.tick);
+      const ahead = isOver || first !== undefined ? "nothing" : isSearching ? "sought" : isKnown ? "known" : "nothing";
       // A violation's description already names the disabled rule.
       const [worst] = violatedProperties(frame.violations);
       return { step: isOver ? "broke" : "without", title, text: worst?.first.words ?? "", told: { ...told, out: worst ? [] : out, ahead } };
     }
     const isOver = this.#isLast(before);
     if (first !== undefined) {
-      const write = errand.words(frame, this.#acts, this.#store.state.rows);
-      const words = write ?? (isOver ? { title: "Try it yourself.", text: YOURS } : hasEndedStory(this.#acts) ? LEFT : CHANGED);
+      const write = trackedWrite.words(frame, this.#acts, this.#store.state.rows);
+      const words = write ?? (isOver ? { title: "Try it yourself.", text: TRY_IT_TEXT } : hasEndedStory(this.#acts) ? LEFT : CHANGED);
       return { step: isOver ? "over" : "aside", ...words, told: { ...told, hasWritten: this.#acts.some((act) => writerOf(act) !== null) } };
     }
-    if (isOver) return { step: "over", title: "Try it yourself.", text: YOURS, told };
-    if (outlook.stuck !== "" && before === outlook.ticks.length - 1) {
-      return { step: "stuck", title: `“${cards[before + 1]?.title}” is never reached.`, text: outlook.stuck, told };
+    if (isOver) return { step: "over", title: "Try it yourself.", text: TRY_IT_TEXT, told };
+    if (lookahead.stuck !== "" && before === lookahead.ticks.length - 1) {
+      return { step: "stuck", title: `“${cards[before + 1]?.title}” is never reached.`, text: lookahead.stuck, told };
     }
     const [cover] = cards;
-    const isCovered = cover !== undefined && frame.tick <= outlook.quietUntil && !this.#holds(0);
+    const isCovered = cover !== undefined && frame.tick <= lookahead.quietUntil && !this.#pausesAt(0);
     return { step: "way", title: isCovered ? cover.title : "", text: isCovered ? cover.text : "", told };
   }
 
@@ -354,8 +354,8 @@ export class Teller {
    * @param {number} card
    * @returns {import("../store.js").Told}
    */
-  #told(card) {
-    const { telling, cards } = this.#tale ?? {};
+  #cardState(card) {
+    const { telling, cards } = this.#story ?? {};
     return {
       story: (telling?.isBrokenRun && card > 0 ? cards?.[0].title : telling?.title) ?? "",
       number: Math.max(0, card),
@@ -374,12 +374,12 @@ export class Teller {
   /** @param {Caption} caption */
   #show(caption) {
     const before = this.#store.state.caption;
-    const isSaid = before?.title === caption.title && before.text === caption.text;
+    const isSameText = before?.title === caption.title && before.text === caption.text;
     const isAlike = (/** @type {"number" | "hasWritten" | "ahead"} */ key) => before?.told[key] === caption.told[key];
-    const isSame = isSaid && before.step === caption.step && isAlike("number") && isAlike("hasWritten") && isAlike("ahead");
+    const isSame = isSameText && before.step === caption.step && isAlike("number") && isAlike("hasWritten") && isAlike("ahead");
     if (isSame && caption.step !== "card" && caption.step !== "end") return;
     this.#store.change({ caption });
-    if (!isSaid && caption.title !== "") this.#store.say(spoken(caption));
+    if (!isSameText && caption.title !== "") this.#store.say(spoken(caption));
   }
 }
 

@@ -18,8 +18,8 @@ import { withCacheFaults } from "../../sim/frames.js";
 const STALL_TICKS = 200;
 const TOLERANCE_TICKS = 50;
 /** Ticks to wait for an event that the page predicts, and ticks to watch for one that it rules out. */
-const PATIENCE_TICKS = 40_000;
-const VIGIL_TICKS = 3000;
+const EXPECT_TICKS = 40_000;
+const EXPECT_NONE_TICKS = 3000;
 
 const COUNTDOWNS = { "The next commit is": COMMIT, "The next view change begins": /began a view change/, "The primary abdicates": /abdicated in view/ };
 const DAMAGE = /wiped|may have lost ops|no log has a copy|needs more logs|repairing its log/;
@@ -175,15 +175,15 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
   replan(run, holdFaults(frame));
   const seen = new Set();
   let [commits, isCutShort] = [false, false];
-  watch(run, frame, { ticks: PATIENCE_TICKS, writes: true }, (later, previous) => {
+  watch(run, frame, { ticks: EXPECT_TICKS, writes: true }, (later, previous) => {
     isCutShort = isDisturbed(frame, later);
     if (isCutShort) return true;
-    const isVigil = previous.tick < frame.tick + VIGIL_TICKS;
+    const isVigil = previous.tick < frame.tick + EXPECT_NONE_TICKS;
     for (const claim of claims) if ((claim.isExpected || isVigil) && claim.happens(later, previous)) seen.add(claim);
     commits ||= isQuorumless && hasCommitted(run, previous, later);
     const expected = claims.filter(({ isExpected }) => isExpected);
     // One side that commits keeps the cluster busy, so the others are watched for a shorter time.
-    return expected.every((claim) => seen.has(claim)) && later.tick >= frame.tick + (expected.length > 0 ? VIGIL_TICKS / 3 : VIGIL_TICKS - 500);
+    return expected.every((claim) => seen.has(claim)) && later.tick >= frame.tick + (expected.length > 0 ? EXPECT_NONE_TICKS / 3 : EXPECT_NONE_TICKS - 500);
   });
   if (isQuorumless) judge("“No quorum” does not commit", !commits);
   for (const claim of claims) if (seen.has(claim) || !isCutShort) judge(claim.claim, seen.has(claim) === claim.isExpected, split ? splitText(split) : "");
@@ -208,7 +208,7 @@ function checkAcks({ frame, text }, copy, judge) {
     judge("“cannot ack” does not ack", !acks.some(({ replica }) => blocked.includes(replica ?? -1)));
     // A quorum is of no use if requests are blocked, or if acks take longer than the timeouts.
   } else if (![...rawFaults(frame), ...frame.active_faults.map(({ kind }) => kind)].some((fault) => /c\d|filter|^hold|delay|slow/.test(fault))) {
-    const end = watch(run, frame, { ticks: PATIENCE_TICKS, writes: true }, (later, previous) => isDisturbed(frame, later) || hasCommitted(run, previous, later));
+    const end = watch(run, frame, { ticks: EXPECT_TICKS, writes: true }, (later, previous) => isDisturbed(frame, later) || hasCommitted(run, previous, later));
     // A client whose session was lost with the log cannot write either, so that case passes.
     judge("“has a quorum” commits", end !== null || (frame.totals.acked_ops_lost > 0 && firstEvent(run, frame, /opened its session has not been executed/) !== null));
   }
@@ -251,10 +251,10 @@ function checkStall({ frame, tone, text }, run, copy, judge) {
     replan(ahead, [...holdFaults(frame), ...acts]);
     return watch(ahead, frame, { ticks }, (later, previous) => oldest(later) > since || hasCommitted(ahead, previous, later)) !== null;
   };
-  const isEnded = !hopeless && ends(undo, undo.length > 0 ? PATIENCE_TICKS : 2 * VIGIL_TICKS);
-  if (hopeless) judge("healing does not help", !ends(healEverything(frame), Math.min(VIGIL_TICKS, Number(hopeless) * 50)));
+  const isEnded = !hopeless && ends(undo, undo.length > 0 ? EXPECT_TICKS : 2 * EXPECT_NONE_TICKS);
+  if (hopeless) judge("healing does not help", !ends(healEverything(frame), Math.min(EXPECT_NONE_TICKS, Number(hopeless) * 50)));
   // Lost data or the settings can make a stall that no action ends.
-  else judge("undoing the named causes ends the stall", isEnded || (undo.length === 0 && (rawFaults(frame).length === 0 || !ends(healEverything(frame), VIGIL_TICKS / 2))));
+  else judge("undoing the named causes ends the stall", isEnded || (undo.length === 0 && (rawFaults(frame).length === 0 || !ends(healEverything(frame), EXPECT_NONE_TICKS / 2))));
   // If undoing faults does not end a stall, its cause must be damage that the text names.
   return cause !== null && (isEnded || DAMAGE.test(text)) ? "explained" : "unexplained";
 }

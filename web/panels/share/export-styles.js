@@ -2,7 +2,7 @@
 
 import { css } from "lit";
 
-export const taking = css`
+export const exportStyles = css`
   .fields {
     display: flex;
     flex-wrap: wrap;

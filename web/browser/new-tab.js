@@ -3,7 +3,7 @@
 /**
  * @param {MouseEvent} event a click on a link with `target="_blank"`
  */
-export function goOut(event) {
+export function openInNewTab(event) {
   const link = /** @type {HTMLAnchorElement} */ (event.currentTarget);
   if (self.origin !== "null") return;
   event.preventDefault();

@@ -21,15 +21,15 @@ const STYLES = [
  * @param {SVGSVGElement} svg
  * @returns {string} the element's children as markup, with inlined styles
  */
-function inside(svg) {
+function styledContent(svg) {
   const copy = /** @type {SVGSVGElement} */ (svg.cloneNode(true));
   const copies = [...copy.querySelectorAll("*")];
   const elements = [...svg.querySelectorAll("*")];
   for (const [index, element] of elements.entries()) {
-    const twin = copies[index];
+    const clone = copies[index];
     const style = getComputedStyle(element);
-    twin?.removeAttribute("class");
-    for (const name of STYLES) twin?.setAttribute(name, style.getPropertyValue(name));
+    clone?.removeAttribute("class");
+    for (const name of STYLES) clone?.setAttribute(name, style.getPropertyValue(name));
   }
   // Remove tooltips and invisible click targets.
   for (const [index, element] of elements.entries()) {
@@ -45,7 +45,7 @@ function inside(svg) {
  *   colour; faces: `@font-face` rules
  * @returns {{ svg: string, width: number, height: number }}
  */
-export function seenPicture(svg, { x, y, width, height }, { over, paper, faces }) {
-  const text = `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="${x} ${y} ${width} ${height}"><style>${faces}</style><rect x="${x}" y="${y}" width="${width}" height="${height}" fill="${paper}"/>${inside(svg)}${over ? `<g transform="translate(${x} ${y})">${inside(over)}</g>` : ""}</svg>`;
+export function exportVisibleSvg(svg, { x, y, width, height }, { over, paper, faces }) {
+  const text = `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="${x} ${y} ${width} ${height}"><style>${faces}</style><rect x="${x}" y="${y}" width="${width}" height="${height}" fill="${paper}"/>${styledContent(svg)}${over ? `<g transform="translate(${x} ${y})">${styledContent(over)}</g>` : ""}</svg>`;
   return { svg: text, width, height };
 }

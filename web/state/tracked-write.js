@@ -4,27 +4,27 @@
  */
 
 import { mergeLink, tickOf } from "../pure/link.js";
-import { requestOf, tellRequest, writerOf } from "../pure/written.js";
+import { requestOf, describeWrite, writerOf } from "../pure/written.js";
 
 /** @typedef {import("../pure/types.js").Frame} Frame */
 
 /** Tracks writes in one run. */
-export class Errand {
+export class TrackedWrite {
   #cluster;
-  #ahead;
-  #tell;
+  #playAhead;
+  #onChange;
   /** The actions up to the write, and the resulting request once it is known. */
   #known = { acts: "", request: /** @type {import("../pure/written.js").Request | null} */ (null) };
 
   /**
    * @param {string} cluster the link of the run without its actions
    * @param {typeof import("./story/lookahead.js").playAhead} ahead
-   * @param {() => void} tell called when a replay has identified the request
+   * @param {() => void} onChange called when a replay has identified the request
    */
-  constructor(cluster, ahead, tell) {
+  constructor(cluster, ahead, onChange) {
     this.#cluster = cluster;
-    this.#ahead = ahead;
-    this.#tell = tell;
+    this.#playAhead = ahead;
+    this.#onChange = onChange;
   }
 
   /**
@@ -45,7 +45,7 @@ export class Errand {
       if (!isHere) void this.#find(until, act);
     }
     const { request } = this.#known;
-    return request && tellRequest(request, frame, rows);
+    return request && describeWrite(request, frame, rows);
   }
 
   /**
@@ -54,13 +54,13 @@ export class Errand {
    */
   async #find(acts, act) {
     const tick = tickOf(act);
-    await this.#ahead(mergeLink(this.#cluster, { act: acts }), tick, (sim, at) => {
+    await this.#playAhead(mergeLink(this.#cluster, { act: acts }), tick, (sim, at) => {
       if (acts !== this.#known.acts) return false;
       if (at < tick) return true;
       sim.selectGroup(writerOf(act)?.group ?? "g0");
       this.#known = { acts, request: requestOf(act, sim.frame()) };
       return false;
     });
-    if (acts === this.#known.acts) this.#tell();
+    if (acts === this.#known.acts) this.#onChange();
   }
 }

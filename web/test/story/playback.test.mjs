@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rootBranch } from "../../state/branches.js";
 import { Store } from "../../state/store.js";
-import { Teller } from "../../state/story/playback.js";
+import { StoryPlayback } from "../../state/story/playback.js";
 import { cardsAt, isOfStory, isTitled, paceBetween, readingMs, storyAfter } from "../../pure/story/playback.js";
 
 const RUN = "v=1&do=2.crash.0";
@@ -35,7 +35,7 @@ const DONE = [1, 3, 8, 20];
 async function tell(telling = story(), cluster = RUN, { violatedAt = 0, done = DONE, isCalm = false } = {}) {
   const store = new Store();
   store.setCalm(isCalm);
-  const teller = new Teller(store, async (_link, ticksMax, see) => {
+  const teller = new StoryPlayback(store, async (_link, ticksMax, see) => {
     let stops = [];
     for (let tick = 0; tick <= ticksMax; tick += 1) {
       const sim = {
@@ -68,7 +68,7 @@ async function tell(telling = story(), cluster = RUN, { violatedAt = 0, done = D
   return { store, teller, at, says, play };
 }
 
-test("a story is told from its cover to its end while nobody touches anything", async () => {
+test("a story plays from its cover to its end without input", async () => {
   const { store, teller, says, play } = await tell();
   const told = /** @type {string[]} */ ([]);
   for (let turns = 0; turns < 200 && store.state.caption?.step !== "end"; turns += 1) {
@@ -84,7 +84,7 @@ test("a story is told from its cover to its end while nobody touches anything", 
   assert.equal(store.state.isPlaying, false, "a story ends");
 });
 
-test("time holds in the very tick in which a card comes", async () => {
+test("playback pauses exactly at a card's tick", async () => {
   const { store, teller, play, says } = await tell();
   teller.goOn();
   assert.equal(teller.ticksLeft(0), 3);
@@ -93,7 +93,7 @@ test("time holds in the very tick in which a card comes", async () => {
   assert.deepEqual([store.state.shown.tick, says(), teller.isHolding], [3, "All agree", true]);
 });
 
-test("a question waits for longer than it takes to read, and says in a word whether the answer was right", async () => {
+test("a quiz waits longer than its reading time, and says whether the answer was right", async () => {
   const { store, teller, at } = await tell();
   store.play();
   at(8);
@@ -111,7 +111,7 @@ test("a question waits for longer than it takes to read, and says in a word whet
   assert.deepEqual([store.state.caption?.told.chosen, store.state.caption?.told.verdict], [-1, ""], "to be shown is no answer");
 });
 
-test("somebody who touches the page is waited for", async () => {
+test("user input cancels a card's auto-advance", async () => {
   const { store, teller } = await tell();
   teller.pass(100);
   assert.notEqual(store.state.caption?.told.restMs, null);
@@ -122,7 +122,7 @@ test("somebody who touches the page is waited for", async () => {
   assert.equal(store.state.isPlaying, true);
 });
 
-test("who wants little motion goes on by hand", async () => {
+test("with reduced motion, cards do not auto-advance", async () => {
   const { store, teller, says, play } = await tell(story(), RUN, { isCalm: true });
   for (const title of ["A death", "All agree", "Dead"]) {
     teller.pass(1_000_000);
@@ -135,7 +135,7 @@ test("who wants little motion goes on by hand", async () => {
   assert.equal(says(), "Dead", "also where it asked");
 });
 
-test("cards of one tick come one after the other, and time holds for all of them", async () => {
+test("cards of the same tick are shown in turn, with playback paused", async () => {
   const { store, teller, says } = await tell(story([card("One", 0), card("Two", 0), card("Three", 1)]));
   for (const title of ["One", "Two"]) {
     teller.goOn();
@@ -145,7 +145,7 @@ test("cards of one tick come one after the other, and time holds for all of them
   assert.equal(store.state.isPlaying, true);
 });
 
-test("a place says the same whichever way one came there", async () => {
+test("a tick shows the same card however it was reached", async () => {
   const { at, says, store } = await tell();
   const said = /** @type {(string | undefined)[]} */ ([]);
   for (const tick of [20, 8, 3, 9, 3, 0]) {
@@ -157,7 +157,7 @@ test("a place says the same whichever way one came there", async () => {
   assert.equal(store.state.caption?.step, "way", "inside a tick nothing has come about yet");
 });
 
-test("who comes to a card by hand goes on by hand", async () => {
+test("a card reached by seeking does not auto-advance", async () => {
   const { store, teller, at, says } = await tell();
   store.takeOver();
   at(3);
@@ -165,7 +165,7 @@ test("who comes to a card by hand goes on by hand", async () => {
   assert.deepEqual([says(), store.state.shown.tick, store.state.isPlaying], ["All agree", 3, false]);
 });
 
-test("where a story lets the cluster work first, time runs under the cover for as long as that is read", async () => {
+test("if a story starts idle, the run plays under the cover for its reading time", async () => {
   const cover = { ...story(), title: "A death in the family of three", hook: "One two three four five six seven eight nine ten eleven." };
   const { store, teller, at, says } = await tell(cover, RUN, { done: [50, 50, 60, 70] });
   assert.deepEqual([says(), store.state.isPlaying, teller.isHolding], [cover.title, true, false]);
@@ -182,7 +182,7 @@ test("where a story lets the cluster work first, time runs under the cover for a
   assert.equal(says(), "");
 });
 
-test("where a person acts the cards step aside, and before that place they stand", async () => {
+test("a user action hides the cards after it, but not those before it", async () => {
   const { at, store, teller } = await tell();
   at(5, ["5.cut.1-2"]);
   assert.deepEqual([store.state.caption?.step, store.state.caption?.told.number], ["aside", 1]);
@@ -193,7 +193,7 @@ test("where a person acts the cards step aside, and before that place they stand
   assert.equal(store.state.caption?.step, "card");
 });
 
-test("without its rules a run plays on to what breaks, and no card stands", async () => {
+test("with its rules disabled, a story plays to the violation without cards", async () => {
   const { at, store, teller } = await tell(story(), `${RUN}&mutations=M08`, { violatedAt: 100 });
   at(3);
   assert.deepEqual([store.state.caption?.step, teller.ticksLeft(3)], ["without", 97]);
@@ -231,7 +231,7 @@ test("a Speed: line sets the speed from its card on, unless the visitor chose on
   assert.equal(paceAt(cued, 5, { isAutoPace: false }), paceAt(plain, 5));
 });
 
-test("words are read at three a second, and time is slow beside a card", () => {
+test("reading time is three words per second, and playback slows near a card", () => {
   assert.equal(readingMs(card("one two three", 0, "four five six\nseven eight nine")), 3000);
   assert.equal(readingMs(card("one")), 2000);
   assert.ok(readingMs(ASKS) > 10_000);
@@ -240,14 +240,14 @@ test("words are read at three a second, and time is slow beside a card", () => {
   assert.deepEqual(cardsAt([0, 0, 5], 0), { standing: [0, 1], before: 1 });
 });
 
-test("a link belongs to a story whatever was done in its run", () => {
+test("a link belongs to a story regardless of its actions", () => {
   assert.equal(isOfStory(story(), `${RUN}&mutations=M08&act=9.crash.1&at=12&epoch=2&hash=1`), true);
   assert.equal(isOfStory(story(), "v=1&do=3.crash.0"), false);
   assert.equal(isTitled("\uFEFF# A title"), true);
   assert.equal(isTitled("#v=1&seed=2"), false);
 });
 
-test("a story leads to the next of its shelf, then to the next shelf, and the last one to the first", () => {
+test("Next story goes through each section in order, and wraps around", () => {
   const named = (/** @type {string} */ name, /** @type {string} */ shelf) => ({ ...story(), name, shelf });
   const stories = [named("a", "Who?"), named("b", "What?"), named("c", "Who?"), named("d", "What?")];
   const order = ["a", "c", "b", "d", null].map((name) => storyAfter(stories, name)?.name);
