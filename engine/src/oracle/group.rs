@@ -418,9 +418,9 @@ impl Group {
             self.exactly_once
                 .check_first_execution(header, effect, replica, report);
             self.canonical_log.append(header, digest, replica);
-            if header.operation == Operation::Register {
+            if effect && header.operation == Operation::Register {
                 self.stable_sessions
-                    .on_registration_executed(header.client, header.op);
+                    .on_session_opened(header.client, header.op);
             }
             let (view, entry) = (self.view_of(replica), (header.op, header.checksum));
             self.monotonic_commits

@@ -31,7 +31,7 @@ pub use invariant::{INVARIANT_COUNT as PROPERTIES, Invariant as Property};
 pub use invariant::{INVARIANT_COUNT, Invariant};
 pub use liveness::active_faults::{ActiveFaults, Timing};
 pub use liveness::convergence::{Unconverged, check_converged};
-pub(crate) use liveness::deadlines::Deadlines;
+pub(crate) use liveness::deadlines::{Deadlines, ShortTimeout};
 pub use liveness::stall::{
     DurableSlot, DurableState, Slot, Stall, prove_missing_body, prove_view_change_stall,
 };
@@ -644,6 +644,13 @@ impl Oracles {
                 }
             })
             .collect()
+    }
+
+    /// Returns the timeout that is too short for any healthy quorum of a group, if there is one.
+    pub(crate) fn short_timeout(&self, group: GroupId) -> Option<ShortTimeout> {
+        self.groups[self.find_group(group).ok()?]
+            .availability
+            .short_timeout
     }
 
     /// Returns for how long, and why, each liveness check was suspended.

@@ -14,7 +14,6 @@ use serde::Serialize;
 
 use super::faults::{action_texts, undo_all};
 use crate::ids::{GroupId, ReplicaId, TICK_MICROS, View};
-use crate::oracle::{ActiveFaults, Deadlines};
 use crate::scenario::Verb;
 use crate::sim::Simulator;
 use crate::sim::client::connection::Connection;
@@ -166,12 +165,21 @@ pub(super) fn diagnose_with(
     named.retain(|it| context::is_named(it, cause.is_none(), is_stalled));
     let remedy = undo_all(&named);
     let mut context = context::describe(&members, &named);
-    if !matches!(
-        phase,
-        GroupPhase::Normal | GroupPhase::FirstCommit | GroupPhase::NoQuorum
-    ) && let Some(timeout) = Deadlines::new(simulator.pace()).short_timeout()
+    let short_timeout = simulator
+        .world()
+        .record
+        .borrow()
+        .oracles
+        .short_timeout(group);
+    if let Some(timeout) =
+        short_timeout.filter(|_| serving.is_none() && phase != GroupPhase::NoQuorum)
     {
-        context += &format!("Expected stall: {timeout}. ");
+        let label = if is_stalled {
+            "Expected stall:"
+        } else {
+            "The timeout"
+        };
+        context += &format!("{label} {timeout}. ");
     }
     Diagnosis {
         phase,

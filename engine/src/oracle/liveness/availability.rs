@@ -30,7 +30,7 @@ use std::collections::VecDeque;
 use super::active_faults::{
     ActiveFaults, CHECK_INTERVAL, Connectivity, LazyConnectivity, Timing, two_way_delay,
 };
-use super::deadlines::{Deadlines, Losses, Transit};
+use super::deadlines::{Deadlines, Losses, ShortTimeout, Transit};
 use super::suspension::Reason;
 use crate::collections::VecSet;
 use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, ReplicaId, Tick, View};
@@ -100,6 +100,8 @@ pub(in crate::oracle) struct Availability {
     /// When a packet within the core was last lost or late.
     last_loss: Option<Tick>,
     view_window: Option<u64>,
+    /// The timeout that is too short for the latency, while no quorum is connected within it.
+    pub(in crate::oracle) short_timeout: Option<ShortTimeout>,
     /// The healthy, mutually connected replicas, or none if they are too few for a quorum.
     core: ReplicaSet,
     core_since: Tick,
@@ -130,6 +132,7 @@ impl Availability {
             late_after: u64::MAX,
             last_loss: None,
             view_window: None,
+            short_timeout: None,
             core: ReplicaSet::NONE,
             core_since: Tick(0),
             timing: None,
@@ -313,6 +316,7 @@ impl Availability {
         (self.late_after, self.view_window) = (deadlines.late_after(), deadlines.view_window());
         let core = self.find_healthy_quorum(members, connectivity);
         let before = std::mem::replace(&mut self.core, core);
+        self.short_timeout = connectivity.short_timeout.filter(|_| core.is_empty());
         // A part of the previous quorum has been healthy for just as long.
         if !core.without(before).is_empty() || core.is_empty() || !same_timing {
             self.core_since = view.tick;
@@ -330,7 +334,7 @@ impl Availability {
                 return self.check_deadline(wait, members, (view, connectivity), report);
             }
             _ if !core.is_empty() => Reason::ClientCutOff,
-            _ => connectivity
+            _ => self
                 .short_timeout
                 .map_or(Reason::NoQuorum, Reason::Timeouts),
         };

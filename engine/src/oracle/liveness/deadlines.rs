@@ -55,7 +55,7 @@ impl Deadlines {
     }
 
     /// For links with this mean one-way delay.
-    pub(in crate::oracle) fn with_delay(mut self, ticks: u32) -> Self {
+    pub(crate) fn with_delay(mut self, ticks: u32) -> Self {
         self.timing.delay_mean_ticks = ticks;
         self
     }

@@ -18,9 +18,10 @@ const REPLACED_MAX: u32 = 4;
 struct Client {
     /// The session that the client was last given.
     session: Op,
-    /// The op of its last registration that was executed.
-    registered: Op,
-    is_evicted: bool,
+    /// The newest session that was opened for it.
+    opened: Op,
+    /// Its newest session that was evicted.
+    evicted: Op,
     /// The sessions lost to a later registration since the last answer to a request.
     replaced: u32,
 }
@@ -35,13 +36,13 @@ impl StableSessions {
         &mut self.clients[usize::from(id.0)]
     }
 
-    pub(in crate::oracle) fn on_registration_executed(&mut self, id: ClientId, op: Op) {
-        self.client(id).registered = op;
+    pub(in crate::oracle) fn on_session_opened(&mut self, id: ClientId, session: Op) {
+        self.client(id).opened = session;
     }
 
     pub(in crate::oracle) fn on_evicted(&mut self, id: ClientId, session: Op) {
         let client = self.client(id);
-        client.is_evicted |= session >= client.session;
+        client.evicted = client.evicted.max(session);
     }
 
     pub(in crate::oracle) fn on_reply(&mut self, id: ClientId, reply: &Reply) {
@@ -55,7 +56,7 @@ impl StableSessions {
 
     pub(in crate::oracle) fn on_session_lost(&mut self, id: ClientId, report: &mut Report) {
         let client = self.client(id);
-        if std::mem::take(&mut client.is_evicted) || client.registered <= client.session {
+        if client.evicted >= client.session || client.opened <= client.session {
             return;
         }
         client.replaced += 1;

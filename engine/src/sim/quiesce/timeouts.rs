@@ -1,6 +1,7 @@
 //! Derives from the run's timeouts how long convergence may take, and whether it can be expected.
 
-use crate::oracle::{ActiveFaults, Deadlines};
+use crate::ids::Process;
+use crate::oracle::{ActiveFaults, Deadlines, ShortTimeout};
 use crate::scenario::{Setting, Values};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
@@ -12,6 +13,8 @@ const TIMEOUTS_BASE: u64 = 40;
 const TIMEOUTS_PER_REPLICA: u64 = 20;
 /// How often the slowest other timer may expire per replica: a client tries each replica twice.
 const ATTEMPTS_PER_REPLICA: u64 = 2;
+/// Round trips allowed per replica, for the messages of its view change and of catching up.
+const ROUND_TRIPS_PER_REPLICA: u64 = 20;
 
 /// The longest convergence bound that is simulated. The settings allow billions of ticks.
 const BOUND_TICKS_MAX: u64 = 1_000_000;
@@ -21,7 +24,7 @@ const TRIAL_TICKS: u64 = 5_000;
 /// How long a healed core may take to converge.
 pub(super) fn convergence_ticks(cluster: &Cluster) -> u64 {
     if unusable_timeouts(cluster).is_some() {
-        return TRIAL_TICKS;
+        return TRIAL_TICKS + queueing_ticks(cluster).min(BOUND_TICKS_MAX);
     }
     let delays = cluster.replica_ids().map(|replica| {
         let disk = cluster.disk(replica);
@@ -37,16 +40,32 @@ fn convergence_bound(cluster: &Cluster) -> u64 {
     let slowest = knobs
         .timer_ticks_max()
         .max(u64::from(cluster.run.workload.retry_ticks));
-    // Clients that retry in lockstep arrive together, and the primary admits a pipeline per round.
-    let rounds = u64::from(cluster.run.cluster.clients).div_ceil(u64::from(knobs.pipeline_max));
-    let queueing =
-        rounds.saturating_sub(1) * replicas * u64::from(cluster.run.workload.retry_ticks);
-    views.max(slowest * ATTEMPTS_PER_REPLICA * (replicas + 1) + queueing)
+    let round_trip = Deadlines::new(cluster.pace()).round_trip();
+    let messages = ROUND_TRIPS_PER_REPLICA * replicas * round_trip;
+    views.max(slowest * ATTEMPTS_PER_REPLICA * (replicas + 1) + queueing_ticks(cluster) + messages)
+}
+
+/// Clients that retry in lockstep arrive together, and the primary admits a pipeline per round.
+fn queueing_ticks(cluster: &Cluster) -> u64 {
+    let run = &cluster.run;
+    let rounds = u64::from(run.cluster.clients).div_ceil(u64::from(run.knobs.pipeline_max));
+    rounds.saturating_sub(1) * u64::from(run.cluster.replicas) * u64::from(run.workload.retry_ticks)
+}
+
+/// Returns a timeout that is too short for the farthest two replicas. Distant clients do not matter.
+pub(super) fn short_timeout(cluster: &Cluster) -> Option<ShortTimeout> {
+    let (deployment, timing) = (cluster.run.deployment(), cluster.pace());
+    let replicas = || cluster.replica_ids().map(Process::Replica);
+    let latencies =
+        replicas().flat_map(|from| replicas().map(move |to| deployment.latency_ticks(from, to)));
+    let local = timing.delay_mean_ticks - cluster.network.region_latency_max();
+    let delay = local + u32::from(latencies.max().unwrap_or(0));
+    Deadlines::new(timing).with_delay(delay).short_timeout()
 }
 
 /// Explains why the timeouts do not guarantee convergence even on a healed network, if they do not.
 pub(super) fn unusable_timeouts(cluster: &Cluster) -> Option<String> {
-    if let Some(timeout) = Deadlines::new(cluster.pace()).short_timeout() {
+    if let Some(timeout) = short_timeout(cluster) {
         return Some(timeout.to_string());
     }
     let bound = convergence_bound(cluster);

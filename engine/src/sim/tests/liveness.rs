@@ -85,6 +85,27 @@ fn a_livelock_from_a_short_timeout_is_an_expected_stall_that_names_it() {
 }
 
 #[test]
+fn timeouts_are_not_blamed_for_a_distant_client_or_one_slow_link() {
+    for settings in [
+        "client-regions=b&region-latency=100&act=",
+        "act=1.delay.0to1.900_",
+    ] {
+        let url = format!("v=1&heartbeat-wait=100&{settings}1000.crash.0");
+        let sim = simulate(&url, 1_050);
+        let diagnosis = diagnose(sim.simulator(), GROUP_PARTITION_0);
+        assert!(!diagnosis.context.contains("too short"), "{diagnosis:?}");
+        let sim = simulate_to_convergence(&url, 1_050);
+        assert_eq!(
+            sim.simulator()
+                .current_settings()
+                .knobs
+                .heartbeat_wait_ticks,
+            100
+        );
+    }
+}
+
+#[test]
 fn suspensions_are_reported_with_their_reason_and_length() {
     assert_eq!(simulate("v=1&loss=0.05", 3_000).suspensions(), []);
     let sim = simulate("v=1&load=1&act=100.crash.1_100.crash.2", 900);

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::ids::ShardId;
-use crate::oracle::testing::{FakeCluster, GROUP};
+use crate::oracle::testing::FakeCluster;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::EnterCause;
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -233,7 +233,8 @@ fn only_an_established_primary_must_not_be_deposed() {
             0,
             "view 1 never had an active primary"
         );
-        let (view, head, primary) = (View(2), crate::ids::Op(0), true);
+        let (view, head, primary) = (View(2), Op(0), true);
+        world.members.iter_mut().for_each(|it| it.view = view);
         world.protocol_event(
             2,
             ProtocolEvent::BecameNormal {
