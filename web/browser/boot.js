@@ -5,7 +5,7 @@ import { initialTheme } from "./saved-theme.js";
 import { BROWSERS } from "../pure/browsers.js";
 
 document.documentElement.dataset.theme = initialTheme();
-// The loading screen's image is of the opening story, and would be mistaken for a shared run.
+// Hide the loading screen's image for a share URL. It shows the opening story, and would be mistaken for the shared run.
 document.documentElement.toggleAttribute("data-shared", location.hash.length > 1);
 
 downloadEarly();

@@ -4,7 +4,7 @@
 export function preventDragSelection() {
   const listening = new AbortController();
   for (const [type, value] of /** @type {const} */ ([["gotpointercapture", "none"], ["lostpointercapture", ""]])) {
-    // Every touch is captured, including the long press that is meant to select.
+    // Skip touch: browsers capture every touch, including a long press that is meant to select text.
     const set = (/** @type {PointerEvent} */ event) => event.pointerType !== "touch" && document.documentElement.style.setProperty("-webkit-user-select", value);
     window.addEventListener(type, set, { capture: true, signal: listening.signal });
   }

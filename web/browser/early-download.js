@@ -5,6 +5,6 @@ import { downloadEngine } from "../sim/download.js";
 export function downloadEarly() {
   const bar = () => document.querySelector("progress");
   window.earlyEngine = downloadEngine(location.href, (fraction) => bar()?.setAttribute("value", String(fraction)));
-  // The page reports the failure when it takes over this promise.
+  // Suppress an unhandled rejection. The page reports the failure when it awaits this promise.
   window.earlyEngine.catch(() => {});
 }

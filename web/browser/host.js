@@ -4,7 +4,7 @@ export const isEmbed = document.documentElement.hasAttribute("data-embed");
 
 let isHiddenByHost = false;
 
-/** @param {boolean} isHidden in a way that a frame cannot observe, such as a transparent slide */
+/** @param {boolean} isHidden whether the host hides it in a way that a frame cannot observe, such as a transparent slide */
 export function setHiddenByHost(isHidden) {
   isHiddenByHost = isHidden;
 }

@@ -26,7 +26,7 @@ after(async () => {
 async function open(link) {
   const before = (await person.place()).link;
   await page.evaluate((next) => {
-    // The query would keep the last story's view and group.
+    // Clear the query, which would keep the last story's view and group.
     history.replaceState(null, "", location.pathname + location.hash);
     location.assign(`#${next}`);
   }, link);

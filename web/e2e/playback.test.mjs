@@ -117,7 +117,7 @@ test("Run until works by touch in an embed, and says why it stays put", async ()
     await page.getByRole("alert").filter({ hasText: message }).waitFor();
   }
   await page.locator("vsr-run-until").evaluate(async (menu) => {
-    // In one task, because the search may be over before a second command arrives.
+    // Start and cancel in one task, because the search could finish before a second browser command arrives.
     const press = (name) => [...menu.shadowRoot.querySelectorAll("button")].find((button) => button.textContent === name).click();
     menu.shadowRoot.querySelector("input").value = "r1-primary";
     menu.shadowRoot.querySelector("input").form.requestSubmit();

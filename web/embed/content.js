@@ -11,7 +11,7 @@ export function contentOf(element) {
   // Python-Markdown gives each tag a paragraph of its own, which leaves the code block between an empty element and an empty paragraph.
   const stray = element.matches("p:has(+*+p:empty)>:empty:only-child") && element.parentElement?.nextElementSibling;
   if (stray && isRun(contentOf(stray))) {
-    // Themes override the `hidden` attribute.
+    // Set `display`, because site themes override the `hidden` attribute.
     /** @type {HTMLElement} */ (stray).style.display = "none";
     return contentOf(stray);
   }

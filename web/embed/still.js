@@ -26,7 +26,7 @@ let isStarted = false;
 /** Messages that arrived before the simulator was listening. @type {unknown[]} */
 const pending = [];
 
-/** @param {string} key of the run's link */
+/** @param {string} key a key in the run's link */
 function setting(key) {
   return new RegExp(`[?&\\s\`]${key}=([\\w.]+)`).exec(`&${query.get("settings")}&${query}&${runInUrl()}`)?.[1] ?? "";
 }

@@ -1,6 +1,6 @@
 /** The values of an embed's `show` and `controls` options. Unknown names are ignored, as in HTML's own token lists. */
 
-/** In layout order. `panels/embed/views.js` has an entry for each. */
+/** The views in layout order. `panels/embed/views.js` has an entry for each. */
 export const VIEWS = /** @type {const} */ (["cluster", "compare", "messages", "charts", "executor", "experiment", "logs"]);
 export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", "clog", "heal", "send", "reset"]);
 

@@ -13,7 +13,7 @@ import { wireEnds } from "./wires.js";
  * @typedef {"crash" | "restart" | "partition" | "clog" | "heal" | "more" | "kill" | "hang" | "partial-writeback"} Control a group of controls that an embed or a challenge can offer
  * @typedef {object} Fault
  * @property {string} label
- * @property {string} verb of its undo button
+ * @property {string} verb the label of its undo button
  * @property {string[]} undo
  * @property {Control} control
  * @property {Split} [split] a two-sided partition whose direction can be changed
@@ -75,7 +75,7 @@ export function partitionActs(frame, split) {
 export function partitionPresets(frame) {
   const count = frame.replica_count;
   const primary = Number(primaryOf(frame));
-  // Counting down keeps the next primary on the majority side.
+  // Count down from the primary, so that the next view's primary ends up on the majority side.
   const order = nodeNames(count).map((_, index) => String((primary + count - index) % count));
   const sides = (/** @type {number} */ size, skip = 0) => [order.slice(0, size), order.slice(size + skip)];
   const minority = Math.floor((count - 1) / 2);

@@ -19,13 +19,14 @@ export function randomSeed() {
 }
 
 /**
- * @param {string} link of the current run, with the settings of its story spelled out
+ * @param {string} link the current run's link, with its story's settings written out
  * @param {Record<string, string | number | null>} changes
  * @returns {string} the link with these changes, and with the settings that a new fault profile implies
  */
 export function newRunLink(link, changes) {
   const profile = changes.faults;
-  // Swarm draws only the values that a link leaves out. Quorums that are safe for one cluster size may not be for another.
+  // A swarm run randomises only the settings that its link omits. Custom quorums pin the cluster size, since they may be unsafe for
+  // another.
   const hasQuorums = pairsOf(link).some(([key]) => key === "replication-quorum" || key === "view-change-quorum");
   const kept = ["v", "seed", ...DEPLOYMENT_KEYS];
   const drawn = String(profile).startsWith("swarm") ? pairsOf(link).filter(([key]) => !kept.includes(key)) : [];

@@ -11,7 +11,7 @@ let attempts = 0;
  * @returns {Promise<T>}
  */
 export async function onDemand(name, load) {
-  // The bundler has put the chunk's path there. Not every browser names it in the error.
+  // Read the chunk's path from the function's source, where the bundler put it. Not every browser names it in the error.
   const chunk = /import\("(.+?)"\)/.exec(String(load))?.[1] ?? name;
   // Browsers remember a failed import until the page is reloaded, so a retry needs another URL.
   const retry = (/** @type {unknown} */ error) => (error instanceof TypeError ? import(chunk.concat(`?retry=${++attempts}`)) : Promise.reject(error));

@@ -25,7 +25,7 @@ const count = (label, min, max) => ({ label, unit: "count", min, max });
 
 export const RETRY_TARGETS = { next: "the next replica", all: "all replicas" };
 
-/** By URL key. @type {Record<string, Control>} */
+/** The control of each setting, by URL key. @type {Record<string, Control>} */
 const CONTROLS = {
   crash: rate("Crash rate", 50_000),
   restart: rate("Restart rate", 200_000),

@@ -4,7 +4,10 @@ import { listText } from "./format.js";
 
 /** @typedef {import("./types.js").Frame} Frame */
 /** @typedef {import("./types.js").EventRow} EventRow */
-/** @typedef {{ client: number, group: string, session: number, number: number }} Request identifies a request by its client's session and request number */
+/**
+ * @typedef {{ client: number, group: string, session: number, number: number }} Request
+ *   identifies a request by its client's session and request number
+ */
 
 /**
  * @param {string} act `731.write.c0.queued`

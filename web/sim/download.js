@@ -14,7 +14,7 @@ const SIMD_PROBE = [0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, 1, 5, 1, 0x60, 1, 0x7b, 0];
 /**
  * @param {string} base the URL of any file beside the engine
  * @param {(fraction: number) => void} onProgress
- * @returns {Promise<Download>} as soon as the response begins
+ * @returns {Promise<Download>} resolves as soon as the response begins
  */
 export async function downloadEngine(base, onProgress = () => {}) {
   if (typeof WebAssembly === "undefined") throw new Error(`The simulator needs WebAssembly, which is disabled or missing in this browser. Enable it, or use at least ${BROWSERS}.`);
@@ -35,7 +35,7 @@ export async function downloadEngine(base, onProgress = () => {}) {
     const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
     if (`sha256-${btoa(String.fromCharCode(...digest))}` !== ENGINE.integrity) throw new Error(OUTDATED);
   });
-  // The page reports the failure when it takes over the download.
+  // Suppress an unhandled rejection. The page reports the failure when it awaits `verified`.
   verified.catch(() => {});
   return { body, verified };
 }

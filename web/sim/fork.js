@@ -9,13 +9,13 @@ const SLACK_BYTES_MAX = 16 * 1024 * 1024;
 
 export class Fork {
   /**
-   * @param {new (link: string) => Playground} Playground of an instance that nothing else uses
-   * @param {WebAssembly.Memory} memory of that instance
+   * @param {new (link: string) => Playground} Playground the class from a wasm instance that nothing else uses
+   * @param {WebAssembly.Memory} memory that instance's memory
    */
   constructor(Playground, memory) {
     this.memory = memory;
     this.handle = new Playground("v=1");
-    // Otherwise its finalizer would later free this address in copied memory.
+    // Free it now, or its finalizer would later free this address in the copied memory.
     this.handle.free();
   }
 

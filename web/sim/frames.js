@@ -2,7 +2,10 @@
 
 /** @typedef {import("../pure/types.js").Frame} Frame */
 
-/** @param {import("../pure/types.js").DiagnosedFrame} frame @returns {Frame} with all of a replica's disk faults in one place */
+/**
+ * @param {import("../pure/types.js").DiagnosedFrame} frame
+ * @returns {Frame} the frame with each replica's page cache faults merged into its `disk`
+ */
 export function withCacheFaults(frame) {
   return { ...frame, replicas: frame.replicas.map((replica) => ({ ...replica, disk: { ...replica.disk, ...frame.cache_faults[replica.id] } })) };
 }

@@ -15,7 +15,7 @@ export class StoryLoadError extends Error {}
 
 /** Downloads that are pending or have succeeded. @type {Map<string, Promise<any>>} */
 const downloads = new Map();
-/** Built-in stories whose cards have arrived. @type {Map<string | null, Telling>} */
+/** The built-in stories that have been downloaded in full. @type {Map<string | null, Telling>} */
 const loaded = new Map([[STORIES.opening.name, STORIES.opening]]);
 let parserAttempts = 0;
 
@@ -51,7 +51,7 @@ export function builtInChallenges() {
 }
 
 /**
- * @param {string} name of a built-in story
+ * @param {string} name a built-in story's id
  * @returns {Promise<string>}
  */
 export function builtInMarkdown(name) {
@@ -63,12 +63,12 @@ export function builtInMarkdown(name) {
  * @returns {Promise<Telling>} rejects with a message for the user if the text is not a story
  */
 export async function parseStory(markdown) {
-  // One character over the limit is enough to be refused, and wasm memory never shrinks.
+  // Truncate first, since wasm memory never shrinks. One character over the limit is still rejected.
   return { ...(await callParser("read_story", markdown.slice(0, STORY_BYTES_MAX + 1))), name: null, words: markdown };
 }
 
 /**
- * @param {string} markdown that `parseStory` rejected
+ * @param {string} markdown text that `parseStory` rejected
  * @returns {Promise<number | null>} the line of its error
  */
 export function storyErrorLine(markdown) {

@@ -28,7 +28,7 @@ import { branchOf } from "./store.js";
 /**
  * @typedef {object} Divergence the point at which two runs diverge
  * @property {number} tick
- * @property {number | null} number of the first event that only the shown run has
+ * @property {number | null} number the number of the first event that only the shown run has
  * @property {string} here the shown run's first differing event; empty if only the other run has one
  * @property {string} there the same for the second run
  */
@@ -71,7 +71,7 @@ export class Beside {
 
   /**
    * Compares the shown branch with another one.
-   * @param {number} id of a branch
+   * @param {number} id the other branch's id
    */
   async openBranch(id) {
     const { branches } = this.#store.state;

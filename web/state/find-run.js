@@ -10,7 +10,10 @@ import { messageOf } from "./errors.js";
 
 /** @typedef {import("../sim/engine.js").Engine} Engine */
 /** @typedef {import("../pure/types.js").Telling} Telling */
-/** @typedef {{ link: string, notes: string[], story: Telling | null, packed?: string | null }} Found story: the one that came with the input; packed: the `text` key of a URL */
+/**
+ * @typedef {{ link: string, notes: string[], story: Telling | null, packed?: string | null }} Found
+ *   story: the one that came with the input; packed: the `text` key of a URL
+ */
 
 const loadChallenges = () => onDemand("the challenge", () => import("./challenge/open.js"));
 
@@ -80,7 +83,7 @@ async function readMarkdown(engine, text) {
     story = await parseStory(text);
     if (story.challenge_fields || story.cards.some((card) => card.after_actions > 0)) return { link: story.link, notes: [], story };
   } catch (error) {
-    // The URL in a broken story's settings is not the run that its author meant.
+    // Do not fall back to a URL found in an invalid story's settings: it is not the run that the author meant.
     const hasSettings = /^\W{0,4}settings\W{0,4}:/im.test(text.slice(0, STORY_BYTES_MAX));
     if (error instanceof StoryLoadError || hasSettings || !/v(?:=|%3D|&#)|workload-fuzz/i.test(text)) throw error;
     storyError = error;

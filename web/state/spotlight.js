@@ -21,7 +21,7 @@ export class Spotlight {
   #queue = [];
   #leftMs = 0;
   #budgetMs = BUDGET_MS;
-  /** The view whose change is being shown. @type {number | null} */
+  /** The view number of the view change being shown. @type {number | null} */
   #view = null;
   /** The last one shown of each kind. @type {Map<string, Milestone>} */
   #latest = new Map();

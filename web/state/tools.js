@@ -136,7 +136,7 @@ export class Tools {
     if (tool?.kind === "link") this.#store.change({ tool: { ...tool, ...change } });
   }
 
-  /** @param {string} node @param {number} side of the draft; -1 lets a client reach every side */
+  /** @param {string} node @param {number} side an index into the draft's sides; -1 lets a client reach every side */
   moveTo(node, side) {
     this.#editDraft(({ sides }) => ({ sides: sides.map((nodes, index) => [...nodes.filter((other) => other !== node), ...(index === side ? [node] : [])].sort()) }));
   }

@@ -1,4 +1,4 @@
-/** The page's preview of quorums and placements against the engine, and the stage's layout of regions. */
+/** Checks the page's preview of quorums and regions against the engine, and the layout of regions. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

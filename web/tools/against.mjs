@@ -35,7 +35,7 @@ await site.close();
 await server.close();
 
 /**
- * @param {string} url of a site
+ * @param {string} url a site's base URL
  * @returns {Promise<(links: string[]) => Promise<number>>} the seconds that its engine takes for these runs
  */
 async function open(url) {

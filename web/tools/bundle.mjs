@@ -75,7 +75,7 @@ export async function bundleApp(folder, { isRelease, define }) {
   const url = `./app.js?${hash}`;
 
   for (const name of await readdir(folder)) if (/^app-.*\.js$/.test(name)) await rm(join(folder, name));
-  // The stub only imports the main chunk. Putting the chunk in its place saves a round trip.
+  // The entry stub only imports the main chunk, so write that chunk as `app.js` to save a round trip.
   for (const { path, text } of outputFiles) {
     const name = basename(path);
     if (!name.startsWith("app-stub-")) await writeFile(join(folder, name === main ? "app.js" : name), text.replaceAll(`"./${main}"`, `"${url}"`));

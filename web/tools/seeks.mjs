@@ -14,7 +14,7 @@ const SEEKS = 200;
 
 /**
  * @param {import("../e2e/harness.mjs").Site} site
- * @param {{ ticks?: number, seeks?: number }} [size] of each run
+ * @param {{ ticks?: number, seeks?: number }} [size] the length of each run, and the number of seeks in it
  * @returns {Promise<Seeks[]>}
  */
 export async function measureSeeks(site, { ticks = TICKS, seeks = SEEKS } = {}) {

@@ -40,7 +40,7 @@ function readChallenges(read, ids) {
 
 /**
  * Writes `stories.json` for the library, and each story's cards and Markdown to `stories/`.
- * @param {string} folder holds the parser
+ * @param {string} folder the built site, which has the parser
  * @returns {Promise<string>} the value of the page's `STORIES` constant
  */
 export async function writeStoryFiles(folder) {

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import wabt from "wabt";
 
 /**
- * @param {string} name of a file below `web/`
+ * @param {string} name its path, relative to `web/`
  * @returns {Promise<Uint8Array<ArrayBuffer>>}
  */
 export async function bytesOf(name) {

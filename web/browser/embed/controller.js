@@ -57,7 +57,10 @@ export class EmbedController {
     this.#onChange = onChange;
   }
 
-  /** The author's options: `caption`, `controls`, `show`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `compare` and those of an experiment. */
+  /**
+   * The author's options: `caption`, `controls`, `show`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `compare` and those of an
+   * experiment.
+   */
   get options() {
     return optionsOf(this.#query, this.#source.run);
   }

@@ -31,7 +31,7 @@ export function forwardKeys(view) {
   view.addEventListener("keydown", (event) => {
     const { key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey } = event;
     if (key === "Tab" || keepsKey(/** @type {Element} */ (event.composedPath()[0]), key, isClicked)) return;
-    // Listeners that were added later have not seen the event yet.
+    // Defer the check, because listeners added later may still call `preventDefault`.
     setTimeout(() => event.defaultPrevented || report({ type: "key", key, code, keyCode, shiftKey, altKey, ctrlKey, metaKey }));
   });
 }

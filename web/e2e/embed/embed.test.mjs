@@ -260,7 +260,7 @@ test("a custom story plays in the embed from Share, starting at the shared tick"
 
 test("every piece of code in the manual does what it says", async () => {
   const manual = await readFile(new URL("../../../docs/embedding.md", import.meta.url), "utf8");
-  // package.test.mjs runs the recipes.
+  // Skip the recipes, which package.test.mjs runs.
   const codes = [...manual.slice(0, manual.indexOf("## Recipes")).matchAll(/```(html|js)\n([\s\S]*?)```/g)].map(([, kind, code]) => ({ kind, code: (code ?? "").replaceAll("https://example.org/vsr/", site.url) }));
   assert.ok(codes.length >= 4);
   for (const { kind, code } of codes) {

@@ -109,7 +109,7 @@ test("every card of every built-in story fits at 360 px", async () => {
   const { page, close } = await host.post('<vsr-playground id="v" seed="7"></vsr-playground>', PHONE);
   const frame = page.frames()[1] ?? assert.fail("no frame");
   assert.equal(await page.evaluate("v.offsetWidth"), 360);
-  // The embed reports its state only after a pause, which adds up over all stories.
+  // Shorten the frame's timers: the embed debounces its state reports, and the delay adds up over all stories.
   await frame.evaluate(() => {
     const timeout = window.setTimeout.bind(window);
     Object.assign(window, { setTimeout: (/** @type {() => void} */ then, ms = 0) => timeout(then, Math.min(ms, 50)) });

@@ -27,7 +27,7 @@ function testEach(title, body) {
  * @param {import("./launchers.mjs").Launch} launch
  * @param {(given: Given) => Promise<Found>} work is serialised, so it may use only its argument and browser globals
  * @param {Given} given
- * @param {AbortSignal} signal of the test: the browser must not outlive it
+ * @param {AbortSignal} signal the test's signal, which closes the browser when the test ends
  * @returns {Promise<Found>}
  */
 async function inBrowser(launch, work, given, signal) {

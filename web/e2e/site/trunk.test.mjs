@@ -35,7 +35,7 @@ test("`trunk build --release` builds the whole site, and a golden URL verifies o
   await promisify(execFile)(trunk, ["build", "--release"], { cwd: root, env });
   const list = async (site) => (await readdir(site, { recursive: true })).sort();
   assert.deepEqual(await list(folder), await list(dist));
-  // The pages name their scripts and the engine by content hash.
+  // Equal pages prove equal builds, since they name their scripts and the engine by content hash.
   for (const file of ["index.html", "embed.html", "embed.js"]) {
     assert.equal(await readFile(join(folder, file), "utf8"), await readFile(join(dist, file), "utf8"), file);
   }

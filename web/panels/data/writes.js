@@ -25,7 +25,7 @@ export class Writes extends Panel {
         font-size: 13.5px;
       }
       section {
-        /* Beside the logs it takes their height, so the stage does not move. */
+        /* Take the height of the logs beside it, so that new writes do not move the cluster. */
         contain: size;
         width: 270px;
         height: 100%;
@@ -112,7 +112,7 @@ export class Writes extends Panel {
     if (!frame) return nothing;
     const { read } = frame.data;
     if (this.only === "read") return html`<div role="status">${read ? readLine(read) : nothing}</div>`;
-    // A story's cards already describe its generated writes.
+    // Omit a story's generated writes, which its cards already describe.
     const writes = frame.data.writes.filter(({ by, text }) => by === "person" || text !== null).reverse();
     const hasRead = read !== null && this.only !== "writes";
     if (writes.length === 0 && !hasRead) return nothing;

@@ -90,7 +90,7 @@ async function complete({ state, pos, explicit }, session) {
   if (!explicit && /(^|[^:,]\s|.`)$/.test(before)) return null;
   const isCode = /^( {4}|\t)/.test(before) || (!/^\s*(```|~~~)/.test(before) && /^(CodeText|FencedCode)$/.test(syntaxTree(state).resolveInner(pos, -1).name));
   const place = isCode ? "code" : /^##/m.test(state.sliceDoc(0, pos)) ? "card" : "header";
-  // A failed download is reported with the story's errors.
+  // Ignore a failed download here. It is reported with the story's errors.
   const vocabulary = await session.vocabulary().catch(() => null);
   const found = vocabulary && completionsFor(before, place, vocabulary);
   if (!found) return null;

@@ -64,7 +64,7 @@ export const editorStyles = css`
     min-height: 64px;
     font-size: 13.5px;
   }
-  /* iOS zooms in on smaller text when it gets the focus. */
+  /* iOS zooms in when a field with smaller text gets the focus. */
   @supports (-webkit-touch-callout: none) {
     .code {
       font-size: 16px;

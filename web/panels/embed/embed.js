@@ -59,7 +59,7 @@ export class Embed extends Panel {
     const views = this.#views();
     const isFree = isFreeRun(state.caption, state.beside !== null);
     const controls = controlsIn(options.get("controls"), isFree);
-    // The fault tools pick their targets in the cluster.
+    // Offer the fault tools only with the cluster view, where their targets are picked.
     const hasCluster = controller.views.includes("cluster");
     const faults = controls.filter((name) => hasCluster && name !== "send" && name !== "reset");
     const hasSend = controls.includes("send");

@@ -174,7 +174,7 @@ function summary({ schedule, index, moment: { poll, phase, omitted_polls } }) {
   return html`<b>${taskLabel(poll.task, schedule.shards)}</b> runs: ${reason}. ${after ? `Afterwards it is ${taskStatus(after)}` : "It then ends"}.${then}`;
 }
 
-/** @param {Selected} selected @returns {string[]} what the moment caused, including its lines of the event log */
+/** @param {Selected} selected @returns {string[]} the effects of the poll or phase, including its events */
 function consequences({ schedule, moment: { effects, events } }) {
   const rows = schedule.rows.filter((row) => row.number >= events.start && row.number < events.end && row.class !== "violation");
   return [...effects.filter(({ kind }) => kind !== "crash").map(effectText), ...rows.map(rowText)];

@@ -14,7 +14,7 @@ import { shared } from "../panel.js";
  * @typedef {object} Data
  * @property {Shown} shown
  * @property {import("../../pure/types.js").VariantSummary[]} summaries
- * @property {Point[][]} points of each variant, lowest first
+ * @property {Point[][]} points each variant's points, lowest first
  * @property {bigint} firstSeed
  * @property {(variant: number, seedOffset: number) => void} open
  */

@@ -109,7 +109,7 @@ export class RunControls extends Panel {
   }
 
   /**
-   * @param {string} key in the URL
+   * @param {string} key its URL key
    * @param {string} label
    * @param {string[]} values
    * @param {string} current
@@ -139,7 +139,7 @@ export class RunControls extends Panel {
       store.notify(runError, "warn");
       store.dismissRunError();
     }
-    // A rejected value goes back to the current one.
+    // Re-render, so that a rejected value reverts to the current one.
     this.requestUpdate();
   }
 }

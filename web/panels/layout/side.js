@@ -90,7 +90,7 @@ export class Side extends Panel {
       vsr-history ~ vsr-events {
         min-height: 130px;
       }
-      /* There is no room for all three, but a list that is being used must not disappear. */
+      /* With no room for all three sections, hide the event list, unless it has the focus. */
       :is(vsr-card, .selection) ~ :is(.selection, vsr-history) ~ vsr-events:not(:focus-within) {
         display: none;
       }

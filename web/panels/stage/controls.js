@@ -81,7 +81,12 @@ export const controlStyles = css`
   }
 `;
 
-/** Opens a popover below its button, or above if there is more room, and keeps it on screen. @param {HTMLElement} popover @param {Element} button @param {number} width */
+/**
+ * Opens a popover below its button, or above if there is more room, and keeps it on screen.
+ * @param {HTMLElement} popover
+ * @param {Element} button
+ * @param {number} width
+ */
 export function placePopover({ style }, button, width) {
   const { left, top, bottom } = button.getBoundingClientRect();
   const isBelow = innerHeight - bottom > top;

@@ -18,7 +18,10 @@ const MORE = [
   ["lie", "Make a disk ignore fsync", "A crash then loses synced writes"],
   ["partial-writeback", "Partial writeback", "Next crash keeps some unsynced writes"],
 ];
-/** Tools that get a button of their own when a challenge allows them. @type {Record<string, [import("../../state/tools.js").Tool["name"], string]>} */
+/**
+ * Tools that get a button of their own when a challenge allows them.
+ * @type {Record<string, [import("../../state/tools.js").Tool["name"], string]>}
+ */
 const CHALLENGE_TOOLS = {
   "one-way": ["cut", "One-way cut"],
   kill: ["kill", "Kill"],
@@ -95,7 +98,7 @@ export class FaultTools extends FaultPanel {
           display: none;
         }
       }
-      /* The Send field then fits on the same line. */
+      /* Hide the icons, so that the Send field fits on the same line. */
       @media ${figure} {
         @media (560px < width < 800px) {
           .icon {

@@ -49,14 +49,14 @@ export const quorumStyles = css`
   }
 `;
 
-/** @param {number} count of replicas @param {number} toElect the view change quorum */
+/** @param {number} count the number of replicas @param {number} toElect the view change quorum */
 function diskLossWarning(count, toElect) {
   if (count === 1 || (toElect > 1 && toElect < count)) return "";
   const reason = toElect === 1 ? "a wiped replica is never rebuilt" : "a wiped primary is never replaced, because it cannot vote";
   return ` One lost disk can be fatal: ${reason}.`;
 }
 
-/** @param {number} count of replicas @param {number} toCommit the replication quorum @param {number} toElect the view change quorum */
+/** @param {number} count the number of replicas @param {number} toCommit the replication quorum @param {number} toElect the view change quorum */
 export function quorumPicture(count, toCommit, toElect) {
   const names = nodeNames(count, "R");
   const [ackers, voters] = [names.slice(0, toCommit), names.slice(count - toElect)];

@@ -61,7 +61,7 @@ function describeNode(frame, node) {
 /** @param {App} app @param {Frame} frame @param {Layout} layout */
 export function linkTargets({ store }, frame, layout) {
   const { tool, selection } = store.state;
-  // A line has no direction, so a one-way fault is picked by its ends.
+  // A link's line has no direction, so a one-way fault is placed by picking its two ends instead.
   if (tool && (tool.kind !== "link" || tool.isOneWay)) return nothing;
   return guard([layout, selection, clusterOf(frame).lanes.length, frame.links.map(wireWords).join(""), ...frame.clients.map(({ target }) => target)], () => linkButtons(frame, layout, selection));
 }

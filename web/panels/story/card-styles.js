@@ -193,7 +193,7 @@ export const cardStyles = css`
     }
   }
   @media ${upright} {
-    /* Room for the faults and the narration, which the page puts in the slot. */
+    /* Reserve space for the active faults and the status line, which the page puts in the slot. */
     .spacer {
       min-height: 156px;
     }

@@ -116,7 +116,7 @@ export const cellStyles = css`
     background: var(--press);
     border-radius: 4px 4px 0 0;
   }
-  /* One line under the range that a replica has asked a peer for. */
+  /* Underline the range of ops that a replica has requested from a peer. */
   td.asked {
     position: relative;
   }

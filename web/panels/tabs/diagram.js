@@ -631,7 +631,7 @@ export class Diagram extends Panel {
   }
 
   /**
-   * @param {EventRow} delivery of a request
+   * @param {EventRow} delivery the event that delivered a request
    * @returns {number | null} the op that its receiver then prepared for the client
    */
   #preparedAs({ number, tick, replica, client }) {

@@ -117,7 +117,10 @@ function interpolate(from, to, value) {
  * @template Mark
  */
 export class DiagramLayout {
-  /** The engine's fault spans, as of the latest tick that was shown. @type {{ tick: number, next: number, spans: import("../types.js").FaultSpan[] }} */
+  /**
+   * The fault intervals that the engine reported at the latest tick shown.
+   * @type {{ tick: number, next: number, spans: import("../types.js").FaultSpan[] }}
+   */
   bands = { tick: -1, next: -1, spans: [] };
   /** @type {EventRow[]} */
   rows = [];

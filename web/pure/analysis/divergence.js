@@ -1,4 +1,4 @@
-/** Finds where the logs of two runs diverge, from their frames. */
+/** Finds the op at which the logs of two runs diverge. */
 
 /** @typedef {import("../types.js").Frame} Frame */
 /** @typedef {import("../types.js").LogEntry} LogEntry */

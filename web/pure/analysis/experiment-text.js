@@ -6,7 +6,7 @@ import { controlOf, numberOf } from "../settings.js";
 /** @typedef {import("../types.js").VariantSummary} Summary */
 /** @typedef {import("../types.js").Metric} Metric */
 
-/** What can be varied besides the catalog's settings: key, label and suggested values. */
+/** The options that can be varied besides the engine's settings: key, label and suggested values. */
 export const CLUSTER_CHOICES = [
   ["replicas", "Replicas", "3, 5, 7"],
   ["clients", "Clients", "1, 4, 8"],
@@ -74,7 +74,7 @@ export const DIFFERENCES = { lower: "usually lower", higher: "usually higher", "
  * @typedef {object} TableRow
  * @property {string} label
  * @property {(summary: Summary) => string | null} cell null if the variant has no samples
- * @property {Metric} [metric] its significance is shown under the figure
+ * @property {Metric} [metric] the metric whose difference from the first variant is shown under the value
  * @property {(summary: Summary) => boolean} [isBad]
  */
 

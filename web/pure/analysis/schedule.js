@@ -34,7 +34,7 @@ export const taskStatus = (task) => (task.waits_for === null ? "ready" : `waitin
 
 /**
  * @param {Schedule} schedule
- * @param {number} index of a moment
+ * @param {number} index an index into `moments`
  * @returns {Task[]} the tasks alive after it
  */
 export function tasksAfter({ moments }, index) {
@@ -51,7 +51,7 @@ export function tasksAfter({ moments }, index) {
  * Timeline positions count events, and many polls emit none, so several polls can share a position.
  * @param {number} tick
  * @param {Moment} moment
- * @returns {import("../link.js").Position} the last timeline position that the moment has reached
+ * @returns {import("../link.js").Position} the last timeline position at or before this poll or phase
  */
 export function positionOf(tick, { phase, step }) {
   if (phase === "drain") return { tick, step: 0 };

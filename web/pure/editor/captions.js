@@ -59,7 +59,7 @@ export function changesBetween(before, after) {
   for (const { property, words } of after.violations) {
     if (!before.violations.some((known) => known.property === property)) add(6, `Invariant ${property} is violated`, words);
   }
-  // The violation describes a lost write in more detail.
+  // If there is a violation, it already describes a lost write in more detail.
   const isExplained = changes.length > 0;
   for (const { client, text, state, op, checksum } of after.writes) {
     if (before.writes.some((known) => known.state === state && known.checksum === checksum)) continue;
@@ -86,7 +86,7 @@ export function changesBetween(before, after) {
 
 /**
  * @param {string[]} actions their descriptions
- * @param {Summary} before at the previous card
+ * @param {Summary} before the state at the previous card
  * @param {Summary} after
  * @returns {{ title: string, text: string }} plain text; no title if nothing notable happened
  */

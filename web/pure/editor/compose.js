@@ -23,7 +23,7 @@ export const escapeMarkdown = (text) => text.replace(/[\p{Cc}\u2028\u2029]/gu, "
 
 /**
  * @param {string} settings URL keys
- * @param {Moment[]} recorded from tick 0
+ * @param {Moment[]} recorded the recorded moments, starting at tick 0
  * @param {string} keptHeader the Markdown header of the story that the run continues, if any
  * @returns {{ markdown: string, end: number }} end: the last tick, which is earlier than recorded if the script would not fit a URL
  */
@@ -59,7 +59,7 @@ function header(settings, start, moments) {
 
 /**
  * @param {boolean} isCompact use delays, which are shorter than ticks
- * @returns {(action: { tick: number, action: string }) => string} to be called in script order
+ * @returns {(action: { tick: number, action: string }) => string} a formatter that must be called in script order
  */
 function actionWriter(isCompact) {
   let previous = 0;
@@ -92,7 +92,7 @@ function thinOut(start, moments) {
     return { ...moment, weight: moment.cards.length > 0 || change > 5 ? Number.MAX_SAFE_INTEGER : Math.max(change, moment.actions.length > 0 ? 20 : 0) };
   });
   while (weighted.length > CARDS_MAX) {
-    // Weighing by the resulting gap spreads the cards over the run.
+    // Weighting by the gap that a merge would leave spreads the cards over the run.
     const costs = weighted.slice(0, -1).map(({ weight }, index) => weight * (weighted[index + 1].tick - (weighted[index - 1]?.tick ?? 0)));
     const index = costs.indexOf(Math.min(...costs));
     const [{ actions }] = weighted.splice(index, 1);
@@ -139,7 +139,7 @@ export function headerAsMarkdown(story, settings) {
   return [`# ${markdownOf(story, 0, title)}`, ...summary, ...fields.map(([name, value]) => value && `${name}: ${value}`)].filter(Boolean).join("\n\n");
 }
 
-/** @param {import("../types.js").Telling} story @param {number} index of a card; 0 is the cover @param {string} plain one of its texts */
+/** @param {import("../types.js").Telling} story @param {number} index the card's index; 0 is the cover @param {string} plain one of its texts */
 function markdownOf({ formatted = [] }, index, plain) {
   const found = formatted.find(({ card, spans }) => card === index && spans.map((span) => span.text).join("") === plain);
   return found ? found.spans.map(spanMarkdown).join("") : escapeMarkdown(plain);

@@ -7,16 +7,21 @@ import { capitalize, captionOf, changesBetween, pendingWrites } from "./captions
 import { escapeMarkdown } from "./compose.js";
 
 /** @typedef {import("./captions.js").Summary} Summary */
-/** @typedef {{ summary: Summary, actions: string[] | null }} Observation the state at a card, and the descriptions of its actions (null if unknown) */
+/**
+ * @typedef {{ summary: Summary, actions: string[] | null }} Observation
+ *   the state at a card, and the descriptions of its actions (null if unknown)
+ */
 /**
  * @typedef {object} StaleCaption
- * @property {number} line of the heading
+ * @property {number} line the line of the card's heading
  * @property {string} title the title if it is stale, otherwise empty
  * @property {string[]} sentences the stale ones
- * @property {{ title: string, text: string }} fresh what replaces them
+ * @property {{ title: string, text: string }} fresh the regenerated caption
  */
 
-/** The wording of `captions.js` and of the engine's diagnosis, with # for a number and LIST for replicas or clients. */
+/**
+ * Patterns for the sentences that `captions.js` and the engine's diagnosis generate. # is a number, and LIST a list of replicas or clients.
+ */
 const STATE_WORDING = [
   "Invariant \\w#\\w? is violated",
   "An acknowledged write is lost",
@@ -104,7 +109,7 @@ function trueStatements(summary) {
 
 /**
  * @param {Pick<import("../types.js").Telling, "title" | "cards" | "words">} story
- * @param {Observation[]} observed at tick 0, then at each card
+ * @param {Observation[]} observed the state at tick 0, then at each card
  * @returns {StaleCaption[]}
  */
 export function findStaleCaptions({ title, cards, words }, observed) {
@@ -133,7 +138,7 @@ export function findStaleCaptions({ title, cards, words }, observed) {
 /**
  * @param {string} markdown
  * @param {StaleCaption[]} stale in line order
- * @returns {string} with only the stale titles and sentences replaced
+ * @returns {string} the Markdown with only the stale titles and sentences replaced
  */
 export function refreshCaptions(markdown, stale) {
   /** @param {string} text @param {string} plain @param {string} replacement */

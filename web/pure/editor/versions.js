@@ -6,7 +6,11 @@ const MINOR = { length: 80, share: 0.1 };
 /** @param {string} text */
 export const titleOf = (text) => /^(?:#|title:)[ \t]+(.{1,80})/imu.exec(text)?.[1].replaceAll("\\", "") ?? "Untitled story";
 
-/** @param {string} before @param {string} after @returns {number} the number of characters that were replaced, treating the change as a single edit */
+/**
+ * @param {string} before
+ * @param {string} after
+ * @returns {number} the number of characters that were replaced, treating the change as a single edit
+ */
 export function removedLength(before, after) {
   const shorter = Math.min(before.length, after.length);
   let [start, end] = [0, 0];

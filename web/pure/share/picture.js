@@ -1,6 +1,6 @@
 /**
- * The cluster as one SVG document, for posters, thumbnails and exported images.
- * Only numbers and fixed words get into the markup, so it is safe to insert whatever `still=` code it came from.
+ * Draws the cluster as one SVG document, for posters, thumbnails and exported images. Only numbers and fixed words get into the markup, so
+ * it is safe to insert even if it came from an untrusted `still=` code.
  */
 
 import { drawLinks, drawRegions, drawWalls } from "../stage/draw-network.js";

@@ -18,9 +18,9 @@ import { FATES, STANDINGS } from "../table/view-change-text.js";
  * @property {import("../types.js").Frame} frame
  * @property {import("../types.js").EventRow[]} rows
  * @property {import("../types.js").Second[]} seconds
- * @property {import("../table/choice.js").TableChoice} choice of the log table
+ * @property {import("../table/choice.js").TableChoice} choice the log table's mode
  * @property {Tables} tables
- * @property {import("../types.js").VariantSummary[]} [summaries] of an experiment
+ * @property {import("../types.js").VariantSummary[]} [summaries] an experiment's results
  */
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Encodes the cluster drawing as a short code for an embed's poster: replicas, clients, link faults and packets in flight.
- * Posts store these codes, so the meaning of a character must never change.
+ * Encodes the cluster drawing as a short code for an embed's poster (the image shown before Play): replicas, clients, link faults and
+ * packets in flight. Published embeds store these codes, so the format must stay backward compatible.
  */
 
 import { isShown } from "../groups.js";
@@ -12,7 +12,10 @@ import { staysClogged } from "../wires.js";
 import { classOf, isAboutOp } from "../message-kinds.js";
 import { displayedTimer, diskFaults, isClockOff, isDamaged, roleInTruth } from "../replica-state.js";
 
-/** @typedef {{ state: "" | "known" | "done", hue: number, isDamaged: boolean }} StillCell an op in the tail of a log; hue: the colour index of its view */
+/**
+ * @typedef {{ state: "" | "known" | "done", hue: number, isDamaged: boolean }} StillCell
+ *   an op in the tail of a log; hue: the colour index of its view
+ */
 
 /**
  * @typedef {object} StillReplica
@@ -34,14 +37,20 @@ import { displayedTimer, diskFaults, isClockOff, isDamaged, roleInTruth } from "
  * @property {"" | "cut" | "partitioned"} block
  * @property {boolean} isClogged
  * @property {number} waiting
- * @property {number} ticksLeft of the clog; 0 if it lasts until healed
+ * @property {number} ticksLeft ticks until the clog ends; 0 if it lasts until healed
  * @property {"" | "filter" | "hold"} sign
  * @property {number} delay extra latency, in ticks
  */
 
-/** @typedef {{ from: string, to: string, kind: number, hue: number, op: number, part: number, isQueued: boolean }} StillPacket part: progress along its link, 0 to 1; op: -1 for none */
+/**
+ * @typedef {{ from: string, to: string, kind: number, hue: number, op: number, part: number, isQueued: boolean }} StillPacket
+ *   part: progress along its link, 0 to 1; op: -1 for none
+ */
 
-/** @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../stage/sides.js").Outlook[] | null }} Still a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes */
+/**
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../stage/sides.js").Outlook[] | null }} Still
+ *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes
+ */
 
 /** Ops shown as cells below a replica. */
 export const CELLS = 8;

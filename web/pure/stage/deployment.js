@@ -6,9 +6,9 @@ import { idleStill } from "../share/still.js";
 export const DEPLOYMENT_KEYS = ["replication-quorum", "view-change-quorum", "regions", "client-regions", "region-latency", "retry-to"];
 
 /**
- * @param {number} count of replicas
+ * @param {number} count the number of replicas
  * @param {string} replication `auto` or a number
- * @param {string} viewChange likewise
+ * @param {string} viewChange `auto` or a number
  * @returns {[number, number]} the replication and view change quorums
  */
 export function quorumsOf(count, replication, viewChange) {
@@ -22,7 +22,7 @@ export const hasUnsafeQuorums = ({ quorums, replica_count: count }) => quorums.r
 
 /**
  * @param {string} placement a value of `regions` or `client-regions`
- * @param {number} count of replicas or clients
+ * @param {number} count the number of replicas or clients
  * @returns {string[]} the region letter of each
  */
 export function lettersOf(placement, count) {

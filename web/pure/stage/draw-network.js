@@ -63,7 +63,7 @@ export function drawWall(height, scale, flow) {
  * A fault on one link, with the sender on the left.
  * @param {"cut" | "clog" | "other"} kind
  * @param {boolean} hasArrow shows the affected direction, ending at the obstacle
- * @param {number} angle of the link, so that the cross can stay upright
+ * @param {number} angle the link's angle, so that the cross can stay upright
  * @param {string} ink
  */
 export function drawObstacle(kind, hasArrow, angle, ink) {

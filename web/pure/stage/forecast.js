@@ -7,7 +7,7 @@
  * @typedef {import("../types.js").Frame} Frame
  * @typedef {import("../types.js").Question} Question
  * @typedef {import("./sides.js").Outlook} Outlook
- * @typedef {Partial<Record<Question, import("../types.js").Prediction>>} Forecast the predictions that hold for a frame
+ * @typedef {Partial<Record<Question, import("../types.js").Prediction>>} Forecast the predictions that are valid for a frame
  */
 
 /** @param {Frame} frame @param {boolean} isSplit whether a network partition is drawn @returns {Question[]} most urgent first */
@@ -34,7 +34,7 @@ export function situationOf({ diagnosis, active_faults: faults }) {
  * @returns {Outlook[]} by replica
  */
 export function outlooksOf({ replicas, diagnosis }, { sides }, isDraft = false) {
-  // If the electing side already has a primary with a quorum, the view change that the lookahead saw may not happen.
+  // If that side already has a primary with a quorum, the predicted view change may not happen.
   const hasPrimary = !isDraft && diagnosis.quorum.length > 0 && sides?.electing.includes(diagnosis.primary);
   return replicas.map(({ id }) => {
     if (!isDraft && diagnosis.phase === "no-quorum") return "no-quorum";

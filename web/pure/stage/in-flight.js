@@ -4,7 +4,10 @@ import { behindObstacle, OBSTACLE, progressOf } from "./geometry.js";
 import { KINDS } from "../message-kinds.js";
 
 /** @typedef {import("../types.js").Packet} Packet */
-/** @typedef {{ packet: Packet, part: number, isQueued: boolean }} PacketPosition part: progress along its link, 0 to 1; isQueued: waiting behind another packet */
+/**
+ * @typedef {{ packet: Packet, part: number, isQueued: boolean }} PacketPosition
+ *   part: progress along its link, 0 to 1; isQueued: waiting behind another packet
+ */
 
 /** Packets beyond this position in a queue are drawn on top of each other. */
 const QUEUE_MAX = 8;

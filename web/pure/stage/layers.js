@@ -6,12 +6,12 @@ import { placeOf } from "./geometry.js";
 import { at } from "./svg.js";
 
 /**
- * Everything but the packets, in small layers so that the live stage can replace only those that changed.
+ * Draws everything but the packets, in small layers so that the live view can replace only those that changed.
  * @param {import("../share/still.js").Still} still
  * @param {import("./layout.js").Layout} layout
  * @param {import("./palette.js").Palette} colours
  * @param {import("../memo.js").Memo} memo skips a layer whose inputs are as they were in the last call
- * @returns {string[]} from the bottom up
+ * @returns {string[]} the layers' markup, bottom first
  */
 export function layersOf(still, layout, colours, memo) {
   const { radius } = layout;

@@ -1,4 +1,4 @@
-/** Places replicas and clients on the stage: in one ring, or in one region per side of a network partition. */
+/** Positions replicas and clients in the cluster drawing: in one ring, or in one box per side of a network partition. */
 
 import { isClient, nodeNames, sideOf } from "./sides.js";
 
@@ -8,13 +8,13 @@ import { isClient, nodeNames, sideOf } from "./sides.js";
  * @typedef {object} Layout
  * @property {number} width
  * @property {number} height
- * @property {number} radius of a replica, including its timer ring
+ * @property {number} radius a replica's radius, including its timer ring
  * @property {Point} client half the width and height of a client's box
  * @property {Record<string, Point>} nodes centres, by node name
  * @property {import("./sides.js").Split | null} split
  * @property {Rect[]} regions one per side, or without a split, per region of the cluster
- * @property {number[]} walls the x of each wall
- * @property {number} scale of fault marks, from 0.6 in a thumbnail to 1.2
+ * @property {number[]} walls the x coordinate of each wall between two sides
+ * @property {number} scale the scale of fault icons, from 0.6 in a thumbnail to 1.2
  * @property {number} footer height of a region's quorum label
  * @property {Map<string, number>} bends cache of how far each link curves
  * @property {Layout} [target] during a transition, the final layout, for which links are routed
@@ -87,7 +87,7 @@ function placeSides(layout, area, replicas, clients, split) {
   const slots = sides.map((side) => (isDraft ? replicas : side.filter((node) => !isClient(node))));
   const gap = bridge ? 90 * scale : Math.min(48 * scale, area.width / (4 * sides.length));
   const unit = (area.width - gap * (sides.length - 1)) / slots.reduce((sum, { length }) => sum + length + 3, 0);
-  // Clients that reach every side sit above the regions. A single one sits on the wall.
+  // Clients that reach every side are drawn above the sides. A single one sits on the wall between them.
   const shared = clients.filter((name) => sideOf(split, name) < 0);
   const isOnWall = shared.length === 1;
   const band = placeClients(shared, area.x + (isOnWall ? unit * ((slots[0]?.length ?? 0) + 3) + gap / 2 : area.width / 2), area.y, area.width);
@@ -154,7 +154,7 @@ function arrange(box, count, radius) {
   for (let columns = 1; columns <= count && (radius < DETAIL.cells - 2 || count === 2); columns += 1) {
     options.push(stretch(ids.map((id) => ({ x: id % columns, y: Math.floor(id / columns) })), Math.min(width, (columns - 1) * cell.x * 2), height));
   }
-  // Large replicas leave room for packets on the links between them.
+  // Keep large replicas far enough apart that packets are visible on the links between them.
   const apart = Math.max(2 * radius, 5 * radius - 45);
   const clearance = (/** @type {Point[]} */ points) =>
     Math.min(...points.flatMap((a, index) => points.slice(0, index).map((b) => Math.min(Math.hypot(a.x - b.x, a.y - b.y) / apart, Math.max(Math.abs(a.x - b.x) / cell.x, Math.abs(a.y - b.y) / cell.y)))));

@@ -35,7 +35,7 @@ export function narrate(frame, { timeline, remedy } = {}) {
 /** @param {Frame} frame @param {Prediction | undefined} timeline */
 function countdown({ tick, step, diagnosis: { phase, view } }, timeline) {
   if (!timeline || phase === "no-quorum") return "";
-  // A lookahead that began in mid-tick has seen only the rest of that tick.
+  // A prediction that began in the middle of a tick covers only the rest of that tick.
   const first = step > 0 && timeline.from === tick ? tick : tick + 1;
   const next = (/** @type {number[]} */ ticks) => (ticks.find((at) => at >= first) ?? Number.POSITIVE_INFINITY) - tick;
   const commit = next(timeline.commits);

@@ -1,4 +1,4 @@
-/** Stage colours for exported images, which have no style sheet. A test keeps them equal to `style.css`. */
+/** The cluster drawing's colours for exported images, which have no style sheet. A test keeps them equal to `style.css`. */
 
 /** @typedef {"light" | "dark"} Look */
 /** @typedef {{ stage: string, sheet: string, ink: string, soft: string, faint: string, edge: string, rule: string, on: string, bad: string, quorum: string, views: string[] }} Palette */

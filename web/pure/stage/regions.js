@@ -37,7 +37,7 @@ export function regionActions(frame) {
 }
 
 /**
- * One box per region, unless the sides of a network partition take their place.
+ * Lays out one box per region, or during a network partition, one per side.
  * @param {{ width: number, height: number }} size
  * @param {Frame} frame
  * @param {import("./sides.js").Split | null} split

@@ -28,8 +28,8 @@ export function badgePath(role, s) {
 
 /**
  * A crack through a cell, from its upper to its lower edge.
- * @param {number} x of the cell's left edge
- * @param {number} y of its upper edge
+ * @param {number} x the cell's left edge
+ * @param {number} y the cell's top edge
  * @param {number} width
  * @param {number} height
  * @returns {string}

@@ -86,9 +86,9 @@ export function splitOf(cluster) {
   const all = nodeNames(cluster.replicas.length);
   const running = all.filter((_, id) => !isDownRole(cluster.replicas[id]?.role));
   const cutCount = (/** @type {string} */ node, /** @type {string[]} */ others) => others.filter((other) => isCut(node, other) || isCut(other, node)).length;
-  // An open link to a crashed replica connects nothing.
+  // If that finds no split, ignore crashed replicas, since an open link to one connects nothing.
   let split = splitAmong(all, isCut) ?? splitAmong(running, isCut);
-  // With three replicas a bridge is one cut link, and is clearer drawn as that.
+  // Look for a bridge: a replica that reaches both sides. With three replicas that is just one cut link, and is drawn as such.
   const bridge = all.length > 3 && all.find((node) => cutCount(node, all) === 0);
   if (!split && bridge) {
     const rest = splitAmong(all.filter((node) => node !== bridge), isCut);
@@ -117,7 +117,7 @@ export function splitOf(cluster) {
 export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect] }, { sides, bridge }) {
   const serving = replicas.flatMap((_, id) => (["commits", "elects", "unreached"].includes(outlooks?.[id] ?? "") ? [String(id)] : []));
   const isElsewhere = serving.length > 0;
-  // The bridge commits with the help of some side, but it is not known which.
+  // If only the bridge replica commits, it is unknown which side gave it a quorum.
   const isUndecided = isElsewhere && serving.every((node) => node === bridge);
   return sides.map((side) => {
     const members = side.filter((node) => !isClient(node)).map(Number);

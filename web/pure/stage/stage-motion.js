@@ -1,4 +1,4 @@
-/** Geometry that only the live stage needs: transitions between layouts, hit testing, and where the actions card goes. */
+/** Geometry that only the interactive drawing needs: transitions between layouts, hit testing, and placing a node's action menu. */
 
 import { between, curveOf, placeOf, pointOn, takenBoxes } from "./geometry.js";
 import { isClient } from "./sides.js";
@@ -9,7 +9,7 @@ import { isClient } from "./sides.js";
 /**
  * @param {Layout} from
  * @param {Layout} to
- * @param {number} part of the transition's duration
+ * @param {number} part the elapsed fraction of the transition
  * @returns {Layout}
  */
 export function blend(from, to, part) {
@@ -62,7 +62,7 @@ export function placeCard(layout, anchor, width, height) {
     ...takenBoxes(layout).map((box) => ({ ...box, weight: 0.2 })),
     ...Object.values(layout.nodes).map((node) => ({ ...around(node, 14), weight: 8 })),
     { ...around(anchor, layout.radius + 6), weight: 4 },
-    // The Legend button.
+    // Avoid covering the Legend button.
     { left: layout.width - 64, right: layout.width, top: 0, bottom: 26, weight: 2 },
   ];
   const spots = [];

@@ -32,7 +32,14 @@ export const halo = (stroke, width = 4) => ({ stroke, "stroke-width": width, "st
 /** An estimate, since no font is available to measure. @param {string} content @param {number} size */
 export const pillWidth = (content, size) => (content.length * 0.28 + content.replace(/[ .·filrt-]/g, "").length * 0.29 + 1.1) * size;
 
-/** A rounded label centred on (0, y). The text is fitted, because posters use whatever font the reader has. @param {number} y @param {string} content @param {number} size @param {string} fill @param {string} ink */
+/**
+ * A rounded label centred on (0, y). The text is fitted, because posters use whatever font the reader has.
+ * @param {number} y
+ * @param {string} content
+ * @param {number} size
+ * @param {string} fill
+ * @param {string} ink
+ */
 export function pill(y, content, size, fill, ink) {
   const width = pillWidth(content, size);
   return tag("rect", { x: -width / 2, y: y - size * 0.72, width, height: size * 1.44, rx: size * 0.72, fill }) + text(y, content, size, ink, { ...BOLD, textLength: width - 1.1 * size, lengthAdjust: "spacingAndGlyphs" });

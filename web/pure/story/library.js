@@ -27,7 +27,7 @@ export const PATHS = [
 ];
 
 /**
- * @param {string | null | undefined} name of a built-in story
+ * @param {string | null | undefined} name a built-in story's id
  * @returns {string | undefined} the closing text of the learning path whose last story this is
  */
 export function pathEnding(name) {

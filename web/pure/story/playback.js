@@ -38,7 +38,7 @@ const mutationsIn = (link) => valueIn(link, "mutations")?.split("-") ?? [];
 
 /**
  * @param {Telling} telling
- * @param {string} link of its run
+ * @param {string} link the link of the story's run
  * @returns {Telling} the story with the cards of its "Break it" section, if it has one and the run disables exactly the story's rules
  */
 export function narrationFor(telling, link) {
@@ -143,7 +143,7 @@ export function isOfStory(telling, link) {
 
 /**
  * @param {Telling} telling
- * @param {string} link of its run
+ * @param {string} link the link of the story's run
  * @returns {boolean} whether the link disables different rules than the story does
  */
 export function isWithoutRules(telling, link) {

@@ -31,7 +31,7 @@ export const isBroken = (stored) => stored === "torn" || stored === "corrupt" ||
 
 /**
  * @param {import("../types.js").WalCell} cell
- * @returns {string} one or two words for its box
+ * @returns {string} a short label for the slot's cell
  */
 export function slotWord({ prepare, header }) {
   return isBroken(header) && !isBroken(prepare) ? "bad header" : WORDS[prepare];

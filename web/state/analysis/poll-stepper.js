@@ -46,7 +46,7 @@ export class PollStepper {
     this.#enqueue(() => this.#show(tick, moment));
   }
 
-  /** @param {1 | -1} direction to the next or previous poll, across idle ticks */
+  /** @param {1 | -1} direction 1 for the next poll, -1 for the previous one; idle ticks are skipped */
   step(direction) {
     this.#app.store.takeOver();
     this.#enqueue(async () => {
@@ -71,13 +71,13 @@ export class PollStepper {
    * Forks the run so that another task runs at a poll.
    * @param {number} tick
    * @param {number} poll
-   * @param {number} position in the ready set, from 1
-   * @param {string} label of the task
+   * @param {number} position the task's position in the ready set, from 1
+   * @param {string} label the task's display name
    */
   pick(tick, poll, position, label) {
     this.#enqueue(async () => {
       const { store, hand } = this.#app;
-      // Later picks refer to ready sets that no longer exist.
+      // Drop later `pick` actions, which refer to ready sets that no longer exist.
       const isOutdated = (/** @type {string} */ act) => {
         const [, verb, number] = act.split(".");
         return verb === "pick" && (tickOf(act) - tick || Number(number) - poll) >= 0;
@@ -92,7 +92,7 @@ export class PollStepper {
   async reseed(stream) {
     const { store, hand, beside } = this.#app;
     const { branch, branches, shown } = store.state;
-    // Clock skew is drawn only once.
+    // Clock skew is drawn only once, at the start, so reseed it at tick 1.
     const tick = stream === "clock" ? 1 : Math.max(1, shown.tick);
     const used = branches.flatMap(({ acts }) => acts).map((act) => Number(/\.luck\.(\d+)/.exec(act)?.[1]));
     let number = 1;
@@ -100,7 +100,7 @@ export class PollStepper {
     if (await hand.insert(`${tick}.luck.${number}.${stream}`, `reseed the ${stream} stream`)) await beside.openBranch(branch);
   }
 
-  /** @param {() => Promise<void>} job runs after earlier ones, so that quick presses all count */
+  /** @param {() => Promise<void>} job queued behind earlier jobs, so that rapid clicks all take effect */
   #enqueue(job) {
     this.#queue = this.#queue
       .then(job)

@@ -26,7 +26,7 @@ export class ScheduleReplay {
 
   /**
    * @param {Readonly<import("../store.js").State>} state
-   * @param {number} tick of the shown branch, from 1
+   * @param {number} tick a tick of the shown branch, from 1
    * @returns {Promise<Replayed | null>}
    */
   async trace(state, tick) {
@@ -75,7 +75,7 @@ export class ScheduleReplay {
     let sliceStart = performance.now();
     for (let left = tick - sim.tick(); left > 0; left -= CHUNK_TICKS) {
       sim.advanceTicks(Math.min(left, CHUNK_TICKS));
-      // Later ticks can still get new actions.
+      // Do not checkpoint past the branch's end, where actions can still be added.
       if (sim.tick() <= branch.live.tick) sim.maybeCheckpoint(sim.tick(), id);
       if (performance.now() - sliceStart < SLICE_MS) continue;
       await nextSlice();

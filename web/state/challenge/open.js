@@ -19,8 +19,8 @@ export async function findChallenge(id, link) {
 }
 
 /**
- * @param {Telling} story with challenge fields and no errors
- * @param {string} link of the attempt
+ * @param {Telling} story a story with challenge fields and no errors
+ * @param {string} link the attempt's link
  * @returns {Promise<{ story: Telling, link: string }>}
  */
 export async function prepareChallenge(story, link) {

@@ -18,7 +18,7 @@ import { actionsSince, EVENTS_MAX } from "./record.js";
 /** @typedef {{ story: Telling, ticks: number[] }} Playable ticks: of the cover and each card */
 /**
  * @typedef {object} Trial
- * @property {number[]} ticks of the cover and each card that appeared
+ * @property {number[]} ticks the ticks of the cover and of each card that was reached
  * @property {{ action: number, message: string } | null} failure
  * @property {import("../../pure/editor/stale-captions.js").Observation[][]} observed for each group: at tick 0, then at each card
  */
@@ -59,7 +59,7 @@ export class StoryChecker {
       if (failure) return refuse([{ line: story.action_lines?.[failure.action] ?? 1, message: failure.message }]);
       const unreached = story.cards[ticks.length - 1] ?? (await this.#unreachedBrokenCard(story, isWanted));
       if (unreached) return refuse([{ line: unreached.line, message: `what this card waits for does not happen within ${STORY_TICKS_MAX} ticks` }]);
-      // The text does not say which group its captions describe, so the best match counts.
+      // The text does not say which consensus group its captions describe, so use the group with the fewest stale ones.
       const [stale] = observed.map((group) => findStaleCaptions(story, group)).sort((a, b) => countStatements(a) - countStatements(b));
       const playable = { story, ticks };
       return { problems: [...warnings, ...stale.map(staleWarning)].sort((a, b) => a.line - b.line), playable, story, stale };
@@ -105,7 +105,7 @@ async function runScript({ link, stops, cards }, isWanted) {
   const [pacer, deadline, ticks] = [new Pacer(), storyDeadline(link), [0]];
   sim.setCardStops(stops);
   let previous = sim.frame();
-  // A story is about the default group unless another fits better.
+  // Put the default group first, so that it wins a tie.
   const groups = [previous.group, ...previous.groups.map(({ name }) => name).filter((name) => name !== previous.group)];
   /** @type {Trial["observed"]} */
   const observed = groups.map(() => []);

@@ -11,12 +11,12 @@ export function hasStoredDrafts() {
   }
 }
 
-/** @param {string} id of the draft that this tab is editing; empty if none */
+/** @param {string} id the id of the draft that this tab is editing; empty if none */
 export function rememberOpenDraft(id) {
   try {
     sessionStorage.setItem(OPEN_DRAFT, id);
   } catch {
-    // The editor then stays closed after a reload.
+    // Storage is blocked, so the editor just stays closed after a reload.
   }
 }
 

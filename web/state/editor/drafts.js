@@ -6,7 +6,7 @@
 import { isMinorLoss, leastNeeded, removedLength } from "../../pure/editor/versions.js";
 import { DRAFT_PREFIX } from "./draft-keys.js";
 
-/** @typedef {{ id: string, text: string, savedAt: number, epoch: number }} Draft also an earlier version of one */
+/** @typedef {{ id: string, text: string, savedAt: number, epoch: number }} Draft a draft, or an earlier version of one */
 /** @typedef {"full" | "blocked" | "deleted"} Failure deleted: by another tab */
 
 const VERSION_PREFIX = "vsr-version:";
@@ -18,7 +18,7 @@ const PAUSE_MS = 2000;
 const REMOVED_MIN = 20;
 /** Above this, a draft's minor versions are thinned out. */
 const VERSIONS_MAX = 50;
-/** Four times the size of the largest story. */
+/** The most characters in a draft: four times the story size limit. */
 export const DRAFT_LENGTH_MAX = 256 * 1024;
 
 const newId = () => crypto.getRandomValues(new Uint32Array(2)).join("-");
@@ -28,7 +28,10 @@ const newestFirst = (a, b) => b.savedAt - a.savedAt;
 export class Drafts {
   #storage;
   #now;
-  /** Records that exist only in memory, by key. base: the stored text that they replace. @type {Map<string, { record: Draft, base: string, reason: Failure }>} */
+  /**
+   * Records that exist only in memory, by key. base: the stored text that they replace.
+   * @type {Map<string, { record: Draft, base: string, reason: Failure }>}
+   */
   #unsaved = new Map();
   /** The draft before the current series of deletions, so that a held Backspace counts as one removal. @type {Draft | null} */
   #beforeDeletions = null;
@@ -58,7 +61,7 @@ export class Drafts {
     return this.#records(DRAFT_PREFIX);
   }
 
-  /** @param {string} id of a draft @returns {Draft[]} newest first */
+  /** @param {string} id a draft's id @returns {Draft[]} newest first */
   versions(id) {
     return this.#records(`${VERSION_PREFIX}${id}:`);
   }
@@ -71,10 +74,10 @@ export class Drafts {
 
   /**
    * Saves the draft. The previous text becomes a version if it was unchanged for a while, or if much of it is removed.
-   * @param {Draft} previous as this tab last read or saved it
+   * @param {Draft} previous the draft as this tab last read or saved it
    * @param {string} text
    * @param {number} epoch
-   * @returns {Draft} with a new id if another tab changed the draft meanwhile
+   * @returns {Draft} the saved draft, with a new id if another tab changed it meanwhile
    */
   save(previous, text, epoch = previous.epoch) {
     const key = DRAFT_PREFIX + previous.id;
@@ -146,7 +149,7 @@ export class Drafts {
       if (!key.startsWith(prefix)) continue;
       const failure = this.#write(prefix, record);
       if (failure === null) this.#unsaved.delete(key);
-      // An oversized paste may never fit, and must not hold up what follows it.
+      // An oversized version may never fit, and must not block saving the draft.
       else if (record.text.length <= DRAFT_LENGTH_MAX) reason = failure;
     }
     reason ??= this.#write(DRAFT_PREFIX, draft);
@@ -154,7 +157,12 @@ export class Drafts {
     return draft;
   }
 
-  /** Drops minor versions if that makes room. @param {string} prefix @param {Draft} record @returns {Failure | null} */
+  /**
+   * Writes a record to storage. When the quota is exceeded, it drops minor versions and retries.
+   * @param {string} prefix
+   * @param {Draft} record
+   * @returns {Failure | null}
+   */
   #write(prefix, { id, ...fields }) {
     for (;;) {
       try {
@@ -173,7 +181,7 @@ export class Drafts {
 
   /**
    * A version is dropped only in favour of another version, since the draft itself may be about to be replaced.
-   * @param {string} id of a draft
+   * @param {string} id a draft's id
    * @param {Draft[]} history its versions, newest first
    */
   #dropMinorVersion(id, history) {

@@ -42,7 +42,7 @@ export async function storyFromRun({ cluster, acts, live, telling }, group) {
  * Returns the story's header as its author wrote it. It is regenerated from the parsed fields if it defines a challenge, if some fields
  * come after the cards, or if the run has other settings.
  * @param {import("../../pure/types.js").Telling} story
- * @param {string} settings of the run
+ * @param {string} settings the run's settings
  */
 async function headerOf(story, settings) {
   const written = story.words.split(/\r\n?|\n/).slice(0, (story.cards[0]?.line ?? 1) - 1).join("\n").trimEnd();
@@ -51,7 +51,7 @@ async function headerOf(story, settings) {
   const fieldsOf = (/** @type {typeof story} */ each) => JSON.stringify([each.title, each.hook, each.shelf, each.level, each.tags, each.rules, each.sources]);
   const isWhole = parsed && !parsed.challenge_fields && parsed.cards.length === 1 && fieldsOf(parsed) === fieldsOf(story);
   if (!isWhole || (await callParser("story_settings", parsed.link)) !== settings) return headerAsMarkdown(story, settings);
-  // The new cards describe a run on the current engine.
+  // Update a stated epoch, because the new cards describe a run on the current engine.
   return (await statedEpoch(sample)) === null ? written : (await withEpoch(sample, await currentEpoch())).replace(SAMPLE_CARD, "");
 }
 

@@ -20,7 +20,7 @@ const REACTION_TICKS = 12;
 export const EVENTS_MAX = 30_000;
 
 /**
- * @param {Sim} sim at tick 0
+ * @param {Sim} sim a simulator at tick 0
  * @param {Source} source
  * @returns {Promise<Moment[]>} from tick 0 to the end
  */
@@ -135,13 +135,13 @@ function foldIntoCards(moments) {
 }
 
 /**
- * `warm` blocks a script until it completes, but a user can act meanwhile. So it is recorded as its single writes, which are
- * replaced by the original action if it completes undisturbed.
+ * Records a `warm` action, which blocks the script until its writes complete. A user can act meanwhile, so it is recorded as individual
+ * writes, which are replaced by the original action if it completes undisturbed.
  */
 class Warmup {
   #left;
 
-  /** @param {Moment["actions"]} actions of its tick @param {string} warm @param {number} firstMoment @param {number} clients */
+  /** @param {Moment["actions"]} actions the actions of its tick @param {string} warm @param {number} firstMoment @param {number} clients */
   constructor(actions, warm, firstMoment, clients) {
     const [, writes, group = "g0"] = warm.split(".");
     this.actions = actions;
@@ -160,8 +160,8 @@ class Warmup {
 
   /**
    * @param {number} tick
-   * @param {Frame["clients"]} clients as they were before the tick
-   * @param {Moment["actions"]} actions of the tick, which go first
+   * @param {Frame["clients"]} clients their state before the tick
+   * @param {Moment["actions"]} actions the tick's other actions, which take precedence
    * @returns {Moment["actions"]}
    */
   writesAt(tick, clients, actions) {

@@ -176,7 +176,7 @@ export class EditorSession {
     return this.draft && this.isChecked ? refreshCaptions(this.draft.text, this.stale) : null;
   }
 
-  /** @param {number} line of the cursor */
+  /** @param {number} line the cursor's line */
   moveTo(line) {
     if (line === this.#line) return;
     this.#line = line;

@@ -8,7 +8,7 @@ export const END_STORY = "end-story";
 /** These actions vary the conditions under which the script runs, so they do not cancel it. */
 const VARIATIONS = /^(mutate|luck|pick|reseed|set|profile|load)\./;
 
-/** @param {string[]} acts with their ticks */
+/** @param {string[]} acts actions, each prefixed with its tick */
 export function hasEndedStory(acts) {
   return acts.some((act) => act.split(".")[1] === END_STORY);
 }

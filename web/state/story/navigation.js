@@ -48,7 +48,7 @@ export class StoryNavigation {
     const telling = branchOf(this.#store.state)?.telling;
     if (isSameCard || !telling || !caption || !["card", "way", "end"].includes(caption.step)) return;
     const group = playbackSetting(telling, "group", caption.told.number);
-    // The caption changes while a frame is being read, which must finish first.
+    // Defer this, because the caption changes while a frame is being read from the engine.
     if (group !== null && group !== frame?.group) queueMicrotask(() => now.showGroup(group));
   }
 

@@ -33,7 +33,7 @@ const CLAIMS = {
       const untilNewView = mean(variant.detection_ticks) + mean(variant.view_change_ticks);
       within(untilNewView, 475, 500);
       within(variant.failover_ticks.p50 - variants[0].failover_ticks.p50 - 400 * index, -30, 30);
-      // Longer than any wait for the next retry, and growing with the cluster.
+      // The retry phase is longer than one client timeout, and grows with the cluster size.
       assert.ok(variant.client_retry_ticks.p50 > 200 * (1 + 2 * index));
     }
   },

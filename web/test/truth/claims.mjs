@@ -52,7 +52,7 @@ export function checkMoment(run, copy, judge) {
   const hash = run.hash();
   const shown = shownAt(run, copy);
   checkSpans(shown, copy, judge);
-  // The page then shows the violation instead.
+  // After a violation the page shows that instead, so there are no claims to check.
   if (shown.frame.violations.length > 0) return { shown, stall: "none" };
   checkFacts(shown, judge);
   checkCountdown(shown, copy, judge);
@@ -63,7 +63,7 @@ export function checkMoment(run, copy, judge) {
   return { shown, stall };
 }
 
-/** @param {import("../../pure/types.js").FaultSpan[]} spans @returns {string[]} in the form of `rawFaults` */
+/** @param {import("../../pure/types.js").FaultSpan[]} spans @returns {string[]} the faults, named as `rawFaults` names them */
 export function rawNames(spans) {
   return spans.flatMap(({ kind, links, label }) => {
     const name = /** @type {Record<string, string>} */ (RAW_NAMES)[kind];
@@ -149,7 +149,7 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
   const claims = labels.flatMap(({ title, detail }, index) => {
     const side = split?.sides[index] ?? [];
     const on = (/** @type {Frame} */ { replicas }, /** @type {string | undefined} */ bridge) => replicas.filter(({ id }) => [...side, bridge].includes(String(id)));
-    // Frames are far apart, and a one-way partition lets a side learn of the other's commits, so the event log says who acted.
+    // Use the event log to see who committed: frames are far apart, and across a one-way partition a side can learn of the other's commits.
     /** @type {(later: Frame, previous: Frame, bridge: string | undefined) => boolean} */
     const leads = (later, previous, bridge) =>
       on(later, bridge).some((replica) => {
@@ -206,7 +206,7 @@ function checkAcks({ frame, text }, copy, judge) {
     const [group, newest] = [groupOf(frame), Math.max(...frame.replicas.map(({ head }) => head))];
     const acks = eventsSince(run, frame.next_event).filter((row) => row.group === group && row.text.startsWith("acked op") && (row.op ?? 0) > newest);
     judge("“cannot ack” does not ack", !acks.some(({ replica }) => blocked.includes(replica ?? -1)));
-    // A quorum is of no use if requests are blocked, or if acks take longer than the timeouts.
+    // Skip the check if requests may be blocked, or acks may take longer than the timeouts.
   } else if (![...rawFaults(frame), ...frame.active_faults.map(({ kind }) => kind)].some((fault) => /c\d|filter|^hold|delay|slow/.test(fault))) {
     const end = watch(run, frame, { ticks: EXPECT_TICKS, writes: true }, (later, previous) => isDisturbed(frame, later) || hasCommitted(run, previous, later));
     // A client whose session was lost with the log cannot write either, so that case passes.
@@ -231,7 +231,7 @@ function checkStall({ frame, tone, text }, run, copy, judge) {
     const later = withCacheFaults(ahead.frame());
     // A deleted group has no stall.
     if (groupOf(later) !== groupOf(frame)) return "none";
-    // The page does not announce what a later action will do.
+    // A stall caused by a later action is excused, since the page does not predict actions.
     const isCaused = () => eventsSince(ahead, frame.next_event).some(({ by }) => by === "person" || by === "story");
     judge("a stall is never shown as healthy", oldest(later) > since || hasCommitted(ahead, frame, later) || isCaused(), "it has just begun");
     return "none";

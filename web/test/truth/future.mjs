@@ -53,7 +53,7 @@ export function isDisturbed(frame, later) {
 /** @param {Frame} frame @returns {string[]} actions that stop random faults from beginning or ending */
 export function stopRandomFaults({ faults, step }) {
   const hasRates = Object.entries(faults).some(([key, value]) => key.endsWith("per_million") && value);
-  // In mid-tick, a later action of that tick may still turn them on.
+  // In the middle of a tick, a later action of that tick may still enable random faults.
   return hasRates || step > 0 || faults.profile !== "none" ? RANDOM_RATES.map((rate) => `set.${rate}.0`) : [];
 }
 
@@ -102,7 +102,12 @@ export function hasCommitted(run, before, after) {
   return hasMoved && firstEvent(run, before, COMMIT) !== null;
 }
 
-/** @param {Run} run at `frame` @param {Frame} frame @param {number} earliest @returns {number} the tick of the last commit, or `earliest` if that is later */
+/**
+ * @param {Run} run at `frame`
+ * @param {Frame} frame
+ * @param {number} earliest
+ * @returns {number} the tick of the last commit, or `earliest` if that is later
+ */
 export function lastCommit(run, frame, earliest) {
   const group = groupOf(frame);
   for (let end = frame.next_event; end > 0; end -= PAGE) {

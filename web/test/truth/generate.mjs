@@ -34,7 +34,7 @@ function randomOf(seed) {
 
 /**
  * @param {number} seed
- * @param {object} engine what only the engine knows
+ * @param {object} engine inputs that come from the engine
  * @param {string[]} engine.mutations
  * @param {{ id: string, replicas: number, clients: number }[]} engine.stories
  * @param {(link: string, tick: number) => Promise<string[]>} engine.packetsAt the names of the packets in flight

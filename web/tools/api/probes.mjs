@@ -47,7 +47,7 @@ class Probes {
     this.syntax = new Syntax((id) => pathOf(this.definition(id)));
   }
 
-  /** Adds the first form whose types can all be named. @param {(() => string)[]} forms */
+  /** Adds the first of these alternative probes whose types can all be named. @param {(() => string)[]} forms */
   add(...forms) {
     for (const form of forms) {
       try {
