@@ -19,6 +19,9 @@ use crate::trace::{Actor, EventKind, SourcedAction};
 /// How long a view change counts as recent: the time for a few packets and writes in sequence.
 const RECENT_VIEW_CHANGE_TICKS: u64 = 20;
 
+/// One delay in 20,000 exceeds this multiple of the mean.
+const DELAY_TAIL_FACTOR: u32 = 10;
+
 #[derive(Default)]
 pub(crate) struct FaultInjector {
     /// The faults of this tick that are drawn but not yet injected.
@@ -159,6 +162,13 @@ impl FaultInjector {
     /// Sets the run's fault rates to zero. Temporary disk faults no longer end by themselves.
     pub(crate) fn stop(&mut self, cluster: &mut Cluster) {
         self.disks.fill(TemporaryFaults::default());
+        // Delays are exponential, and no failure detector is stable unless their tail stays below its timeout.
+        let knobs = &cluster.run.knobs;
+        let silence = knobs
+            .heartbeat_wait_ticks
+            .saturating_sub(knobs.heartbeat_ticks);
+        let healthy = NetworkOptions::none();
+        let delay_mean_ticks = (silence / DELAY_TAIL_FACTOR).clamp(1, healthy.delay_mean_ticks);
         let faults = &mut cluster.run.faults;
         faults.disk = DiskFaults {
             atlas: faults.disk.atlas,
@@ -167,7 +177,8 @@ impl FaultInjector {
         faults.network = NetworkOptions {
             link_capacity: faults.network.link_capacity,
             ordered: faults.network.ordered,
-            ..NetworkOptions::none()
+            delay_mean_ticks,
+            ..healthy
         };
         faults.crash_per_million = 0;
         faults.restart_per_million = 0;

@@ -18,7 +18,7 @@ use crate::sim::faults::injection::FaultInjector;
 use crate::sim::settings;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::ReplicaSet;
-use timeouts::{convergence_ticks, short_timeout, unusable_timeouts};
+use timeouts::{convergence_ticks, livelock_reason, unusable_timeouts};
 
 /// The time until the deadline is split into this many intervals. A provable stall ends the wait
 /// early, once no log has advanced for a whole interval.
@@ -208,7 +208,7 @@ impl Quiesce {
     /// Handles a group that missed the deadline although no data that it needs is lost.
     fn on_deadline(&mut self, cluster: &Cluster, group: GroupId, text: String) -> Option<Outcome> {
         if let Some(reason) = unusable_timeouts(cluster) {
-            self.is_livelocked = short_timeout(cluster).is_some();
+            self.is_livelocked = livelock_reason(cluster).is_some();
             let (cause, proof) = (StallCause::Timeouts, format!("{text}, and {reason}"));
             return self.on_expected_stall(cluster, ExpectedStall { cause, proof });
         }

@@ -192,3 +192,30 @@ fn short_retry_timeout_does_not_livelock_state_transfer() {
         1_366,
     );
 }
+
+#[test]
+fn a_link_that_heartbeats_fill_is_an_expected_stall() {
+    let link = "v=1&partitions=3&regions=3&region-latency=20&capacity=2&heartbeat=7&heartbeat-wait=63\
+        &view-change-wait=63&vote-resend=7&prepare-resend=4&load=1&act=100.crash.0_150.restart.0";
+    let simulation = crate::testing::simulate_and_quiesce(link, 300);
+    let outcome = simulation
+        .simulator()
+        .quiesce_state()
+        .and_then(|it| it.outcome.clone());
+    let Some(super::Outcome::Excused(proof)) = outcome else {
+        panic!("{outcome:?}");
+    };
+    assert!(
+        proof.contains("heartbeat=7 is too short for capacity=2"),
+        "{proof}"
+    );
+}
+
+#[test]
+fn the_healed_network_does_not_fire_a_short_heartbeat_timeout() {
+    // One late heartbeat starts a view change, and these clients need four rounds under one primary.
+    let link = "v=1&seed=1&ordered=yes&clients=8&pipeline=2&slots=16&retry=400&load=0&delay-mean=1&replication-quorum=3\
+        &heartbeat=7&heartbeat-wait=20&view-change-wait=25&act=5.write.c0.queued";
+    let simulation = simulate_to_convergence(link, 10);
+    assert_eq!(simulation.totals().view_changes, 0);
+}

@@ -65,15 +65,38 @@ pub(super) fn short_timeout(cluster: &Cluster) -> Option<ShortTimeout> {
 
 /// Explains why the timeouts do not guarantee convergence even on a healed network, if they do not.
 pub(super) fn unusable_timeouts(cluster: &Cluster) -> Option<String> {
-    if let Some(timeout) = short_timeout(cluster) {
-        return Some(timeout.to_string());
+    if let Some(reason) = livelock_reason(cluster) {
+        return Some(reason);
     }
     let bound = convergence_bound(cluster);
     (bound > BOUND_TICKS_MAX)
         .then(|| format!("with these timeouts, recovery may take {bound} ticks"))
 }
 
-/// Restores the default timeouts if those of the run prevent convergence.
+/// Explains why timers fire too often for the network, if they do.
+pub(super) fn livelock_reason(cluster: &Cluster) -> Option<String> {
+    short_timeout(cluster)
+        .map(|it| it.to_string())
+        .or_else(|| saturated_link(cluster))
+}
+
+/// One replica can be the primary of every group. If its heartbeats alone fill a link, every other packet
+/// evicts one, and few survive the trip.
+fn saturated_link(cluster: &Cluster) -> Option<String> {
+    let (groups, interval) = (
+        cluster.groups.len() as u64,
+        cluster.run.knobs.heartbeat_ticks,
+    );
+    let capacity = cluster.run.faults.network.link_capacity;
+    let latency = 1 + u64::from(cluster.network.region_latency_max());
+    let is_saturated = groups * latency >= u64::from(capacity) * u64::from(interval);
+    (is_saturated && cluster.nodes.len() > 1).then(|| {
+        format!("heartbeat={interval} is too short for capacity={capacity}: heartbeats alone fill a link")
+    })
+}
+
+/// Restores the default timeouts if those of the run prevent convergence, and the default link capacity if
+/// even they fill a link.
 pub(crate) fn reset_if_unusable(cluster: &mut Cluster, clients: &mut ClientPool) {
     if unusable_timeouts(cluster).is_none() {
         return;
@@ -82,6 +105,10 @@ pub(crate) fn reset_if_unusable(cluster: &mut Cluster, clients: &mut ClientPool)
     let timeouts = Setting::TIMEOUTS.into_iter();
     for setting in timeouts.chain([Setting::ProbeAttempts]) {
         setting.write(setting.read(&defaults), &mut cluster.run);
+    }
+    if saturated_link(cluster).is_some() {
+        Setting::Capacity.write(Setting::Capacity.read(&defaults), &mut cluster.run);
+        cluster.raise_link_limit();
     }
     cluster.timeouts_changed = Some(cluster.tick);
     settings::apply(cluster, clients);
