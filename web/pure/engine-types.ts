@@ -628,9 +628,9 @@ export type GroupPhase = "recovery"
 export type History = {
   /** Absent if the invariant was not violated. */
   group: GroupId | null,
-  /** Absent if the violation is not about one op. */
+  /** Absent if the violation is not about one op. For a stall, the op that is stuck. */
   op: Op | null,
-  /** The violation that the history explains, in plain language. */
+  /** The violation or expected stall that the history explains, in plain language. */
   violation: string | null,
   /** Oldest first. Empty if the op was never prepared, or the invariant was not violated. */
   lines: Array<HistoryLine>,

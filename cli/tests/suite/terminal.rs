@@ -105,3 +105,18 @@ fn a_sweep_summary_gives_a_replay_command_for_each_kind_of_failure() {
             .contains("\nops compared ")
     );
 }
+
+#[test]
+fn a_suspended_check_is_named_with_its_reason() {
+    let run = "--seed 1 --ticks 500 --no-quiesce --regions 3 --region-latency 100 \
+        --set view-change-wait=3";
+    let reason = "view-change-wait=3 is too short for a round trip of 2.1 seconds";
+    for text in [on_terminal(run).0, stdout(&run_cli(run))] {
+        let line = report_value(&text, "suspended");
+        assert!(line.starts_with("Availability (I16) for "), "{text}");
+        assert!(line.ends_with(reason), "{text}");
+    }
+    let json: Value = serde_json::from_str(&stdout(&run_cli(&format!("{run} --json")))).unwrap();
+    let first = &json["suspensions"][0];
+    assert_eq!([&first["invariant"], &first["reason"]], ["I16", "timeouts"]);
+}

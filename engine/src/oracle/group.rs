@@ -458,8 +458,9 @@ impl Group {
             let before = seen.as_ref().map(|seen| (seen.checkpoint, seen.commit_min));
             self.claims
                 .on_state_changed(seen.as_ref(), member, view.logs, report);
-            if seen.is_some_and(|it| it.paused && !member.paused) {
-                self.stable_primary.on_resumed(member.replica, view.tick);
+            if let Some(seen) = seen {
+                self.stable_primary
+                    .on_state_changed(seen, member, view.tick);
             }
             *seen = Some(*member);
             checkpoint_moved |= before.map(|(checkpoint, _)| checkpoint) != Some(member.checkpoint);

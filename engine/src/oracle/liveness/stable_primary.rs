@@ -260,17 +260,36 @@ impl StablePrimary {
         self.active.take_if(|(_, primary)| *primary == replica);
     }
 
-    /// Called when a pause ends. The replica only now counts the votes in its inbox.
-    pub(in crate::oracle) fn on_resumed(&mut self, replica: ReplicaId, now: Tick) {
-        let (is_primary, expires) = (self.is_primary(replica), self.vote_expiry(now));
-        for other in (0..self.replica_count).map(ReplicaId) {
-            if is_primary || other == replica {
+    /// Called when a replica's state changes. After a pause, or once it has created the group, it
+    /// counts the votes that were delivered to it earlier.
+    pub(in crate::oracle) fn on_state_changed(
+        &mut self,
+        before: &MemberView,
+        member: &MemberView,
+        now: Tick,
+    ) {
+        let has_resumed = before.paused && !member.paused;
+        for other in (0..self.replica_count)
+            .map(ReplicaId)
+            .filter(|_| has_resumed)
+        {
+            if other == member.replica || self.is_primary(member.replica) {
                 self.disrupt(other, now);
             }
-            let voter = self.voter(other);
-            if voter.vote_expires > Tick(0) {
-                voter.vote_expires = expires;
-            }
+        }
+        if has_resumed || !before.up && member.up && member.status == Status::Normal {
+            self.prolong_votes(now);
+        }
+    }
+
+    fn prolong_votes(&mut self, now: Tick) {
+        let expires = self.vote_expiry(now);
+        for voter in self
+            .voters
+            .iter_mut()
+            .filter(|it| it.vote_expires > Tick(0))
+        {
+            voter.vote_expires = expires;
         }
     }
 
@@ -324,8 +343,9 @@ impl StablePrimary {
             .is_some_and(|before| before != timing)
         {
             for replica in (0..self.replica_count).map(ReplicaId) {
-                self.on_resumed(replica, now);
+                self.disrupt(replica, now);
             }
+            self.prolong_votes(now);
         }
     }
 

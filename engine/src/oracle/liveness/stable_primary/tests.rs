@@ -94,6 +94,36 @@ fn late_votes_justify_a_view_change_only_if_sent_with_a_reason_and_delivered() {
 }
 
 #[test]
+fn votes_wait_for_a_replica_that_is_paused_or_has_yet_to_create_the_group() {
+    type Change = fn(&mut MemberView);
+    let cases: [(Change, u64); 3] = [
+        (|it| it.paused = true, 0),
+        (|it| it.up = false, 0),
+        (|_| {}, 1),
+    ];
+    for (delay, violations) in cases {
+        let mut world = FakeCluster::new(5);
+        let running = world.members[2];
+        delay(&mut world.members[2]);
+        world.active_faults.unhealthy = vec![ReplicaId(0)];
+        wait(&mut world, 100);
+        for from in [1, 3, 4] {
+            world.end_packet(
+                (from, 2),
+                Message::StartViewChange,
+                1,
+                PacketOutcome::Delivered,
+            );
+        }
+        world.active_faults.unhealthy.clear();
+        wait(&mut world, LONG);
+        world.members[2] = running;
+        vote_and_leave_view(&mut world, 2, 0);
+        assert_eq!(world.violation_count(Invariant::StablePrimary), violations);
+    }
+}
+
+#[test]
 fn under_packet_loss_only_a_whole_timeout_of_silence_justifies_a_vote() {
     for (silence, violations) in [(499, 1), (500, 0)] {
         let mut world = FakeCluster::new(3);
