@@ -69,6 +69,67 @@ fn protocol_coverage_names_a_seed_and_survives_resuming() {
 }
 
 #[test]
+fn all_shards_and_resumes_to_the_same_totals() {
+    let file = TempFile::named("all");
+    let sweep = |flags: &str| run_cli(&format!("sweep --all --seeds 1..=12 --json {flags}"));
+    let resume = format!("--resume {}", file.path());
+    sweep(&format!("{resume} --shard-index 1 --shard-count 2"));
+    let (resumed, whole) = (totals(&sweep(&resume)), totals(&sweep("")));
+    assert_eq!(resumed["resumed"], 6);
+    for key in ["totals", "seeds_checked", "suspensions", "configurations"] {
+        assert_eq!(resumed[key], whole[key], "{key}");
+    }
+    let strategies = whole["strategies"].as_object().unwrap();
+    assert!(strategies.len() > 3, "{strategies:?}");
+    for (name, strategy) in strategies {
+        assert_eq!(resumed["strategies"][name]["seeds"], strategy["seeds"]);
+    }
+    for other in ["--strategy rebuild", "--ticks 10000", "--replicas 3"] {
+        assert_refused(&sweep(&format!("{resume} {other}")), "another sweep");
+    }
+}
+
+#[test]
+fn all_prints_a_url_for_every_failure_and_ends_with_its_failures() {
+    let output = run_cli("sweep --all --seeds 1..=8 --replicas 3 --mutations M25");
+    assert_eq!(output.status.code(), Some(101));
+    let (text, notes) = (stdout(&output), stderr(&output));
+    assert!(
+        text.lines().last().unwrap().contains("the shortest link"),
+        "{text}"
+    );
+    assert!(!text.contains("never reached"), "{text}");
+    let lines = Vec::from_iter(notes.lines());
+    let violations = lines
+        .windows(2)
+        .filter(|it| it[0].starts_with("violation seed "));
+    let urls = Vec::from_iter(violations.map(|it| it[1].trim()));
+    assert_eq!(urls.len().to_string(), report_value(&text, "violation  "));
+    for url in urls {
+        assert_eq!(
+            run_cli(&format!("replay --link {url}")).status.code(),
+            Some(101),
+            "{url}"
+        );
+    }
+}
+
+#[test]
+fn coverage_names_the_configurations_that_were_never_drawn() {
+    let text = stdout(&run_cli("sweep --seeds 1..=2 --ticks 100 --coverage"));
+    let (_, never) = text.split_once("never drawn\n").unwrap();
+    assert!(
+        never.starts_with("  replicas=1 replicas=2 replicas=4 "),
+        "{never}"
+    );
+    assert!(
+        text.contains("each invariant was checked, of 2\n"),
+        "{text}"
+    );
+    assert!(text.contains("  I1 2 "), "{text}");
+}
+
+#[test]
 fn device_files_are_rejected() {
     for arguments in [
         "sweep --seeds 1..3 --resume /dev/full",

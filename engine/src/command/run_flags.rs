@@ -89,6 +89,8 @@ impl RunFlags {
         }
         plan.run = self.apply_overrides(plan.run.clone(), true, Some(&plan.run))?;
         let mut phases = self.phases(&plan.run)?;
+        // A short run with little load need not reach the default minimums of its plane.
+        phases.gates = self.given_gates()?;
         phases.heal |= phases.settle && plan.phases().heal;
         if self.has(Flag::Ticks) {
             plan.pacing.packets_max = None;

@@ -267,7 +267,7 @@ impl Setting {
         Self::EVERY.iter().copied()
     }
 
-    /// Whether the setting is part of the run's deployment, which fuzzers never draw at random.
+    /// Whether the setting is part of the run's deployment, which only `sweep --all` draws at random.
     pub(crate) fn is_deployment(self) -> bool {
         matches!(
             self,

@@ -1,4 +1,5 @@
-//! What a sweep tried: its seeds by strategy, and by class of configuration.
+//! What a sweep tried and what it could not check: its seeds by strategy, by class of configuration
+//! and by suspended liveness check.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -58,6 +59,39 @@ impl Strategies {
             (name.clone(), totals)
         });
         Value::Object(all.collect())
+    }
+}
+
+/// The seeds and ticks in which a liveness check was suspended, keyed like [`Row::suspensions`].
+#[derive(Default)]
+pub(crate) struct Suspensions(BTreeMap<String, (u64, u64)>);
+
+impl Suspensions {
+    pub(crate) fn add(&mut self, row: &Row) {
+        for (key, added) in &row.suspensions {
+            let (seeds, ticks) = self.0.entry(key.clone()).or_default();
+            *seeds += 1;
+            *ticks += added;
+        }
+    }
+
+    /// One text for each invariant and reason.
+    pub(crate) fn lines(&self) -> impl Iterator<Item = String> {
+        self.0.iter().map(|(key, &(seeds, ticks))| {
+            let each = counted(ticks / seeds, "tick", "ticks");
+            format!(
+                "{key}: in {}, for {each} on average",
+                counted(seeds, "seed", "seeds")
+            )
+        })
+    }
+
+    pub(crate) fn json(&self) -> Value {
+        let all = self.0.iter().map(|(key, (seeds, ticks))| {
+            let (invariant, reason) = key.split_once(' ').unwrap_or((key, ""));
+            json!({ "invariant": invariant, "reason": reason, "seeds": seeds, "ticks": ticks })
+        });
+        all.collect()
     }
 }
 

@@ -1,10 +1,13 @@
 //! Turns the flags of a sweep and one seed into a run, and executes it.
 
+use std::collections::BTreeMap;
+
 use engine::Totals;
 use engine::digest::{checksum_bytes, mix};
 use engine::error::InputError;
 use engine::fuzz::rotation::{Plan, STRATEGIES, SweepStrategy};
 use engine::fuzz::{FuzzOptions, FuzzRun, Strategy};
+use engine::oracle::Suspension;
 use engine::run::VerdictKind;
 use engine::scenario::Run;
 
@@ -78,6 +81,7 @@ impl Job {
                     verdict: VerdictKind::EngineFault,
                     totals: Totals::default(),
                     checks: Vec::new(),
+                    suspensions: BTreeMap::new(),
                     coverage: Coverage::default(),
                     decisions: DecisionSet::default(),
                     explanation: message,
@@ -91,6 +95,7 @@ impl Job {
             verdict: outcome.verdict,
             totals: outcome.totals,
             checks: outcome.checks.iter().map(|&(_, count)| count).collect(),
+            suspensions: suspended_ticks(&outcome.suspensions),
             coverage: outcome.coverage,
             decisions: outcome
                 .decisions
@@ -100,6 +105,15 @@ impl Job {
             link: outcome.link,
         }))
     }
+}
+
+fn suspended_ticks(suspensions: &[Suspension]) -> BTreeMap<String, u64> {
+    let mut ticks = BTreeMap::new();
+    for it in suspensions {
+        let key = format!("{} {}", it.invariant.id(), it.reason);
+        *ticks.entry(key).or_default() += it.ticks;
+    }
+    ticks
 }
 
 /// Fingerprints what this build's `--all` draws, which may change within an epoch: the strategies of

@@ -4,7 +4,7 @@
 //! A file from an incompatible build is only read. A file that belongs to anything else must never be
 //! modified.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io::{BufRead, BufReader, Read as _, Seek as _, SeekFrom, Write as _};
 
@@ -46,6 +46,9 @@ pub(crate) struct Row {
     /// How often each invariant was checked.
     #[serde(default)]
     pub(crate) checks: Vec<u64>,
+    /// The ticks for which a liveness check was suspended, by invariant and reason: `I16 no-quorum`.
+    #[serde(default)]
+    pub(crate) suspensions: BTreeMap<String, u64>,
     #[serde(default)]
     pub(crate) coverage: Coverage,
     #[serde(default)]

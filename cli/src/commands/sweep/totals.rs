@@ -8,7 +8,7 @@ use engine::oracle::Invariant;
 use engine::run::VerdictKind;
 use serde_json::json;
 
-use crate::commands::sweep::breadth::{Configurations, Strategies};
+use crate::commands::sweep::breadth::{Configurations, Strategies, Suspensions};
 use crate::commands::sweep::decisions::DecisionTotals;
 use crate::commands::sweep::resume_file::Row;
 use crate::output::coverage::Coverage;
@@ -33,6 +33,7 @@ pub(crate) struct Tally {
     seeds_checked: Vec<u64>,
     pub(super) strategies: Strategies,
     pub(super) configurations: Configurations,
+    suspensions: Suspensions,
     coverage: Coverage,
     decisions: DecisionTotals,
     findings: BTreeMap<FailureKind, Finding>,
@@ -83,6 +84,7 @@ impl Tally {
             self.checks[index] += count;
             self.seeds_checked[index] += u64::from(count > 0);
         }
+        self.suspensions.add(row);
         self.coverage.add(&row.coverage);
         self.decisions.add(row.seed, &row.decisions);
         row.verdict != VerdictKind::Converged && self.record_failure(row)
@@ -118,6 +120,9 @@ impl Tally {
                 "protocol coverage {}",
                 self.decisions.summary()
             ));
+        }
+        for line in self.suspensions.lines() {
+            out::line(format_args!("suspended         {line}"));
         }
         out::line(self.strategies.text());
         let seconds = stats.took.as_secs_f64();
@@ -211,6 +216,7 @@ impl Tally {
             + &row("seeds", &progress)
             + &row("unfinished", &unfinished.join(", "))
             + &summary::counts(&self.totals)
+            + &String::from_iter(self.suspensions.lines().map(|it| row("suspended", &it)))
             + &row("coverage", &coverage)
             + &row("verdicts", &verdicts.join(", "));
         for ((verdict, id), finding) in self.findings_worst_last() {
@@ -251,6 +257,7 @@ impl Tally {
             "totals": report::totals_json(&self.totals),
             "checks": report::counts_json(&by_invariant(&self.checks)),
             "seeds_checked": report::counts_json(&by_invariant(&self.seeds_checked)),
+            "suspensions": self.suspensions.json(),
             "strategies": self.strategies.json(),
             "configurations": self.configurations.json(),
             "coverage": self.coverage,

@@ -19,7 +19,7 @@ const LONG_DELAY_TICKS: u64 = 30;
 /// Time for a reconnected replica to learn of the current view.
 const SETTLE_TICKS: u64 = 20;
 /// A round that awaits [`Step::Deadline`] lasts this many times longer than others may.
-const DEADLINE_ROUNDS: u64 = 16;
+const DEADLINE_ROUNDS: u64 = 20;
 
 /// What the adversary plays.
 pub(super) enum Rounds {
@@ -300,15 +300,16 @@ impl Adversary {
             Fault::DamageTarget => {
                 let head = self.head(target, simulator);
                 let op = Op(head.saturating_sub(sampler.one_of([0, 0, 0, 1, 2, 5])));
+                let previous = Op(op.0.saturating_sub(1));
                 let damage = match sampler.uniform(0..=9) {
                     0 => Verb::CorruptSnapshot(target),
                     1 => Verb::CorruptSuperblock(target, sampler.one_of([0, 1, 2, 3])),
-                    2 | 3 => Verb::Misdirect(target, Op(op.0.saturating_sub(1)), op),
+                    2 => Verb::Misdirect(target, previous, op),
+                    3 | 4 => Verb::Misdirect(target, op, previous),
+                    5 | 6 => Verb::Corrupt(target, op, WalPart::Both),
                     _ => Verb::Corrupt(target, op, sampler.one_of(WalPart::ALL)),
                 };
-                self.schedule(0, Verb::Crash(target));
-                self.schedule(2, damage);
-                self.schedule(3, Verb::Restart(target));
+                self.restart_damaged(damage);
             }
             Fault::StopTarget => {
                 self.stop(target, sampler);
@@ -371,6 +372,59 @@ impl Adversary {
                 let [from, to] = [primary, target].map(|it| links_from(&[it], count).from);
                 self.cut(Links { from, to }, 1);
             }
+            Fault::BareQuorum => {
+                let size = simulator.current_settings().quorums().replication;
+                let mut ackers = vec![primary];
+                let others = (0..count).map(|it| ReplicaId((target.0 + it) % count));
+                ackers.extend(
+                    others
+                        .filter(|&it| it != primary)
+                        .take(usize::from(size) - 1),
+                );
+                self.cut(links_from(&ackers, count), 2);
+            }
+            Fault::LosePrimary => {
+                self.schedule(0, Verb::Crash(primary));
+                self.undo_after(sampler.uniform(2..=4), Verb::Restart(primary));
+            }
+            Fault::StaleStartView => {
+                let [from, to] = [primary, target].map(|it| links_from(&[it], count).from);
+                let (links, kinds) = (
+                    Links { from, to },
+                    KindSet::from_iter([MessageKind::StartView]),
+                );
+                self.schedule(0, Verb::Hold(links, kinds, None));
+                self.schedule(0, Verb::Crash(target));
+                self.schedule(1, Verb::Restart(target));
+                self.undo_after(sampler.uniform(3..=5), Verb::Release(links));
+            }
+            Fault::StaleAcks if primary != target => self.cut(links_from(&[primary], count), 1),
+            Fault::StaleAcks => {
+                let size = simulator.current_settings().quorums().replication;
+                let mut ackers = vec![primary];
+                ackers.extend((2..size).map(|_| any_replica(count, sampler)));
+                let (out, back) = (links_from(&ackers, count), links_to(primary, count));
+                self.schedule(0, Verb::Mute(out));
+                self.undo_after(1, Verb::Join(out));
+                // By now the primary has prepared this round's write, and no backup has acked it.
+                self.schedule(3, Verb::Release(back));
+                if sampler.percent(50) {
+                    let acks = KindSet::from_iter([MessageKind::PrepareOk]);
+                    self.schedule(4, Verb::Hold(back, acks, None));
+                }
+            }
+            Fault::MisdirectHead => {
+                let op = self
+                    .head(target, simulator)
+                    .saturating_sub(sampler.one_of([0, 0, 1]));
+                self.restart_damaged(Verb::Misdirect(target, Op(op), Op(op.saturating_sub(1))));
+            }
+            Fault::LoneVote => {
+                // The next primary would not send its vote.
+                self.target = ReplicaId((primary.0 + count - 1) % count);
+                self.release_and_hold(0, links_from(&[self.target], count), VOTES);
+                self.filter(all_links(count), &[MessageKind::Commit], 1);
+            }
         }
     }
 
@@ -380,6 +434,12 @@ impl Adversary {
         for verb in &verbs[sampler.one_of([2..3, 2..3, 0..1, 0..3])] {
             self.schedule(0, verb(replica));
         }
+    }
+
+    fn restart_damaged(&mut self, damage: Verb) {
+        self.schedule(0, Verb::Crash(self.target));
+        self.schedule(2, damage);
+        self.schedule(3, Verb::Restart(self.target));
     }
 
     fn slow(&mut self, replica: ReplicaId, rounds: u32) {
@@ -474,7 +534,7 @@ impl Adversary {
             Step::Reply => simulator.replies(group),
             Step::ShortDelay => simulator.tick().0 / SHORT_DELAY_TICKS,
             Step::LongDelay => simulator.tick().0 / LONG_DELAY_TICKS,
-            Step::Deadline => 0,
+            Step::Timeout | Step::Deadline => 0,
             Step::RecoveryStep => state.map_or(0, |it| {
                 checksum_words(&[
                     it.status() as u64,

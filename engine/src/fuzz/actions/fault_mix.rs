@@ -90,6 +90,19 @@ pub(super) enum Fault {
     Deafen,
     /// Partition the primary from the target only.
     CutLink,
+    /// Leave the primary only the backups that it needs to commit, among them the target.
+    BareQuorum,
+    /// Crash the primary, and keep it down for a few rounds.
+    LosePrimary,
+    /// Restart the target, and deliver the primary's StartView for that incarnation a few rounds late.
+    StaleStartView,
+    /// Make a backup the target, and let it alone enter the next view. [`Self::LateVotes`] delivers its votes.
+    LoneVote,
+    /// Depose the primary. If it is the target, it first gets acks, but too few to commit. They may be
+    /// held until it leads again.
+    StaleAcks,
+    /// Restart the target with its newest entry in the wrong slot, so that the replaced one is back.
+    MisdirectHead,
 }
 
 /// The protocol step that ends a round of fault injection.
@@ -101,6 +114,8 @@ pub(super) enum Step {
     ShortDelay,
     /// Enough ticks pass to fill a good part of a small WAL.
     LongDelay,
+    /// The round lasts as long as a view change may.
+    Timeout,
     /// Enough ticks pass for the deadlines of the liveness invariants to expire.
     Deadline,
     /// The target changes its status, its view, its superblock or the phase of its rebuild.

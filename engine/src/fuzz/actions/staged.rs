@@ -2,14 +2,15 @@
 //! follows from it. Faults drawn independently for every round would rarely come in that order.
 
 use super::fault_mix::Fault::{
-    self, Blackout, CrashPrimary, CutLink, Damage, DamageTarget, Deafen, Depose, Drop, FullDisk,
-    Hole, HungDisk, IsolateAny, IsolatePrimary, Kill, Lag, Late, LateAcks, LateVotes, Load,
-    Misconfigure, NoRepair, Outage, Reboot, SlowDisk, SlowDisks, SlowLinks, SlowPrimary, Starve,
+    self, BareQuorum, Blackout, CrashPrimary, CutLink, Damage, DamageTarget, Deafen, Depose,
+    DiskSpike, Drop, FullDisk, Hole, HungDisk, IsolateAny, IsolatePrimary, Kill, KillMany, Lag,
+    Late, LateAcks, LateVotes, Load, LoneVote, LosePrimary, Misconfigure, MisdirectHead, NoRepair,
+    Outage, Reboot, SlowDisk, SlowDisks, SlowLinks, SlowPrimary, StaleAcks, StaleStartView, Starve,
     StopTarget, TargetBackup, TargetPrimary, Uninformed, Unreplicated, Wipe, WipeTarget, Withhold,
 };
 use super::fault_mix::Step::{
     self, Checkpoint, Deadline, DiskWrite, HeadOnDisk, LongDelay, Overwrite, RecoveryStep, Reply,
-    ShortDelay, ViewEntered, ViewStarted,
+    ShortDelay, Timeout, ViewEntered, ViewStarted,
 };
 use super::fault_mix::{ENTRIES, FaultMix, VOTES};
 use super::sampler::Sampler;
@@ -88,20 +89,65 @@ const INTERRUPT_REBUILD: Round = (
 
 /// A vote outlives the disk of its sender, which is rebuilt and acks in the view that it voted to leave.
 const FORGET_VOTE: &[Round] = &[
-    (&[(TargetBackup, 100)], &[Reply], 80),
+    (&[(LoneVote, 100)], &[ViewEntered], 0),
+    (&[], &[ShortDelay, LongDelay, LongDelay], 0),
+    (&[(WipeTarget, 100)], &[LongDelay], 0),
+    (&[(Wipe, 15)], &[LongDelay], 0),
+    (&[(BareQuorum, 50), (Lag, 90)], &[Reply], 100),
+    (&[(Lag, 70)], &[ShortDelay], 30),
+    (&[(LateVotes, 100), (IsolatePrimary, 70)], &[ViewStarted], 0),
+];
+
+/// The rounds before the target becomes the only witness of a commit: none of note, one that leaves a
+/// replaced entry in its WAL, or one that leaves a StartView in flight.
+const BEFORE_WITNESS: [&[Round]; 3] = [
+    &[(&[(TargetBackup, 100), (Load, 20)], &[LongDelay], 50)],
+    &[
+        (
+            &[(TargetPrimary, 100), (IsolatePrimary, 100)],
+            &[ViewStarted],
+            100,
+        ),
+        (&[], &[LongDelay], 0),
+    ],
+    &[(&[(TargetBackup, 100), (StaleStartView, 100)], &[Timeout], 0)],
+];
+
+const BARE_COMMIT: &[Round] = &[
+    (&[(BareQuorum, 100), (DiskSpike, 15)], &[Reply], 100),
+    (&[], &[Reply, ShortDelay], 40),
+];
+
+/// The primary is gone, so a new view keeps the commit only if the target recovers it or abstains.
+const FAIL_WITNESS: [Round; 5] = [
     (
-        &[(LateVotes, 50), (Drop(&[Commit]), 100)],
-        &[ViewEntered],
+        &[(LosePrimary, 100), (MisdirectHead, 100)],
+        &[LongDelay, Timeout],
         0,
     ),
-    (&[(WipeTarget, 100), (Lag, 50)], &[LongDelay], 30),
-    (&[(Lag, 80), (Wipe, 20)], &[Reply], 100),
     (
-        &[(LateVotes, 100), (IsolatePrimary, 50)],
-        &[ViewStarted],
-        30,
+        &[(LosePrimary, 100), (DamageTarget, 100)],
+        &[LongDelay, Timeout],
+        0,
+    ),
+    (
+        &[(LosePrimary, 100), (DamageTarget, 100)],
+        &[RecoveryStep, LongDelay],
+        0,
+    ),
+    (
+        &[(LosePrimary, 100), (StopTarget, 80), (Kill, 30)],
+        TARGET_STEPS,
+        0,
+    ),
+    (
+        &[(LosePrimary, 100), (WipeTarget, 50), (Blackout, 50)],
+        TARGET_STEPS,
+        0,
     ),
 ];
+
+const AWAIT_VIEW: Round = (&[(StopTarget, 10)], &[ViewStarted], 10);
 
 const PROMISE: &[Round] = &[
     (
@@ -125,7 +171,12 @@ const PROMISE: &[Round] = &[
 ];
 
 /// The ways to stop after a promise. The primary often goes too, so that its copy masks nothing.
-const STOPS: [Round; 3] = [
+const STOPS: [Round; 4] = [
+    (
+        &[(Kill, 70), (KillMany, 40), (IsolatePrimary, 30)],
+        TARGET_STEPS,
+        70,
+    ),
     (&[(StopTarget, 100), (IsolatePrimary, 50)], TARGET_STEPS, 20),
     (&[(Blackout, 100)], TARGET_STEPS, 20),
     (
@@ -137,7 +188,8 @@ const STOPS: [Round; 3] = [
 
 const INTERRUPT_RECOVERY: Round = (
     &[
-        (StopTarget, 35),
+        (StopTarget, 30),
+        (Kill, 15),
         (Blackout, 10),
         (DamageTarget, 10),
         (IsolatePrimary, 20),
@@ -173,6 +225,34 @@ const LOSE_WINNER: &[Round] = &[
         &[ViewStarted],
         10,
     ),
+];
+
+/// Every primary is deposed at once, until the first one leads again and gets its old acks.
+const ROTATE: Round = (&[(StaleAcks, 100)], &[ViewStarted], 0);
+
+const HIDDEN: &[(Fault, u32)] = &[(Drop(&[StartView]), 100), (Uninformed, 100)];
+
+/// Only the old primary knows of a commit. The target sees the next view's Prepares, but nobody gets
+/// that view's log before its primary fails too.
+const HIDE_VIEW: &[Round] = &[
+    (
+        &[(TargetBackup, 100), (Drop(&[Commit]), 100)],
+        &[Reply],
+        100,
+    ),
+    (
+        &[
+            (Drop(&[StartView]), 100),
+            (Uninformed, 100),
+            (CrashPrimary, 100),
+        ],
+        &[ViewStarted],
+        0,
+    ),
+    (HIDDEN, &[ShortDelay, ShortDelay, ViewStarted], 100),
+    (HIDDEN, &[ShortDelay], 100),
+    (HIDDEN, &[ShortDelay], 50),
+    (&[(LosePrimary, 100)], &[ViewStarted], 0),
 ];
 
 const LASTING: [Fault; 14] = [
@@ -252,17 +332,23 @@ impl Staged {
         match self {
             Self::Rebuild => match sampler.uniform(0..=5) {
                 0 => FORGET_VOTE.to_vec(),
-                1 | 2 => [WIPE, &[INTERRUPT_REBUILD; 5][..repeats]].concat(),
+                1..=3 => [WIPE, &[INTERRUPT_REBUILD; 5][..repeats]].concat(),
                 _ => [WIPE, REPLACE_LOG].concat(),
             },
+            Self::Reboot if sampler.percent(50) => {
+                let ending = [sampler.one_of(FAIL_WITNESS), AWAIT_VIEW, AWAIT_VIEW];
+                [sampler.one_of(BEFORE_WITNESS), BARE_COMMIT, &ending].concat()
+            }
             Self::Reboot => {
                 let stop = [sampler.one_of(STOPS)];
                 [PROMISE, &stop, &[INTERRUPT_RECOVERY; 5][2..repeats]].concat()
             }
-            Self::CompetingLogs => {
-                let ending = sampler.one_of([LOSE_WINNER, LOSE_WINNER, &REPLACE_LOG[1..]]);
-                [&[COMPETE; 5][..repeats], ending].concat()
-            }
+            Self::CompetingLogs => match sampler.uniform(0..=6) {
+                0 => vec![ROTATE; 16],
+                1 => HIDE_VIEW.to_vec(),
+                2 | 3 => [&[COMPETE; 5][..repeats], &REPLACE_LOG[1..]].concat(),
+                _ => [&[COMPETE; 5][..repeats], LOSE_WINNER].concat(),
+            },
             Self::Outage => vec![
                 (&[(TargetBackup, 70), (Reboot, 20)], &[LongDelay], 50),
                 (&[], &[Deadline], 50),

@@ -7,6 +7,8 @@
 
 mod configuration;
 mod settings;
+#[cfg(test)]
+mod tests;
 
 pub use configuration::{DIMENSIONS, Dimension};
 
@@ -31,7 +33,7 @@ pub struct SweepStrategy {
 pub static STRATEGIES: [SweepStrategy; 9] = [
     SweepStrategy {
         name: "swarm",
-        weight: 6,
+        weight: 5,
         ticks: 10_000,
         packets: 8_000,
         configure: settings::swarm,
@@ -47,7 +49,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "view-change",
-        weight: 14,
+        weight: 12,
         ticks: 1_000,
         packets: 4_000,
         configure: |seed| Strategy::ViewChange.initial_run(seed),
@@ -55,7 +57,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "recovery",
-        weight: 14,
+        weight: 15,
         ticks: 600,
         packets: 4_000,
         configure: |seed| Strategy::Recovery.initial_run(seed),
@@ -63,7 +65,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "power-cut",
-        weight: 4,
+        weight: 5,
         ticks: 3_000,
         packets: 5_000,
         configure: settings::power_cut,
@@ -71,7 +73,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "rebuild",
-        weight: 18,
+        weight: 14,
         ticks: 5_000,
         packets: 4_000,
         configure: settings::staged,
@@ -79,7 +81,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "reboot",
-        weight: 16,
+        weight: 18,
         ticks: 5_000,
         packets: 4_000,
         configure: settings::staged,
@@ -95,7 +97,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "outage",
-        weight: 4,
+        weight: 7,
         ticks: 20_000,
         packets: 12_000,
         configure: settings::outage,

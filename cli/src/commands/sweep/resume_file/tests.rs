@@ -23,6 +23,7 @@ fn file(rows: &[u64]) -> String {
             verdict: VerdictKind::Converged,
             totals: Totals::default(),
             checks: vec![1, 2],
+            suspensions: Default::default(),
             coverage: Coverage::default(),
             decisions: Default::default(),
             explanation: String::new(),

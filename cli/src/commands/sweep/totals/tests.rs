@@ -9,6 +9,7 @@ fn row(seed: u64, verdict: VerdictKind, explanation: &str, link: &str) -> Row {
         verdict,
         totals: Totals::default(),
         checks: Vec::new(),
+        suspensions: BTreeMap::new(),
         coverage: Coverage::default(),
         decisions: Default::default(),
         explanation: explanation.to_owned(),

@@ -1,0 +1,126 @@
+//! Tests of what `sweep --all` draws, and that its runs replay and find bugs.
+
+use super::*;
+use crate::command::{Flag, RunFlags};
+use crate::fuzz::FuzzRun;
+use crate::scenario::{Setting, Verb, decode, encode};
+use crate::testing::simulation_from_url;
+use crate::trace::{Recorder, Recording};
+
+fn flags(given: &[(Flag, &str)]) -> RunFlags {
+    let mut flags = RunFlags::default();
+    for &(flag, value) in given {
+        flags.add(flag, value);
+    }
+    flags
+}
+
+fn fuzzed(flags: &RunFlags, strategy: &'static SweepStrategy, seed: u64) -> (Plan, FuzzRun) {
+    let (plan, phases) = flags.to_plan(strategy, seed).unwrap();
+    let recorder = Recorder::new(Recording::Nothing, 0);
+    let mut run = FuzzRun::begin(plan.run.clone(), phases, recorder).unwrap();
+    run.follow(&plan);
+    while !run.advance() {}
+    (plan, run)
+}
+
+#[test]
+fn every_strategy_draws_every_configuration_with_safe_quorums() {
+    for strategy in &STRATEGIES {
+        let runs = Vec::from_iter((0..1_500).map(|seed| strategy.plan(seed, None).run));
+        for run in &runs {
+            assert_eq!(decode(&encode(run)).as_ref(), Ok(run));
+            assert!(!run.has_unsafe_quorums(), "{}", encode(run));
+        }
+        for dimension in &DIMENSIONS {
+            for (index, class) in dimension.classes.iter().enumerate() {
+                let is_drawn = runs.iter().any(|run| dimension.class_of(run) == index);
+                assert!(is_drawn, "{}: {}={class}", strategy.name, dimension.name);
+            }
+        }
+    }
+}
+
+#[test]
+fn classes_are_named_like_the_values_of_their_setting() {
+    for name in ["durability", "retry-to", "plane", "shell"] {
+        let setting = Setting::from_name(name).unwrap();
+        let values = Vec::from_iter(setting.range().map(|it| setting.text_for_link(it)));
+        let dimension = DIMENSIONS.iter().find(|it| it.name == name).unwrap();
+        assert_eq!(dimension.classes, values);
+    }
+}
+
+#[test]
+fn drawn_settings_give_way_to_flags() {
+    for (flag, value, in_url) in [
+        (Flag::Replicas, "2", "replicas=2"),
+        (Flag::ReplicationQuorum, "4", "replication-quorum=4"),
+        (Flag::Set, "view-change-quorum=1", "view-change-quorum=1"),
+        (Flag::Set, "heartbeat=999", "heartbeat=999"),
+        (Flag::Set, "pipeline=64", "pipeline=64"),
+        (Flag::Set, "delay-min=20", "delay-min=20"),
+    ] {
+        for seed in 0..300 {
+            let strategy = SweepStrategy::for_seed(seed);
+            let (plan, _) = flags(&[(flag, value)]).to_plan(strategy, seed).unwrap();
+            let url = encode(&plan.run);
+            let (key, expected) = in_url.split_once('=').unwrap();
+            let size = plan.run.cluster.replicas.into();
+            let found = Setting::from_name(key).map_or(size, |it| it.read(&plan.run));
+            assert_eq!(found.to_string(), expected, "{url}");
+            assert!(!plan.run.has_unsafe_quorums(), "{url}");
+        }
+    }
+}
+
+#[test]
+fn the_url_replays_without_the_fuzzer() {
+    for strategy in &STRATEGIES {
+        for seed in 1..=6 {
+            let (_, run) = fuzzed(&RunFlags::default(), strategy, seed);
+            let run = run.simulation();
+            let mut replay = simulation_from_url(&run.link());
+            replay.advance_to(run.cursor());
+            assert_eq!(replay.hash(), run.hash(), "{}", run.link());
+            assert_eq!(replay.violations(), run.violations());
+        }
+    }
+}
+
+#[test]
+fn only_runs_that_do_not_end_idle_get_a_closing_write() {
+    let mut endings = Vec::new();
+    for seed in 1..=8 {
+        let (plan, run) = fuzzed(&RunFlags::default(), &STRATEGIES[0], seed);
+        let acts = &run.simulation().run().acts;
+        let stops_load = acts.iter().any(|it| it.action.verb == Verb::Load(0));
+        let writes = acts
+            .iter()
+            .any(|it| matches!(it.action.verb, Verb::Enqueue(_)));
+        assert_eq!(stops_load, plan.pacing.ends_idle);
+        assert!(writes || plan.pacing.ends_idle);
+        endings.push(writes);
+    }
+    assert!(endings.contains(&true) && endings.contains(&false));
+}
+
+#[test]
+fn each_staged_strategy_finds_a_bug_of_its_kind() {
+    for (name, mutation) in [
+        ("rebuild", "M13"),
+        ("reboot", "M32"),
+        ("competing-logs", "M06"),
+        ("outage", "M37"),
+    ] {
+        let strategy = STRATEGIES.iter().find(|it| it.name == name).unwrap();
+        let verdict =
+            |flags: &RunFlags, seed| fuzzed(flags, strategy, seed).1.simulation().verdict().kind;
+        let mutated = flags(&[(Flag::Mutations, mutation)]);
+        let is_found = |seed| {
+            verdict(&mutated, seed).is_failure()
+                && !verdict(&RunFlags::default(), seed).is_failure()
+        };
+        assert!((1..=1_000).any(is_found), "{name}");
+    }
+}
