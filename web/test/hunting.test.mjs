@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { axisValues } from "../pure/analysis/axis.js";
 import { columnsOf } from "../pure/analysis/charts.js";
-import { huntedRun, kindsOf, sweepText } from "../pure/analysis/fuzzing.js";
+import { huntedRun, kindsOf, sweepCommand, sweepText } from "../pure/analysis/fuzzing.js";
 import { answerOf } from "../pure/analysis/probability.js";
 
 const cluster = { replicas: 5, clients: 2, mutations: ["M03"] };
@@ -13,6 +13,8 @@ test("a hunt keeps the cluster and its rules, and leaves out what somebody did",
   const link = "v=1&seed=7&replicas=5&clients=2&heartbeat=60&act=9.crash.0&at=20&hash=00";
   assert.equal(huntedRun(link, cluster, "here"), "v=1&replicas=5&clients=2&heartbeat=60&mutations=M03");
   assert.match(huntedRun(link, cluster, "storm"), /^v=1&replicas=5&clients=2&heartbeat=60&faults=heavy&.*&mutations=M03$/);
+  assert.equal(huntedRun(link, cluster, "all"), "v=1&mutations=M03");
+  assert.equal(sweepCommand(["M03", "M09"], 5, 10), "workload-fuzz sweep --all --seeds 5..=14 --mutations M03-M09");
   assert.equal(huntedRun(link, cluster, "swarm"), "v=1&faults=swarm-4&mutations=M03");
   assert.equal(huntedRun("v=1&seed=211&story=a9", { ...cluster, mutations: [] }, "here"), "v=1&replicas=5&clients=2");
 });

@@ -2,6 +2,7 @@
 
 use engine::bindings::job::{Finding, Report};
 use engine::frame::{ViolationFrame, violations};
+use engine::fuzz::rotation::SweepStrategy;
 use engine::fuzz::{FuzzOptions, FuzzRun};
 use engine::run::Simulation;
 use engine::scenario::{Run, decode, encode};
@@ -19,6 +20,8 @@ pub(super) struct Sweep {
     /// The stride between seeds. Other workers run the rest.
     step: u32,
     phases: FuzzOptions,
+    /// Whether the seeds are those of `sweep --all`, which keeps only the run's disabled rules.
+    is_all: bool,
     /// Whether to report after every seed instead of in batches.
     reports_each_seed: bool,
     running: Option<FuzzRun>,
@@ -39,11 +42,25 @@ impl Sweep {
                 settle: true,
                 ..FuzzOptions::default()
             },
+            is_all: order.flag("isAll").unwrap_or(false),
             reports_each_seed: order.flag("isSingle")?,
             running: None,
             seeds: 0,
             found: Vec::new(),
         })
+    }
+
+    fn begin(&self) -> Result<FuzzRun, JsError> {
+        let run = decode(&format!("{}&seed={}", self.run, self.next))?;
+        let recorder = Recorder::new(Recording::Nothing, 0);
+        if !self.is_all {
+            return Ok(FuzzRun::begin(run, self.phases, recorder)?);
+        }
+        let mut plan = SweepStrategy::for_seed(run.seed).plan(run.seed, None);
+        plan.run.set_mutations(run.mutations);
+        let mut fuzz_run = FuzzRun::begin(plan.run.clone(), plan.phases(), recorder)?;
+        fuzz_run.follow(&plan);
+        Ok(fuzz_run)
     }
 }
 
@@ -53,9 +70,7 @@ impl Job for Sweep {
             return Ok(true);
         }
         if self.running.is_none() {
-            let run = decode(&format!("{}&seed={}", self.run, self.next))?;
-            let recorder = Recorder::new(Recording::Nothing, 0);
-            self.running = Some(FuzzRun::begin(run, self.phases, recorder)?);
+            self.running = Some(self.begin()?);
         }
         let Some(finished) = self.running.take_if(|run| run.advance()) else {
             return Ok(false);

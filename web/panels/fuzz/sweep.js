@@ -10,7 +10,7 @@ import { openRun, toolStyles } from "./tool.js";
 const SEEDS_LISTED = 50;
 
 /** The form's values, which survive a switch to another view. @type {Record<string, string>} */
-const fields = { faults: "storm", rule: "", seeds: "500", first: "1", ticks: "4000" };
+const fields = { faults: "all", rule: "", seeds: "500", first: "1", ticks: "4000" };
 
 export class Sweep extends Panel {
   /** @override */
@@ -70,14 +70,22 @@ export class Sweep extends Panel {
         <h2>Fuzz</h2>
         <p class="soft">Runs many seeds with random faults and checks every invariant.</p>
       </div>
-      <form class="row" @input=${remember} @submit=${this.#submit}>
+      <form class="row" @input=${this.#remember} @submit=${this.#submit}>
         ${menu("faults", "Faults", Object.entries(WEATHERS))}
         ${menu("rule", "Disabled rule", [["", `As in this run: ${disabled.join(", ") || "none"}`], ...rules])}
-        ${number("seeds", "Seeds", 1, 1_000_000)} ${number("first", "First seed", 0, 2 ** 31)} ${number("ticks", "Fault ticks", 100, 100_000)}
+        ${number("seeds", "Seeds", 1, 1_000_000)} ${number("first", "First seed", 0, 2 ** 31)}
+        ${fields.faults === "all" ? nothing : number("ticks", "Fault ticks", 100, 100_000)}
         <button class="main" ?formnovalidate=${hunt?.isUnderWay}>${hunt?.isUnderWay ? "Stop" : "Fuzz"}</button>
       </form>
       ${hunt ? this.#results(hunt) : html`<p class="empty">With all rules enabled, every seed should pass. Disable one, such as M25, to watch the fuzzer catch a bug.</p>`}
     </section>`;
+  }
+
+  /** @param {Event} event */
+  #remember(event) {
+    const { name, value } = /** @type {HTMLInputElement} */ (event.target);
+    fields[name] = value;
+    if (name === "faults") this.requestUpdate();
   }
 
   /** @param {Event} event */
@@ -94,7 +102,7 @@ export class Sweep extends Panel {
   }
 
   /** @param {import("../../state/analysis/fuzzer.js").Hunt} hunt */
-  #results({ seeds, played, perSecond, isUnderWay, found, trouble, mutations }) {
+  #results({ seeds, played, perSecond, isUnderWay, found, trouble, mutations, command }) {
     const speed = played === 0 ? "Starting…" : `${Number(perSecond.toPrecision(2))} seeds/s, ${Math.ceil((seeds - played) / perSecond)} s left.`;
     return html`<progress max=${seeds} value=${played} aria-label="Seeds run"></progress>
       <div class="num" role="status" aria-busy=${isUnderWay}>
@@ -102,9 +110,10 @@ export class Sweep extends Panel {
         <p class="soft small">
           ${mutations.length === 0 ? "All rules enabled." : `${mutations.join(", ")} disabled.`}
           ${isUnderWay ? speed : played < seeds ? "Stopped." : "Finished."} ${trouble}
-          ${!isUnderWay && found.length === 0 && mutations.length > 0 ? "Some bugs need a rare schedule. Try more seeds, swarm, or “Break it” in the Rules panel." : nothing}
+          ${!isUnderWay && found.length === 0 && mutations.length > 0 ? "Some bugs need a rare schedule. Try more seeds, or “Break it” in the Rules panel." : nothing}
         </p>
       </div>
+      ${command ? html`<p class="soft small">The same seeds on the command line: <code>${command}</code></p>` : nothing}
       <ul aria-label="Failures" ?hidden=${found.length === 0}>${kindsOf(found).map((kind) => this.#failure(kind))}</ul>`;
   }
 
@@ -123,17 +132,11 @@ export class Sweep extends Panel {
         <select aria-label="Failing seed" @change=${select}>
           ${found.slice(0, SEEDS_LISTED).map(({ seed, tick }) => html`<option value=${seed} .selected=${seed === finding.seed}>seed ${seed}, tick ${tick}</option>`)}
         </select>
-        <button aria-label="Open seed ${finding.seed}" @click=${() => openRun(this.app, finding.link)}>Open</button>
+        ${finding.link && html`<button aria-label="Open seed ${finding.seed}" @click=${() => openRun(this.app, finding.link)}>Open</button>`}
         ${finding.property && html`<button aria-label="Shrink seed ${finding.seed}" @click=${() => this.app.hunter.shrink(finding, finding.property?.[0])}>Shrink</button>`}
       </div>
     </li>`;
   }
-}
-
-/** @param {Event} event */
-function remember(event) {
-  const { name, value } = /** @type {HTMLInputElement} */ (event.target);
-  fields[name] = value;
 }
 
 /**

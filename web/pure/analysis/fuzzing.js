@@ -4,13 +4,14 @@ import { countText } from "../format.js";
 import { clusterOf, mergeLink, valueIn } from "../link.js";
 
 /** @typedef {import("../types.js").Finding} Finding */
-/** @typedef {"here" | "storm" | "swarm"} Weather what goes wrong in the runs of a hunt */
+/** @typedef {"all" | "here" | "storm" | "swarm"} Weather the faults to inject. `all` is `workload-fuzz sweep --all` */
 
 /** @type {Record<Weather, string>} */
 export const WEATHERS = {
+  all: "Every strategy, any cluster",
   storm: "Crashes and network faults",
   here: "This run’s random faults",
-  swarm: "Swarm: all faults, any cluster",
+  swarm: "Swarm: random faults, any cluster",
 };
 
 /** Most of what a profile does not bring: crashes, and clients that ask. */
@@ -24,11 +25,23 @@ const STORM = { faults: "heavy", ordered: null, "cluster-crash": "0.005", "clust
  */
 export function huntedRun(link, { replicas, clients, mutations }, weather) {
   const rules = { mutations: mutations.join("-") || null };
+  if (weather === "all") return mergeLink("v=1", rules);
   if (weather === "swarm") return mergeLink("v=1", { faults: "swarm-4", ...rules });
   // The settings of a story stand behind its name.
   const isTold = valueIn(link, "story") !== null;
   const run = isTold ? mergeLink("v=1", { replicas, clients }) : mergeLink(clusterOf(link), { seed: null });
   return mergeLink(run, { ...(weather === "storm" ? STORM : {}), ...rules });
+}
+
+/**
+ * @param {string[]} mutations the disabled rules
+ * @param {number} first
+ * @param {number} seeds
+ * @returns {string} the command that runs the same seeds with every strategy
+ */
+export function sweepCommand(mutations, first, seeds) {
+  const rules = mutations.length > 0 ? ` --mutations ${mutations.join("-")}` : "";
+  return `workload-fuzz sweep --all --seeds ${first}..=${first + seeds - 1}${rules}`;
 }
 
 /**

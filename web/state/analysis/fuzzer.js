@@ -1,6 +1,6 @@
 /** Fuzzes seeds and shrinks failures in the background, without changing the shown run. Results stay until fuzzing starts again. */
 
-import { huntedRun } from "../../pure/analysis/fuzzing.js";
+import { huntedRun, sweepCommand } from "../../pure/analysis/fuzzing.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { send } from "../../sim/errands.js";
 import { linkOf } from "../branches.js";
@@ -13,6 +13,7 @@ import { branchOf } from "../store.js";
  * @typedef {object} Hunt
  * @property {number} seeds to be played, from the first on
  * @property {string[]} mutations the disabled rules
+ * @property {string} command the same sweep on the command line, or "" unless it uses every strategy
  * @property {number} played
  * @property {number} perSecond
  * @property {boolean} isUnderWay
@@ -63,7 +64,9 @@ export class Hunter {
     // One core is left to the page.
     const count = Math.min(WORKERS_MAX, seeds, Math.max(1, (navigator.hardwareConcurrency || 2) - 1));
     let atWork = count;
-    this.#store.change({ hunt: { seeds, mutations, played: 0, perSecond: 0, isUnderWay: true, found: [], trouble: "" }, small: null });
+    const isAll = weather === "all";
+    const command = isAll ? sweepCommand(mutations, first, seeds) : "";
+    this.#store.change({ hunt: { seeds, mutations, command, played: 0, perSecond: 0, isUnderWay: true, found: [], trouble: "" }, small: null });
     const add = (/** @type {number} */ played, /** @type {Finding[]} */ found) => {
       const { hunt } = this.#store.state;
       if (!hunt) return;
@@ -76,27 +79,29 @@ export class Hunter {
       const { hunt } = this.#store.state;
       if (hunt) this.#store.change({ hunt: { ...hunt, isUnderWay: atWork > 0, trouble: hunt.trouble || trouble } });
     };
-    for (let place = 0; place < count; place += 1) this.#play({ run, next: first + place, last: first + seeds - 1, step: count, ticks }, place, add, leave);
+    for (let place = 0; place < count; place += 1) this.#play({ run, next: first + place, last: first + seeds - 1, step: count, ticks, isAll }, place, add, leave);
   }
 
   /**
    * Plays every n-th seed. Where the engine fails, the seed is found by playing on one by one, and passed over.
-   * @param {{ run: string, next: number, last: number, step: number, ticks: number }} range
+   * @param {{ run: string, next: number, last: number, step: number, ticks: number, isAll: boolean }} range
    * @param {number} place of the worker
    * @param {(played: number, found: Finding[]) => void} add
    * @param {(trouble: string) => void} leave
    * @param {boolean} isSingle
    */
-  #play({ run, next, last, step, ticks }, place, add, leave, isSingle = false) {
+  #play({ run, next, last, step, ticks, isAll }, place, add, leave, isSingle = false) {
     let to = next;
-    this.#ends[place] = send({ kind: "sweep", run, first: next, last, step, ticks, isSingle }, (report) => {
+    this.#ends[place] = send({ kind: "sweep", run, first: next, last, step, ticks, isAll, isSingle }, (report) => {
       if (report.kind === "played") {
         to = report.next;
         add(report.seeds, report.found);
       } else if (report.kind === "trapped") {
         const isFound = isSingle;
-        if (isFound) add(1, [{ seed: to, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link: `${run}&seed=${to}` }]);
-        this.#play({ run, next: isFound ? to + step : to, last, step, ticks }, place, add, leave, !isFound);
+        // The actions that a strategy drew are lost with the engine, so only the command reproduces its crash.
+        const link = isAll ? "" : `${run}&seed=${to}`;
+        if (isFound) add(1, [{ seed: to, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link }]);
+        this.#play({ run, next: isFound ? to + step : to, last, step, ticks, isAll }, place, add, leave, !isFound);
       } else if (report.kind === "over" || report.kind === "refused") {
         leave(report.kind === "refused" ? report.text : "");
       }
