@@ -26,10 +26,22 @@ async function hunt(person, seeds, first = 1) {
   return panel;
 }
 
+test("every strategy is the default, and its failure opens as a violated run", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&seed=5&mutations=M25&at=10", "?view=fuzz");
+  const panel = await hunt(person, 3);
+  await panel.getByText("workload-fuzz sweep --all --seeds 1..=3 --mutations M25").waitFor();
+  assert.equal(await panel.getByLabel("Fault ticks").count(), 0);
+  await panel.getByRole("button", { name: /^Open seed/ }).first().click();
+  await person.page.getByRole("button", { name: /violated/ }).first().waitFor();
+  await person.close();
+});
+
 test("a disabled rule fails seeds, which shrink to steps in words, a URL that verifies and a test", async () => {
   const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
   await person.open("v=1&seed=5&at=100");
   await person.view("Fuzz");
+  await person.page.locator("select[name=faults]").selectOption("storm");
   await person.page.getByLabel("Disabled rule").selectOption("M25");
   const panel = await hunt(person, 10);
   await panel.getByText(/^\d+ of 10 seeds failed$/).waitFor();

@@ -77,6 +77,7 @@ test("on a phone, a failure that was fuzzed and shrunk is one press from its fir
   const { page } = person;
   await person.open("v=1&seed=5&mutations=M25&at=10", "?view=fuzz");
   const fuzz = page.getByRole("region", { name: "Fuzz seeds" });
+  await fuzz.locator("select[name=faults]").selectOption("storm");
   await fuzz.getByLabel("Seeds", { exact: true }).fill("3");
   await fuzz.getByRole("button", { name: "Fuzz" }).tap();
   await fuzz.getByRole("button", { name: "Shrink" }).first().tap({ timeout: 120_000 });
