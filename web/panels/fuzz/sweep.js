@@ -113,7 +113,7 @@ export class Sweep extends Panel {
           ${!isUnderWay && found.length === 0 && mutations.length > 0 ? "Some bugs need a rare schedule. Try more seeds, or “Break it” in the Rules panel." : nothing}
         </p>
       </div>
-      ${command ? html`<p class="soft small">The same seeds on the command line: <code>${command}</code></p>` : nothing}
+      ${command ? html`<p class="soft small">The same seeds on the command line:<br /><code>${command}</code></p>` : nothing}
       <ul aria-label="Failures" ?hidden=${found.length === 0}>${kindsOf(found).map((kind) => this.#failure(kind))}</ul>`;
   }
 
