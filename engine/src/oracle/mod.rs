@@ -373,6 +373,12 @@ impl Oracles {
             .checksum(op)
     }
 
+    /// The highest op that any replica has executed.
+    pub(crate) fn last_executed(&self, group: GroupId) -> Op {
+        let index = self.find_group(group);
+        index.map_or(Op(0), |index| self.groups[index].canonical_log.range().1)
+    }
+
     /// Records that a replica's disk holds an entry.
     pub(crate) fn record_copy(
         &mut self,

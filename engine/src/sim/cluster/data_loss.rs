@@ -34,7 +34,12 @@ impl Cluster {
         let oracles = &self.record().oracles;
         let copies_in = |group| {
             let storage = self.storage(replica, group);
-            let state = storage.state_op();
+            let mut state = storage.state_op();
+            // Deleting a group discards its state. That is a loss once a reboot from an older metadata log revives it.
+            let is_deleted = !self.groups.contains(&group) && self.group(replica, group).is_none();
+            if is_deleted && self.node(replica).up {
+                state = state.max(oracles.last_executed(group));
+            }
             let mut entries = Vec::new();
             for prepare in storage.through(Layer::Cached).prepares() {
                 entries.push((prepare.header.op, prepare.header.checksum));

@@ -244,3 +244,14 @@ fn corrupt_metadata_snapshot_does_not_recreate_a_freed_group() {
     assert!(!events.contains(&(one, freed, HostEvent::Created)));
     assert_converges(&mut sim);
 }
+
+#[test]
+fn a_deleted_replicated_group_that_a_power_cut_revives_may_lack_its_unsynced_ops() {
+    let link = "v=1&seed=11000139&replicas=4&clients=8&delay-mean=1&retry=34&heartbeat=100&heartbeat-wait=210\
+        &view-change-wait=100&vote-resend=56&prepare-resend=32&probe=104&repair-retry=200&repair-chunk=1&pipeline=2\
+        &plane=uniform&regions=c&region-latency=1&act=31.cut.0-123_31.write.c0.to0_401.join.0-123_401.mute.1-023\
+        _401.write.c1.to1_726.join.1-023_726.mute.2-013_946.cut.3-012_1104.join.3-012_1104.cut.0-123_1366.slow.1.150\
+        _1366.slow.2.300_1366.slow.3.300_1776.join.0-123_1777.slow.2.1_1777.slow.3.1_1777.crash.0_1777.crash.1\
+        _1777.slow.1.1_1777.crash.2_1777.crash.3_1778.restart.1_1778.restart.2_1779.restart.0_1780.restart.3";
+    crate::testing::simulate_to_convergence(link, 2_400);
+}
