@@ -458,10 +458,10 @@ impl Group {
             let before = seen.as_ref().map(|seen| (seen.checkpoint, seen.commit_min));
             self.claims
                 .on_state_changed(seen.as_ref(), member, view.logs, report);
-            if let Some(seen) = seen {
-                self.stable_primary
-                    .on_state_changed(seen, member, view.tick);
-            }
+            // A replica that has never hosted the group has never changed in it.
+            let previous = seen.unwrap_or(MemberView::down(member.replica, member.group));
+            self.stable_primary
+                .on_state_changed(&previous, member, view.tick);
             *seen = Some(*member);
             checkpoint_moved |= before.map(|(checkpoint, _)| checkpoint) != Some(member.checkpoint);
             let executed = before.map(|(_, commit_min)| commit_min) != Some(member.commit_min);

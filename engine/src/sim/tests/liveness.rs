@@ -51,6 +51,11 @@ fn a_needless_view_change_is_found_despite_latency_and_loss() {
 }
 
 #[test]
+fn votes_buffered_until_a_group_is_created_may_depose_its_primary() {
+    assert_eq!(violated("v=1&seed=20239&faults=swarm-4", 2_410), []);
+}
+
+#[test]
 fn a_wipe_does_not_excuse_an_endless_state_transfer() {
     let url = "v=1&clients=8&delay-mean=2&load=0&retry=20&slots=24&state-chunk=16&retention=512\
         &do=0.warm.1_a0.crash.2_a0.load.1000000_when-commit-300.wipe.2_a0.restart.2";
