@@ -7,9 +7,9 @@ import { StoryNavigation } from "./story/navigation.js";
 import { Beside } from "./beside.js";
 import { Forecaster } from "./forecaster.js";
 import { Hand } from "./hand.js";
-import { Hunter } from "./analysis/fuzzer.js";
+import { Fuzzer } from "./analysis/fuzzer.js";
 import { Now } from "./now.js";
-import { Oddsmaker } from "./analysis/failure-estimator.js";
+import { FailureEstimator } from "./analysis/failure-estimator.js";
 import { Opener } from "./opener.js";
 import { Player } from "./player.js";
 import { Reader } from "./reader.js";
@@ -46,6 +46,6 @@ export function makeParts(clock = null) {
   /** @type {() => import("./beside.js").Parts} */
   const makeOthers = () => makeParts(player);
   const beside = new Beside(store, time, makeOthers);
-  const [hunter, oddsmaker] = [new Hunter(store), new Oddsmaker(store)];
+  const [hunter, oddsmaker] = [new Fuzzer(store), new FailureEstimator(store)];
   return { app: { store, opener, time, hand, tools, now, audience, beside, hunter, oddsmaker }, travel, recorder, forecaster };
 }

@@ -70,10 +70,10 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   await friend.close();
 });
 
-test("where the browser refuses workers it hunts in slices, and the run goes on", async () => {
+test("without workers, fuzzing runs in time slices while playback continues", async () => {
   const person = await Person.calm(site);
   await person.page.addInitScript(() => {
-    // @ts-expect-error: as a frame without an origin has it
+    // @ts-expect-error: simulates a sandboxed frame, in which creating a worker throws
     window.Worker = class {
       constructor() {
         throw new DOMException("refused", "SecurityError");
@@ -89,7 +89,7 @@ test("where the browser refuses workers it hunts in slices, and the run goes on"
   await person.close();
 });
 
-test("a seed at which the engine itself fails is told of, and the hunt goes on past it", async () => {
+test("a seed that crashes the engine is reported, and fuzzing continues after it", async () => {
   const person = await Person.calm(site);
   await person.page.addInitScript(() => {
     Object.defineProperty(navigator, "hardwareConcurrency", { value: 2 });
@@ -100,7 +100,7 @@ test("a seed at which the engine itself fails is told of, and the hunt goes on p
         if (order?.kind !== "sweep" || order.first > failing || order.last < failing) return super.postMessage(order);
         const fail = () => this.dispatchEvent(new ErrorEvent("error", { cancelable: true }));
         if (!order.isSingle || order.first === failing) return void setTimeout(fail);
-        // It plays as far as the seed before.
+        // Run up to the seed before the failing one, then simulate a crash.
         const worker = /** @type {any} */ (this);
         const hear = worker.onmessage;
         worker.onmessage = (/** @type {MessageEvent} */ event) => (event.data.kind === "over" ? fail() : hear(event));
@@ -152,14 +152,14 @@ test("charts have axes that seek, and the slowest request leads to its messages"
   assert.ok(Math.abs((await person.place()).tick - 1000) < 15);
   await isClean(person, "charts", { part: ".scene" });
   await charts.getByRole("button", { name: "20.15 s: C0, op 2" }).click();
-  // Where the pointer rests, the words of what lies there stand.
+  // Move the pointer away, or the caption would describe the hovered arrow.
   await page.mouse.move(0, 0);
   await page.getByText(/^C0 waited 20.15 s for op 2: .* lost Reply/).waitFor();
   await page.getByText("1.15 s skipped").waitFor({ state: "attached" });
   await person.close();
 });
 
-test("two futures stand beside each other on one scale, with the first difference in words and in the log", async () => {
+test("two branches are compared on one time axis, with their first difference described and marked in the log", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open("v=1&seed=7&clients=2&load=0.1&at=600");
@@ -171,7 +171,7 @@ test("two futures stand beside each other on one scale, with the first differenc
   await page.getByRole("button", { name: /^Side by side with branch \d+/ }).click();
   const told = page.getByText(/^The runs diverge at tick 501: “You: crash R0” in the first run, .+ in the second/);
   await told.waitFor();
-  // By now the run may be so far on that the log shows only later events.
+  // Seek back, because playback may have moved the event log past the divergence.
   await told.getByRole("button", { name: "tick 501" }).click();
   await person.stands();
   await page.locator("vsr-events li.parts").waitFor();

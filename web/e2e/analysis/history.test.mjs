@@ -1,4 +1,4 @@
-/** Following an op, the history behind a violation, and expanding an event. */
+/** The history of an op or a violation, and expanding an event. */
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -46,7 +46,7 @@ test("an event expands in place and opens its op's history, which Messages highl
   assert.equal(await page.locator("vsr-timeline .followed").count(), await history.getByRole("listitem").count());
   await page.waitForURL(/\?follow=3#/);
 
-  // Every mode of the log table follows an op, by mouse and by keyboard.
+  // Every mode of the log table opens an op's history, by mouse and by keyboard.
   const cell = (op) => page.locator(`vsr-matrix td[data-op="${op}"]`).first();
   for (const mode of ["Logs", "Disk", "View change"]) {
     await person.button(mode).click();

@@ -34,7 +34,7 @@ export class Probability extends Panel {
     return [odds, branch, odds && shown.tick];
   }
 
-  /** An estimate belongs to one branch. */
+  /** The estimate, if it belongs to the shown branch. */
   get #odds() {
     const { odds, branch } = this.state;
     return odds?.branch === branch ? odds : null;

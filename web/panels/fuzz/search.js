@@ -109,7 +109,7 @@ export class Search extends Panel {
     return [search, shown.tick, shown.step];
   }
 
-  /** On a phone the result is below the fold. @override */
+  /** Scrolls a new result into view, since on a phone it is below the fold. @override */
   updated() {
     const result = this.state.search?.result ?? null;
     if (result && this.#shownResult === null) this.renderRoot.querySelector(".actions")?.scrollIntoView({ block: "nearest" });

@@ -32,7 +32,7 @@ export class Shrink extends Panel {
     return [small, frame?.violations.length];
   }
 
-  /** On a phone this tool is below the button that starts it. @override */
+  /** Scrolls this section into view, since on a phone it is below the button that starts it. @override */
   updated() {
     const { small } = this.state;
     const phase = small ? `${small.seed} ${small.stage === ""}` : "";

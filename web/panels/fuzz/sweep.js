@@ -2,11 +2,11 @@
 
 import { css, html, nothing } from "lit";
 import { countText } from "../../pure/format.js";
-import { kindsOf, sweepText, WEATHERS } from "../../pure/analysis/fuzzing.js";
+import { groupFailures, sweepText, FAULT_MODES } from "../../pure/analysis/fuzzing.js";
 import { Panel, shared } from "../panel.js";
 import { openRun, toolStyles } from "./tool.js";
 
-/** A failure offers this many of its seeds. */
+/** The most seeds listed for one failure. */
 const SEEDS_LISTED = 50;
 
 /** The form's values, which survive a switch to another view. @type {Record<string, string>} */
@@ -71,7 +71,7 @@ export class Sweep extends Panel {
         <p class="soft">Runs many seeds with random faults and checks every invariant.</p>
       </div>
       <form class="row" @input=${this.#remember} @submit=${this.#submit}>
-        ${menu("faults", "Faults", Object.entries(WEATHERS))}
+        ${menu("faults", "Faults", Object.entries(FAULT_MODES))}
         ${menu("rule", "Disabled rule", [["", `As in this run: ${disabled.join(", ") || "none"}`], ...rules])}
         ${number("seeds", "Seeds", 1, 1_000_000)} ${number("first", "First seed", 0, 2 ** 31)}
         ${fields.faults === "all" ? nothing : number("ticks", "Fault ticks", 100, 100_000)}
@@ -98,7 +98,7 @@ export class Sweep extends Panel {
     }
     this.#selected.clear();
     const range = { first: Number(fields.first), seeds: Number(fields.seeds), ticks: Number(fields.ticks) };
-    hunter.start(/** @type {import("../../pure/analysis/fuzzing.js").Weather} */ (fields.faults), range, fields.rule);
+    hunter.start(/** @type {import("../../pure/analysis/fuzzing.js").FaultMode} */ (fields.faults), range, fields.rule);
   }
 
   /** @param {import("../../state/analysis/fuzzer.js").Hunt} hunt */
@@ -114,7 +114,7 @@ export class Sweep extends Panel {
         </p>
       </div>
       ${command ? html`<p class="soft small">The same seeds on the command line:<br /><code>${command}</code></p>` : nothing}
-      <ul aria-label="Failures" ?hidden=${found.length === 0}>${kindsOf(found).map((kind) => this.#failure(kind))}</ul>`;
+      <ul aria-label="Failures" ?hidden=${found.length === 0}>${groupFailures(found).map((kind) => this.#failure(kind))}</ul>`;
   }
 
   /** @param {import("../../pure/analysis/fuzzing.js").Kind} kind */

@@ -1,4 +1,4 @@
-/** What the tools of the Fuzz view share. */
+/** Styles and helpers shared by the sections of the Fuzz view. */
 
 import { css } from "lit";
 

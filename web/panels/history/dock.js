@@ -1,12 +1,12 @@
 /**
- * Shows the history inside a view, where there is no side column: in an embed, on a small screen and beside the story editor.
- * It stands beside the view if there is room, and otherwise covers it, so that the logs and the story card do not move.
+ * Shows the history panel inside a view where there is no side column: in an embed, on a small screen or beside the story editor. It goes
+ * beside the view if there is room, and otherwise covers it, so that the logs and the story card do not move.
  */
 
 import { css, html } from "lit";
 import { historyPanel } from "../layout/secondary.js";
 
-/** For the grid that holds the view. With the class `crowded`, it has no room beside the view at any width. */
+/** Styles for the grid that holds the view. With the class `crowded`, the history covers the view at any width. */
 export const dockStyles = css`
   :has(> .dock) {
     position: relative;
@@ -23,7 +23,7 @@ export const dockStyles = css`
   :first-child:has(~ .dock) {
     visibility: hidden;
   }
-  /* Messages highlights the history's events, so it keeps half of its room. */
+  /* The message diagram highlights the history's events, so half of it stays visible. */
   vsr-diagram:first-child:has(~ .dock) {
     visibility: visible;
     height: 55%;

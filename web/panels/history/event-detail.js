@@ -48,7 +48,7 @@ export class EventDetail extends Panel {
 
   /** The row that `#detail` is for. @type {EventRow | null} */
   #asked = null;
-  /** A message in its place while it is missing. @type {import("../../pure/types.js").EventDetail | string} */
+  /** The details, or a status message until they have loaded. @type {import("../../pure/types.js").EventDetail | string} */
   #detail = "";
 
   constructor() {

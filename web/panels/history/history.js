@@ -1,4 +1,4 @@
-/** The history of the op or violation that is being followed. Each line leads to its moment. */
+/** The history of the selected op or violation. Clicking a step seeks to it. */
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
@@ -121,7 +121,7 @@ export class HistoryPanel extends Panel {
     `,
   ];
 
-  /** The subject whose marked step has been scrolled into view. @type {string | null} */
+  /** The op or invariant whose first wrong step has already been scrolled into view. @type {string | null} */
   #revealed = null;
   /** Where the focus returns when the history is closed. @type {Element | null} */
   #trigger = null;
@@ -153,7 +153,7 @@ export class HistoryPanel extends Panel {
   /** An embed must not scroll its host, so there only this panel scrolls. @override */
   updated() {
     const { follow, history, tool } = this.state;
-    // An armed fault tool needs the cluster that the history covers.
+    // Close the history if it covers the cluster while a fault tool needs a target.
     const view = this.docked && tool ? this.parentElement?.parentElement?.firstElementChild : null;
     if (view && getComputedStyle(view).visibility === "hidden") this.app.store.showHistory(null);
     if (!history || this.#revealed === follow) return;
@@ -162,7 +162,7 @@ export class HistoryPanel extends Panel {
     const marked = this.renderRoot.querySelector(".departure");
     if (this.inline) marked?.scrollIntoView({ block: "nearest" });
     else if (marked instanceof HTMLElement) this.scrollTop = marked.offsetTop + marked.offsetHeight / 2 - this.clientHeight * 0.6;
-    // A story card is about the latest steps.
+    // A story card describes the latest steps, so scroll to the end.
     else this.scrollTop = cardFollow(this.state) === follow ? this.scrollHeight : 0;
   }
 

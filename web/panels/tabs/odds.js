@@ -1,6 +1,4 @@
-/**
- * Over the timeline's own scale: in which share of the futures of each moment it comes to what was asked. Must never play a future.
- */
+/** The failure probability chart above the timeline, on the same time axis. */
 
 import { css, html, nothing, svg } from "lit";
 import { round } from "../../pure/stage/geometry.js";
@@ -8,11 +6,11 @@ import { answerOf, samplesText, shareOf, statusOf } from "../../pure/analysis/pr
 import { endOf } from "../../state/scale.js";
 import { figure, shared, Panel } from "../panel.js";
 
-/** Drawn in these units, and stretched to the width that there is. */
+/** The SVG's viewBox, which is stretched to the available width. */
 const SIZE = { width: 1000, height: 100 };
 
-/** A strip with its answer. */
-export class OddsPanel extends Panel {
+/** A small chart, with the estimate's conclusion. */
+export class ProbabilityStrip extends Panel {
   /** @override */
   static styles = [
     shared,
@@ -95,7 +93,7 @@ export class OddsPanel extends Panel {
   /** @override */
   render() {
     const { odds, branch, scene } = this.state;
-    // The Fuzz view has the full chart.
+    // Hidden in the Fuzz view, which has the full chart.
     if (!odds || scene === "fuzz" || odds.branch !== branch) return nothing;
     const { oddsmaker, time } = this.app;
     const { moments, jumps, isUnderWay } = odds;
@@ -127,4 +125,4 @@ export class OddsPanel extends Panel {
   }
 }
 
-customElements.define("vsr-odds", OddsPanel);
+customElements.define("vsr-odds", ProbabilityStrip);

@@ -1,36 +1,37 @@
-/** Chooses the runs to fuzz and sorts the failures found. */
+/** Chooses the runs to fuzz and groups the failures found. */
 
 import { countText } from "../format.js";
 import { clusterOf, mergeLink, valueIn } from "../link.js";
 
 /** @typedef {import("../types.js").Finding} Finding */
-/** @typedef {"all" | "here" | "storm" | "swarm"} Weather the faults to inject. `all` is `workload-fuzz sweep --all` */
+/** @typedef {"all" | "here" | "storm" | "swarm"} FaultMode the faults to inject. `all` is `workload-fuzz sweep --all` */
 
-/** @type {Record<Weather, string>} */
-export const WEATHERS = {
+/** @type {Record<FaultMode, string>} */
+export const FAULT_MODES = {
   all: "Every strategy, any cluster",
   storm: "Crashes and network faults",
   here: "This run’s random faults",
   swarm: "Swarm: random faults, any cluster",
 };
 
-/** Most of what a profile does not bring: crashes, and clients that ask. */
-const STORM = { faults: "heavy", ordered: null, "cluster-crash": "0.005", "cluster-restart": "0.02", "crash-primary": "yes", load: "0.1" };
+/** The heavy fault profile, plus what it lacks: crashes and client load. */
+const HEAVY_FAULTS = { faults: "heavy", ordered: null, "cluster-crash": "0.005", "cluster-restart": "0.02", "crash-primary": "yes", load: "0.1" };
 
 /**
- * @param {string} link of the run that is shown
- * @param {{ replicas: number, clients: number, mutations: string[] }} cluster as it is now: the rules that are out count, however they went
- * @param {Weather} weather
- * @returns {string} the run that is played with each seed
+ * @param {string} link the link of the shown run
+ * @param {{ replicas: number, clients: number, mutations: string[] }} cluster as of the current tick, so `mutations` includes rules that
+ *   were disabled mid-run
+ * @param {FaultMode} faultMode
+ * @returns {string} the link of the run to repeat with each seed
  */
-export function huntedRun(link, { replicas, clients, mutations }, weather) {
+export function fuzzedRun(link, { replicas, clients, mutations }, faultMode) {
   const rules = { mutations: mutations.join("-") || null };
-  if (weather === "all") return mergeLink("v=1", rules);
-  if (weather === "swarm") return mergeLink("v=1", { faults: "swarm-4", ...rules });
-  // The settings of a story stand behind its name.
-  const isTold = valueIn(link, "story") !== null;
-  const run = isTold ? mergeLink("v=1", { replicas, clients }) : mergeLink(clusterOf(link), { seed: null });
-  return mergeLink(run, { ...(weather === "storm" ? STORM : {}), ...rules });
+  if (faultMode === "all") return mergeLink("v=1", rules);
+  if (faultMode === "swarm") return mergeLink("v=1", { faults: "swarm-4", ...rules });
+  // A story's link implies its settings through the story id, so start from the defaults instead.
+  const isStory = valueIn(link, "story") !== null;
+  const run = isStory ? mergeLink("v=1", { replicas, clients }) : mergeLink(clusterOf(link), { seed: null });
+  return mergeLink(run, { ...(faultMode === "storm" ? HEAVY_FAULTS : {}), ...rules });
 }
 
 /**
@@ -46,7 +47,7 @@ export function sweepCommand(mutations, first, seeds) {
 
 /**
  * @typedef {object} Kind
- * @property {string} name what failed
+ * @property {string} name the failure's display name
  * @property {Finding[]} found
  */
 
@@ -57,7 +58,7 @@ const VERDICTS = { stuck: "Unexpected stall", "engine-fault": "Engine crashed", 
  * @param {Finding[]} findings
  * @returns {Kind[]} grouped by failure, in order of discovery, so that new findings move no row
  */
-export function kindsOf(findings) {
+export function groupFailures(findings) {
   /** @type {Map<string, Kind>} */
   const kinds = new Map();
   for (const finding of findings) {

@@ -1,4 +1,4 @@
-/** Which history is open: reads it from a URL or a story card, and relates it to the group on screen. */
+/** Selects the op or violation whose history panel is open, from a URL or a story card. */
 
 import { isNarrating } from "../table/choice.js";
 
@@ -7,7 +7,7 @@ import { isNarrating } from "../table/choice.js";
 /**
  * Reads the `follow` parameter. Invalid values are ignored.
  * @param {URLSearchParams} query
- * @returns {string | null} an op (`9`) or an invariant (`I4`)
+ * @returns {string | null} an op (`9`) or an invariant id (`I4`)
  */
 export function parseFollow(query) {
   const [, invariant, op] = /^(?:i\s*(\d{1,2})|(?:op\s*)?0*([1-9]\d{0,8}))$/i.exec(query.get("follow")?.trim() ?? "") ?? [];

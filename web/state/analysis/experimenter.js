@@ -2,7 +2,7 @@
 
 import { runOf } from "../../pure/link.js";
 import { Engine } from "../../sim/engine.js";
-import { send } from "../../sim/errands.js";
+import { startJob } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { messageOf } from "../errors.js";
 import { branchOf } from "../store.js";
@@ -117,7 +117,7 @@ export class Experimenter {
     };
     const { base: run, vary, seeds, ticks } = request;
     const ends = Array.from({ length: workers }, (_, first) =>
-      send({ kind: "compare", run, vary, seeds, ticks, first, step: workers }, (report) => {
+      startJob({ kind: "compare", run, vary, seeds, ticks, first, step: workers }, (report) => {
         if (report.kind === "measured") {
           for (const text of report.runs) results.add(text);
           done += report.runs.length;

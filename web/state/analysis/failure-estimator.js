@@ -1,6 +1,6 @@
 /** Estimates failure probability over time by reseeding copies of the shown run at many ticks, with no further actions. */
 
-import { send } from "../../sim/errands.js";
+import { startJob } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf, liveOf } from "../store.js";
 
@@ -9,22 +9,22 @@ import { branchOf, liveOf } from "../store.js";
 /**
  * @typedef {object} Odds
  * @property {Question} of
- * @property {number} branch whose futures they are
- * @property {number} end the last moment
+ * @property {number} branch the id of the branch that is reseeded
+ * @property {number} end the last tick to sample
  * @property {import("../../pure/types.js").Moment[]} moments
  * @property {import("../../pure/types.js").Jump[]} jumps
  * @property {boolean} isUnderWay
  * @property {string} trouble
  */
 
-/** Futures of each moment. */
-const FUTURES = 16;
+/** Reseeded runs per sampled tick. */
+const RUNS_PER_TICK = 16;
 
-/** One for the page. */
-export class Oddsmaker {
+/** Runs the estimate as a worker job, and publishes its progress in `state.odds`. */
+export class FailureEstimator {
   #store;
   /** @type {() => void} */
-  #end = () => {};
+  #cancel = () => {};
 
   /** @param {import("../store.js").Store} store */
   constructor(store) {
@@ -36,7 +36,7 @@ export class Oddsmaker {
     const { frame } = this.#store.state;
     const branch = branchOf(this.#store.state);
     if (!frame || !branch) return;
-    this.#end();
+    this.#cancel();
     const broken = of === "violation" ? frame.violations[0]?.tick : undefined;
     const end = broken ?? liveOf(this.#store.state).tick;
     /** @type {Odds} */
@@ -46,7 +46,7 @@ export class Oddsmaker {
       const { odds } = this.#store.state;
       if (odds) this.#store.change({ odds: { ...odds, ...change } });
     };
-    this.#end = send({ kind: "odds", run: linkOf(branch, null), of, end, futures: FUTURES }, (report) => {
+    this.#cancel = startJob({ kind: "odds", run: linkOf(branch, null), of, end, futures: RUNS_PER_TICK }, (report) => {
       if (report.kind === "asked") change({ moments: report.moments });
       else if (report.kind === "jumped") change({ jumps: report.jumps });
       else if (report.kind === "over") change({ isUnderWay: false });
@@ -55,16 +55,16 @@ export class Oddsmaker {
     });
   }
 
-  /** What is known stays. */
+  /** Stops the job, and keeps the results so far. */
   stop() {
-    this.#end();
+    this.#cancel();
     const { odds } = this.#store.state;
     if (odds?.isUnderWay) this.#store.change({ odds: { ...odds, isUnderWay: false, trouble: "Stopped. The estimate is incomplete." } });
   }
 
-  /** Nobody wants to know any more. */
+  /** Stops the job, and discards its results. */
   close() {
-    this.#end();
+    this.#cancel();
     this.#store.change({ odds: null });
   }
 }

@@ -1,4 +1,4 @@
-/** Keeps `state.history` current for the op or violation that is being followed. The run is replayed in a second engine instance. */
+/** Keeps `state.history` up to date for the selected op or violation, by replaying the run in a second engine instance. */
 
 import { Engine } from "../../sim/engine.js";
 import { linkOf } from "../branches.js";
@@ -9,13 +9,13 @@ import { branchOf } from "../store.js";
 /** @typedef {import("../../pure/types.js").EventRow} EventRow */
 
 const SLICE_MS = 12;
-/** A branch can end before the violation that is being followed. */
+/** How far to replay past the end of a branch, since the selected violation may come later. */
 const LOOKAHEAD_TICKS = 10_000;
 /** How often an op's history is extended during playback. */
 const REST_MS = 150;
 
 /**
- * Calls `step` until it has a result, and lets the page run in between.
+ * Calls `step` until it returns a result, yielding to the event loop in between.
  * @template T
  * @param {() => T | null} step
  * @param {() => boolean} isWanted
@@ -110,7 +110,10 @@ export function keepHistoryCurrent(store) {
   watched.add(store);
 }
 
-/** The replay of the last event that was expanded, which usually holds the next one too. @type {{ link: string, replay: ReturnType<Engine["events"]> } | null} */
+/**
+ * The replay for the last expanded event. It is cached, because it usually covers the next one too.
+ * @type {{ link: string, replay: ReturnType<Engine["events"]> } | null}
+ */
 let last = null;
 
 /**

@@ -1,7 +1,7 @@
 /** "Search from here": looks for actions in workers and shrinks the best hit. The shown run changes only when the result is opened. */
 
 import { actsOf, positionText } from "../../pure/link.js";
-import { send } from "../../sim/errands.js";
+import { startJob } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 
@@ -11,7 +11,7 @@ import { branchOf } from "../store.js";
 /**
  * @typedef {object} SearchState
  * @property {"searching" | "shrinking" | "finished" | "stopped"} phase
- * @property {number} branch that the search starts from
+ * @property {number} branch the id of the branch that the search starts from
  * @property {import("../../pure/link.js").Position} from
  * @property {string} goal in words; empty until the engine has accepted it
  * @property {string[]} notes
@@ -25,7 +25,7 @@ import { branchOf } from "../store.js";
 
 const WORKERS_MAX = 8;
 
-/** Ends the phase that the latest search is in. @type {(isReplaced: boolean) => void} */
+/** Interrupts the current phase of the latest search. @type {(isReplaced: boolean) => void} */
 let interrupt = () => {};
 
 /** Stops searching or shrinking. What was already found is still shown. */
@@ -51,7 +51,7 @@ export function startSearch(store, terms) {
     store.change({ search });
   };
   change({});
-  // One core is left to the page.
+  // Leave one core for the UI.
   const workers = Math.min(WORKERS_MAX, Math.max(1, (navigator.hardwareConcurrency || 2) - 1));
   const order = /** @type {const} */ ({ kind: "search", ...terms, run: linkOf(branch, from), worker: 0, workers });
   const began = performance.now();
@@ -65,18 +65,18 @@ export function startSearch(store, terms) {
   const endJobs = () => {
     for (const end of jobs.splice(0)) end();
   };
-  /** @param {Parameters<import("../../sim/errands.js").Hear>[0]} report */
+  /** @param {Parameters<import("../../sim/jobs.js").OnReport>[0]} report */
   const checkFailure = (report) => {
     if (report.kind !== "refused" && report.kind !== "trapped") return;
     endJobs();
     change({ phase: "stopped", error: report.kind === "refused" ? report.text : "The engine crashed during the search. This is a bug in the playground." });
   };
-  /** @param {"finished" | "stopped"} phase if there is no hit @param {number} seconds for shrinking one */
+  /** @param {"finished" | "stopped"} phase the final phase if nothing was found @param {number} seconds the time limit for shrinking a hit */
   const conclude = (phase, seconds) => {
     endJobs();
     change({ phase: best ? "shrinking" : phase });
     if (!best) return;
-    const shrink = send({ ...order, script: best.script, seconds }, (report) => {
+    const shrink = startJob({ ...order, script: best.script, seconds }, (report) => {
       checkFailure(report);
       if (report.kind === "continued") change({ phase: "finished", result: report.continuation });
     });
@@ -88,7 +88,7 @@ export function startSearch(store, terms) {
     else if (search.phase === "searching" || search.phase === "shrinking") conclude("stopped", search.phase === "searching" ? terms.seconds : 0);
   };
   jobs = next.map((_, worker) =>
-    send({ ...order, worker }, (report) => {
+    startJob({ ...order, worker }, (report) => {
       checkFailure(report);
       if (report.kind === "search-begun") change({ goal: report.goal, notes: report.notes });
       if (report.kind === "over") next[worker] = Number.POSITIVE_INFINITY;
@@ -107,7 +107,7 @@ export function startSearch(store, terms) {
 /**
  * Shows the result as a branch of the run that was searched.
  * @param {Pick<import("../parts.js").App, "store" | "hand">} app
- * @param {boolean} isPlayed from the start of the search; otherwise it opens at the goal
+ * @param {boolean} isPlayed whether to play from the start of the search; otherwise it opens at the goal
  */
 export async function openResult({ store, hand }, isPlayed) {
   const { search } = store.state;

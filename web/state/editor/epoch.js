@@ -4,10 +4,10 @@ import { runOf, valueIn } from "../../pure/link.js";
 import { Engine } from "../../sim/engine.js";
 import { parseStory } from "../../sim/stories.js";
 
-/** No story states this epoch, so it shows whether an edit reaches the settings. */
+/** An epoch that no story uses, written to test whether an edit changes the parsed settings. */
 const PROBE = 999_999;
 const PLACES_MAX = 12;
-/** Marks the epoch of a text that the parser refuses. */
+/** Records the epoch in a text that does not parse. */
 const COMMENT = /\n*<!-- epoch=(\d+) -->\n?/;
 
 /** @type {number | null} */
@@ -88,7 +88,7 @@ function insertions(text) {
   ];
   const aboveCard = editsAt(text, /^(?=#{1,6} |.+\n(?:=+|-+)$)|$(?![\s\S])/gm, (epoch) => `\nSettings: \`epoch=${epoch}\`\n\n`);
   const tidy = (/** @type {Edit} */ edit) => (/** @type {number} */ epoch) => edit(epoch).replace("\n\n\nSettings: `epoch", "\n\nSettings: `epoch");
-  // The first heading is usually the title.
+  // Try the second heading first, since the first is usually the title.
   const headings = [...aboveCard.slice(1, 2), ...aboveCard.slice(0, 1), ...aboveCard.slice(2)].map(tidy);
   return [...inField.flat().map((edit) => (/** @type {number} */ epoch) => before + edit(epoch)), ...headings];
 }

@@ -1,27 +1,27 @@
-/** What a hunt plays and how it sorts what it found, what odds say in words, which faults last, and how seconds become columns. */
+/** Pure helpers for fuzzing, failure probability text and charts. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { axisValues } from "../pure/analysis/axis.js";
 import { columnsOf } from "../pure/analysis/charts.js";
-import { huntedRun, kindsOf, sweepCommand, sweepText } from "../pure/analysis/fuzzing.js";
+import { fuzzedRun, groupFailures, sweepCommand, sweepText } from "../pure/analysis/fuzzing.js";
 import { answerOf } from "../pure/analysis/probability.js";
 
 const cluster = { replicas: 5, clients: 2, mutations: ["M03"] };
 
-test("a hunt keeps the cluster and its rules, and leaves out what somebody did", () => {
+test("fuzzing keeps the cluster and its disabled rules, and drops the user's actions", () => {
   const link = "v=1&seed=7&replicas=5&clients=2&heartbeat=60&act=9.crash.0&at=20&hash=00";
-  assert.equal(huntedRun(link, cluster, "here"), "v=1&replicas=5&clients=2&heartbeat=60&mutations=M03");
-  assert.match(huntedRun(link, cluster, "storm"), /^v=1&replicas=5&clients=2&heartbeat=60&faults=heavy&.*&mutations=M03$/);
-  assert.equal(huntedRun(link, cluster, "all"), "v=1&mutations=M03");
+  assert.equal(fuzzedRun(link, cluster, "here"), "v=1&replicas=5&clients=2&heartbeat=60&mutations=M03");
+  assert.match(fuzzedRun(link, cluster, "storm"), /^v=1&replicas=5&clients=2&heartbeat=60&faults=heavy&.*&mutations=M03$/);
+  assert.equal(fuzzedRun(link, cluster, "all"), "v=1&mutations=M03");
   assert.equal(sweepCommand(["M03", "M09"], 5, 10), "workload-fuzz sweep --all --seeds 5..=14 --mutations M03-M09");
-  assert.equal(huntedRun(link, cluster, "swarm"), "v=1&faults=swarm-4&mutations=M03");
-  assert.equal(huntedRun("v=1&seed=211&story=a9", { ...cluster, mutations: [] }, "here"), "v=1&replicas=5&clients=2");
+  assert.equal(fuzzedRun(link, cluster, "swarm"), "v=1&faults=swarm-4&mutations=M03");
+  assert.equal(fuzzedRun("v=1&seed=211&story=a9", { ...cluster, mutations: [] }, "here"), "v=1&replicas=5&clients=2");
 });
 
 test("failures are named as failures, and later findings move no row", () => {
   const found = (/** @type {number} */ seed, /** @type {[string, string] | null} */ property, tick = 100) => ({ seed, verdict: property ? "violation" : "stuck", property, words: "", tick, link: "" });
-  const kinds = kindsOf([found(1, null), found(2, ["I4", "Durability"], 300), found(3, ["I4", "Durability"], 200)]);
+  const kinds = groupFailures([found(1, null), found(2, ["I4", "Durability"], 300), found(3, ["I4", "Durability"], 200)]);
   assert.deepEqual(
     kinds.map(({ name, found }) => [name, found.map(({ seed }) => seed)]),
     [["Unexpected stall", [1]], ["Durability violated (I4)", [2, 3]]],
@@ -39,7 +39,7 @@ const moment = (/** @type {number} */ tick, /** @type {number} */ came) => ({
   interval: INTERVALS[came] ?? [0, 1],
 });
 
-test("odds say what made the difference, or that nothing did", () => {
+test("an estimate names the decisive event, or says that there is none", () => {
   const jump = { before: 63, after: 64, events: [{ tick: 64, step: 1, text: "R0 crashed" }] };
   const told = answerOf({ of: "violation", moments: [moment(0, 0), moment(63, 0), moment(64, 16)], jumps: [jump] });
   assert.equal(told.text, "The probability jumps at tick 64 (R0 crashed): an invariant is violated in 0 of 16 runs (95% CI 0–19%) before, and in 16 of 16 runs (95% CI 81–100%) after.");
@@ -57,7 +57,7 @@ test("an axis covers its data with round values", () => {
   assert.deepEqual(axisValues(7, 0), [0, 10]);
 });
 
-test("seconds are put together where there are more than columns", () => {
+test("seconds are merged when they outnumber the columns", () => {
   const second = (/** @type {number} */ replies) => ({ delivered: [replies, 0, 0, 0, 0, 2], replies, median_ticks: replies, slowest_ticks: 2 * replies });
   const few = columnsOf([second(1), second(3)], 200);
   assert.deepEqual(few.map(({ from, to, replies }) => [from, to, replies]), [[0, 100, 1], [100, 200, 3]]);
