@@ -139,7 +139,7 @@ export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect]
       if (!bridge && !hasPrimary && running < toElect) return label("no quorum", `has ${running}, needs ${toElect} to elect`);
       return label(has("no-quorum") || isElsewhere ? "no quorum" : "cannot commit");
     }
-    // Poster codes from earlier releases have no predictions, and keep their original label.
+    // Embed posters saved by earlier releases store no predictions, so their label depends on the replica count alone.
     return label(!outlooks && !bridge && running >= toElect ? "has quorum" : `${running} running`);
   });
 }

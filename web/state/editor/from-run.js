@@ -51,7 +51,7 @@ async function headerOf(story, settings) {
   const fieldsOf = (/** @type {typeof story} */ each) => JSON.stringify([each.title, each.hook, each.shelf, each.level, each.tags, each.rules, each.sources]);
   const isWhole = parsed && !parsed.challenge_fields && parsed.cards.length === 1 && fieldsOf(parsed) === fieldsOf(story);
   if (!isWhole || (await callParser("story_settings", parsed.link)) !== settings) return headerAsMarkdown(story, settings);
-  // Update a stated epoch, because the new cards describe a run on the current engine.
+  // If the header pins an engine version (epoch), update it: the new cards describe a run on the current engine.
   return (await statedEpoch(sample)) === null ? written : (await withEpoch(sample, await currentEpoch())).replace(SAMPLE_CARD, "");
 }
 

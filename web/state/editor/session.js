@@ -54,7 +54,7 @@ export class EditorSession {
   opened = 0;
   /** @type {() => Promise<import("../../pure/editor/completion.js").Vocabulary>} */
   vocabulary = async () => {
-    // The story parser does not know the invariants, and the engine cannot list them during a seek.
+    // Invariant names come from the engine, not the parser. Cache them, because the engine is unavailable during a seek.
     this.#invariants ??= this.#app.now.catalog()?.invariants.map(({ id, meaning }) => ({ label: id, detail: meaning }));
     return { ...(await callParser("vocabulary")), invariants: this.#invariants ?? [] };
   };

@@ -63,7 +63,7 @@ export async function quiesceAction(link) {
     isBroken = tick % VERDICT_INTERVAL_TICKS === 0 && sim.verdict().kind === "violation";
     return !isBroken;
   });
-  // Use the same tick as `workload-fuzz`, because the replicas that stay up during quiesce are drawn per tick.
+  // Start quiesce at the same tick as the CLI, because the random choice of replicas that stay up depends on the tick.
   return isBroken ? null : `${FAULT_PHASE_TICKS + 1}.settle`;
 }
 

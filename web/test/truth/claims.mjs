@@ -140,7 +140,7 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
   const known = new Set(frame.replicas.flatMap(({ log }) => log.map(({ checksum }) => checksum)));
   const committed = Math.max(...frame.replicas.map(({ commit_max: op }) => op));
   const newest = Math.max(...frame.replicas.map(({ head }) => head));
-  /** A checkpoint may have removed an op from the log. @param {import("../../pure/types.js").Replica} replica */
+  /** The ops that a replica has newly committed, even if a checkpoint has removed them from its log. @param {import("../../pure/types.js").Replica} replica */
   const newCommits = ({ log, commit_min: executed, commit_max: max }) => [
     ...log.filter(({ op, checksum, state }) => op > committed && op <= max && state === "committed" && !known.has(checksum)).map(({ op }) => op),
     ...(executed > Math.max(newest, committed) ? [executed] : []),
