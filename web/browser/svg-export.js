@@ -35,7 +35,10 @@ function styledContent(svg) {
   for (const [index, element] of elements.entries()) {
     if (element.tagName === "title" || element.classList.contains("hit")) copies[index]?.remove();
   }
-  return [...copy.childNodes].filter((node) => node instanceof Element).map((node) => new XMLSerializer().serializeToString(node)).join("");
+  return [...copy.childNodes]
+    .filter((node) => node instanceof Element)
+    .map((node) => new XMLSerializer().serializeToString(node))
+    .join("");
 }
 
 /**

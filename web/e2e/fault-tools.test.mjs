@@ -126,7 +126,8 @@ test("a second cut, or a side added in the builder, makes three sides", async ()
   await drag(person, false, { x, y: a.y - 30 }, { x, y: a.y + 90 });
   await person.page.getByText("R0 | R1 R4 | R2 R3").waitFor();
   await person.acts(person.button("Heal"));
-  for (const target of [person.button("Partition"), person.replica(0), person.button("Add side"), person.replica(1), person.button("Apply partition")]) await target.click();
+  for (const target of [person.button("Partition"), person.replica(0), person.button("Add side"), person.replica(1), person.button("Apply partition")])
+    await target.click();
   await person.replica(1, ".*side 3").waitFor();
   await person.page.getByRole("button", { name: /^Rejoin: R0 \| .*\|/ }).waitFor();
   await person.close();

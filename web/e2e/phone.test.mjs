@@ -37,7 +37,11 @@ async function open(link) {
 /** Holds still before lifting, because a tap that follows a fling would only stop the scrolling. */
 async function swipe(x, y, dx, dy) {
   for (const part of [0, 0.3, 0.6, 1]) {
-    await finger.send("Input.dispatchTouchEvent", { type: part === 0 ? "touchStart" : "touchMove", touchPoints: [{ x: x + dx * part, y: y + dy * part }], timestamp: Date.now() / 1000 });
+    await finger.send("Input.dispatchTouchEvent", {
+      type: part === 0 ? "touchStart" : "touchMove",
+      touchPoints: [{ x: x + dx * part, y: y + dy * part }],
+      timestamp: Date.now() / 1000,
+    });
   }
   await finger.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [], timestamp: Date.now() / 1000 + 0.2 });
 }
@@ -60,7 +64,8 @@ const card = () => page.getByRole("article", { name: "Story" });
 test("a vertical swipe changes no run, wherever it starts", async () => {
   await open("v=1&story=a5&at=40");
   const stage = page.locator("vsr-stage");
-  for (const target of [stage, person.replica(1), person.timeline, page.locator("vsr-matrix"), card(), person.button("Crash")]) await assertSwipesChangeNothing(target);
+  for (const target of [stage, person.replica(1), person.timeline, page.locator("vsr-matrix"), card(), person.button("Crash")])
+    await assertSwipesChangeNothing(target);
 
   await open("v=1&seed=7&replicas=5&at=300");
   await assertSwipesChangeNothing(page.getByRole("slider", { name: "Speed" }), 0.9);
@@ -116,7 +121,8 @@ function inspect() {
   if (!isWithin(timeline, { top: 0, bottom: innerHeight })) faults.push("timeline");
   for (const part of [logs, stack]) if (part.scrollHeight > part.clientHeight + 1) faults.push(`${part.localName} scrolls`);
   const ops = [...logs.shadowRoot.querySelectorAll("[data-op]")].map(({ dataset }) => Number(dataset.op));
-  for (const [, op] of stack.querySelector(".words").textContent.matchAll(/\bop (\d+)/gi)) if (op < Math.max(...ops) && !ops.includes(Number(op))) faults.push(`op ${op}`);
+  for (const [, op] of stack.querySelector(".words").textContent.matchAll(/\bop (\d+)/gi))
+    if (op < Math.max(...ops) && !ops.includes(Number(op))) faults.push(`op ${op}`);
   const { x, y } = card.shadowRoot.querySelector(".row button").getBoundingClientRect();
   return { faults, places: [x, y, stage.getBoundingClientRect().height] };
 }
@@ -210,7 +216,10 @@ test("the Legend button covers none of nine replicas on a small phone", async ()
   const legend = await person.button("Legend").boundingBox();
   for (let id = 0; id < 9; id += 1) {
     const { x, y, width, height } = await person.replica(id).boundingBox();
-    const [across, down] = [Math.min(x + width, legend.x + legend.width) - Math.max(x, legend.x), Math.min(y + height, legend.y + legend.height) - Math.max(y, legend.y)];
+    const [across, down] = [
+      Math.min(x + width, legend.x + legend.width) - Math.max(x, legend.x),
+      Math.min(y + height, legend.y + legend.height) - Math.max(y, legend.y),
+    ];
     // A replica's touch target is a little larger than its drawing.
     assert.ok(Math.min(across, down) < 8, `R${id}`);
   }

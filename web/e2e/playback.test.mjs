@@ -26,7 +26,10 @@ async function watchFailover(person) {
   });
   for (let second = 0; second < 20; second += 2) await page.clock.runFor(2000);
   const labels = (await page.evaluate(() => window.lines)).map((line) => line.split(":")[0]);
-  assert.deepEqual([...new Set(labels)].filter((label) => PHASES.includes(label)), PHASES);
+  assert.deepEqual(
+    [...new Set(labels)].filter((label) => PHASES.includes(label)),
+    PHASES,
+  );
   for (const phase of PHASES) assert.ok(labels.filter((label) => label === phase).length >= 15, `${phase} is shown for 1.5 s: ${labels}`);
   assert.ok(labels.indexOf("First commit") + 15 < 200, `it is over within 20 s: ${labels}`);
 }
@@ -57,7 +60,10 @@ test("paused actions share a tick, through undo, redo, a branch and the URL", as
   await person.open(`v=1&seed=211&${QUICK}&at=14`, "?speed=0.1&idle=play");
   await person.button("Run until…").press("Enter");
   await person.button("Run until this message is sent").press("Enter");
-  await page.getByText(/^Tick \d+: .*Prepare/).first().waitFor();
+  await page
+    .getByText(/^Tick \d+: .*Prepare/)
+    .first()
+    .waitFor();
   await person.button("Step one tick").click();
   await person.stands();
   const tick = (await person.place()).tick + 1;
@@ -102,7 +108,10 @@ test("Run until works by touch in an embed, and says why it stays put", async ()
   await person.stands();
   await person.button("Run until…").tap();
   await person.button("View change").tap();
-  await page.getByText(/^Tick \d+: .*view 1/).first().waitFor();
+  await page
+    .getByText(/^Tick \d+: .*view 1/)
+    .first()
+    .waitFor();
   const { link } = await person.place();
 
   await person.button("Run until…").tap();

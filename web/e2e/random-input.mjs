@@ -1,7 +1,25 @@
 /** Seeded random input for the page. Controls are discovered in the DOM, so new ones are covered without a change here. */
 
-const KEYS = "Space Enter Escape Tab Shift+Tab ArrowLeft ArrowRight ArrowUp ArrowDown Shift+ArrowLeft Shift+ArrowRight Home End 1 2 3 5 9 Shift+Digit2 c x h l , . ?".split(" ");
-const TEXTS = ["", "0", "1", "7", "-1", "0.5", "1e99", "hello", "quorum", "日本語 🙂", "<b>&amp;_.%#", "v=1&replicas=5&at=90", "--seed 3 --ticks 200", "x".repeat(300)];
+const KEYS =
+  "Space Enter Escape Tab Shift+Tab ArrowLeft ArrowRight ArrowUp ArrowDown Shift+ArrowLeft Shift+ArrowRight Home End 1 2 3 5 9 Shift+Digit2 c x h l , . ?".split(
+    " ",
+  );
+const TEXTS = [
+  "",
+  "0",
+  "1",
+  "7",
+  "-1",
+  "0.5",
+  "1e99",
+  "hello",
+  "quorum",
+  "日本語 🙂",
+  "<b>&amp;_.%#",
+  "v=1&replicas=5&at=90",
+  "--seed 3 --ticks 200",
+  "x".repeat(300),
+];
 const SIZES = [
   { width: 1440, height: 900 },
   { width: 1280, height: 720 },

@@ -110,7 +110,10 @@ test("bad input and dragged text keep the run", async () => {
   const place = await person.place();
   await openText("v=1&seed=x");
   await page.getByRole("alert").getByText("The current run is unchanged.").waitFor();
-  for (const [text, isOwn] of /** @type {const} */ ([["some words", false], ["v=1&seed=9", true]])) {
+  for (const [text, isOwn] of /** @type {const} */ ([
+    ["some words", false],
+    ["v=1&seed=9", true],
+  ])) {
     const dataTransfer = await page.evaluateHandle(() => new DataTransfer());
     await dataTransfer.evaluate((data, value) => data.setData("text/plain", value), text);
     if (isOwn) await page.locator("h1").dispatchEvent("dragstart", { dataTransfer });

@@ -17,7 +17,7 @@ const VISIBILITY_POLL_MS = 250;
 
 const hasDom = typeof customElements !== "undefined";
 /** Empty if this script was bundled with others. */
-const SCRIPT_URL = (hasDom && (/** @type {HTMLScriptElement | null} */ (document.currentScript) ?? document.querySelector('script[src*="embed.js"]'))?.src) || "";
+const SCRIPT_URL = (hasDom && /** @type {HTMLScriptElement | null} */ (document.currentScript ?? document.querySelector('script[src*="embed.js"]'))?.src) || "";
 
 class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLElement} */ (class {})) {
   #root = this.attachShadow({ mode: "open" });
@@ -185,11 +185,19 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
 
   /** The size is known before the frame loads, and the host's CSS overrides it. It only grows when the content does not fit. */
   #resize() {
-    const length = (/** @type {string} */ name) => this.getAttribute(name)?.trim().replace(/^[\d.]+$/, "$&px").replace(/[;{}]/g, "");
+    const length = (/** @type {string} */ name) =>
+      this.getAttribute(name)
+        ?.trim()
+        .replace(/^[\d.]+$/, "$&px")
+        .replace(/[;{}]/g, "");
     const height = length("height");
     // Reserve space for each extra view and for a challenge's card, so that Play does not change the height.
-    const extras = (this.getAttribute("show")?.match(/\b(?!cl)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) + Number(/challenge=|Goal:/.test(this.#applied.run));
-    const size = height ? `height:${height}` : `aspect-ratio:5/3;max-height:520px;min-height:max(${this.#neededHeight}px,clamp(420px,1000px - 100vw,520px) + ${extras * 160}px)`;
+    const extras =
+      (this.getAttribute("show")?.match(/\b(?!cl)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) +
+      Number(/challenge=|Goal:/.test(this.#applied.run));
+    const size = height
+      ? `height:${height}`
+      : `aspect-ratio:5/3;max-height:520px;min-height:max(${this.#neededHeight}px,clamp(420px,1000px - 100vw,520px) + ${extras * 160}px)`;
     const layout =
       this.#isUnclosed && this.innerHTML.trim()
         ? `iframe{${size}}`

@@ -27,7 +27,10 @@ export function drawPoster(box, { views, still, look, note, replicas, clients })
     } else if (code) {
       const colours = [...palette.views];
       colours.splice(5, 0, palette.soft, palette.edge);
-      pane.innerHTML = `<svg text-anchor="middle" font-size="12">${code.split("_").map((mark) => markOf(mark, colours, palette.on)).join("")}</svg>`;
+      pane.innerHTML = `<svg text-anchor="middle" font-size="12">${code
+        .split("_")
+        .map((mark) => markOf(mark, colours, palette.on))
+        .join("")}</svg>`;
     } else pane.textContent = note || `Press Play to see the ${view}`;
     Object.assign(pane.firstElementChild ?? {}, { role: "img", ariaLabel: label });
   }

@@ -88,7 +88,9 @@ async function start() {
   isStarted = true;
   play.ariaBusy = "true";
   try {
-    const styled = new Promise((onload, onerror) => document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: style, onload, onerror })));
+    const styled = new Promise((onload, onerror) =>
+      document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: style, onload, onerror })),
+    );
     await Promise.all([import(new URL(app, location.href).href), styled]);
     document.body.append(document.createElement("vsr-app"));
   } catch {

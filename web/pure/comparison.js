@@ -31,6 +31,11 @@ function secondRun(run, compare, rules) {
 function describe(link, key) {
   const value = valueIn(link, key);
   if (key === "mutations") return value === null ? "All rules enabled" : `${value.replaceAll("-", ", ")} disabled`;
-  if (key === "act") return actsOf(link).map((act) => act.split(".").slice(1).join(" ")).join(", ") || "No actions";
+  if (key === "act")
+    return (
+      actsOf(link)
+        .map((act) => act.split(".").slice(1).join(" "))
+        .join(", ") || "No actions"
+    );
   return value === null ? `default ${key}` : `${key} ${value}`;
 }

@@ -89,7 +89,11 @@ export function partitionPresets(frame) {
   const home = regionOf(frame, String(primary));
   if (home) {
     const others = frame.regions.filter((region) => region !== home).flatMap(nodesIn);
-    presets.push({ label: `Isolate region ${home.name}`, hint: "Cut the primary’s region off from the others", split: { sides: [nodesIn(home), others], flow: "both" } });
+    presets.push({
+      label: `Isolate region ${home.name}`,
+      hint: "Cut the primary’s region off from the others",
+      split: { sides: [nodesIn(home), others], flow: "both" },
+    });
   }
   return presets.filter(({ split }) => isValidSplit(split));
 }
@@ -120,7 +124,12 @@ export function activeFaults(frame) {
   const wall = cuts.filter((span) => linksOf(span).some(crosses));
   /** Returns an entry for each of the fault's links that does not cross the partition. @param {FaultSpan} span @returns {Fault[]} */
   const rest = (span) =>
-    [...groupBy(linksOf(span).filter((link) => !crosses(link)), ({ from, to }) => wireEnds(from, to).join()).values()].map((links) => {
+    [
+      ...groupBy(
+        linksOf(span).filter((link) => !crosses(link)),
+        ({ from, to }) => wireEnds(from, to).join(),
+      ).values(),
+    ].map((links) => {
       const label = `${nodeLabel(links[0].from)}${links.length > 1 ? "–" : " → "}${nodeLabel(links[0].to)} cut`;
       return span.kind === "cut" ? { ...faultOf(span), label, undo: joinActs(links) } : { ...faultOf(span), label };
     });

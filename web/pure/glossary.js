@@ -27,7 +27,8 @@ export const GLOSSARY = {
   recovering: "The replica restarted from disk and must learn the current view before it takes part.",
   rebuilding: "The replica’s disk was wiped. It cannot vote or ack until it has copied the log from its peers.",
   incarnation: "How many times this replica has started. It lets the replica ignore responses meant for it before a restart.",
-  login: "A client authenticates to a replica with a password or access token. The login lasts until the replica restarts, the user is deleted or the token expires.",
+  login:
+    "A client authenticates to a replica with a password or access token. The login lasts until the replica restarts, the user is deleted or the token expires.",
   session: "Tracks a client’s request numbers, so that a retried request executes only once.",
   journal: "The write-ahead log (WAL): a ring of slots on disk that are reused after a checkpoint.",
   hash: "A fingerprint of every event so far. The same run has the same hash on every platform.",

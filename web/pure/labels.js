@@ -32,7 +32,15 @@ export const DURABILITIES = {
 };
 
 /** Labels for the request mixes, by the engine's name for each. @type {Record<string, string>} */
-export const PLANES = { partition: "messages", metadata: "metadata", mixed: "messages and metadata", uniform: "all operations, uniformly", lifecycle: "messages, with topic creation and deletion", consumer: "mostly reads", producer: "writes only" };
+export const PLANES = {
+  partition: "messages",
+  metadata: "metadata",
+  mixed: "messages and metadata",
+  uniform: "all operations, uniformly",
+  lifecycle: "messages, with topic creation and deletion",
+  consumer: "mostly reads",
+  producer: "writes only",
+};
 
 /** @type {Record<string, string>} */
 const TIMERS = {

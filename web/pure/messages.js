@@ -36,8 +36,10 @@ const TEXT_MAX = 4000;
 /** @typedef {(value: unknown) => boolean} Validator */
 
 // The annotations let the bundler drop the tables below from scripts that only send messages.
-const isStringUpTo = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) => typeof value === "string" && value.length <= max;
-const isIntegerUpTo = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) => Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
+const isStringUpTo = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) =>
+  typeof value === "string" && value.length <= max;
+const isIntegerUpTo = /* @__NO_SIDE_EFFECTS__ */ (/** @type {number} */ max) => (/** @type {unknown} */ value) =>
+  Number.isInteger(value) && Number(value) >= 0 && Number(value) <= max;
 const isBoolean = (/** @type {unknown} */ value) => typeof value === "boolean";
 const isNullOr = /* @__NO_SIDE_EFFECTS__ */ (/** @type {Validator} */ is) => (/** @type {unknown} */ value) => value === null || is(value);
 
@@ -73,7 +75,15 @@ const REPORTS = {
   ready: {},
   height: { height: isIntegerUpTo(HEIGHT_MAX), needed: isNullOr(isIntegerUpTo(HEIGHT_MAX)) },
   status: { status: (value) => pickValidFields(value, STATUS) !== null, link: isNullOr(isStringUpTo(RUN_MAX)) },
-  key: { key: isStringUpTo(TEXT_MAX), code: isStringUpTo(TEXT_MAX), keyCode: isIntegerUpTo(255), shiftKey: isBoolean, altKey: isBoolean, ctrlKey: isBoolean, metaKey: isBoolean },
+  key: {
+    key: isStringUpTo(TEXT_MAX),
+    code: isStringUpTo(TEXT_MAX),
+    keyCode: isIntegerUpTo(255),
+    shiftKey: isBoolean,
+    altKey: isBoolean,
+    ctrlKey: isBoolean,
+    metaKey: isBoolean,
+  },
   state: { link: isStringUpTo(RUN_MAX) },
 };
 

@@ -55,7 +55,11 @@ export function describeWrite(request, frame, rows) {
     return { title: "The write is in the log.", text };
   }
   const target = frame.replicas[client.target];
-  const outcome = !target?.up ? `, which is down. After a timeout it retries on ${frame.retries_to_all ? "all replicas" : "the next replica"}.` : target.primary ? ", the primary." : " and is waiting for the reply.";
+  const outcome = !target?.up
+    ? `, which is down. After a timeout it retries on ${frame.retries_to_all ? "all replicas" : "the next replica"}.`
+    : target.primary
+      ? ", the primary."
+      : " and is waiting for the reply.";
   return { title: "The write is in flight.", text: `${who} sent it to R${client.target}${outcome}` };
 }
 

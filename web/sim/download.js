@@ -17,15 +17,23 @@ const SIMD_PROBE = [0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, 1, 5, 1, 0x60, 1, 0x7b, 0];
  * @returns {Promise<Download>} resolves as soon as the response begins
  */
 export async function downloadEngine(base, onProgress = () => {}) {
-  if (typeof WebAssembly === "undefined") throw new Error(`The simulator needs WebAssembly, which is disabled or missing in this browser. Enable it, or use at least ${BROWSERS}.`);
+  if (typeof WebAssembly === "undefined")
+    throw new Error(`The simulator needs WebAssembly, which is disabled or missing in this browser. Enable it, or use at least ${BROWSERS}.`);
   if (!WebAssembly.validate(new Uint8Array(SIMD_PROBE))) {
-    throw new Error(`The simulator needs WebAssembly SIMD, which this browser or processor lacks. Use at least ${BROWSERS}, on a processor with SSE4.1 or ARM64.`);
+    throw new Error(
+      `The simulator needs WebAssembly SIMD, which this browser or processor lacks. Use at least ${BROWSERS}, on a processor with SSE4.1 or ARM64.`,
+    );
   }
   const url = new URL(ENGINE.file, base).href;
   // An integrity fetch reports no progress, so it is used only over plain HTTP, which has no Web Crypto.
   const canHash = crypto.subtle !== undefined;
   const response = await fetch(url, canHash ? {} : { integrity: ENGINE.integrity }).catch(async () => {
-    const exists = !canHash && (await fetch(url).then(({ ok }) => ok, () => false));
+    const exists =
+      !canHash &&
+      (await fetch(url).then(
+        ({ ok }) => ok,
+        () => false,
+      ));
     throw new Error(exists ? OUTDATED : FAILED);
   });
   if (!response.ok || !response.body) throw new Error(`The download failed with HTTP ${response.status} for ${url}.`);

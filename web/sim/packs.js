@@ -27,9 +27,7 @@ export class Packer {
   /** @param {BufferSource} code the compiled `packs.wat` */
   constructor(code) {
     const exports = new WebAssembly.Instance(new WebAssembly.Module(code)).exports;
-    const { memory, pack, put } = /** @type {{ memory: WebAssembly.Memory, pack: () => number, put: () => void }} */ (
-      /** @type {unknown} */ (exports)
-    );
+    const { memory, pack, put } = /** @type {{ memory: WebAssembly.Memory, pack: () => number, put: () => void }} */ (/** @type {unknown} */ (exports));
     this.#bytes = new Uint8Array(memory.buffer);
     this.#pack = pack;
     this.#put = put;

@@ -66,7 +66,12 @@ export class Beside {
     const count = this.#store.state.frame?.mutations.filter(({ on }) => on).length ?? 0;
     const rules = count === 1 ? "the rule" : "the rules";
     if (withRules === null) return;
-    await this.#open({ other: withRules, names: [`Without ${rules}`, `With ${rules}`], until: this.#store.state.shown.tick, isGood: () => this.#linkWithRules() === withRules });
+    await this.#open({
+      other: withRules,
+      names: [`Without ${rules}`, `With ${rules}`],
+      until: this.#store.state.shown.tick,
+      isGood: () => this.#linkWithRules() === withRules,
+    });
   }
 
   /**
@@ -78,7 +83,12 @@ export class Beside {
     const [own, other] = [branchOf(this.#store.state), branches.find((branch) => branch.id === id)];
     if (!own || !other) return;
     const link = linkOf(own, null);
-    await this.#open({ other: linkOf(other, null), names: [own.name, other.name], until: Math.min(own.live.tick, other.live.tick), isGood: () => this.#shownLink() === link });
+    await this.#open({
+      other: linkOf(other, null),
+      names: [own.name, other.name],
+      until: Math.min(own.live.tick, other.live.tick),
+      isGood: () => this.#shownLink() === link,
+    });
   }
 
   /**

@@ -37,7 +37,8 @@ export async function findRun(engine, text, { isGiven, words, changes }) {
     if (error instanceof StoryLoadError) throw error;
     warning = `The story's cards could not be loaded. ${messageOf(error)}`;
   }
-  if (story?.challenge_fields && story.problems.every(({ warning }) => warning)) ({ story, link } = await (await loadChallenges()).prepareChallenge(story, link));
+  if (story?.challenge_fields && story.problems.every(({ warning }) => warning))
+    ({ story, link } = await (await loadChallenges()).prepareChallenge(story, link));
   return { ...found, link, story, warning };
 }
 

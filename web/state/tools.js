@@ -67,7 +67,8 @@ export class Tools {
 
   /** @param {Tool["name"]} name @param {import("../pure/types.js").Frame} frame @returns {Tool} */
   #create(name, frame) {
-    if (name === "clog" || name === "cut" || name === "delay") return { kind: "link", name, from: null, isOneWay: false, clogTicks: clogTicksFor(this.#store.state) };
+    if (name === "clog" || name === "cut" || name === "delay")
+      return { kind: "link", name, from: null, isOneWay: false, clogTicks: clogTicksFor(this.#store.state) };
     if (name !== "partition") return { kind: "replica", name };
     const { selection } = this.#store.state;
     const current = this.arrange(splitOf(clusterOf(frame)));
@@ -138,7 +139,9 @@ export class Tools {
 
   /** @param {string} node @param {number} side an index into the draft's sides; -1 lets a client reach every side */
   moveTo(node, side) {
-    this.#editDraft(({ sides }) => ({ sides: sides.map((nodes, index) => [...nodes.filter((other) => other !== node), ...(index === side ? [node] : [])].sort()) }));
+    this.#editDraft(({ sides }) => ({
+      sides: sides.map((nodes, index) => [...nodes.filter((other) => other !== node), ...(index === side ? [node] : [])].sort()),
+    }));
   }
 
   /** Adds an empty side, and resets the direction, since only a two-sided partition can be one-way. */

@@ -22,21 +22,33 @@ function frameOf(settings, ticks = 0) {
 
 test("the form previews the quorums and regions that the engine will use", () => {
   for (const count of [1, 2, 4, 7]) {
-    for (const [replication, viewChange] of [["auto", "auto"], ["1", "auto"], ["auto", `${count}`], ["1", "1"]]) {
+    for (const [replication, viewChange] of [
+      ["auto", "auto"],
+      ["1", "auto"],
+      ["auto", `${count}`],
+      ["1", "1"],
+    ]) {
       const { quorums } = frameOf(`replicas=${count}&replication-quorum=${replication}&view-change-quorum=${viewChange}`);
       assert.deepEqual(quorumsOf(count, replication, viewChange), [quorums.replication, quorums.view_change]);
     }
   }
   for (const placement of ["2", "3", "bba", "c"]) {
     const frame = frameOf(`replicas=7&regions=${placement}`);
-    assert.deepEqual(lettersOf(placement, 7), frame.replicas.map(({ id }) => regionOf(frame, `${id}`).name.toLowerCase()));
+    assert.deepEqual(
+      lettersOf(placement, 7),
+      frame.replicas.map(({ id }) => regionOf(frame, `${id}`).name.toLowerCase()),
+    );
   }
 });
 
 test("every node lies in the box of its region, down to the size of a small embed", () => {
   for (const settings of ["regions=2", "regions=3&replicas=9&clients=8&client-regions=3", "client-regions=b", "regions=aaaab&replicas=5&client-regions=c"]) {
     const frame = frameOf(settings);
-    for (const size of [{ width: 900, height: 480 }, { width: 390, height: 260 }, { width: 320, height: 180 }]) {
+    for (const size of [
+      { width: 900, height: 480 },
+      { width: 390, height: 260 },
+      { width: 320, height: 180 },
+    ]) {
       const { nodes, regions } = frameLayout(size, frame, null);
       for (const [index, { x, y, width, height }] of regions.entries()) {
         for (const name of nodesIn(frame.regions[index])) {
@@ -50,7 +62,10 @@ test("every node lies in the box of its region, down to the size of a small embe
 
 test("a failed region is drawn as down and can be restored, and a region can be isolated", () => {
   const frame = frameOf("regions=3&region-latency=4-7-10&act=5.fail-region.b", 9);
-  assert.deepEqual(regionActions(frame).map(({ act }) => act), ["fail-region.a", "fail-region.b.off", "fail-region.c"]);
+  assert.deepEqual(
+    regionActions(frame).map(({ act }) => act),
+    ["fail-region.a", "fail-region.b.off", "fail-region.c"],
+  );
   assert.match(detailedPictureOf(frame, clusterOf(frame), { width: 600, height: 340, look: "light" }), />Region A<.*>B 40 ms · C 70 ms<.*>Region B down</);
   assert.deepEqual(partitionActs(frame, partitionPresets(frame).at(-1).split), ["cut.0c0-12"]);
 });

@@ -32,7 +32,10 @@ function unroll(rows, markOf = () => null) {
 test("idle periods collapse, and each position maps back to its tick", () => {
   const scale = new Scale();
   for (const tick of [10, 11, 13, 500, 501]) scale.reach(tick);
-  assert.deepEqual(scale.folds.map(({ ticks }) => ticks), [487]);
+  assert.deepEqual(
+    scale.folds.map(({ ticks }) => ticks),
+    [487],
+  );
   const steps = [10, 11, 12, 13].map((tick) => scale.at(tick));
   assert.equal(new Set(steps.slice(1).map((place, index) => place - (steps[index] ?? 0))).size, 1);
   assert.ok(scale.at(500) - scale.at(13) < 3 * (scale.at(11) - scale.at(10)));
@@ -65,7 +68,14 @@ test("a message is an arrow from its send to its delivery or drop", () => {
   ];
   const unrolled = unroll(rows);
   const { arrows, scale } = unrolled;
-  assert.deepEqual(arrows.map(({ packet, fate }) => [packet, fate]), [["0to1.1", "delivered"], ["0to2.1", "lost"], ["1to0.1", "under way"]]);
+  assert.deepEqual(
+    arrows.map(({ packet, fate }) => [packet, fate]),
+    [
+      ["0to1.1", "delivered"],
+      ["0to2.1", "lost"],
+      ["1to0.1", "under way"],
+    ],
+  );
   assert.equal(arrows[0]?.end, scale.at(6));
   assert.equal(arrows[2]?.end, Infinity);
   unrolled.take(rows[0] ?? assert.fail());
@@ -76,14 +86,20 @@ test("a marked event is never collapsed", () => {
   const messages = [row(5, "0to1.1", null), row(6, "0to1.1", "delivered")];
   const crash = { ...row(400, "", null, ""), packet: null };
   const { scale, marks } = unroll([...messages, crash], (each) => (each === crash ? each : null));
-  assert.deepEqual(scale.folds.map(({ ticks }) => ticks), [394]);
+  assert.deepEqual(
+    scale.folds.map(({ ticks }) => ticks),
+    [394],
+  );
   assert.equal(marks[0]?.place, scale.at(400));
 });
 
 test("the time axis labels round ticks, and where time resumes after a fold", () => {
   const scale = new Scale();
   for (const tick of [9, 11, 13, 16, 18, 20, 20, 502, 505]) scale.reach(tick);
-  assert.deepEqual(scale.labels.map(({ tick }) => tick), [9, 15, 20, 502, 505]);
+  assert.deepEqual(
+    scale.labels.map(({ tick }) => tick),
+    [9, 15, 20, 502, 505],
+  );
   for (const { tick, at } of scale.labels) assert.equal(at, scale.at(tick));
 });
 
@@ -95,6 +111,9 @@ test("labels overlap neither each other nor other shapes", () => {
   const line = (/** @type {number} */ key, /** @type {number} */ x) => ({ key, text: "Prepare 9", a: { x, y: 0 }, b: { x: x + 10, y: 100 } });
   const places = placeNames([line(1, 0), line(2, 4), line(3, 8), line(4, 300)], ({ top, bottom }) => top < 50 && bottom > 50);
   const heights = [1, 2, 3].map((key) => places.get(key)?.y ?? 0).sort((a, b) => a - b);
-  assert.ok(heights.slice(1).every((y, index) => y - (heights[index] ?? 0) >= 12), String(heights));
+  assert.ok(
+    heights.slice(1).every((y, index) => y - (heights[index] ?? 0) >= 12),
+    String(heights),
+  );
   assert.ok(Math.abs((places.get(4)?.y ?? 0) - 54) > 7, "the middle is taken");
 });

@@ -23,7 +23,16 @@ function browser(quota = Number.POSITIVE_INFINITY) {
       storage[key] = value;
     },
   });
-  const self = { storage, quota, now: 0, tab: () => new Drafts(() => storage, () => ++self.now) };
+  const self = {
+    storage,
+    quota,
+    now: 0,
+    tab: () =>
+      new Drafts(
+        () => storage,
+        () => ++self.now,
+      ),
+  };
   return self;
 }
 
@@ -133,8 +142,25 @@ test("every generated statement is recognised, and is not stale in the state tha
 });
 
 test("a run with more actions than fit in a URL ends early, and skips none before that", () => {
-  const summary = { phase: /** @type {const} */ ("available"), view: 0, primary: 0, members: [], down: [], commit: 0, writes: [], read: null, violations: [], narration: "" };
-  const moments = Array.from({ length: 2000 }, (_, tick) => ({ tick, actions: [{ tick, action: "send.c0.hello", words: "C0 sends" }], expectation: "", summary, cards: [] }));
+  const summary = {
+    phase: /** @type {const} */ ("available"),
+    view: 0,
+    primary: 0,
+    members: [],
+    down: [],
+    commit: 0,
+    writes: [],
+    read: null,
+    violations: [],
+    narration: "",
+  };
+  const moments = Array.from({ length: 2000 }, (_, tick) => ({
+    tick,
+    actions: [{ tick, action: "send.c0.hello", words: "C0 sends" }],
+    expectation: "",
+    summary,
+    cards: [],
+  }));
   const { markdown, end } = composeStory("seed=1", moments);
   const script = markdown.match(/a1\.send\S+/g) ?? [];
   assert.equal(script.length, end);
@@ -144,8 +170,23 @@ test("a run with more actions than fit in a URL ends early, and skips none befor
 
 test("completions depend on the place in the line", () => {
   const terms = (/** @type {string} */ label) => [{ label, detail: "" }];
-  const settings = [{ label: "jitter", detail: "", values: ["no", "yes"], live: true }, { label: "seed", detail: "", values: [], live: false }];
-  const vocabulary = { verbs: terms("crash.2"), conditions: terms("r1-up"), conditions_by_replica: [0, 1, 2, 3, 4].map((id) => terms(`r${id}-up`)), goals: terms("lost-write"), tools: terms("clog"), rules: terms("M01"), messages: terms("Commit"), fields: terms("Goal"), levels: terms("beginner"), invariants: terms("I4"), settings };
+  const settings = [
+    { label: "jitter", detail: "", values: ["no", "yes"], live: true },
+    { label: "seed", detail: "", values: [], live: false },
+  ];
+  const vocabulary = {
+    verbs: terms("crash.2"),
+    conditions: terms("r1-up"),
+    conditions_by_replica: [0, 1, 2, 3, 4].map((id) => terms(`r${id}-up`)),
+    goals: terms("lost-write"),
+    tools: terms("clog"),
+    rules: terms("M01"),
+    messages: terms("Commit"),
+    fields: terms("Goal"),
+    levels: terms("beginner"),
+    invariants: terms("I4"),
+    settings,
+  };
   for (const [before, ...expected] of [
     ["    heal cr", "cr", "when-", "a10.", "crash.2"],
     ["    when-primary.meta.cr", "cr", "crash.2"],

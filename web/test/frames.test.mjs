@@ -14,7 +14,10 @@ test("a compact frame and the tables make the whole frame, from less than two th
     const run = new Playground(link);
     run.advance_ticks(1800);
     const [whole, compact] = [run.frame(), run.compact_frame()];
-    assert.equal(whole.checks.some((/** @type {{ state: string }} */ { state }) => state === "violated"), link.startsWith(broken));
+    assert.equal(
+      whole.checks.some((/** @type {{ state: string }} */ { state }) => state === "violated"),
+      link.startsWith(broken),
+    );
     assert.deepEqual(expand(compact), withCacheFaults(whole), link);
     if (!link.startsWith(broken)) assert.ok(JSON.stringify(compact).length < (JSON.stringify(whole).length * 2) / 3);
     run.free();

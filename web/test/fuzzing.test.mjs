@@ -20,11 +20,21 @@ test("fuzzing keeps the cluster and its disabled rules, and drops the user's act
 });
 
 test("failures are named as failures, and later findings move no row", () => {
-  const found = (/** @type {number} */ seed, /** @type {[string, string] | null} */ property, tick = 100) => ({ seed, verdict: property ? "violation" : "stuck", property, words: "", tick, link: "" });
+  const found = (/** @type {number} */ seed, /** @type {[string, string] | null} */ property, tick = 100) => ({
+    seed,
+    verdict: property ? "violation" : "stuck",
+    property,
+    words: "",
+    tick,
+    link: "",
+  });
   const kinds = groupFailures([found(1, null), found(2, ["I4", "Durability"], 300), found(3, ["I4", "Durability"], 200)]);
   assert.deepEqual(
     kinds.map(({ name, found }) => [name, found.map(({ seed }) => seed)]),
-    [["Unexpected stall", [1]], ["Durability violated (I4)", [2, 3]]],
+    [
+      ["Unexpected stall", [1]],
+      ["Durability violated (I4)", [2, 3]],
+    ],
   );
   assert.deepEqual([sweepText(5, 62), sweepText(0, 1)], ["5 of 62 seeds failed", "1 seed passed"]);
 });
@@ -42,7 +52,10 @@ const moment = (/** @type {number} */ tick, /** @type {number} */ came) => ({
 test("an estimate names the decisive event, or says that there is none", () => {
   const jump = { before: 63, after: 64, events: [{ tick: 64, step: 1, text: "R0 crashed" }] };
   const told = answerOf({ of: "violation", moments: [moment(0, 0), moment(63, 0), moment(64, 16)], jumps: [jump] });
-  assert.equal(told.text, "The probability jumps at tick 64 (R0 crashed): an invariant is violated in 0 of 16 runs (95% CI 0–19%) before, and in 16 of 16 runs (95% CI 81–100%) after.");
+  assert.equal(
+    told.text,
+    "The probability jumps at tick 64 (R0 crashed): an invariant is violated in 0 of 16 runs (95% CI 0–19%) before, and in 16 of 16 runs (95% CI 81–100%) after.",
+  );
   assert.deepEqual(told.at, jump.events[0]);
   const flat = (/** @type {number} */ came) => answerOf({ of: "new-view", moments: [moment(0, came), moment(9, came)], jumps: [] }).text;
   assert.match(flat(16), /^Almost certain from the start/);
@@ -60,9 +73,18 @@ test("an axis covers its data with round values", () => {
 test("seconds are merged when they outnumber the columns", () => {
   const second = (/** @type {number} */ replies) => ({ delivered: [replies, 0, 0, 0, 0, 2], replies, median_ticks: replies, slowest_ticks: 2 * replies });
   const few = columnsOf([second(1), second(3)], 200);
-  assert.deepEqual(few.map(({ from, to, replies }) => [from, to, replies]), [[0, 100, 1], [100, 200, 3]]);
+  assert.deepEqual(
+    few.map(({ from, to, replies }) => [from, to, replies]),
+    [
+      [0, 100, 1],
+      [100, 200, 3],
+    ],
+  );
   assert.equal(few[1]?.slowest, 6);
-  const many = columnsOf(Array.from({ length: 480 }, () => second(2)), 48_000);
+  const many = columnsOf(
+    Array.from({ length: 480 }, () => second(2)),
+    48_000,
+  );
   assert.equal(many.length, 240);
   assert.equal(many[0]?.replies, 2);
 });

@@ -29,7 +29,14 @@ test("a lost Reply is not blamed on the quorum", () => {
     breakdownText(breakdownOf(reply, trace) ?? assert.fail()),
     "C0 waited 20.15 s for op 2: 10 ms until a primary prepared it, 440 ms to reach a quorum, 19.59 s to recover from a lost Reply (10 retries), 110 ms to deliver the Reply.",
   );
-  assert.equal(breakdownOf(reply, trace.filter(({ tick }) => tick > 116)), null, "a partial trace gives no breakdown");
+  assert.equal(
+    breakdownOf(
+      reply,
+      trace.filter(({ tick }) => tick > 116),
+    ),
+    null,
+    "a partial trace gives no breakdown",
+  );
 });
 
 test("every phase matches the trace over many seeds", () => {
@@ -57,9 +64,21 @@ test("every phase matches the trace over many seeds", () => {
       const replied = rows.filter(({ text }) => text.startsWith(`sent to C${client}: Reply for op ${op} `)).map(({ tick }) => tick);
       assert.equal(found.firstReply, replied[0], where);
       assert.ok(replied.includes(found.lastReply), where);
-      if (found.isReplyLost) assert.ok(rows.some(({ text }) => text.startsWith(`could not deliver Reply for op ${op} to C${client}`)), where);
-      if (found.hasViewChange) assert.ok(rows.some((row) => row.class === "view-change"), where);
-      assert.equal(phasesOf(found).reduce((sum, { ticks }) => sum + ticks, 0), reply.waited_ticks, where);
+      if (found.isReplyLost)
+        assert.ok(
+          rows.some(({ text }) => text.startsWith(`could not deliver Reply for op ${op} to C${client}`)),
+          where,
+        );
+      if (found.hasViewChange)
+        assert.ok(
+          rows.some((row) => row.class === "view-change"),
+          where,
+        );
+      assert.equal(
+        phasesOf(found).reduce((sum, { ticks }) => sum + ticks, 0),
+        reply.waited_ticks,
+        where,
+      );
       seen.replies += 1;
       seen.lostReplies += Number(found.isReplyLost);
       seen.viewChanges += Number(found.hasViewChange);

@@ -43,7 +43,13 @@ function watch(context, settings, seconds, actsOf = () => [], speed = AUTO) {
 const kindsIn = (states) => [...new Set(states.map(({ milestone }) => milestone?.kind).filter(Boolean))];
 
 test("a failover shows every phase within 20 s, whatever the cluster, load and fault", (context) => {
-  for (const [settings, act] of [["seed=1", "crash.0"], ["seed=2&replicas=5&load=1", "crash.0"], ["replicas=9", "crash.0"], ["replicas=5&clients=3", "cut.0-1234"], [`${QUICK}&replicas=5`, "pause.0"]]) {
+  for (const [settings, act] of [
+    ["seed=1", "crash.0"],
+    ["seed=2&replicas=5&load=1", "crash.0"],
+    ["replicas=9", "crash.0"],
+    ["replicas=5&clients=3", "cut.0-1234"],
+    [`${QUICK}&replicas=5`, "pause.0"],
+  ]) {
     const states = watch(context, settings, 20, () => [act]);
     for (const kind of ["timeout", "votes", "do-view-change", "merge", "start-view", "first-commit"]) {
       assert.ok(states.filter(({ milestone }) => milestone?.kind === kind).length * FRAME_MS >= 1500, `${settings}: ${kind} in ${kindsIn(states)}`);
@@ -81,6 +87,8 @@ test("a speed survives a URL, and nonsense means automatic", () => {
   for (const speed of [AUTO, { isAutoPace: false, pace: 0.5, skipsQuiet: true }, { isAutoPace: false, pace: 7, skipsQuiet: false }]) {
     assert.deepEqual(speedIn(new URLSearchParams(speedParameters(speed))), speed);
   }
-  const paces = ["2x", "0,5", "1e9", "auto", "-1", ""].map((text) => speedIn(new URLSearchParams({ speed: text }))).map(({ isAutoPace, pace }) => isAutoPace || pace);
+  const paces = ["2x", "0,5", "1e9", "auto", "-1", ""]
+    .map((text) => speedIn(new URLSearchParams({ speed: text })))
+    .map(({ isAutoPace, pace }) => isAutoPace || pace);
   assert.deepEqual(paces, [200, 50, 10_000, true, true, true]);
 });

@@ -47,7 +47,10 @@ test("text wraps without spaces, and no line starts with punctuation", () => {
   const text = "主节点崩溃了，备份节点开始视图切换。".repeat(5);
   const lines = wrapText(text, 12, 20);
   assert.equal(lines.join(""), text);
-  assert.ok(lines.every((line) => line.length <= 12 && !/^[，。]/.test(line)), lines.join("\n"));
+  assert.ok(
+    lines.every((line) => line.length <= 12 && !/^[，。]/.test(line)),
+    lines.join("\n"),
+  );
   assert.deepEqual(wrapText("a one-way (cut) link", 4.5, 9), ["a", "one-way", "(cut) link"]);
   assert.deepEqual(wrapText("W".repeat(20), 4, 2), ["WWWW", "WWWW…"]);
 });

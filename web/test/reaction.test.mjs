@@ -32,16 +32,34 @@ test("a poster without a run knows the quorum sizes", () => {
 
 test("each preset replaces the partition before it", () => {
   const run = running("replicas=5");
-  const labels = partitionPresets(run.frame()).map(({ split }) => activeFaults(apply(run, partitionActs(run.frame(), split)).frame()).map(({ label }) => label));
+  const labels = partitionPresets(run.frame()).map(({ split }) =>
+    activeFaults(apply(run, partitionActs(run.frame(), split)).frame()).map(({ label }) => label),
+  );
   assert.deepEqual(labels, [["R0 | R1 R2 R3 R4"], ["R0 R4 | R1 R2 R3"], ["R0 → R1 R2 R3 R4"], ["R0 R4 | R1 R2, bridge R3"]]);
 });
 
 test("each undo removes its own fault and no other, and Heal removes all", () => {
-  const acts = ["cut.0c0-1234", "crash.4", "pause.3", "lie.1", "hang.0", "delay.3to1.9.exact", "slow.2.20", "fill.2", "skew.1.500", "clog.1to2.0", "mute.2-3", "delay.1to3.5", "filter.1to23.Prepare", "hold.2to1.Commit"];
+  const acts = [
+    "cut.0c0-1234",
+    "crash.4",
+    "pause.3",
+    "lie.1",
+    "hang.0",
+    "delay.3to1.9.exact",
+    "slow.2.20",
+    "fill.2",
+    "skew.1.500",
+    "clog.1to2.0",
+    "mute.2-3",
+    "delay.1to3.5",
+    "filter.1to23.Prepare",
+    "hold.2to1.Commit",
+  ];
   const start = () => running("replicas=5", ...acts);
   const faults = activeFaults(start().frame());
   assert.equal(faults.length, acts.length);
-  for (const fault of faults) assert.deepEqual(new Set(activeFaults(apply(start(), fault.undo).frame())), new Set(faults.filter((other) => other !== fault)), fault.label);
+  for (const fault of faults)
+    assert.deepEqual(new Set(activeFaults(apply(start(), fault.undo).frame())), new Set(faults.filter((other) => other !== fault)), fault.label);
   assert.deepEqual(activeFaults(apply(start(), start().frame().heal).frame()), []);
 });
 

@@ -5,7 +5,13 @@ import { test } from "node:test";
 import MarkdownIt from "markdown-it";
 import { codeFor } from "../pure/share/snippets.js";
 
-const FIGURE = { address: "https://example.org/embed.html?theme=dark&still=1AB#v=1&seed=7", page: "https://example.org/#v=1&seed=7", image: "vsr-7-0.png", caption: 'It says "<b>{no}</b>"\nand goes on', height: 420 };
+const FIGURE = {
+  address: "https://example.org/embed.html?theme=dark&still=1AB#v=1&seed=7",
+  page: "https://example.org/#v=1&seed=7",
+  image: "vsr-7-0.png",
+  caption: 'It says "<b>{no}</b>"\nand goes on',
+  height: 420,
+};
 const KINDS = /** @type {const} */ (["html", "markdown", "mdx", "hugo", "mdbook"]);
 
 test("each format has the URL, the height and the escaped caption", () => {

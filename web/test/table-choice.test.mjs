@@ -18,13 +18,25 @@ test("a choice survives in a query, and nonsense is ignored", () => {
 });
 
 test("a view change appears by itself unless a mode was chosen or it was dismissed", () => {
-  assert.deepEqual([null, 1].map((current) => modeOf(AUTOMATIC, current)), ["logs", "view-change"]);
-  assert.deepEqual([null, 2, 3].map((current) => modeOf(parse("table=logs.2"), current)), ["logs", "logs", "view-change"]);
-  assert.deepEqual(["logs", "disk"].map((mode) => modeOf(parse(`table=${mode}`), 3)), ["logs", "disk"]);
+  assert.deepEqual(
+    [null, 1].map((current) => modeOf(AUTOMATIC, current)),
+    ["logs", "view-change"],
+  );
+  assert.deepEqual(
+    [null, 2, 3].map((current) => modeOf(parse("table=logs.2"), current)),
+    ["logs", "logs", "view-change"],
+  );
+  assert.deepEqual(
+    ["logs", "disk"].map((mode) => modeOf(parse(`table=${mode}`), 3)),
+    ["logs", "disk"],
+  );
 });
 
 test("a card's line holds until the next, and ends with the story", () => {
-  const cues = [{ card: 2, query: "table=disk" }, { card: 4, query: "" }];
+  const cues = [
+    { card: 2, query: "table=disk" },
+    { card: 4, query: "" },
+  ];
   const at = (number, step = "card") => cuedTable(cues, { step, told: { number } })?.mode;
   assert.deepEqual([at(1), at(2), at(3, "way"), at(4), at(3, "aside")], [undefined, "disk", "disk", undefined, undefined]);
 });

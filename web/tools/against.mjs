@@ -29,7 +29,9 @@ for (const [name = "", ...links] of cases.map((line) => line.split(" "))) {
   rounds.shift();
   const seconds = [rounds.map((round) => round.ours), rounds.map((round) => round.other)].map((all) => median(all).toFixed(3).padStart(10));
   const ratios = rounds.map((round) => round.other / round.ours);
-  console.log(`${name.padEnd(12)} ${seconds.join(" ")}   ${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`);
+  console.log(
+    `${name.padEnd(12)} ${seconds.join(" ")}   ${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`,
+  );
 }
 await site.close();
 await server.close();

@@ -17,8 +17,13 @@ const EMBED = "./panels/embed/embed.js";
 const oneMainChunk = {
   name: "one-main-chunk",
   setup(plugin) {
-    plugin.onResolve({ filter: /^\./ }, ({ kind, path, resolveDir }) => (kind === "dynamic-import" || (kind === "entry-point" && path === EMBED) ? { namespace: "lazy", path: relative(web, resolve(resolveDir, path)) } : null));
-    plugin.onLoad({ filter: /./, namespace: "lazy" }, ({ path }) => ({ contents: `import "./app.js"; export * from ${JSON.stringify(`./${path}`)};`, resolveDir: web }));
+    plugin.onResolve({ filter: /^\./ }, ({ kind, path, resolveDir }) =>
+      kind === "dynamic-import" || (kind === "entry-point" && path === EMBED) ? { namespace: "lazy", path: relative(web, resolve(resolveDir, path)) } : null,
+    );
+    plugin.onLoad({ filter: /./, namespace: "lazy" }, ({ path }) => ({
+      contents: `import "./app.js"; export * from ${JSON.stringify(`./${path}`)};`,
+      resolveDir: web,
+    }));
   },
 };
 
@@ -36,7 +41,9 @@ const compactStyles = {
         .replace(/ ?([{;,])\n\s*/g, "$1")
         .replace(/\n\s*/g, " ")
         .replaceAll(";} ", "}");
-    plugin.onLoad({ filter: /[\\/]panels[\\/].*\.js$/, namespace: "file" }, async ({ path }) => ({ contents: (await readFile(path, "utf8")).replace(/\bcss`\n[^`]*`(?=[,;\]])/g, compact) }));
+    plugin.onLoad({ filter: /[\\/]panels[\\/].*\.js$/, namespace: "file" }, async ({ path }) => ({
+      contents: (await readFile(path, "utf8")).replace(/\bcss`\n[^`]*`(?=[,;\]])/g, compact),
+    }));
   },
 };
 

@@ -30,7 +30,15 @@ export function notices() {
 
 /** @returns {Dependency[]} */
 function npmPackages() {
-  const { metafile } = buildSync({ absWorkingDir: web, entryPoints: ["app.js", "manual/manual.js"], outdir: "build", bundle: true, format: "esm", write: false, metafile: true });
+  const { metafile } = buildSync({
+    absWorkingDir: web,
+    entryPoints: ["app.js", "manual/manual.js"],
+    outdir: "build",
+    bundle: true,
+    format: "esm",
+    write: false,
+    metafile: true,
+  });
   const bundled = Object.keys(metafile.inputs).flatMap((path) => /node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []);
   const fonts = readdirSync(join(web, "node_modules/@fontsource")).map((font) => `@fontsource/${font}`);
   return [...new Set([...bundled, ...fonts])].sort().map((name) => {
@@ -42,19 +50,31 @@ function npmPackages() {
 /** @returns {Dependency[]} */
 function crates() {
   const cargo = (/** @type {string} */ line) => execFileSync("cargo", line.split(" "), { cwd: web, encoding: "utf8", maxBuffer: 1 << 26 });
-  const linked = cargo("tree --locked --package sim-wasm --package story-wasm --target wasm32-unknown-unknown --edges normal,no-proc-macro --prefix none").split(/\r?\n/);
+  const linked = cargo(
+    "tree --locked --package sim-wasm --package story-wasm --target wasm32-unknown-unknown --edges normal,no-proc-macro --prefix none",
+  ).split(/\r?\n/);
   /** @type {{ packages: { name: string, version: string, license: string, manifest_path: string }[] }} */
   const { packages } = JSON.parse(cargo("metadata --locked --format-version 1 --filter-platform wasm32-unknown-unknown"));
   // The workspace's own crates are listed with a path, so they do not match.
-  return packages.filter(({ name, version }) => linked.includes(`${name} v${version}`)).map(({ name, license, manifest_path }) => ({ name, license, folder: dirname(manifest_path) }));
+  return packages
+    .filter(({ name, version }) => linked.includes(`${name} v${version}`))
+    .map(({ name, license, manifest_path }) => ({ name, license, folder: dirname(manifest_path) }));
 }
 
 /** Where there is a choice of licences, MIT is used. @param {Dependency} dependency */
 function licenceOf({ name, license, folder }) {
-  const all = readdirSync(folder).filter((file) => /^(\w+-)?(licen[sc]e|copying|notice)/i.test(file)).sort();
+  const all = readdirSync(folder)
+    .filter((file) => /^(\w+-)?(licen[sc]e|copying|notice)/i.test(file))
+    .sort();
   const files = all.some((file) => /mit/i.test(file)) && !license.includes("AND") ? all.filter((file) => /mit|notice/i.test(file)) : all;
   if (files.length === 0) return bannerOf({ name, license, folder });
-  return files.map((file) => readFileSync(join(folder, file), "utf8").replace(/[ \t\r]+$/gm, "").trim()).join("\n\n");
+  return files
+    .map((file) =>
+      readFileSync(join(folder, file), "utf8")
+        .replace(/[ \t\r]+$/gm, "")
+        .trim(),
+    )
+    .join("\n\n");
 }
 
 /** For an npm package without a licence file: its author, and the legal comment of its main file. @param {Dependency} dependency */

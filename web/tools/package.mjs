@@ -25,7 +25,9 @@ if (process.argv.includes("--build") && !process.env.VSR_SITE) {
   const { status, error } = spawnSync("cargo", ["xtask", "dist"], { stdio: "inherit" });
   if (status !== 0) fail(error ? "building the site needs Rust, but `cargo` is not on PATH" : "`cargo xtask dist` failed");
 }
-const missing = ["index.html", "embed.js", "sim-wasm_bg.wasm", "sim-wasm_bg.wasm.xz", "story-wasm_bg.wasm", "stories.json", ...LICENCES].find((file) => !existsSync(join(site, file)));
+const missing = ["index.html", "embed.js", "sim-wasm_bg.wasm", "sim-wasm_bg.wasm.xz", "story-wasm_bg.wasm", "stories.json", ...LICENCES].find(
+  (file) => !existsSync(join(site, file)),
+);
 if (missing) fail(`the site is not built (${join(site, missing)} is missing). Run \`cargo xtask dist\` first.`);
 
 await rm("build/site", { recursive: true, force: true });

@@ -10,7 +10,11 @@ if (!fragment) throw new Error("README.md has no share URL that ends in at=TICK"
 const site = await openSite();
 const { page, close } = await site.open({ viewport: { width: 1440, height: 800 }, reducedMotion: "reduce" });
 await page.goto(site.url + fragment, { waitUntil: "networkidle" });
-await page.getByText(`tick ${tick}`).or(page.getByText(`tick ${Number(tick).toLocaleString("en")}`)).first().waitFor();
+await page
+  .getByText(`tick ${tick}`)
+  .or(page.getByText(`tick ${Number(tick).toLocaleString("en")}`))
+  .first()
+  .waitFor();
 await writeFile(new URL("../../docs/screenshot.png", import.meta.url), await page.screenshot());
 await close();
 await site.close();

@@ -19,7 +19,11 @@ if (module === undefined || folder === undefined) {
   process.exit(2);
 }
 const program = fileURLToPath(new URL("../node_modules/binaryen/bin/wasm-opt", import.meta.url));
-const key = createHash("sha256").update(await readFile(program)).update(PASSES.join()).update(await readFile(module)).digest();
+const key = createHash("sha256")
+  .update(await readFile(program))
+  .update(PASSES.join())
+  .update(await readFile(module))
+  .digest();
 const cache = join(folder, "wasm-opt.cache");
 const cached = await readFile(cache).catch(() => null);
 

@@ -34,5 +34,8 @@ export async function writeXz(path) {
  */
 async function decompressesTo(compressed, bytes) {
   const output = new Response(new xz.XzReadableStream(new Blob([new Uint8Array(compressed)]).stream()));
-  return output.arrayBuffer().then((found) => bytes.equals(new Uint8Array(found)), () => false);
+  return output.arrayBuffer().then(
+    (found) => bytes.equals(new Uint8Array(found)),
+    () => false,
+  );
 }

@@ -16,7 +16,8 @@ import { decodeCompared } from "../view-query.js";
 export function optionsOf(query, run) {
   const options = new URLSearchParams(query);
   for (const [key, value] of new URLSearchParams(/^\s*[^\s#?]*\?([^\s#]*)#/.exec(run)?.[1])) {
-    if (["view", "poll", "group", "compare", "speed", "idle", "table", "ops", "follow", ...EXPERIMENT_KEYS].includes(key) && !options.has(key)) options.set(key, value);
+    if (["view", "poll", "group", "compare", "speed", "idle", "table", "ops", "follow", ...EXPERIMENT_KEYS].includes(key) && !options.has(key))
+      options.set(key, value);
   }
   const compared = decodeCompared(options.get("compare") ?? "");
   if (hasRun(compared)) options.set("compare", compared);
@@ -43,7 +44,9 @@ export async function showPoll({ store, time }, poll) {
 export async function posterTick(link) {
   const story = valueIn(link, "story");
   if (!story) return 0;
-  const poster = await fetch(`stills/${story}.json`).then((response) => response.json()).catch(() => null);
+  const poster = await fetch(`stills/${story}.json`)
+    .then((response) => response.json())
+    .catch(() => null);
   return poster?.tick ?? 0;
 }
 
@@ -55,6 +58,10 @@ export async function posterTick(link) {
 export async function isChallenge(link) {
   if (splitChallenge(link).id !== null) return true;
   const { packed } = splitStory(link);
-  const story = packed ? await unpackStory(packed).then(parseStory).catch(() => null) : null;
+  const story = packed
+    ? await unpackStory(packed)
+        .then(parseStory)
+        .catch(() => null)
+    : null;
   return Boolean(story?.challenge_fields);
 }

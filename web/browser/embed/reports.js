@@ -22,7 +22,14 @@ export function reportStatus({ store, now }) {
     if (earlier) known = "";
     if (phase !== "ready" || earlier) return;
     const told = caption?.told;
-    const status = { isRunning: true, isPlaying, step: told?.number ?? null, steps: told?.count ?? 0, title: caption?.title ?? "", isViolated: (frame?.violations.length ?? 0) > 0 };
+    const status = {
+      isRunning: true,
+      isPlaying,
+      step: told?.number ?? null,
+      steps: told?.count ?? 0,
+      title: caption?.title ?? "",
+      isViolated: (frame?.violations.length ?? 0) > 0,
+    };
     const current = JSON.stringify([status, branch]);
     const isDue = shown.tick !== tick && (!isPlaying || performance.now() - sentAt > STATUS_MS);
     if (current === known && !isDue) return;

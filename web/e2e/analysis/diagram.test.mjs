@@ -15,7 +15,10 @@ after(() => site?.close());
 
 const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
-for (const [where, options] of /** @type {const} */ ([["beside the panels", {}], ["on a phone", phone]])) {
+for (const [where, options] of /** @type {const} */ ([
+  ["beside the panels", {}],
+  ["on a phone", phone],
+])) {
   test(`clicking a message seeks to it, and later messages stay visible, ${where}`, async () => {
     const person = await Person.calm(site, options);
     await person.open("v=1&story=a1&at=640");
@@ -26,7 +29,11 @@ for (const [where, options] of /** @type {const} */ ([["beside the panels", {}],
     assert.equal((await person.place()).tick, 622);
     await person.page.mouse.move(0, 0);
     await person.page.getByText("C3 waited 100 ms for op 9: 10 ms until a primary prepared it, 80 ms to reach a quorum, 10 ms to deliver the Reply.").waitFor();
-    await diagram.locator(".tick").getByText(/^62\d$/).first().waitFor();
+    await diagram
+      .locator(".tick")
+      .getByText(/^62\d$/)
+      .first()
+      .waitFor();
     const crash = diagram.locator("path", { hasText: "crashed" });
     await crash.waitFor({ state: "attached" });
     await isClean(person, "messages over time", { part: ".scene" });
@@ -43,7 +50,10 @@ test("only the faults that last into the visible part are labelled", async () =>
   const label = (/** @type {string} */ text) => person.page.locator(".band-text", { hasText: text });
   for (const viewport of [{ width: 1440, height: 900 }, phone.viewport]) {
     await person.page.setViewportSize(viewport);
-    await person.page.waitForFunction((text) => text && text.getBoundingClientRect().top > 0 && text.getBoundingClientRect().left > 0, await label("R0 disk full").elementHandle());
+    await person.page.waitForFunction(
+      (text) => text && text.getBoundingClientRect().top > 0 && text.getBoundingClientRect().left > 0,
+      await label("R0 disk full").elementHandle(),
+    );
     await label("R0–R2 cut").waitFor({ state: "detached" });
   }
   await person.close();

@@ -22,13 +22,20 @@ const finished = (scope, runs) => scope.getByText(`Finished: ${runs} runs`).wait
 
 test("the engine's figures are the same natively and in wasm", async () => {
   const glue = await engine("experiment");
-  const [run, vary, seeds] = ["v=1&clients=2&faults=heavy&crash=0.002&restart=0.02&crash-primary=yes&act=400.crash.0_900.restart.0", "replicas/mutations=3/none,4/M01", "4"];
+  const [run, vary, seeds] = [
+    "v=1&clients=2&faults=heavy&crash=0.002&restart=0.02&crash-primary=yes&act=400.crash.0_900.restart.0",
+    "replicas/mutations=3/none,4/M01",
+    "4",
+  ];
   const results = new glue.ExperimentResults(run, vary, seeds, "");
   new glue.Errand({ kind: "compare", run, vary, seeds, ticks: "", first: 0, step: 1 }).go_on(Infinity, (report) => {
     for (const text of report.runs ?? []) results.add(text);
   });
   const native = compare(run, "--vary", vary, "--seeds", seeds, "--json").trim().split("\n").map(JSON.parse);
-  assert.deepEqual(results.summaries(), native.map(({ runs, ticks, outage_threshold_ticks, ...summary }) => summary));
+  assert.deepEqual(
+    results.summaries(),
+    native.map(({ runs, ticks, outage_threshold_ticks, ...summary }) => summary),
+  );
   assert.ok(native.every((variant) => variant.seeds === 4 && variant.latency_ticks.count > 0));
 });
 
@@ -107,7 +114,10 @@ test("by touch: bad input keeps the run and the results, Cancel keeps what was m
 
   await person.button("Stories").tap();
   await page.getByLabel("Search the stories").fill("cluster size experiment");
-  await page.getByRole("dialog").getByRole("button", { name: /^Cluster size/ }).tap();
+  await page
+    .getByRole("dialog")
+    .getByRole("button", { name: /^Cluster size/ })
+    .tap();
   await page.getByRole("heading", { name: /^Cluster size/ }).waitFor();
   await page.getByRole("slider", { name: /^Runs of 3 replicas/ }).waitFor();
   await person.button("Cancel").tap();

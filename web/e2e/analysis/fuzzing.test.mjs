@@ -17,7 +17,10 @@ after(() => site?.close());
 async function hunt(person, seeds, first = 1) {
   const { page } = person;
   const panel = page.getByRole("region", { name: "Fuzz seeds" });
-  for (const [name, value] of /** @type {const} */ ([["Seeds", seeds], ["First seed", first]])) {
+  for (const [name, value] of /** @type {const} */ ([
+    ["Seeds", seeds],
+    ["First seed", first],
+  ])) {
     await panel.getByLabel(name, { exact: true }).fill(String(value));
     await panel.getByLabel(name, { exact: true }).press("Tab");
   }
@@ -32,8 +35,14 @@ test("every strategy is the default, and its failure opens as a violated run", a
   const panel = await hunt(person, 3);
   await panel.getByText("workload-fuzz sweep --all --seeds 1..=3 --mutations M25").waitFor();
   assert.equal(await panel.getByLabel("Fault ticks").count(), 0);
-  await panel.getByRole("button", { name: /^Open seed/ }).first().click();
-  await person.page.getByRole("button", { name: /violated/ }).first().waitFor();
+  await panel
+    .getByRole("button", { name: /^Open seed/ })
+    .first()
+    .click();
+  await person.page
+    .getByRole("button", { name: /violated/ })
+    .first()
+    .waitFor();
   await person.close();
 });
 
@@ -66,7 +75,10 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   const friend = await Person.calm(site);
   await friend.open(link);
   await friend.page.getByText("verified", { exact: true }).waitFor();
-  await friend.page.getByRole("button", { name: /violated/ }).first().waitFor();
+  await friend.page
+    .getByRole("button", { name: /violated/ })
+    .first()
+    .waitFor();
   await friend.close();
 });
 

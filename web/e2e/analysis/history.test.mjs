@@ -119,7 +119,11 @@ test("on a phone, a write, a cell and a packet open a history over the cluster, 
 
   await person.open("v=1&seed=7&load=0&delay-min=9&delay-mean=9&act=1.send.c0.hello&at=15");
   await person.tab("Inspector");
-  await page.getByRole("button", { name: /^Select packet/ }).filter({ hasText: /Prepare 1/ }).first().tap();
+  await page
+    .getByRole("button", { name: /^Select packet/ })
+    .filter({ hasText: /Prepare 1/ })
+    .first()
+    .tap();
   await page.getByRole("toolbar", { name: "Actions" }).getByRole("button", { name: "Follow op 1" }).tap();
   await history(1).waitFor();
   await person.close();

@@ -31,7 +31,10 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
   await person.button("Search").click();
   const headline = await panel.getByText(/^Goal reached at tick \d+ in 2 steps: an acknowledged write is lost\.$/).innerText({ timeout: 60_000 });
   await panel.getByText("The run's actions after tick 100 are dropped.").waitFor();
-  await panel.getByRole("listitem").filter({ hasText: /^At tick \d+: C0 (sends|writes)/ }).waitFor();
+  await panel
+    .getByRole("listitem")
+    .filter({ hasText: /^At tick \d+: C0 (sends|writes)/ })
+    .waitFor();
   assert.deepEqual(await person.place(), start);
   await isClean(person, "a search result", { part: ".scene" });
   await person.button("Copy URL of this branch").click();
@@ -40,7 +43,10 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
 
   await person.button("Open as branch").click();
   await person.at(Number(/\d+/.exec(headline)?.[0]));
-  await page.getByRole("button", { name: /violated/ }).first().waitFor();
+  await page
+    .getByRole("button", { name: /violated/ })
+    .first()
+    .waitFor();
   const goal = await person.place();
   assert.ok(url.endsWith(`&hash=${goal.hash}`), url);
   assert.deepEqual([goal.acts.slice(0, 2), goal.acts.length], [start.acts.slice(0, 2), 4]);

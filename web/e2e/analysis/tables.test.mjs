@@ -23,7 +23,12 @@ test("a view change shows which log won and why, and can be dismissed and recall
   await page.getByRole("table", { name: "View change to view 1" }).waitFor();
   await page.waitForURL(/\?table=view-change\.1#/);
   await person.button("Logs").click();
-  const fill = (name) => person.matrix.getByRole("cell", { name }).first().locator(".c").evaluate((cell) => getComputedStyle(cell).backgroundColor);
+  const fill = (name) =>
+    person.matrix
+      .getByRole("cell", { name })
+      .first()
+      .locator(".c")
+      .evaluate((cell) => getComputedStyle(cell).backgroundColor);
   assert.equal(await fill(/committed/), "rgb(0, 0, 0)");
   assert.notEqual(await fill(/prepared/), "rgb(0, 0, 0)");
   await person.open("v=1&seed=211&story=a1&at=1700", "?table=logs");
@@ -49,7 +54,10 @@ test("an embed keeps a chosen range in view, however far the log has grown", asy
   const person = await Person.calm(site, { viewport: { width: 720, height: 420 } });
   await person.page.goto(`${site.url}embed.html?autoplay=1&ops=2-3#v=1&load=1&slots=256&at=2000`);
   await person.page.getByRole("button", { name: /Play/ }).first().click();
-  await person.matrix.getByRole("cell", { name: /^op 3 of view 0, committed/ }).nth(2).waitFor();
+  await person.matrix
+    .getByRole("cell", { name: /^op 3 of view 0, committed/ })
+    .nth(2)
+    .waitFor();
   const headings = (await person.matrix.getByRole("columnheader").allTextContents()).map(Number).filter(Boolean);
   assert.deepEqual(headings.slice(0, 2), [2, 3]);
   assert.ok(headings.at(-1) > 70, headings.join());

@@ -53,7 +53,9 @@ test("sizes, global and foreign attributes, an empty caption and a self-closed t
 });
 
 test("a wrapped story takes overrides, follows edits, and keeps its cards in the playground", async () => {
-  const { page, context, embed, close } = await host.post(`<vsr-playground id="v" at="64" seed="5"><pre>${STORY}</pre></vsr-playground>`, { reducedMotion: "reduce" });
+  const { page, context, embed, close } = await host.post(`<vsr-playground id="v" at="64" seed="5"><pre>${STORY}</pre></vsr-playground>`, {
+    reducedMotion: "reduce",
+  });
   await embed.getByText("Press Play to open tick 64").waitFor();
   assert.equal(await embed.getByRole("img").count(), 0, "no cluster is passed off as that moment");
   await page.evaluate("v.play(); v.pause()");
@@ -68,7 +70,8 @@ test("a wrapped story takes overrides, follows edits, and keeps its cards in the
 });
 
 test("a story that MDX rendered to HTML plays", async () => {
-  const rendered = '<h1 id="mine">Mine</h1><p>Settings: <code>load=0&amp;retry=100</code></p><h2>Crash<a href="#crash">\u200b</a></h2><p>0.warm.1\na10.crash.0</p><p>R0 is down.</p>';
+  const rendered =
+    '<h1 id="mine">Mine</h1><p>Settings: <code>load=0&amp;retry=100</code></p><h2>Crash<a href="#crash">\u200b</a></h2><p>0.warm.1\na10.crash.0</p><p>R0 is down.</p>';
   const { page, embed, close } = await host.post(`<vsr-playground id="v"><pre>${rendered}</pre></vsr-playground>`);
   await page.evaluate("v.step(1)");
   await replica(embed, 0, "crashed").waitFor();
@@ -87,7 +90,9 @@ test("an embed that was never scrolled to has its poster and caption in print", 
 test("it plays in a cross-origin isolated page and in a sandbox, given the headers in `_headers`", async () => {
   const lines = await readFile(new URL("../../_headers", import.meta.url), "utf8");
   const siteHeaders = Object.fromEntries([...lines.matchAll(/^ +([\w-]+): (.*)$/gm)].map(([, name, value]) => [name, value]));
-  const { page, close } = await host.post(`<vsr-playground seed="7"></vsr-playground><p><iframe sandbox="allow-scripts" width="700" height="380" src="${host.site.url}embed.html#v=1&seed=7"></iframe></p>`);
+  const { page, close } = await host.post(
+    `<vsr-playground seed="7"></vsr-playground><p><iframe sandbox="allow-scripts" width="700" height="380" src="${host.site.url}embed.html#v=1&seed=7"></iframe></p>`,
+  );
   await page.route("**", async (route) => {
     const response = await route.fetch();
     const added = response.url().startsWith(host.site.url) ? siteHeaders : { "Cross-Origin-Embedder-Policy": "require-corp" };

@@ -27,10 +27,13 @@ const statusOf = (page, selector = "vsr-playground") => page.locator(selector).e
  * @param {string} wanted a condition on `status`
  */
 const until = (page, selector, wanted) =>
-  page.waitForFunction(([which, condition]) => {
-    const { status } = /** @type {any} */ (document.querySelector(which ?? ""));
-    return status && new Function("status", `return ${condition}`)(status);
-  }, [selector, wanted]);
+  page.waitForFunction(
+    ([which, condition]) => {
+      const { status } = /** @type {any} */ (document.querySelector(which ?? ""));
+      return status && new Function("status", `return ${condition}`)(status);
+    },
+    [selector, wanted],
+  );
 
 test("before Play an embed is a poster and caption under 16 KiB, and then it runs", async () => {
   const { page, context, answers, complaints } = await post('<vsr-playground story="a3" height="400"></vsr-playground>');
@@ -79,7 +82,9 @@ test("the host page controls an embed, and receives its step events", async () =
   await page.evaluate(() => /** @type {any} */ (document.querySelector("vsr-playground")).seek(10));
   await until(page, "vsr-playground", "status.tick === 10");
   await page.evaluate(() => /** @type {any} */ (document.querySelector("vsr-playground")).load("v=1&replicas=5&seed=4"));
-  await frameOf(page).getByRole("button", { name: /^Replica 4, / }).waitFor();
+  await frameOf(page)
+    .getByRole("button", { name: /^Replica 4, / })
+    .waitFor();
   assert.ok((await page.evaluate(() => /** @type {any} */ (window).steps)).includes(2));
   assert.deepEqual(complaints, []);
   await context.close();
@@ -135,7 +140,9 @@ test("a sandboxed embed links to the playground instead of staying blank", async
 
 test("an embed takes neither focus nor scrolling from its host, and pauses off screen", async () => {
   const far = '<div style="height: 2000px"></div>';
-  const { page, context } = await post(`<input id="mine"><vsr-playground id="near" seed="7" height="300"></vsr-playground>${far}<vsr-playground id="far" seed="8"></vsr-playground>${far}`);
+  const { page, context } = await post(
+    `<input id="mine"><vsr-playground id="near" seed="7" height="300"></vsr-playground>${far}<vsr-playground id="far" seed="8"></vsr-playground>${far}`,
+  );
   await page.locator("#mine").focus();
   await page.evaluate(() => /** @type {any} */ (document.querySelector("#near")).play());
   await until(page, "#near", "status.tick > 3");
@@ -177,7 +184,9 @@ test("touch scrolls the host page over an embed, before and after Play", async (
 });
 
 test("a long seek in one embed does not block the others, and an embed can load another URL at any time", async () => {
-  const { page, context, complaints } = await post('<vsr-playground id="a" seed="1" height="260"></vsr-playground><vsr-playground id="b" seed="2" height="260"></vsr-playground><vsr-playground id="c" seed="3" height="260"></vsr-playground>');
+  const { page, context, complaints } = await post(
+    '<vsr-playground id="a" seed="1" height="260"></vsr-playground><vsr-playground id="b" seed="2" height="260"></vsr-playground><vsr-playground id="c" seed="3" height="260"></vsr-playground>',
+  );
   await page.evaluate(() => {
     const [a, b, c] = /** @type {any[]} */ ([...document.querySelectorAll("vsr-playground")]);
     b.play();
@@ -188,17 +197,28 @@ test("a long seek in one embed does not block the others, and an embed can load 
   await until(page, "#b", "status.tick > 5");
   const { tick } = await statusOf(page, "#b");
   await until(page, "#b", `status.tick > ${tick + 5}`);
-  await frameOf(page, "#c").getByRole("button", { name: /^Replica 0, primary/ }).waitFor();
-  assert.equal(await frameOf(page, "#c").getByRole("button", { name: /^Replica 1/ }).count(), 0);
+  await frameOf(page, "#c")
+    .getByRole("button", { name: /^Replica 0, primary/ })
+    .waitFor();
+  assert.equal(
+    await frameOf(page, "#c")
+      .getByRole("button", { name: /^Replica 1/ })
+      .count(),
+    0,
+  );
   await until(page, "#a", "status.tick === 200000");
-  const { checkpoints } = await frameOf(page, "#a").locator("vsr-app").evaluate((app) => /** @type {any} */ (app).footprint);
+  const { checkpoints } = await frameOf(page, "#a")
+    .locator("vsr-app")
+    .evaluate((app) => /** @type {any} */ (app).footprint);
   assert.ok(checkpoints <= 16 * 1024 * 1024, `${checkpoints} bytes to go back in time`);
   assert.deepEqual(complaints, []);
   await context.close();
 });
 
 test("three embeds stay under 100 MiB after five minutes of virtual time each", async (t) => {
-  const { page, context, close } = await post(['seed="1" faults="light"', 'seed="2" replicas="5"', 'story="a3"'].map((run) => `<vsr-playground ${run} height="260"></vsr-playground>`).join(""));
+  const { page, context, close } = await post(
+    ['seed="1" faults="light"', 'seed="2" replicas="5"', 'story="a3"'].map((run) => `<vsr-playground ${run} height="260"></vsr-playground>`).join(""),
+  );
   await page.evaluate('window.all = [...document.querySelectorAll("vsr-playground")]; for (const v of all) { v.seek(30000); v.play(); }');
   await page.waitForFunction("all.every((v) => v.status?.tick > 30000)", null, { timeout: 120_000 });
   const devtools = await context.newCDPSession(page);
@@ -231,7 +251,8 @@ test("the embed code from Share works on another origin", async () => {
 });
 
 test("a custom story plays in the embed from Share, starting at the shared tick", async () => {
-  const words = "# Far away\n\nOne of three answers late.\n\nSettings: `load=0&delay-mean=1`\n\n## It is far away\n\n    0.warm.1\n    a0.write.c0\n\nEvery copy takes longer.\n\n## Nobody noticed\n\n    when-replied-c0-2.expect-primary\n\nTwo of three were enough.";
+  const words =
+    "# Far away\n\nOne of three answers late.\n\nSettings: `load=0&delay-mean=1`\n\n## It is far away\n\n    0.warm.1\n    a0.write.c0\n\nEvery copy takes longer.\n\n## Nobody noticed\n\n    when-replied-c0-2.expect-primary\n\nTwo of three were enough.";
   const { page, close } = await site.open({ reducedMotion: "reduce" });
   await page.goto(site.url);
   await page.getByRole("button", { name: /^Replica 0, / }).waitFor();
@@ -261,7 +282,10 @@ test("a custom story plays in the embed from Share, starting at the shared tick"
 test("every piece of code in the manual does what it says", async () => {
   const manual = await readFile(new URL("../../../docs/embedding.md", import.meta.url), "utf8");
   // Skip the recipes, which package.test.mjs runs.
-  const codes = [...manual.slice(0, manual.indexOf("## Recipes")).matchAll(/```(html|js)\n([\s\S]*?)```/g)].map(([, kind, code]) => ({ kind, code: (code ?? "").replaceAll("https://example.org/vsr/", site.url) }));
+  const codes = [...manual.slice(0, manual.indexOf("## Recipes")).matchAll(/```(html|js)\n([\s\S]*?)```/g)].map(([, kind, code]) => ({
+    kind,
+    code: (code ?? "").replaceAll("https://example.org/vsr/", site.url),
+  }));
   assert.ok(codes.length >= 4);
   for (const { kind, code } of codes) {
     const { page, context, complaints } = await post(kind === "html" ? code : '<vsr-playground story="a3"></vsr-playground>');
@@ -291,7 +315,9 @@ for (const width of [1440, 820, 390]) {
     await frameOf(page, "#stuck").getByRole("button", { name: "Play" }).waitFor();
     await inBoth("before");
     await page.getByRole("button", { name: "again and again" }).click();
-    await frameOf(page, "#stuck").getByRole("button", { name: /^Replica 2, .*involved in a violation/ }).waitFor();
+    await frameOf(page, "#stuck")
+      .getByRole("button", { name: /^Replica 2, .*involved in a violation/ })
+      .waitFor();
     await page.locator("[data-step='3']").evaluate((text) => scrollBy(0, text.getBoundingClientRect().top - 600));
     await until(page, "#led", "status.step === 3");
     await inBoth("after");

@@ -9,7 +9,9 @@ import { openHost, pressPlay, replica } from "../host-page.mjs";
 const host = await openHost();
 after(() => host.close());
 
-const needs = (/** @type {number} */ epoch) => ({ skip: !existsSync(`${dist}v/${epoch}/index.html`) && `the build of epoch ${epoch} is not in dist/v/${epoch}` });
+const needs = (/** @type {number} */ epoch) => ({
+  skip: !existsSync(`${dist}v/${epoch}/index.html`) && `the build of epoch ${epoch} is not in dist/v/${epoch}`,
+});
 
 /** Copied from the Share dialog of that commit. @type {{ name: string, html: string }[]} */
 const snippets = JSON.parse(readFileSync(new URL("../data/embeds-ec2b105.json", import.meta.url), "utf8"));
@@ -17,7 +19,8 @@ const snippets = JSON.parse(readFileSync(new URL("../data/embeds-ec2b105.json", 
 for (const { name, html } of snippets) {
   test(`a snippet from ec2b105 plays: ${name}`, needs(2), async () => {
     const { page, embed, close } = await host.post(html);
-    const send = (/** @type {object} */ command) => page.evaluate((fields) => frames[0]?.postMessage({ app: "vsr-playground", version: 1, ...fields }, "*"), command);
+    const send = (/** @type {object} */ command) =>
+      page.evaluate((fields) => frames[0]?.postMessage({ app: "vsr-playground", version: 1, ...fields }, "*"), command);
     await page.evaluate('addEventListener("message", ({ data }) => (window["last_" + data.type] = data))');
     const pin = /at=(\d+)&amp;epoch=2&amp;hash=(\w+)/.exec(html);
     await embed.getByRole("img", { name: pin ? /crashed/ : /primary/ }).waitFor();
@@ -35,7 +38,9 @@ for (const { name, html } of snippets) {
 }
 
 /** Copied from the Share dialog of that commit, by name. @type {Record<string, string>} */
-const epoch3 = Object.fromEntries(JSON.parse(readFileSync(new URL("../data/embeds-74866c6.json", import.meta.url), "utf8")).map(({ name, html }) => [name, html]));
+const epoch3 = Object.fromEntries(
+  JSON.parse(readFileSync(new URL("../data/embeds-74866c6.json", import.meta.url), "utf8")).map(({ name, html }) => [name, html]),
+);
 const ARCHIVE_3 = 'iframe[src*="/v/3/"]';
 
 test("a run from 74866c6 plays in its archived build, with its hash", needs(3), async () => {

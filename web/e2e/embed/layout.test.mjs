@@ -44,7 +44,9 @@ test("a reader uses every control by touch, and the author can limit them", asyn
 });
 
 test("Play starts at the poster's moment and keeps the height, and a numbered step does not play its way there", async () => {
-  const all = ['story="a49" show="cluster logs"', 'seed="7" show="cluster logs"', 'challenge="view-change"'].map((run, index) => `<vsr-playground id="v${index}" ${run}></vsr-playground>`);
+  const all = ['story="a49" show="cluster logs"', 'seed="7" show="cluster logs"', 'challenge="view-change"'].map(
+    (run, index) => `<vsr-playground id="v${index}" ${run}></vsr-playground>`,
+  );
   const { page, embed, close } = await host.post(all.join(""), PHONE);
   await embed.getByRole("img", { name: /Replica 2: crashed/ }).waitFor();
   for (const id of ["v0", "v1", "v2"]) {
@@ -91,7 +93,8 @@ test("the views chosen in Share appear in the poster and in the running embed", 
   const { page, embed, close } = await host.post(await code());
   await author.close();
 
-  for (const [name, text] of Object.entries({ logs: "op ", messages: "Prepare", charts: "Replies per second" })) await embed.getByRole("img", { name }).filter({ hasText: text }).waitFor();
+  for (const [name, text] of Object.entries({ logs: "op ", messages: "Prepare", charts: "Replies per second" }))
+    await embed.getByRole("img", { name }).filter({ hasText: text }).waitFor();
   assert.match((await embed.locator(".cluster > svg").getAttribute("aria-label")) ?? "", /crashed/);
   assert.doesNotMatch((await embed.locator(".compare > svg").getAttribute("aria-label")) ?? "", /crashed/);
   await pressPlay(embed);

@@ -12,7 +12,8 @@ after(() => host.close());
 
 const POLL = "?view=executor&poll=7.2#v=1&seed=7&at=7";
 const CAPTION = "Poll *2* & <more>";
-const CHALLENGE = "# Quick\n\nMake R1 the primary.\n\nSettings: `load=0`\n\nGoal: `r1-primary`\n\nTools: crash\n\nTime limit: 10 s\n\n## Setup\n\n    0.warm.1\n";
+const CHALLENGE =
+  "# Quick\n\nMake R1 the primary.\n\nSettings: `load=0`\n\nGoal: `r1-primary`\n\nTools: crash\n\nTime limit: 10 s\n\n## Setup\n\n    0.warm.1\n";
 
 /**
  * Clicks the poster and waits for the embed to start. Commands run in order, so a later caption change proves that it has.
@@ -54,7 +55,11 @@ test("a poll opens paused at that poll: from Share, from a whole share URL, and 
     const leave = embed.getByRole("link", { name: "Open in the playground" });
     assert.match(await leave.getAttribute("href"), /\?view=executor&poll=7\.2#/, id);
     assert.equal(await isPlayingAfterPress(page, id), false, id);
-    await embed.locator("vsr-executor").getByText(/poll 2 of/i).first().waitFor();
+    await embed
+      .locator("vsr-executor")
+      .getByText(/poll 2 of/i)
+      .first()
+      .waitFor();
     await leave.focus();
     assert.match(await leave.getAttribute("href"), /\?view=executor&poll=7\.2#v=1&seed=7/, id);
   }
@@ -66,13 +71,19 @@ test("the embed URL, and a share URL pointed at embed.html, open the poll too", 
   for (const url of [shared.codes.url, `${host.site.url}embed.html${POLL}`]) {
     await page.goto(url);
     await page.getByRole("button", { name: "Play" }).click();
-    await page.locator("vsr-executor").getByText(/poll 2 of/i).first().waitFor();
+    await page
+      .locator("vsr-executor")
+      .getByText(/poll 2 of/i)
+      .first()
+      .waitFor();
   }
   await close();
 });
 
 test("a challenge waits for the student's first action, also after Reset", async () => {
-  const { page, embed, close } = await host.post(`<vsr-playground id="v"><pre>${CHALLENGE}</pre></vsr-playground><vsr-playground id="w" challenge="view-change" autoplay></vsr-playground>`);
+  const { page, embed, close } = await host.post(
+    `<vsr-playground id="v"><pre>${CHALLENGE}</pre></vsr-playground><vsr-playground id="w" challenge="view-change" autoplay></vsr-playground>`,
+  );
   assert.equal(await isPlayingAfterPress(page, "v"), false);
   await embed.getByText("within 10 s").waitFor();
   await embed.getByRole("button", { name: "Crash", exact: true }).click();
@@ -88,7 +99,9 @@ test("a challenge waits for the student's first action, also after Reset", async
 });
 
 test("a challenge in an archived build waits too", { skip: !existsSync(`${dist}v/3/index.html`) && "the build of epoch 3 is not in dist/v/3" }, async () => {
-  const { page, embed, close } = await host.post(`<vsr-playground id="v" link="v=1&load=0&do=0.warm.1&epoch=3&text=${await packStory(CHALLENGE)}"></vsr-playground>`);
+  const { page, embed, close } = await host.post(
+    `<vsr-playground id="v" link="v=1&load=0&do=0.warm.1&epoch=3&text=${await packStory(CHALLENGE)}"></vsr-playground>`,
+  );
   await pressPlay(embed);
   await embed.frameLocator("iframe").getByText("within 10 s").waitFor();
   await page.waitForFunction("v.state");
@@ -118,7 +131,10 @@ test("an empty element warns, until it is given a run", async () => {
 test("Share's code leaves the caption and a link to the run without JavaScript or frames", async () => {
   const noFrames = `<script>document.head.append(Object.assign(document.createElement("meta"), { httpEquiv: "Content-Security-Policy", content: "frame-src 'none'" }))</script>`;
   const { html, element } = shared.codes;
-  for (const [body, javaScriptEnabled] of [[html + element, false], [noFrames + html + element, true]]) {
+  for (const [body, javaScriptEnabled] of [
+    [html + element, false],
+    [noFrames + html + element, true],
+  ]) {
     const { page, context, embed } = await host.post(body, { javaScriptEnabled });
     const links = await page.getByRole("link", { name: CAPTION }).all();
     assert.equal(links.length, 2);

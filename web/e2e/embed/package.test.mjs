@@ -83,7 +83,9 @@ async function pipInstall(packages) {
   await sh("python3 -m venv --without-pip .", venv);
   const findWheel = `python3 -c "import ensurepip, glob, sysconfig; print(*glob.glob((sysconfig.get_config_var('WHEEL_PKG_DIR') or ensurepip.__path__[0] + '/_bundled') + '/pip-*.whl')[-1:])"`;
   // pip runs from its wheel. Debian's Python comes without it, and downloading the package needs no root.
-  const wheel = (await sh(findWheel, venv).catch(() => "")) || (await sh("apt-get download python3-pip-whl >&2 && dpkg -x *.deb deb && ls deb/usr/share/python-wheels/pip-*.whl", venv));
+  const wheel =
+    (await sh(findWheel, venv).catch(() => "")) ||
+    (await sh("apt-get download python3-pip-whl >&2 && dpkg -x *.deb deb && ls deb/usr/share/python-wheels/pip-*.whl", venv));
   await sh(`bin/python "${wheel.trim()}/pip" install --no-compile --disable-pip-version-check ${packages}`, venv);
   return join(venv, "bin");
 }
@@ -172,7 +174,8 @@ test("VitePress renders on the server, and plays a fenced story", async () => {
 test("React compiles under strict TypeScript and passes its props", async () => {
   const files = {
     "public/index.html": '<!doctype html><main></main><script type="module" src="main.js"></script>',
-    "src/main.jsx": 'import { createRoot } from "react-dom/client"; import { Cluster } from "./Cluster"; createRoot(document.querySelector("main")).render(<Cluster />);',
+    "src/main.jsx":
+      'import { createRoot } from "react-dom/client"; import { Cluster } from "./Cluster"; createRoot(document.querySelector("main")).render(<Cluster />);',
   };
   const folder = await followRecipe("React", files, { react: "19.3.1", "react-dom": "19.3.1", "@types/react": "19.3.4" });
   await sh(`${TSC} --jsx react-jsx src/Cluster.tsx`, folder);
@@ -219,7 +222,10 @@ test("MkDocs plays the author's story, in every documented form", needsPython, (
 
 if (process.env.VSR_ALL_RECIPES) {
   test("Material for MkDocs plays the author's story, in every documented form", needsPython, () =>
-    checkMkDocs(`${MKDOCS} mkdocs-material==9.8.3`, "theme: { name: material, font: false, features: [content.code.copy] }\nmarkdown_extensions: [pymdownx.superfences]\n"),
+    checkMkDocs(
+      `${MKDOCS} mkdocs-material==9.8.3`,
+      "theme: { name: material, font: false, features: [content.code.copy] }\nmarkdown_extensions: [pymdownx.superfences]\n",
+    ),
   );
 
   test("Sphinx plays embeds and a wrapped story", needsPython, async () => {
@@ -241,7 +247,13 @@ if (process.env.VSR_ALL_RECIPES) {
     const script = '<script src="/vsr/embed.js"></script>\n\n';
     const files = {
       "astro.config.mjs": 'import mdx from "@astrojs/mdx"; export default { integrations: [mdx()] };',
-      "src/pages/shared.mdx": codeFor("mdx", { address: "/vsr/embed.html#v=1&seed=7", page: "/vsr/#v=1&seed=7", image: "", caption: "A *b* {c} <d>", height: 420 }),
+      "src/pages/shared.mdx": codeFor("mdx", {
+        address: "/vsr/embed.html#v=1&seed=7",
+        page: "/vsr/#v=1&seed=7",
+        image: "",
+        caption: "A *b* {c} <d>",
+        height: 420,
+      }),
       "src/pages/fenced.mdx": script + FENCED_STORY,
       "src/pages/pre.mdx": `${script}<vsr-playground>\n\n<pre>\n${STORY}\n</pre>\n\n</vsr-playground>\n`,
     };
@@ -255,16 +267,32 @@ if (process.env.VSR_ALL_RECIPES) {
   });
 
   test("mdBook plays embeds and a fenced story", async () => {
-    const folder = await followRecipe("mdBook", { "book.toml": "", "src/SUMMARY.md": "- [One](chapter.md)\n- [Two](story.md)\n", "src/story.md": FENCED_STORY });
+    const folder = await followRecipe("mdBook", {
+      "book.toml": "",
+      "src/SUMMARY.md": "- [One](chapter.md)\n- [Two](story.md)\n",
+      "src/story.md": FENCED_STORY,
+    });
     await sh("mdbook build", folder);
     await crashReplicaIn(join(folder, "book"), (page, url) => assertStoryPlays(page, `${url}story.html`));
   });
 
   test("Hugo plays embeds, and keeps a caption from Share as typed", async () => {
     const caption = 'A "quote", &amp; `code` >}} and C:\\';
-    const [shortcode = "", call] = codeFor("hugo", { address: `/vsr/embed.html?${new URLSearchParams({ caption })}#v=1&seed=7`, page: "/vsr/#v=1&seed=7", image: "", caption, height: 420 }).split("\n\n");
+    const [shortcode = "", call] = codeFor("hugo", {
+      address: `/vsr/embed.html?${new URLSearchParams({ caption })}#v=1&seed=7`,
+      page: "/vsr/#v=1&seed=7",
+      image: "",
+      caption,
+      height: 420,
+    }).split("\n\n");
     const layout = "<!doctype html>{{ .Content }}";
-    const files = { "hugo.toml": "", "layouts/index.html": layout, "layouts/_default/single.html": layout, "layouts/shortcodes/vsr.html": shortcode, "content/shared.md": `---\n---\n${call}` };
+    const files = {
+      "hugo.toml": "",
+      "layouts/index.html": layout,
+      "layouts/_default/single.html": layout,
+      "layouts/shortcodes/vsr.html": shortcode,
+      "content/shared.md": `---\n---\n${call}`,
+    };
     const folder = await followRecipe("Hugo", files);
     await sh("hugo", folder);
     await crashReplicaIn(join(folder, "public"), async (page, url) => {

@@ -57,7 +57,14 @@ test("a first visit downloads at most 700 kB gzipped until the cluster runs, and
   const weigh = watchDownloads(page);
   await page.goto(site.url);
   await page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 0 && document.fonts.size > 0);
-  const [engine, font] = await page.evaluate(() => [".wasm", ".woff2"].map((type) => performance.getEntriesByType("resource").find(({ name }) => name.includes(type))?.toJSON()));
+  const [engine, font] = await page.evaluate(() =>
+    [".wasm", ".woff2"].map((type) =>
+      performance
+        .getEntriesByType("resource")
+        .find(({ name }) => name.includes(type))
+        ?.toJSON(),
+    ),
+  );
   await person.close();
   const { gzipBytes, fontBytes } = await weigh();
   context.diagnostic(`${gzipBytes - fontBytes} bytes, then ${fontBytes} of fonts`);

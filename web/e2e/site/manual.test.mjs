@@ -81,7 +81,9 @@ test("each protocol phase has an embed that plays", async () => {
   await figure("view-change").getByRole("heading", { name: "R2's shorter log wins" }).waitFor();
   await figure("view-change").getByRole("table", { name: "View change to view 2" }).waitFor();
   await figure("disk").getByRole("heading", { name: "Recovery truncates the torn write" }).waitFor();
-  await figure("disk").getByRole("cell", { name: /^R2, slot 3.*torn/ }).waitFor();
+  await figure("disk")
+    .getByRole("cell", { name: /^R2, slot 3.*torn/ })
+    .waitFor();
   await close();
 });
 

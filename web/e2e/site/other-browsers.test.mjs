@@ -86,38 +86,43 @@ testEach("every run of the golden table has its hash", async (launch, signal) =>
 });
 
 testEach("a URL opens verified, and an embed runs when it is pressed", async (launch, signal) => {
-  const seen = await inBrowser(launch, async () => {
-    const until = async (/** @type {() => any} */ look) => {
-      for (let tries = 0; tries < 600; tries += 1) {
-        const there = look();
-        if (there) return there;
-        await new Promise((resolve) => setTimeout(resolve, 100));
-      }
-      throw new Error(`never seen: ${look}`);
-    };
-    const open = (/** @type {string} */ address) => {
-      const frame = document.createElement("iframe");
-      frame.width = "900";
-      frame.height = "600";
-      frame.src = address;
-      document.body.append(frame);
-      return frame;
-    };
-    const first = open("./site/#v=1&seed=9&at=500");
-    const pageOf = (/** @type {HTMLIFrameElement} */ frame) => /** @type {any} */ (frame.contentDocument?.querySelector("vsr-app"));
-    const link = await until(() => pageOf(first)?.tick === 500 && pageOf(first).link);
-    const again = open(`./site/#${link}`);
-    await until(() => pageOf(again)?.tick === 500);
-    /** @type {(node: any) => string} */
-    const textOf = (node) => [node.textContent, ...[...node.querySelectorAll("*")].map((each) => (each.shadowRoot ? textOf(each.shadowRoot) : ""))].join(" ");
-    await until(() => /verified/i.test(textOf(again.contentDocument)));
-    // An off-screen embed does not play, so remove the frames above it.
-    first.remove();
-    again.remove();
-    const figure = open("./site/embed.html#v=1&story=a3");
-    (await until(() => figure.contentDocument?.querySelector("#play:not([hidden])"))).click();
-    await until(() => pageOf(figure)?.tick > 0);
-    return "all";
-  }, null, signal);
+  const seen = await inBrowser(
+    launch,
+    async () => {
+      const until = async (/** @type {() => any} */ look) => {
+        for (let tries = 0; tries < 600; tries += 1) {
+          const there = look();
+          if (there) return there;
+          await new Promise((resolve) => setTimeout(resolve, 100));
+        }
+        throw new Error(`never seen: ${look}`);
+      };
+      const open = (/** @type {string} */ address) => {
+        const frame = document.createElement("iframe");
+        frame.width = "900";
+        frame.height = "600";
+        frame.src = address;
+        document.body.append(frame);
+        return frame;
+      };
+      const first = open("./site/#v=1&seed=9&at=500");
+      const pageOf = (/** @type {HTMLIFrameElement} */ frame) => /** @type {any} */ (frame.contentDocument?.querySelector("vsr-app"));
+      const link = await until(() => pageOf(first)?.tick === 500 && pageOf(first).link);
+      const again = open(`./site/#${link}`);
+      await until(() => pageOf(again)?.tick === 500);
+      /** @type {(node: any) => string} */
+      const textOf = (node) => [node.textContent, ...[...node.querySelectorAll("*")].map((each) => (each.shadowRoot ? textOf(each.shadowRoot) : ""))].join(" ");
+      await until(() => /verified/i.test(textOf(again.contentDocument)));
+      // An off-screen embed does not play, so remove the frames above it.
+      first.remove();
+      again.remove();
+      const figure = open("./site/embed.html#v=1&story=a3");
+      (await until(() => figure.contentDocument?.querySelector("#play:not([hidden])"))).click();
+      await until(() => pageOf(figure)?.tick > 0);
+      return "all";
+    },
+    null,
+    signal,
+  );
   assert.equal(seen, "all");
 });

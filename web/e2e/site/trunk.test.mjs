@@ -27,7 +27,10 @@ async function outputFolder(t) {
 async function verifyGoldenUrl(page, url) {
   await page.goto(`${url}#${golden.link}&at=${golden.ticks}&hash=${golden.hash}`);
   await page.waitForFunction((hash) => document.querySelector("vsr-app").runHash === hash, golden.hash);
-  await page.getByText(/\bverified\b/i).first().waitFor();
+  await page
+    .getByText(/\bverified\b/i)
+    .first()
+    .waitFor();
 }
 
 test("`trunk build --release` builds the whole site, and a golden URL verifies on it", async (t) => {

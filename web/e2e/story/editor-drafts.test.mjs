@@ -31,7 +31,9 @@ test("drafts stored by 74866c6 open whole, as epoch 3", async () => {
     await person.button("Drafts").click();
     await person.button(new RegExp(`^${markdown.split("\n")[0].slice(2)} `)).click();
     assert.equal(await shownText(person), markdown);
-    await editor(person).getByText(/(errors?|warnings?)\. /).waitFor();
+    await editor(person)
+      .getByText(/(errors?|warnings?)\. /)
+      .waitFor();
     assert.equal(await editor(person).getByText("Written for engine epoch 3.").count(), epoch > 3 ? 1 : 0);
     const parts = (await download(person)).split(/&epoch=3|Settings: `epoch=3`\n\n/);
     assert.deepEqual([parts.length, parts.join("")], [2, markdown]);

@@ -141,7 +141,11 @@ for (let seed = 1; seed <= SEEDS; seed += 1) {
     for (const { page } of tabs) await page.close();
     const found = await recoverAll(reader);
     assert.ok(stood.size >= 4 * ROUNDS, `only ${stood.size} texts stood`);
-    assert.deepEqual([...stood].filter((each) => each.trim() !== "" && !found.has(each)), [], log.join("; "));
+    assert.deepEqual(
+      [...stood].filter((each) => each.trim() !== "" && !found.has(each)),
+      [],
+      log.join("; "),
+    );
     await first.close();
   });
 }

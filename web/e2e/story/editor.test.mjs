@@ -35,8 +35,13 @@ test("partition, send, heal, make a story, edit a caption, and play its embed on
   await openEditor(person);
   assert.match(await download(person), /## Partition R0.*C0 sends.*## View change: R1 takes over.*C0 has the reply.*## Heal.*## R0 rejoins/s);
 
-  await text(person).getByText("Then: C0 sends").first().click({ position: { x: 20, y: 8 } });
-  await card(person).getByText(/^Partition R0/).waitFor();
+  await text(person)
+    .getByText("Then: C0 sends")
+    .first()
+    .click({ position: { x: 20, y: 8 } });
+  await card(person)
+    .getByText(/^Partition R0/)
+    .waitFor();
   await page.keyboard.press("Home");
   // Each of these keys is also a page shortcut.
   await page.keyboard.type("1 chx? ");
@@ -181,10 +186,16 @@ test("adding an action keeps the header, and captions are flagged once they are 
   const extended = await addAction(mine, "My failover");
   assert.ok(extended.startsWith(mine.slice(0, mine.indexOf("## "))), extended);
   assert.match(extended, /My own sentence.*\d+\.send.*\d+\.send/s);
-  assert.match(await addAction(`${mine.replace("# My", "# Our")}\n---\n\nLevel: advanced\n`, "Our failover"), /^# Our \*failover\*\n\nWhy R1.*Level: advanced.*Tags: mine, failover.*example.org\/paper.*## Crash R0/s);
+  assert.match(
+    await addAction(`${mine.replace("# My", "# Our")}\n---\n\nLevel: advanced\n`, "Our failover"),
+    /^# Our \*failover\*\n\nWhy R1.*Level: advanced.*Tags: mine, failover.*example.org\/paper.*## Crash R0/s,
+  );
 
   await replaceText(person, mine.replace("seed=7", "seed=8").replace("load=0.2", "load=0.05"));
-  await person.button(/^Line \d+, warning: stale caption, not true in this run: .* op \d+/).first().waitFor();
+  await person
+    .button(/^Line \d+, warning: stale caption, not true in this run: .* op \d+/)
+    .first()
+    .waitFor();
   await isClean(person, "editor with warnings");
   await openEditor(person, "Update captions");
   assert.match(await download(person), /My own sentence\. R0 is down/);

@@ -29,7 +29,9 @@ test("story downloads are lazy, can be retried, and never replace a later choice
   const requests = [];
   page.on("request", (request) => requests.push(request.url()));
   let isCaptivePortal = true;
-  await page.route(/\/(stories\.json|stories\/a5|story-wasm\.js)/, (route) => (isCaptivePortal ? route.fulfill({ contentType: "text/javascript", body: "<html>" }) : route.continue()));
+  await page.route(/\/(stories\.json|stories\/a5|story-wasm\.js)/, (route) =>
+    isCaptivePortal ? route.fulfill({ contentType: "text/javascript", body: "<html>" }) : route.continue(),
+  );
   const retry = async (/** @type {string} */ message, /** @type {() => Promise<void>} */ succeeds) => {
     const alert = page.getByRole("alert").filter({ hasText: message });
     await alert.waitFor();
@@ -43,7 +45,10 @@ test("story downloads are lazy, can be retried, and never replace a later choice
 
   await person.open("");
   await heading("Failover");
-  assert.deepEqual(requests.filter((url) => /\/stor(ies|y-wasm)/.test(url)), []);
+  assert.deepEqual(
+    requests.filter((url) => /\/stor(ies|y-wasm)/.test(url)),
+    [],
+  );
 
   /** @type {Promise<import("playwright-core").Route>} */
   const slow = new Promise((resolve) => void page.route("**/stories/a1.json*", resolve));
@@ -57,13 +62,19 @@ test("story downloads are lazy, can be retried, and never replace a later choice
   await retry("Could not load the story library.", () => page.getByRole("heading", { name: "Start here" }).waitFor());
   await page.keyboard.press("Escape");
   assert.match((await person.place()).link, /story=a5/);
-  assert.deepEqual(requests.filter((url) => url.includes("story-wasm")), []);
+  assert.deepEqual(
+    requests.filter((url) => url.includes("story-wasm")),
+    [],
+  );
 
-  const dataTransfer = await page.evaluateHandle((bytes) => {
-    const transfer = new DataTransfer();
-    transfer.items.add(new File([new Uint8Array(bytes)], "windows-1252.md"));
-    return transfer;
-  }, [...Buffer.from(STORY, "latin1")]);
+  const dataTransfer = await page.evaluateHandle(
+    (bytes) => {
+      const transfer = new DataTransfer();
+      transfer.items.add(new File([new Uint8Array(bytes)], "windows-1252.md"));
+      return transfer;
+    },
+    [...Buffer.from(STORY, "latin1")],
+  );
   await page.dispatchEvent("vsr-app", "drop", { dataTransfer });
   await retry("Could not load the story parser.", () => heading("“Café”"));
   const links = await card.getByRole("link").evaluateAll((all) => all.map((link) => link.getAttribute("href")));

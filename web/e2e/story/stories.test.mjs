@@ -143,7 +143,15 @@ test("a real bug is narrated past its violation, card by card, and leads back to
   const card = cardOf(person);
   const heading = (name) => card.getByRole("heading", { name, exact: true }).waitFor();
   await heading("With rule M38 disabled");
-  for (const title of ["R0 returns 40 ops behind", "R0 repeats the first chunk", "The second restart", "The third restart", "R0 cannot take over", "R1 takes over", "How Iggy differed"]) {
+  for (const title of [
+    "R0 returns 40 ops behind",
+    "R0 repeats the first chunk",
+    "The second restart",
+    "The third restart",
+    "R0 cannot take over",
+    "R1 takes over",
+    "How Iggy differed",
+  ]) {
     await card.getByRole("button", { name: "Next", exact: true }).click();
     if (title !== "How Iggy differed") await card.getByRole("button", { name: "Skip ahead" }).click();
     await heading(title);

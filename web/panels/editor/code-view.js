@@ -115,7 +115,8 @@ export function markProblems(view, problems) {
 /** An edit that Ctrl+Z undoes. @param {EditorView} view @param {string} text */
 export function replaceText(view, text) {
   const { doc, selection } = view.state;
-  if (text !== doc.toString()) view.dispatch({ changes: { from: 0, to: doc.length, insert: text }, selection: { anchor: Math.min(selection.main.head, text.length) } });
+  if (text !== doc.toString())
+    view.dispatch({ changes: { from: 0, to: doc.length, insert: text }, selection: { anchor: Math.min(selection.main.head, text.length) } });
   view.focus();
 }
 

@@ -54,7 +54,9 @@ class DraftList extends StoredList {
     const title = titleOf(draft.text);
     const isUnsaved = drafts.failure(draft.id) !== null;
     // List earlier titles too, so that a story that was overwritten by a paste can be found.
-    const others = [...new Set(drafts.versions(draft.id).map(({ text }) => titleOf(text)))].filter((other) => !title.startsWith(other) && other !== titleOf(""));
+    const others = [...new Set(drafts.versions(draft.id).map(({ text }) => titleOf(text)))].filter(
+      (other) => !title.startsWith(other) && other !== titleOf(""),
+    );
     return html`<li>
       <button class="draft" @click=${() => this.session.open(isUnsaved ? drafts.save(draft, draft.text) : draft)}>
         <b>${title}</b> <span class="soft small">${isUnsaved ? "Not saved" : timeOf(draft)}</span>

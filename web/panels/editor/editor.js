@@ -174,7 +174,11 @@ export class StoryEditor extends Panel {
 
   /** @param {Draft} draft */
   async #download({ text }) {
-    const name = titleOf(text).toLowerCase().match(/[\p{L}\p{N}]+/gu)?.join("-") ?? "story";
+    const name =
+      titleOf(text)
+        .toLowerCase()
+        .match(/[\p{L}\p{N}]+/gu)
+        ?.join("-") ?? "story";
     save(new Blob([await this.#session.fileText()], { type: "text/markdown" }), `${name}.md`);
   }
 

@@ -124,7 +124,8 @@ export class Embed extends Panel {
     const rows = new Set([...grid.querySelectorAll(":scope > :not(.dock)")].map((view) => view.getBoundingClientRect().top)).size;
     const rowHeight = Math.max(...this.#views().map(({ height }) => height?.(this.state.frame?.replica_count ?? 0, innerWidth) ?? 0));
     const others = [...this.renderRoot.children].filter((child) => !child.matches(".views, vsr-notices"));
-    const leastOf = (/** @type {Element} */ child) => (child.matches(".rows:not([hidden])") ? Number.parseFloat(getComputedStyle(child).minHeight) : child.getBoundingClientRect().height);
+    const leastOf = (/** @type {Element} */ child) =>
+      child.matches(".rows:not([hidden])") ? Number.parseFloat(getComputedStyle(child).minHeight) : child.getBoundingClientRect().height;
     const needed = Math.ceil(others.reduce((sum, child) => sum + leastOf(child), rows * rowHeight));
     const key = [innerWidth, branchOf(this.state)?.cluster, this.#controller?.options].join();
     if (key === this.#reported.key && needed <= this.#reported.needed) return;

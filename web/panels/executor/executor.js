@@ -88,7 +88,9 @@ export class ExecutorView extends Panel {
     const selected = stepper?.selected;
     if (!stepper || !selected) return html`<p class="soft">Replaying this tick…</p>`;
     const { schedule, moment } = selected;
-    const polls = moment.poll ? `poll ${moment.poll.number} of ${count(schedule.polls)}` : `${count(schedule.polls)} ${schedule.polls === 1 ? "poll" : "polls"}`;
+    const polls = moment.poll
+      ? `poll ${moment.poll.number} of ${count(schedule.polls)}`
+      : `${count(schedule.polls)} ${schedule.polls === 1 ? "poll" : "polls"}`;
     return html`
       <div class="row">
         <button @click=${() => stepper.step(-1)}>Previous poll</button>

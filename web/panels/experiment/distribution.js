@@ -115,19 +115,24 @@ export class Distribution extends LitElement {
    */
   #strip({ summaries, points: all, firstSeed, open }, metric, variant, { x }, grid) {
     const [label, points] = [summaries[variant]?.label, all[variant] ?? []];
-    if (points.length === 0) return html`<div class="caption"><span>${label}</span><span class="soft num">${metric === "failover" ? "no failover" : "no samples"}</span></div><svg class="strip" aria-hidden="true">${grid}</svg>`;
+    if (points.length === 0)
+      return html`<div class="caption"><span>${label}</span><span class="soft num">${metric === "failover" ? "no failover" : "no samples"}</span></div><svg class="strip" aria-hidden="true">${grid}</svg>`;
     const isActive = this.#cursor?.variant === variant;
     const rank = Math.min(points.length - 1, isActive ? (this.#cursor?.rank ?? 0) : points.length >> 1);
     const { value = null, seed_offset = 0 } = points[rank] ?? {};
     const text = `seed ${firstSeed + BigInt(seed_offset)}: ${value === null ? "never recovered" : METRICS[metric].text(value)}`;
     const nearest = (/** @type {MouseEvent} */ { clientX, clientY, currentTarget }) => {
       const { left, top, width, height } = /** @type {Element} */ (currentTarget).getBoundingClientRect();
-      const distances = points.map((point, index) => Math.hypot(left + (x(point.value) * width) / 100 - clientX, top + (heightOf(index) * height) / 100 - clientY));
+      const distances = points.map((point, index) =>
+        Math.hypot(left + (x(point.value) * width) / 100 - clientX, top + (heightOf(index) * height) / 100 - clientY),
+      );
       return distances.indexOf(Math.min(...distances));
     };
     const press = (/** @type {KeyboardEvent} */ event) => {
       const page = Math.ceil(points.length / 10);
-      const step = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageDown: -page, PageUp: page, Home: -points.length, End: points.length }[event.key];
+      const step = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageDown: -page, PageUp: page, Home: -points.length, End: points.length }[
+        event.key
+      ];
       if (event.key === "Enter" || event.key === " ") open(variant, seed_offset);
       else if (step) this.#point({ variant, rank: Math.max(0, Math.min(points.length - 1, rank + step)) });
       else return;
@@ -173,7 +178,10 @@ function histogram({ label, latency_histogram: counts, latency_ticks: latency },
  */
 function linearAxis(metric, points) {
   const distance = (/** @type {number} */ value) => (metric === "availability" ? PPM - value : value);
-  const steps = axisValues(points.reduce((max, { value }) => Math.max(max, value === null ? 0 : distance(value)), metric === "availability" ? 10_000 : 1), 5);
+  const steps = axisValues(
+    points.reduce((max, { value }) => Math.max(max, value === null ? 0 : distance(value)), metric === "availability" ? 10_000 : 1),
+    5,
+  );
   const hasNever = points.some(({ value }) => value === null);
   const scale = (hasNever ? 82 : 100) / (steps.at(-1) ?? 1);
   const x = (/** @type {number | null} */ value) => (value === null ? 100 : metric === "availability" ? 100 - distance(value) * scale : value * scale);

@@ -123,7 +123,9 @@ export class ExperimentView extends Panel {
     const alert = error ? html`<p role="alert">${error}</p>` : nothing;
     const results = experimentState ? html`<vsr-experiment-results .app=${this.app}></vsr-experiment-results>` : nothing;
     if (isEmbed) {
-      const missing = experiment ? nothing : html`<p role="alert">There is nothing to compare. Set "vary" to a setting and its values, such as replicas=3,5,7.</p>`;
+      const missing = experiment
+        ? nothing
+        : html`<p role="alert">There is nothing to compare. Set "vary" to a setting and its values, such as replicas=3,5,7.</p>`;
       return html`<div class="scroll" tabindex="0" role="group" aria-label="Experiment">${missing}${alert}${results}</div>`;
     }
     return html`<div class="scroll">
@@ -142,7 +144,8 @@ export class ExperimentView extends Panel {
   }
 
   #form() {
-    const option = (/** @type {string} */ key, /** @type {string} */ label) => html`<option value=${key} .selected=${live(key === fields.key)}>${label}</option>`;
+    const option = (/** @type {string} */ key, /** @type {string} */ label) =>
+      html`<option value=${key} .selected=${live(key === fields.key)}>${label}</option>`;
     const topics = [...new Set(this.#settings.map(({ topic }) => topic))];
     const isListed = [...CLUSTER_CHOICES.map(([key]) => key), ...this.#settings.map(({ key }) => key)].includes(fields.key);
     const isRunning = this.state.experimentState?.isRunning;
@@ -173,7 +176,12 @@ export class ExperimentView extends Panel {
     this.app.audience.touch();
     this.app.store.takeOver();
     const { key, values, seeds, ticks } = fields;
-    void this.#start({ base: this.#experimenter.base, vary: `${key}=${values.trim().replace(/\s*,\s*/g, ",")}`, seeds: seeds.trim() || SEEDS_DEFAULT, ticks: ticks.trim() });
+    void this.#start({
+      base: this.#experimenter.base,
+      vary: `${key}=${values.trim().replace(/\s*,\s*/g, ",")}`,
+      seeds: seeds.trim() || SEEDS_DEFAULT,
+      ticks: ticks.trim(),
+    });
   }
 
   /** @param {import("../../pure/analysis/experiment.js").ExperimentRequest} request */

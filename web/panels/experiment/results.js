@@ -184,7 +184,13 @@ export class Results extends Panel {
       this.requestUpdate();
     };
     /** @type {import("./distribution.js").Data} */
-    const data = { shown, summaries, points: shown === "requests" ? [] : this.#experimenter.points(shown), firstSeed: BigInt(plan.first_seed), open: this.#open };
+    const data = {
+      shown,
+      summaries,
+      points: shown === "requests" ? [] : this.#experimenter.points(shown),
+      firstSeed: BigInt(plan.first_seed),
+      open: this.#open,
+    };
     return html`<div class="row">
         <h3>Distribution</h3>
         <select aria-label="Distribution" @change=${choose}>${options.map(([name, label]) => html`<option value=${name} .selected=${live(name === shown)}>${label}</option>`)}</select>
@@ -230,7 +236,9 @@ function table(summaries) {
 
 /** Splits the failover time into phases. It uses means, because unlike percentiles they add up. @param {Summary[]} summaries */
 function phases(summaries) {
-  const rows = summaries.filter(({ detection_ticks }) => detection_ticks).map((summary) => ({ label: summary.label, means: PHASES.map(([key]) => (summary[key]?.sum ?? 0) / (summary[key]?.count ?? 1)) }));
+  const rows = summaries
+    .filter(({ detection_ticks }) => detection_ticks)
+    .map((summary) => ({ label: summary.label, means: PHASES.map(([key]) => (summary[key]?.sum ?? 0) / (summary[key]?.count ?? 1)) }));
   if (rows.length === 0) return nothing;
   const sum = (/** @type {number[]} */ values) => values.reduce((all, value) => all + value, 0);
   const percent = 100 / Math.max(1, ...rows.map(({ means }) => sum(means)));

@@ -198,7 +198,8 @@ export class HistoryPanel extends Panel {
    * @param {string} follow
    */
   #history({ lines, violation, omitted }, follow) {
-    if (lines.length === 0) return html`<p>${follow.startsWith("I") ? `${follow} is not violated in this run.` : `No primary has prepared op ${follow} yet.`}</p>`;
+    if (lines.length === 0)
+      return html`<p>${follow.startsWith("I") ? `${follow} is not violated in this run.` : `No primary has prepared op ${follow} yet.`}</p>`;
     const { shown } = this.state;
     const current = lines.findLast((line) => comparePositions(line, shown) === 0);
     const first = lines.find(({ departure }) => departure !== null);

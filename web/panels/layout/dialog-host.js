@@ -11,7 +11,11 @@ import { Panel, shared } from "../panel.js";
 const DIALOGS = {
   keys: { name: "the keyboard shortcuts", load: () => import("../share/dialogs.js"), render: (app) => html`<vsr-keys-dialog .app=${app}></vsr-keys-dialog>` },
   share: { name: "the Share dialog", load: () => import("../share/dialogs.js"), render: (app) => html`<vsr-share-dialog .app=${app}></vsr-share-dialog>` },
-  challenges: { name: "the challenges", load: () => import("../story/shelf.js"), render: (app) => html`<vsr-challenges-dialog .app=${app}></vsr-challenges-dialog>` },
+  challenges: {
+    name: "the challenges",
+    load: () => import("../story/shelf.js"),
+    render: (app) => html`<vsr-challenges-dialog .app=${app}></vsr-challenges-dialog>`,
+  },
   shelf: { name: "the story library", load: () => import("../story/shelf.js"), render: (app) => html`<vsr-shelf-dialog .app=${app}></vsr-shelf-dialog>` },
 };
 

@@ -90,7 +90,12 @@ export class ImageExport extends Panel {
   render() {
     const picture = this.#picture();
     if (!picture) return nothing;
-    const choice = (/** @type {string} */ label, /** @type {Record<string, string>} */ names, /** @type {string} */ now, /** @type {(value: string) => void} */ set) =>
+    const choice = (
+      /** @type {string} */ label,
+      /** @type {Record<string, string>} */ names,
+      /** @type {string} */ now,
+      /** @type {(value: string) => void} */ set,
+    ) =>
       html`<label>${label}
         <select @change=${(/** @type {Event} */ event) => this.#set(() => set(/** @type {HTMLSelectElement} */ (event.target).value))}>
           ${Object.entries(names).map(([value, name]) => html`<option value=${value} ?selected=${value === now}>${name}</option>`)}
@@ -142,7 +147,11 @@ export class ImageExport extends Panel {
     this.#status = "Recording…";
     this.requestUpdate();
     if (!isPlaying) time.togglePlay();
-    await this.#download(kind.ending, () => recordVideo({ type: kind.type, seconds: VIDEO_SECONDS, next: () => (this.isConnected ? this.#picture() : null) }), shown.tick);
+    await this.#download(
+      kind.ending,
+      () => recordVideo({ type: kind.type, seconds: VIDEO_SECONDS, next: () => (this.isConnected ? this.#picture() : null) }),
+      shown.tick,
+    );
     this.#isRecording = false;
     await time.seek(shown);
     this.requestUpdate();

@@ -84,7 +84,12 @@ export class Post extends Panel {
     const other = beside && branchOf(beside.app.store.state);
     const variants = scene === "experiment" ? this.state.experimentState?.summaries.map(({ label }) => label).join(" vs ") : undefined;
     this.#caption = variants?.slice(0, CAPTION_MAX) ?? branchOf(this.state)?.telling?.title ?? "A Viewstamped Replication cluster";
-    this.#views = variants ? ["experiment"] : viewsIn(scene === "stage" && (table ?? cuedTable(branchOf(this.state)?.telling?.cues, caption)) ? "cluster logs" : scene === "experiment" ? null : scene, other !== null);
+    this.#views = variants
+      ? ["experiment"]
+      : viewsIn(
+          scene === "stage" && (table ?? cuedTable(branchOf(this.state)?.telling?.cues, caption)) ? "cluster logs" : scene === "experiment" ? null : scene,
+          other !== null,
+        );
     this.#compare = other ? linkOf(other, null) : "";
     void this.#loadSecondRun();
   }
@@ -93,7 +98,8 @@ export class Post extends Panel {
   render() {
     const address = this.#address();
     if (address === null) return nothing;
-    const height = this.#height ?? (this.#views.length > 1 || this.#views.includes("executor") || this.#views.includes("experiment") ? HEIGHT.combined : HEIGHT.usual);
+    const height =
+      this.#height ?? (this.#views.length > 1 || this.#views.includes("executor") || this.#views.includes("experiment") ? HEIGHT.combined : HEIGHT.usual);
     const page = pageUrl(this.app.now.link(), viewQuery(this.state));
     const code = codeFor(this.#kind, { address, page, image: imageName(this.state, "png"), caption: this.#caption, height });
     return html`${this.#fields(height)}
@@ -131,12 +137,24 @@ export class Post extends Panel {
       <label class="wide">Caption
         <input type="text" dir="auto" maxlength=${CAPTION_MAX} .value=${this.#caption} @change=${this.#edit((value) => (this.#caption = value))} />
       </label>
-      ${this.#checkboxes("Show", VIEWS.filter((view) => view !== "experiment" || this.state.experimentState), this.#views, (view) => EMBED_VIEWS[view].label, setViews)}
+      ${this.#checkboxes(
+        "Show",
+        VIEWS.filter((view) => view !== "experiment" || this.state.experimentState),
+        this.#views,
+        (view) => EMBED_VIEWS[view].label,
+        setViews,
+      )}
       <label class="wide" ?hidden=${!isCompared || this.#isImage}>Second run
         <input type="text" placeholder="A share URL, or settings such as seed=8" .value=${this.#compare} @change=${this.#edit(setCompare)} />
         ${this.#second.error ? html`<span role="alert">${this.#second.error}</span>` : nothing}
       </label>
-      ${this.#checkboxes("Controls", CONTROLS, controls, (name) => name.charAt(0).toUpperCase() + name.slice(1), (list) => (this.#controls = list || "none"))}
+      ${this.#checkboxes(
+        "Controls",
+        CONTROLS,
+        controls,
+        (name) => name.charAt(0).toUpperCase() + name.slice(1),
+        (list) => (this.#controls = list || "none"),
+      )}
       <label ?hidden=${this.#isImage}>Theme
         <select @change=${this.#edit((value) => (this.#theme = value))}>
           ${Object.entries(THEMES).map(([theme, label]) => html`<option value=${theme}>${label}</option>`)}

@@ -80,7 +80,11 @@ export class ActiveFaults extends FaultPanel {
       ${
         faults.length === 0
           ? html`<p class="soft">No active faults.${canPartition ? " Drag across the cluster to partition it." : ""}</p>`
-          : html`<vsr-strip>${repeat(faults, ({ split, label }) => (split ? "partition" : label), (fault) => this.#chip(fault))}</vsr-strip>`
+          : html`<vsr-strip>${repeat(
+              faults,
+              ({ split, label }) => (split ? "partition" : label),
+              (fault) => this.#chip(fault),
+            )}</vsr-strip>`
       }
     </div>`;
   }

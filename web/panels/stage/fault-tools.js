@@ -148,7 +148,8 @@ export class FaultTools extends FaultPanel {
     const { tools, store } = this.app;
     const allowed = challengeOf(this.state)?.tools.filter((id) => !TOOLBAR.includes(id)) ?? [];
     const buttons = allowed.map((id) => {
-      if (id === "fail-region") return this.regionActions.map(({ label, hint, act }) => html`<button title=${hint} @click=${() => this.app.hand.act(act)}>${label}</button>`);
+      if (id === "fail-region")
+        return this.regionActions.map(({ label, hint, act }) => html`<button title=${hint} @click=${() => this.app.hand.act(act)}>${label}</button>`);
       const [name, label] = CHALLENGE_TOOLS[id] ?? [];
       if (!name) return nothing;
       const arm = () => {

@@ -63,7 +63,9 @@ export function linkTargets({ store }, frame, layout) {
   const { tool, selection } = store.state;
   // A link's line has no direction, so a one-way fault is placed by picking its two ends instead.
   if (tool && (tool.kind !== "link" || tool.isOneWay)) return nothing;
-  return guard([layout, selection, clusterOf(frame).lanes.length, frame.links.map(wireWords).join(""), ...frame.clients.map(({ target }) => target)], () => linkButtons(frame, layout, selection));
+  return guard([layout, selection, clusterOf(frame).lanes.length, frame.links.map(wireWords).join(""), ...frame.clients.map(({ target }) => target)], () =>
+    linkButtons(frame, layout, selection),
+  );
 }
 
 /** @param {Frame} frame @param {Layout} layout @param {import("../../state/store.js").Selection} selection */

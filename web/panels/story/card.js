@@ -119,10 +119,16 @@ export class StoryCardBox extends Panel {
     // An embed shows only its author's story, so it has no "Next story" button.
     const next = isEmbed ? [] : [{ label: "Next story", more, work: () => audience.next() }];
     // At the end, suggest disabling the story's rule, or sending a write if it has none. After that, suggest the next story.
-    const invites = hasRules ? { label: "Break it", work: () => audience.breakIt(), isMain: true } : { label: "Write something", work: () => audience.write(), isMain: true };
+    const invites = hasRules
+      ? { label: "Break it", work: () => audience.breakIt(), isMain: true }
+      : { label: "Write something", work: () => audience.write(), isMain: true };
     const compare = { label: "Show side by side", more: "with and without the rule", work: () => this.app.beside.openRules(), isMain: true };
     const broke = beside ? [{ ...mend, isMain: true }, ...next] : [compare, { ...mend, isMain: false }, ...next];
-    const endButtons = story?.isBrokenRun ? broke : hasWritten && !hasRules ? [...next.map((press) => ({ ...press, isMain: true })), again] : [invites, ...next, again];
+    const endButtons = story?.isBrokenRun
+      ? broke
+      : hasWritten && !hasRules
+        ? [...next.map((press) => ({ ...press, isMain: true })), again]
+        : [invites, ...next, again];
     // A phone's header has no room for the Challenges button.
     if (offersChallenge) endButtons.push({ label: "Try a challenge", work: async () => this.app.store.showDialog("challenges") });
     const isQuizOpen = answers.length > 0 && chosen === null;
@@ -187,7 +193,10 @@ function lastCard({ title, text, answers }, formatted) {
  */
 function spacers(story) {
   const cards = cardsOf(story);
-  const sources = `Source: ${story.sources.flatMap(parseSources).map(({ label }) => label).join(" · ")}`;
+  const sources = `Source: ${story.sources
+    .flatMap(parseSources)
+    .map(({ label }) => label)
+    .join(" · ")}`;
   return cards.map(({ title, text, answers, invites }, index) => {
     const isLast = index === cards.length - 1;
     const buttons = [answers, isLast && story.name ? [] : (invites ?? [])].filter(({ length }) => length > 0);

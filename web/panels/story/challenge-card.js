@@ -158,7 +158,13 @@ export class ChallengeCard extends Panel {
         <h2>${story.title}</h2>
         ${paragraphs(story, solution ? valuesOf(story, "explanation") : [story.hook, ...story.cards.map(({ text }) => text)])}
         ${solution ? nothing : this.#terms(challenge)}
-        ${solution ? nothing : valuesOf(story, "hint").slice(0, revealed.get(story.title) ?? 0).map((hint, index) => hintOf(story, hint, index + 1))}
+        ${
+          solution
+            ? nothing
+            : valuesOf(story, "hint")
+                .slice(0, revealed.get(story.title) ?? 0)
+                .map((hint, index) => hintOf(story, hint, index + 1))
+        }
         ${story.sources.length > 0 ? html`<p class="soft small">Source: ${sourceLinks(story.sources)}</p>` : nothing}
       </div>
       ${this.#status(challenge)}
@@ -272,13 +278,18 @@ function valuesOf(story, field) {
 /** @param {Telling} story @param {string[]} texts with one paragraph per line */
 function paragraphs({ formatted = [] }, texts) {
   const explained = new Set();
-  return texts.flatMap((text) => text.split("\n")).filter(Boolean).map((line) => html`<p>${proseOf(line, formatted, explained)}</p>`);
+  return texts
+    .flatMap((text) => text.split("\n"))
+    .filter(Boolean)
+    .map((line) => html`<p>${proseOf(line, formatted, explained)}</p>`);
 }
 
 /** @param {Telling} story @param {string} hint with one paragraph per line @param {number} number */
 function hintOf({ formatted = [] }, hint, number) {
   const explained = new Set();
-  return hint.split("\n").map((line, index) => html`<p class="hint">${index === 0 ? html`<b>Hint ${number}.</b> ` : nothing}${proseOf(line, formatted, explained)}</p>`);
+  return hint
+    .split("\n")
+    .map((line, index) => html`<p class="hint">${index === 0 ? html`<b>Hint ${number}.</b> ` : nothing}${proseOf(line, formatted, explained)}</p>`);
 }
 
 /** @param {Ruling} ruling */

@@ -25,7 +25,9 @@ const EXPERIMENTS = {
   description: "Each runs hundreds of seeds in your browser, and compares the values of one setting.",
   isNumbered: false,
   // Experiments are listed as stories, with only the fields that the list and the search read.
-  stories: READY_EXPERIMENTS.map(({ title, hook, tags }) => /** @type {Telling} */ (/** @type {unknown} */ ({ title, hook, tags, shelf: "Experiments", rules: [], sources: [], cards: [] }))),
+  stories: READY_EXPERIMENTS.map(
+    ({ title, hook, tags }) => /** @type {Telling} */ (/** @type {unknown} */ ({ title, hook, tags, shelf: "Experiments", rules: [], sources: [], cards: [] })),
+  ),
 };
 
 export class ShelfDialog extends Dialog {

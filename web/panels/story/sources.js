@@ -10,5 +10,8 @@ import { parseSources } from "../../pure/story/sources.js";
 export function sourceLinks(sources) {
   return sources
     .flatMap(parseSources)
-    .map(({ label, url }, index) => html`${index > 0 ? " · " : ""}${url === null ? label : html`<a href=${url} target="_blank" rel="noopener noreferrer">${label}</a>`}`);
+    .map(
+      ({ label, url }, index) =>
+        html`${index > 0 ? " · " : ""}${url === null ? label : html`<a href=${url} target="_blank" rel="noopener noreferrer">${label}</a>`}`,
+    );
 }

@@ -3,7 +3,18 @@
 import { css, html, nothing } from "lit";
 import { logColumns } from "../../pure/data.js";
 import { fetchText, opsOf } from "../../pure/table/choice.js";
-import { isBroken, isNotable, newestCopy, recoveryNotes, recoveryText, slotText, slotWord, snapshotsText, superblockSummary, superblockText } from "../../pure/table/disk-text.js";
+import {
+  isBroken,
+  isNotable,
+  newestCopy,
+  recoveryNotes,
+  recoveryText,
+  slotText,
+  slotWord,
+  snapshotsText,
+  superblockSummary,
+  superblockText,
+} from "../../pure/table/disk-text.js";
 import "../layout/term.js";
 import { hueOf, shared } from "../panel.js";
 import { crack } from "../stage/glyphs.js";
@@ -121,7 +132,8 @@ export class Disks extends TableMode {
     const ops = logColumns(newest, count, pinned, this.choice.ops ? count : count - 1);
     const [first = 1, last = 1] = [ops[0], ops.at(-1)];
     /** @param {number} end */
-    const showUpTo = (end) => () => this.app.store.showTable({ mode: "disk", view: null, ops: end >= newest ? null : [Math.max(1, end - count + 1), Math.max(end, count)] });
+    const showUpTo = (end) => () =>
+      this.app.store.showTable({ mode: "disk", view: null, ops: end >= newest ? null : [Math.max(1, end - count + 1), Math.max(end, count)] });
     const runStart = ops.filter((op) => !ops.includes(op - 1)).at(-1) ?? first;
     const lines = [
       ...notes.map(({ text }, index) => html`<p><i class="badge">${index + 1}</i>${text}</p>`),
@@ -132,7 +144,8 @@ export class Disks extends TableMode {
       if (!hasRecovered) lines.push(html`<p>An entry goes from memory to the page cache, and survives a power loss once it is fsynced.</p>`);
       lines.push(html`<p>${superblockSummary(disks)}</p>`);
     }
-    if (hasRecovered && (!this.isStacked || lines.length < 2)) lines.push(html`<p><i class="badge kept">✓</i>marks the entries that recovery found intact at boot.</p>`);
+    if (hasRecovered && (!this.isStacked || lines.length < 2))
+      lines.push(html`<p><i class="badge kept">✓</i>marks the entries that recovery found intact at boot.</p>`);
     const down = replicas.filter(({ up }) => !up).map(({ id }) => `R${id}`);
     return this.layout({
       label: "Disks",
@@ -189,7 +202,11 @@ function walCell(cell, { durable, wal, recovery }, op, { note, isAsked, isUp }) 
   const look = isDamaged ? "broken" : `${hueOf(found.view ?? 0)} ${isDurable ? "committed" : found.prepare}`;
   // Only a crash tears a write, so a running replica found this one during its last recovery.
   const isTruncated = found.is_truncated || (isUp && found.prepare === "torn" && recovered?.action === "truncate");
-  return cell(text, html`<span class="c ${look} ${isTruncated ? "struck" : ""}"><bdi>${slotWord(found)}</bdi>${isDamaged ? cracked : nothing}${badge}</span>`, kind);
+  return cell(
+    text,
+    html`<span class="c ${look} ${isTruncated ? "struck" : ""}"><bdi>${slotWord(found)}</bdi>${isDamaged ? cracked : nothing}${badge}</span>`,
+    kind,
+  );
 }
 
 /**
@@ -210,7 +227,10 @@ function superblockCell(cell, disk) {
  * @param {DiskTable} disk
  */
 function snapshotCell(cell, disk) {
-  const areas = disk.durable.snapshots.map(({ place, state, op }) => html`<span class="area ${state} ${disk.cached_snapshots[place] ? "cached" : ""}">${op ?? (state === "empty" ? "\u00a0" : "×")}</span>`);
+  const areas = disk.durable.snapshots.map(
+    ({ place, state, op }) =>
+      html`<span class="area ${state} ${disk.cached_snapshots[place] ? "cached" : ""}">${op ?? (state === "empty" ? "\u00a0" : "×")}</span>`,
+  );
   return cell(`R${disk.durable.replica}, ${snapshotsText(disk)}.`, html`<span class="blocks">${areas}</span>`);
 }
 

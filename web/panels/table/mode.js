@@ -106,7 +106,13 @@ const NOTES_SHARE = 0.45;
 
 export class TableMode extends Panel {
   /** @override */
-  static properties = { ...Panel.properties, width: { attribute: false }, isCompact: { attribute: false }, choice: { attribute: false }, changes: { attribute: false } };
+  static properties = {
+    ...Panel.properties,
+    width: { attribute: false },
+    isCompact: { attribute: false },
+    choice: { attribute: false },
+    changes: { attribute: false },
+  };
 
   /** The hovered or focused cell, as `row.column`. @type {string | null} */
   #cell = null;

@@ -81,7 +81,10 @@ export class ViewChange extends TableMode {
     const pager = this.pager("view change", show(views.filter((other) => other < (view ?? 0)).at(-1)), show(views.find((other) => other > (view ?? 0))));
     if (!table) {
       const isForgotten = view !== undefined && view < (views[0] ?? 0);
-      const text = view === undefined ? "No view change yet. Crash the primary to start one." : `${isForgotten ? "Rewind to see the" : "There has been no"} change to view ${view}.`;
+      const text =
+        view === undefined
+          ? "No view change yet. Crash the primary to start one."
+          : `${isForgotten ? "Rewind to see the" : "There has been no"} change to view ${view}.`;
       return html`<div class="mode stacked"><div class="title"><p>${text}</p>${pager}</div></div>`;
     }
     const columns = this.#columns(table);
@@ -147,7 +150,9 @@ export class ViewChange extends TableMode {
     const fate = (/** @type {Table["merge"]} */ of, /** @type {number} */ column) => FATES[of?.verdicts[column]?.verdict ?? "pending"];
     const notable = all.filter(
       (column) =>
-        ["dropped", "waiting"].includes(fate(merge, column)) || rows.some(({ cells }) => cells[column]?.is_dropped) || (by_rule && fate(by_rule, column) !== fate(merge, column)),
+        ["dropped", "waiting"].includes(fate(merge, column)) ||
+        rows.some(({ cells }) => cells[column]?.is_dropped) ||
+        (by_rule && fate(by_rule, column) !== fate(merge, column)),
     );
     const discussed = opsOf(this.choice.ops, count).map((op) => ops.indexOf(op));
     const wanted = new Set([...discussed.filter((column) => column >= 0), ...notable, ...all.reverse()]);
@@ -168,8 +173,14 @@ function senderCell(cell, { rows, ops }, id, column) {
   const isCommitted = op <= Math.min(commit, head);
   const held = entry ? `${shortLabel(entry)} from view ${entry.view}` : isCommitted ? "not listed" : "no entry";
   const distrust = vote === "abstain" && !is_trusted ? ", as it may have lost ops in a restart" : "";
-  const text = [`R${id}, op ${op}: ${held}`, isCommitted && "committed", vote && `R${id} ${VOTES[vote]}${distrust}`, is_dropped && "not in the new log"].filter(Boolean).join("; ");
-  if (!entry) return cell(text, html`<span class="c ${isCommitted && !vote ? "folded" : "word"}">${vote === "present" ? "copy" : (vote ?? (isCommitted ? "…" : ""))}</span>`);
+  const text = [`R${id}, op ${op}: ${held}`, isCommitted && "committed", vote && `R${id} ${VOTES[vote]}${distrust}`, is_dropped && "not in the new log"]
+    .filter(Boolean)
+    .join("; ");
+  if (!entry)
+    return cell(
+      text,
+      html`<span class="c ${isCommitted && !vote ? "folded" : "word"}">${vote === "present" ? "copy" : (vote ?? (isCommitted ? "…" : ""))}</span>`,
+    );
   const badge = { nack: "×", abstain: "?", present: "" }[vote ?? "present"];
   return cell(
     text,

@@ -179,7 +179,9 @@ export class Charts extends Panel {
         unit,
         max: ticks * perTick,
         draw: (x, y) => [bars("range", columns, ({ slowest }) => slowest * perTick, x, y), bars("bar", columns, ({ median }) => median * perTick, x, y)],
-        read: reader(columns, ({ replies, median, slowest }) => (replies === 0 ? "no replies" : `${p50} ${durationText(median)}, max ${durationText(slowest)}`)),
+        read: reader(columns, ({ replies, median, slowest }) =>
+          replies === 0 ? "no replies" : `${p50} ${durationText(median)}, max ${durationText(slowest)}`,
+        ),
       },
       html`<span class="key">${p50}</span><span class="key range">max</span>`,
     );
@@ -206,7 +208,8 @@ export class Charts extends Panel {
 function percentiles({ latency, delivered }) {
   const columns = /** @type {const} */ (["p50", "p90", "p99", "max"]);
   /** @type {(label: string, of: import("../../pure/types.js").Percentiles, text: (value: number) => string, total: number) => unknown} */
-  const row = (label, of, text, total) => html`<tr><th scope="row">${label}</th>${columns.map((column) => html`<td>${text(of[column] ?? 0)}</td>`)}<td>${countText(total)}</td></tr>`;
+  const row = (label, of, text, total) =>
+    html`<tr><th scope="row">${label}</th>${columns.map((column) => html`<td>${text(of[column] ?? 0)}</td>`)}<td>${countText(total)}</td></tr>`;
   return html`<section>
     <table class="small num" aria-label="Percentiles">
       <thead><tr><th scope="col"><h2>Percentiles</h2></th>${[...columns, "count"].map((column) => html`<th scope="col" class="soft">${column}</th>`)}</tr></thead>

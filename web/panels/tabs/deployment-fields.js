@@ -37,7 +37,8 @@ export const deploymentStyles = [
 const valueOfField = (event) => /** @type {HTMLInputElement} */ (event.target).value;
 
 /** @param {Record<string, string>} choices @param {string} chosen */
-const options = (choices, chosen) => Object.entries(choices).map(([value, text]) => html`<option value=${value} .selected=${live(value === chosen)}>${text}</option>`);
+const options = (choices, chosen) =>
+  Object.entries(choices).map(([value, text]) => html`<option value=${value} .selected=${live(value === chosen)}>${text}</option>`);
 
 /** @param {Form} form @param {string} key @param {string} label @param {unknown} choices */
 const menu = (form, key, label, choices) =>
@@ -45,7 +46,8 @@ const menu = (form, key, label, choices) =>
 
 /** @param {Form} form @param {import("../../pure/types.js").Frame} frame */
 export function deploymentFields(form, frame) {
-  const size = (/** @type {string} */ key, /** @type {number} */ now, /** @type {number} */ max) => Math.min(max, Math.max(1, Math.trunc(Number(form.value(key, now))) || now));
+  const size = (/** @type {string} */ key, /** @type {number} */ now, /** @type {number} */ max) =>
+    Math.min(max, Math.max(1, Math.trunc(Number(form.value(key, now))) || now));
   const replicas = size("replicas", frame.replica_count, 9);
   return html`${quorumFields(form, replicas)} ${regionFields(form, replicas, size("clients", frame.client_count, 8))}
     ${menu(form, "retry-to", "Clients retry on", options(RETRY_TARGETS, form.value("retry-to", "next")))}`;

@@ -320,7 +320,8 @@ export class Diagram extends Panel {
     const apps = beside ? [this.app, beside.app] : [this.app];
     const states = apps.map(({ store }) => store.state);
     const of = [this.#hasHeartbeats, ...states.map(({ branch, frame }) => `${branch} ${frame?.group}`)].join();
-    const isLost = (/** @type {DiagramLayout<MarkerInfo>} */ { first, arrows }, /** @type {number} */ index) => (states[index]?.rows[0]?.number ?? first) < first || arrows.length > ARROWS_MAX;
+    const isLost = (/** @type {DiagramLayout<MarkerInfo>} */ { first, arrows }, /** @type {number} */ index) =>
+      (states[index]?.rows[0]?.number ?? first) < first || arrows.length > ARROWS_MAX;
     if (this.#layout.of !== of || this.#layout.runs.some(isLost)) {
       const hasHeartbeats = this.#hasHeartbeats;
       const scale = new Scale();
@@ -400,13 +401,15 @@ export class Diagram extends Panel {
     const length = head + end + END;
     this.#now = head + scale.at(shown.tick);
     const [width, height] = isDown ? [across, Math.max(length, this.#size.height)] : [Math.max(length, this.#size.width), across];
-    const at = (/** @type {number} */ along, /** @type {number} */ over) => (isDown ? { x: round(over), y: round(head + along) } : { x: round(head + along), y: round(over) });
+    const at = (/** @type {number} */ along, /** @type {number} */ over) =>
+      isDown ? { x: round(over), y: round(head + along) } : { x: round(head + along), y: round(over) };
     const from = this.#scrollOffset - head - OVERSCAN;
     const to = this.#scrollOffset + (isDown ? this.#size.height : this.#size.width) + OVERSCAN;
     /** @type {View} */
     const view = { at, end, across, gutter: this.#gutter, isDown, from, to, isSeen: (start, end) => end >= from && start <= to, labels: [] };
     const part = beside?.parting?.tick ?? null;
-    const partName = part === null || part > last ? undefined : placeLabel("runs diverge", [at(scale.at(part) + (isDown ? -4 : 4), view.gutter + 13)], view.labels);
+    const partName =
+      part === null || part > last ? undefined : placeLabel("runs diverge", [at(scale.at(part) + (isDown ? -4 : 4), view.gutter + 13)], view.labels);
     const views = tracks.map((track) => this.#views(track, view));
     return html`<div class="scroll" tabindex="0" role="group" aria-label="Messages over time" @scroll=${this.#onScroll}>
         <svg class="all" width=${width} height=${height} @click=${(/** @type {MouseEvent} */ event) => this.#onClick(event, scale, head)}>
@@ -456,7 +459,11 @@ export class Diagram extends Panel {
    */
   #lanes({ layout: { marks }, lanes, lane, app }, { at, end }) {
     const isUpNow = (/** @type {string} */ name) => app.store.state.frame?.replicas[Number(name)]?.up ?? true;
-    return lanes.flatMap((name) => uptimeIntervals(name, marks, end, isUpNow(name)).map(({ from, to, isUp }) => lineOf(`lane ${isUp ? "" : "down"}`, from, [lane(name), lane(name)], at, to)));
+    return lanes.flatMap((name) =>
+      uptimeIntervals(name, marks, end, isUpNow(name)).map(({ from, to, isUp }) =>
+        lineOf(`lane ${isUp ? "" : "down"}`, from, [lane(name), lane(name)], at, to),
+      ),
+    );
   }
 
   /**
@@ -467,7 +474,11 @@ export class Diagram extends Panel {
     const views = marks.filter(({ kind, op, place }) => kind === "view" && op !== null && isSeen(place, place));
     return views.map(({ place, view }) => {
       const text = `view ${view}`;
-      const name = placeLabel(text, LABEL_ROWS.map((row) => (this.#isDown ? at(place + 16 + row, sides[1] - 46) : at(place + 5, sides[1] - 3 - row))), labels);
+      const name = placeLabel(
+        text,
+        LABEL_ROWS.map((row) => (this.#isDown ? at(place + 16 + row, sides[1] - 46) : at(place + 5, sides[1] - 3 - row))),
+        labels,
+      );
       return svg`<g class=${hueOf(view ?? 0)}>${lineOf("view", place, sides, at)}${name ? textAt("view-text", name, text) : nothing}</g>`;
     });
   }
@@ -505,8 +516,14 @@ export class Diagram extends Panel {
     // Messages of the selected op get their labels placed first.
     const first = visibleArrows.filter(({ arrow, isOwn }) => isOwn && followed?.has(arrow.sent.number));
     const names = placeNames(
-      [...new Set([...first, ...(visibleArrows.length > LABELLED_ARROWS_MAX ? [] : visibleArrows)])].map(({ arrow, a, b }) => ({ key: arrow, text: packetText(arrow.kind, arrow.sent.op ?? -1), a, b })),
-      ({ top, bottom, left, right }) => (isDown ? top : left) < this.#scrollOffset + head || (isDown ? right > this.#size.width : places.some((place) => place > top && place < bottom)),
+      [...new Set([...first, ...(visibleArrows.length > LABELLED_ARROWS_MAX ? [] : visibleArrows)])].map(({ arrow, a, b }) => ({
+        key: arrow,
+        text: packetText(arrow.kind, arrow.sent.op ?? -1),
+        a,
+        b,
+      })),
+      ({ top, bottom, left, right }) =>
+        (isDown ? top : left) < this.#scrollOffset + head || (isDown ? right > this.#size.width : places.some((place) => place > top && place < bottom)),
       labels,
     );
     // Keyed, so that arrows that stay visible keep their DOM elements.
@@ -547,7 +564,10 @@ export class Diagram extends Panel {
   #arrow(arrow, a, b, name, breakdown, followed) {
     const { sent, met, fate, kind } = arrow;
     const { lit } = this.state;
-    const isLit = lit === null ? followed?.has(sent.number) : ((sent.op === lit && isAboutOp(kind) && sent.tick >= (breakdown?.sent ?? 0)) || breakdown?.requests.has(arrow.packet) === true);
+    const isLit =
+      lit === null
+        ? followed?.has(sent.number)
+        : (sent.op === lit && isAboutOp(kind) && sent.tick >= (breakdown?.sent ?? 0)) || breakdown?.requests.has(arrow.packet) === true;
     const form = classOf(kind);
     const classes = [
       "arrow",
@@ -635,7 +655,8 @@ export class Diagram extends Panel {
    * @returns {number | null} the op that its receiver then prepared for the client
    */
   #preparedAs({ number, tick, replica, client }) {
-    const isPrepare = (/** @type {EventRow} */ row) => row.number > number && row.tick === tick && row.class === "replication" && row.replica === replica && row.client === client && row.view === null;
+    const isPrepare = (/** @type {EventRow} */ row) =>
+      row.number > number && row.tick === tick && row.class === "replication" && row.replica === replica && row.client === client && row.view === null;
     return this.#layout.runs[0]?.rows.find(isPrepare)?.op ?? null;
   }
 

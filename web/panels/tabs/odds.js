@@ -117,7 +117,8 @@ export class ProbabilityStrip extends Panel {
     const end = endOf(this.state);
     const x = (/** @type {number} */ tick) => round((tick / end) * SIZE.width);
     const y = (/** @type {number} */ share) => round(6 + (1 - share) * (SIZE.height - 12));
-    const points = (/** @type {(moment: import("../../pure/types.js").Moment) => number} */ of) => moments.map((moment) => `${x(moment.tick)} ${y(of(moment))}`);
+    const points = (/** @type {(moment: import("../../pure/types.js").Moment) => number} */ of) =>
+      moments.map((moment) => `${x(moment.tick)} ${y(of(moment))}`);
     const [low, high] = [points(({ interval }) => interval[0]), points(({ interval }) => interval[1])];
     return svg`${jumps.slice(0, 1).map(({ before, after }) => svg`<rect class="jump" x=${x(before) - 2} y="0" width=${x(after) - x(before) + 4} height=${SIZE.height}/>`)}
       <path class="between" d="M${high.join("L")}L${low.reverse().join("L")}Z"/>

@@ -181,7 +181,17 @@ export class DiagramLayout {
   #send(sent, packet) {
     this.scale.reach(sent.tick);
     /** @type {Arrow} */
-    const arrow = { packet, kind: kindOf(sent), from: sent.from ?? "", to: sent.to ?? "", start: this.scale.at(sent.tick), end: Infinity, fate: "under way", sent, met: null };
+    const arrow = {
+      packet,
+      kind: kindOf(sent),
+      from: sent.from ?? "",
+      to: sent.to ?? "",
+      start: this.scale.at(sent.tick),
+      end: Infinity,
+      fate: "under way",
+      sent,
+      met: null,
+    };
     this.#inFlight.set(packet, arrow);
     this.arrows.push(arrow);
   }

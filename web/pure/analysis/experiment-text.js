@@ -87,8 +87,16 @@ export const TABLE_ROWS = [
   { label: "Latency p99", metric: "latency_p99", cell: ({ latency_ticks: it }) => it && timeText(it.p99) },
   { label: "Availability", metric: "availability", cell: (it) => availabilityText(it.availability_ppm) },
   { label: "View changes per run", metric: "view_changes", cell: (it) => String(Number((it.view_changes / it.seeds).toFixed(2))) },
-  { label: "Lost ops", isBad: (it) => it.lost_ops > 0, cell: (it) => (it.lost_ops === 0 ? "0" : `${countText(it.lost_ops)} in ${runsText(it.runs_with_lost_ops)}`) },
-  { label: "Violations", isBad: (it) => it.violations > 0, cell: (it) => (it.violations === 0 ? "0" : `${it.invariants.join(", ")} in ${runsText(it.violations)}`) },
+  {
+    label: "Lost ops",
+    isBad: (it) => it.lost_ops > 0,
+    cell: (it) => (it.lost_ops === 0 ? "0" : `${countText(it.lost_ops)} in ${runsText(it.runs_with_lost_ops)}`),
+  },
+  {
+    label: "Violations",
+    isBad: (it) => it.violations > 0,
+    cell: (it) => (it.violations === 0 ? "0" : `${it.invariants.join(", ")} in ${runsText(it.violations)}`),
+  },
 ];
 
 /**
@@ -97,7 +105,8 @@ export const TABLE_ROWS = [
  */
 export function notesOf({ label, unsafe_quorums, runs_with_missed_actions, retimed_runs }) {
   return [
-    unsafe_quorums && "unsafe. A replication quorum and a view change quorum can miss each other, so a view change can lose acknowledged ops, even if none of these runs did",
+    unsafe_quorums &&
+      "unsafe. A replication quorum and a view change quorum can miss each other, so a view change can lose acknowledged ops, even if none of these runs did",
     runs_with_missed_actions > 0 && `in ${runsText(runs_with_missed_actions)}, an action could not be applied`,
     retimed_runs > 0 && `in ${runsText(retimed_runs)}, the story's actions ran at their original ticks instead of on their triggers`,
   ].flatMap((note) => (note ? [`${label}: ${note}.`] : []));

@@ -116,7 +116,10 @@ export function pendingWrites({ writes }) {
  * @returns {string} the sentences that fit on a card
  */
 function fit(texts) {
-  const [first = [], ...rest] = texts.filter(Boolean).flatMap((text) => text.split(/(?<=\.) (?=[A-Z])(?![^“]*”)/)).map(wordsIn);
+  const [first = [], ...rest] = texts
+    .filter(Boolean)
+    .flatMap((text) => text.split(/(?<=\.) (?=[A-Z])(?![^“]*”)/))
+    .map(wordsIn);
   const fits = (/** @type {string[]} */ words) => countWords(words.join(" ")) <= WORDS_MAX;
   if (!fits(first)) return `${first.filter((_, index) => fits(first.slice(0, index + 1))).join(" ")}…`;
   for (const next of rest) if (fits([...first, ...next])) first.push(...next);

@@ -86,7 +86,8 @@ export function completionsFor(before, place, vocabulary) {
  * @returns {Completions}
  */
 function inCue(cue, value, { invariants }) {
-  if (cue === "follow") return { typed: value, options: startingWith([{ label: "op ", detail: "the history of one op: op 9" }, ...invariants], value), isFinal: true };
+  if (cue === "follow")
+    return { typed: value, options: startingWith([{ label: "op ", detail: "the history of one op: op 9" }, ...invariants], value), isFinal: true };
   const range = /^(?:logs?|disks?|auto|view.change(?: \d+)?)[, ]+(.*)/i.exec(value)?.[1];
   return { typed: range ?? value, options: startingWith(range === undefined ? [...TABLES, ...RANGES] : RANGES, range ?? value), isFinal: true };
 }
@@ -98,7 +99,14 @@ function inAction(action, vocabulary) {
   const condition = /^(?:when|expect|never)-([^.]*)$/.exec(verb);
   if (condition) return inCondition(condition[1], vocabulary, []);
   const [name, ...words] = verb.split(".");
-  if (name === "set" && words.length === 1) return { typed: words[0], options: suffixed(settings.filter(({ live }) => live), ".") };
+  if (name === "set" && words.length === 1)
+    return {
+      typed: words[0],
+      options: suffixed(
+        settings.filter(({ live }) => live),
+        ".",
+      ),
+    };
   if ((name === "mutate" || name === "disable-rule") && words.length === 1) return { typed: words[0], options: rules };
   if ((name === "filter" || name === "hold") && words.length === 2) return lastOf(words[1], messages);
   // Once the author types arguments or a tick, Enter must not replace them with an example.

@@ -35,7 +35,11 @@ export function composeStory(settings, [start, ...recorded], keptHeader = "") {
   const write = actionWriter(isCompact);
   const cards = moments.flatMap((moment, index) => {
     const { tick, actions, expectation, summary } = moment;
-    const { title, text } = captionOf(actions.map(({ words }) => words), (moments[index - 1] ?? start).summary, summary);
+    const { title, text } = captionOf(
+      actions.map(({ words }) => words),
+      (moments[index - 1] ?? start).summary,
+      summary,
+    );
     const isTimed = actions.at(-1)?.tick === tick || expectation === "";
     const script = [...actions, ...(isTimed ? [] : [{ tick, action: expectation }])].map(write);
     const draft = { title: escapeMarkdown(title || `After ${tick / 100} s`), body: escapeMarkdown(text) };
@@ -51,10 +55,21 @@ function header(settings, start, moments) {
   const { summary, tick } = moments[moments.length - 1];
   const actions = moments.flatMap((moment) => moment.actions);
   const [outcome] = changesBetween(start.summary, summary);
-  const title = outcome?.title ?? (captionOf(actions.slice(0, 1).map(({ words }) => words), summary, summary).title || "A cluster at work");
+  const title =
+    outcome?.title ??
+    (captionOf(
+      actions.slice(0, 1).map(({ words }) => words),
+      summary,
+      summary,
+    ).title ||
+      "A cluster at work");
   const count = actions.length === 1 ? "one action" : `${actions.length || "no"} actions`;
   const rules = valueIn(settings, "mutations")?.replaceAll("-", ", ");
-  return [`# ${escapeMarkdown(title)}`, `${tick / 100} s of Viewstamped Replication, with ${count}${rules ? ` and ${rules} disabled` : ""}.`, `Settings: \`${settings}\``];
+  return [
+    `# ${escapeMarkdown(title)}`,
+    `${tick / 100} s of Viewstamped Replication, with ${count}${rules ? ` and ${rules} disabled` : ""}.`,
+    `Settings: \`${settings}\``,
+  ];
 }
 
 /**
@@ -104,7 +119,10 @@ function thinOut(start, moments) {
 /** @param {string[]} script */
 function codeBlock(script) {
   const perLine = script.length > 6 ? ACTIONS_PER_LINE : 1;
-  return script.map((action, index) => (index % perLine === 0 ? `\n    ${action}` : ` ${action}`)).join("").slice(1);
+  return script
+    .map((action, index) => (index % perLine === 0 ? `\n    ${action}` : ` ${action}`))
+    .join("")
+    .slice(1);
 }
 
 /**

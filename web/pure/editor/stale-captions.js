@@ -83,7 +83,12 @@ const COMMON_ACTION = /^((Crash|Restart|Pause|Resume) R#|Kill R#'s process|Parti
 /** @param {string} text */
 const shapeOf = (text) => text.replace(/\d+(\.\d+)?/g, "#");
 /** @param {string} text */
-const sentencesOf = (text) => text.replace(/\s+/g, " ").trim().split(/(?<=[.?!]) (?![^“]*”)/).filter(Boolean);
+const sentencesOf = (text) =>
+  text
+    .replace(/\s+/g, " ")
+    .trim()
+    .split(/(?<=[.?!]) (?![^“]*”)/)
+    .filter(Boolean);
 
 /** @param {string} text @returns {boolean} whether it has the wording of a generated statement about the cluster */
 export const isGeneratedWording = (text) => STATE.test(shapeOf(text));
@@ -101,7 +106,12 @@ function trueStatements(summary) {
   const empty = { ...summary, phase: "available", view: 0, members: [], down: [], commit: 1, writes: [], read: null, violations: [] };
   const sameView = { ...empty, view: summary.view, members: [summary.primary], violations: summary.violations };
   const changes = [empty, sameView].flatMap((before) => changesBetween(before, summary));
-  const texts = [...changes.flatMap(({ title, text }) => [title, text]), summary.narration, pendingWrites(summary), `The log is committed up to op ${summary.commit}.`];
+  const texts = [
+    ...changes.flatMap(({ title, text }) => [title, text]),
+    summary.narration,
+    pendingWrites(summary),
+    `The log is committed up to op ${summary.commit}.`,
+  ];
   const { phase, primary, view } = summary;
   if (phase === "available") texts.push(`R${primary} still has a quorum in view ${view}. R${primary} is the primary of view ${view} and has a quorum.`);
   return new Set(texts.flatMap(sentencesOf));
@@ -120,13 +130,17 @@ export function findStaleCaptions({ title, cards, words }, observed) {
     const isWrongAction = (/** @type {string} */ text) =>
       done !== undefined && !done.includes(text) && (COMMON_ACTION.test(shapeOf(text)) || done.some((action) => shapeOf(action) === shapeOf(text)));
     const isWrong = (/** @type {string} */ text) =>
-      isGeneratedWording(text) ? !truths[index + 1].has(text) && !fitsEarlierWording(text, summary) : /^Then: (.*)\.$/.exec(text)?.[1].split("; ").map(capitalize).some(isWrongAction);
+      isGeneratedWording(text)
+        ? !truths[index + 1].has(text) && !fitsEarlierWording(text, summary)
+        : /^Then: (.*)\.$/.exec(text)?.[1].split("; ").map(capitalize).some(isWrongAction);
     const isTitleStale = isWrong(card.title) || isWrongAction(card.title.replace(/, and \d+ more actions?$/, ""));
     const all = sentencesOf(card.text);
     const sentences = all.filter(isWrong);
     if (!isTitleStale && sentences.length === 0) return [];
     const fresh = captionOf(actions ?? [], observed[index].summary, summary);
-    const text = sentencesOf(fresh.text).filter((sentence) => !all.includes(sentence)).join(" ");
+    const text = sentencesOf(fresh.text)
+      .filter((sentence) => !all.includes(sentence))
+      .join(" ");
     return [{ line: card.line ?? 1, title: isTitleStale ? card.title : "", sentences, fresh: { title: fresh.title || "Later", text } }];
   });
   if (!isGeneratedWording(title) || truths.some((truth) => truth.has(title))) return stale;

@@ -52,7 +52,11 @@ export function leastNeeded(history) {
 export function describeDifference(text, newer) {
   const only = (/** @type {string} */ from, /** @type {string} */ other) => {
     const lines = new Set(other.split("\n"));
-    return from.split("\n").find((line) => line.trim() !== "" && !lines.has(line))?.trim().slice(0, 80);
+    return from
+      .split("\n")
+      .find((line) => line.trim() !== "" && !lines.has(line))
+      ?.trim()
+      .slice(0, 80);
   };
   const [had, lacked] = [only(text, newer), only(newer, text)];
   return had ? `Has “${had}”` : lacked ? `Lacks “${lacked}”` : "";

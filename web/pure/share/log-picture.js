@@ -23,7 +23,10 @@ export function logPictureOf({ replicas, client_count, data, diagnosis }, { widt
   const row = Math.min(ROW_MAX, (height - 34) / replicas.length);
   const top = (height - 34 - row * replicas.length) / 2 + 30;
   const side = row - 6;
-  const heads = ops.map((op, index) => `<text x="${round(LABEL + (index + 0.5) * column)}" y="${round(top - 10)}" font-size="13" fill="${soft}" text-anchor="middle">op ${op}</text>`);
+  const heads = ops.map(
+    (op, index) =>
+      `<text x="${round(LABEL + (index + 0.5) * column)}" y="${round(top - 10)}" font-size="13" fill="${soft}" text-anchor="middle">op ${op}</text>`,
+  );
   const rows = replicas.map((replica, at) => {
     const y = top + at * row;
     const role = roleInTruth(replica, diagnosis);
@@ -41,8 +44,12 @@ export function logPictureOf({ replicas, client_count, data, diagnosis }, { widt
       const line = (/** @type {string} */ text, /** @type {number} */ offset, /** @type {number} */ size) =>
         `<text x="${round(x + column / 2 - 3)}" y="${round(y + side / 2 + offset)}" font-size="${size}" text-anchor="middle" fill="${isDone ? on : colour}">${text}</text>`;
       const request = entry.label ? cellLabel(entry.label, client_count > 1) : "header";
-      const name = line(entry.label?.text === undefined ? request : messageMarkup(request), -1, 12) + line(entry.view === null ? "snapshot" : `view ${entry.view}`, 11, 10);
-      const crack = isDamaged(entry) ? `<path d="${crackPath(x, y, side, side)}" fill="none" stroke="${stage}" stroke-width="5"/><path d="${crackPath(x, y, side, side)}" fill="none" stroke="${ink}" stroke-width="2"/>` : "";
+      const name =
+        line(entry.label?.text === undefined ? request : messageMarkup(request), -1, 12) +
+        line(entry.view === null ? "snapshot" : `view ${entry.view}`, 11, 10);
+      const crack = isDamaged(entry)
+        ? `<path d="${crackPath(x, y, side, side)}" fill="none" stroke="${stage}" stroke-width="5"/><path d="${crackPath(x, y, side, side)}" fill="none" stroke="${ink}" stroke-width="2"/>`
+        : "";
       return `<rect ${box} fill="${isDone ? colour : "none"}" stroke="${colour}" stroke-width="1.6"/>${name}${crack}`;
     });
     return label + cells.join("");

@@ -58,13 +58,19 @@ export function detailedPictureOf(frame, still, form) {
 
 /** @param {Layout} layout @param {Palette} colours @param {string} content */
 function documentOf({ width, height }, { stage }, content) {
-  return tag("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS, direction: "ltr" }, tag("rect", { width, height, fill: stage }) + content);
+  return tag(
+    "svg",
+    { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS, direction: "ltr" },
+    tag("rect", { width, height, fill: stage }) + content,
+  );
 }
 
 /** @param {Still} still @returns {string} alternative text */
 export function pictureText(still) {
   const split = splitOf(still);
-  return still.replicas.map(({ role, view }, id) => `Replica ${id}: ${role}, view ${view}.`).join(" ") + (split ? ` Network partition: ${splitText(split)}.` : "");
+  return (
+    still.replicas.map(({ role, view }, id) => `Replica ${id}: ${role}, view ${view}.`).join(" ") + (split ? ` Network partition: ${splitText(split)}.` : "")
+  );
 }
 
 /** @param {Still} still @param {Layout} layout @param {Palette} colours */
@@ -86,7 +92,12 @@ function drawPacketNames({ packets }, layout, { stage, ink }) {
   const named = packets.filter(({ kind, isQueued }) => classOf(kind) !== "heartbeat" && !isQueued).slice(0, NAMES_MAX);
   const names = named.map(({ from, to, kind, op, part }) => {
     const name = packetText(kind, op);
-    const box = placeName(layout, taken, { ...packetPoint(layout, from, to, part), reach: packetSize(layout) + 4 }, { width: name.length * 6, height: 15 })?.box;
+    const box = placeName(
+      layout,
+      taken,
+      { ...packetPoint(layout, from, to, part), reach: packetSize(layout) + 4 },
+      { width: name.length * 6, height: 15 },
+    )?.box;
     if (!box) return "";
     taken.push(box);
     return at({ x: (box.left + box.right) / 2, y: box.top }, text(7, name, 12, ink, halo(stage)));

@@ -142,7 +142,10 @@ function disks(tables, range) {
  */
 function viewChange({ view, ops, rows, merge }, range) {
   const wanted = [...opsOf(range, MERGE_OPS).filter((op) => ops.includes(op)), ...[...ops].reverse()];
-  const columns = [...new Set(wanted)].slice(0, MERGE_OPS).map((op) => ops.indexOf(op)).sort((a, b) => a - b);
+  const columns = [...new Set(wanted)]
+    .slice(0, MERGE_OPS)
+    .map((op) => ops.indexOf(op))
+    .sort((a, b) => a - b);
   /** @param {import("../types.js").TableEntry | null | undefined} entry @param {boolean} isFilled */
   const box = (entry, isFilled) => (entry ? { label: [...shortLabel(entry)].slice(0, LABEL_MAX).join(""), colour: colourOf(entry.view), isFilled } : null);
   const senders = rows.map(({ standing, log_view, head, commit, cells }, id) =>
@@ -154,7 +157,10 @@ function viewChange({ view, ops, rows, merge }, range) {
     const { verdict = "pending", entry = null } = merge?.verdicts[at] ?? {};
     return FATES[verdict] === "kept" ? box(entry, verdict === "committed") : FATES[verdict];
   });
-  return grid([[null, "log view", "head", `view ${view}`, ...columns.map((at) => `op ${ops[at]}`)], ...senders, [null, null, null, "New log", ...result]], MERGE_OPS + 3);
+  return grid(
+    [[null, "log view", "head", `view ${view}`, ...columns.map((at) => `op ${ops[at]}`)], ...senders, [null, null, null, "New log", ...result]],
+    MERGE_OPS + 3,
+  );
 }
 
 /** @param {Moment} moment */
@@ -165,7 +171,10 @@ function experiment({ summaries = [] }) {
   const bars = summaries.flatMap(({ label }, index) => {
     const [y, value] = [140 + index * row, values[index]];
     const figure = !value ? "none" : value.p50 === null ? "never" : durationText(value.p50);
-    return [text(500, y + row * 0.2, `${label}: ${figure}`), mark("f", 0, [LEFT, y + row * 0.4, LEFT + ((value?.p50 ?? 0) / most) * (1000 - 2 * LEFT), y + row * 0.75])];
+    return [
+      text(500, y + row * 0.2, `${label}: ${figure}`),
+      mark("f", 0, [LEFT, y + row * 0.4, LEFT + ((value?.p50 ?? 0) / most) * (1000 - 2 * LEFT), y + row * 0.75]),
+    ];
   });
   return bars.length === 0 ? [] : [text(500, 70, isFailover ? "Failover time, p50" : "Latency, p50"), ...bars];
 }
@@ -201,7 +210,10 @@ function messages({ frame, rows }) {
   const ticks = [...new Set(arrows.flatMap(({ sent, end }) => [sent.tick, end.tick]))].sort((a, b) => a - b);
   const x = (/** @type {number} */ tick) => LEFT + ((ticks.indexOf(tick) + 0.5) * WIDTH) / ticks.length;
   return [
-    ...lanes.flatMap((lane) => [text(LEFT / 2, y(lane), lane.startsWith("c") ? lane.toUpperCase() : `R${lane}`), mark("l", AXIS, [LEFT, y(lane), LEFT + WIDTH, y(lane)])]),
+    ...lanes.flatMap((lane) => [
+      text(LEFT / 2, y(lane), lane.startsWith("c") ? lane.toUpperCase() : `R${lane}`),
+      mark("l", AXIS, [LEFT, y(lane), LEFT + WIDTH, y(lane)]),
+    ]),
     ...arrows.map(({ sent, end }, index) => {
       const isFirstOfKind = arrows.findIndex((other) => other.sent.kind === sent.kind) === index;
       return mark("l", colourOf(sent.view ?? 0), [x(sent.tick), y(sent.from), x(end.tick), y(sent.to)], isFirstOfKind ? (sent.kind ?? "") : "");
@@ -221,6 +233,8 @@ function charts({ seconds }) {
     text(LEFT, 930, `${first} s`),
     text(LEFT + WIDTH - 20, 930, `${first + span} s`),
     mark("l", AXIS, [LEFT, base, LEFT + WIDTH, base]),
-    ...recent.flatMap(({ replies }, index) => (replies === 0 ? [] : [mark("f", 0, [LEFT + index * column, base - (replies / most) * height, LEFT + (index + 0.8) * column, base])])),
+    ...recent.flatMap(({ replies }, index) =>
+      replies === 0 ? [] : [mark("f", 0, [LEFT + index * column, base - (replies / most) * height, LEFT + (index + 0.8) * column, base])],
+    ),
   ];
 }

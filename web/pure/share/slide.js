@@ -37,21 +37,37 @@ export function slideOf({ title, text, look, size, faces, draw }) {
   const bottom = lines.length === 0 ? MARGIN / 2 : MARGIN + lines.length * TEXT.line;
   const form = { width: WIDTH - 2 * MARGIN, height: HEIGHT - top - bottom, look };
   /** @param {string} words @param {boolean} isRtl @param {number} y @param {string} style */
-  const write = (words, isRtl, y, style) => `<text x="${isRtl ? WIDTH - MARGIN : MARGIN}" y="${y}" direction="${isRtl ? "rtl" : "ltr"}" ${style}>${asText(words)}</text>`;
+  const write = (words, isRtl, y, style) =>
+    `<text x="${isRtl ? WIDTH - MARGIN : MARGIN}" y="${y}" direction="${isRtl ? "rtl" : "ltr"}" ${style}>${asText(words)}</text>`;
   const parts = [
     faces === "" ? "" : `<style>${faces}</style>`,
     `<rect width="${WIDTH}" height="${HEIGHT}" fill="${stage}"/>`,
-    ...titles.map((line, index) => write(line, isRightToLeft(title), MARGIN + index * TITLE.line + TITLE.size * 0.8, `font-family="'Source Serif 4',Georgia,serif" font-weight="600" font-size="${TITLE.size}" fill="${ink}"`)),
+    ...titles.map((line, index) =>
+      write(
+        line,
+        isRightToLeft(title),
+        MARGIN + index * TITLE.line + TITLE.size * 0.8,
+        `font-family="'Source Serif 4',Georgia,serif" font-weight="600" font-size="${TITLE.size}" fill="${ink}"`,
+      ),
+    ),
     `<g transform="translate(${MARGIN} ${top})">${draw(form)}</g>`,
     ...lines.map((line, index) => write(line, isRightToLeft(text), HEIGHT - bottom + TEXT.line * (index + 1) - 4, `font-size="${TEXT.size}" fill="${soft}"`)),
   ];
   const [width, height] = [WIDTH * scale, HEIGHT * scale];
   const type = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
-  return { svg: `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="${type}">${parts.join("")}</svg>`, width, height };
+  return {
+    svg: `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="${type}">${parts.join("")}</svg>`,
+    width,
+    height,
+  };
 }
 
 /** @param {string} text */
 function asText(text) {
   // XML allows neither control characters nor lone surrogates.
-  return text.replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, "").replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  return text
+    .replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, "")
+    .replaceAll("&", "&amp;")
+    .replaceAll("<", "&lt;")
+    .replaceAll(">", "&gt;");
 }

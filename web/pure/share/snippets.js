@@ -52,7 +52,11 @@ export function codeFor(kind, { address, page, image, caption, height }) {
       return `${script}\n<vsr-playground ${attributes.join(" ")}><a slot="fallback" href="${href}">${text}</a></vsr-playground>`;
     }
     case "mdx":
-      return withLink(`<iframe src="${src}" title="${title}" width="100%" height="${height}" style={{ border: 0, borderRadius: 8 }} allow="clipboard-write" />`, href, text);
+      return withLink(
+        `<iframe src="${src}" title="${title}" width="100%" height="${height}" style={{ border: 0, borderRadius: 8 }} allow="clipboard-write" />`,
+        href,
+        text,
+      );
     case "hugo": {
       const hugoTitle = '{{ .Get "title" | htmlUnescape }}';
       const frame = `<iframe src="{{ .Get "src" | safeURL }}" title="${hugoTitle}" width="100%" height="{{ .Get "height" }}" style="${STYLE}" allow="clipboard-write"></iframe>`;
@@ -93,5 +97,9 @@ function escaped(text) {
  * @returns {string} a shortcode parameter
  */
 function quoted(text) {
-  return `"${text.replace(/\s+/g, " ").replace(/&(?=#?\w+;)/g, "&amp;").replaceAll("\\", "&#92;").replaceAll('"', '\\"')}"`;
+  return `"${text
+    .replace(/\s+/g, " ")
+    .replace(/&(?=#?\w+;)/g, "&amp;")
+    .replaceAll("\\", "&#92;")
+    .replaceAll('"', '\\"')}"`;
 }

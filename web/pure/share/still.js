@@ -100,7 +100,9 @@ export function stillOf(frame, packets, now, forecast = {}) {
     })),
     quorums: [frame.quorums.replication, frame.quorums.view_change],
     outlooks: outlooksOf(frame, forecast),
-    lanes: frame.links.map((wire) => laneWith(wire, frame)).filter(({ block, isClogged, sign, delay }) => block !== "" || isClogged || sign !== "" || delay > 0),
+    lanes: frame.links
+      .map((wire) => laneWith(wire, frame))
+      .filter(({ block, isClogged, sign, delay }) => block !== "" || isClogged || sign !== "" || delay > 0),
     packets: seen.map(({ packet, part, isQueued }) => ({
       from: packet.from,
       to: packet.to,
@@ -138,7 +140,15 @@ export function idleStill(replicas, clients) {
   const cells = Array.from({ length: CELLS }, () => ({ state: /** @type {const} */ (""), hue: 0, isDamaged: false }));
   const within = (/** @type {number} */ count, /** @type {number} */ max) => Array.from({ length: Math.min(max, Math.max(1, Math.trunc(count) || 1)) });
   return {
-    replicas: within(replicas, 9).map((_, id) => ({ role: id === 0 ? "primary" : "backup", view: 0, wait: 1, cells, hasDiskTrouble: false, isClockOff: false, isBroken: false })),
+    replicas: within(replicas, 9).map((_, id) => ({
+      role: id === 0 ? "primary" : "backup",
+      view: 0,
+      wait: 1,
+      cells,
+      hasDiskTrouble: false,
+      isClockOff: false,
+      isBroken: false,
+    })),
     clients: within(clients, 8).map(() => ({ state: "idle", request: 0, target: 0, queued: 0 })),
     quorums: standardQuorums(replicas),
     outlooks: null,
@@ -170,7 +180,16 @@ function laneWith(wire, { tick, active_faults: spans, faults }) {
   const clogged = staysClogged(wire, tick);
   const ticksLeft = clogged ? (wire.clogged_until ?? tick) - tick : 0;
   const block = cut ? "cut" : partitioned ? "partitioned" : "";
-  return { from, to, block, isClogged: clogged, ticksLeft, waiting: clogged ? waiting : 0, sign: filtered.length > 0 ? "filter" : held.length > 0 ? "hold" : "", delay };
+  return {
+    from,
+    to,
+    block,
+    isClogged: clogged,
+    ticksLeft,
+    waiting: clogged ? waiting : 0,
+    sign: filtered.length > 0 ? "filter" : held.length > 0 ? "hold" : "",
+    delay,
+  };
 }
 
 /**
@@ -288,7 +307,9 @@ export function readStill(code) {
       lanes: repeat(bits.number(), () => {
         const [from, to, block, hasMore] = [end(), end(), bits.one(BLOCKS, 2), bits.flag()];
         /** @type {Pick<StillLane, "isClogged" | "waiting" | "sign" | "delay">} */
-        const more = hasMore ? { isClogged: bits.flag(), waiting: bits.number(), sign: bits.one(SIGNS, 2), delay: bits.number() } : { isClogged: false, waiting: 0, sign: "", delay: 0 };
+        const more = hasMore
+          ? { isClogged: bits.flag(), waiting: bits.number(), sign: bits.one(SIGNS, 2), delay: bits.number() }
+          : { isClogged: false, waiting: 0, sign: "", delay: 0 };
         return { from, to, block, ticksLeft: 0, ...more };
       }),
       packets: repeat(bits.number(), () => {

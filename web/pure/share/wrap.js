@@ -8,7 +8,8 @@ const RIGHT_TO_LEFT = /[\p{sc=Hebrew}\p{sc=Arabic}\p{sc=Syriac}\p{sc=Thaana}\p{s
 export const isRightToLeft = (text) => RIGHT_TO_LEFT.test(/\p{L}/u.exec(text)?.[0] ?? "");
 
 /** Older Firefox has no segmenter, and breaks between code points. @param {string} text @param {"word" | "grapheme"} granularity */
-const segments = (text, granularity) => (Intl.Segmenter ? Array.from(new Intl.Segmenter(undefined, { granularity }).segment(text), ({ segment }) => segment) : [...text]);
+const segments = (text, granularity) =>
+  Intl.Segmenter ? Array.from(new Intl.Segmenter(undefined, { granularity }).segment(text), ({ segment }) => segment) : [...text];
 
 /** @param {string} character @returns {number} in em */
 function characterWidth(character) {

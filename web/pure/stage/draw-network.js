@@ -22,10 +22,22 @@ export function drawRegions(still, { split, regions, scale, footer }, { quorum, 
     if (!region) return "";
     const { x, y, width, height } = region;
     const colour = hasQuorum ? quorum : edge;
-    const box = tag("rect", { ...region, rx: 16 * scale, fill: colour, "fill-opacity": 0.1, stroke: colour, "stroke-width": 1.5, "stroke-dasharray": !hasQuorum && "6 5" });
-    if (split.sides[index]?.length === 0) return box + at({ x: x + width / 2, y: y + height / 2 }, text(-9, "Tap or drag", 14, soft) + text(9, "replicas here", 14, soft));
+    const box = tag("rect", {
+      ...region,
+      rx: 16 * scale,
+      fill: colour,
+      "fill-opacity": 0.1,
+      stroke: colour,
+      "stroke-width": 1.5,
+      "stroke-dasharray": !hasQuorum && "6 5",
+    });
+    if (split.sides[index]?.length === 0)
+      return box + at({ x: x + width / 2, y: y + height / 2 }, text(-9, "Tap or drag", 14, soft) + text(9, "replicas here", 14, soft));
     const label = pill(0, title, Math.min(Math.max(12, 12.5 * scale), width / 6.6), hasQuorum ? quorum : ink, on);
-    return box + at({ x: x + width / 2, y: y + height - footer + 10 }, label + (footer > 30 && width > 112 ? text(21, detail, Math.min(13, width / 11.5), soft) : ""));
+    return (
+      box +
+      at({ x: x + width / 2, y: y + height - footer + 10 }, label + (footer > 30 && width > 112 ? text(21, detail, Math.min(13, width / 11.5), soft) : ""))
+    );
   });
   return drawn.join("");
 }
@@ -68,7 +80,8 @@ export function drawWall(height, scale, flow) {
  */
 export function drawObstacle(kind, hasArrow, angle, ink) {
   const arrow = hasArrow ? line("M-30 0h16m-6-5 6 5-6 5", ink, 2.2) : "";
-  if (kind === "cut") return arrow + tag("circle", { r: 11, fill: FAULT.fill, stroke: FAULT.ink }) + line(crossPath(4.5), FAULT.ink, 2.6, { transform: `rotate(${-angle})` });
+  if (kind === "cut")
+    return arrow + tag("circle", { r: 11, fill: FAULT.fill, stroke: FAULT.ink }) + line(crossPath(4.5), FAULT.ink, 2.6, { transform: `rotate(${-angle})` });
   return arrow + tag("rect", { x: -4, y: -13, width: 8, height: 26, rx: 3, fill: kind === "clog" ? ink : FAULT.fill, stroke: ink });
 }
 
@@ -138,7 +151,9 @@ export function drawLinks(still, layout, { edge, ink }) {
     if (faults.some(({ isClogged }) => isClogged)) marks += line(d, FAULT.fill, 18 * scale, { "stroke-opacity": 0.4, "stroke-linecap": "butt" });
     for (const lane of isSevered ? faults.slice(1) : faults) {
       const curve = curveOf(layout, lane.from, lane.to);
-      const queue = lane.isClogged ? line(`M-5 0h${-round(Math.min(curve.length / scale / 2.4, 9 * Math.sqrt(lane.waiting)))}`, FAULT.fill, 18, { "stroke-linecap": "butt" }) : "";
+      const queue = lane.isClogged
+        ? line(`M-5 0h${-round(Math.min(curve.length / scale / 2.4, 9 * Math.sqrt(lane.waiting)))}`, FAULT.fill, 18, { "stroke-linecap": "butt" })
+        : "";
       const obstacle = drawObstacle(lane.block ? "cut" : lane.isClogged ? "clog" : "other", !isSevered && !lane.waiting, curve.angle, ink);
       marks += at(pointOn(curve, OBSTACLE), queue + obstacle, `rotate(${curve.angle})scale(${scale})`);
     }
@@ -148,7 +163,16 @@ export function drawLinks(still, layout, { edge, ink }) {
     const middle = pointOn(curveOf(layout, a, b), OBSTACLE);
     const half = pillWidth(label, size) / 2;
     const reach = 14 * scale + size;
-    const spots = [[0, reach], [0, -reach], [half + reach, 0], [-half - reach, 0], [-half, reach], [half, reach], [half, -reach], [-half, -reach]].map(([dx = 0, dy = 0]) => ({
+    const spots = [
+      [0, reach],
+      [0, -reach],
+      [half + reach, 0],
+      [-half - reach, 0],
+      [-half, reach],
+      [half, reach],
+      [half, -reach],
+      [-half, -reach],
+    ].map(([dx = 0, dy = 0]) => ({
       x: Math.max(half, Math.min(layout.width - half, middle.x + dx)),
       y: Math.max(size, middle.y + dy),
       half,
@@ -162,7 +186,11 @@ export function drawLinks(still, layout, { edge, ink }) {
   for (const [client, [only]] of pinnedClients(still, layout)) {
     labels += at(placeOf(layout, client), pill(layout.client.y + 4, only ? `${nodeLabel(only)} only` : "cut off", size - 1.5, FAULT.fill, FAULT.ink));
   }
-  return { lines: line(open, edge, 1.2, { "stroke-opacity": links.length > 20 ? 0.45 : 0.8 }) + line(dead, edge, 1, { "stroke-dasharray": "1 6" }), marks, labels };
+  return {
+    lines: line(open, edge, 1.2, { "stroke-opacity": links.length > 20 ? 0.45 : 0.8 }) + line(dead, edge, 1, { "stroke-dasharray": "1 6" }),
+    marks,
+    labels,
+  };
 }
 
 /** @param {import("../share/still.js").StillLane} lane */

@@ -26,14 +26,24 @@ export function drawReplica({ role, view }, r, { stage, sheet, ink, soft, rule, 
   const below = r + captionHeight(r) - 8;
   const parts = [
     isDown
-      ? tag("circle", { r: r * 0.95, fill: FAULT.ink, stroke: FAULT.fill, "stroke-width": r * 0.1, "stroke-dasharray": role !== "crashed" && r / 4 }) + at({ x: 0, y: -r * 0.3 }, line(crossPath(r * 0.27), FAULT.fill, r * 0.16))
+      ? tag("circle", { r: r * 0.95, fill: FAULT.ink, stroke: FAULT.fill, "stroke-width": r * 0.1, "stroke-dasharray": role !== "crashed" && r / 4 }) +
+        at({ x: 0, y: -r * 0.3 }, line(crossPath(r * 0.27), FAULT.fill, r * 0.16))
       : tag("circle", { r: r * 0.96, fill: sheet, stroke: rule, "stroke-width": r * 0.07 }) +
-        tag("circle", { r: r * 0.82, fill: hue, "fill-opacity": isPrimary ? 1 : 0.12, stroke: hue, "stroke-width": role === "backup" ? 1 : 2, "stroke-dasharray": !isPrimary && role !== "backup" && "5 4" }),
+        tag("circle", {
+          r: r * 0.82,
+          fill: hue,
+          "fill-opacity": isPrimary ? 1 : 0.12,
+          stroke: hue,
+          "stroke-width": role === "backup" ? 1 : 2,
+          "stroke-dasharray": !isPrimary && role !== "backup" && "5 4",
+        }),
     badge && at({ x: 0, y: -r * 0.48 }, badge.isOpen ? line(badge.d, face, 2) : tag("path", { d: badge.d, fill: face })),
     text(r * (isDown ? 0.44 : badge && !hasView ? 0.15 : 0), `R${id}`, Math.max(Math.min(isDown ? 10 : 12, r), r * (isDown ? 0.44 : 0.54)), face, BOLD),
     hasView && text(r * 0.44, `view ${view}`, Math.max(10, r * 0.26), face),
     r >= DETAIL.role &&
-      (isDown || role === "paused" ? pill(below + 2, role, size, FAULT.fill, FAULT.ink) : text(below, role, size, role === "backup" ? soft : hue, { ...halo(stage), ...(role !== "backup" && BOLD) })),
+      (isDown || role === "paused"
+        ? pill(below + 2, role, size, FAULT.fill, FAULT.ink)
+        : text(below, role, size, role === "backup" ? soft : hue, { ...halo(stage), ...(role !== "backup" && BOLD) })),
   ];
   return parts.filter(Boolean).join("");
 }

@@ -16,8 +16,11 @@ import { at } from "./svg.js";
 export function layersOf(still, layout, colours, memo) {
   const { radius } = layout;
   const { replicas, clients, lanes } = still;
-  const { lines, marks, labels } = memo([lanes, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () => drawLinks(still, layout, colours));
-  const node = (/** @type {string | number} */ name, /** @type {unknown} */ inputs, /** @type {() => string} */ draw) => memo(inputs, () => at(placeOf(layout, `${name}`), draw()));
+  const { lines, marks, labels } = memo([lanes, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () =>
+    drawLinks(still, layout, colours),
+  );
+  const node = (/** @type {string | number} */ name, /** @type {unknown} */ inputs, /** @type {() => string} */ draw) =>
+    memo(inputs, () => at(placeOf(layout, `${name}`), draw()));
   return [
     drawRegions(still, layout, colours),
     lines,
@@ -27,7 +30,9 @@ export function layersOf(still, layout, colours, memo) {
       node(id, [replica.role, replica.cells], () => drawCells(replica, radius, colours)),
       node(id, [replica.role, replica.view], () => drawReplica(replica, radius, colours, id)),
       // The ring is redrawn when it has moved by about three pixels.
-      node(id, [Math.ceil(replica.wait * radius * 2), replica.view], () => drawTimer({ ...replica, wait: Math.ceil(replica.wait * radius * 2) / radius / 2 }, radius, colours)),
+      node(id, [Math.ceil(replica.wait * radius * 2), replica.view], () =>
+        drawTimer({ ...replica, wait: Math.ceil(replica.wait * radius * 2) / radius / 2 }, radius, colours),
+      ),
       node(id, [replica.hasDiskTrouble, replica.isClockOff, replica.isBroken], () => drawWarnings(replica, radius, colours)),
     ]),
     ...clients.map((client, id) => node(`c${id}`, client, () => drawClient(client, id, layout.client, colours))),

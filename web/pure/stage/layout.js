@@ -149,14 +149,30 @@ function arrange(box, count, radius) {
     // Evens out the spacing along an ellipse.
     const skew = (0.3 * (wide - high)) / (wide + high || 1);
     const angles = ids.map((id) => (2 * Math.PI * (count === 4 ? id - 0.5 : id)) / count).map((angle) => angle - skew * Math.sin(2 * angle));
-    return stretch(angles.map((angle) => ({ x: Math.sin(angle), y: -Math.cos(angle) })), wide, high);
+    return stretch(
+      angles.map((angle) => ({ x: Math.sin(angle), y: -Math.cos(angle) })),
+      wide,
+      high,
+    );
   });
   for (let columns = 1; columns <= count && (radius < DETAIL.cells - 2 || count === 2); columns += 1) {
-    options.push(stretch(ids.map((id) => ({ x: id % columns, y: Math.floor(id / columns) })), Math.min(width, (columns - 1) * cell.x * 2), height));
+    options.push(
+      stretch(
+        ids.map((id) => ({ x: id % columns, y: Math.floor(id / columns) })),
+        Math.min(width, (columns - 1) * cell.x * 2),
+        height,
+      ),
+    );
   }
   // Keep large replicas far enough apart that packets are visible on the links between them.
   const apart = Math.max(2 * radius, 5 * radius - 45);
   const clearance = (/** @type {Point[]} */ points) =>
-    Math.min(...points.flatMap((a, index) => points.slice(0, index).map((b) => Math.min(Math.hypot(a.x - b.x, a.y - b.y) / apart, Math.max(Math.abs(a.x - b.x) / cell.x, Math.abs(a.y - b.y) / cell.y)))));
+    Math.min(
+      ...points.flatMap((a, index) =>
+        points
+          .slice(0, index)
+          .map((b) => Math.min(Math.hypot(a.x - b.x, a.y - b.y) / apart, Math.max(Math.abs(a.x - b.x) / cell.x, Math.abs(a.y - b.y) / cell.y))),
+      ),
+    );
   return isLast ? options.sort((a, b) => clearance(b) - clearance(a))[0] : options.find((points) => clearance(points) >= 1);
 }

@@ -27,7 +27,8 @@ export function narrate(frame, { timeline, remedy } = {}) {
   }
   const isHealingFutile = diagnosis.is_stalled && remedy?.is_complete && !remedy.recovers;
   const isPermanent = isHealingFutile && !timeline?.commits.some((at) => at > tick);
-  const outlook = (isHealingFutile ? ` Healing brings no commit within ${seconds(remedy.until - remedy.from)}.` : "") + (isPermanent ? "" : countdown(frame, timeline));
+  const outlook =
+    (isHealingFutile ? ` Healing brings no commit within ${seconds(remedy.until - remedy.from)}.` : "") + (isPermanent ? "" : countdown(frame, timeline));
   const isStalled = phase === "no-quorum" || isPermanent || (phase === "normal" && diagnosis.is_stalled);
   return { tone: isStalled ? "stalled" : "waiting", text: context + text + outlook };
 }

@@ -64,11 +64,24 @@ export function drawRegionBoxes(frame, { split, regions: boxes, scale, footer },
     if (!box) return "";
     const { x, y, width, height } = box;
     const hasFailed = isDown(frame, region);
-    const outline = tag("rect", { ...box, rx: 16 * scale, fill: hasFailed ? FAULT.fill : edge, "fill-opacity": hasFailed ? 0.14 : 0.07, stroke: edge, "stroke-dasharray": hasFailed && "6 5" });
+    const outline = tag("rect", {
+      ...box,
+      rx: 16 * scale,
+      fill: hasFailed ? FAULT.fill : edge,
+      "fill-opacity": hasFailed ? 0.14 : 0.07,
+      stroke: edge,
+      "stroke-dasharray": hasFailed && "6 5",
+    });
     const size = Math.min(13, width / 7.5);
     const title = hasFailed ? pill(0, `Region ${region.name} down`, size, FAULT.fill, FAULT.ink) : text(0, `Region ${region.name}`, size + 1, ink, BOLD);
     const latency = latencyText(region, frame.regions);
-    return outline + at({ x: x + width / 2, y: y + height - footer + 10 }, title + (footer > 30 ? text(20, latency, Math.min(13, (2 * width) / (latency.length + 2)), soft) : ""));
+    return (
+      outline +
+      at(
+        { x: x + width / 2, y: y + height - footer + 10 },
+        title + (footer > 30 ? text(20, latency, Math.min(13, (2 * width) / (latency.length + 2)), soft) : ""),
+      )
+    );
   });
   return drawn.join("");
 }
@@ -81,7 +94,10 @@ export function drawRegionLetters({ regions }, layout, { ink, on }) {
     nodesIn(region).map((node) => {
       const { x, y } = placeOf(layout, node);
       const corner = isClient(node) ? client : { x: radius * 0.8, y: radius * 0.8 };
-      return at({ x: x - corner.x, y: y - corner.y }, tag("rect", { x: -7, y: -7, width: 14, height: 14, rx: 3, fill: ink }) + text(0, region.name, 11, on, BOLD));
+      return at(
+        { x: x - corner.x, y: y - corner.y },
+        tag("rect", { x: -7, y: -7, width: 14, height: 14, rx: 3, fill: ink }) + text(0, region.name, 11, on, BOLD),
+      );
     }),
   );
   return letters.join("");

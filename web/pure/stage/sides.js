@@ -91,7 +91,10 @@ export function splitOf(cluster) {
   // Look for a bridge: a replica that reaches both sides. With three replicas that is just one cut link, and is drawn as such.
   const bridge = all.length > 3 && all.find((node) => cutCount(node, all) === 0);
   if (!split && bridge) {
-    const rest = splitAmong(all.filter((node) => node !== bridge), isCut);
+    const rest = splitAmong(
+      all.filter((node) => node !== bridge),
+      isCut,
+    );
     if (rest?.sides.length === 2) split = { ...rest, bridge };
   }
   if (!split) return null;
@@ -100,8 +103,8 @@ export function splitOf(cluster) {
     split.sides.reduce((best, side) => (cutCount(node, side) / side.length < cutCount(node, best) / best.length ? side : best)).push(node);
   }
   for (const client of nodeNames(cluster.clients.length, "c")) {
-    const home = split.sides.find(
-      ([peer = ""]) => all.every((node) => (!isWalled(split, peer, node) || isCut(client, node)) && (!isWalled(split, node, peer) || isCut(node, client))),
+    const home = split.sides.find(([peer = ""]) =>
+      all.every((node) => (!isWalled(split, peer, node) || isCut(client, node)) && (!isWalled(split, node, peer) || isCut(node, client))),
     );
     if (home && all.some((node) => !isCut(client, node) || !isCut(node, client))) home.push(client);
   }

@@ -34,7 +34,9 @@ export const distance = (a, b) => Math.hypot(a.x - b.x, a.y - b.y);
 export function nodeNear(layout, point, reach) {
   const gapTo = (/** @type {string} */ name) => {
     const centre = placeOf(layout, name);
-    return isClient(name) ? Math.max(Math.abs(centre.x - point.x) - layout.client.x, Math.abs(centre.y - point.y) - layout.client.y) : distance(centre, point) - layout.radius;
+    return isClient(name)
+      ? Math.max(Math.abs(centre.x - point.x) - layout.client.x, Math.abs(centre.y - point.y) - layout.client.y)
+      : distance(centre, point) - layout.radius;
   };
   return cheapest(Object.keys(layout.nodes), gapTo, reach);
 }
@@ -69,8 +71,10 @@ export function placeCard(layout, anchor, width, height) {
   for (let x = 2; x + width <= layout.width; x += 10) for (let y = 2; y + height <= layout.height; y += 10) spots.push({ x, y });
   const costOf = (/** @type {Point} */ { x, y }) =>
     boxes.reduce(
-      (cost, { left, right, top, bottom, weight }) => cost + weight * Math.max(0, Math.min(right, x + width) - Math.max(left, x)) * Math.max(0, Math.min(bottom, y + height) - Math.max(top, y)),
-      8 * Math.hypot(Math.max(0, x - anchor.x, anchor.x - x - width), Math.max(0, y - anchor.y, anchor.y - y - height)) + distance({ x: x + width / 2, y: y + height / 2 }, anchor) / 4,
+      (cost, { left, right, top, bottom, weight }) =>
+        cost + weight * Math.max(0, Math.min(right, x + width) - Math.max(left, x)) * Math.max(0, Math.min(bottom, y + height) - Math.max(top, y)),
+      8 * Math.hypot(Math.max(0, x - anchor.x, anchor.x - x - width), Math.max(0, y - anchor.y, anchor.y - y - height)) +
+        distance({ x: x + width / 2, y: y + height / 2 }, anchor) / 4,
     );
   return cheapest(spots, costOf) ?? { x: 2, y: 0 };
 }

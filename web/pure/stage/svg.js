@@ -21,10 +21,12 @@ export function tag(name, attributes, content = "") {
 export const at = ({ x, y }, content, transform = "") => tag("g", { transform: `translate(${round(x)} ${round(y)})${transform}` }, content);
 
 /** Text centred on (0, y). @param {number} y @param {string | number} content @param {number} size @param {string} fill @param {Attributes} [more] */
-export const text = (y, content, size, fill, more) => tag("text", { y: y + size * 0.34, "font-size": size, fill, "text-anchor": "middle", ...more }, String(content));
+export const text = (y, content, size, fill, more) =>
+  tag("text", { y: y + size * 0.34, "font-size": size, fill, "text-anchor": "middle", ...more }, String(content));
 
 /** @param {string} d @param {string} stroke @param {number} width @param {Attributes} [more] */
-export const line = (d, stroke, width, more) => tag("path", { d, fill: "none", stroke, "stroke-width": width, "stroke-linecap": "round", "stroke-linejoin": "round", ...more });
+export const line = (d, stroke, width, more) =>
+  tag("path", { d, fill: "none", stroke, "stroke-width": width, "stroke-linecap": "round", "stroke-linejoin": "round", ...more });
 
 /** An outline that keeps text legible over lines. @param {string} stroke @param {number} [width] */
 export const halo = (stroke, width = 4) => ({ stroke, "stroke-width": width, "stroke-linejoin": "round", "paint-order": "stroke" });
@@ -42,5 +44,8 @@ export const pillWidth = (content, size) => (content.length * 0.28 + content.rep
  */
 export function pill(y, content, size, fill, ink) {
   const width = pillWidth(content, size);
-  return tag("rect", { x: -width / 2, y: y - size * 0.72, width, height: size * 1.44, rx: size * 0.72, fill }) + text(y, content, size, ink, { ...BOLD, textLength: width - 1.1 * size, lengthAdjust: "spacingAndGlyphs" });
+  return (
+    tag("rect", { x: -width / 2, y: y - size * 0.72, width, height: size * 1.44, rx: size * 0.72, fill }) +
+    text(y, content, size, ink, { ...BOLD, textLength: width - 1.1 * size, lengthAdjust: "spacingAndGlyphs" })
+  );
 }

@@ -35,7 +35,15 @@ export function pathEnding(name) {
 }
 
 /** Topics that are not listed here come last. */
-const TOPICS = ["Replication and quorums", "View changes", "Network faults", "Crash recovery", "Storage faults", "Repair and state transfer", "Clients and sessions"];
+const TOPICS = [
+  "Replication and quorums",
+  "View changes",
+  "Network faults",
+  "Crash recovery",
+  "Storage faults",
+  "Repair and state transfer",
+  "Clients and sessions",
+];
 const LEVELS = ["beginner", "intermediate", "advanced"];
 
 /**
@@ -53,7 +61,12 @@ export function byLevel(a, b) {
  * @returns {(Heading & { stories: Story[] })[]} the non-empty sections, in display order
  */
 export function sectionsOf(stories) {
-  const paths = PATHS.map(({ ids, title, description, isNumbered }) => ({ title, description, isNumbered, stories: ids.flatMap((id) => stories.find(({ name }) => name === id) ?? []) }));
+  const paths = PATHS.map(({ ids, title, description, isNumbered }) => ({
+    title,
+    description,
+    isNumbered,
+    stories: ids.flatMap((id) => stories.find(({ name }) => name === id) ?? []),
+  }));
   const rest = stories.filter((story) => !paths.some((path) => path.stories.includes(story))).sort(byLevel);
   const titles = new Set([...TOPICS, ...rest.map(({ shelf }) => shelf)]);
   const topics = [...titles].map((title) => ({ title, description: "", isNumbered: false, stories: rest.filter(({ shelf }) => shelf === title) }));

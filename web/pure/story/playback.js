@@ -88,7 +88,12 @@ export function countWords(text) {
     const count = (/** @type {RegExp} */ script) => word.match(script)?.length ?? 0;
     return count(/[\u3400-\u9fff\u{20000}-\u{3ffff}]/gu) / 2 + count(/[\u3040-\u30ff]/g) / 3 + count(/[\u0e00-\u109f\u1780-\u17ff]/g) / 6;
   };
-  return Math.ceil(text.split(/\s+/).filter(Boolean).reduce((sum, word) => sum + Math.max(1, weigh(word)), 0));
+  return Math.ceil(
+    text
+      .split(/\s+/)
+      .filter(Boolean)
+      .reduce((sum, word) => sum + Math.max(1, weigh(word)), 0),
+  );
 }
 
 /**

@@ -16,7 +16,9 @@ const TYPO_LETTERS_MIN = 5;
 const WEIGHT = { id: 20, title: 8, tag: 6, firstTag: 4, source: 4, invariant: 3, section: 2, summary: 2, text: 1 };
 const SYNONYM_FACTOR = 0.9;
 const GUESS_FACTOR = 0.5;
-const STOP_WORDS = new Set("a an and are about at by can do does for from happens how i if in is it of on or pr story stories the to vs what when why with".split(" "));
+const STOP_WORDS = new Set(
+  "a an and are about at by can do does for from happens how i if in is it of on or pr story stories the to vs what when why with".split(" "),
+);
 
 /** An index over a fixed list of stories. */
 export class StorySearch {
@@ -145,7 +147,11 @@ function fieldsOf(story, { mutations, checks }) {
  * @returns {string[]} lower-case words, without possessives or the zero padding in codes such as M08
  */
 function wordsOf(text) {
-  const plain = text.normalize("NFKC").toLowerCase().replace(/['’]s\b/g, "").replace(/\b([mi])0(?=\d)/g, "$1");
+  const plain = text
+    .normalize("NFKC")
+    .toLowerCase()
+    .replace(/['’]s\b/g, "")
+    .replace(/\b([mi])0(?=\d)/g, "$1");
   return plain.match(/[\p{L}\p{N}]+/gu) ?? [];
 }
 

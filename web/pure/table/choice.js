@@ -58,7 +58,9 @@ export function tableCues(cues = []) {
  */
 export function cuedTable(cues, caption) {
   if (!caption || !isNarrating(caption)) return null;
-  const cue = tableCues(cues).filter(({ card }) => card <= caption.told.number).at(-1);
+  const cue = tableCues(cues)
+    .filter(({ card }) => card <= caption.told.number)
+    .at(-1);
   return cue ? parseTable(new URLSearchParams(cue.query)) : null;
 }
 
@@ -107,7 +109,8 @@ export function shortLabel({ client, request, text }) {
  * @returns {string}
  */
 export function fetchText({ replica, peer, is_snapshot, from, through }, pending) {
-  if (is_snapshot) return peer === null ? `R${replica} needs a snapshot that covers op ${through}.` : `R${replica} asked R${peer} for its snapshot of ops 1–${through}.`;
+  if (is_snapshot)
+    return peer === null ? `R${replica} needs a snapshot that covers op ${through}.` : `R${replica} asked R${peer} for its snapshot of ops 1–${through}.`;
   const times = pending && pending.times > 1 ? ` (${pending.times} times from op ${from})` : "";
   return `R${replica} asked R${peer} for ${from === through ? `op ${from}` : `ops ${from}–${through}`}${times}.`;
 }

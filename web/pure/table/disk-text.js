@@ -7,7 +7,15 @@ import { opsText } from "./choice.js";
 /** @typedef {import("../types.js").Stored} Stored */
 
 /** @type {Record<Stored, string>} */
-const PLACES = { absent: "not written", memory: "in memory", cached: "in the page cache", fsynced: "fsynced", torn: "torn", corrupt: "corrupt", misdirected: "overwritten by a misdirected write" };
+const PLACES = {
+  absent: "not written",
+  memory: "in memory",
+  cached: "in the page cache",
+  fsynced: "fsynced",
+  torn: "torn",
+  corrupt: "corrupt",
+  misdirected: "overwritten by a misdirected write",
+};
 
 /** @type {Record<Stored, string>} */
 const WORDS = { absent: "missing", memory: "memory", cached: "cache", fsynced: "fsynced", torn: "torn", corrupt: "corrupt", misdirected: "misdir." };
@@ -122,7 +130,8 @@ export function superblockText({ durable, cached_superblocks }) {
   /** @type {Map<string, number[]>} */
   const groups = new Map();
   for (const { copy, state, sequence, view, log_view, commit_max, checkpoint } of durable.superblocks) {
-    const content = state === "whole" ? `sequence ${sequence}, view ${view}, log_view ${log_view}, commit ${commit_max}, checkpoint ${checkpoint}` : BLOCKS[state];
+    const content =
+      state === "whole" ? `sequence ${sequence}, view ${view}, log_view ${log_view}, commit ${commit_max}, checkpoint ${checkpoint}` : BLOCKS[state];
     const text = `${content}${cached_superblocks[copy] ? ", newer version in the page cache" : ""}`;
     groups.set(text, [...(groups.get(text) ?? []), copy]);
   }

@@ -90,7 +90,8 @@ export function explanationOf(table, isBrief) {
   const { merge, progress, rows } = table;
   const lines = [];
   if (progress === "forfeited") return [`R${table.primary} gave up its turn as primary, because its log ends before a peer’s checkpoint.`];
-  if (progress === "halted") lines.push(`R${table.primary} halted: ${merge ? "the new log contradicts what it knows to be committed" : "the logs contradict each other"}.`);
+  if (progress === "halted")
+    lines.push(`R${table.primary} halted: ${merge ? "the new log contradicts what it knows to be committed" : "the logs contradict each other"}.`);
   else if (headOf(merge) === null) lines.push(waitText(table));
   const isUnfinished = lines.length > 0;
   if (merge && merge.winner !== null && !(isBrief && isUnfinished)) lines.push(winnerText(table, merge, merge.winner));
@@ -149,7 +150,13 @@ export function verdictText({ rows }, { verdicts, nack_quorum, basis, winner }, 
     const ids = rows.flatMap(({ cells }, id) => (cells[column]?.vote === vote ? [id] : []));
     return `${counted(count, one, many)}${count > 0 && count <= NAMES_MAX && ids.length === count ? ` (${names(ids)}${vote === "nack" ? ": “never acked”" : ""})` : ""}`;
   };
-  const votes = [tally("present", cell.copies, "copy", "copies"), tally("nack", cell.nacks, "nack"), cell.abstentions > 0 && tally("abstain", cell.abstentions, "abstention")].filter(Boolean).join(", ");
+  const votes = [
+    tally("present", cell.copies, "copy", "copies"),
+    tally("nack", cell.nacks, "nack"),
+    cell.abstentions > 0 && tally("abstain", cell.abstentions, "abstention"),
+  ]
+    .filter(Boolean)
+    .join(", ");
   const quorum = `dropping takes ${counted(nack_quorum, "nack")}`;
   /** @type {Record<Verdict, string>} */
   const reasons = {
@@ -181,11 +188,13 @@ function verdictLines(table, merge, isBrief) {
     const verdict = merge.verdicts[column]?.verdict;
     if (verdict !== "pending" && !(isBrief && verdict === "committed")) groups.set(text, [...(groups.get(text) ?? []), op]);
   });
-  const isReplaced = (/** @type {number} */ id, /** @type {number} */ column) => table.rows[id]?.cells[column]?.is_dropped && (table.ops[column] ?? 0) <= (headOf(merge) ?? 0);
+  const isReplaced = (/** @type {number} */ id, /** @type {number} */ column) =>
+    table.rows[id]?.cells[column]?.is_dropped && (table.ops[column] ?? 0) <= (headOf(merge) ?? 0);
   const ops = table.ops.filter((_, column) => table.rows.some((_, id) => isReplaced(id, column)));
   const ids = table.rows.flatMap((_, id) => (table.ops.some((_, column) => isReplaced(id, column)) ? [id] : []));
   // Where the logs differ, an op number alone does not say which entry stays.
-  const subject = (/** @type {number[]} */ kept) => (merge.winner !== null && kept.some((op) => ops.includes(op)) ? `R${merge.winner}’s ${opsText(kept)}` : capital(opsText(kept)));
+  const subject = (/** @type {number[]} */ kept) =>
+    merge.winner !== null && kept.some((op) => ops.includes(op)) ? `R${merge.winner}’s ${opsText(kept)}` : capital(opsText(kept));
   const lines = [...groups].map(([text, group]) => (text.includes("already") ? `Up to op ${group.at(-1)} ${text}.` : `${subject(group)} ${text}.`));
   if (ops.length > 0) lines.push(`${names(ids)} must replace ${ids.length === 1 ? "its" : "their"} own ${opsText(ops)}.`);
   return lines;
@@ -195,7 +204,8 @@ function verdictLines(table, merge, isBrief) {
 function waitText({ merge, primary, rows, have, need, progress }) {
   const waits = progress === "in-progress" ? "Waiting" : "It was waiting";
   const absent = names(rows.flatMap(({ standing }, id) => (["down", "silent", "void"].includes(standing) ? [id] : [])));
-  if (rows[primary]?.standing === "down") return `R${primary} is this view’s primary and is down, so the view change ${progress === "in-progress" ? "times" : "timed"} out.`;
+  if (rows[primary]?.standing === "down")
+    return `R${primary} is this view’s primary and is down, so the view change ${progress === "in-progress" ? "times" : "timed"} out.`;
   const outcome = merge?.outcome;
   switch (outcome?.is) {
     case "awaiting-copy":
@@ -207,6 +217,8 @@ function waitText({ merge, primary, rows, have, need, progress }) {
     case "awaiting-trust":
       return `${waits} for ${absent}: only ${outcome.trusted} of ${outcome.need} senders can vouch for their acks after a restart.`;
     default:
-      return have >= need ? `${waits} for R${primary} to write the new view to its own disk.` : `${waits} for ${counted(need - have, "more DoViewChange")}, from ${absent}.`;
+      return have >= need
+        ? `${waits} for R${primary} to write the new view to its own disk.`
+        : `${waits} for ${counted(need - have, "more DoViewChange")}, from ${absent}.`;
   }
 }

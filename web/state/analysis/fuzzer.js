@@ -71,7 +71,9 @@ export class Fuzzer {
       const { hunt } = this.#store.state;
       if (!hunt) return;
       const all = hunt.played + played;
-      this.#store.change({ hunt: { ...hunt, played: all, perSecond: all / Math.max(0.001, (performance.now() - began) / 1000), found: [...hunt.found, ...found] } });
+      this.#store.change({
+        hunt: { ...hunt, played: all, perSecond: all / Math.max(0.001, (performance.now() - began) / 1000), found: [...hunt.found, ...found] },
+      });
       for (const { words } of found.slice(0, 1)) if (hunt.found.length === 0) this.#store.say(`A seed failed. ${words}`);
     };
     const onWorkerDone = (/** @type {string} */ trouble) => {
@@ -79,7 +81,8 @@ export class Fuzzer {
       const { hunt } = this.#store.state;
       if (hunt) this.#store.change({ hunt: { ...hunt, isUnderWay: activeWorkers > 0, trouble: hunt.trouble || trouble } });
     };
-    for (let workerIndex = 0; workerIndex < count; workerIndex += 1) this.#runSeeds({ run, next: first + workerIndex, last: first + seeds - 1, step: count, ticks, isAll }, workerIndex, add, onWorkerDone);
+    for (let workerIndex = 0; workerIndex < count; workerIndex += 1)
+      this.#runSeeds({ run, next: first + workerIndex, last: first + seeds - 1, step: count, ticks, isAll }, workerIndex, add, onWorkerDone);
   }
 
   /**
@@ -101,7 +104,8 @@ export class Fuzzer {
         const isFound = isSingle;
         // The actions that a fuzzing strategy generated are lost when the engine crashes, so there is no link. The CLI command reproduces it.
         const link = isAll ? "" : `${run}&seed=${to}`;
-        if (isFound) add(1, [{ seed: to, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link }]);
+        if (isFound)
+          add(1, [{ seed: to, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link }]);
         this.#runSeeds({ run, next: isFound ? to + step : to, last, step, ticks, isAll }, workerIndex, add, onWorkerDone, !isFound);
       } else if (report.kind === "over" || report.kind === "refused") {
         onWorkerDone(report.kind === "refused" ? report.text : "");

@@ -45,7 +45,19 @@ export function startSearch(store, terms) {
   interrupt(true);
   const from = store.state.shown;
   /** @type {SearchState} */
-  let search = { phase: "searching", branch: branch.id, from, goal: "", notes: [], seconds: terms.seconds, elapsed: 0, attempts: 0, ticks: 0, result: null, error: "" };
+  let search = {
+    phase: "searching",
+    branch: branch.id,
+    from,
+    goal: "",
+    notes: [],
+    seconds: terms.seconds,
+    elapsed: 0,
+    attempts: 0,
+    ticks: 0,
+    result: null,
+    error: "",
+  };
   const change = (/** @type {Partial<SearchState>} */ changes) => {
     search = { ...search, ...changes };
     store.change({ search });

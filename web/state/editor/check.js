@@ -46,7 +46,11 @@ export class StoryChecker {
       const parsed = await parseStory(markdown);
       const story = { ...parsed, link: mergeLink(parsed.link, { epoch: await currentEpoch() }) };
       /** @type {Problem[]} */
-      const problems = story.problems.map(({ line, found, expected, warning }) => ({ line, message: `${found}: expected ${expected}`, isWarning: Boolean(warning) }));
+      const problems = story.problems.map(({ line, found, expected, warning }) => ({
+        line,
+        message: `${found}: expected ${expected}`,
+        isWarning: Boolean(warning),
+      }));
       const errors = problems.filter(({ isWarning }) => !isWarning);
       const warnings = problems.filter(({ isWarning }) => isWarning);
       const refuse = (/** @type {Problem[]} */ reasons) => ({ problems: [...reasons, ...warnings], playable: null, story, stale: [] });
@@ -131,5 +135,9 @@ async function runScript({ link, stops, cards }, isWanted) {
   }
   const { done, stuck } = sim.frame().story;
   if (stuck) return { ticks, observed, failure: { action: sim.storyFailedAction() ?? done, message: stuck } };
-  return { ticks, observed, failure: done < script.length ? { action: done, message: `${script[done]} did not complete within ${STORY_TICKS_MAX} ticks` } : null };
+  return {
+    ticks,
+    observed,
+    failure: done < script.length ? { action: done, message: `${script[done]} did not complete within ${STORY_TICKS_MAX} ticks` } : null,
+  };
 }

@@ -81,7 +81,11 @@ function insertions(text) {
   const inField = [
     editsAt(rest, /\b[a-z-]{1,30}=[\w.&=-]*\w/gi, (epoch, [pairs]) => `${pairs}&epoch=${epoch}`),
     // A line of a list, a table or front matter, and a member of a JSON or TOML object.
-    editsAt(rest, /^([ \t*|-]{0,20}["`]?)[a-z-]{1,30}(["`]? {0,20}[:=|] {0,20})["`]?[\w.-]+["`]?( *[|,]?)$/gim, (epoch, [line, lead, sign, end]) => `${lead}epoch${sign}${epoch}${end}\n${line}`),
+    editsAt(
+      rest,
+      /^([ \t*|-]{0,20}["`]?)[a-z-]{1,30}(["`]? {0,20}[:=|] {0,20})["`]?[\w.-]+["`]?( *[|,]?)$/gim,
+      (epoch, [line, lead, sign, end]) => `${lead}epoch${sign}${epoch}${end}\n${line}`,
+    ),
     editsAt(rest, /\{(?=\s*("?)[a-z-]{1,30}"?( ?[:=]))/gi, (epoch, [, quote, sign]) => `{${quote}epoch${quote}${sign} ${epoch}, `),
     editsAt(rest, /\b[a-z-]{1,30}( ?[:=] ?)[\w.-]*\w/gi, (epoch, [pair, sign]) => `${pair}, epoch${sign}${epoch}`),
     editsAt(rest, /\b(none|defaults?)\b/gi, (epoch) => `epoch=${epoch}`),

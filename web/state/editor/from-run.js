@@ -26,7 +26,11 @@ export async function storyFromRun({ cluster, acts, live, telling }, group) {
   const [settings, sim] = await Promise.all([callParser("story_settings", cluster), start(cluster, acts)]);
   // Keep the header only of a custom story. Changing a built-in one makes a new story.
   const header = telling?.words ? await headerOf(telling, settings) : "";
-  const { markdown, end } = composeStory(settings, await recordMoments(sim, { acts, end: last, group, cards, stops: cards.length > 0 && telling ? telling.stops : "" }), header);
+  const { markdown, end } = composeStory(
+    settings,
+    await recordMoments(sim, { acts, end: last, group, cards, stops: cards.length > 0 && telling ? telling.stops : "" }),
+    header,
+  );
   if (end < last) return { markdown, warning: `The story ends at tick ${end} of ${last}, because more actions would not fit in a URL.` };
 
   const replay = await start((await parseStory(markdown)).link, []);
@@ -45,7 +49,11 @@ export async function storyFromRun({ cluster, acts, live, telling }, group) {
  * @param {string} settings the run's settings
  */
 async function headerOf(story, settings) {
-  const written = story.words.split(/\r\n?|\n/).slice(0, (story.cards[0]?.line ?? 1) - 1).join("\n").trimEnd();
+  const written = story.words
+    .split(/\r\n?|\n/)
+    .slice(0, (story.cards[0]?.line ?? 1) - 1)
+    .join("\n")
+    .trimEnd();
   const sample = `${written}${SAMPLE_CARD}`;
   const parsed = await parseStory(sample).catch(() => null);
   const fieldsOf = (/** @type {typeof story} */ each) => JSON.stringify([each.title, each.hook, each.shelf, each.level, each.tags, each.rules, each.sources]);

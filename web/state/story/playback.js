@@ -327,7 +327,11 @@ export class StoryPlayback {
       const out = frame.mutations.filter(({ on }) => on);
       const isOver = frame.violations.length > 0;
       const isHarmless = lookahead.known === Number.POSITIVE_INFINITY && lookahead.ticks.length === 0;
-      const title = isOver ? "An invariant is violated." : isHarmless ? "No invariant is violated in this run." : `${out.length === 1 ? "One rule" : `${out.length} rules`} disabled`;
+      const title = isOver
+        ? "An invariant is violated."
+        : isHarmless
+          ? "No invariant is violated in this run."
+          : `${out.length === 1 ? "One rule" : `${out.length} rules`} disabled`;
       const isSearching = lookahead.ticks.length === 0 && lookahead.known !== Number.POSITIVE_INFINITY;
       const isKnown = lookahead.ticks.some((tick) => tick > frame.tick);
       const ahead = isOver || first !== undefined ? "nothing" : isSearching ? "sought" : isKnown ? "known" : "nothing";

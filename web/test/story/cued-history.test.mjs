@@ -24,10 +24,20 @@ function storyWith(cues) {
 }
 
 test("a card's history lasts until the next card, and a line above the first card is the default", () => {
-  const { show } = storyWith([{ card: 1, query: "follow=9" }, { card: 1, query: "table=disk" }, { card: 3, query: "follow=I4" }]);
+  const { show } = storyWith([
+    { card: 1, query: "follow=9" },
+    { card: 1, query: "table=disk" },
+    { card: 3, query: "follow=I4" },
+  ]);
   assert.deepEqual([show(0, 0), show(1, 10), show(1, 15, "way"), show(2, 20), show(3, 30), show(3, 31, "aside")], [null, "9", "9", null, "I4", null]);
-  const whole = storyWith([{ card: 0, query: "follow=2" }, { card: 2, query: "follow=3" }]);
-  assert.deepEqual([1, 2, 3].map((card) => whole.show(card, card)), ["2", "3", "2"]);
+  const whole = storyWith([
+    { card: 0, query: "follow=2" },
+    { card: 2, query: "follow=3" },
+  ]);
+  assert.deepEqual(
+    [1, 2, 3].map((card) => whole.show(card, card)),
+    ["2", "3", "2"],
+  );
 });
 
 test("the reader's own choice outlasts the card, until a later card names a history", () => {

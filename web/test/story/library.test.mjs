@@ -95,7 +95,11 @@ test("unknown words give no results, or results marked as partial", () => {
 
 test("the library starts with its paths, and Next story visits every story", () => {
   const sections = sectionsOf(stories);
-  for (const [index, { ids }] of PATHS.entries()) assert.deepEqual(sections[index]?.stories.map(({ name }) => name), ids);
+  for (const [index, { ids }] of PATHS.entries())
+    assert.deepEqual(
+      sections[index]?.stories.map(({ name }) => name),
+      ids,
+    );
   assert.ok(sections[0]?.stories.every(({ level }) => level === "beginner"));
   assert.ok(sections[1]?.stories.every(({ sources }) => /Iggy|TigerBeetle/.test(sources.join())));
   /** @type {(string | null)[]} */
@@ -114,7 +118,11 @@ test("every real bug narrates its broken run, and ends on how the model differs"
 });
 
 test("every story has a source with a URL", () => {
-  for (const { name, sources } of stories) assert.ok(sources.flatMap(parseSources).some(({ url }) => url !== null), `${name}`);
+  for (const { name, sources } of stories)
+    assert.ok(
+      sources.flatMap(parseSources).some(({ url }) => url !== null),
+      `${name}`,
+    );
 });
 
 test("sources are read in the usual spellings, and only HTTP(S) URLs become links", () => {
@@ -122,7 +130,13 @@ test("sources are read in the usual spellings, and only HTTP(S) URLs become link
   for (const line of [`Raft, ${url}`, `[Raft](${url})`, `*Raft*: <${url}>`, `Raft (${url}).`, `Raft ${url}.`]) {
     assert.deepEqual(parseSources(line), [{ label: "Raft", url }], line);
   }
-  assert.deepEqual(parseSources(`<${url}>; B, ${url}`), [{ label: "example.org/Raft_(algorithm)", url }, { label: "B", url }]);
+  assert.deepEqual(parseSources(`<${url}>; B, ${url}`), [
+    { label: "example.org/Raft_(algorithm)", url },
+    { label: "B", url },
+  ]);
   assert.deepEqual(parseSources("Lecture 3 (2026)"), [{ label: "Lecture 3 (2026)", url: null }]);
-  assert.deepEqual(parseSources("[x](javascript:alert(1))").map((source) => source.url), [null]);
+  assert.deepEqual(
+    parseSources("[x](javascript:alert(1))").map((source) => source.url),
+    [null],
+  );
 });

@@ -19,8 +19,20 @@ const ASKS = card("Dead", 3, "Who leads?", [
 
 /** @returns {import("../../pure/types.js").Telling} */
 const story = (cards = [card("All agree", 2, "Each has it."), ASKS, card("The end", 4)]) => ({
-  name: null, title: "A death", hook: "It goes on.", shelf: "", tags: [], level: null, link: RUN, rules: ["M08"], sources: [], problems: [], cards, words: "",
-  stops: cards.map((each) => each.after_actions).join(" "), playback: [],
+  name: null,
+  title: "A death",
+  hook: "It goes on.",
+  shelf: "",
+  tags: [],
+  level: null,
+  link: RUN,
+  rules: ["M08"],
+  sources: [],
+  problems: [],
+  cards,
+  words: "",
+  stops: cards.map((each) => each.after_actions).join(" "),
+  playback: [],
 });
 
 /** The tick at which each of the story's actions completes. */
@@ -220,7 +232,10 @@ test("a card with Pause: no stays for its reading time while the run plays, exce
 });
 
 test("a Speed: line sets the speed from its card on, unless the visitor chose one", async () => {
-  const playback = [[1, "0.5"], [2, "auto"]].map(([number, value]) => ({ card: number, setting: { kind: "speed", value } }));
+  const playback = [
+    [1, "0.5"],
+    [2, "auto"],
+  ].map(([number, value]) => ({ card: number, setting: { kind: "speed", value } }));
   const [cued, plain] = [await tell({ ...story(), playback }), await tell()];
   const paceAt = ({ at, teller, store }, tick, chosen = {}) => {
     at(tick);

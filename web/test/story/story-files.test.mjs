@@ -37,7 +37,14 @@ test("sources in docs/ link to existing sections of the manual", async () => {
 
 test("every form of title that the parser accepts is recognised when pasted", async () => {
   const { read } = await storyParser(dist);
-  for (const text of ["T\n=\n\nCard\n--\n", "---\ntitle: T\n---\n# Card", "+++\ntitle = 'T'\n+++\n# Card", "<!-- c -->\n# T\n## Card", "#T\r##Card", "> # T\n> ## Card"]) {
+  for (const text of [
+    "T\n=\n\nCard\n--\n",
+    "---\ntitle: T\n---\n# Card",
+    "+++\ntitle = 'T'\n+++\n# Card",
+    "<!-- c -->\n# T\n## Card",
+    "#T\r##Card",
+    "> # T\n> ## Card",
+  ]) {
     assert.deepEqual([read(text).title, isTitled(text)], ["T", true], text);
   }
 });
@@ -45,7 +52,8 @@ test("every form of title that the parser accepts is recognised when pasted", as
 test("files are decoded from UTF-8, UTF-16 and Windows-1252", () => {
   const text = "# Café";
   const utf16 = () => [Buffer.from(text, "utf16le"), Buffer.from(`\ufeff${text}`, "utf16le")];
-  for (const bytes of [Buffer.from(text), Buffer.from(text, "latin1"), ...utf16(), ...utf16().map((each) => each.swap16())]) assert.equal(decodeText(bytes), text);
+  for (const bytes of [Buffer.from(text), Buffer.from(text, "latin1"), ...utf16(), ...utf16().map((each) => each.swap16())])
+    assert.equal(decodeText(bytes), text);
   assert.match(decodeText(Buffer.from("cff0e8e2e5f2", "hex")), /\ufffd/);
 });
 

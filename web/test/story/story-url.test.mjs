@@ -36,7 +36,9 @@ test("a value that would inflate to 60 MB is refused in under 20 MB of memory", 
     const before = process.memoryUsage.rss();
     const message = await unpackStory(readFileSync(0, "utf8")).catch((error) => error.message);
     console.log(JSON.stringify({ message, grown: process.memoryUsage.rss() - before }));`;
-  const { message, grown } = JSON.parse(execFileSync(process.execPath, ["--max-old-space-size=32", "--input-type=module", "-e", script], { input, encoding: "utf8" }));
+  const { message, grown } = JSON.parse(
+    execFileSync(process.execPath, ["--max-old-space-size=32", "--input-type=module", "-e", script], { input, encoding: "utf8" }),
+  );
   assert.match(message, /larger than 64 KiB/);
   assert.ok(grown < 20_000_000, `${grown} bytes`);
 });

@@ -67,7 +67,10 @@ test("the declared signatures, results and job requests are those of the module"
     (${JSON.stringify(ORDERS)}) satisfies { [K in Order["kind"]]: Required<Extract<Order, { kind: K }>> };
     ${resultChecks().join("\n")}`;
   writeFileSync(join(folder, "check.ts"), source);
-  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify({ extends: join(web, "tsconfig.json"), compilerOptions: { checkJs: false }, include: ["check.ts"] }));
+  writeFileSync(
+    join(folder, "tsconfig.json"),
+    JSON.stringify({ extends: join(web, "tsconfig.json"), compilerOptions: { checkJs: false }, include: ["check.ts"] }),
+  );
   const { status, stdout, stderr } = spawnSync(process.execPath, [join(web, "node_modules/typescript/bin/tsc"), "--project", folder], { encoding: "utf8" });
   assert.equal(status, 0, stdout + stderr);
 });

@@ -6,7 +6,21 @@ import { codeOf, readStill, stillOf } from "../../pure/share/still.js";
 import { questionsFor } from "../../pure/stage/forecast.js";
 import { narrate } from "../../pure/stage/narration.js";
 import { quorumsBySide, splitOf, splitText } from "../../pure/stage/sides.js";
-import { COMMIT, eventsSince, firstEvent, groupOf, hasCommitted, healEverything, holdFaults, isDisturbed, lastCommit, rawFaults, replan, stopRandomFaults, watch } from "./future.mjs";
+import {
+  COMMIT,
+  eventsSince,
+  firstEvent,
+  groupOf,
+  hasCommitted,
+  healEverything,
+  holdFaults,
+  isDisturbed,
+  lastCommit,
+  rawFaults,
+  replan,
+  stopRandomFaults,
+  watch,
+} from "./future.mjs";
 import { withCacheFaults } from "../../sim/frames.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
@@ -24,7 +38,23 @@ const EXPECT_NONE_TICKS = 3000;
 const COUNTDOWNS = { "The next commit is": COMMIT, "The next view change begins": /began a view change/, "The primary abdicates": /abdicated in view/ };
 const DAMAGE = /wiped|may have lost ops|no log has a copy|needs more logs|repairing its log/;
 /** The name of each kind of fault in `rawFaults`. Kinds that are not listed have no raw frame field. */
-const RAW_NAMES = { crashed: "down", killed: "down", exited: "down", paused: "paused", "full-disk": "full", "hung-disk": "hung", "slow-disk": "slow", "ignored-fsync": "lies", "clock-skew": "skew", cut: "cut", "random-partition": "cut", clog: "clog", delay: "delay", filter: "filter", hold: "hold" };
+const RAW_NAMES = {
+  crashed: "down",
+  killed: "down",
+  exited: "down",
+  paused: "paused",
+  "full-disk": "full",
+  "hung-disk": "hung",
+  "slow-disk": "slow",
+  "ignored-fsync": "lies",
+  "clock-skew": "skew",
+  cut: "cut",
+  "random-partition": "cut",
+  clog: "clog",
+  delay: "delay",
+  filter: "filter",
+  hold: "hold",
+};
 
 /** What a paused page shows. The partition labels take a round trip through a poster code. @param {Run} run @param {Copy} copy */
 export function shownAt(run, copy) {
@@ -91,31 +121,58 @@ function checkSpans({ frame, chips }, copy, judge) {
   const isNew = ({ by, from, label, links }) =>
     from > frame.tick ? by === null || (by === "nemesis" && links.length === 0) : frame.step > 0 && !frame.active_faults.some((span) => span.label === label);
   const excused = after.active_faults.filter(isNew);
-  const left = excused.length > 0 ? after.active_faults.filter((span) => !isNew(span)).map(({ label }) => label) : [...rawFaults(after), ...after.active_faults.map(({ label }) => label)];
+  const left =
+    excused.length > 0
+      ? after.active_faults.filter((span) => !isNew(span)).map(({ label }) => label)
+      : [...rawFaults(after), ...after.active_faults.map(({ label }) => label)];
   judge("undoing every span leaves no fault", left.length === 0, left.join());
 }
 
 /** Checks the status line's statements about the current state. @param {Shown} shown @param {Judge} judge */
 function checkFacts({ frame, text }, judge) {
   const raw = rawFaults(frame);
-  const ids = (/** @type {string} */ list) => list.match(/(?<=R)\d|(?<=C)\d/g) ? [...list.matchAll(/([RC])(\d)/g)].map(([, kind, id]) => (kind === "C" ? `c${id}` : id)) : [];
+  const ids = (/** @type {string} */ list) =>
+    list.match(/(?<=R)\d|(?<=C)\d/g) ? [...list.matchAll(/([RC])(\d)/g)].map(([, kind, id]) => (kind === "C" ? `c${id}` : id)) : [];
   const sentences = text.split(/(?<=\.) /);
   for (const sentence of sentences) {
     const [, who = "", state] = /^(.*?)(?:’s disk)? (?:is|are) (down|paused|full|hung|slow)\.$/.exec(sentence) ?? [];
-    if (state) judge("a named fault is active", ids(who).every((id) => raw.includes(`${state} ${id}`)), sentence);
+    if (state)
+      judge(
+        "a named fault is active",
+        ids(who).every((id) => raw.includes(`${state} ${id}`)),
+        sentence,
+      );
     const [, from = "", how, to = ""] = /^(.*?) (?:(?:is|are) (cut) off from|cannot send to) (.*)\.$/.exec(sentence) ?? [];
     const isCut = (/** @type {string} */ a, /** @type {string} */ b) => raw.includes(`cut ${a}to${b}`) && (!how || raw.includes(`cut ${b}to${a}`));
-    if (from) judge("a named fault is active", ids(from).every((a) => ids(to).every((b) => isCut(a, b))), sentence);
+    if (from)
+      judge(
+        "a named fault is active",
+        ids(from).every((a) => ids(to).every((b) => isCut(a, b))),
+        sentence,
+      );
     const [, waiting = "", id] = /^Timeout: (.*) waiting for a heartbeat from R(\d)/.exec(sentence) ?? [];
     const isSending = id && frame.replicas[Number(id)].primary && !frame.replicas[Number(id)].paused && !frame.replicas[Number(id)].abdicated;
     if (id) judge("no heartbeat arrives", !isSending || ids(waiting).every((to) => raw.some((fault) => fault.endsWith(` ${id}to${to}`))), sentence);
-    if (sentence.startsWith("No replica knows")) judge("no replica knows of a primary", frame.replicas.every(({ up, paused, status }) => !up || paused || status !== "normal"), sentence);
+    if (sentence.startsWith("No replica knows"))
+      judge(
+        "no replica knows of a primary",
+        frame.replicas.every(({ up, paused, status }) => !up || paused || status !== "normal"),
+        sentence,
+      );
     const wiped = /^(.*) (?:is|are) wiped/.exec(sentence)?.[1];
     if (wiped) judge("a wiped replica was wiped", frame.totals.wipes > 0 || frame.totals.disk_faults > 0, sentence);
     const [, client, target, primary] = /^C(\d) is trying R(\d), but the primary is R(\d)/.exec(sentence) ?? [];
-    if (client) judge("a client is at the wrong replica", frame.clients[Number(client)].target === Number(target) && target !== primary && frame.replicas[Number(primary)].primary, sentence);
+    if (client)
+      judge(
+        "a client is at the wrong replica",
+        frame.clients[Number(client)].target === Number(target) && target !== primary && frame.replicas[Number(primary)].primary,
+        sentence,
+      );
   }
-  const unknown = narrate(frame).text.replaceAll("\u00a0", " ").split(/(?<=\.) /).filter((sentence) => !isGeneratedWording(sentence));
+  const unknown = narrate(frame)
+    .text.replaceAll("\u00a0", " ")
+    .split(/(?<=\.) /)
+    .filter((sentence) => !isGeneratedWording(sentence));
   judge("the story editor recognises the wording", unknown.length === 0, unknown.join(" "));
 }
 
@@ -148,7 +205,8 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
   /** @type {{ claim: string, isExpected: boolean, happens: (later: Frame, previous: Frame) => boolean }[]} */
   const claims = labels.flatMap(({ title, detail }, index) => {
     const side = split?.sides[index] ?? [];
-    const on = (/** @type {Frame} */ { replicas }, /** @type {string | undefined} */ bridge) => replicas.filter(({ id }) => [...side, bridge].includes(String(id)));
+    const on = (/** @type {Frame} */ { replicas }, /** @type {string | undefined} */ bridge) =>
+      replicas.filter(({ id }) => [...side, bridge].includes(String(id)));
     // Use the event log to see who committed: frames are far apart, and across a one-way partition a side can learn of the other's commits.
     /** @type {(later: Frame, previous: Frame, bridge: string | undefined) => boolean} */
     const leads = (later, previous, bridge) =>
@@ -157,18 +215,36 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
         return ops.length > 0 && firstEvent(run, previous, COMMIT, (row) => row.replica === replica.id && ops.includes(row.op ?? 0)) !== null;
       });
     const view = Math.max(...on(frame, undefined).map((replica) => (replica.status === "normal" ? replica.view : 0)));
-    const hasLed = (/** @type {number} */ id, /** @type {Frame} */ since) => !frame.replicas[id].primary && firstEvent(run, since, COMMIT, (row) => row.replica === id) !== null;
+    const hasLed = (/** @type {number} */ id, /** @type {Frame} */ since) =>
+      !frame.replicas[id].primary && firstEvent(run, since, COMMIT, (row) => row.replica === id) !== null;
     /** @type {(later: Frame, previous: Frame) => boolean} */
     const elects = (later, previous) =>
       on(later, split?.bridge).some((replica) => replica.view > view && (replica.status === "normal" || hasLed(replica.id, previous)));
-    if (detail === "can commit") return [{ claim: "“can commit” commits", isExpected: true, happens: (/** @type {Frame} */ later) => on(later, split?.bridge).some((replica) => newCommits(replica).length > 0) }];
+    if (detail === "can commit")
+      return [
+        {
+          claim: "“can commit” commits",
+          isExpected: true,
+          happens: (/** @type {Frame} */ later) => on(later, split?.bridge).some((replica) => newCommits(replica).length > 0),
+        },
+      ];
     if (detail === "can elect a primary") return [{ claim: "“can elect a primary” elects", isExpected: true, happens: elects }];
     if (title !== "no quorum" && title !== "cannot commit") return [];
     const areAllShort = labels.every((label) => label.title === "no quorum" || label.title === "cannot commit");
-    return [{ claim: `“${title}” does not commit`, isExpected: false, happens: (/** @type {Frame} */ later, /** @type {Frame} */ previous) => leads(later, previous, areAllShort ? split?.bridge : undefined) }];
+    return [
+      {
+        claim: `“${title}” does not commit`,
+        isExpected: false,
+        happens: (/** @type {Frame} */ later, /** @type {Frame} */ previous) => leads(later, previous, areAllShort ? split?.bridge : undefined),
+      },
+    ];
   });
   const isQuorumless = text.includes("No quorum");
-  if (isQuorumless) judge("no side has a quorum above “No quorum”", labels.every(({ hasQuorum }) => !hasQuorum));
+  if (isQuorumless)
+    judge(
+      "no side has a quorum above “No quorum”",
+      labels.every(({ hasQuorum }) => !hasQuorum),
+    );
   if (claims.length === 0 && !isQuorumless) return;
 
   const run = copy();
@@ -196,7 +272,10 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
  * @param {Judge} judge
  */
 function checkAcks({ frame, text }, copy, judge) {
-  const blocked = /([^.]*) cannot ack new ops/.exec(text)?.[1].match(/(?<=R)\d/g)?.map(Number);
+  const blocked = /([^.]*) cannot ack new ops/
+    .exec(text)?.[1]
+    .match(/(?<=R)\d/g)
+    ?.map(Number);
   const primary = /R(\d) [^.]*has a quorum/.exec(text)?.[1];
   if (!blocked && !primary) return;
   const run = copy();
@@ -210,7 +289,10 @@ function checkAcks({ frame, text }, copy, judge) {
   } else if (![...rawFaults(frame), ...frame.active_faults.map(({ kind }) => kind)].some((fault) => /c\d|filter|^hold|delay|slow/.test(fault))) {
     const end = watch(run, frame, { ticks: EXPECT_TICKS, writes: true }, (later, previous) => isDisturbed(frame, later) || hasCommitted(run, previous, later));
     // A client whose session was lost with the log cannot write either, so that case passes.
-    judge("“has a quorum” commits", end !== null || (frame.totals.acked_ops_lost > 0 && firstEvent(run, frame, /opened its session has not been executed/) !== null));
+    judge(
+      "“has a quorum” commits",
+      end !== null || (frame.totals.acked_ops_lost > 0 && firstEvent(run, frame, /opened its session has not been executed/) !== null),
+    );
   }
 }
 
@@ -254,7 +336,11 @@ function checkStall({ frame, tone, text }, run, copy, judge) {
   const isEnded = !hopeless && ends(undo, undo.length > 0 ? EXPECT_TICKS : 2 * EXPECT_NONE_TICKS);
   if (hopeless) judge("healing does not help", !ends(healEverything(frame), Math.min(EXPECT_NONE_TICKS, Number(hopeless) * 50)));
   // Lost data or the settings can make a stall that no action ends.
-  else judge("undoing the named causes ends the stall", isEnded || (undo.length === 0 && (rawFaults(frame).length === 0 || !ends(healEverything(frame), EXPECT_NONE_TICKS / 2))));
+  else
+    judge(
+      "undoing the named causes ends the stall",
+      isEnded || (undo.length === 0 && (rawFaults(frame).length === 0 || !ends(healEverything(frame), EXPECT_NONE_TICKS / 2))),
+    );
   // If undoing faults does not end a stall, its cause must be damage that the text names.
   return cause !== null && (isEnded || DAMAGE.test(text)) ? "explained" : "unexplained";
 }

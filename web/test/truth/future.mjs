@@ -8,7 +8,10 @@ import { withCacheFaults } from "../../sim/frames.js";
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 /** @typedef {import("../../pure/types.js").Playground} Run */
 
-const RANDOM_RATES = "partition unpartition clog hold hold-all crash restart cluster-crash cluster-restart view-change-crash wipe lie slow disk-full sync-fail read-fail rot misdirect snapshot-rot superblock-rot".split(" ");
+const RANDOM_RATES =
+  "partition unpartition clog hold hold-all crash restart cluster-crash cluster-restart view-change-crash wipe lie slow disk-full sync-fail read-fail rot misdirect snapshot-rot superblock-rot".split(
+    " ",
+  );
 /** A clog that ends within this many ticks counts as latency, not as a fault. */
 const BRIEF_TICKS = 100;
 const PAGE = 100;
@@ -17,10 +20,19 @@ export const COMMIT = /^committed op \d+/;
 
 /** @param {Frame} frame @returns {string[]} such as `cut 0to1` and `full 2` */
 export function rawFaults({ replicas, links, tick }) {
-  const named = (/** @type {string | number} */ where, /** @type {Record<string, unknown>} */ states) => Object.keys(states).flatMap((what) => (states[what] ? [`${what} ${where}`] : []));
+  const named = (/** @type {string | number} */ where, /** @type {Record<string, unknown>} */ states) =>
+    Object.keys(states).flatMap((what) => (states[what] ? [`${what} ${where}`] : []));
   return [
     ...replicas.flatMap(({ id, up, paused, disk, clock }) =>
-      named(id, { down: !up, paused, full: disk.full, hung: disk.hangs, slow: disk.slow_factor > 1, lies: disk.lies, skew: clock.offset_micros || clock.drift_ppm }),
+      named(id, {
+        down: !up,
+        paused,
+        full: disk.full,
+        hung: disk.hangs,
+        slow: disk.slow_factor > 1,
+        lies: disk.lies,
+        skew: clock.offset_micros || clock.drift_ppm,
+      }),
     ),
     ...links.flatMap((link) =>
       named(`${link.from}to${link.to}`, {
@@ -38,7 +50,10 @@ export function rawFaults({ replicas, links, tick }) {
 export const groupOf = (frame) => frame.groups.find(({ name }) => name === frame.group)?.id;
 
 /** @param {Frame} frame */
-const lastingFaults = (frame) => rawFaults(frame).filter((fault) => !/^(clog|hold)/.test(fault)).join();
+const lastingFaults = (frame) =>
+  rawFaults(frame)
+    .filter((fault) => !/^(clog|hold)/.test(fault))
+    .join();
 
 /**
  * @param {Frame} frame
@@ -46,7 +61,8 @@ const lastingFaults = (frame) => rawFaults(frame).filter((fault) => !/^(clog|hol
  * @returns {boolean} whether a replica stopped or was restarted, a temporary fault ended, the group was deleted or an invariant was violated
  */
 export function isDisturbed(frame, later) {
-  const hasRestarted = later.totals.restarts > frame.totals.restarts || later.replicas.some(({ incarnation, up }, id) => up && incarnation > frame.replicas[id].incarnation + 1);
+  const hasRestarted =
+    later.totals.restarts > frame.totals.restarts || later.replicas.some(({ incarnation, up }, id) => up && incarnation > frame.replicas[id].incarnation + 1);
   return hasRestarted || lastingFaults(later) !== lastingFaults(frame) || groupOf(later) !== groupOf(frame) || later.violations.length > 0;
 }
 
@@ -98,7 +114,9 @@ export function eventsSince(run, from) {
 /** @param {Run} run @param {Frame} before @param {Frame} after @returns {boolean} whether a primary committed in between */
 export function hasCommitted(run, before, after) {
   // Reading the event log is slow, so check the counters first. After a restart, a new view may commit the same op again.
-  const hasMoved = after.totals.commits > before.totals.commits || after.replicas.some(({ commit_max: op, view }, id) => op !== before.replicas[id].commit_max || view !== before.replicas[id].view);
+  const hasMoved =
+    after.totals.commits > before.totals.commits ||
+    after.replicas.some(({ commit_max: op, view }, id) => op !== before.replicas[id].commit_max || view !== before.replicas[id].view);
   return hasMoved && firstEvent(run, before, COMMIT) !== null;
 }
 

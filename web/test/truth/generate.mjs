@@ -1,7 +1,20 @@
 /** Generates a run from a seed, with the settings and verbs that visitors have, and the moments at which to check it. */
 
-const QUICK = "heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30";
-const KINDS = ["Prepare", "PrepareOk", "Commit", "StartViewChange", "DoViewChange", "StartView", "Prepare-Commit", "RequestPrepares", "Request", "Reply", "all"];
+const QUICK =
+  "heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30";
+const KINDS = [
+  "Prepare",
+  "PrepareOk",
+  "Commit",
+  "StartViewChange",
+  "DoViewChange",
+  "StartView",
+  "Prepare-Commit",
+  "RequestPrepares",
+  "Request",
+  "Reply",
+  "all",
+];
 const SETTINGS = [
   "shell=1",
   "shards=2",
@@ -73,7 +86,10 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
   const client = () => `c${below(clients)}`;
 
   const replica = () => (random() < 0.35 ? 0 : below(replicas));
-  const shuffled = () => Array.from({ length: replicas }, (_, id) => ({ id, rank: random() })).sort((a, b) => a.rank - b.rank).map(({ id }) => String(id));
+  const shuffled = () =>
+    Array.from({ length: replicas }, (_, id) => ({ id, rank: random() }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ id }) => String(id));
   const sides = (/** @type {number} */ bridges) => {
     const order = shuffled().slice(bridges);
     const size = 1 + below(order.length - 1);
@@ -81,14 +97,22 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
   };
   const ends = () => {
     const [from, to] = shuffled();
-    return replicas === 1 || random() < 0.15 ? pick([[`c${below(clients)}`, from], [from, `c${below(clients)}`]]) : [from, to];
+    return replicas === 1 || random() < 0.15
+      ? pick([
+          [`c${below(clients)}`, from],
+          [from, `c${below(clients)}`],
+        ])
+      : [from, to];
   };
   const links = () => (replicas > 2 && random() < 0.4 ? sides(0).replace("-", "to") : ends().join("to"));
   const onLinks = (/** @type {string} */ verb, /** @type {string | number} */ value) => {
     const [a, b] = ends();
     return random() < 0.4 ? [`${verb}.${a}to${b}.${value}`, `${verb}.${b}to${a}.${value}`] : [`${verb}.${links()}.${value}`];
   };
-  const some = (/** @type {(id: string) => string} */ act) => shuffled().slice(0, 1 + below(replicas)).map(act);
+  const some = (/** @type {(id: string) => string} */ act) =>
+    shuffled()
+      .slice(0, 1 + below(replicas))
+      .map(act);
   const cut = () => [`cut.${replicas > 1 ? sides(0) : "0-c0"}`];
   const crash = () => [`crash.${replica()}`];
   /** Each returns actions in order. A number between them is a pause in ticks. @type {((id: number) => (string | number)[])[]} */
@@ -111,23 +135,49 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
     (id) => [`${pick(["crash", "kill"])}.${id}`, 1 + below(300), `restart.${id}`],
     (id) => [`crash.${id}`, 5, `wipe.${id}`, 1 + below(100), `restart.${id}`],
     (id) => [`kill.${id}`],
-    () => pick([["fail-region.a"], ["fail-region.a", 1 + below(300), "fail-region.a.off"], [`fail-region.${replicas > 2 && keys.some((key) => key.startsWith("regions")) ? "b" : "a"}`]]),
+    () =>
+      pick([
+        ["fail-region.a"],
+        ["fail-region.a", 1 + below(300), "fail-region.a.off"],
+        [`fail-region.${replicas > 2 && keys.some((key) => key.startsWith("regions")) ? "b" : "a"}`],
+      ]),
     (id) => [`${pick(["tear", "partial-writeback", "lie"])}.${id}`, below(60), `crash.${id}`, 1 + below(50), `restart.${id}`],
     (id) => [`crash.${id}`, 1, `corrupt.${id}.op${1 + below(10)}.${pick(["prepare", "header", "both"])}`, 5, `restart.${id}`],
     (id) => [`crash.${id}`, 1, `${pick(["corrupt-snapshot", "wipe"])}.${id}`, 5, `boot.${id}.${Math.min(9, replicas + below(2))}`],
-    (id) => [`crash.${id}`, 1, pick([`punch.${id}.op${1 + below(6)}`, `misdirect.${id}.op${1 + below(3)}.op${4 + below(3)}`, `corrupt-superblock.${id}.${below(4)}`]), 5, `restart.${id}`],
+    (id) => [
+      `crash.${id}`,
+      1,
+      pick([`punch.${id}.op${1 + below(6)}`, `misdirect.${id}.op${1 + below(3)}.op${4 + below(3)}`, `corrupt-superblock.${id}.${below(4)}`]),
+      5,
+      `restart.${id}`,
+    ],
     (id) => [pick([`corrupt.${id}.op${1 + below(10)}.both`, `corrupt-snapshot.${id}`])],
     () => [...some((id) => `crash.${id}`), 1 + below(50), ...some((id) => `restart.${id}`)],
     // A full disk matters only once a checkpoint is due.
     () => ["load.500000", ...some((id) => `fill.${id}`), 400],
-    () => ["load.500000", ...shuffled().slice(1).map((id) => `fill.${id}`), 400],
+    () => [
+      "load.500000",
+      ...shuffled()
+        .slice(1)
+        .map((id) => `fill.${id}`),
+      400,
+    ],
     (id) => [`fill.${id}`],
     (id) => [`hang.${id}`],
     () => some((id) => `hang.${id}`),
     (id) => [`slow.${id}.${pick([20, 200, 1000])}`],
     (id) => [pick([`fail-sync.${id}`, `fail-read.${id}`, `lie.${id}`, `skew.${id}.500`])],
     (id) => [pick(["heal", `restart.${id}`, `resume.${id}`, `fill.${id}.off`, `hang.${id}.off`, `release.${links()}`])],
-    (id) => [pick([`write.${client()}.to${id}`, `read.${client()}`, `read-back.${client()}`, `read-local.${client()}.to${id}`, `create.${client()}`, `delete.${client()}`])],
+    (id) => [
+      pick([
+        `write.${client()}.to${id}`,
+        `read.${client()}`,
+        `read-back.${client()}`,
+        `read-local.${client()}.to${id}`,
+        `create.${client()}`,
+        `delete.${client()}`,
+      ]),
+    ],
     () => [pick(["set.heartbeat-wait.100", "set.retry.50", "set.retry-to.all", "set.loss.200000", `mutate.${pick(mutations)}`, "luck.5", "settle"])],
     () => [pick(["write.c0.queued", "send.c0.hello", "profile.heavy", "profile.none", "load.100000"])],
   ];
@@ -149,5 +199,11 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
   const first = pick(ticks) + below(pick([1, 20, 600]));
   const last = Math.max(first, tick) + 1 + below(pick([300, 800, 2500]));
   // After a user action the page is in the middle of a tick, so test that too.
-  return { link: link(), moments: [{ tick: first, step: pick([0, 0, 1]), group: group() }, { tick: last, step: 0, group: group() }] };
+  return {
+    link: link(),
+    moments: [
+      { tick: first, step: pick([0, 0, 1]), group: group() },
+      { tick: last, step: 0, group: group() },
+    ],
+  };
 }

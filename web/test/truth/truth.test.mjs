@@ -10,7 +10,14 @@ test("nothing that the page says about generated runs is false", async () => {
   await tally.checkSeeds(1, 150);
   assert.deepEqual(tally.failures, []);
   assert.ok(tally.stalls >= 40 && tally.explained >= EXPLAINED_MIN * tally.stalls, `${tally.explained} of ${tally.stalls}`);
-  for (const claim of ["“can commit” commits", "“no quorum” does not commit", "“No quorum” does not commit", "a countdown is right within half a second", "undoing the named causes ends the stall", "undoing every span leaves no fault"]) {
+  for (const claim of [
+    "“can commit” commits",
+    "“no quorum” does not commit",
+    "“No quorum” does not commit",
+    "a countdown is right within half a second",
+    "undoing the named causes ends the stall",
+    "undoing every span leaves no fault",
+  ]) {
     assert.ok(tally.checked[claim] >= 10, `${claim}: checked ${tally.checked[claim]} times`);
   }
 });
@@ -29,28 +36,83 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
   ["a primary with a full disk", "act=100.fill.0", 3400, /^R0’s disk is full\. (?!.*has a quorum)/],
   ["a needed backup with a full disk", "act=100.cut.2-01_110.fill.1", 2500, /^R1’s disk is full\. R2 is cut off/, ["no quorum", "cannot commit"]],
   ["two full disks and no other fault", "load=0.2&act=100.fill.1_100.fill.2", 900, /^The disks of R1 and R2 are full\./],
-  ["backups with full disks that have yet to learn of a commit", "seed=4003217&load=0.005&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&ordered=yes&crash=0.002&restart=0.005&crash-primary=yes&plane=consumer&offset-quorum=0.5&durability=replicated&act=137.drop.0to1.27_395.fill.1_395.load.500000_395.fill.0_395.fill.2", 795, /cannot ack new ops/],
+  [
+    "backups with full disks that have yet to learn of a commit",
+    "seed=4003217&load=0.005&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&ordered=yes&crash=0.002&restart=0.005&crash-primary=yes&plane=consumer&offset-quorum=0.5&durability=replicated&act=137.drop.0to1.27_395.fill.1_395.load.500000_395.fill.0_395.fill.2",
+    795,
+    /cannot ack new ops/,
+  ],
   ["a hung disk", "act=100.crash.2_110.hang.1", 600, /^R2 is down\. R1’s disk is hung\. R1 cannot ack/],
   ["a hung disk that is never fsynced", "mutations=M74&act=100.crash.2_110.hang.1", 150, /R1’s disk is hung\. R0 still has a quorum/],
-  ["a side whose primary may be deposed by chance", "seed=9007601&faults=heavy&load=0&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&act=211.crash.2_254.crash.1_277.restart.2_277.restart.1_290.cut.0-21", 661, /R1 still has a quorum/],
+  [
+    "a side whose primary may be deposed by chance",
+    "seed=9007601&faults=heavy&load=0&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&act=211.crash.2_254.crash.1_277.restart.2_277.restart.1_290.cut.0-21",
+    661,
+    /R1 still has a quorum/,
+  ],
   ["a hung disk that acks from memory", "durability=replicated&act=100.crash.2_110.hang.1", 150, /R1’s disk is hung\. R0 still has a quorum/],
   ["a lone voter beside a full disk", "act=100.cut.2-01_110.fill.1", 2500, /R1 cannot ack new ops/],
   ["timeouts that outlast the lookahead", "heartbeat-wait=50000&act=100.cut.0-12", 400, /Timeout/, ["no quorum", "2 running"]],
   ["a clog inside the majority", "act=100.cut.2-01_110.clog.0to1.1000_110.clog.1to0.1000", 400, /No quorum/, ["no quorum", "no quorum"]],
   ["an earlier vote that stands", "act=100.cut.0-1_300.crash.0", 760, /view change begins in 0\.4 s/],
   ["an old primary beside a recovering replica of a later view", "story=a20", 639, /R0 is in a view before view 1/],
-  ["timeouts that are too short for the regions", "seed=6004412&replicas=3&clients=1&faults=swarm-4&regions=3&client-regions=1&region-latency=40&retry-to=all&act=173.fill.0", 414, /Healing brings no commit/],
-  ["a side that commits only by luck", "seed=7008544&clients=2&faults=light&load=0.1&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&ordered=yes&delay-min=10&delay-mean=30&retry-to=all&act=124.mute.2-01", 124, /R2 cannot send/, ["no quorum", "2 running"]],
-  ["a minority that counts duplicate acks", "seed=11005552&replicas=5&clients=2&faults=heavy&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&mutations=M04&act=94.fill.3", 705, /R2 is replicating to 2 of the 3/, ["2 running", "has quorum"]],
-  ["a side that has a quorum, though the lookahead sees no new commit", "seed=12003196&replicas=5&clients=8&faults=swarm&retry-to=all&act=57.pause.1", 693, /R0 still has a quorum/, ["no quorum", "has quorum"]],
+  [
+    "timeouts that are too short for the regions",
+    "seed=6004412&replicas=3&clients=1&faults=swarm-4&regions=3&client-regions=1&region-latency=40&retry-to=all&act=173.fill.0",
+    414,
+    /Healing brings no commit/,
+  ],
+  [
+    "a side that commits only by luck",
+    "seed=7008544&clients=2&faults=light&load=0.1&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&ordered=yes&delay-min=10&delay-mean=30&retry-to=all&act=124.mute.2-01",
+    124,
+    /R2 cannot send/,
+    ["no quorum", "2 running"],
+  ],
+  [
+    "a minority that counts duplicate acks",
+    "seed=11005552&replicas=5&clients=2&faults=heavy&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&mutations=M04&act=94.fill.3",
+    705,
+    /R2 is replicating to 2 of the 3/,
+    ["2 running", "has quorum"],
+  ],
+  [
+    "a side that has a quorum, though the lookahead sees no new commit",
+    "seed=12003196&replicas=5&clients=8&faults=swarm&retry-to=all&act=57.pause.1",
+    693,
+    /R0 still has a quorum/,
+    ["no quorum", "has quorum"],
+  ],
   ["a story that acts later", "seed=211&story=a1", 633, /in 9\.[89] s/],
   ["a bridge that is primary", "replicas=5&act=100.cut.04-12_110.crash.0_120.crash.1", 2000, /R3/, ["has quorum", "has quorum"]],
-  ["a bridge that commits before its backups have joined", "seed=5952&replicas=8&clients=2&regions=3&region-latency=40&act=103.cut.235-0467_128.load.500000_128.fill.1_128.fill.4_128.fill.0_128.fill.3_128.fill.7_128.fill.2_128.fill.6_529.crash.0", 763, /Votes/, ["has quorum", "has quorum"]],
-  ["a side that takes over once full disks stop the other", "seed=2007469&replicas=5&load=0.005&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&regions=aab&act=89.cut.43-20_90.load.500000_90.fill.4_90.fill.0_90.fill.2_90.fill.1_90.fill.3", 107, /R0 still has a quorum/, ["has quorum", "2 running"]],
-  ["a backup that cannot repair from a hung disk", "seed=5035&clients=2&faults=light&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&durability=replicated&act=163.hang.1_163.hang.0_163.hang.2_342.kill.1", 342, /R0 is replicating to 1 of the 2/],
+  [
+    "a bridge that commits before its backups have joined",
+    "seed=5952&replicas=8&clients=2&regions=3&region-latency=40&act=103.cut.235-0467_128.load.500000_128.fill.1_128.fill.4_128.fill.0_128.fill.3_128.fill.7_128.fill.2_128.fill.6_529.crash.0",
+    763,
+    /Votes/,
+    ["has quorum", "has quorum"],
+  ],
+  [
+    "a side that takes over once full disks stop the other",
+    "seed=2007469&replicas=5&load=0.005&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&regions=aab&act=89.cut.43-20_90.load.500000_90.fill.4_90.fill.0_90.fill.2_90.fill.1_90.fill.3",
+    107,
+    /R0 still has a quorum/,
+    ["has quorum", "2 running"],
+  ],
+  [
+    "a backup that cannot repair from a hung disk",
+    "seed=5035&clients=2&faults=light&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&durability=replicated&act=163.hang.1_163.hang.0_163.hang.2_342.kill.1",
+    342,
+    /R0 is replicating to 1 of the 2/,
+  ],
   ["a wiped replica", "replicas=2&act=100.crash.0_110.wipe.0_120.restart.0", 1000, /^R0 is wiped and cannot vote\. No quorum/],
   ["a wiped replica that is down", "replicas=2&act=100.crash.0_110.wipe.0", 1000, /^R0 is down\. R0 is wiped and cannot vote\. No quorum/],
-  ["an untrusted replica", "load=1&durability=replicated&act=100.crash.0_100.crash.1_110.restart.1", 1400, /R1 may have lost ops in a restart, so R2 is waiting for R0/],
+  [
+    "an untrusted replica",
+    "load=1&durability=replicated&act=100.crash.0_100.crash.1_110.restart.1",
+    1400,
+    /R1 may have lost ops in a restart, so R2 is waiting for R0/,
+  ],
   ["a client that tries backups", "seed=211&replicas=9&faults=heavy", 3200, /C0 is trying R\d, but the primary is R0/],
   ["a backup that still gets heartbeats", "seed=211&replicas=5&act=101.cut.01-234", 101, /Timeout: R2, R3 and R4 are waiting for a heartbeat/],
 ])) {
@@ -85,28 +147,62 @@ test("between two actions of a tick, the page does not blame healing for the sec
 
 test("a wiped replica that gets a log from the primary before it crashes may still complete a quorum", async () => {
   const tally = new Tally();
-  for (let tick = 240; tick < 260; tick += 1) await tally.check(`v=1&load=0&act=143.crash.2_148.wipe.2_230.clog.2to1.60_240.restart.2_${tick}.kill.0`, [{ tick: tick + 1, step: 0 }]);
+  for (let tick = 240; tick < 260; tick += 1)
+    await tally.check(`v=1&load=0&act=143.crash.2_148.wipe.2_230.clog.2to1.60_240.restart.2_${tick}.kill.0`, [{ tick: tick + 1, step: 0 }]);
   assert.deepEqual(tally.failures, []);
 });
 
 test("a fixed delay has a chip, and Heal removes it", async () => {
   const { chips, frame } = await look("act=100.delay.0to1.300.exact_150.crash.2", 200);
-  assert.deepEqual(chips.map(({ label }) => label), ["R0 → R1 fixed latency 3000 ms", "R2 crashed"]);
+  assert.deepEqual(
+    chips.map(({ label }) => label),
+    ["R0 → R1 fixed latency 3000 ms", "R2 crashed"],
+  );
   assert.deepEqual(frame.heal, ["heal", "restart.2"]);
 });
 
 test("a band ends when its fault does", async () => {
   for (const [acts, expected] of /** @type {[string, unknown[]][]} */ ([
     ["100.delay.0to12.30_200.delay.0to1.0_200.delay.0to2.0", [["R0 → R1, R2 delayed 300 ms", "person", 100, 200]]],
-    ["100.pause.1_150.crash.1_200.restart.1", [["R1 paused", "person", 100, 150], ["R1 crashed", "person", 150, 200]]],
-    ["100.mute.0-1_200.mute.1-0", [["R0 → R1 cut", "person", 100, null], ["R1 → R0 cut", "person", 200, null]]],
-    ["100.clog.0to1.30_110.clog.0to2.0_140.heal", [["R0 → R1 clogged", "person", 100, 130], ["R0 → R2 clogged", "person", 110, 140]]],
-    ["100.kill.2_120.crash.2", [["R2 killed", "person", 100, 120], ["R2 crashed", "person", 120, null]]],
+    [
+      "100.pause.1_150.crash.1_200.restart.1",
+      [
+        ["R1 paused", "person", 100, 150],
+        ["R1 crashed", "person", 150, 200],
+      ],
+    ],
+    [
+      "100.mute.0-1_200.mute.1-0",
+      [
+        ["R0 → R1 cut", "person", 100, null],
+        ["R1 → R0 cut", "person", 200, null],
+      ],
+    ],
+    [
+      "100.clog.0to1.30_110.clog.0to2.0_140.heal",
+      [
+        ["R0 → R1 clogged", "person", 100, 130],
+        ["R0 → R2 clogged", "person", 110, 140],
+      ],
+    ],
+    [
+      "100.kill.2_120.crash.2",
+      [
+        ["R2 killed", "person", 100, 120],
+        ["R2 crashed", "person", 120, null],
+      ],
+    ],
   ])) {
     const { bands } = await look(`act=${acts}`, 400);
-    assert.deepEqual(bands.map(({ label, by, from, until }) => [label, by, from, until]), expected);
+    assert.deepEqual(
+      bands.map(({ label, by, from, until }) => [label, by, from, until]),
+      expected,
+    );
   }
   const { bands } = await look("load=1&act=100.fail-sync.1", 400);
-  assert.deepEqual(bands.map(({ by, from, until }) => [by, (until ?? 0) - from]), [[null, 100]]);
+  assert.deepEqual(
+    bands.map(({ by, from, until }) => [by, (until ?? 0) - from]),
+    [[null, 100]],
+  );
   assert.deepEqual(rawNames(bands), ["down 1"]);
 });

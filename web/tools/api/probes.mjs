@@ -98,7 +98,10 @@ class Probes {
       // The binding names the field, because rustc quotes only the end of a long line.
       const field = `${item.name}_${name}`;
       const read = (/** @type {string} */ type) => probe(`if let ${path} { ${name}: ${field}, .. } = it { let _: Option<${type}> = type_of(${field}); }`);
-      this.add(() => read(this.syntax.with({ self }).type(inner.struct_field)), () => read("_"));
+      this.add(
+        () => read(this.syntax.with({ self }).type(inner.struct_field)),
+        () => read("_"),
+      );
     }
     if (fields.length < ids.length || it.has_stripped_fields || !isExhaustive(item)) return;
     const values = fields.map(({ name }) => (form === "tuple" ? "any()" : `${name}: any()`)).join(", ");
@@ -129,7 +132,10 @@ class Probes {
 
   /** @param {string} path @param {Node} type @param {Node} generics @param {Syntax} syntax */
   constant(path, type, generics, syntax) {
-    this.add(() => this.probe(generics, "", `let _: ${syntax.type(type)} = ${path};`), () => `let _ = ${path};`);
+    this.add(
+      () => this.probe(generics, "", `let _: ${syntax.type(type)} = ${path};`),
+      () => `let _ = ${path};`,
+    );
   }
 
   /**
@@ -151,7 +157,11 @@ class Probes {
       const head = `${qualifier}fn probe${angled([...(receiver ? ["'this"] : []), ...declared])}(${parameters.join(", ")})`;
       return `${head}${output ? ` -> ${bySelf.type(output)}` : ""}${where} { ${call}${header.is_async ? ".await" : ""}${output ? "" : ";"} }`;
     };
-    this.add(() => forward(sig.output), () => forward(null), () => this.probe(outer, "", `let _ = ${path};`));
+    this.add(
+      () => forward(sig.output),
+      () => forward(null),
+      () => this.probe(outer, "", `let _ = ${path};`),
+    );
   }
 
   /** Implements the trait twice: with every released item, and with only the required ones. @param {string} path @param {Node} trait */

@@ -54,7 +54,10 @@ export class Syntax {
         return `dyn ${[...traits, ...(it.lifetime ? [this.lifetime(it.lifetime)] : [])].join(" + ")}`;
       }
       case "function_pointer":
-        return `fn${this.callable(it.sig.inputs.map((/** @type {Node[]} */ input) => input[1]), it.sig.output)}`;
+        return `fn${this.callable(
+          it.sig.inputs.map((/** @type {Node[]} */ input) => input[1]),
+          it.sig.output,
+        )}`;
       case "qualified_path":
         return `<${this.type(it.self_type)} as ${this.path(it.trait)}>::${it.name}`;
       default:
@@ -105,9 +108,7 @@ export class Syntax {
       if (kind.const) return `const ${name}: ${this.type(kind.const.type)}`;
       return `${name}: ${kind.type ? this.bounds(kind.type.bounds) : kind.lifetime.outlives.join(" + ")}`;
     };
-    const predicates = scopes
-      .flatMap((scope) => scope.where_predicates)
-      .map(({ bound_predicate: it }) => `${this.type(it.type)}: ${this.bounds(it.bounds)}`);
+    const predicates = scopes.flatMap((scope) => scope.where_predicates).map(({ bound_predicate: it }) => `${this.type(it.type)}: ${this.bounds(it.bounds)}`);
     const where = predicates.length > 0 ? ` where ${predicates.join(", ")}` : "";
     return { declared: params.map(declare), names: params.map((param) => param.name), where };
   }

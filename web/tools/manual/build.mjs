@@ -21,7 +21,10 @@ export async function writeManual(site) {
     const { html, sections } = renderMarkdown(read(page.path), (path) => publish(posix.join(page.path, "..", path), pages, folder));
     /** @type {Record<string, string>} */
     const parts = { title: escapeHtml(page.label), navigation: navigation(pages, page, sections), content: html };
-    writeFileSync(join(folder, page.url), template.replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]));
+    writeFileSync(
+      join(folder, page.url),
+      template.replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]),
+    );
     return sections.map(({ id, heading, text }) => ({ id: `${page.url}#${id}`, page: page.label, heading, text }));
   });
   writeFileSync(join(folder, "search.json"), JSON.stringify(index));
@@ -56,6 +59,8 @@ function publish(path, pages, folder) {
 function navigation(pages, current, sections) {
   const outline = sections.filter(({ level }) => level === 2).map(({ id, heading }) => `<li><a href="#${id}">${escapeHtml(heading)}</a></li>`);
   const item = (/** @type {Page} */ { url, label }) =>
-    url === current.url ? `<a href="${url}" aria-current="page">${escapeHtml(label)}</a><ul>${outline.join("")}</ul>` : `<a href="${url}">${escapeHtml(label)}</a>`;
+    url === current.url
+      ? `<a href="${url}" aria-current="page">${escapeHtml(label)}</a><ul>${outline.join("")}</ul>`
+      : `<a href="${url}">${escapeHtml(label)}</a>`;
   return pages.map((page) => `<li>${item(page)}</li>`).join("");
 }

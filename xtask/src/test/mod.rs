@@ -28,7 +28,7 @@ Installs missing tools (as root, also Chromium through apt), and runs these step
   lints    clippy, warnings denied        script   JavaScript tests in Node
   docs     cargo doc, warnings denied     stories  each with its rules enabled and disabled
   types    tsc over the JSDoc types       golden   golden hashes on every platform
-  weblint  Biome's recommended rules      counts   instruction counts against the recorded ones
+  weblint  Biome's lints and formatting   counts   instruction counts against the recorded ones
   site     build the site into dist/      browser  the page in Chromium
   cli      build and install the CLI into target/
   api      the public Rust API against earlier releases

@@ -183,7 +183,7 @@ fn web_lints(project: &Project, _: &ToolPaths) -> Outcome {
     let mut command = Command::new("node");
     command.args([
         "node_modules/@biomejs/biome/bin/biome",
-        "lint",
+        "check",
         "--error-on-warnings",
     ]);
     run("Biome", command.current_dir(project.web()))?;
