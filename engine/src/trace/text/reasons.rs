@@ -155,6 +155,9 @@ pub(in crate::trace) fn describe(
         ProtocolEvent::EntryDropped { op, view, .. } => {
             format!("truncated op {op} from view {view}: that entry is not in the new log")
         }
+        ProtocolEvent::Abdicated { view, op } if op.0 == 0 => format!(
+            "abdicated in view {view} and stopped sending heartbeats: a wiped replica is waiting for its disk"
+        ),
         ProtocolEvent::Abdicated { view, op } => format!(
             "abdicated in view {view} and stopped sending heartbeats: op {op} is not committing"
         ),

@@ -174,7 +174,7 @@ pub enum ProtocolEvent {
     /// The primary stopped its heartbeats because it cannot commit.
     Abdicated {
         view: View,
-        /// The op that is waiting to commit.
+        /// The op that is waiting to commit, or zero if only a wiped replica is waiting.
         op: Op,
     },
     /// A superblock with these values became durable.

@@ -50,22 +50,46 @@ impl Replica {
     }
 
     /// Abdicates if the primary is stalled, because its heartbeats would otherwise prevent a view
-    /// change. It is stalled if its ops get no quorum, or if its WAL is full and the disk has no
-    /// space for a checkpoint.
+    /// change. It is stalled if its ops get no quorum, if its WAL is full and the disk has no
+    /// space for a checkpoint, or if a wiped replica is waiting for its superblock write.
     pub(in crate::vsr) fn on_abdicate_due(&mut self, ctx: &mut Context<'_>) {
-        let is_idle = self.phase.acks.is_empty() && self.log.head() < self.journal_limit();
         if !self.is_normal_primary()
-            || is_idle
+            || (self.has_no_op_waiting() && !self.delays_a_rebuild())
             || self.mutation_applies(Mutation::NeverAbdicates, ctx)
         {
             return;
         }
         ctx.emit(ProtocolEvent::Abdicated {
             view: self.view,
-            op: self.commit_max.next(),
+            op: if self.has_no_op_waiting() {
+                Op(0)
+            } else {
+                self.commit_max.next()
+            },
         });
         let ticks = self.knobs.abdicate_ticks;
         self.abdicate(LeaveCause::NothingCommits { ticks }, ctx);
+    }
+
+    fn has_no_op_waiting(&self) -> bool {
+        self.phase.acks.is_empty() && self.log.head() < self.journal_limit()
+    }
+
+    /// Times a primary's response to a wiped replica. Only the primary can rebuild it, and in an idle group nothing
+    /// else would reveal a hung disk.
+    pub(in crate::vsr) fn watch_rebuild_requests(&mut self, ctx: &mut Context<'_>) {
+        if !self.is_normal_primary() {
+            return;
+        }
+        if self.delays_a_rebuild() {
+            if !self.has_abdicated() {
+                self.timers
+                    .start_if_stopped(Timer::Abdicate, self.knobs.abdicate_ticks);
+            }
+        } else if self.has_no_op_waiting() {
+            self.timers.stop(Timer::Abdicate);
+            self.end_abdication(ctx);
+        }
     }
 
     /// Whether this replica is a primary that has stopped its heartbeats because it cannot commit.

@@ -81,6 +81,10 @@ impl Rebuild {
         self.target.is_some()
     }
 
+    fn has_pending_requests(&self) -> bool {
+        self.pending_requests.iter().any(|it| it.0 > 0)
+    }
+
     pub(in crate::vsr) fn finish(&mut self, head: Op) {
         self.completed_head = self.completed_head.max(Some(head));
         self.answers = Default::default();
@@ -357,9 +361,22 @@ impl Replica {
         }
     }
 
+    /// Whether a wiped peer is waiting for our superblock write.
+    pub(in crate::vsr) fn delays_a_rebuild(&self) -> bool {
+        let mut peers = self
+            .rebuild
+            .pending_requests
+            .iter()
+            .zip(&self.durable.lives);
+        peers.any(|(requested, durable)| requested > durable)
+    }
+
     /// Responds to each wiped peer whose new incarnation is now in our durable superblock.
     pub(in crate::vsr) fn answer_rebuild_requests(&mut self, ctx: &mut Context<'_>) {
-        if !self.can_vote() || self.durable.view != self.view {
+        if !self.rebuild.has_pending_requests()
+            || !self.can_vote()
+            || self.durable.view != self.view
+        {
             return;
         }
         for index in 0..self.config.replica_count {
@@ -382,6 +399,7 @@ impl Replica {
                 self.answer_probe(to, incarnation, ctx);
             }
         }
+        self.watch_rebuild_requests(ctx);
     }
 
     /// The oldest valid incarnation of each replica, from our record and the DoViewChanges.

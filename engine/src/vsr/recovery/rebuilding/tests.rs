@@ -368,3 +368,15 @@ fn peer_that_is_alone_in_a_higher_view_does_not_block_a_rebuild() {
     let views = [2, 3].map(|r| cluster.replica(r).view());
     assert_eq!(views, [View(0), View(1)]);
 }
+
+#[test]
+fn an_idle_primary_with_a_hung_disk_abdicates_so_that_a_wiped_replica_can_rebuild() {
+    let mut cluster = Cluster::new(5);
+    cluster.warm_up(1);
+    cluster.slow_disk(0);
+    cluster.crash(4);
+    cluster.wipe(4);
+    cluster.restart(4);
+    assert!(cluster.run_until(3_000, |it| !it.replica(4).is_rebuilding()));
+    assert_eq!(cluster.primary(), Some(1));
+}
