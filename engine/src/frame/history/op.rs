@@ -209,11 +209,10 @@ impl OpHistory {
             ProtocolEvent::Merged {
                 outcome: MergeOutcome::Undecidable { op },
                 ..
-            } if op == ours => {
+            } if op == ours && !self.has_blocked_merge => {
                 // Each later view change repeats this.
-                if !std::mem::replace(&mut self.has_blocked_merge, true) {
-                    self.quote(sim, event, Weight::Major);
-                }
+                self.has_blocked_merge = true;
+                self.quote(sim, event, Weight::Major);
             }
             ProtocolEvent::ViewEntered { .. } => {
                 self.holders[index].acks = None;

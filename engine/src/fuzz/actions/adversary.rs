@@ -535,7 +535,7 @@ impl Adversary {
             Step::ShortDelay => simulator.tick().0 / SHORT_DELAY_TICKS,
             Step::LongDelay => simulator.tick().0 / LONG_DELAY_TICKS,
             Step::Timeout | Step::Deadline => 0,
-            Step::RecoveryStep => state.map_or(0, |it| {
+            Step::Recovering => state.map_or(0, |it| {
                 checksum_words(&[
                     it.status() as u64,
                     it.view().0.into(),

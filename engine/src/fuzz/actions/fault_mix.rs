@@ -119,7 +119,7 @@ pub(super) enum Step {
     /// Enough ticks pass for the deadlines of the liveness invariants to expire.
     Deadline,
     /// The target changes its status, its view, its superblock or the phase of its rebuild.
-    RecoveryStep,
+    Recovering,
     /// The target takes a checkpoint, or installs one.
     Checkpoint,
     /// An entry reaches the target's disk.
@@ -135,7 +135,7 @@ impl Step {
     pub(super) fn is_of_target(self) -> bool {
         matches!(
             self,
-            Self::RecoveryStep
+            Self::Recovering
                 | Self::Checkpoint
                 | Self::DiskWrite
                 | Self::HeadOnDisk

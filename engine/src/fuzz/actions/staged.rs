@@ -9,7 +9,7 @@ use super::fault_mix::Fault::{
     StopTarget, TargetBackup, TargetPrimary, Uninformed, Unreplicated, Wipe, WipeTarget, Withhold,
 };
 use super::fault_mix::Step::{
-    self, Checkpoint, Deadline, DiskWrite, HeadOnDisk, LongDelay, Overwrite, RecoveryStep, Reply,
+    self, Checkpoint, Deadline, DiskWrite, HeadOnDisk, LongDelay, Overwrite, Recovering, Reply,
     ShortDelay, Timeout, ViewEntered, ViewStarted,
 };
 use super::fault_mix::{ENTRIES, FaultMix, VOTES};
@@ -36,9 +36,9 @@ type Round = (&'static [(Fault, u32)], &'static [Step], u32);
 
 /// Any step of the target's way back into the cluster.
 const TARGET_STEPS: &[Step] = &[
-    RecoveryStep,
-    RecoveryStep,
-    RecoveryStep,
+    Recovering,
+    Recovering,
+    Recovering,
     DiskWrite,
     Overwrite,
     HeadOnDisk,
@@ -58,7 +58,7 @@ const WIPE: &[Round] = &[
             (Late(&[RebuildAnswer]), 10),
             (Late(&[StartView]), 10),
         ],
-        &[HeadOnDisk, HeadOnDisk, RecoveryStep, LongDelay],
+        &[HeadOnDisk, HeadOnDisk, Recovering, LongDelay],
         90,
     ),
 ];
@@ -67,7 +67,7 @@ const WIPE: &[Round] = &[
 const REPLACE_LOG: &[Round] = &[
     (&[(Depose, 100)], &[ViewStarted], 10),
     (&[(Withhold, 30)], &[Reply], 100),
-    (&[(Withhold, 30)], &[Reply, Overwrite, RecoveryStep], 70),
+    (&[(Withhold, 30)], &[Reply, Overwrite, Recovering], 70),
     (&[(StopTarget, 30)], &[Overwrite, Overwrite, DiskWrite], 20),
     (&[(StopTarget, 80)], TARGET_STEPS, 10),
 ];
@@ -132,7 +132,7 @@ const FAIL_WITNESS: [Round; 5] = [
     ),
     (
         &[(LosePrimary, 100), (DamageTarget, 100)],
-        &[RecoveryStep, LongDelay],
+        &[Recovering, LongDelay],
         0,
     ),
     (
@@ -163,7 +163,7 @@ const PROMISE: &[Round] = &[
             Reply,
             Checkpoint,
             DiskWrite,
-            RecoveryStep,
+            Recovering,
             ViewStarted,
         ],
         100,
@@ -181,7 +181,7 @@ const STOPS: [Round; 4] = [
     (&[(Blackout, 100)], TARGET_STEPS, 20),
     (
         &[(DamageTarget, 100), (IsolatePrimary, 70)],
-        &[ViewStarted, RecoveryStep],
+        &[ViewStarted, Recovering],
         20,
     ),
 ];
@@ -217,7 +217,7 @@ const LOSE_WINNER: &[Round] = &[
     (&[(Starve, 70)], &[Reply, ShortDelay], 70),
     (
         &[(Starve, 50), (CrashPrimary, 30), (Uninformed, 10)],
-        &[ViewStarted, ViewStarted, RecoveryStep, Overwrite, LongDelay],
+        &[ViewStarted, ViewStarted, Recovering, Overwrite, LongDelay],
         10,
     ),
     (
