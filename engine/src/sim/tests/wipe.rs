@@ -209,8 +209,8 @@ fn wipes_among_heavy_faults_lose_nothing() {
 }
 
 #[test]
-fn random_wipes_hit_one_disk_at_a_time_and_need_three_replicas() {
-    for (replicas, expected) in [(3, true), (5, true), (2, false), (1, false)] {
+fn random_wipes_hit_one_disk_at_a_time_and_need_a_peer() {
+    for (replicas, expected) in [(3, true), (5, true), (2, true), (1, false)] {
         let url = format!(
             "v=1&seed=4&replicas={replicas}&load=0.3&crash=0.01&restart=0.02&wipe=0.02&min-survivors=1"
         );

@@ -78,7 +78,7 @@ pub(in crate::vsr) fn merge_for(
     let merge = if trusted >= quorums.view_change {
         merge_by_nacks(
             &MergeInput::new(senders, mutations),
-            primary,
+            primary.filter(|_| !mutations.contains(Mutation::TruncateOnOneNack)),
             quorums.nack,
             all_answered,
         )?
