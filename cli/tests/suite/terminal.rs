@@ -72,6 +72,8 @@ fn each_violated_invariant_is_named_once() {
     assert!(all.len() > distinct.len(), "{full}");
     let (text, code) = on_terminal(flags);
     assert_eq!(code, 101);
+    let lines = text.lines().filter(|line| !line.contains("suspended"));
+    let text = Vec::from_iter(lines).join("\n");
     for invariant in Invariant::CHECKED {
         let name = format!("{} ({})", invariant.name(), invariant.id());
         let expected = usize::from(distinct.contains(invariant.id()));

@@ -156,6 +156,7 @@ impl Group {
             to: Process::Replica(to),
             ticks: 0,
             fate: PacketOutcome::InboxFull,
+            is_duplicate: false,
         };
         self.count_packet(&packet, now);
         self.stable_primary.disrupt(to, now);

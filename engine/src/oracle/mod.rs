@@ -234,6 +234,7 @@ impl Oracles {
         frame: &Frame,
         (sent, now): (Tick, Tick),
         fate: PacketOutcome,
+        is_duplicate: bool,
     ) {
         if let Ok(index) = self.find_group(frame.group) {
             let packet = Transit {
@@ -241,6 +242,7 @@ impl Oracles {
                 to: frame.to,
                 ticks: now.0 - sent.0,
                 fate,
+                is_duplicate,
             };
             self.groups[index].on_packet(&packet, frame, now);
         }

@@ -214,7 +214,8 @@ impl FakeCluster {
             message,
         };
         let sent = Tick(self.tick.0 - age);
-        self.oracles.observe_packet(&frame, (sent, self.tick), fate);
+        self.oracles
+            .observe_packet(&frame, (sent, self.tick), fate, false);
     }
 
     /// Passes `ticks` ticks, in which the links between all replicas lose every tenth packet.

@@ -19,7 +19,8 @@ fn fault_free_cluster_replies_to_client() {
 #[test]
 fn unexpected_stall_gives_stuck_verdict() {
     // All replicas restart together, and with M60 a recovering replica never votes.
-    let url = "v=1&mutations=M60&view-change-wait=50&act=300.crash.0_300.crash.1_300.crash.2";
+    let url =
+        "v=1&mutations=M60&view-change-wait=50&load=0&act=300.crash.0_300.crash.1_300.crash.2";
     let mut sim = simulate(url, 320);
     sim.quiesce();
     assert_verdict(&sim, VerdictKind::Stuck);

@@ -191,7 +191,8 @@ impl Deadlines {
     /// I16: the time in which a healthy quorum must not pass through more than a round of views, or
     /// `None` if views may fail by themselves because latency or retries approach their timeout.
     pub(in crate::oracle) fn view_window(&self) -> Option<u64> {
-        let timing = &self.timing;
+        // A single replica has no links, but its disk takes time too.
+        let timing = self.with_delay(self.timing.delay_mean_ticks.max(1)).timing;
         (timing.has_low_latency() && timing.lets_views_start())
             .then_some(10 * u64::from(timing.view_change_wait_ticks))
     }
@@ -223,6 +224,8 @@ pub(in crate::oracle) struct Transit {
     pub(in crate::oracle) to: Process,
     pub(in crate::oracle) ticks: u64,
     pub(in crate::oracle) fate: PacketOutcome,
+    /// The network made it from an earlier packet, so it was sent more than `ticks` ago.
+    pub(in crate::oracle) is_duplicate: bool,
 }
 
 impl Transit {
@@ -284,6 +287,7 @@ mod tests {
                 to: Process::Replica(ReplicaId(1)),
                 ticks: if index < failed { 11 } else { 10 },
                 fate: PacketOutcome::Delivered,
+                is_duplicate: false,
             };
             losses.record(&packet, 10);
         }

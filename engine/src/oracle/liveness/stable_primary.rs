@@ -206,7 +206,7 @@ impl StablePrimary {
         }
         let commit_max = match &frame.message {
             Message::StartViewChange => {
-                return self.on_vote_delivered((from, to), packet.ticks, now);
+                return self.on_vote_delivered((from, to), packet, now);
             }
             Message::Commit { commit_max } if from == primary => *commit_max,
             Message::Prepare {
@@ -227,10 +227,18 @@ impl StablePrimary {
         }
     }
 
-    fn on_vote_delivered(&mut self, (from, to): (ReplicaId, ReplicaId), delay: u64, now: Tick) {
+    fn on_vote_delivered(
+        &mut self,
+        (from, to): (ReplicaId, ReplicaId),
+        packet: &Transit,
+        now: Tick,
+    ) {
         let expires = self.vote_expiry(now);
         let voter = self.voter(from);
-        if voter.reason.is_none() && now.0 - delay > voter.reason_ended.0 {
+        // A duplicate may be a copy of any earlier vote.
+        let repeats_a_valid_vote = packet.is_duplicate && voter.vote_expires > Tick(0);
+        let is_after_reason = voter.reason.is_none() && now.0 - packet.ticks > voter.reason_ended.0;
+        if is_after_reason && !repeats_a_valid_vote {
             return;
         }
         voter.vote_expires = expires;

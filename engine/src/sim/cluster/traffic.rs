@@ -124,7 +124,7 @@ impl Cluster {
         let (frame, sent) = (&packet.payload.frame, Tick(packet.send_tick));
         self.record_mut()
             .oracles
-            .observe_packet(frame, (sent, self.tick), fate);
+            .observe_packet(frame, (sent, self.tick), fate, packet.is_copy);
         self.world.push(EventKind::Ended {
             from: link.0,
             to: link.1,
