@@ -24,8 +24,8 @@ const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
 /// profile cannot hold them, and a user's `RUSTFLAGS` would override them in `.cargo/config.toml`.
 const RELEASE_FLAGS: [&str; 10] = [
     // Inline less than the default: browsers inline hot calls themselves.
-    "-Cllvm-args=-inline-threshold=100",
-    "-Cllvm-args=-inlinehint-threshold=260",
+    "-Cllvm-args=-inline-threshold=50",
+    "-Cllvm-args=-inlinehint-threshold=150",
     "-Cllvm-args=-inlinecold-threshold=0",
     "-Cllvm-args=-inline-cold-callsite-threshold=0",
     // Copy structs with loads and stores, since `memory.copy` is slow for a few bytes.
