@@ -23,6 +23,7 @@ import { escapeMarkdown } from "./compose.js";
  * Patterns for the sentences that `captions.js` and the engine's diagnosis generate. # is a number, and LIST a list of replicas or clients.
  */
 const STATE_WORDING = [
+  "(Expected stall:|The timeout) [a-z-]+=# is too short for a round trip of # seconds?",
   "Invariant \\w#\\w? is violated",
   "An acknowledged write is lost",
   "C#’s .+ was acknowledged, but the log went on without it",
