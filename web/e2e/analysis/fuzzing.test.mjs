@@ -50,7 +50,7 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
   await person.open("v=1&seed=5&at=100");
   await person.view("Fuzz");
-  await person.page.locator("select[name=faults]").selectOption("storm");
+  await person.page.locator("select[name=faults]:not([aria-label])").selectOption("storm");
   await person.page.getByLabel("Disabled rule").selectOption("M25");
   const panel = await hunt(person, 10);
   await panel.getByText(/^\d+ of 10 seeds failed$/).waitFor();
