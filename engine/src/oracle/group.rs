@@ -305,6 +305,10 @@ impl Group {
             }
             ProtocolEvent::ViewEntered { from, view, .. } => {
                 self.set_view(replica, *view);
+                // A single replica merges its own log, without sending it.
+                if self.views.len() == 1 {
+                    self.durable_acks.on_do_view_change(*view);
+                }
                 self.availability.on_view_entered(*view, report.tick);
                 self.stable_primary.on_view_entered(replica, *from, *view);
             }
