@@ -285,7 +285,9 @@ impl StablePrimary {
                 self.disrupt(other, now);
             }
         }
-        if has_resumed || !before.up && member.up && member.status == Status::Normal {
+        // Those votes may take it out of its first view within the same tick.
+        let has_left = self.pending_exit.is_some_and(|it| it.by == member.replica);
+        if has_resumed || !before.up && member.up && (member.status == Status::Normal || has_left) {
             self.prolong_votes(now);
         }
     }

@@ -127,3 +127,11 @@ fn suspensions_are_reported_with_their_reason_and_length() {
         ["no-primary", "valid-votes"]
     );
 }
+
+/// R1 creates a group late, and leaves view 0 in that tick because of the votes that it had buffered.
+#[test]
+fn votes_buffered_for_a_new_group_are_a_reason_to_leave_its_view() {
+    let url = "v=1&seed=80011341&faults=swarm-4&plane=lifecycle&ack-quorum-ratio=1&durability=replicated\
+        &replication-quorum=2&act=1095.write.c0.queued_1095.heal_1095.fill.1.off_1095.settle";
+    assert_eq!(crate::testing::simulate(url, 1_238).violations(), []);
+}
