@@ -156,10 +156,11 @@ impl Report<'_> {
     }
 }
 
-/// Formats a number of ticks as seconds, with one decimal below 10 seconds.
+/// Formats a number of ticks as seconds, with one decimal below 10 seconds and two below a tenth.
 pub(super) fn format_seconds(ticks: u64) -> String {
     let tenths = ticks * TICK_MICROS / 100_000;
     match (tenths / 10, tenths % 10) {
+        (0, 0) if ticks > 0 => format!("0.0{} seconds", ticks * TICK_MICROS / 10_000),
         (1, 0) => "1 second".to_string(),
         (whole, 0) => format!("{whole} seconds"),
         (whole @ 10.., _) => format!("{whole} seconds"),
@@ -197,8 +198,9 @@ mod tests {
 
     #[test]
     fn ticks_format_as_seconds() {
-        let read = [20, 100, 130, 900, 1_270, 5_123].map(format_seconds);
+        let read = [4, 20, 100, 130, 900, 1_270, 5_123].map(format_seconds);
         let expected = [
+            "0.04 seconds",
             "0.2 seconds",
             "1 second",
             "1.3 seconds",
