@@ -244,3 +244,13 @@ fn replicated_durability_survives_a_wipe_and_a_primary_restart() {
     let sim = crate::testing::simulate_to_convergence(url, 3_000);
     assert_eq!(sim.simulator().loss_report(), None);
 }
+
+/// R4 rebuilds from the log of view 0, and then fetches a snapshot in which view 1 has replaced op 8.
+#[test]
+fn a_snapshot_from_a_later_view_replaces_the_log_of_a_rebuild() {
+    let url = "v=1&seed=80015369&replicas=5&clients=4&delay-mean=1&load=0&heartbeat=7&heartbeat-wait=20&pipeline=4&slots=16\
+        &act=24.write.c0.to0_54.crash.4_54.write.c0.to0_55.wipe.4_56.restart.4_130.kill.4_131.restart.4_262.write.c0.to0\
+        _271.crash.4_271.filter.0to123.Prepare-RepairPrepare_271.slow.0.300_271.write.c0.to0_272.wipe.4_273.restart.4\
+        _275.write.c1.to0_341.cut.0-123_371.slow.0.1_381.join.04-123_381.hold.0123to4.StartView_700.heal";
+    crate::testing::simulate_to_convergence(url, 800);
+}

@@ -41,13 +41,19 @@ impl Replica {
                 self.write_prepare(&prepare, ctx);
             }
         }
-        if !self.log.links_to(self.commit_min) {
-            self.fail_assertion(
-                "a view's log must chain to the last executed op",
-                self.commit_min,
-                ctx,
-            );
+        if self.log.links_to(self.commit_min) {
+            return;
         }
+        // Any peer may serve a snapshot, so it can be from a view that replaced this view's uncommitted ops.
+        if self.restored_checkpoint == self.commit_max && !self.is_primary() {
+            let dropped = self.log.install(&[], self.commit_max);
+            return self.emit_dropped_entries(dropped, ctx);
+        }
+        self.fail_assertion(
+            "a view's log must chain to the last executed op",
+            self.commit_min,
+            ctx,
+        );
     }
 
     /// Executes every op that is committed, held and proven, in order. If that makes a state
