@@ -285,9 +285,9 @@ impl StablePrimary {
                 self.disrupt(other, now);
             }
         }
-        // Those votes may take it out of its first view within the same tick.
-        let has_left = self.pending_exit.is_some_and(|it| it.by == member.replica);
-        if has_resumed || !before.up && member.up && (member.status == Status::Normal || has_left) {
+        // A new group skips recovery, and those votes may start a view change in the same tick.
+        let is_in_view = matches!(member.status, Status::Normal | Status::ViewChange);
+        if has_resumed || !before.up && member.up && is_in_view {
             self.prolong_votes(now);
         }
     }
