@@ -19,6 +19,8 @@ use crate::vsr::testing::Cluster;
 
 const KNOBS: Knobs = Knobs {
     vote_resend_ticks: 2,
+    // The vote that pulls a replica into a view must not also help to end it during a slow repair.
+    vote_expiry_ticks: 8,
     ..SHORT_TIMEOUTS
 };
 
@@ -430,4 +432,20 @@ fn committed_ops_survive_every_history_of_three_view_changes() {
         "docs/protocol.md gives this number"
     );
     play_random(20_000);
+}
+
+/// The primary first asks a replica that lacks the op, and repairs for longer than the heartbeat timeout.
+#[test]
+fn a_slow_repair_does_not_end_the_view() {
+    let indexes = "00141401010000210101401151103";
+    let rounds = [Round {
+        flushes: &[true, false],
+        ..FULL
+    }; 8];
+    let mut choices = Choices::default();
+    choices.path = Vec::from_iter(indexes.bytes().map(|it| (usize::from(it - b'0'), 0)));
+    assert_eq!(
+        History::play(&mut choices, &rounds, Seen::default()).histories,
+        1
+    );
 }
