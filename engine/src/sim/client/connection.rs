@@ -261,7 +261,9 @@ impl Connection {
         }
         let is_expected = match self.state() {
             ConnectionState::Registering => {
-                reply.request == RequestNumber(0) && reply.session > self.newest_session
+                let replaces_lost = *reply.result == self.newest_session.0.to_le_bytes();
+                reply.request == RequestNumber(0)
+                    && (reply.session > self.newest_session || replaces_lost)
             }
             ConnectionState::Waiting => self.is_in_flight(reply.session, reply.request),
             ConnectionState::Idle | ConnectionState::Registered => false,

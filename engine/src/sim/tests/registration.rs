@@ -59,3 +59,15 @@ fn late_registration_changes_nothing_after_state_transfer_and_a_view_change() {
     assert!(transfers > 0 && repeats(&sim, 1) > 0);
     assert_eq!((sim.totals().replies, sim.totals().sessions_lost), (42, 0));
 }
+
+/// A power cut empties the log of a group in which C6 had session 7. Its next registration is op 2.
+#[test]
+fn a_client_accepts_a_lower_session_number_after_data_loss() {
+    let url = "v=1&seed=90001268&replicas=5&clients=7&partitions=3&delay-mean=1&retry=400&heartbeat=7&heartbeat-wait=20&view-change-wait=25\
+        &prepare-resend=4&abdicate=125&probe=13&pipeline=4&slots=16&plane=uniform\
+        &act=31.cut.04-123_32.write.c2.to0_59.join.04-123_59.cut.1-234_102.join.01-234_102.mute.23-014_411.join.34-012\
+        _411.mute.04-123_452.join.04-123_452.filter.0234to1.Prepare-RepairPrepare_522.slow.0.113_522.slow.2.150\
+        _522.slow.3.150_522.slow.4.150_663.crash.0_663.crash.2_663.crash.3_663.crash.4_733.settle";
+    let sim = crate::testing::simulate(url, 7_000);
+    crate::testing::assert_verdict(&sim, crate::run::VerdictKind::Converged);
+}

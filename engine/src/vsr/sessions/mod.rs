@@ -160,6 +160,8 @@ impl Sessions {
         let open = self.sessions.get(&header.client).map(|it| it.epoch);
         let newer = open.filter(|&epoch| epoch > header.session);
         let evicted = newer.is_none().then(|| self.open(prepare)).flatten();
+        // The log has lost the previous session, so the new one has no higher number to show that it is new.
+        let lost = (header.op <= header.session).then(|| header.session.0.to_le_bytes());
         Executed {
             answer: Ok(Rc::new(Reply {
                 client: header.client,
@@ -167,7 +169,7 @@ impl Sessions {
                 request: RequestNumber(0),
                 op: header.op,
                 checksum: header.checksum,
-                result: Rc::from([]),
+                result: lost.iter().flatten().copied().collect(),
             })),
             effect: newer.is_none(),
             evicted,
