@@ -18,7 +18,7 @@
 //!   the deadline.
 //! - A wiped replica is outside the core until it is rebuilt.
 //! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried during the wait,
-//!   and the deadline runs from the end of the stall.
+//!   and the deadline and the view count run from the end of the stall.
 //! - No op can commit while a replication quorum waits for state transfer. The deadline and the view count
 //!   restart whenever such a replica is sent a chunk number for the first time, so a transfer that starts over
 //!   gains no time.
@@ -113,6 +113,8 @@ pub(in crate::oracle) struct Availability {
     burst: Option<ViewBurst>,
     reported_timeout: bool,
     reported_burst: bool,
+    /// The newest view when a proof of a stall was last tried for the views in a row.
+    proven_for: View,
 }
 
 impl Availability {
@@ -141,6 +143,7 @@ impl Availability {
             burst: None,
             reported_timeout: false,
             reported_burst: false,
+            proven_for: View(0),
         }
     }
 
@@ -260,6 +263,14 @@ impl Availability {
 
     /// Reports a burst of view changes, unless the healthy replicas provably cannot choose a log.
     fn check_view_burst(&mut self, view: &ClusterView, report: &mut Report) {
+        // The stall may be over by the time that its views add up to a burst.
+        let third_last = self.entered.iter().nth_back(2);
+        if third_last.is_some_and(|&it| !self.core.is_empty() && self.core_since <= it)
+            && std::mem::replace(&mut self.proven_for, self.newest) < self.newest
+            && self.is_expected_stall(view, report)
+        {
+            self.entered.clear();
+        }
         let Some(burst) = self.burst.take().filter(|_| !self.core.is_empty()) else {
             return;
         };

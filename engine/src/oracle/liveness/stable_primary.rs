@@ -384,7 +384,10 @@ impl StablePrimary {
                 settled.insert(member.replica);
             }
         }
-        let can_commit = settled.contains(primary) && settled.len() >= self.replication;
+        // A primary that is its own quorum sends no packet that could be late, but it still waits for its disk.
+        let has_time =
+            u64::from(connectivity.timing.abdicate_ticks) > connectivity.deadlines().round_trip();
+        let can_commit = has_time && settled.contains(primary) && settled.len() >= self.replication;
         self.settled = if can_commit {
             settled
         } else {

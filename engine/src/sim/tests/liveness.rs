@@ -135,3 +135,23 @@ fn votes_buffered_for_a_new_group_are_a_reason_to_leave_its_view() {
         &replication-quorum=2&act=1095.write.c0.queued_1095.heal_1095.fill.1.off_1095.settle";
     assert_eq!(crate::testing::simulate(url, 1_238).violations(), []);
 }
+
+/// Views 2 to 8 fail because only R1, which is down, has op 9 intact. The next two views succeed.
+#[test]
+fn views_that_an_expected_stall_caused_are_no_burst() {
+    let url = "v=1&seed=90043580&replicas=4&clients=8&delay-mean=1&load=0&retry=15&heartbeat=100&heartbeat-wait=320\
+        &view-change-wait=200&vote-resend=28&vote-expiry=504&prepare-resend=50&abdicate=500&probe=104&probe-attempts=4\
+        &repair-retry=200&pipeline=4&tear=0.5&clock-offset-max=3600000&clock-drift-max=10000&ack-quorum-ratio=0&mesh=8\
+        &retry-to=all&act=31.mute.0-123_31.write.c0.to0_352.join.0-123_364.cut.01-23_364.write.c3.to1_495.join.01-23\
+        _495.crash.1_495.crash.0_497.misdirect.0.op10.op9_498.restart.0_2671.restart.1_2671.load.1000000\
+        _2671.write.c0.to0_3131.load.0_3131.slow.1.4_3144.kill.1_3145.slow.1.1_3145.restart.1";
+    assert_eq!(crate::testing::simulate(url, 3_200).violations(), []);
+}
+
+#[test]
+fn a_single_replica_may_abdicate_if_its_timeout_is_shorter_than_an_fsync() {
+    let url = "v=1&replicas=1&load=0.003&heartbeat=7&heartbeat-wait=63&prepare-resend=4&abdicate=1&probe=13&repair-retry=13";
+    let sim = crate::testing::simulate(url, 3_000);
+    assert_eq!(sim.violations(), []);
+    assert!(sim.totals().view_changes > 1);
+}
