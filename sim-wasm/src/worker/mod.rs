@@ -9,6 +9,7 @@ mod shrink;
 mod sweep;
 
 use engine::bindings::job::Report;
+use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent, WorkerGlobalScope};
 
@@ -63,7 +64,7 @@ impl Runner {
         listener: &js_sys::Function,
     ) -> Result<bool, JsError> {
         let mut emit = |report: &Report| {
-            if let Ok(report) = crate::to_js(report) {
+            if let Ok(report) = to_js(report) {
                 let _ = listener.call1(&JsValue::NULL, &report);
             }
         };
@@ -104,7 +105,7 @@ pub fn serve() -> Result<(), JsError> {
     let page = scope.clone();
     let listener = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let mut emit = |report: &Report| {
-            if let Ok(report) = crate::to_js(report) {
+            if let Ok(report) = to_js(report) {
                 let _ = page.post_message(&report);
             }
         };
@@ -121,6 +122,11 @@ pub fn serve() -> Result<(), JsError> {
     scope.set_onmessage(Some(listener.as_ref().unchecked_ref()));
     listener.forget();
     Ok(())
+}
+
+/// Builds the report's JavaScript value directly, in the shape that its JSON would have.
+fn to_js(report: &Report) -> Result<JsValue, serde_wasm_bindgen::Error> {
+    report.serialize(&serde_wasm_bindgen::Serializer::json_compatible())
 }
 
 /// `performance.now()` of the worker or window.

@@ -7,6 +7,7 @@ mod citations;
 mod imports;
 mod layout;
 mod rules;
+mod specification;
 #[cfg(test)]
 mod tests;
 
@@ -62,6 +63,7 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
         .map_err(|error| Failure::work(format!("cannot read {}: {error}", citations::PAGE)))?;
     let sections = citations::sections(&protocol);
     let mut findings = layout::check_folder_sizes(&paths);
+    let mut texts = Vec::new();
     for path in &paths {
         let bytes = match fs::read(project.root().join(path)) {
             Ok(bytes) => bytes,
@@ -77,8 +79,10 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
             if path.ends_with(".rs") && !path.starts_with("xtask/") {
                 findings.extend(citations::check(&source, &sections));
             }
+            texts.push((path.as_str(), text));
         }
     }
+    findings.extend(specification::check(&texts));
     if findings.is_empty() {
         return Ok(paths.len());
     }
