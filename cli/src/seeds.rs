@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use engine::error::InputError;
-use engine::scenario::{seed_from_text, whole_number};
+use engine::scenario::{seeds_from_text, whole_number};
 
 use crate::args::SweepArgs;
 
@@ -29,7 +29,7 @@ impl Seeds {
     /// Parses `--seeds` and the shard flags.
     pub(crate) fn read(arguments: &SweepArgs) -> Result<Self, InputError> {
         let range = match &arguments.seeds {
-            Some(text) => parse_range(text)?,
+            Some(text) => seeds_from_text("--seeds", text)?,
             None if arguments.all => today(SEEDS_A_DAY_OF_ALL),
             None => today(SEEDS_A_DAY),
         };
@@ -92,27 +92,6 @@ fn today(count: u64) -> RangeInclusive<u64> {
     let day = since.map_or(0, |since| since.as_secs() / SECONDS_A_DAY);
     let first = day * count;
     first..=first + count - 1
-}
-
-fn parse_range(text: &str) -> Result<RangeInclusive<u64>, InputError> {
-    let wrong = || {
-        InputError::new(
-            "--seeds",
-            text,
-            "a non-empty range of seeds below 2^64, such as 1..2001 or 1..=2000",
-        )
-    };
-    let (from, to) = text.split_once("..").ok_or_else(wrong)?;
-    let number = |text: &str| seed_from_text("--seeds", text).map_err(|_| wrong());
-    let from = number(from)?;
-    let to = match to.strip_prefix('=') {
-        Some(last) => number(last)?,
-        None => number(to)?.checked_sub(1).ok_or_else(wrong)?,
-    };
-    if from > to {
-        return Err(wrong());
-    }
-    Ok(from..=to)
 }
 
 #[cfg(test)]

@@ -173,6 +173,13 @@ pub const SHARDS_MAX: u8 = 4;
 pub const PARTITIONS_MAX: u8 = 8;
 
 impl Process {
+    pub(crate) fn replica(self) -> Option<ReplicaId> {
+        match self {
+            Self::Replica(replica) => Some(replica),
+            Self::Client(_) => None,
+        }
+    }
+
     /// Returns a dense index for tables and PRNG keys: 0..9 for replicas, 9..17 for clients.
     #[must_use]
     pub fn index(self) -> u8 {

@@ -348,6 +348,20 @@ impl Playground {
         Ok(engine::bindings::describe_action(action))
     }
 
+    /// Returns the group, client and kind of an action.
+    ///
+    /// # Errors
+    /// If the text is not an action.
+    pub fn action_facts(&self, action: &str) -> Result<JsValue, JsError> {
+        let action = engine::scenario::Action::from_text(action)?;
+        to_js(&engine::bindings::ActionFacts::from(action))
+    }
+
+    /// Splits the latency of the reply in event `number` into phases. Null if its events are no longer kept.
+    pub fn latency_breakdown(&self, number: f64) -> Result<JsValue, JsError> {
+        to_js(&engine::frame::latency_breakdown(&self.sim, number as u64))
+    }
+
     /// All past and scheduled actions, in script syntax.
     #[must_use]
     pub fn acts(&self) -> String {

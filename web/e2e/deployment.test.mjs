@@ -24,7 +24,7 @@ test("the Run tab starts a run with regions and unsafe quorums, and the stage ma
   await form.getByLabel("Clients retry on").selectOption("all replicas");
   await person.button("Start").click();
   await form.getByRole("alert").getByText("region-latency").waitFor();
-  await form.getByLabel("Region latency").fill("4-7-10");
+  await form.getByLabel("Region latency").fill("40 ms-7-0.1s");
   await person.button("Start").click();
   await person.replica(3, ".*region C").waitFor();
   assert.match((await person.place()).link, /replication-quorum=2&view-change-quorum=2&regions=abac&client-regions=b&region-latency=4-7-10&retry-to=all/);
@@ -42,5 +42,15 @@ test("on a phone, a region fails from a replica's card and its chip restores it"
   await person.button("Restart: Region A down (R0, R3)").tap();
   await person.replica(0, "crashed").waitFor({ state: "detached" });
   assert.match((await person.place()).link, /act=\d+\.fail-region\.a_\d+\.fail-region\.a\.off/);
+  await person.close();
+});
+
+test("quorums that are no majority are named, and the Fuzz view expects unsafe ones to fail", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&seed=5&replicas=7&act=51.cut.056-1234&at=607");
+  await person.button("3 commit, 5 change the view").click();
+  await person.page.getByRole("link", { name: "Why a quorum need not be a majority" }).waitFor();
+  await person.page.goto(`${site.url}?view=fuzz#v=1&replication-quorum=1&view-change-quorum=2`);
+  await person.page.getByText("a replication quorum of 1 and a view change quorum of 2 need not intersect").waitFor();
   await person.close();
 });

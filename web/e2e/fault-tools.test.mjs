@@ -101,12 +101,12 @@ test("kill, a power cut after it, a hung disk and partial writeback work by touc
     return (await person.lastAct(acts.join("_"))).replace(/^\d+\./, "");
   };
   const more = person.button("More faults");
-  assert.equal(await perform(more, person.button(/^Kill a process.*Unlike Crash, keeps the page cache/), person.replica(1)), "kill.1");
-  assert.equal(await perform(more, person.button(/^Partial writeback Next/), person.replica(1, "killed")), "partial-writeback.1");
+  assert.equal(await perform(more, person.button(/^Kill .*Unlike Crash, keeps the page cache/), person.replica(1)), "kill.1");
+  assert.equal(await perform(more, person.button(/^Partial writeback The next/), person.replica(1, "killed")), "partial-writeback.1");
   assert.equal(await perform(person.button("Crash"), page.getByText("A power cut: unsynced writes are lost."), person.replica(1, "killed")), "crash.1");
   await person.replica(1, "crashed").waitFor();
-  assert.equal(await perform(more, person.button(/^Hang or release a disk/), person.replica(2)), "hang.2");
-  assert.equal(await perform(person.replica(2, ".*disk hangs"), person.button("Release disk of replica 2")), "hang.2.off");
+  assert.equal(await perform(more, person.button(/^Hang disk No/), person.replica(2)), "hang.2");
+  assert.equal(await perform(person.replica(2, ".*disk hung"), person.button("Release disk of replica 2")), "hang.2.off");
   await page.getByText("Crash cuts the power. Kill keeps the page cache.").waitFor();
   assert.equal(await perform(person.button("Kill replica 2")), "kill.2");
   assert.equal(await perform(person.button("Cut power to replica 2")), "crash.2");
@@ -142,7 +142,7 @@ test("a tool accepts only valid targets, ends with its run, and passes axe", asy
   await isClean(person, "clog armed", { part: ".work" });
   assert.equal(await person.acts(person.link(2, 3)), "301.clog.3to2.1000");
   await person.button("More faults").click();
-  await person.button(/^Pause a replica/).click();
+  await person.button(/^Pause Freezes/).click();
   assert.equal(await person.acts(person.replica(1)), "301.pause.1");
   await person.replica(0).click();
   await person.button("Legend").click();

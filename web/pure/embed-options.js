@@ -1,11 +1,13 @@
-/** The values of an embed's `show` and `controls` options. Unknown names are ignored, as in HTML's own token lists. */
+/** The values of an embed's `show` and `controls` options. Unknown views are ignored, as in HTML's own token lists. */
+
+import { controlName } from "./stage/tools.js";
 
 /** The views in layout order. `panels/embed/views.js` has an entry for each. */
 export const VIEWS = /** @type {const} */ (["cluster", "compare", "messages", "charts", "executor", "experiment", "logs"]);
+/** The default controls. Any tool of the engine can be named too. */
 export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", "clog", "heal", "send", "reset"]);
 
 /** @typedef {(typeof VIEWS)[number]} View */
-/** @typedef {(typeof CONTROLS)[number]} Control */
 
 /**
  * @template {string} Name
@@ -38,9 +40,24 @@ export function isFreeRun(card, isCompared) {
 /**
  * @param {string | null} controls
  * @param {boolean} isOnByDefault
- * @returns {Control[]}
+ * @returns {string[]}
  */
 export function controlsIn(controls, isOnByDefault) {
   const list = controls ?? (isOnByDefault ? "all" : "none");
-  return /^(|all|controls|true|yes|1)$/i.test(list.trim()) ? [...CONTROLS] : namesIn(CONTROLS, list);
+  if (/^(|all|controls|true|yes|1)$/i.test(list.trim())) return [...CONTROLS];
+  const words = list.toLowerCase().match(/[\w-]+/g) ?? [];
+  // A hyphen also separates default controls, as in `crash-restart`.
+  const names = words.flatMap((word) => (namesIn(CONTROLS, word).length === word.split("-").length ? word.split("-") : [word]));
+  return [...new Set(names)].filter((name) => !["none", "false", "no", "off", "0"].includes(name));
+}
+
+/**
+ * @param {string[]} controls
+ * @param {Pick<import("./types.js").Frame, "tools" | "aliases">} frame
+ * @returns {string[]} those that name no button
+ */
+export function unknownControls(controls, frame) {
+  const tools = frame.tools.map(({ name }) => name);
+  const known = [...CONTROLS, ...tools, "one-way", "read", "fail-region", "drop", "dup", "deliver", "delay-packet"];
+  return controls.filter((name) => !known.includes(controlName(frame, name)));
 }

@@ -10,8 +10,19 @@ export type AckFrame = {
 /** A button on a story card that performs a script action. */
 export type ActionButton = {
   text: string,
-  /** The script action, without a trigger. */
+  /** The script actions, without triggers and joined by `_`. */
   act: string,
+};
+
+/** What the page needs to know about an action, so that it need not parse one. */
+export type ActionFacts = {
+  /** Such as `g0` or `meta`. */
+  group: string,
+  /** The client that sends a request to that group. */
+  client: ClientId | null,
+  is_write: boolean,
+  /** False for an action that only checks or ends the script. */
+  has_effect: boolean,
 };
 
 export type Actor = "person"
@@ -41,6 +52,17 @@ export type BlockView = {
   state: BlockState,
   op: Op | null,
   view: View | null,
+};
+
+/** Where the time between a request and its reply went. */
+export type Breakdown = {
+  client: ClientId,
+  op: Op,
+  sent: Tick,
+  /** The phases that took any time. They add up to the latency. */
+  phases: Array<LatencyPhase>,
+  /** The packets that carried the request, such as `c0to1.57`. */
+  requests: Array<string>,
 };
 
 /** The narration of a story's run with its rules disabled. */
@@ -80,6 +102,8 @@ export type CacheFaults = {
   partial_writeback: boolean,
   /** The process is down after a kill, so the page cache survives. False after a power cut. */
   killed: boolean,
+  /** Every fault of the replica's process, disk and clock. */
+  faults: Array<ReplicaFault>,
 };
 
 /** One step of a story. Its strings are plain text; see [`Formatted`] for emphasis and links. */
@@ -242,6 +266,8 @@ export type DiagnosedFrame = {
   /** The regions that have a replica or client, or none if all are in one. */
   regions: Array<RegionFrame>,
   retries_to_all: boolean,
+  /** By replica, as far as is known without running ahead. Empty if no link is cut. */
+  outlooks: Array<Outlook>,
   /** For how long, and why, each liveness check was suspended. Unstable. */
   suspensions: Array<Suspension>,
   tick: Tick,
@@ -411,30 +437,9 @@ export type ExperimentPlan = {
   caveat: string,
 };
 
-/** A kind of fault that lasts until it is undone or expires. */
-export type FaultKind = "crashed"
-  | "killed"
-  | "exited"
-  | "paused"
-  | "wrong-cluster-size"
-  | "full-disk"
-  | "hung-disk"
-  | "slow-disk"
-  | "ignored-fsync"
-  | "clock-skew"
-  | "cut"
-  | "clog"
-  | "delay"
-  | "fixed-delay"
-  | "filter"
-  | "hold"
-  | "random-partition"
-  | "random-clog"
-  | "random-hold";
-
 /** A fault on some replicas or links, from when it was injected until it ended. */
 export type FaultSpan = {
-  kind: FaultKind,
+  kind: string,
   /** Such as `R1 disk full` or `R0 → R1 clogged`. */
   label: string,
   /** `None` if a replica stopped by itself. */
@@ -448,6 +453,10 @@ export type FaultSpan = {
   delay_ticks: number,
   /** The actions that undo the fault. Only `heal` undoes a random network fault. */
   undo: Array<string>,
+  /** The label of the button for `undo`. */
+  button: string,
+  /** The tool that an embed or a challenge must allow to get that button. */
+  tool: string,
 };
 
 export type FaultsView = {
@@ -591,10 +600,13 @@ export type Frame = {
   next_event: number,
 };
 
-/** The static parts of `Frame::mutations` and `Frame::checks`, in the same order. */
+/** The static parts of `Frame::mutations` and `Frame::checks`, in the same order, and the page's tools. */
 export type FrameTables = {
   mutations: Array<MutationText>,
   checks: Array<CheckText>,
+  tools: Array<ToolText>,
+  /** Each other name of a verb, with the verb. */
+  aliases: Array<[string, string]>,
 };
 
 /** A summary of one consensus group across all replicas. */
@@ -733,6 +745,11 @@ export type Knobs = {
   jitter: boolean,
 };
 
+export type LatencyPhase = {
+  ticks: number,
+  text: string,
+};
+
 /** One direction of the network path between two processes. */
 export type LinkFrame = {
   from: string,
@@ -754,6 +771,8 @@ export type LinkFrame = {
 export type LogRow = {
   /** Whether the log hides the row by default. */
   routine: boolean,
+  /** Whether a primary assigned an op to a request. */
+  is_prepare?: boolean,
   /** The event's sequence number in the run. */
   number: number,
   tick: Tick,
@@ -1028,6 +1047,14 @@ export type MutationText = {
   oracles: Array<string>,
 };
 
+/** What a tool acts on. */
+export type Needs = "running"
+  | "power"
+  | "down"
+  | "disk"
+  | "clock"
+  | "link";
+
 /** A position in a group's log, from 1. Op 0 is the root of the hash chain. */
 export type Op = number;
 
@@ -1062,6 +1089,12 @@ export type OpVerdict = "committed"
   | "beyond-winner"
   | "awaited"
   | "pending";
+
+export type Outlook = {
+  verdict: SideVerdict,
+  /** The running replicas that it can exchange messages with, directly or through others, itself included. */
+  running: number,
+};
 
 /** Whether a packet was delivered, or why it was dropped. */
 export type PacketOutcome = "delivered"
@@ -1163,6 +1196,8 @@ export type Prediction = {
   unreached: ReplicaSet,
   /** Whether the remedy ended the stall. */
   recovers: boolean,
+  /** By replica. Only for the sides of a partition. */
+  outlooks: Array<Outlook>,
 };
 
 export type Problem = {
@@ -1259,6 +1294,16 @@ export type RepairRequestFrame = {
   from: Op,
   through: Op,
   times: number,
+};
+
+export type ReplicaFault = {
+  label: string,
+  /** The tool that injects it, or for a replica that is down, `restart`. */
+  tool: string,
+  is_on_disk: boolean,
+  /** The button that undoes it, and its actions. */
+  button: string,
+  undo: Array<string>,
 };
 
 export type ReplicaFrame = {
@@ -1600,6 +1645,14 @@ export type SettingEntry = {
   key: string,
   topic: string,
   meaning: string,
+  label: string,
+  /** How a slider shows the value. `None` if it has no slider. */
+  unit: SliderUnit | null,
+  /** The useful range, which can be narrower than the valid one. */
+  min: number,
+  max: number,
+  /** The keywords, if the value is one. */
+  options: Array<string>,
   /** The meaning without its unit or keywords. */
   summary: string,
   is_probability: boolean,
@@ -1630,6 +1683,22 @@ export type Shards = {
   /** The capacity of the channel on which a shard receives frames from the other shards. */
   channel_frames_max: number,
 };
+
+/** From best to worst. */
+export type SideVerdict = "commits-without-quorum"
+  | "commits"
+  | "elects"
+  | "unreached"
+  | "quorum"
+  | "too-few-to-commit"
+  | "too-few-to-elect"
+  | "no-quorum"
+  | "stalls"
+  | "unknown";
+
+export type SliderUnit = "percent"
+  | "ticks"
+  | "count";
 
 /** What a boot did with a WAL slot. */
 export type SlotAction = "keep"
@@ -1723,6 +1792,7 @@ export type Stored = "absent"
   | "memory"
   | "cached"
   | "fsynced"
+  | "written-back"
   | "torn"
   | "corrupt"
   | "misdirected";
@@ -1877,6 +1947,18 @@ export type TimestampStep = {
   op: Op,
   /** The op's timestamp minus that of the op before it. */
   micros: number,
+};
+
+/** A verb with all of its arguments chosen but its target. */
+export type ToolText = {
+  name: string,
+  needs: Needs,
+  /** The action, with `#` for the target, `@` for its last op and `%` for a wrong cluster size. */
+  action: string,
+  label: string,
+  hint: string,
+  /** Whether it is also in the toolbar's menu. */
+  is_in_menu: boolean,
 };
 
 /** Counters for a whole run. */

@@ -10,7 +10,7 @@ import { wireEnds } from "./wires.js";
  * @typedef {import("./types.js").FaultSpan} FaultSpan
  * @typedef {{ from: string, to: string }} Link
  * @typedef {import("./stage/sides.js").Split} Split
- * @typedef {"crash" | "restart" | "partition" | "clog" | "heal" | "more" | "kill" | "hang" | "partial-writeback"} Control a group of controls that an embed or a challenge can offer
+ * @typedef {string} Control the name of a tool that an embed or a challenge can offer, or `more` for what neither can
  * @typedef {object} Fault
  * @property {string} label
  * @property {string} verb the label of its undo button
@@ -18,9 +18,6 @@ import { wireEnds } from "./wires.js";
  * @property {Control} control
  * @property {Split} [split] a two-sided partition whose direction can be changed
  */
-
-/** @param {readonly Control[] | null | undefined} controls all, if not given @param {Control} control */
-export const allows = (controls, control) => !controls || controls.includes(control);
 
 /** @param {Frame} frame @returns {string} the primary of the highest view */
 export function primaryOf({ replicas }) {
@@ -98,23 +95,6 @@ export function partitionPresets(frame) {
   return presets.filter(({ split }) => isValidSplit(split));
 }
 
-/** The undo button and the group of controls of each kind of fault. @type {Partial<Record<FaultSpan["kind"], [string, Control]>>} */
-const UNDO = {
-  crashed: ["Restart", "restart"],
-  killed: ["Restart", "restart"],
-  exited: ["Restart", "restart"],
-  paused: ["Resume", "more"],
-  cut: ["Rejoin", "partition"],
-  clog: ["Unclog", "clog"],
-  delay: ["Remove", "more"],
-  "fixed-delay": ["Remove", "more"],
-  filter: ["Remove", "more"],
-  hold: ["Release", "more"],
-  "random-partition": ["Heal network", "heal"],
-  "random-clog": ["Heal network", "heal"],
-  "random-hold": ["Heal network", "heal"],
-};
-
 /** @param {Frame} frame @returns {Fault[]} the active faults, with all cuts of the displayed network partition merged into one entry */
 export function activeFaults(frame) {
   const split = splitOf(clusterOf(frame));
@@ -142,7 +122,6 @@ export function activeFaults(frame) {
 }
 
 /** @param {FaultSpan} span @returns {Fault} */
-function faultOf({ kind, label, undo }) {
-  const [verb, control] = UNDO[kind] ?? ["Fix", "more"];
-  return { label, verb, undo, control };
+function faultOf({ label, undo, button, tool }) {
+  return { label, verb: button, undo, control: tool };
 }

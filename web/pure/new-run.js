@@ -34,5 +34,6 @@ export function newRunLink(link, changes) {
   const base = mergeLink(clusterOf(link), Object.fromEntries(drawn.map(([key]) => [key, null])));
   // Without faults, links deliver in order as TCP does. A fault profile brings reordering back.
   const order = profile === undefined ? {} : { ordered: (profile ?? "none") === "none" ? "yes" : null };
-  return mergeLink(base, { ...size, ...order, ...changes });
+  const latency = typeof changes["region-latency"] === "string" ? { "region-latency": changes["region-latency"].replaceAll(" ", "") } : {};
+  return mergeLink(base, { ...size, ...order, ...changes, ...latency });
 }

@@ -22,17 +22,7 @@ export function isClockOff({ clock }) {
  */
 export function diskFaults({ disk, log }) {
   const damaged = log.filter(isDamaged).length;
-  return [
-    damaged > 0 ? `${damaged} damaged on disk` : "",
-    disk.lies ? "disk ignores fsync" : "",
-    disk.tears ? "next crash tears writes" : "",
-    disk.partial_writeback ? "next crash keeps some unsynced writes" : "",
-    disk.hangs ? "disk hangs" : "",
-    disk.slow_factor > 1 ? "slow disk" : "",
-    disk.full ? "disk full" : "",
-    disk.fails_sync ? "next fsync fails" : "",
-    disk.fails_read ? "next read fails" : "",
-  ].filter((text) => text !== "");
+  return [...(damaged > 0 ? [`${damaged} damaged on disk`] : []), ...disk.faults.flatMap(({ label, is_on_disk }) => (is_on_disk ? [label] : []))];
 }
 
 /** @param {string | undefined} role @returns {boolean} whether the role means that the process is not running */

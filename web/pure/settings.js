@@ -1,4 +1,4 @@
-/** How the engine's settings are presented: a label and a control for each. The engine supplies topics, descriptions and values. */
+/** How the engine's settings are presented. The engine supplies their labels, units, ranges, descriptions and values. */
 
 import { durationText, percentText } from "./format.js";
 import { PLANES } from "./labels.js";
@@ -16,95 +16,34 @@ import { PLANES } from "./labels.js";
 
 const PPM = 1_000_000;
 
-/** @type {(label: string, max?: number) => Control} */
-const rate = (label, max = PPM) => ({ label, unit: "percent", max });
-/** @type {(label: string, min: number, max: number) => Control} */
-const ticks = (label, min, max) => ({ label, unit: "ticks", min, max });
-/** @type {(label: string, min: number, max: number) => Control} */
-const count = (label, min, max) => ({ label, unit: "count", min, max });
-
 export const RETRY_TARGETS = { next: "the next replica", all: "all replicas" };
 
-/** The control of each setting, by URL key. @type {Record<string, Control>} */
-const CONTROLS = {
-  crash: rate("Crash rate", 50_000),
-  restart: rate("Restart rate", 200_000),
-  "cluster-crash": rate("Cluster crash rate", 50_000),
-  "cluster-restart": rate("Cluster restart rate", 200_000),
-  "view-change-crash": rate("Crash bursts", 200_000),
-  "crash-primary": { label: "Crash the primary too" },
-  "min-survivors": { label: "Minimum survivors" },
-  "crash-stability": ticks("Minimum downtime", 0, 1000),
-  "restart-stability": ticks("Minimum uptime", 0, 1000),
-  loss: rate("Packet loss", 500_000),
-  replay: rate("Duplication", 500_000),
-  "delay-min": ticks("Minimum latency", 1, 50),
-  "delay-mean": ticks("Mean latency", 1, 100),
-  capacity: count("Link capacity", 2, 128),
-  ordered: { label: "Ordered links" },
-  clog: rate("Clog rate", 50_000),
-  "clog-mean": ticks("Clog duration", 0, 1000),
-  hold: rate("Hold on one link", 50_000),
-  "hold-all": rate("Hold on all links", 50_000),
-  partition: rate("Partition rate", 50_000),
-  unpartition: rate("Heal rate", 200_000),
-  "partition-stability": ticks("Minimum duration", 0, 500),
-  "unpartition-stability": ticks("Minimum interval", 0, 500),
+/** Words for the keywords that are not clear by themselves, by URL key. @type {Record<string, Record<string, string>>} */
+const OPTION_TEXTS = {
   "partition-mode": {
-    label: "Partition mode",
-    options: { none: "no partitions", "uniform-size": "random size", "uniform-partition": "random side per replica", "isolate-single": "isolate one replica" },
+    none: "no partitions",
+    "uniform-size": "random size",
+    "uniform-partition": "random side per replica",
+    "isolate-single": "isolate one replica",
   },
-  "partition-symmetry": { label: "Direction", options: { symmetric: "both ways", asymmetric: "one-way (asymmetric)" } },
-  tear: rate("Torn writes"),
-  rot: rate("Corruption", 200_000),
-  misdirect: rate("Misdirected writes", 200_000),
-  lie: rate("Ignored fsync", 20_000),
-  slow: rate("Slow disk", 20_000),
-  wipe: rate("Wiped disk", 20_000),
-  "sync-fail": rate("Failed fsync", 20_000),
-  "read-fail": rate("Failed read", 200_000),
-  "disk-full": rate("Full disk", 20_000),
-  "snapshot-rot": rate("Corrupt snapshot", 20_000),
-  "superblock-rot": rate("Corrupt superblock", 20_000),
-  atlas: { label: "Fault atlas" },
-  "clock-offset-max": { label: "Clock offset (ms)" },
-  "clock-drift-max": { label: "Clock drift (ppm)" },
-  load: rate("Request rate", 300_000),
-  plane: { label: "Request mix", options: PLANES },
-  batch: { label: "Batch size" },
-  serial: { label: "Serial clients" },
-  shell: { label: "Clients log in", options: { 0: "no", 1: "yes" } },
-  "ack-quorum-ratio": rate("Persisted topics"),
-  "offset-quorum": rate("Replicated offsets"),
-  heartbeat: ticks("Heartbeat interval", 1, 200),
-  "heartbeat-wait": ticks("Heartbeat timeout", 2, 2000),
-  "view-change-wait": ticks("View change timeout", 1, 2000),
-  "vote-resend": ticks("Vote resend", 1, 500),
-  "vote-expiry": ticks("Vote expiry", 2, 2000),
-  "prepare-resend": ticks("Prepare resend", 1, 500),
-  abdicate: ticks("Abdication timeout", 1, 4000),
-  probe: ticks("Probe interval", 1, 500),
-  "probe-attempts": count("Probe attempts", 1, 50),
-  "repair-retry": ticks("Repair timeout", 1, 500),
-  retry: ticks("Client timeout", 1, 1000),
-  "retry-to": { label: "Clients retry on", options: RETRY_TARGETS },
-  slots: { label: "WAL slots" },
-  "repair-chunk": count("Repair batch", 1, 128),
-  "state-chunk": count("Snapshot chunk", 16, 4096),
-  mesh: { label: "Shard queue" },
+  "partition-symmetry": { symmetric: "both ways", asymmetric: "one-way (asymmetric)" },
+  plane: PLANES,
+  shell: { 0: "no", 1: "yes" },
+  "retry-to": RETRY_TARGETS,
 };
 
 /** @param {string} text */
 const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 /**
- * A setting that is missing from `CONTROLS` gets a label derived from its key.
  * @param {Setting} setting
  * @returns {Control}
  */
-export function controlOf({ key, is_probability }) {
-  const label = capitalize(key.replaceAll("-", " "));
-  return CONTROLS[key] ?? (is_probability ? rate(label) : { label });
+export function controlOf({ key, label, unit, min, max, options }) {
+  if (unit) return { label, unit, min, max };
+  // A switch is a checkbox, and a keyword that is a number is quicker to type than to pick.
+  if (options.length === 0 || options[0] === "no" || (options.includes("2") && !OPTION_TEXTS[key])) return { label };
+  return { label, options: OPTION_TEXTS[key] ?? Object.fromEntries(options.map((option) => [option, option])) };
 }
 
 /**

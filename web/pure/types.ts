@@ -7,7 +7,7 @@ export type * from "./engine-types.js";
 
 export type Acted = Engine.AppliedAction;
 export type Client = Engine.ClientFrame;
-export type Frame = Omit<Engine.DiagnosedFrame, "replicas"> & { replicas: Replica[] };
+export type Frame = Omit<Engine.DiagnosedFrame, "replicas"> & { replicas: Replica[] } & Pick<Engine.FrameTables, "tools" | "aliases">;
 export type FoundLink = Engine.ParsedLink;
 export type GroupSummary = Engine.GroupFrame;
 export type LogEntry = Engine.OpFrame;
@@ -25,7 +25,7 @@ export type Violation = Engine.ViolationFrame;
 export type Wire = Engine.LinkFrame;
 
 /** An event with its group's name in place of the id. */
-export type EventRow = Omit<Engine.Row, "group"> & { group: string | null; routine?: boolean };
+export type EventRow = Omit<Engine.Row, "group"> & { group: string | null; routine?: boolean; is_prepare?: boolean };
 
 /** A parsed story and where it came from. */
 export type Telling = Engine.StoryDocument & {
@@ -91,6 +91,7 @@ export type EventReplay = {
 export type Playground = {
   act(act: string): Engine.AppliedAction;
   act_now(acts: string): Engine.AppliedAction[];
+  action_facts(action: string): Engine.ActionFacts;
   advance_event(): boolean;
   advance_lookahead(events: number): Engine.Prediction | null;
   advance_ticks(ticks: number): void;
@@ -109,6 +110,7 @@ export type Playground = {
   free(): void;
   hash(): string;
   is_tick_open(): boolean;
+  latency_breakdown(number: number): Engine.Breakdown | null;
   link(): string;
   log_entries(replica: number, ops: Uint32Array): Engine.OpFrame[] | null;
   marks(from: number, max: number): Engine.Row[];

@@ -70,10 +70,7 @@ export function describeWrite(request, frame, rows) {
  * @returns {number[]} the replicas that have the client's pending request on disk
  */
 function holdersOf({ id, since_tick: since }, { group, replicas, replica_count: count }, rows) {
-  // Find the event in which a primary assigned the op. Events for executing an op have a view, and may be about the previous request.
-  const prepare = rows.findLast(
-    (row) => row.class === "replication" && row.client === id && row.group === group && row.view === null && row.tick >= (since ?? 0),
-  );
+  const prepare = rows.findLast((row) => row.is_prepare && row.client === id && row.group === group && row.tick >= (since ?? 0));
   if (!prepare) return [];
   const isRequestEntry = (/** @type {import("./types.js").LogEntry} */ { op, view, state }) =>
     op === prepare.op && view !== null && view % count === prepare.replica && (state === "prepared" || state === "committed");

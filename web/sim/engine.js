@@ -405,6 +405,16 @@ export class Sim {
     return this.#call(() => this.#handle.describe_action(action));
   }
 
+  /** @param {string} action without its tick */
+  actionFacts(action) {
+    return this.#call(() => this.#handle.action_facts(action));
+  }
+
+  /** @param {number} number the event in which a client accepted a reply */
+  latencyBreakdown(number) {
+    return this.#call(() => this.#handle.latency_breakdown(number));
+  }
+
   /** @returns {import("../pure/types.js").Verdict} what came of the run so far */
   verdict() {
     return this.#call(() => this.#handle.verdict());

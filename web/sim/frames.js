@@ -4,10 +4,16 @@
 
 /**
  * @param {import("../pure/types.js").DiagnosedFrame} frame
- * @returns {Frame} the frame with each replica's page cache faults merged into its `disk`
+ * @param {Pick<Frame, "tools" | "aliases">} tables
+ * @returns {Frame} the frame with the tools, and with each replica's faults merged into its `disk`
  */
-export function withCacheFaults(frame) {
-  return { ...frame, replicas: frame.replicas.map((replica) => ({ ...replica, disk: { ...replica.disk, ...frame.cache_faults[replica.id] } })) };
+export function withCacheFaults(frame, { tools, aliases } = { tools: [], aliases: [] }) {
+  return {
+    ...frame,
+    tools,
+    aliases,
+    replicas: frame.replicas.map((replica) => ({ ...replica, disk: { ...replica.disk, ...frame.cache_faults[replica.id] } })),
+  };
 }
 
 /**
@@ -17,7 +23,7 @@ export function withCacheFaults(frame) {
 export function frameExpander(tables) {
   const untouched = tables.mutations.map((text) => ({ ...text, on: false, hits: 0 }));
   return ({ frame, checks }) => ({
-    ...withCacheFaults(frame),
+    ...withCacheFaults(frame, tables),
     mutations: untouched.map((rule) => frame.mutations.find(({ id }) => id === rule.id) ?? rule),
     checks: checks.map((counts, index) => ({ ...tables.checks[index], ...counts })),
   });

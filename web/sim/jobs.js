@@ -1,67 +1,60 @@
-/** Runs long engine jobs, such as fuzzing, in a web worker. Without workers, it runs them on the main thread in short time slices. */
+/** Runs long engine jobs, such as fuzzing, in web workers. Without workers, it runs them on the main thread in short time slices. */
 
 import { Engine, EngineTrap, openWorker } from "./engine.js";
+import { nextSlice, SLICE_MS } from "./replay.js";
 
-/** @typedef {import("../pure/types.js").Order} Order */
-/** @typedef {import("../pure/types.js").Report} Report */
-/** @typedef {(report: Report | { kind: "trapped" }) => void} OnReport receives the job's reports; `trapped` means that the engine crashed, and is the last one */
+/** @typedef {import("../pure/types.js").Report | { kind: "trapped" }} Report `trapped` means that the engine crashed, and is a job's last report */
 
-/** How long a job may block the main thread before it yields. */
-const SLICE_MS = 7;
+const WORKERS_MAX = 8;
 
-/**
- * @param {Order} order
- * @param {OnReport} onReport
- * @returns {() => void} cancels the job and frees its memory
- */
-export function startJob(order, onReport) {
-  let isCancelled = false;
-  /** @type {Worker | null} */
-  let worker = null;
-  const cancel = () => {
-    isCancelled = true;
-    worker?.terminate();
-  };
-  const deliver = (/** @type {Report | { kind: "trapped" }} */ report) => {
-    if (isCancelled) return;
-    onReport(report);
-    if (report.kind === "over" || report.kind === "refused" || report.kind === "trapped") cancel();
-  };
-  const begin = async () => {
-    worker = await openWorker();
-    if (isCancelled) worker?.terminate();
-    else if (worker) runInWorker(worker, order, deliver);
-    else await runOnMainThread(order, deliver, () => isCancelled);
-  };
-  begin().catch((error) => deliver({ kind: "refused", text: error instanceof Error ? error.message : String(error) }));
-  return cancel;
+/** @param {number} jobs the most that the work can be split into @param {number} spareCores left for the UI */
+export function poolSize(jobs = WORKERS_MAX, spareCores = 1) {
+  return Math.min(WORKERS_MAX, jobs, Math.max(1, (navigator.hardwareConcurrency || 2) - spareCores));
 }
 
-/**
- * @param {Worker} worker
- * @param {Order} order
- * @param {OnReport} deliver
- */
-function runInWorker(worker, order, deliver) {
-  worker.onmessage = ({ data }) => deliver(data);
-  worker.onerror = (event) => {
-    event.preventDefault();
-    deliver({ kind: "trapped" });
-  };
-  worker.postMessage(order);
-}
+/** Jobs that are cancelled together. Each has its own worker, which is terminated to free its memory when the job ends. */
+export class WorkerPool {
+  /** @type {Set<{ worker: Worker | null }>} */
+  #jobs = new Set();
 
-/**
- * @param {Order} order
- * @param {OnReport} deliver
- * @param {() => boolean} isCancelled
- */
-async function runOnMainThread(order, deliver, isCancelled) {
-  const advance = (await Engine.make()).errand(order);
-  try {
-    while (!isCancelled() && !advance(SLICE_MS, deliver)) await new Promise((resolve) => setTimeout(resolve));
-  } catch (error) {
-    if (!(error instanceof EngineTrap)) throw error;
-    deliver({ kind: "trapped" });
+  /** A job no longer counts while its last report is delivered. */
+  get isBusy() {
+    return this.#jobs.size > 0;
+  }
+
+  /** @param {import("../pure/types.js").Order} order @param {(report: Report) => void} onReport never called after `cancel` */
+  start(order, onReport) {
+    const job = { worker: /** @type {Worker | null} */ (null) };
+    this.#jobs.add(job);
+    const deliver = (/** @type {Report} */ report) => {
+      if (!this.#jobs.has(job)) return;
+      if (report.kind === "over" || report.kind === "refused" || report.kind === "trapped") this.#end(job);
+      onReport(report);
+    };
+    const run = async () => {
+      job.worker = await openWorker();
+      if (!this.#jobs.has(job)) return this.#end(job);
+      if (job.worker) {
+        job.worker.onmessage = ({ data }) => deliver(data);
+        job.worker.onerror = (event) => {
+          event.preventDefault();
+          deliver({ kind: "trapped" });
+        };
+        return job.worker.postMessage(order);
+      }
+      const advance = (await Engine.make()).errand(order);
+      while (this.#jobs.has(job) && !advance(SLICE_MS, deliver)) await nextSlice();
+    };
+    run().catch((error) => deliver(error instanceof EngineTrap ? { kind: "trapped" } : { kind: "refused", text: error?.message ?? String(error) }));
+  }
+
+  cancel() {
+    for (const job of this.#jobs) this.#end(job);
+  }
+
+  /** @param {{ worker: Worker | null }} job */
+  #end(job) {
+    this.#jobs.delete(job);
+    job.worker?.terminate();
   }
 }

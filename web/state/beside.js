@@ -4,11 +4,10 @@
  */
 
 import { mergeLink, positionText, runOf, valueIn } from "../pure/link.js";
-import { Engine, EngineTrap } from "../sim/engine.js";
+import { eachTick, ignoreTrap, startRun } from "../sim/replay.js";
 import { rowText } from "../pure/labels.js";
 import { linkOf } from "./branches.js";
 import { messageOf } from "./errors.js";
-import { nextSlice } from "./slices.js";
 import { branchOf } from "./store.js";
 
 /**
@@ -37,8 +36,6 @@ import { branchOf } from "./store.js";
 const EVENTS_MAX = 400;
 /** Playback starts this many ticks before the runs diverge. */
 const LEAD_TICKS = 12;
-/** How long the search for the divergence may block the main thread before it yields. */
-const SLICE_MS = 5;
 
 /** Opens and closes the side-by-side view. */
 export class Beside {
@@ -112,13 +109,12 @@ export class Beside {
    */
   async #open({ other, names, until, isGood }, replays = true) {
     this.close();
-    this.#generation += 1;
     const generation = this.#generation;
     const isWanted = () => generation === this.#generation;
     const link = this.#shownLink();
     if (link === null) return;
     const parts = this.#makeParts();
-    const [parting] = await Promise.all([findDivergence(link, other, until, isWanted), parts.app.opener.open(other, { isCalm: true })]);
+    const [parting] = await Promise.all([findDivergence(link, other, until, isWanted).catch(ignoreTrap), parts.app.opener.open(other, { isCalm: true })]);
     if (!isWanted() || !isGood()) return;
     this.#store.change({ beside: { app: parts.app, names, parting } });
     this.#store.showTable(this.#store.state.table);
@@ -184,22 +180,15 @@ export class Beside {
  * @returns {Promise<Divergence | null>} the first divergence between the two runs, up to `ticksMax`
  */
 async function findDivergence(one, other, ticksMax, isWanted) {
-  const [here, there] = [(await Engine.make()).start(one), (await Engine.make()).start(other)];
-  let start = performance.now();
-  try {
-    for (let tick = 1; tick <= ticksMax; tick += 1) {
-      for (const sim of [here, there]) sim.advanceTicks(1);
-      if (here.hash() !== there.hash()) return differenceAt(tick, here, there);
-      if (performance.now() - start < SLICE_MS) continue;
-      await nextSlice();
-      if (!isWanted()) return null;
-      start = performance.now();
-    }
-  } catch (error) {
-    // Ignore an engine crash here: the shown run reports it when it reaches the same tick.
-    if (!(error instanceof EngineTrap)) throw error;
-  }
-  return null;
+  const [here, there] = [await startRun(one), await startRun(other)];
+  let divergence = null;
+  const step = (/** @type {number} */ tick) => {
+    for (const sim of [here, there]) sim.advanceTicks(1);
+    divergence = here.hash() === there.hash() ? null : differenceAt(tick, here, there);
+    return !divergence;
+  };
+  await eachTick(1, ticksMax, step, isWanted);
+  return divergence;
 }
 
 /**

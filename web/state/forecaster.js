@@ -7,8 +7,7 @@ import { isValidSplit, partitionActs } from "../pure/faults.js";
 import { clusterOf } from "../pure/share/still.js";
 import { questionsFor, situationOf } from "../pure/stage/forecast.js";
 import { splitOf } from "../pure/stage/sides.js";
-import { EngineTrap } from "../sim/engine.js";
-import { nextSlice } from "./slices.js";
+import { ignoreTrap, inSlices } from "../sim/replay.js";
 import { branchOf } from "./store.js";
 
 /**
@@ -19,8 +18,7 @@ import { branchOf } from "./store.js";
 
 /** While paused, predict only after the position has been unchanged for this long. */
 const SETTLE_MS = 60;
-const SLICE_MS = 4;
-const SLICE_EVENTS = 500;
+const CHUNK_EVENTS = 500;
 /** Predictions may use at most 1/DUTY of the main thread's time. */
 const DUTY = 20;
 /** Playback faster than this, in ticks per second, would outrun a prediction. */
@@ -133,25 +131,20 @@ export class Forecaster {
     await sim.prepareFork();
     const [question, { frame }] = [this.#nextQuestion(), this.#store.state];
     if (!question || !frame || !isWanted()) return 0;
-    /** @type {Answer} */
-    const answer = { key: this.#keyOf(question), step: frame.step, prediction: null };
-    let [costMs, start] = [0, performance.now()];
-    try {
-      const advance = sim.lookAhead(question, (question === "sides" && this.#draftActs()) || []);
-      while (!answer.prediction) {
-        answer.prediction = advance(SLICE_EVENTS);
-        if (answer.prediction || performance.now() - start < SLICE_MS) continue;
-        costMs += performance.now() - start;
-        await nextSlice();
-        if (!isWanted() || answer.key !== this.#keyOf(question)) return costMs;
-        start = performance.now();
-      }
-    } catch (error) {
-      // Ignore an engine crash here: the shown run reports it if it reaches the same tick.
-      if (!(error instanceof EngineTrap)) throw error;
-    }
-    this.#answers[question] = answer;
+    const key = this.#keyOf(question);
+    const isCurrent = () => isWanted() && key === this.#keyOf(question);
+    let costMs = 0;
+    /** @type {ReturnType<typeof sim.lookAhead> | undefined} */
+    let advance;
+    const prediction = await inSlices(() => {
+      const start = performance.now();
+      advance ??= sim.lookAhead(question, (question === "sides" && this.#draftActs()) || []);
+      const result = advance(CHUNK_EVENTS);
+      costMs += performance.now() - start;
+      return result;
+    }, isCurrent).catch(ignoreTrap);
+    if (prediction || isCurrent()) this.#answers[question] = { key, step: frame.step, prediction };
     this.#publish();
-    return costMs + performance.now() - start;
+    return costMs;
   }
 }

@@ -63,14 +63,17 @@ export class Now {
 
   /** @returns {import("../pure/types.js").DiskTable[] | null} null while seeking */
   disks() {
-    const { standing } = this.#travel;
-    return standing && guarded(this.#store, () => standing.disks());
+    return this.#query((sim) => sim.disks());
+  }
+
+  /** @param {number} number the event in which a client accepted a reply @returns {import("../pure/types.js").Breakdown | null} null if not known now */
+  latencyBreakdown(number) {
+    return this.#query((sim) => sim.latencyBreakdown(number));
   }
 
   /** @returns {import("../pure/types.js").RecentChanges | null} null while seeking */
   recentChanges() {
-    const { standing } = this.#travel;
-    return standing && guarded(this.#store, () => standing.recentChanges());
+    return this.#query((sim) => sim.recentChanges());
   }
 
   /**
@@ -78,8 +81,7 @@ export class Now {
    * @returns {import("../pure/types.js").ViewChangeTable | null | undefined} null if none is remembered; undefined while seeking
    */
   viewChange(view) {
-    const { standing } = this.#travel;
-    return standing ? guarded(this.#store, () => standing.viewChange(view)) : undefined;
+    return this.#travel.standing ? this.#query((sim) => sim.viewChange(view)) : undefined;
   }
 
   /**
@@ -88,32 +90,33 @@ export class Now {
    * @returns {import("../pure/types.js").LogEntry[] | null} null while seeking
    */
   logEntries(replica, ops) {
-    const { standing } = this.#travel;
-    return standing && guarded(this.#store, () => standing.logEntries(replica, ops));
+    return this.#query((sim) => sim.logEntries(replica, ops));
   }
 
   /** @returns {import("../pure/types.js").Catalog | null} all rules, settings and invariants; null while seeking */
   catalog() {
-    const { standing } = this.#travel;
-    return standing && guarded(this.#store, () => standing.catalog());
+    return this.#query((sim) => sim.catalog());
   }
 
   /** @returns {import("../pure/types.js").Series | null} what the run did until now, second by second; nothing on the way to another place */
   series() {
-    const { standing } = this.#travel;
-    return standing && guarded(this.#store, () => standing.series());
+    return this.#query((sim) => sim.series());
   }
 
   /** @param {number} since a tick @returns {import("../pure/types.js").FaultSpan[] | null} the faults that were active then or later; null while seeking */
   faultHistory(since) {
-    const { standing } = this.#travel;
-    return standing && guarded(this.#store, () => standing.faultHistory(since));
+    return this.#query((sim) => sim.faultHistory(since));
   }
 
   /** Has the log begin earlier, where more of it is known. */
   readBack() {
+    this.#query((sim) => this.#recorder.readBack(sim));
+  }
+
+  /** @template T @param {(sim: import("../sim/engine.js").Sim) => T} read @returns {T | null} null while seeking, or after a trap */
+  #query(read) {
     const { standing } = this.#travel;
-    if (standing) guarded(this.#store, () => this.#recorder.readBack(standing));
+    return standing && guarded(this.#store, () => read(standing));
   }
 
   /**

@@ -3,6 +3,7 @@
  * passed, and how many ticks are due at a frame. Must never choose when to play.
  */
 
+import { SLICE_MS } from "../sim/replay.js";
 import { autoPace, signatureOf, SKIP_TICKS_PER_SECOND, skippableTicks, tempoOf } from "./pacing.js";
 import { Spotlight } from "./spotlight.js";
 
@@ -10,8 +11,6 @@ import { Spotlight } from "./spotlight.js";
 
 /** Longest time that a frame accounts for; a page that was busy does not make up for it. */
 const FRAME_MS_MAX = 100;
-/** Longest stretch of script that playing may take from a frame. */
-const SLICE_MS = 7;
 /** The speed on display is an average over this long. */
 const METER_MS = 400;
 

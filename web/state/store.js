@@ -230,6 +230,11 @@ export class Store {
     for (const listener of this.#listeners) listener(this.#state);
   }
 
+  /** Changes a worker job's state, unless it was discarded. @template {"hunt" | "small" | "odds"} K @param {K} key @param {Partial<NonNullable<State[K]>>} change */
+  update(key, change) {
+    if (this.#state[key]) this.change({ [key]: { ...this.#state[key], ...change } });
+  }
+
   /** Runs on, from wherever it stands. */
   play() {
     if (!this.#state.trap) this.change({ isPlaying: true });

@@ -1,35 +1,20 @@
 /** The selected ("armed") fault tool, and what clicking a replica, client or link does with it. */
 
 import { activeFaults, isValidSplit, partitionActs } from "../pure/faults.js";
-import { hasPower } from "../pure/replica-state.js";
 import { arrangeLike } from "../pure/stage/partition-draft.js";
 import { isClient, nodeNames, sideOf, splitOf } from "../pure/stage/sides.js";
+import { useOn } from "../pure/stage/tools.js";
 import { clusterOf } from "../pure/share/still.js";
 import { clogTicksFor } from "../pure/speed.js";
 import { branchOf } from "./store.js";
 
 /**
  * @typedef {import("../pure/stage/sides.js").Split} Split
- * @typedef {import("../pure/types.js").Replica} Replica
- * @typedef {"crash" | "kill" | "restart" | "pause" | "slow" | "lie" | "hang" | "partial-writeback"} ReplicaToolName
- * @typedef {{ kind: "link", name: "clog" | "cut" | "delay", from: string | null, isOneWay: boolean, clogTicks: number }} LinkTool from: the end that was picked first
- * @typedef {{ kind: "replica", name: ReplicaToolName } | LinkTool | { kind: "partition", name: "partition", draft: Split }} Tool
+ * @typedef {{ kind: "link", name: string, from: string | null, isOneWay: boolean, clogTicks: number }} LinkTool from: the end that was picked first
+ * @typedef {{ kind: "replica", name: string } | LinkTool | { kind: "partition", name: "partition", draft: Split }} Tool
  */
 
 export const DELAY_TICKS = 20;
-const SLOW_FACTOR = 20;
-
-/** The action of each replica tool, or false where it does not apply. @type {Record<ReplicaToolName, (replica: Replica) => string | false>} */
-const REPLICA_ACTS = {
-  crash: (replica) => hasPower(replica) && `crash.${replica.id}`,
-  kill: ({ id, up }) => up && `kill.${id}`,
-  restart: ({ id, up }) => !up && `restart.${id}`,
-  pause: ({ id, up, paused }) => up && !paused && `pause.${id}`,
-  slow: ({ id, disk }) => disk.slow_factor <= 1 && `slow.${id}.${SLOW_FACTOR}`,
-  lie: ({ id, disk }) => !disk.lies && `lie.${id}`,
-  hang: ({ id, disk }) => `hang.${id}${disk.hangs ? ".off" : ""}`,
-  "partial-writeback": (replica) => hasPower(replica) && !replica.disk.partial_writeback && `partial-writeback.${replica.id}`,
-};
 
 export class Tools {
   #store;
@@ -67,8 +52,7 @@ export class Tools {
 
   /** @param {Tool["name"]} name @param {import("../pure/types.js").Frame} frame @returns {Tool} */
   #create(name, frame) {
-    if (name === "clog" || name === "cut" || name === "delay")
-      return { kind: "link", name, from: null, isOneWay: false, clogTicks: clogTicksFor(this.#store.state) };
+    if (this.describe(name)?.needs === "link") return { kind: "link", name, from: null, isOneWay: false, clogTicks: clogTicksFor(this.#store.state) };
     if (name !== "partition") return { kind: "replica", name };
     const { selection } = this.#store.state;
     const current = this.arrange(splitOf(clusterOf(frame)));
@@ -90,15 +74,21 @@ export class Tools {
   /** @param {string} node @returns {boolean} whether the armed tool applies to it */
   accepts(node) {
     const { tool } = this.#store.state;
-    if (tool?.kind === "replica") return this.#replicaAct(tool.name, node) !== false;
+    if (tool?.kind === "replica") return this.#replicaActs(tool.name, node).length > 0;
     if (tool?.kind === "link") return tool.from === null || tool.from === node || !isClient(tool.from) || !isClient(node);
     return tool !== null;
   }
 
-  /** @param {ReplicaToolName} name @param {string} node */
-  #replicaAct(name, node) {
-    const replica = this.#store.state.frame?.replicas[Number(node)];
-    return replica !== undefined && REPLICA_ACTS[name](replica);
+  /** @param {string} name @returns {import("../pure/types.js").ToolText | undefined} the tool's row in the engine's table */
+  describe(name) {
+    return this.#store.state.frame?.tools.find((tool) => tool.name === name);
+  }
+
+  /** @param {string} name @param {string} node */
+  #replicaActs(name, node) {
+    const replicas = this.#store.state.frame?.replicas ?? [];
+    const [tool, replica] = [this.describe(name), replicas[Number(node)]];
+    return tool && replica ? useOn(tool, replica, replicas.length).acts : [];
   }
 
   /**
@@ -112,8 +102,8 @@ export class Tools {
       if (isClient(node)) this.#store.selectClient(Number(node.slice(1)));
       else this.#store.selectReplica(Number(node), extend);
     } else if (tool.kind === "replica") {
-      const act = this.#replicaAct(tool.name, node);
-      if (act) this.#finish([act]);
+      const acts = this.#replicaActs(tool.name, node);
+      if (acts.length > 0) this.#finish(acts);
     } else if (tool.kind === "partition") {
       const next = sideOf(tool.draft, node) + 1;
       this.moveTo(node, next < tool.draft.sides.length ? next : isClient(node) ? -1 : 0);
@@ -127,8 +117,8 @@ export class Tools {
     if (!tool) this.#store.selectWire(from, to);
     if (tool?.kind !== "link") return;
     const lanes = tool.isOneWay ? [`${from}to${to}`] : [`${from}to${to}`, `${to}to${from}`];
-    if (tool.name === "cut") this.#finish([`${tool.isOneWay ? "mute" : "cut"}.${from}-${to}`]);
-    else this.#finish(lanes.map((lane) => `${tool.name}.${lane}.${tool.name === "clog" ? tool.clogTicks : DELAY_TICKS}`));
+    const action = tool.name === "clog" ? `clog.#.${tool.clogTicks}` : (this.describe(tool.name)?.action ?? "");
+    this.#finish(tool.name === "cut" ? [`${tool.isOneWay ? "mute" : "cut"}.${from}-${to}`] : lanes.map((lane) => action.replace("#", lane)));
   }
 
   /** @param {Partial<LinkTool>} change */

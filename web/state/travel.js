@@ -5,19 +5,17 @@
  */
 
 import { actsAfter } from "../pure/link.js";
-import { Engine, EngineTrap } from "../sim/engine.js";
+import { EngineTrap } from "../sim/engine.js";
+import { nextSlice, SLICE_MS, startRun } from "../sim/replay.js";
 import { branchWith, lineageOf, linkOf, pathTo } from "./branches.js";
 import { tellTrap } from "./errors.js";
-import { nextSlice } from "./slices.js";
 
 /** @typedef {import("../pure/link.js").Position} Position */
 /** @typedef {import("../sim/engine.js").Sim} Sim */
 /** @typedef {import("./branches.js").Branch} Branch */
 /** @typedef {{ branch: number, at: Position, since: number, isThere: boolean }} Goal */
 
-/** Longest stretch of script that it may take from a frame. */
-const SLICE_MS = 7;
-/** The first may be longer: most ways are done by then, and nobody sees a frame that comes late once. */
+/** The first slice may be longer: most ways are done by then, and nobody sees a frame that comes late once. */
 const FIRST_SLICE_MS = 30;
 /** So much is read of what is new that the way there leaves it a frame of its own. */
 const FAR_TICKS = 5000;
@@ -275,7 +273,6 @@ export class Travel {
   async #simOf(branch) {
     const held = this.#sim;
     if (held && !held.isDead && this.#run === branch.run && held.footprint.memory < MEMORY_MAX) return held;
-    const engine = await Engine.make();
-    return engine.start(linkOf(branch, null));
+    return startRun(linkOf(branch, null));
   }
 }

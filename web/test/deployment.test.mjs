@@ -9,13 +9,14 @@ import { detailedPictureOf } from "../pure/share/picture.js";
 import { clusterOf } from "../pure/share/still.js";
 import { lettersOf, quorumsOf } from "../pure/stage/deployment.js";
 import { frameLayout, nodesIn, regionActions, regionOf } from "../pure/stage/regions.js";
+import { withCacheFaults } from "../sim/frames.js";
 
 const { Playground } = await engine("deployment");
 
 function frameOf(settings, ticks = 0) {
   const run = new Playground(`v=1&${settings}`);
   run.advance_ticks(ticks);
-  const frame = run.frame();
+  const frame = withCacheFaults(run.frame());
   run.free();
   return frame;
 }

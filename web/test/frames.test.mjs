@@ -18,7 +18,7 @@ test("a compact frame and the tables make the whole frame, from less than two th
       whole.checks.some((/** @type {{ state: string }} */ { state }) => state === "violated"),
       link.startsWith(broken),
     );
-    assert.deepEqual(expand(compact), withCacheFaults(whole), link);
+    assert.deepEqual(expand(compact), withCacheFaults(whole, run.frame_tables()), link);
     if (!link.startsWith(broken)) assert.ok(JSON.stringify(compact).length < (JSON.stringify(whole).length * 2) / 3);
     run.free();
   }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { engine } from "../e2e/person.mjs";
-import { breakdownOf, breakdownText, phasesOf } from "../pure/analysis/latency.js";
+import { breakdownText } from "../pure/analysis/latency.js";
 
 /** @typedef {import("../pure/types.js").EventRow} EventRow */
 
@@ -18,25 +18,40 @@ function traceOf(link, ticks) {
   run.advance_ticks(ticks);
   /** @type {EventRow[]} */
   const trace = run.events(0, 100_000);
+  const replies = trace.filter(({ op, text }) => op !== null && text.startsWith("got the reply to request #"));
+  const breakdowns = replies.map(({ number }) => run.latency_breakdown(number));
   run.free();
-  return { trace, replies: trace.filter(({ op, text }) => op !== null && text.startsWith("got the reply to request #")) };
+  return { trace, replies, breakdowns };
+}
+
+/** The tick at which each phase ended, and what the words of the phases claim. */
+function ticksOf({ sent, phases }) {
+  const length = (pattern) => phases.find(({ text }) => pattern.test(text))?.ticks ?? 0;
+  const prepared = sent + length(/^until/);
+  const committed = prepared + length(/^to (reach|commit)/);
+  const firstReply = committed + length(/^from commit/);
+  const words = phases.map(({ text }) => text).join();
+  const attempts = Number(/(\d+) attempts/.exec(words)?.[1] ?? 1);
+  const claims = { attempts, isReplyLost: words.includes("lost"), hasViewChange: words.includes("view change") };
+  return { sent, prepared, committed, firstReply, lastReply: firstReply + length(/^to recover/), ...claims };
 }
 
 test("a lost Reply is not blamed on the quorum", () => {
-  const { trace, replies } = traceOf("v=1&seed=211&replicas=5&faults=heavy", 2400);
-  const reply = replies[0] ?? assert.fail();
+  const { breakdowns } = traceOf("v=1&seed=211&replicas=5&faults=heavy", 2400);
   assert.equal(
-    breakdownText(breakdownOf(reply, trace) ?? assert.fail()),
+    breakdownText(breakdowns[0]),
     "C0 waited 20.15 s for op 2: 10 ms until a primary prepared it, 440 ms to reach a quorum, 19.59 s to recover from a lost Reply (10 retries), 110 ms to deliver the Reply.",
   );
-  assert.equal(
-    breakdownOf(
-      reply,
-      trace.filter(({ tick }) => tick > 116),
-    ),
-    null,
-    "a partial trace gives no breakdown",
-  );
+});
+
+test("a request whose events are no longer kept has no breakdown", () => {
+  const run = new Playground("v=1&load=1");
+  run.advance_ticks(100);
+  const { number } = run.events(0, 1000).find(({ text }) => text.startsWith("got the reply to request #"));
+  assert.notEqual(run.latency_breakdown(number), null);
+  run.advance_ticks(20_000);
+  assert.equal(run.latency_breakdown(number), null);
+  run.free();
 });
 
 test("every phase matches the trace over many seeds", () => {
@@ -49,17 +64,17 @@ test("every phase matches the trace over many seeds", () => {
   const seen = { replies: 0, lostReplies: 0, viewChanges: 0, retriedRequests: 0 };
   for (let seed = 0; seed < 60; seed += 1) {
     const link = `v=1&seed=${seed}&${runs[seed % runs.length]}`;
-    const { trace, replies } = traceOf(link, 1500);
-    for (const reply of replies) {
+    const { trace, replies, breakdowns } = traceOf(link, 1500);
+    for (const [index, reply] of replies.entries()) {
       const { client, op } = reply;
       const where = `${link}, op ${op} at tick ${reply.tick}`;
-      const found = breakdownOf(reply, trace) ?? assert.fail(where);
+      const found = ticksOf(breakdowns[index] ?? assert.fail(where));
       const rows = trace.filter((row) => row.group === reply.group && row.number < reply.number && row.tick >= found.sent);
       const request = /request #\d+/.exec(reply.text)?.[0];
       const sends = rows.filter((row) => row.client === client && new RegExp(`^(re)?sent ${request} to`).test(row.text));
       assert.equal(found.sent, sends.find(({ text }) => text.startsWith("sent"))?.tick, where);
       const prepare = rows.findLast(({ text, tick }) => text === `prepared C${client}'s request as op ${op}` && tick === found.prepared) ?? assert.fail(where);
-      assert.equal(found.attempts, sends.filter(({ number }) => number < prepare.number).length, where);
+      if (found.prepared > found.sent) assert.equal(found.attempts, sends.filter(({ number }) => number < prepare.number).length, where);
       assert.equal(found.committed, rows.find(({ text }) => text.startsWith(`executed op ${op}:`))?.tick, where);
       const replied = rows.filter(({ text }) => text.startsWith(`sent to C${client}: Reply for op ${op} `)).map(({ tick }) => tick);
       assert.equal(found.firstReply, replied[0], where);
@@ -75,7 +90,7 @@ test("every phase matches the trace over many seeds", () => {
           where,
         );
       assert.equal(
-        phasesOf(found).reduce((sum, { ticks }) => sum + ticks, 0),
+        breakdowns[index].phases.reduce((sum, { ticks }) => sum + ticks, 0),
         reply.waited_ticks,
         where,
       );

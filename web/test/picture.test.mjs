@@ -38,7 +38,7 @@ test("the live stage's cached layers match the picture as the cluster changes", 
 test("a code keeps quorum sizes, outlooks and the time left on a clog", () => {
   const still = idleStill(5, 1);
   still.quorums = [2, 3];
-  still.outlooks = ["commits", "stalls", "unknown", "elects", "no-quorum"];
+  still.outlooks = ["commits", "stalls", "unknown", "elects", "too-few-to-elect"].map((verdict, running) => ({ verdict, running }));
   still.lanes.push({ from: "0", to: "c0", block: "", isClogged: true, waiting: 4, ticksLeft: 730, sign: "", delay: 0 });
   assert.deepEqual(readStill(codeOf(still)), still);
 });

@@ -7,6 +7,7 @@ import { narrate } from "../pure/stage/narration.js";
 import { pictureOf } from "../pure/share/picture.js";
 import { clusterOf, idleStill } from "../pure/share/still.js";
 import { engine } from "../e2e/person.mjs";
+import { withCacheFaults } from "../sim/frames.js";
 
 /** @typedef {import("../pure/types.js").Playground} Run */
 
@@ -27,13 +28,14 @@ function running(settings, ...acts) {
 }
 
 test("a poster without a run knows the quorum sizes", () => {
-  for (let count = 1; count <= 9; count += 1) assert.deepEqual(idleStill(count, 1).quorums, clusterOf(new Playground(`v=1&replicas=${count}`).frame()).quorums);
+  for (let count = 1; count <= 9; count += 1)
+    assert.deepEqual(idleStill(count, 1).quorums, clusterOf(withCacheFaults(new Playground(`v=1&replicas=${count}`).frame())).quorums);
 });
 
 test("each preset replaces the partition before it", () => {
   const run = running("replicas=5");
-  const labels = partitionPresets(run.frame()).map(({ split }) =>
-    activeFaults(apply(run, partitionActs(run.frame(), split)).frame()).map(({ label }) => label),
+  const labels = partitionPresets(withCacheFaults(run.frame())).map(({ split }) =>
+    activeFaults(withCacheFaults(apply(run, partitionActs(withCacheFaults(run.frame()), split)).frame())).map(({ label }) => label),
   );
   assert.deepEqual(labels, [["R0 | R1 R2 R3 R4"], ["R0 R4 | R1 R2 R3"], ["R0 → R1 R2 R3 R4"], ["R0 R4 | R1 R2, bridge R3"]]);
 });
@@ -56,11 +58,15 @@ test("each undo removes its own fault and no other, and Heal removes all", () =>
     "hold.2to1.Commit",
   ];
   const start = () => running("replicas=5", ...acts);
-  const faults = activeFaults(start().frame());
+  const faults = activeFaults(withCacheFaults(start().frame()));
   assert.equal(faults.length, acts.length);
   for (const fault of faults)
-    assert.deepEqual(new Set(activeFaults(apply(start(), fault.undo).frame())), new Set(faults.filter((other) => other !== fault)), fault.label);
-  assert.deepEqual(activeFaults(apply(start(), start().frame().heal).frame()), []);
+    assert.deepEqual(
+      new Set(activeFaults(withCacheFaults(apply(start(), fault.undo).frame()))),
+      new Set(faults.filter((other) => other !== fault)),
+      fault.label,
+    );
+  assert.deepEqual(activeFaults(withCacheFaults(withCacheFaults(apply(start(), start().frame().heal).frame()))), []);
 });
 
 test("the narration says what the cluster is waiting for", () => {
@@ -74,7 +80,7 @@ test("the narration says what the cluster is waiting for", () => {
   ])) {
     const run = running("replicas=5", ...acts);
     run.advance_ticks(ticks);
-    assert.match(narrate(run.frame()).text, expected);
+    assert.match(narrate(withCacheFaults(run.frame())).text, expected);
   }
 });
 
@@ -83,7 +89,7 @@ test("any state of a swarm run can be drawn and described", () => {
     const run = running(`faults=swarm&seed=${seed}&replicas=${1 + (seed % 9)}`);
     for (let look = 0; look < 8; look += 1) {
       run.advance_ticks(90);
-      const frame = run.frame();
+      const frame = withCacheFaults(run.frame());
       const picture = pictureOf(clusterOf(frame), { width: 320, height: 40 + 50 * look, look: "dark" });
       assert.doesNotMatch(picture + narrate(frame).text + JSON.stringify(activeFaults(frame)), /NaN|undefined|Infinity| (width|height|r)="-/);
     }

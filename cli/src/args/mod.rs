@@ -157,7 +157,7 @@ pub(crate) struct ReplayArgs {
 
 #[derive(Args)]
 pub(crate) struct SweepArgs {
-    /// Seed range: 1..2001 (exclusive) or 1..=2000 (inclusive) [default: a million seeds derived from
+    /// The seeds: a count, 1..2001 (exclusive) or 1..=2000 (inclusive) [default: a million seeds derived from
     /// today's date, or a billion with --all]
     #[arg(long, value_name = "A..B", allow_hyphen_values = true)]
     pub(crate) seeds: Option<String>,

@@ -25,7 +25,7 @@ const WITHIN_MAX: u32 = 1_000_000;
 pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
     let within_ticks = arguments.within.as_deref();
     let within_ticks = within_ticks
-        .map(|text| whole_number("--within", text, 1..=WITHIN_MAX))
+        .map(|text| engine::scenario::ticks_from_text("--within", text, 1, WITHIN_MAX))
         .transpose()?;
     let futures = whole_number("--futures", &arguments.futures, 1..=RUNS_MAX)?;
     let limit = values::seconds(&arguments.seconds)?;

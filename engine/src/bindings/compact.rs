@@ -4,14 +4,18 @@ use serde::Serialize;
 
 use crate::frame::DiagnosedFrame;
 use crate::oracle::{CheckState, Invariant};
+use crate::scenario::Tool;
 use crate::vsr::mutation::Mutation;
 
-/// The static parts of `Frame::mutations` and `Frame::checks`, in the same order.
+/// The static parts of `Frame::mutations` and `Frame::checks`, in the same order, and the page's tools.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct FrameTables {
     mutations: Vec<MutationText>,
     checks: Vec<CheckText>,
+    tools: &'static [Tool],
+    /// Each other name of a verb, with the verb.
+    aliases: &'static [(&'static str, &'static str)],
 }
 
 #[derive(Serialize)]
@@ -48,6 +52,8 @@ pub fn frame_tables() -> FrameTables {
     FrameTables {
         mutations: mutations.collect(),
         checks: checks.collect(),
+        tools: Tool::ALL,
+        aliases: Tool::ALIASES,
     }
 }
 

@@ -15,8 +15,9 @@ use crate::fuzz::compare::{Histogram, Percentiles};
 use crate::judge::{goal_text, goal_with_names};
 use crate::run::Simulation;
 use crate::scenario::challenge::{Budget, Challenge};
-use crate::scenario::{Action, TimedAction};
-use crate::trace::{Row, SecondStats, SlowReply, action_summary, is_routine};
+use crate::scenario::{Action, Effect, GroupName, TimedAction, Verb};
+use crate::trace::{EventKind, Row, SecondStats, SlowReply, action_summary, is_routine};
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::MessageKind;
 
 /// A row of the page's event log.
@@ -27,6 +28,9 @@ pub struct LogRow {
     row: Row,
     /// Whether the log hides the row by default.
     routine: bool,
+    /// Whether a primary assigned an op to a request.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_prepare: bool,
 }
 
 /// Returns up to `max` rows, starting at event number `first`.
@@ -37,6 +41,13 @@ pub fn log_rows(sim: &Simulation, first: u64, max: usize) -> Vec<LogRow> {
         .map(|(row, event)| LogRow {
             row,
             routine: is_routine(&event.kind),
+            is_prepare: matches!(
+                event.kind,
+                EventKind::Noted {
+                    note: ProtocolEvent::Prepared { .. },
+                    ..
+                }
+            ),
         })
         .collect()
 }
@@ -89,6 +100,37 @@ impl From<TimedAction> for AppliedAction {
         Self {
             act: act.to_string(),
             words: action_summary(act.action),
+        }
+    }
+}
+
+/// What the page needs to know about an action, so that it need not parse one.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct ActionFacts {
+    /// Such as `g0` or `meta`.
+    group: String,
+    /// The client that sends a request to that group.
+    client: Option<crate::ids::ClientId>,
+    is_write: bool,
+    /// False for an action that only checks or ends the script.
+    has_effect: bool,
+}
+
+impl From<Action> for ActionFacts {
+    fn from(Action { verb, group }: Action) -> Self {
+        let (client, is_write) = match verb {
+            Verb::Write(client, _) | Verb::Enqueue(client) | Verb::Send(client, _) => {
+                (Some(client), true)
+            }
+            Verb::Read(client, _) | Verb::ReadBack(client) => (Some(client), false),
+            _ => (None, false),
+        };
+        Self {
+            group: group.unwrap_or(GroupName::Partition(0)).to_string(),
+            client,
+            is_write,
+            has_effect: verb.effect() != Effect::Asserts && verb != Verb::EndStory,
         }
     }
 }

@@ -22,6 +22,8 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::story::BuildTables>();
     types.visit::<super::job::Report>();
     types.visit::<super::story::StoryDocument<'_>>();
+    types.visit::<super::ActionFacts>();
+    types.visit::<crate::frame::Breakdown>();
     types.visit::<crate::frame::Catalog>();
     types.visit::<crate::frame::DiskTable>();
     types.visit::<crate::frame::DiagnosedFrame>();

@@ -60,7 +60,7 @@ macro_rules! flags {
 flags! {
     "Run" {
         Ticks "--ticks" <TICKS>:
-            "Length of the fault phase, in ticks of 10 simulated ms; the quiesce phase follows [default: 10000]";
+            "Length of the fault phase, in ticks of 10 simulated ms or as a duration such as 30s; the quiesce phase follows [default: 10000]";
         NoQuiesce "--no-quiesce" | "--no-settle":
             "Stop after the fault phase, without healing or checking convergence";
         HealBeforeQuiesce "--heal-before-quiesce":
@@ -123,8 +123,8 @@ flags! {
     }
     "Fault injection" {
         Faults "--faults" <PROFILE>:
-            "Fault profile: none, light, heavy or swarm. Swarm derives the cluster, network, crashes, load \
-             and timeouts from the seed. Other flags override the profile [default: none, or the story's]";
+            "Fault profile: none, light, heavy, swarm-2, swarm-3, swarm-4 or swarm (the newest). Swarm derives \
+             the cluster, network, crashes, load and timeouts from the seed. Other flags override the profile [default: none, or the story's]";
         CrashProb "--crash-prob" <PROBABILITY> => ClusterCrash:
             "Probability per tick that one replica crashes, such as 0.02; `--set crash=` gives a rate per \
              replica instead";

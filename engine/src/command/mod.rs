@@ -15,7 +15,7 @@ pub use run_flags::RunFlags;
 
 use crate::error::InputError;
 use crate::fuzz::FuzzOptions;
-use crate::scenario::{Run, whole_number};
+use crate::scenario::{Run, ticks_from_text};
 
 /// The longest fault phase, in ticks.
 pub const TICKS_MAX: u32 = 100_000_000;
@@ -26,9 +26,9 @@ pub const TICKS_DEFAULT: &str = "10000";
 /// Parses the value of `--ticks`.
 ///
 /// # Errors
-/// If it is not a number from 1 to [`TICKS_MAX`].
+/// If it is not a duration of 1 to [`TICKS_MAX`] ticks.
 pub fn parse_ticks(text: &str) -> Result<u32, InputError> {
-    whole_number("--ticks", text, 1..=TICKS_MAX)
+    ticks_from_text("--ticks", text, 1, TICKS_MAX)
 }
 
 /// Returns the fault and quiesce phase options for `replay`. Unless the URL has an `at` tick, the
@@ -55,3 +55,6 @@ pub fn replay_command(link: &str) -> String {
 
 #[cfg(test)]
 mod tests;
+
+#[cfg(test)]
+mod setting_tests;

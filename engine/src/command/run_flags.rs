@@ -320,9 +320,9 @@ pub(super) fn story_run(name: &str) -> Result<Run, InputError> {
 /// Parses `--faults`. Here `swarm` means the newest swarm profile, but in a URL the oldest.
 fn parse_profile(name: &str) -> Result<Profile, InputError> {
     let mut profiles = Profile::all();
-    let profile = match name {
-        "swarm" => profiles.rfind(|known| known.is_swarm()),
-        _ => profiles.find(|known| known.name() == name),
+    let profile = match suggest::is_name("swarm", name) {
+        true => profiles.rfind(|known| known.is_swarm()),
+        false => Profile::parse(name).ok(),
     };
     profile.ok_or_else(|| {
         InputError::new(

@@ -7,6 +7,7 @@ use crate::collections::VecSet;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, Tick, View};
 use crate::journal::{self, Block, COPIES, Sector, Zone};
 use crate::run::Simulation;
+use crate::scenario::fault::FaultKind;
 use crate::sim::Simulator;
 use crate::vsr::io::SNAPSHOT_AREAS;
 
@@ -47,6 +48,34 @@ pub struct CacheFaults {
     pub partial_writeback: bool,
     /// The process is down after a kill, so the page cache survives. False after a power cut.
     pub killed: bool,
+    /// Every fault of the replica's process, disk and clock.
+    faults: Vec<ReplicaFault>,
+}
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+struct ReplicaFault {
+    label: &'static str,
+    /// The tool that injects it, or for a replica that is down, `restart`.
+    tool: &'static str,
+    is_on_disk: bool,
+    /// The button that undoes it, and its actions.
+    button: &'static str,
+    undo: Vec<String>,
+}
+
+impl ReplicaFault {
+    fn new(kind: FaultKind, replica: ReplicaId) -> Self {
+        Self {
+            label: kind.description().label,
+            tool: kind.description().tool,
+            is_on_disk: kind.is_on_disk(),
+            button: kind.description().button,
+            undo: super::faults::action_texts(
+                &kind.undo(crate::scenario::Links::of_replica(replica)),
+            ),
+        }
+    }
 }
 
 /// One consensus group's data on a replica's disk.
@@ -144,8 +173,14 @@ pub fn disk_status(simulator: &Simulator, replica: ReplicaId) -> DiskStatus {
 pub(super) fn cache_faults(simulator: &Simulator, replica: ReplicaId) -> CacheFaults {
     let disk = simulator.world().disk(replica);
     CacheFaults {
-        hangs: disk.hangs(),
-        partial_writeback: disk.writes_back_on_crash(),
+        hangs: disk.faults().contains(FaultKind::HungDisk),
+        partial_writeback: disk.faults().contains(FaultKind::PartialWriteback),
+        faults: Vec::from_iter(
+            simulator
+                .faults_of(replica)
+                .iter()
+                .map(|it| ReplicaFault::new(it, replica)),
+        ),
         killed: simulator.nodes()[usize::from(replica.0)].is_killed(),
     }
 }

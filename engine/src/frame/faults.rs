@@ -2,10 +2,11 @@
 
 use serde::Serialize;
 
-use crate::ids::{Process, ReplicaId, TICK_MICROS, Tick};
+use crate::ids::{Process, TICK_MICROS, Tick};
 use crate::process_set::{PROCESSES_MAX, ProcessSet};
 use crate::run::Simulation;
-use crate::scenario::{Links, Skew, Verb};
+use crate::scenario::fault::Impact;
+use crate::scenario::{Links, Verb};
 use crate::sim::Simulator;
 pub use crate::sim::faults::spans::FaultKind;
 use crate::sim::faults::spans::{Fault, Span};
@@ -17,6 +18,7 @@ use crate::vsr::kind::{KindSet, MessageKind};
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct FaultSpan {
+    #[cfg_attr(test, ts(as = "String"))]
     pub kind: FaultKind,
     /// Such as `R1 disk full` or `R0 → R1 clogged`.
     pub label: String,
@@ -31,6 +33,10 @@ pub struct FaultSpan {
     pub delay_ticks: u64,
     /// The actions that undo the fault. Only `heal` undoes a random network fault.
     pub undo: Vec<String>,
+    /// The label of the button for `undo`.
+    pub(crate) button: &'static str,
+    /// The tool that an embed or a challenge must allow to get that button.
+    pub(crate) tool: &'static str,
 }
 
 /// A fault on every link from a sender to a receiver. For a fault of replicas, both sets are those replicas.
@@ -63,24 +69,6 @@ pub fn fault_history(sim: &Simulation, since: Tick) -> Vec<FaultSpan> {
     active.retain(|span| !span.fault.kind.is_frequent());
     report(&active, &mut reported);
     reported
-}
-
-/// The actions that undo all of these faults, when run in one tick.
-pub(super) fn undo_all(spans: &[Span]) -> Vec<Verb> {
-    let mut verbs = Vec::new();
-    for span in spans {
-        match span.target {
-            (Process::Replica(replica), to) if span.target.0 == to => {
-                undo_on_replica(span.fault.kind, replica, &mut verbs);
-            }
-            _ if verbs.contains(&Verb::Heal) => {}
-            _ => verbs.insert(0, Verb::Heal),
-        }
-    }
-    // The crash that corrects a cluster size also ends a pause.
-    let mut kept = verbs.clone();
-    kept.retain(|verb| !matches!(verb, Verb::Resume(it) if verbs.contains(&Verb::Crash(*it))));
-    kept
 }
 
 pub(super) fn action_texts(verbs: &[Verb]) -> Vec<String> {
@@ -119,6 +107,10 @@ pub(super) fn extents(spans: &[Span], is_selected: &dyn Fn(&Span) -> bool) -> Ve
             receivers_of[usize::from(span.target.0.index())].insert(span.target.1);
         }
     }
+    // Clients have no links to each other, so a client goes with the replicas that lost the same replicas.
+    let with_clients = |theirs: ProcessSet, receivers: ProcessSet| {
+        ProcessSet::from_iter(receivers.iter().filter(|it| it.replica().is_some())) == theirs
+    };
     let mut extents: Vec<Extent> = Vec::new();
     let mut add = |senders, receivers| {
         let mut known = extents.iter_mut();
@@ -147,8 +139,12 @@ pub(super) fn extents(spans: &[Span], is_selected: &dyn Fn(&Span) -> bool) -> Ve
             continue;
         }
         for (sender, theirs) in (0..).zip(&mut receivers_of) {
-            if *theirs == receivers
-                && let Some(sender) = Process::from_index(sender)
+            if let Some(sender) = Process::from_index(sender)
+                && (*theirs == receivers
+                    || sender.replica().is_none()
+                        && !theirs.is_empty()
+                        && !receivers.contains(sender)
+                        && with_clients(*theirs, receivers))
             {
                 senders.insert(sender);
                 *theirs = ProcessSet::default();
@@ -167,24 +163,16 @@ fn fault_span(span: &Span, extent: Extent) -> FaultSpan {
     if let Some(region) = span.fault.region() {
         undo.push(Verb::FailRegion(region, false));
     } else if from == to {
-        for process in from.iter() {
-            if let Process::Replica(replica) = process {
-                undo_on_replica(kind, replica, &mut undo);
-            }
-        }
+        undo = kind.undo(directions[0]);
     } else {
         for &direction in &directions[..=usize::from(extent.is_two_way)] {
             for (from, to) in direction.iter().filter(|_| !kind.is_frequent()) {
                 links.push(format!("{from}to{to}"));
             }
-            undo.push(match kind {
-                FaultKind::Cut => Verb::Join(directions[0]),
-                FaultKind::Clog => Verb::Clog(direction, 1),
-                FaultKind::Delay | FaultKind::FixedDelay => Verb::Delay(direction, 0),
-                FaultKind::Filter => Verb::Filter(direction, KindSet::default(), None),
-                FaultKind::Hold => Verb::Release(direction),
-                _ => Verb::Heal,
-            });
+            // A `join` acts on both directions.
+            if kind != FaultKind::Cut || undo.is_empty() {
+                undo.extend(kind.undo(direction));
+            }
         }
         undo.dedup();
     }
@@ -198,22 +186,9 @@ fn fault_span(span: &Span, extent: Extent) -> FaultSpan {
         links,
         delay_ticks: if is_delay { span.fault.amount } else { 0 },
         undo: action_texts(&undo),
+        button: kind.description().button,
+        tool: kind.description().tool,
     }
-}
-
-fn undo_on_replica(kind: FaultKind, replica: ReplicaId, verbs: &mut Vec<Verb>) {
-    if kind == FaultKind::WrongClusterSize {
-        verbs.push(Verb::Crash(replica));
-    }
-    verbs.push(match kind {
-        FaultKind::Paused => Verb::Resume(replica),
-        FaultKind::FullDisk => Verb::Fill(replica, false),
-        FaultKind::HungDisk => Verb::Hang(replica, false),
-        FaultKind::SlowDisk => Verb::Slow(replica, 1),
-        FaultKind::IgnoredFsync => Verb::Lie(replica, false),
-        FaultKind::ClockSkew => Verb::Skew(replica, Skew::default()),
-        _ => Verb::Restart(replica),
-    });
 }
 
 fn label(span: &Span, extent: Extent) -> String {
@@ -222,28 +197,15 @@ fn label(span: &Span, extent: Extent) -> String {
         amount,
         messages,
     } = span.fault;
-    let milliseconds = || format!(" {} ms", amount * TICK_MICROS / 1_000);
-    let (what, detail) = match kind {
-        FaultKind::RandomClog => return "Random clogs".into(),
-        FaultKind::RandomHold => return "Random holds".into(),
-        FaultKind::Crashed if span.by.is_none() => ("halted", String::new()),
-        FaultKind::Crashed => ("crashed", String::new()),
-        FaultKind::Killed => ("killed", String::new()),
-        FaultKind::Exited => ("exited", String::new()),
-        FaultKind::Paused => ("paused", String::new()),
-        FaultKind::WrongClusterSize => ("wrong cluster size", String::new()),
-        FaultKind::FullDisk => ("disk full", String::new()),
-        FaultKind::HungDisk => ("disk hung", String::new()),
-        FaultKind::SlowDisk => ("slow disk", String::new()),
-        FaultKind::IgnoredFsync => ("ignores fsync", String::new()),
-        FaultKind::ClockSkew => ("clock skew", String::new()),
-        FaultKind::Cut => ("cut", String::new()),
-        FaultKind::RandomPartition => ("cut at random", String::new()),
-        FaultKind::Clog => ("clogged", String::new()),
-        FaultKind::Delay => ("delayed", milliseconds()),
-        FaultKind::FixedDelay => ("fixed latency", milliseconds()),
-        FaultKind::Filter => ("drops ", message_names(messages)),
-        FaultKind::Hold => ("holds ", message_names(messages)),
+    let what = match kind.description().label {
+        label if kind.is_frequent() => return label.into(),
+        _ if kind == FaultKind::Crashed && span.by.is_none() => "halted",
+        label => label,
+    };
+    let detail = match kind.impact() {
+        _ if !messages.is_empty() => format!(" {}", message_names(messages)),
+        Impact::Slows => format!(" {} ms", amount * TICK_MICROS / 1_000),
+        _ => String::new(),
     };
     let senders = names(extent.senders, ", ");
     if let Some(region) = span.fault.region() {

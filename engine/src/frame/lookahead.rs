@@ -3,13 +3,14 @@
 use serde::Serialize;
 
 use super::diagnosis::{
-    Diagnosis, STALL_TICKS, connections, diagnose, is_quorum_in_reach, longest_wait,
+    Diagnosis, Outlook, Reach, STALL_TICKS, connections, diagnose, is_quorum_in_reach, longest_wait,
 };
 use super::faults::FaultKind;
 use super::settings::region_frames;
 use crate::error::InputError;
 use crate::ids::{ClientId, GroupId, Op, ReplicaId, Tick, View};
 use crate::run::Simulation;
+use crate::scenario::fault::Ability;
 use crate::scenario::{Action, Verb};
 use crate::sim::record::progress::Progress;
 use crate::vsr::ReplicaSet;
@@ -64,6 +65,8 @@ pub struct Prediction {
     pub unreached: ReplicaSet,
     /// Whether the remedy ended the stall.
     pub recovers: bool,
+    /// By replica. Only for the sides of a partition.
+    pub(crate) outlooks: Vec<Outlook>,
 }
 
 /// A lookahead in progress. It changes the simulation, so give it a copy.
@@ -83,6 +86,10 @@ pub struct Lookahead {
     committed: Option<(View, Tick)>,
     /// A primary had a quorum or could reach one, so a commit may have been a matter of timing.
     had_chance: bool,
+    /// The diagnosis at the start, and whether actions then changed the faults.
+    present: (Diagnosis, bool),
+    /// Who reaches whom once those actions have applied.
+    reach: Option<Reach>,
     prediction: Prediction,
 }
 
@@ -134,6 +141,8 @@ impl Lookahead {
             stall: None,
             committed: None,
             had_chance: !diagnosis.quorum.is_empty(),
+            present: (diagnosis, !actions.is_empty()),
+            reach: None,
             prediction: Prediction {
                 from: now,
                 ..Prediction::default()
@@ -198,7 +207,9 @@ impl Lookahead {
     /// Keeps a write in flight, and notes who commits it. Returns whether a primary has committed
     /// for so long that no timeout can still depose it.
     fn probe_sides(&mut self, sim: &mut Simulation, before: &Progress) -> bool {
-        let now = sim.now();
+        let (now, group) = (sim.now(), self.group);
+        self.reach
+            .get_or_insert_with(|| Reach::new(sim.simulator(), group));
         if let Some((primary, op)) = self.progress.committed
             && has_committed(before, &self.progress)
             && let Some(state) = sim.replica_in(self.group, primary)
@@ -235,10 +246,10 @@ impl Lookahead {
         // Backups may have joined the view since its first commit.
         self.add_to_side(view, diagnosis.quorum);
         let is_answered = is_overdue && !diagnosis.quorum.is_empty();
-        // A quorum with a full or hung disk may stop once its WAL fills, and another side may then take over.
+        // A quorum that cannot checkpoint stops once its WAL fills, and another side may then take over.
         let is_blocked = |id| {
-            let disk = sim.simulator().world().disk(id);
-            disk.is_full() || disk.hangs()
+            let faults = sim.simulator().faults_of(id);
+            !faults.allows(Ability::Allocate) || !faults.allows(Ability::Fsync)
         };
         if is_answered && diagnosis.quorum.iter().any(is_blocked) {
             self.is_conclusive = false;
@@ -282,6 +293,12 @@ impl Lookahead {
             }
             let is_served = self.committed.is_some() || !found.unreached.is_empty();
             found.is_complete &= is_served || !self.had_chance;
+            let (present, is_preview) = &self.present;
+            let before = Some(present).filter(|_| !is_preview);
+            let reach = self.reach.as_ref();
+            found.outlooks = reach.map_or(Vec::new(), |it| {
+                it.outlooks(before, present.may_miscount, found)
+            });
         }
     }
 }
@@ -331,8 +348,6 @@ fn message_latency(sim: &Simulation) -> u64 {
 }
 
 fn do_quorums_intersect(sim: &Simulation) -> bool {
-    // Disabled rules can shrink a quorum too.
     let run = sim.current_settings();
-    let quorums = run.mutations.quorums(run.cluster.replicas);
-    quorums.replication + quorums.view_change > run.cluster.replicas
+    run.effective_quorums().intersect(run.cluster.replicas)
 }

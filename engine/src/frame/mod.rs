@@ -11,6 +11,7 @@ mod event_detail;
 mod faults;
 mod groups;
 mod history;
+mod latency;
 mod links;
 mod lookahead;
 mod packets;
@@ -29,6 +30,10 @@ pub use event_detail::{EventDetail, EventReplay, ManualSection, SourceLine};
 pub use faults::{FaultKind, FaultSpan, active_faults, fault_history};
 pub use groups::{GroupFrame, Plane};
 pub use history::{Departure, History, HistoryLine, HistoryReplay};
+#[cfg(test)]
+pub(crate) use latency::Breakdown;
+#[doc(hidden)]
+pub use latency::latency_breakdown;
 pub use links::LinkFrame;
 pub use lookahead::{Lookahead, Prediction, Question};
 pub use packets::{PACKET_STRIDE, packets};
@@ -116,6 +121,8 @@ pub struct DiagnosedFrame {
     /// The regions that have a replica or client, or none if all are in one.
     pub regions: Vec<RegionFrame>,
     pub retries_to_all: bool,
+    /// By replica, as far as is known without running ahead. Empty if no link is cut.
+    outlooks: Vec<diagnosis::Outlook>,
     /// For how long, and why, each liveness check was suspended. Unstable.
     #[doc(hidden)]
     pub suspensions: Vec<Suspension>,
@@ -157,9 +164,17 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
     let spans = simulator.active_faults();
     let mut active_faults = Vec::new();
     faults::report(&spans, &mut active_faults);
-    let heal = faults::action_texts(&faults::undo_all(&spans));
+    let heal = faults::action_texts(&crate::sim::faults::healing::undo_all(&spans));
+    let is_cut = spans
+        .iter()
+        .any(|it| it.fault.kind.impact() == crate::scenario::fault::Impact::Disconnects);
     let diagnosis = diagnosis::diagnose_with(simulator, sim.selected_group(), spans);
+    let reach = is_cut.then(|| diagnosis::Reach::new(simulator, sim.selected_group()));
+    let unknown = Prediction::default();
     DiagnosedFrame {
+        outlooks: reach.map_or(Vec::new(), |it| {
+            it.outlooks(Some(&diagnosis), diagnosis.may_miscount, &unknown)
+        }),
         frame: frame_with(sim, stall::stall_reason(&diagnosis)),
         diagnosis,
         regions: settings::region_frames(sim.run()),

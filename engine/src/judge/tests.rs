@@ -234,7 +234,7 @@ fn fields_accept_ordinary_spellings_and_report_errors_by_line() {
         ("Goal: r7-primary | Tools: crash", 5, "0 to 2"),
         ("Goal: new-view | Tools: crsh", 7, "crash"),
         ("Goal: new-view | Budget: lots", 7, "2 actions"),
-        ("Goal: new-view | Budget: 1 | Hold: 999 min", 9, "60 min"),
+        ("Goal: new-view | Budget: 1 | Hold: 999 min", 9, "3600 s"),
     ] {
         let problems = custom(fields).problems;
         assert_eq!(problems.len(), 1, "{fields}");

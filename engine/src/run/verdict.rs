@@ -179,7 +179,8 @@ impl Simulation {
             && !self.simulator.is_story_cancelled()
         {
             let text = format!(
-                "the quiesce phase started before action {} of {} ({next})",
+                "the quiesce phase started before action {} of {} ({next}); a longer fault phase (--ticks) gives the \
+                 script more time",
                 done + 1,
                 actions.len()
             );

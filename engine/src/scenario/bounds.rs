@@ -109,17 +109,19 @@ impl Constraint {
     pub(crate) fn to_error(&self, values: &Values, name: &dyn Fn(Setting) -> String) -> InputError {
         let (other, bound) = (name(self.other), self.other.read(values));
         let expected = match self.relation {
-            Relation::AtLeastTimes(1) => format!("at least {other}, {bound}"),
+            Relation::AtLeastTimes(1) => {
+                format!("at least {other}, {}", self.other.describe(bound))
+            }
             Relation::AtLeastTimes(factor) => format!(
                 "at least {factor} times {other}, {}",
                 bound.saturating_mul(factor)
             ),
-            Relation::Above => format!("more than {other}, {bound}"),
+            Relation::Above => format!("more than {other}, {}", self.other.describe(bound)),
             Relation::PartitionModeFor => {
                 format!("uniform-size, uniform-partition or isolate-single, or {other}=0")
             }
         };
-        let found = self.setting.text_for_link(self.setting.read(values));
+        let found = self.setting.describe(self.setting.read(values));
         InputError::new(name(self.setting), found, expected)
     }
 }

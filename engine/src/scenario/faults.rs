@@ -79,7 +79,7 @@ impl Profile {
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         Self::all()
-            .find(|profile| profile.name() == text)
+            .find(|profile| suggest::is_name(profile.name(), text))
             .ok_or_else(|| {
                 let names = Self::all().map(Self::name);
                 let expected = suggest::closest_or(

@@ -6,6 +6,7 @@
 
 use std::fmt::Write as _;
 
+use super::duration::{parse_duration, to_ticks};
 use super::epoch::EPOCH;
 use super::faults::Profile;
 use super::mutations::{parse_mutations, write_mutations};
@@ -290,9 +291,10 @@ fn parse_cursor(text: &str) -> Result<Cursor, Problem> {
             format!("a tick up to {TICK_MAX} with an optional step, such as 1234 or 1234.7"),
         )
     };
-    let (tick, step) = text.split_once('.').unwrap_or((text, "0"));
+    let parts = text.split_once('.').filter(|_| to_ticks(text).is_none());
+    let (tick, step) = parts.unwrap_or((text, "0"));
     Ok(Cursor {
-        tick: Tick(parse_u64(tick, 0, TICK_MAX).map_err(|_| wrong())?),
+        tick: Tick(parse_duration(tick, 0, TICK_MAX).map_err(|_| wrong())?),
         step: parse_u32(step, 0, u32::MAX).map_err(|_| wrong())?,
     })
 }

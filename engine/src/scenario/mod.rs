@@ -3,7 +3,9 @@
 mod bounds;
 pub mod challenge;
 mod compat;
+pub(crate) mod duration;
 mod epoch;
+pub(crate) mod fault;
 mod faults;
 mod golden;
 mod link;
@@ -16,6 +18,7 @@ mod rate;
 mod regions;
 mod run;
 mod script;
+pub(crate) mod seeds;
 mod setting;
 mod setting_value;
 mod stories;
@@ -27,6 +30,8 @@ pub(crate) mod suggest;
 mod swarm;
 mod values;
 
+#[doc(hidden)]
+pub use duration::ticks_from_text;
 pub use epoch::{EPOCH, commit_of_epoch};
 pub(crate) use faults::PageCacheFaults;
 pub use faults::{ClockFaults, DiskFaults, Faults, Profile};
@@ -48,13 +53,16 @@ pub use script::group_condition::{Baseline, GroupCondition};
 pub use script::group_name::GroupName;
 pub use script::message_text::{MESSAGE_BYTES_MAX, MessageText};
 pub use script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX, Skew};
-pub(crate) use script::targets::kinds_text;
 pub use script::targets::{Links, PacketName, WalPart};
 pub use script::trigger::Trigger;
-pub(crate) use script::verb::{ACTION_TICKS_MAX, ArgumentSource, Target};
+pub(crate) use script::verb::{ACTION_TICKS_MAX, ArgumentSource, Effect, Needs, Target, Tool};
 pub use script::verb::{Action, Verb};
+pub(crate) use script::words;
 pub use script::{StoryAction, TimedAction, parse_acts, parse_story, write_acts, write_story};
+#[doc(hidden)]
+pub use seeds::seeds_from_text;
 pub use setting::Setting;
+pub(crate) use setting::{Syntax, Topic};
 pub use stories::{BUILT_IN, BuiltIn};
 pub use story::{
     ActionButton, Answer, CARD_WORDS_MAX, Card, Cue, Field, Formatted, ParsedStory,

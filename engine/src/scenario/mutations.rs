@@ -5,7 +5,8 @@ use crate::error::InputError;
 use crate::vsr::mutation::{Mutation, Mutations};
 
 pub(super) fn parse_mutation(name: &str) -> Result<Mutation, Problem> {
-    Mutation::from_name(name).ok_or_else(|| {
+    let code = format!("M{:0>2}", name.strip_prefix(['m', 'M']).unwrap_or(name));
+    Mutation::from_name(&code).ok_or_else(|| {
         let names: Vec<_> = Mutation::all().map(Mutation::name).collect();
         let expected = format!("a mutation: {}", names.join(", "));
         Problem::invalid(name, expected)

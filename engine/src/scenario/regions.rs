@@ -1,5 +1,6 @@
 //! The syntax of regions (`a`), placements (`3`, `aabbc`) and latencies between regions (`4-7-10`).
 
+use super::duration::parse_duration;
 use super::problem::{Problem, parse_u32};
 use super::script::verb::{Action, Verb};
 use super::values::Values;
@@ -41,15 +42,13 @@ pub(super) fn placement_text(value: u32) -> String {
 }
 
 pub(super) fn parse_latencies(text: &str) -> Result<u32, Problem> {
-    let max = Latencies::TICKS_MAX;
-    let ticks = |part| u8::try_from(parse_u32(part, 0, max.into()).ok()?).ok();
-    let parts: Option<Vec<u8>> = text.split('-').map(ticks).collect();
-    match parts.as_deref() {
-        Some(&[all]) => Ok(Latencies::of([all; 3]).0),
-        Some(&[ab, ac, bc]) => Ok(Latencies::of([ab, ac, bc]).0),
+    let ticks = |part: &str| parse_duration(part.trim(), 0, Latencies::TICKS_MAX);
+    match *text.split('-').collect::<Vec<_>>() {
+        [all] => Ok(Latencies::of([ticks(all)?; 3]).0),
+        [ab, ac, bc] => Ok(Latencies::of([ticks(ab)?, ticks(ac)?, ticks(bc)?]).0),
         _ => Err(Problem::invalid(
             text,
-            format!("ticks from 0 to {max}, or three values for A-B, A-C and B-C, such as 4-7-10"),
+            "one latency, or three for A-B, A-C and B-C, such as 4-7-10 or 40ms",
         )),
     }
 }

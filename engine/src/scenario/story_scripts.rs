@@ -28,7 +28,7 @@ impl StoryScript {
     }
 
     pub(crate) fn find(name: &str) -> Option<Self> {
-        Self::all().find(|story| story.name == name)
+        Self::all().find(|story| suggest::is_name(story.name, name))
     }
 
     pub(super) fn parse_name(name: &str) -> Result<Self, Problem> {

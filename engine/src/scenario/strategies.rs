@@ -203,6 +203,7 @@ fn verb() -> impl Strategy<Value = Verb> {
         replica().prop_map(Verb::Kill),
         replica().prop_map(Verb::PartialWriteback),
         (replica(), any::<bool>()).prop_map(|(at, on)| Verb::Hang(at, on)),
+        replica().prop_map(Verb::Disarm),
         any::<bool>().prop_map(|on| Verb::FailRegion(crate::deployment::Region::A, on)),
         replica().prop_map(Verb::Wipe),
         replica().prop_map(Verb::FailSync),

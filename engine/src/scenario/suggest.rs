@@ -1,7 +1,15 @@
-//! "Did you mean" suggestions for mistyped names.
+//! Matches typed names, and suggests the right one for a typo.
 
 /// The maximum number of suggestions in one error message.
 const SUGGESTIONS_MAX: usize = 3;
+
+/// Whether `typed` spells `name`. Case does not matter, and `_` or a space may stand for `-`.
+pub(crate) fn is_name(name: &str, typed: &str) -> bool {
+    let is_same = |(ours, theirs): (u8, u8)| {
+        ours.eq_ignore_ascii_case(&theirs) || ours == b'-' && b"_ ".contains(&theirs)
+    };
+    name.len() == typed.len() && name.bytes().zip(typed.bytes()).all(is_same)
+}
 
 /// Returns the `known` words closest to `word` for an error message, or `otherwise` if none is.
 pub(crate) fn closest_or(

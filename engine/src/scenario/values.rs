@@ -43,6 +43,11 @@ impl Values {
         self.deployment().quorums(self.cluster.replicas)
     }
 
+    /// Returns the quorum sizes that replicas use, which disabled rules can shrink.
+    pub(crate) fn effective_quorums(&self) -> Quorums {
+        self.mutations.weaken(self.quorums(), self.cluster.replicas)
+    }
+
     /// Whether a view change quorum can miss a replication quorum, and so lose committed ops.
     #[must_use]
     pub fn has_unsafe_quorums(&self) -> bool {

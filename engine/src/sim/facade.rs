@@ -234,6 +234,10 @@ impl Simulator {
         atlas::is_survivable(&self.cluster, action)
     }
 
+    pub(crate) fn faults_of(&self, replica: ReplicaId) -> crate::scenario::fault::FaultSet {
+        self.cluster.faults_of(replica)
+    }
+
     pub(crate) fn healing_verbs(&self) -> Vec<Verb> {
         healing::healing_verbs(&self.cluster)
     }
@@ -244,10 +248,6 @@ impl Simulator {
 
     pub(crate) fn active_faults(&self) -> Vec<Span> {
         self.fault_log.active(&self.cluster)
-    }
-
-    pub(crate) fn has_wrong_cluster_size(&self, replica: ReplicaId) -> bool {
-        self.cluster.has_wrong_cluster_size(replica)
     }
 
     /// Keeps the lasting faults as they are: the story and the quiesce phase end, no random fault
@@ -300,6 +300,10 @@ impl ObservedCluster for Simulator {
 
     fn replica(&self, group: GroupId, replica: ReplicaId) -> ReplicaFacts {
         self.observer().replica(group, replica)
+    }
+
+    fn has_abdicated(&self, group: GroupId, replica: ReplicaId) -> bool {
+        self.observer().has_abdicated(group, replica)
     }
 
     fn client(&self, group: GroupId, client: ClientId) -> ClientFacts {

@@ -70,6 +70,11 @@ impl ObservedCluster for Observer<'_> {
         }
     }
 
+    fn has_abdicated(&self, group: GroupId, replica: ReplicaId) -> bool {
+        let group = self.cluster.group(replica, group);
+        group.is_some_and(|group| group.borrow().replica.has_abdicated())
+    }
+
     fn remembers(&self, group: GroupId, replica: ReplicaId, client: ClientId) -> bool {
         let group = self.cluster.group(replica, group);
         group.is_some_and(|group| {

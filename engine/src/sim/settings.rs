@@ -9,7 +9,7 @@ use crate::sim::cluster::Cluster;
 use crate::sim::disk::faults::DiskFaultRates;
 
 pub(super) fn set(cluster: &mut Cluster, clients: &mut ClientPool, setting: Setting, value: u32) {
-    if Setting::TIMEOUTS.contains(&setting) {
+    if setting.is_timeout() {
         cluster.timeouts_changed = Some(cluster.tick);
     }
     setting.write(value, &mut cluster.run);

@@ -268,6 +268,9 @@ impl Simulator {
                 world.disk(replica).complete(alarm.number);
             }
         }
+        if self.fault_log.has_armed_fault() {
+            self.fault_log.update(&self.cluster, None, None);
+        }
     }
 
     /// Polls tasks until none is ready. Returns false if it stopped early at `step_limit`.

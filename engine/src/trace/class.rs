@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::event::{Actor, EventKind, SourcedAction};
-use crate::scenario::Verb;
+use crate::scenario::{Effect, Verb};
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::{Ignored, ProtocolEvent, SnapshotEvent};
 
@@ -137,63 +137,14 @@ pub(crate) fn is_routine(kind: &EventKind) -> bool {
 
 /// Whether an action belongs on the timeline. Crashes and restarts have their own events instead.
 fn is_major_action(sourced: &SourcedAction) -> bool {
-    match sourced.action.verb {
+    let verb = sourced.action.verb;
+    match (verb, verb.effect()) {
+        (Verb::Crash(_) | Verb::Kill(_) | Verb::Restart(_) | Verb::Load(_) | Verb::Set(..), _) => {
+            false
+        }
         // Random clogs and clock skew are so frequent that they would clutter the timeline.
-        Verb::Clog(..) | Verb::Skew(..) => sourced.by != Actor::Nemesis,
-        Verb::Crash(_)
-        | Verb::Kill(_)
-        | Verb::Restart(_)
-        | Verb::Delay(..)
-        | Verb::DelayExactly(..)
-        | Verb::Filter(..)
-        | Verb::Drop(_)
-        | Verb::Dup(_)
-        | Verb::Deliver(_)
-        | Verb::DelayPacket(..)
-        | Verb::Write(..)
-        | Verb::Enqueue(_)
-        | Verb::Send(..)
-        | Verb::ReadBack(_)
-        | Verb::ReadLocal(..)
-        | Verb::Read(..)
-        | Verb::Warm(_)
-        | Verb::Load(_)
-        | Verb::Set(..)
-        | Verb::Expect(..)
-        | Verb::Never(..)
-        | Verb::Create(_)
-        | Verb::Delete(_) => false,
-        Verb::Boot(..)
-        | Verb::FailRegion(..)
-        | Verb::Pause(_)
-        | Verb::Resume(_)
-        | Verb::Cut(_)
-        | Verb::Mute(_)
-        | Verb::Join(_)
-        | Verb::Heal
-        | Verb::Hold(..)
-        | Verb::Release(_)
-        | Verb::Profile(_)
-        | Verb::Luck(_)
-        | Verb::Reseed(..)
-        | Verb::Pick(..)
-        | Verb::Settle
-        | Verb::EndStory
-        | Verb::Corrupt(..)
-        | Verb::CorruptSnapshot(_)
-        | Verb::CorruptSuperblock(..)
-        | Verb::Punch(..)
-        | Verb::Misdirect(..)
-        | Verb::Tear(_)
-        | Verb::PartialWriteback(_)
-        | Verb::Hang(..)
-        | Verb::Wipe(_)
-        | Verb::Lie(..)
-        | Verb::Slow(..)
-        | Verb::FailSync(_)
-        | Verb::FailRead(_)
-        | Verb::Fill(..)
-        | Verb::Mutate(..) => true,
+        (Verb::Clog(..) | Verb::Skew(..), _) => sourced.by != Actor::Nemesis,
+        (_, effect) => !matches!(effect, Effect::Packet | Effect::Request | Effect::Asserts),
     }
 }
 

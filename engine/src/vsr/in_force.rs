@@ -28,7 +28,8 @@ impl Replica {
 
     /// Returns the quorum sizes, as changed by any enabled mutations.
     pub(super) fn effective_quorums(&self) -> Quorums {
-        self.mutations.quorums(self.config.replica_count)
+        self.mutations
+            .weaken(self.quorums, self.config.replica_count)
     }
 
     /// Merges DoViewChange logs, and emits an event for each mutation that changes the result.
@@ -39,8 +40,9 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) -> Result<Merge, Conflict> {
         let count = self.config.replica_count;
-        let merge_with =
-            |mutations: Mutations| dvc_merge::merge_for(Some(own), senders, count, mutations);
+        let merge_with = |mutations: Mutations| {
+            dvc_merge::merge_for(Some(own), senders, count, self.quorums, mutations)
+        };
         let merged = merge_with(self.mutations);
         for mutation in self.mutations.iter() {
             if merged != merge_with(self.mutations.with(mutation, false)) {

@@ -378,7 +378,7 @@ const _: () = {
 /// A set of mutations, that is, of disabled protocol rules.
 ///
 /// It also carries the run's [`Deployment`], because the other parts of a run's settings are released
-/// structs that cannot gain a field. To replace a run's set and keep its deployment, use
+/// structs that cannot gain a field. Only `Values` and [`Rules`] read it from here. To replace a run's set and keep its deployment, use
 /// [`Values::set_mutations`](crate::scenario::Values::set_mutations).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mutations {
@@ -433,7 +433,11 @@ impl Mutations {
     /// Returns the quorum sizes for a cluster of this size, with the active mutations applied.
     #[must_use]
     pub fn quorums(self, replica_count: u8) -> Quorums {
-        let quorums = self.deployment.quorums(replica_count);
+        self.weaken(self.deployment.quorums(replica_count), replica_count)
+    }
+
+    /// Applies the mutations that shrink a quorum.
+    pub(crate) fn weaken(self, quorums: Quorums, replica_count: u8) -> Quorums {
         let half_of_the_others = (replica_count - 1) / 2;
         Quorums {
             replication: if self.contains(Mutation::CommitWithoutQuorum) {
@@ -473,6 +477,13 @@ impl FromIterator<Mutation> for Mutations {
 pub struct Rules {
     pub knobs: Knobs,
     pub mutations: Mutations,
+}
+
+impl Rules {
+    /// The configured quorum sizes, regardless of disabled rules.
+    pub(super) fn quorums(&self, replica_count: u8) -> Quorums {
+        self.mutations.deployment.quorums(replica_count)
+    }
 }
 
 /// Uses the given knobs with no rule disabled.

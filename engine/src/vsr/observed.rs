@@ -21,6 +21,8 @@ pub(crate) enum Fact {
 pub(crate) struct MergeAttempt {
     pub(crate) view: View,
     pub(crate) replica_count: u8,
+    /// As configured, regardless of `mutations`.
+    pub(crate) quorums: crate::vsr::quorum::Quorums,
     pub(crate) mutations: Mutations,
     pub(crate) received: Vec<Received>,
     pub(crate) result: MergeResult,
@@ -93,6 +95,7 @@ impl Replica {
         MergeAttempt {
             view: self.view,
             replica_count: self.config.replica_count,
+            quorums: self.quorums,
             mutations: self.mutations,
             received,
             result,

@@ -129,10 +129,11 @@ impl Replica {
         superblock: Superblock,
         jitter: Rng,
     ) -> Self {
+        let quorums = rules.quorums(config.replica_count);
         let Rules { knobs, mutations } = rules;
         Self {
             config,
-            quorums: mutations.deployment.quorums(config.replica_count),
+            quorums,
             incarnation: superblock.incarnation,
             status: Status::Recovering,
             view: superblock.view,
@@ -364,7 +365,7 @@ impl Replica {
     }
 
     /// Whether the current `view`, `log_view` and incarnation are all in the durable superblock.
-    pub(super) fn is_durable(&self) -> bool {
+    pub(crate) fn is_durable(&self) -> bool {
         self.durable.view == self.view
             && (self.durable.log_view == self.log_view
                 || self.mutations.contains(Mutation::SkipLogViewPersist))

@@ -35,7 +35,7 @@ test("each verb of a disk has its button, and its button its act", async () => {
   assert.equal(await verbs.getByRole("button", { name: "Tear writes" }).isDisabled(), true);
   assert.equal(await press("Ignore fsync"), "205.lie.1");
   assert.equal(await press("Restore fsync"), "205.lie.1.off");
-  assert.equal(await press("Slow down"), "205.slow.1.20");
+  assert.equal(await press("Slow disk"), "205.slow.1.20");
   await page.getByText("Every operation takes 20 times as long now.").waitFor();
   assert.equal(await press("Restore speed"), "205.slow.1.1");
   await page.getByRole("combobox", { name: "Target replica" }).selectOption("2");

@@ -28,7 +28,7 @@ const SOLUTIONS = {
   "stale-read": `Partition, Isolate primary, Send, ${SKIP}, ${SKIP}, from C1, Read`,
   "lost-write": `Send, ${SKIP}, Crash, R0, Crash, R1, Crash, R2, Heal`,
   "fewest-cuts": "One-way cut, R0, R1, One-way cut, R1, R2, One-way cut, R2, R0",
-  "forget-view": `Kill, R1, Hang or release disk, R1, Restart, R1, ${SKIP}, Crash, R1`,
+  "forget-view": `Kill, R1, Hang disk, R1, Restart, R1, ${SKIP}, Crash, R1`,
   "repair-loop": `Crash, R2, Send, Send, Send, Send, Send, ${SKIP}, Restart, R2`,
 };
 

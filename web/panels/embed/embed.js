@@ -16,7 +16,7 @@ import "../timeline/transport.js";
 import { EmbedController } from "../../browser/embed/controller.js";
 import { preferredHeight, report } from "../../browser/embed/parent.js";
 import { openInNewTab } from "../../browser/new-tab.js";
-import { controlsIn, isFreeRun } from "../../pure/embed-options.js";
+import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options.js";
 import { branchOf } from "../../state/store.js";
 import { dockStyles, historyDock } from "../history/dock.js";
 import { Panel, shared } from "../panel.js";
@@ -61,8 +61,9 @@ export class Embed extends Panel {
     const controls = controlsIn(options.get("controls"), isFree);
     // Offer the fault tools only with the cluster view, where their targets are picked.
     const hasCluster = controller.views.includes("cluster");
-    const faults = controls.filter((name) => hasCluster && name !== "send" && name !== "reset");
-    const hasSend = controls.includes("send");
+    const unknown = state.frame ? unknownControls(controls, state.frame) : [];
+    const faults = controls.filter((name) => hasCluster && !["send", "read", "reset", ...unknown].includes(name));
+    const hasSend = controls.includes("send") || controls.includes("read");
     const panes = views.filter(({ height }) => height);
     const dock = state.follow === null ? nothing : historyDock(app);
     const caption = options.get("caption") ?? (state.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
@@ -76,6 +77,7 @@ export class Embed extends Panel {
       <vsr-banners .app=${app}></vsr-banners>
       ${exactReplay ? olderVersionNote(exactReplay) : nothing}
       ${controller.isEmpty ? html`<p class="note" role="note">This embed is empty: it has no link, story or settings, so it shows the built-in introduction.</p>` : nothing}
+      ${unknown.length > 0 ? html`<p class="note" role="note">This embed has no control named ${unknown.join(" or ")}. Use a tool such as crash, kill, partition or send.</p>` : nothing}
       <div class="tools" ?hidden=${faults.length === 0 && !hasSend}>
         ${faults.length > 0 ? html`<vsr-fault-tools .app=${app} .controls=${faults}></vsr-fault-tools>` : nothing}
         ${hasSend ? html`<vsr-send .app=${app}></vsr-send>` : nothing}

@@ -23,25 +23,8 @@ const LIMITS = [
   ["300", "5 min"],
 ];
 
-const TOOLS = Object.entries({
-  crash: "Crash",
-  restart: "Restart",
-  partition: "Partition",
-  clog: "Clog",
-  heal: "Heal",
-  send: "Send",
-  read: "Read",
-  kill: "kill -9",
-  pause: "Pause",
-  hold: "Hold messages",
-  filter: "Drop messages",
-  slow: "Slow disk",
-  hang: "Hung disk",
-  tear: "Torn writes",
-  corrupt: "Corruption",
-  wipe: "Wipe disk",
-  lie: "Ignore fsync",
-});
+/** The tools that are not a fault on one target. The engine lists the others. */
+const GENERAL_TOOLS = Object.entries({ partition: "Partition", heal: "Heal", send: "Send", read: "Read" });
 
 /** The form's values, which survive a switch to another view. @type {Record<string, string>} */
 const fields = { goal: "violation", condition: "", budget: "", seconds: "30" };
@@ -116,11 +99,17 @@ export class Search extends Panel {
     this.#shownResult = result;
   }
 
+  /** @returns {string[][]} the name and label of each tool */
+  get #tools() {
+    const faults = this.state.frame?.tools.filter(({ name }) => name !== "cut") ?? [];
+    return [...GENERAL_TOOLS, ...faults.map(({ name, label }) => [name, label])];
+  }
+
   /** @override */
   render() {
     const { search, shown } = this.state;
     const isBusy = isRunning(search);
-    const chosen = TOOLS.filter(([tool]) => tools.has(tool)).map(([, label]) => label);
+    const chosen = this.#tools.filter(([tool]) => tools.has(tool)).map(([, label]) => label);
     const error = this.#message || search?.error;
     return html`<section aria-label="Search from here">
       <header class="row">
@@ -139,7 +128,7 @@ export class Search extends Panel {
       <details>
         <summary>Tools: <span class="soft">${chosen.join(", ") || "none"}</span></summary>
         <div role="group" aria-label="Allowed tools">
-          ${TOOLS.map(([tool, label]) => html`<label class="check"><input type="checkbox" .checked=${tools.has(tool)} @change=${() => this.#toggle(tool)} />${label}</label>`)}
+          ${this.#tools.map(([tool, label]) => html`<label class="check"><input type="checkbox" .checked=${tools.has(tool)} @change=${() => this.#toggle(tool)} />${label}</label>`)}
         </div>
       </details>
       ${error ? html`<p role="alert">${error}</p>` : search ? this.#outcome(search) : nothing}
@@ -198,7 +187,7 @@ export class Search extends Panel {
     else {
       startSearch(this.app.store, {
         goal: fields.goal || (fields.condition ?? ""),
-        tools: TOOLS.flatMap(([tool]) => (tools.has(tool) ? [tool] : [])).join(),
+        tools: this.#tools.flatMap(([tool]) => (tools.has(tool) ? [tool] : [])).join(),
         ...(fields.budget ? { budget: String(Number(fields.budget)) } : {}),
         seconds: Number(fields.seconds),
       });

@@ -3,6 +3,7 @@
 import { css, html, nothing } from "lit";
 import { countText } from "../../pure/format.js";
 import { groupFailures, sweepText, FAULT_MODES } from "../../pure/analysis/fuzzing.js";
+import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { Panel, shared } from "../panel.js";
 import { openRun, toolStyles } from "./tool.js";
 
@@ -55,7 +56,18 @@ export class Sweep extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched({ hunt, frame }) {
-    return [hunt, frame?.mutations.map(({ on }) => on).join()];
+    return [hunt, frame?.mutations.map(({ on }) => on).join(), frame && hasUnsafeQuorums(frame)];
+  }
+
+  #expectation() {
+    const { frame } = this.state;
+    if (frame && hasUnsafeQuorums(frame)) {
+      const { replication, view_change: viewChange } = frame.quorums;
+      return `Expect failures: with ${frame.replica_count} replicas, a replication quorum of ${replication} and a view change quorum of ${viewChange} need not intersect.`;
+    }
+    const disabled = frame?.mutations.filter(({ on }) => on).map(({ id }) => id) ?? [];
+    if (disabled.length > 0) return `With ${disabled.join(" and ")} disabled, some seeds may fail.`;
+    return "With all rules enabled, every seed should pass. Disable one, such as M25, to watch the fuzzer catch a bug.";
   }
 
   /** @override */
@@ -77,7 +89,7 @@ export class Sweep extends Panel {
         ${fields.faults === "all" ? nothing : number("ticks", "Fault ticks", 100, 100_000)}
         <button class="main" ?formnovalidate=${hunt?.isUnderWay}>${hunt?.isUnderWay ? "Stop" : "Fuzz"}</button>
       </form>
-      ${hunt ? this.#results(hunt) : html`<p class="empty">With all rules enabled, every seed should pass. Disable one, such as M25, to watch the fuzzer catch a bug.</p>`}
+      ${hunt ? this.#results(hunt) : html`<p class="empty">${this.#expectation()}</p>`}
     </section>`;
   }
 

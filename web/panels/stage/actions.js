@@ -118,7 +118,7 @@ export class Actions extends FaultPanel {
     ];
     const buttons = [
       ...(up.length > 0 ? [forAll("crash", "Crash", powered), forAll("kill", "Kill", up)] : [forAll("restart", "Restart", chosen), forAll("crash", "Cut power to", powered, "crash.#")]),
-      active.length > 0 ? forAll("more", "Pause", active) : forAll("more", "Resume", up),
+      active.length > 0 ? forAll("pause", "Pause", active) : forAll("pause", "Resume", up),
       rest.length > 0 ? isolate : nothing,
       ...(rest.length > 0 ? oneWay : []),
       hung.length > 0 ? forAll("hang", "Release disk of", hung, "hang.#.off") : forAll("hang", "Hang disk of", chosen, "hang.#"),
@@ -141,7 +141,7 @@ export class Actions extends FaultPanel {
     const buttons = [
       hasCut(frame, a, b) ? this.#button("partition", "Rejoin", `Rejoin ${title}`, `join.${a}-${b}`) : this.#button("partition", "Cut", `Cut ${title}`, `cut.${a}-${b}`),
       clogged.length > 0 ? this.#button("clog", "Unclog", `Unclog ${title}`, ...acts("clog", 1, clogged)) : this.#button("clog", "Clog", `Clog ${title}`, ...acts("clog", clogTicks)),
-      this.#button("more", "Delay", `Delay ${title}`, ...acts("delay", DELAY_TICKS)),
+      this.#button("delay", "Delay", `Delay ${title}`, ...acts("delay", DELAY_TICKS)),
       ...wires.flatMap((wire) => {
         const way = `${nodeLabel(wire.from)} → ${nodeLabel(wire.to)}`;
         return [this.#button("partition", `Cut ${way}`, `Cut ${way}`, `mute.${wire.from}-${wire.to}`), this.#button("clog", `Clog ${way}`, `Clog ${way}`, ...acts("clog", clogTicks, [wire]))];
@@ -156,10 +156,10 @@ export class Actions extends FaultPanel {
     const packet = this.state.packets.find((other) => other.key === key);
     if (!packet) return null;
     const buttons = [
-      this.#button("more", "Drop", "Drop this packet", `drop.${key}`),
-      this.#button("more", "Delay", `Delay this packet by ${DELAY_TICKS * 10} ms`, `delay-packet.${key}.${DELAY_TICKS}`),
-      this.#button("more", "Duplicate", "Duplicate this packet", `dup.${key}`),
-      this.#button("more", "Deliver", "Deliver this packet now", `deliver.${key}`),
+      this.#button("drop", "Drop", "Drop this packet", `drop.${key}`),
+      this.#button("delay-packet", "Delay", `Delay this packet by ${DELAY_TICKS * 10} ms`, `delay-packet.${key}.${DELAY_TICKS}`),
+      this.#button("dup", "Duplicate", "Duplicate this packet", `dup.${key}`),
+      this.#button("deliver", "Deliver", "Deliver this packet now", `deliver.${key}`),
       followButton(this.app, packet),
       this.#opens("inspector", "Details…"),
     ];

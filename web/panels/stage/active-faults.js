@@ -4,7 +4,6 @@ import { css, html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
 import "../layout/strip.js";
 import { shared } from "../panel.js";
-import { challengeOf } from "../../state/store.js";
 import { controlStyles, FaultPanel } from "./controls.js";
 
 /** The partition chip's direction button cycles through these. */
@@ -92,7 +91,6 @@ export class ActiveFaults extends FaultPanel {
   /** @param {import("../../pure/faults.js").Fault} fault */
   #chip({ label, verb, undo, control, split }) {
     const [flow, change] = NEXT_FLOW[split?.flow ?? "both"];
-    const canResume = verb === "Resume" && challengeOf(this.state)?.tools.includes("pause");
     const remove = () => {
       // Move the focus first, because the button is about to disappear.
       /** @type {HTMLElement} */ (this.renderRoot.querySelector("[role=group]")).focus({ preventScroll: true });
@@ -101,7 +99,7 @@ export class ActiveFaults extends FaultPanel {
     return html`<span class="chip">
       <b>${label}</b>
       ${split && this.allows(control) ? html`<button @click=${() => this.app.tools.partition({ ...split, flow })}>${change}</button>` : nothing}
-      ${this.allows(control) || this.allows("heal") || canResume ? html`<button aria-label="${verb}: ${label}" @click=${remove}>${verb}</button>` : nothing}
+      ${this.allows(control) || this.allows("heal") ? html`<button aria-label="${verb}: ${label}" @click=${remove}>${verb}</button>` : nothing}
     </span>`;
   }
 }

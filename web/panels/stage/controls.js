@@ -1,9 +1,10 @@
 /** Shared by the fault controls: the `controls` property, icons and button styles. */
 
 import { css, html, unsafeCSS } from "lit";
-import { allows } from "../../pure/faults.js";
+import { CONTROLS } from "../../pure/embed-options.js";
 import { FAULT } from "../../pure/stage/palette.js";
 import { regionActions } from "../../pure/stage/regions.js";
+import { controlName } from "../../pure/stage/tools.js";
 import { challengeOf } from "../../state/store.js";
 import { Panel } from "../panel.js";
 
@@ -25,15 +26,23 @@ export class FaultPanel extends Panel {
     if (event.key === "Escape" && this.renderRoot.querySelector(":popover-open")) event.stopPropagation();
   }
 
-  /** @param {Control} control */
-  allows(control) {
-    return allows(this.controls, control) && (challengeOf(this.state)?.tools.includes(control) ?? true);
+  /** @returns {Control[] | null} the controls that both the embed and the challenge allow, or null if neither restricts them */
+  get offered() {
+    const { frame } = this.state;
+    const [own, allowed] = [this.controls, challengeOf(this.state)?.tools].map((names) => names?.map((name) => controlName(frame ?? { aliases: [] }, name)));
+    // An embed need not list the special tools of its challenge.
+    return (own && allowed ? allowed.filter((name) => own.includes(name) || !CONTROLS.some((it) => it === name)) : (own ?? allowed)) ?? null;
   }
 
-  /** The actions that fail or restore a region. An embed offers them with Crash, and a challenge as a tool of their own. */
+  /** @param {Control} control */
+  allows(control) {
+    return this.offered?.includes(control) ?? true;
+  }
+
+  /** The actions that fail or restore a region. An embed also offers them with Crash. */
   get regionActions() {
     const { frame } = this.state;
-    const isAllowed = allows(this.controls, "crash") && (challengeOf(this.state)?.tools.includes("fail-region") ?? true);
+    const isAllowed = this.allows("fail-region") || (this.allows("crash") && !challengeOf(this.state));
     return frame && isAllowed ? regionActions(frame) : [];
   }
 }

@@ -2,37 +2,9 @@
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { challengeOf } from "../../state/store.js";
 import { figure, shared } from "../panel.js";
 import { controlStyles, FaultPanel, icon, placePopover, popoverStyles } from "./controls.js";
 
-/** @type {[import("../../state/tools.js").Tool["name"], string, string][]} */
-const MORE = [
-  ["kill", "Kill a process (kill -9)", "Unlike Crash, keeps the page cache"],
-  ["restart", "Restart a replica", "Boots from its disk"],
-  ["pause", "Pause a replica", "Freezes with its memory intact"],
-  ["cut", "Cut a link", "Drops every packet"],
-  ["delay", "Delay a link", "Adds 200 ms of latency"],
-  ["slow", "Slow down a disk", "I/O takes 20 times as long"],
-  ["hang", "Hang or release a disk", "No fsync or read completes"],
-  ["lie", "Make a disk ignore fsync", "A crash then loses synced writes"],
-  ["partial-writeback", "Partial writeback", "Next crash keeps some unsynced writes"],
-];
-/**
- * Tools that get a button of their own when a challenge allows them.
- * @type {Record<string, [import("../../state/tools.js").Tool["name"], string]>}
- */
-const CHALLENGE_TOOLS = {
-  "one-way": ["cut", "One-way cut"],
-  kill: ["kill", "Kill"],
-  hang: ["hang", "Hang or release disk"],
-  "partial-writeback": ["partial-writeback", "Partial writeback"],
-  pause: ["pause", "Pause a replica"],
-  delay: ["delay", "Delay"],
-  slow: ["slow", "Slow disk"],
-  lie: ["lie", "Ignore fsync"],
-  "ignore-fsync": ["lie", "Ignore fsync"],
-};
 const TOOLBAR = ["crash", "restart", "partition", "clog", "heal", "send", "read"];
 const MENU_WIDTH = 280;
 
@@ -123,12 +95,12 @@ export class FaultTools extends FaultPanel {
   render() {
     const { tools } = this.app;
     const isNeeded = tools.faults.some(({ control }) => control !== "heal");
-    return html`<div class="bar ${challengeOf(this.state) ? "wraps" : ""}" role="group" aria-label="Fault tools" @keydown=${this.keepEscape}>
+    return html`<div class="bar ${this.offered?.some((name) => !TOOLBAR.includes(name)) || (!isEmbed && this.offered) ? "wraps" : ""}" role="group" aria-label="Fault tools" @keydown=${this.keepEscape}>
       ${this.#tool("crash", "Crash", "Cut a replica’s power: unsynced writes are lost")}
       ${this.allows("more") ? nothing : this.#tool("restart", "Restart", "Restart a replica that is down")}
       ${this.#tool("partition", "Partition", "Split the network")}
       ${this.#tool("clog", "Clog", "Queue a link’s packets for a while")}
-      ${this.#challengeTools()}
+      ${this.#offeredTools()}
       ${this.allows("more") ? this.#more() : nothing}
       ${
         this.allows("heal")
@@ -144,19 +116,20 @@ export class FaultTools extends FaultPanel {
     return html`<button aria-pressed=${this.state.tool?.name === name} title=${hint} @click=${() => this.app.tools.toggle(name)}>${icon(name)}${label}</button>`;
   }
 
-  #challengeTools() {
+  /** Each tool that an embed or a challenge names gets a button of its own. */
+  #offeredTools() {
     const { tools, store } = this.app;
-    const allowed = challengeOf(this.state)?.tools.filter((id) => !TOOLBAR.includes(id)) ?? [];
-    const buttons = allowed.map((id) => {
+    const buttons = (this.offered?.filter((id) => !TOOLBAR.includes(id)) ?? []).map((id) => {
       if (id === "fail-region")
         return this.regionActions.map(({ label, hint, act }) => html`<button title=${hint} @click=${() => this.app.hand.act(act)}>${label}</button>`);
-      const [name, label] = CHALLENGE_TOOLS[id] ?? [];
-      if (!name) return nothing;
+      const tool = tools.describe(id === "one-way" ? "cut" : id);
+      if (!tool) return nothing;
+      const { name, label, hint } = tool;
       const arm = () => {
         tools.toggle(name);
         tools.configure({ isOneWay: id === "one-way" });
       };
-      return html`<button aria-pressed=${this.state.tool?.name === name} @click=${arm}>${label}</button>`;
+      return html`<button aria-pressed=${this.state.tool?.name === name} title=${hint} @click=${arm}>${id === "one-way" ? "One-way cut" : label}</button>`;
     });
     return [buttons, buttons.includes(nothing) && !isEmbed ? html`<button @click=${() => store.showTab("faults")}>All faults…</button>` : nothing];
   }
@@ -164,6 +137,7 @@ export class FaultTools extends FaultPanel {
   #more() {
     const { tools, store } = this.app;
     const menu = () => /** @type {HTMLElement} */ (this.renderRoot.querySelector("#menu"));
+    const listed = this.state.frame?.tools.filter(({ is_in_menu }) => is_in_menu) ?? [];
     const item = (/** @type {string} */ label, /** @type {string} */ hint, /** @type {() => void} */ choose) =>
       html`<button
         @click=${() => {
@@ -172,14 +146,14 @@ export class FaultTools extends FaultPanel {
         }}
       >${label} <small>${hint}</small></button>`;
     return html`<button
-        class=${MORE.some(([name]) => name === this.state.tool?.name) ? "armed" : ""}
+        class=${listed.some(({ name }) => name === this.state.tool?.name) ? "armed" : ""}
         popovertarget="menu"
         aria-label="More faults"
         @click=${(/** @type {Event} */ event) => placePopover(menu(), /** @type {Element} */ (event.currentTarget), MENU_WIDTH)}
       >More${icon("more")}</button>
       <div id="menu" popover>
         ${this.regionActions.map(({ label, hint, act }) => item(label, hint, () => this.app.hand.act(act)))}
-        ${MORE.map(([name, label, hint]) => item(label, hint, () => tools.toggle(name)))}
+        ${listed.map(({ name, label, hint }) => item(label, hint, () => tools.toggle(name)))}
         ${isEmbed ? nothing : item("All faults…", "Random faults, corruption, clock skew", () => store.showTab("faults"))}
       </div>`;
   }

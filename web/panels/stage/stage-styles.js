@@ -124,17 +124,21 @@ export const stageStyles = css`
   button.legend.no-room {
     display: none;
   }
-  button.unsafe {
+  button.sizes {
     position: absolute;
     bottom: 2px;
     left: 50%;
     min-height: 24px;
     padding: 0 9px;
     translate: -50%;
-    border-color: var(--bad);
     border-radius: 12px;
-    color: var(--bad);
+    color: var(--soft);
     font-size: 13px;
+    white-space: nowrap;
+  }
+  button.unsafe {
+    border-color: var(--bad);
+    color: var(--bad);
     font-weight: 600;
   }
   #quorums,

@@ -8,7 +8,7 @@ import { primaryOf } from "../../pure/faults.js";
 import { curveOf, placeOf, pointOn } from "../../pure/stage/geometry.js";
 import { isShown } from "../../pure/groups.js";
 import { captionHeight } from "../../pure/stage/layout.js";
-import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
+import { hasMinorityQuorum, hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { drawRegionBoxes, drawRegionLetters, frameLayout } from "../../pure/stage/regions.js";
 import { MemoTable } from "../../pure/memo.js";
 import { PALETTES } from "../../pure/stage/palette.js";
@@ -36,7 +36,7 @@ const LEGEND_WIDTH = 480;
 /** How far the Legend button reaches from its corner. */
 const LEGEND_BUTTON = { x: 66, y: 25 };
 const QUORUMS_WIDTH = 340;
-/** The strip under the cluster that the mark of unsafe quorums has to itself. */
+/** The strip under the cluster that the note on quorums has to itself. */
 const UNSAFE_HEIGHT = 24;
 
 export class Stage extends FaultPanel {
@@ -139,7 +139,7 @@ export class Stage extends FaultPanel {
     // Arming Partition moves nothing: the sides open with the first node that is picked.
     const isBegun = draft && (dragged || draft !== this.#firstDraft);
     const split = isBegun ? draft : this.app.tools.arrange(splitOf({ ...cluster, lanes }));
-    const size = { ...this.#size, height: this.#size.height - (hasUnsafeQuorums(frame) ? UNSAFE_HEIGHT : 0) };
+    const size = { ...this.#size, height: this.#size.height - (hasMinorityQuorum(frame) ? UNSAFE_HEIGHT : 0) };
     const key = JSON.stringify([size, frame.replica_count, frame.client_count, frame.regions, split]);
     const now = performance.now();
     if (key !== this.#transition?.key) {
@@ -183,15 +183,21 @@ export class Stage extends FaultPanel {
       </svg>
       <div class="actions">${selection.kind === "none" || tool ? nothing : html`<vsr-actions .app=${app} .controls=${this.controls}></vsr-actions>`}</div>
       ${this.isHalf || tool || this.controls?.length === 0 ? nothing : this.#legend()}
-      ${frame && !tool && hasUnsafeQuorums(frame) ? this.#unsafeQuorums(frame) : nothing}
+      ${frame && !tool && hasMinorityQuorum(frame) ? this.#quorums(frame) : nothing}
     `;
   }
 
   /** @param {import("../../pure/types.js").Frame} frame */
-  #unsafeQuorums({ replica_count: count, quorums }) {
+  #quorums(frame) {
+    const { replication, view_change: viewChange } = frame.quorums;
+    const isUnsafe = hasUnsafeQuorums(frame);
+    const text = `${replication} ${replication === 1 ? "commits" : "commit"}, ${viewChange} ${viewChange === 1 ? "changes" : "change"} the view`;
     return html`<div @keydown=${this.keepEscape}>
-      <button class="unsafe" popovertarget="quorums" @click=${() => placePopover(this.#part("#quorums"), this.#part(".unsafe"), QUORUMS_WIDTH)}>Unsafe quorums</button>
-      <div id="quorums" popover tabindex="0">${quorumPicture(count, quorums.replication, quorums.view_change)}</div>
+      <button class="sizes ${isUnsafe ? "unsafe" : ""}" popovertarget="quorums" @click=${() => placePopover(this.#part("#quorums"), this.#part(".sizes"), QUORUMS_WIDTH)}>${isUnsafe ? "Unsafe quorums" : text}</button>
+      <div id="quorums" popover tabindex="0">
+        ${quorumPicture(frame.replica_count, replication, viewChange)}
+        <a href="docs/deployment.html#quorums" target="_blank" rel="noopener">Why a quorum need not be a majority</a>
+      </div>
     </div>`;
   }
 

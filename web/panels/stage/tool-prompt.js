@@ -13,22 +13,6 @@ import { Panel, shared } from "../panel.js";
 import { controlStyles, icon } from "./controls.js";
 
 const CLOG_TICKS = [200, 1000, 3000];
-const PURPOSES = {
-  crash: "to crash",
-  kill: "to kill",
-  restart: "to restart",
-  pause: "to pause",
-  slow: "to get a slow disk",
-  lie: "to ignore fsync",
-  hang: "to hang or release its disk",
-  "partial-writeback": "for partial writeback",
-};
-/** @type {Partial<Record<keyof typeof PURPOSES, string>>} */
-const EFFECTS = {
-  crash: "A power cut: unsynced writes are lost.",
-  kill: "Like kill -9: the page cache survives.",
-  "partial-writeback": "Its next crash keeps some unsynced writes.",
-};
 const FLOWS = /** @type {const} */ ([
   ["both", "Both ways", "Block both ways"],
   ["right", "→", "One-way: only left to right gets through"],
@@ -133,8 +117,9 @@ export class ToolPrompt extends Panel {
     const cancel = html`<button class="quiet" aria-label="Cancel" title="Cancel (Esc)" @click=${() => this.app.tools.cancel()}>${icon("close")}</button>`;
     if (tool.kind === "partition") return this.#builder(tool.draft, cancel);
     if (tool.kind === "link") return this.#link(tool, cancel);
+    const { label = "", hint = "" } = this.app.tools.describe(tool.name) ?? {};
     return html`<div class="bar">
-      <p role="status" class="purpose"><span>${this.#hasTarget() ? "Pick a replica" : "There is no replica"} ${PURPOSES[tool.name]}</span> <small>${EFFECTS[tool.name]}</small></p>
+      <p role="status" class="purpose"><span>${label}: ${this.#hasTarget() ? "pick a replica" : "it applies to no replica now"}</span> <small>${hint}.</small></p>
       ${cancel}
     </div>`;
   }

@@ -5,6 +5,7 @@ import { logColumns } from "../../pure/data.js";
 import { fetchText, opsOf } from "../../pure/table/choice.js";
 import {
   isBroken,
+  isDurable,
   isNotable,
   newestCopy,
   recoveryNotes,
@@ -141,7 +142,9 @@ export class Disks extends TableMode {
     ];
     const hasRecovered = disks.some(({ recovery }) => recovery.some((slot) => ops.includes(slot.op) && !isNotable(slot)));
     if (lines.length === 0) {
-      if (!hasRecovered) lines.push(html`<p>An entry goes from memory to the page cache, and survives a power loss once it is fsynced.</p>`);
+      const isWrittenBack = disks.some(({ wal }) => wal.some(({ op, prepare }) => ops.includes(op) && prepare === "written-back"));
+      if (isWrittenBack) lines.push(html`<p>Written back: no fsync ran, but the kernel flushes a dirty page after 30 s. Until then, a power cut loses it.</p>`);
+      else if (!hasRecovered) lines.push(html`<p>An entry goes from memory to the page cache, and survives a power loss once it is fsynced.</p>`);
       lines.push(html`<p>${superblockSummary(disks)}</p>`);
     }
     if (hasRecovered && (!this.isStacked || lines.length < 2))
@@ -198,8 +201,8 @@ function walCell(cell, { durable, wal, recovery }, op, { note, isAsked, isUp }) 
   const kind = isAsked ? "asked" : "";
   if (found?.op !== op) return cell(text, html`<span class="c word">${found ? `has op ${found.op}` : ""}${badge}</span>`, kind);
   const isDamaged = isBroken(found.prepare) || isBroken(found.header);
-  const isDurable = found.prepare === "fsynced" && found.header === "fsynced" && !found.is_truncated;
-  const look = isDamaged ? "broken" : `${hueOf(found.view ?? 0)} ${isDurable ? "committed" : found.prepare}`;
+  const isFilled = isDurable(found.prepare) && isDurable(found.header) && !found.is_truncated;
+  const look = isDamaged ? "broken" : `${hueOf(found.view ?? 0)} ${isFilled ? "committed" : found.prepare}`;
   // Only a crash tears a write, so a running replica found this one during its last recovery.
   const isTruncated = found.is_truncated || (isUp && found.prepare === "torn" && recovered?.action === "truncate");
   return cell(

@@ -85,7 +85,7 @@ function regionFields(form, replicas, clients) {
       <span class="unit">
         <input id="region-latency" type="text" autocomplete="off" aria-describedby="latency-unit" .value=${live(form.value("region-latency", 4))}
           @input=${(/** @type {Event} */ event) => form.edit("region-latency", valueOfField(event))} />
-        <small id="latency-unit">ticks of 10 ms, one way</small>
+        <small id="latency-unit">one way, in ticks or as 40ms</small>
       </span>
     </div>
     <p class="small soft drawn">One value, or three for A–B, A–C and B–C, such as 4-7-10.</p>`;

@@ -14,7 +14,7 @@ import { isHeartbeat, lanesOf, placeLabel, placeNames, Scale, DiagramLayout } fr
 import { shownHistory } from "../../pure/analysis/history.js";
 import { isShown } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
-import { breakdownOf, breakdownText } from "../../pure/analysis/latency.js";
+import { breakdownText } from "../../pure/analysis/latency.js";
 import { packetPath } from "../../pure/stage/shapes.js";
 import { nodeLabel } from "../../pure/stage/sides.js";
 import { rowText } from "../../pure/labels.js";
@@ -394,7 +394,7 @@ export class Diagram extends Panel {
     if (!own) return nothing;
     const { rows } = own.layout;
     const reply = lit === null ? undefined : rows.findLast((row) => row.op === lit && row.waited_ticks !== null);
-    const breakdown = reply ? breakdownOf(reply, rows) : null;
+    const breakdown = reply ? this.app.now.latencyBreakdown(reply.number) : null;
     this.#isRequestCut = reply !== undefined && breakdown === null && (rows[0]?.tick ?? 0) >= reply.tick - (reply.waited_ticks ?? 0);
     const last = Math.max(shown.tick, scale.last);
     const end = scale.at(last);
@@ -567,7 +567,7 @@ export class Diagram extends Panel {
     const isLit =
       lit === null
         ? followed?.has(sent.number)
-        : (sent.op === lit && isAboutOp(kind) && sent.tick >= (breakdown?.sent ?? 0)) || breakdown?.requests.has(arrow.packet) === true;
+        : (sent.op === lit && isAboutOp(kind) && sent.tick >= (breakdown?.sent ?? 0)) || breakdown?.requests.includes(arrow.packet) === true;
     const form = classOf(kind);
     const classes = [
       "arrow",

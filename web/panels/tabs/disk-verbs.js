@@ -5,14 +5,14 @@
 
 import { css, html, nothing } from "lit";
 import { inGroup } from "../../pure/acts.js";
-import { hasPower } from "../../pure/replica-state.js";
+import { diskFaults } from "../../pure/replica-state.js";
+import { useOn } from "../../pure/stage/tools.js";
 import { shared, Panel } from "../panel.js";
 
 /** @typedef {import("../../pure/types.js").Replica} Replica */
 
-const SLOW_FACTOR = 20;
-/** Most replicas of a cluster. */
-const REPLICAS_MAX = 9;
+/** The tools that have a row with fields for their arguments, or a place elsewhere in the tab. */
+const OWN_ROWS = ["corrupt", "punch", "misdirect", "corrupt-superblock", "restart", "pause", "skew"];
 const SUPERBLOCK_COPIES = [0, 1, 2, 3];
 const PARTS = ["prepare", "header", "both"];
 
@@ -94,8 +94,12 @@ export class DiskVerbs extends Panel {
     const act = (/** @type {string} */ text) => this.app.hand.act(text);
     // Damage hits the data of one group. The other faults affect the whole disk.
     const damage = (/** @type {string} */ text) => act(inGroup(text, frame));
-    const { lies, tears, hangs, partial_writeback: writesBack, slow_factor: factor, full, fails_sync: failsSync, fails_read: failsRead } = replica.disk;
-    const wrong = frame.replica_count < REPLICAS_MAX ? frame.replica_count + 1 : REPLICAS_MAX - 1;
+    const tools = frame.tools.filter(({ name, needs }) => needs !== "link" && !OWN_ROWS.includes(name) && (needs !== "down" || !replica.up));
+    const rows = tools.map((tool) => {
+      const { label, acts, isUndo } = useOn(tool, replica, frame.replica_count);
+      const use = () => this.app.hand.act(...acts.map((text) => (tool.name === "corrupt-snapshot" ? inGroup(text, frame) : text)));
+      return row(label, use, `${isUndo ? "Active now. " : ""}${tool.hint}.`, acts.length === 0);
+    });
     return html`<div class="field">
         <label for="replica">Replica</label>
         <select id="replica" aria-label="Target replica" @change=${this.#choose}>
@@ -122,7 +126,6 @@ export class DiskVerbs extends Panel {
             and this disk loses both.
           </p>
         </li>
-        ${row("Corrupt snapshot", () => damage(`corrupt-snapshot.${id}`), `R${id} detects it at restart and fetches another by state transfer. Needs a checkpoint.`)}
         <li>
           <button @click=${() => damage(`corrupt-superblock.${id}.${this.#copy}`)}>Corrupt superblock</button>
           <p>
@@ -130,18 +133,7 @@ export class DiskVerbs extends Panel {
             R${id} needs two matching copies to restart.
           </p>
         </li>
-        ${row("Kill process", () => act(`kill.${id}`), "Like kill -9. Unsynced writes stay in the page cache, and the next boot reads them.", !replica.up)}
-        ${row("Cut power", () => act(`crash.${id}`), "The same as Crash. Unsynced writes are lost, even after a kill.", !hasPower(replica))}
-        ${row("Partial writeback", () => act(`partial-writeback.${id}`), `${writesBack ? "Armed: the" : "The"} next crash keeps a random subset of the unsynced writes, in any order.`, writesBack)}
-        ${row("Tear writes", () => act(`tear.${id}`), tears ? "Armed: the next crash tears the writes in flight." : "The next crash leaves every write in flight unreadable.", tears)}
-        ${row(lies ? "Restore fsync" : "Ignore fsync", () => act(lies ? `lie.${id}.off` : `lie.${id}`), lies ? "The disk is ignoring fsync: a crash will lose acknowledged writes." : "The disk reports success but keeps writes in its cache. A crash loses them.")}
-        ${row(factor > 1 ? "Restore speed" : "Slow down", () => act(factor > 1 ? `slow.${id}.1` : `slow.${id}.${SLOW_FACTOR}`), factor > 1 ? `Every operation takes ${factor} times as long now.` : `Every operation takes ${SLOW_FACTOR} times as long, which delays acks.`)}
-        ${row(hangs ? "Release disk" : "Hang disk", () => act(hangs ? `hang.${id}.off` : `hang.${id}`), hangs ? "The disk hangs. Releasing it completes the waiting operations." : "No fsync or read completes until you release it. Writes still reach the page cache.")}
-        ${row("Fail next fsync", () => act(`fail-sync.${id}`), failsSync ? "Armed: the next fsync returns an error." : `R${id} never retries a failed fsync. It exits, and recovers from disk a second later.`, failsSync)}
-        ${row("Fail next read", () => act(`fail-read.${id}`), failsRead ? "Armed: the next read fails once." : `A transient error at restart or while serving a repair. R${id} retries the read.`, failsRead)}
-        ${row(full ? "Free space" : "Fill disk", () => act(full ? `fill.${id}.off` : `fill.${id}`), full ? "The disk is full: checkpoints fail, and the WAL fills up." : "The WAL is preallocated and keeps working, but no checkpoint can be written to free its slots.")}
-        ${replica.up ? nothing : row("Wipe disk", () => act(`wipe.${id}`), "Erases all data. After a restart, the replica must rebuild from its peers.")}
-        ${replica.up || wrong <= id ? nothing : row("Misconfigure", () => act(`boot.${id}.${wrong}`), `Restarts R${id} with a cluster size of ${wrong}. It refuses to start if its disk says ${frame.replica_count}. With a wiped disk it starts, but its peers ignore it.`)}
+        ${rows}
       </ul>`;
   }
 
@@ -199,21 +191,8 @@ function row(label, work, text, isOff = false) {
  * @returns {string} how its disk is, in a few words
  */
 export function stateOf(replica) {
-  const { lies, tears, hangs, partial_writeback: writesBack, slow_factor: factor, full, fails_sync: failsSync, fails_read: failsRead, starts_again: startsAgain } = replica.disk;
-  const damaged = replica.log.filter((entry) => entry.damaged === true).length;
-  const words = [
-    lies ? "ignores fsync" : "",
-    factor > 1 ? `${factor}× slower` : "",
-    full ? "full" : "",
-    hangs ? "hangs" : "",
-    tears ? "next crash tears writes" : "",
-    writesBack ? "next crash keeps some unsynced writes" : "",
-    failsSync ? "next fsync fails" : "",
-    failsRead ? "next read fails" : "",
-    damaged > 0 ? `${damaged} damaged ${damaged === 1 ? "op" : "ops"}` : "",
-    startsAgain === null ? "" : `restarts at tick ${startsAgain}`,
-  ];
-  return words.filter((word) => word !== "").join(", ") || "healthy";
+  const { starts_again: startsAgain } = replica.disk;
+  return [...diskFaults(replica), ...(startsAgain === null ? [] : [`restarts at tick ${startsAgain}`])].join(", ") || "healthy";
 }
 
 customElements.define("vsr-disk-verbs", DiskVerbs);

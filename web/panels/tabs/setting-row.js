@@ -85,7 +85,7 @@ const fieldOf = (event) => /** @type {HTMLInputElement} */ (event.target);
 function control(setting, set) {
   const { key, value } = setting;
   const { unit, options } = controlOf(setting);
-  const change = (/** @type {Event} */ event) => set(fieldOf(event).value.trim());
+  const change = (/** @type {Event} */ event) => set(fieldOf(event).value.replaceAll(" ", ""));
   if (unit) return slider(setting, set);
   if (options) {
     return html`<select id=${key} aria-describedby="hint-${key}" @change=${change}>

@@ -4,7 +4,7 @@ import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { durationText } from "../../pure/format.js";
 import { groupNameOf } from "../../pure/groups.js";
-import { breakdownOf, phasesText } from "../../pure/analysis/latency.js";
+import { phasesText } from "../../pure/analysis/latency.js";
 import { Panel, shared } from "../panel.js";
 
 /** @typedef {import("../../pure/types.js").SlowReply} SlowReply */
@@ -87,13 +87,13 @@ export class Slowest extends Panel {
     const key = [branch, tick, client, op].join();
     if (!this.#known.has(key)) {
       const event = rows.findLast((row) => row.tick === tick && row.client === client && row.op === op && row.waited_ticks === latency);
-      const breakdown = event && breakdownOf(event, rows);
+      const breakdown = event && this.app.now.latencyBreakdown(event.number);
       if (breakdown) this.#known.set(key, `${phasesText(breakdown)}.`);
     }
     if (this.#known.has(key)) return this.#known.get(key);
     const isLoaded = tick <= shown.tick && (rows[0]?.tick ?? Infinity) < tick - latency;
     this.#needsEvents ||= !isLoaded && !isPlaying && tick <= shown.tick;
-    return isLoaded ? nothing : "Select it to see where the time went.";
+    return isLoaded && tick === shown.tick ? nothing : "Select it to see where the time went.";
   }
 
   /** @param {SlowReply} reply */

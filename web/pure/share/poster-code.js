@@ -129,7 +129,7 @@ function disks(tables, range) {
       const slot = wal.find((each) => each.op === op);
       if (!slot) return null;
       const isDamaged = damaged.includes(slot);
-      const isFilled = slot.prepare === "fsynced" && slot.header === "fsynced" && !slot.is_truncated;
+      const isFilled = [slot.prepare, slot.header].every((stored) => stored === "fsynced" || stored === "written-back") && !slot.is_truncated;
       return { label: slotWord(slot), colour: isDamaged ? TEXT : colourOf(slot.view ?? 0), isFilled };
     }),
   ]);

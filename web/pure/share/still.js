@@ -5,7 +5,7 @@
 
 import { isShown } from "../groups.js";
 import { outlooksOf } from "../stage/forecast.js";
-import { OUTLOOKS } from "../stage/sides.js";
+import { VERDICTS } from "../stage/sides.js";
 import { hueIndex } from "../stage/palette.js";
 import { onTheirWay } from "../stage/in-flight.js";
 import { staysClogged } from "../wires.js";
@@ -48,7 +48,7 @@ import { displayedTimer, diskFaults, isClockOff, isDamaged, roleInTruth } from "
  */
 
 /**
- * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../stage/sides.js").Outlook[] | null }} Still
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes
  */
 
@@ -62,6 +62,8 @@ const CLIENT_STATES = /** @type {const} */ (["idle", "registers", "asks"]);
 const BLOCKS = /** @type {const} */ (["", "cut", "partitioned"]);
 const SIGNS = /** @type {const} */ (["", "filter", "hold"]);
 
+/** The outlooks of codes from before the engine gave a verdict on each side. @type {import("../types.js").SideVerdict[]} */
+const OLDER_VERDICTS = ["unknown", "quorum", "commits", "elects", "unreached", "stalls", "no-quorum", "unknown"];
 const FORMAT_VERSION = "1";
 const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 /** The length limit of a code in a URL. The least informative packets are dropped to meet it. */
@@ -269,8 +271,10 @@ function write({ replicas, clients, lanes, packets, quorums, outlooks }) {
   bits.flag(true);
   for (const quorum of quorums) bits.put(quorum, 4);
   for (const { isClogged, ticksLeft } of lanes) if (isClogged) bits.number(ticksLeft);
-  bits.flag(outlooks !== null);
-  for (const outlook of outlooks ?? []) bits.put(OUTLOOKS.indexOf(outlook), 3);
+  // Older codes have their outlooks here.
+  bits.flag(false);
+  bits.flag(Boolean(outlooks?.length));
+  for (const { verdict, running } of outlooks ?? []) bits.put(VERDICTS.indexOf(verdict) * 16 + running, 8);
   return FORMAT_VERSION + bits.text();
 }
 
@@ -320,7 +324,9 @@ export function readStill(code) {
     if (bits.hasMore() && bits.flag()) {
       still.quorums = [bits.take(4), bits.take(4)];
       for (const lane of still.lanes) if (lane.isClogged) lane.ticksLeft = bits.number();
-      if (bits.hasMore() && bits.flag()) still.outlooks = repeat(replicaCount, () => bits.one(OUTLOOKS, 3));
+      const hasSection = () => bits.hasMore() && bits.flag();
+      if (hasSection()) still.outlooks = repeat(replicaCount, () => ({ verdict: bits.one(OLDER_VERDICTS, 3), running: 0 }));
+      if (hasSection()) still.outlooks = repeat(replicaCount, () => ({ verdict: bits.one(VERDICTS, 4), running: bits.take(4) }));
     }
     return still;
   } catch (error) {

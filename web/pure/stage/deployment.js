@@ -20,6 +20,9 @@ export function quorumsOf(count, replication, viewChange) {
 /** @param {Pick<import("../types.js").Frame, "quorums" | "replica_count">} frame */
 export const hasUnsafeQuorums = ({ quorums, replica_count: count }) => quorums.replication + quorums.view_change <= count;
 
+/** Unsafe quorums always include one. @param {Pick<import("../types.js").Frame, "quorums" | "replica_count">} frame */
+export const hasMinorityQuorum = ({ quorums, replica_count: count }) => 2 * Math.min(quorums.replication, quorums.view_change) <= count;
+
 /**
  * @param {string} placement a value of `regions` or `client-regions`
  * @param {number} count the number of replicas or clients

@@ -6,7 +6,7 @@
 /**
  * @typedef {import("../types.js").Frame} Frame
  * @typedef {import("../types.js").Question} Question
- * @typedef {import("./sides.js").Outlook} Outlook
+ * @typedef {import("../types.js").Outlook} Outlook
  * @typedef {Partial<Record<Question, import("../types.js").Prediction>>} Forecast the predictions that are valid for a frame
  */
 
@@ -31,18 +31,9 @@ export function situationOf({ diagnosis, active_faults: faults }) {
  * @param {Frame} frame
  * @param {Forecast} forecast
  * @param {boolean} [isDraft] whether the partition is only a preview, which the engine's diagnosis does not cover
- * @returns {Outlook[]} by replica
+ * @returns {Outlook[]} by replica, or none
  */
-export function outlooksOf({ replicas, diagnosis }, { sides }, isDraft = false) {
-  // If that side already has a primary with a quorum, the predicted view change may not happen.
-  const hasPrimary = !isDraft && diagnosis.quorum.length > 0 && sides?.electing.includes(diagnosis.primary);
-  return replicas.map(({ id }) => {
-    if (!isDraft && diagnosis.phase === "no-quorum") return "no-quorum";
-    if (sides?.committing.includes(id)) return "commits";
-    if (sides?.electing.includes(id)) return hasPrimary ? "quorum" : "elects";
-    if (sides?.unreached.includes(id)) return "unreached";
-    if (diagnosis.may_miscount && (isDraft || !diagnosis.quorum.includes(id))) return "miscounts";
-    if (sides?.is_complete) return "stalls";
-    return !isDraft && diagnosis.quorum.includes(id) ? "quorum" : "unknown";
-  });
+export function outlooksOf({ outlooks, diagnosis }, { sides }, isDraft = false) {
+  if (isDraft) return sides?.outlooks ?? [];
+  return diagnosis.phase === "no-quorum" || !sides?.outlooks.length ? outlooks : sides.outlooks;
 }

@@ -14,12 +14,24 @@ import { isDownRole } from "../replica-state.js";
  * @property {string} [bridge] a replica that still reaches both sides
  * @property {boolean} [isDraft] still being built, so a side may be empty
  * @typedef {Pick<import("../share/still.js").Still, "replicas" | "clients" | "lanes" | "quorums" | "outlooks">} Cluster
- * @typedef {typeof OUTLOOKS[number]} Outlook the engine's prediction for a replica; `quorum`: its primary has a quorum; `miscounts`: a
- *   disabled rule may let it commit without one
+ * @typedef {import("../types.js").SideVerdict} SideVerdict
  */
 
-/** Poster codes store the index, so new ones go at the end. */
-export const OUTLOOKS = /** @type {const} */ (["unknown", "quorum", "commits", "elects", "unreached", "stalls", "no-quorum", "miscounts"]);
+/** The label of each verdict, from best to worst. Poster codes store the index, so the order is fixed. @type {Record<SideVerdict, [string, string?]>} */
+const LABELS = {
+  "commits-without-quorum": ["commits", "without a quorum"],
+  commits: ["has quorum", "can commit"],
+  elects: ["has quorum", "can elect a primary"],
+  unreached: ["has quorum", "no client reaches it"],
+  quorum: ["has quorum"],
+  "too-few-to-commit": ["no quorum", "to commit"],
+  "too-few-to-elect": ["no quorum", "to elect"],
+  "no-quorum": ["no quorum"],
+  stalls: ["cannot commit"],
+  unknown: [""],
+};
+
+export const VERDICTS = /** @type {SideVerdict[]} */ (Object.keys(LABELS));
 
 /** @param {string} node */
 export const isClient = (node) => node.startsWith("c");
@@ -112,38 +124,31 @@ export function splitOf(cluster) {
 }
 
 /**
- * Labels each side with the engine's prediction for its replicas, or without one, with the number of running replicas.
+ * Labels each side with the engine's best verdict on its replicas, or without one, with the number that are running.
  * @param {Cluster} cluster
  * @param {Split} split
  * @returns {{ hasQuorum: boolean, title: string, detail: string }[]} by side
  */
 export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect] }, { sides, bridge }) {
-  const serving = replicas.flatMap((_, id) => (["commits", "elects", "unreached"].includes(outlooks?.[id] ?? "") ? [String(id)] : []));
-  const isElsewhere = serving.length > 0;
-  // If only the bridge replica commits, it is unknown which side gave it a quorum.
-  const isUndecided = isElsewhere && serving.every((node) => node === bridge);
   return sides.map((side) => {
     const members = side.filter((node) => !isClient(node)).map(Number);
-    const running = members.filter((id) => !isDownRole(replicas[id]?.role ?? "") && replicas[id]?.role !== "paused").length;
-    const has = (/** @type {Outlook} */ outlook) => members.some((id) => outlooks?.[id] === outlook);
-    const label = (/** @type {string} */ title, detail = "") => ({ hasQuorum: title === "has quorum", title, detail });
-    // A side can also use the bridge replica, so its own size does not decide whether it has a quorum.
-    const isShort = !bridge && running < toCommit;
-    if (has("commits") || has("elects")) {
-      // Committing without a quorum is possible only with a disabled rule.
-      if (isShort) return label("commits", "without a quorum");
-      return label("has quorum", has("commits") ? "can commit" : "can elect a primary");
-    }
-    if (isShort && (running === 0 || !has("miscounts"))) return label("no quorum", `has ${running}, needs ${toCommit} to commit`);
-    if (has("unreached")) return label("has quorum", "no client reaches it");
-    if (has("quorum")) return label("has quorum");
-    if (has("no-quorum") || (has("stalls") && !isUndecided)) {
-      const hasPrimary = members.some((id) => replicas[id]?.role === "primary");
-      if (!bridge && !hasPrimary && running < toElect) return label("no quorum", `has ${running}, needs ${toElect} to elect`);
-      return label(has("no-quorum") || isElsewhere ? "no quorum" : "cannot commit");
-    }
-    // Embed posters saved by earlier releases store no predictions, so their label depends on the replica count alone.
-    return label(!outlooks && !bridge && running >= toElect ? "has quorum" : `${running} running`);
+    const running = members.filter((id) => !isDownRole(replicas[id]?.role) && replicas[id]?.role !== "paused");
+    // A replica that is down may be drawn on a side although its links reach both.
+    const known = running.flatMap((id) => outlooks?.[id] ?? []).sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
+    const best = known[0] ?? { verdict: running.length > 0 ? "unknown" : "too-few-to-commit", running: 0 };
+    // Posters of earlier releases store no counts, and the oldest no verdicts, so they are labelled by size as they were then.
+    const isOlder = !bridge && (!outlooks || known[0]?.running === 0);
+    const verdict = !isOlder
+      ? best.verdict
+      : running.length < toCommit
+        ? "too-few-to-commit"
+        : !outlooks && running.length >= toElect
+          ? "quorum"
+          : best.verdict;
+    const have = best.running || running.length;
+    const [title, detail = ""] = LABELS[verdict];
+    const counts = verdict.startsWith("too-few") ? `has ${have}, needs ${verdict === "too-few-to-commit" ? toCommit : toElect} ` : "";
+    return { hasQuorum: title === "has quorum", title: title || `${running.length} running`, detail: counts + detail };
   });
 }
 

@@ -12,15 +12,28 @@ const PLACES = {
   memory: "in memory",
   cached: "in the page cache",
   fsynced: "fsynced",
+  "written-back": "written back by the kernel, without an fsync",
   torn: "torn",
   corrupt: "corrupt",
   misdirected: "overwritten by a misdirected write",
 };
 
 /** @type {Record<Stored, string>} */
-const WORDS = { absent: "missing", memory: "memory", cached: "cache", fsynced: "fsynced", torn: "torn", corrupt: "corrupt", misdirected: "misdir." };
+const WORDS = {
+  absent: "missing",
+  memory: "memory",
+  cached: "cache",
+  fsynced: "fsynced",
+  "written-back": "written back",
+  torn: "torn",
+  corrupt: "corrupt",
+  misdirected: "misdir.",
+};
 
 const SUMMARY_GROUPS_MAX = 3;
+
+/** @param {Stored | undefined} stored */
+export const isDurable = (stored) => stored === "fsynced" || stored === "written-back";
 
 const BLOCKS = { empty: "never written", whole: "intact", damaged: "unreadable", astray: "misdirected" };
 
@@ -90,7 +103,7 @@ export function recoveryNotes(disks) {
     for (const slot of disk.recovery.filter(isNotable).sort((a, b) => a.op - b.op)) {
       const now = disk.wal.find(({ op }) => op === slot.op);
       const wasLost = slot.found !== "intact" && (slot.action === "fetch" || slot.action === "truncate");
-      const isBack = wasLost && now?.prepare === "fsynced" && !now.is_truncated;
+      const isBack = wasLost && isDurable(now?.prepare) && !now.is_truncated;
       const text = `${recoveryText(slot)}.${isBack ? " Since rewritten." : ""}`;
       groups.set(text, [...(groups.get(text) ?? []), slot.op]);
     }

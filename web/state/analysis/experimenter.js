@@ -2,7 +2,7 @@
 
 import { runOf } from "../../pure/link.js";
 import { Engine } from "../../sim/engine.js";
-import { startJob } from "../../sim/jobs.js";
+import { poolSize, WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { messageOf } from "../errors.js";
 import { branchOf } from "../store.js";
@@ -20,7 +20,6 @@ import { branchOf } from "../store.js";
  * @property {string} error why it ended early
  */
 
-const WORKERS_MAX = 8;
 /** The minimum time between two summaries. Slow summaries are spaced further apart, to leave the CPU to the workers. */
 const REFRESH_MS = 200;
 
@@ -102,37 +101,34 @@ export class Experimenter {
     this.#cancel();
     this.#results = results;
     const plan = results.plan();
-    const workers = Math.min(WORKERS_MAX, plan.runs, navigator.hardwareConcurrency || 2);
-    let [done, running, refreshAt, error] = [0, workers, 0, ""];
+    const [pool, workers] = [new WorkerPool(), poolSize(plan.runs, 0)];
+    let [done, refreshAt, error] = [0, 0, ""];
     const publish = () => {
       const began = performance.now();
-      this.#store.change({ experimentState: { request, plan, summaries: results.summaries(), done, isRunning: running > 0, error } });
+      this.#store.change({ experimentState: { request, plan, summaries: results.summaries(), done, isRunning: pool.isBusy, error } });
       refreshAt = done === 0 ? 0 : began + Math.max(REFRESH_MS, 20 * (performance.now() - began));
     };
     const finish = () => {
       this.#cancel = () => {};
-      for (const end of ends) end();
-      running = 0;
+      pool.cancel();
       publish();
     };
     const { base: run, vary, seeds, ticks } = request;
-    const ends = Array.from({ length: workers }, (_, first) =>
-      startJob({ kind: "compare", run, vary, seeds, ticks, first, step: workers }, (report) => {
+    for (let first = 0; first < workers; first += 1)
+      pool.start({ kind: "compare", run, vary, seeds, ticks, first, step: workers }, (report) => {
         if (report.kind === "measured") {
           for (const text of report.runs) results.add(text);
           done += report.runs.length;
           if (performance.now() >= refreshAt) publish();
         } else if (report.kind === "over") {
-          running -= 1;
-          if (running > 0) return;
+          if (pool.isBusy) return;
           finish();
           this.#store.say("The experiment has finished.");
         } else {
           error = report.kind === "refused" ? report.text : "The engine crashed. This is a bug in the playground.";
           finish();
         }
-      }),
-    );
+      });
     this.#cancel = finish;
     this.#store.change({ experiment: request });
     publish();

@@ -1,6 +1,6 @@
 /** Estimates failure probability over time by reseeding copies of the shown run at many ticks, with no further actions. */
 
-import { startJob } from "../../sim/jobs.js";
+import { WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf, liveOf } from "../store.js";
 
@@ -23,8 +23,7 @@ const RUNS_PER_TICK = 16;
 /** Runs the estimate as a worker job, and publishes its progress in `state.odds`. */
 export class FailureEstimator {
   #store;
-  /** @type {() => void} */
-  #cancel = () => {};
+  #pool = new WorkerPool();
 
   /** @param {import("../store.js").Store} store */
   constructor(store) {
@@ -36,17 +35,12 @@ export class FailureEstimator {
     const { frame } = this.#store.state;
     const branch = branchOf(this.#store.state);
     if (!frame || !branch) return;
-    this.#cancel();
+    this.#pool.cancel();
     const broken = of === "violation" ? frame.violations[0]?.tick : undefined;
     const end = broken ?? liveOf(this.#store.state).tick;
-    /** @type {Odds} */
-    const begun = { of, branch: branch.id, end, moments: [], jumps: [], isUnderWay: true, trouble: "" };
-    this.#store.change({ odds: begun });
-    const change = (/** @type {Partial<Odds>} */ change) => {
-      const { odds } = this.#store.state;
-      if (odds) this.#store.change({ odds: { ...odds, ...change } });
-    };
-    this.#cancel = startJob({ kind: "odds", run: linkOf(branch, null), of, end, futures: RUNS_PER_TICK }, (report) => {
+    this.#store.change({ odds: { of, branch: branch.id, end, moments: [], jumps: [], isUnderWay: true, trouble: "" } });
+    const change = (/** @type {Partial<Odds>} */ change) => this.#store.update("odds", change);
+    this.#pool.start({ kind: "odds", run: linkOf(branch, null), of, end, futures: RUNS_PER_TICK }, (report) => {
       if (report.kind === "asked") change({ moments: report.moments });
       else if (report.kind === "jumped") change({ jumps: report.jumps });
       else if (report.kind === "over") change({ isUnderWay: false });
@@ -57,14 +51,13 @@ export class FailureEstimator {
 
   /** Stops the job, and keeps the results so far. */
   stop() {
-    this.#cancel();
-    const { odds } = this.#store.state;
-    if (odds?.isUnderWay) this.#store.change({ odds: { ...odds, isUnderWay: false, trouble: "Stopped. The estimate is incomplete." } });
+    this.#pool.cancel();
+    if (this.#store.state.odds?.isUnderWay) this.#store.update("odds", { isUnderWay: false, trouble: "Stopped. The estimate is incomplete." });
   }
 
   /** Stops the job, and discards its results. */
   close() {
-    this.#cancel();
+    this.#pool.cancel();
     this.#store.change({ odds: null });
   }
 }

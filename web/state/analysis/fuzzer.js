@@ -2,7 +2,7 @@
 
 import { fuzzedRun, sweepCommand } from "../../pure/analysis/fuzzing.js";
 import { violatedProperties } from "../../pure/violations.js";
-import { startJob } from "../../sim/jobs.js";
+import { poolSize, WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 
@@ -32,15 +32,12 @@ import { branchOf } from "../store.js";
 
 /** After this long, shrinking returns the smallest run found so far. */
 const SHRINK_SECONDS = 60;
-const WORKERS_MAX = 8;
 
 /** Runs fuzzing and shrinking as worker jobs, and publishes their progress in the store. */
 export class Fuzzer {
   #store;
-  /** @type {(() => void)[]} */
-  #cancelWorkers = [];
-  /** @type {() => void} */
-  #cancelShrink = () => {};
+  #sweepPool = new WorkerPool();
+  #shrinkPool = new WorkerPool();
 
   /** @param {import("../store.js").Store} store */
   constructor(store) {
@@ -61,9 +58,7 @@ export class Fuzzer {
     const mutations = rule ? [rule] : frame.mutations.filter(({ on }) => on).map(({ id }) => id);
     const run = fuzzedRun(branch.cluster, { replicas: frame.replica_count, clients: frame.client_count, mutations }, faultMode);
     const began = performance.now();
-    // Leave one core for the UI.
-    const count = Math.min(WORKERS_MAX, seeds, Math.max(1, (navigator.hardwareConcurrency || 2) - 1));
-    let activeWorkers = count;
+    const [step, last] = [poolSize(seeds), first + seeds - 1];
     const isAll = faultMode === "all";
     const command = isAll ? sweepCommand(mutations, first, seeds) : "";
     this.#store.change({ hunt: { seeds, mutations, command, played: 0, perSecond: 0, isUnderWay: true, found: [], trouble: "" }, small: null });
@@ -71,53 +66,38 @@ export class Fuzzer {
       const { hunt } = this.#store.state;
       if (!hunt) return;
       const all = hunt.played + played;
-      this.#store.change({
-        hunt: { ...hunt, played: all, perSecond: all / Math.max(0.001, (performance.now() - began) / 1000), found: [...hunt.found, ...found] },
-      });
+      this.#store.update("hunt", { played: all, perSecond: all / Math.max(0.001, (performance.now() - began) / 1000), found: [...hunt.found, ...found] });
       for (const { words } of found.slice(0, 1)) if (hunt.found.length === 0) this.#store.say(`A seed failed. ${words}`);
     };
-    const onWorkerDone = (/** @type {string} */ trouble) => {
-      activeWorkers -= 1;
-      const { hunt } = this.#store.state;
-      if (hunt) this.#store.change({ hunt: { ...hunt, isUnderWay: activeWorkers > 0, trouble: hunt.trouble || trouble } });
+    /**
+     * Runs every `step`-th seed in one worker. If the engine crashes, it retries one seed at a time, reports the culprit and continues
+     * after it.
+     */
+    const runSeeds = (/** @type {number} */ from, isSingle = false) => {
+      let seed = from;
+      this.#sweepPool.start({ kind: "sweep", run, first: from, last, step, ticks, isAll, isSingle }, (report) => {
+        if (report.kind === "played") {
+          seed = report.next;
+          add(report.seeds, report.found);
+        } else if (report.kind === "trapped" && seed <= last) {
+          // The actions that a fuzzing strategy generated are lost when the engine crashes, so there is no link. The CLI command reproduces it.
+          const link = isAll ? "" : `${run}&seed=${seed}`;
+          if (isSingle)
+            add(1, [{ seed, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link }]);
+          runSeeds(isSingle ? seed + step : seed, !isSingle);
+        } else {
+          const trouble = this.#store.state.hunt?.trouble || (report.kind === "refused" ? report.text : "");
+          this.#store.update("hunt", { isUnderWay: this.#sweepPool.isBusy, trouble });
+        }
+      });
     };
-    for (let workerIndex = 0; workerIndex < count; workerIndex += 1)
-      this.#runSeeds({ run, next: first + workerIndex, last: first + seeds - 1, step: count, ticks, isAll }, workerIndex, add, onWorkerDone);
-  }
-
-  /**
-   * Runs every `step`-th seed in one worker. If the engine crashes, it retries one seed at a time, reports the culprit and continues after
-   * it.
-   * @param {{ run: string, next: number, last: number, step: number, ticks: number, isAll: boolean }} range
-   * @param {number} workerIndex the worker's index
-   * @param {(played: number, found: Finding[]) => void} add
-   * @param {(trouble: string) => void} onWorkerDone
-   * @param {boolean} isSingle
-   */
-  #runSeeds({ run, next, last, step, ticks, isAll }, workerIndex, add, onWorkerDone, isSingle = false) {
-    let to = next;
-    this.#cancelWorkers[workerIndex] = startJob({ kind: "sweep", run, first: next, last, step, ticks, isAll, isSingle }, (report) => {
-      if (report.kind === "played") {
-        to = report.next;
-        add(report.seeds, report.found);
-      } else if (report.kind === "trapped") {
-        const isFound = isSingle;
-        // The actions that a fuzzing strategy generated are lost when the engine crashes, so there is no link. The CLI command reproduces it.
-        const link = isAll ? "" : `${run}&seed=${to}`;
-        if (isFound)
-          add(1, [{ seed: to, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link }]);
-        this.#runSeeds({ run, next: isFound ? to + step : to, last, step, ticks, isAll }, workerIndex, add, onWorkerDone, !isFound);
-      } else if (report.kind === "over" || report.kind === "refused") {
-        onWorkerDone(report.kind === "refused" ? report.text : "");
-      }
-    });
+    for (let worker = 0; worker < step; worker += 1) runSeeds(first + worker);
   }
 
   /** Stops fuzzing, and keeps the failures found so far. */
   stop() {
-    for (const end of this.#cancelWorkers.splice(0)) end();
-    const { hunt } = this.#store.state;
-    if (hunt?.isUnderWay) this.#store.change({ hunt: { ...hunt, isUnderWay: false } });
+    this.#sweepPool.cancel();
+    if (this.#store.state.hunt?.isUnderWay) this.#store.update("hunt", { isUnderWay: false });
   }
 
   /** Shrinks the shown run, up to its first violation. */
@@ -134,31 +114,20 @@ export class Fuzzer {
    * @param {string} [invariant] the id of the violated invariant that the user was shown
    */
   shrink({ seed, link }, invariant = "") {
-    this.#cancelShrink();
-    /** @type {Small} */
-    const begun = { seed, stage: "replaying", left: 0, result: null, trouble: "" };
-    this.#store.change({ small: begun });
-    let isCancelled = false;
-    const change = (/** @type {Partial<Small>} */ change) => {
-      const { small } = this.#store.state;
-      if (small && !isCancelled) this.#store.change({ small: { ...small, ...change } });
-    };
-    const cancel = startJob({ kind: "shrink", run: link, invariant, seconds: SHRINK_SECONDS }, (report) => {
+    this.#shrinkPool.cancel();
+    this.#store.change({ small: { seed, stage: "replaying", left: 0, result: null, trouble: "" } });
+    const change = (/** @type {Partial<Small>} */ change) => this.#store.update("small", change);
+    this.#shrinkPool.start({ kind: "shrink", run: link, invariant, seconds: SHRINK_SECONDS }, (report) => {
       if (report.kind === "shrinking") change({ stage: report.stage, left: report.left });
       else if (report.kind === "shrunk") change({ stage: "", result: report });
       else if (report.kind === "refused") change({ stage: "", trouble: report.text });
       else if (report.kind === "trapped") change({ stage: "", trouble: "The engine crashed while shrinking." });
     });
-    this.#cancelShrink = () => {
-      isCancelled = true;
-      cancel();
-    };
   }
 
   /** Cancels shrinking. A finished result is kept. */
   stopShrinking() {
-    this.#cancelShrink();
-    this.#cancelShrink = () => {};
+    this.#shrinkPool.cancel();
     if (this.#store.state.small?.stage) this.#store.change({ small: null });
   }
 }

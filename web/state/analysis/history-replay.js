@@ -1,37 +1,21 @@
 /** Keeps `state.history` up to date for the selected op or violation, by replaying the run in a second engine instance. */
 
-import { Engine } from "../../sim/engine.js";
+import { resumable } from "../../sim/replay.js";
 import { linkOf } from "../branches.js";
-import { nextSlice } from "../slices.js";
 import { branchOf } from "../store.js";
 
 /** @typedef {import("../store.js").Store} Store */
 /** @typedef {import("../../pure/types.js").EventRow} EventRow */
 
-const SLICE_MS = 12;
 /** How far to replay past the end of a branch, since the selected violation may come later. */
 const LOOKAHEAD_TICKS = 10_000;
 /** How often an op's history is extended during playback. */
 const REST_MS = 150;
 
-/**
- * Calls `step` until it returns a result, yielding to the event loop in between.
- * @template T
- * @param {() => T | null} step
- * @param {() => boolean} isWanted
- * @returns {Promise<T | null>} null once the result is no longer wanted
- */
-async function inSlices(step, isWanted) {
-  while (isWanted()) {
-    const end = performance.now() + SLICE_MS;
-    do {
-      const result = step();
-      if (result !== null) return result;
-    } while (performance.now() < end);
-    await nextSlice();
-  }
-  return null;
-}
+/** @param {string} link @param {string} subject @param {number} group */
+const replayHistory = (link, subject, group) => resumable((engine) => engine.history(link, subject, group));
+/** @param {string} link */
+const replayEvents = (link) => resumable((engine) => engine.events(link));
 
 /**
  * @param {Readonly<import("../store.js").State>} state
@@ -50,7 +34,7 @@ function requestOf(state) {
 class HistoryReplay {
   #store;
   #isWorking = false;
-  /** @type {{ key: string, advance: ((until: number) => import("../../pure/types.js").History | null) | null, until: number } | null} */
+  /** @type {{ key: string, resume: ReturnType<typeof replayHistory> | null, until: number } | null} */
   #replay = null;
 
   /** @param {Store} store */
@@ -86,18 +70,12 @@ class HistoryReplay {
   /** @param {NonNullable<ReturnType<typeof requestOf>>} request */
   async #update({ key, link, subject, group, isOp, live }) {
     const store = this.#store;
-    const advance = this.#replay?.advance ?? (await Engine.make()).history(link, subject, group);
+    const resume = this.#replay?.resume ?? replayHistory(link, subject, group);
     const until = isOp ? live : live + LOOKAHEAD_TICKS;
-    const history = await inSlices(
-      () => advance(until),
-      () => requestOf(store.state)?.key === key,
-    );
-    if (!history) {
-      this.#replay = null;
-      return;
-    }
-    this.#replay = { key, advance: isOp ? advance : null, until: history.violation === null ? until : Number.POSITIVE_INFINITY };
-    if (JSON.stringify(history) !== JSON.stringify(store.state.history)) store.change({ history });
+    const isWanted = () => requestOf(store.state)?.key === key;
+    const history = await resume((advance) => advance(until), isWanted);
+    this.#replay = history && { key, resume: isOp ? resume : null, until: history.violation === null ? until : Number.POSITIVE_INFINITY };
+    if (history && JSON.stringify(history) !== JSON.stringify(store.state.history)) store.change({ history });
   }
 }
 
@@ -112,7 +90,7 @@ export function keepHistoryCurrent(store) {
 
 /**
  * The replay for the last expanded event. It is cached, because it usually covers the next one too.
- * @type {{ link: string, replay: ReturnType<Engine["events"]> } | null}
+ * @type {{ link: string, resume: ReturnType<typeof replayEvents> } | null}
  */
 let last = null;
 
@@ -126,11 +104,7 @@ export async function eventDetail(state, { tick, number }, isWanted) {
   const branch = branchOf(state);
   if (!branch) return null;
   const link = linkOf(branch, null);
-  const replay = last?.link === link ? last.replay : (await Engine.make()).events(link);
-  // It is kept only after a success, because an instance that trapped must not be called again.
-  last = null;
-  if (!(await inSlices(() => replay.advance(tick, number) || null, isWanted))) return null;
-  const detail = replay.detail(number);
-  last = { link, replay };
-  return detail;
+  if (last?.link !== link) last = { link, resume: replayEvents(link) };
+  const found = await last.resume((replay) => replay.advance(tick, number) && { detail: replay.detail(number) }, isWanted);
+  return found?.detail ?? null;
 }

@@ -63,7 +63,7 @@ export class PollStepper {
         const moment = tick && (await this.#replay.trace(state, tick))?.moments.filter(({ poll }) => poll).at(end);
         if (moment && state.branch === this.#app.store.state.branch) return this.#show(tick, moment);
       }
-      this.#app.store.notify(`No task runs in the ${direction > 0 ? "next" : "previous"} 10 seconds.`);
+      if (!this.#replay.isClosed) this.#app.store.notify(`No task runs in the ${direction > 0 ? "next" : "previous"} 10 seconds.`);
     });
   }
 

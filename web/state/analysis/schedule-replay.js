@@ -1,14 +1,10 @@
 /** Replays single ticks in a second engine instance, so the run on screen never records polls. One call at a time. */
 
 import { actsAfter } from "../../pure/link.js";
-import { Engine } from "../../sim/engine.js";
+import { replayTo, startRun } from "../../sim/replay.js";
 import { branchWith, lineageOf, linkOf, pathTo } from "../branches.js";
-import { nextSlice } from "../slices.js";
 
 /** @typedef {import("../../pure/analysis/schedule.js").Schedule & { rows: import("../../pure/types.js").EventRow[] }} Replayed */
-
-const SLICE_MS = 7;
-const CHUNK_TICKS = 50;
 
 export class ScheduleReplay {
   /** @type {import("../../sim/engine.js").Sim | null} */
@@ -17,11 +13,12 @@ export class ScheduleReplay {
   #link = "";
   /** @type {Replayed | null} */
   #last = null;
-  #isClosed = false;
+  isClosed = false;
 
-  /** Abandons a replay in progress. */
+  /** Abandons a replay in progress, and frees the instance. */
   close() {
-    this.#isClosed = true;
+    this.isClosed = true;
+    this.#sim = null;
   }
 
   /**
@@ -61,8 +58,9 @@ export class ScheduleReplay {
     const branch = branchWith(branches, id);
     const link = linkOf(branch, null);
     this.#last = null;
+    if (this.isClosed) return null;
     if (!this.#sim || this.#sim.isDead || this.#run !== branch.run) {
-      this.#sim = (await Engine.make()).start(link);
+      this.#sim = await startRun(link);
       this.#sim.maybeCheckpoint(0, pathTo(branches, id)[0]?.id ?? id, true);
       this.#run = branch.run;
     }
@@ -72,16 +70,8 @@ export class ScheduleReplay {
       sim.plan(actsAfter(branch.acts, sim.restore(tick, lineage) ?? 0));
     }
     this.#link = link;
-    let sliceStart = performance.now();
-    for (let left = tick - sim.tick(); left > 0; left -= CHUNK_TICKS) {
-      sim.advanceTicks(Math.min(left, CHUNK_TICKS));
-      // Do not checkpoint past the branch's end, where actions can still be added.
-      if (sim.tick() <= branch.live.tick) sim.maybeCheckpoint(sim.tick(), id);
-      if (performance.now() - sliceStart < SLICE_MS) continue;
-      await nextSlice();
-      if (this.#isClosed) return null;
-      sliceStart = performance.now();
-    }
-    return sim;
+    // Do not checkpoint past the branch's end, where actions can still be added.
+    const checkpoint = () => sim.tick() <= branch.live.tick && sim.maybeCheckpoint(sim.tick(), id);
+    return (await replayTo(sim, tick, () => !this.isClosed, checkpoint)) && sim;
   }
 }

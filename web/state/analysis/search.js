@@ -1,7 +1,7 @@
 /** "Search from here": looks for actions in workers and shrinks the best hit. The shown run changes only when the result is opened. */
 
 import { actsOf, positionText } from "../../pure/link.js";
-import { startJob } from "../../sim/jobs.js";
+import { poolSize, WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 
@@ -23,14 +23,14 @@ import { branchOf } from "../store.js";
  * @property {string} error
  */
 
-const WORKERS_MAX = 8;
-
-/** Interrupts the current phase of the latest search. @type {(isReplaced: boolean) => void} */
+/** Shared by all searches, because a new one replaces the last. */
+const pool = new WorkerPool();
+/** Interrupts the current phase of the latest search. */
 let interrupt = () => {};
 
 /** Stops searching or shrinking. What was already found is still shown. */
 export function stopSearch() {
-  interrupt(false);
+  interrupt();
 }
 
 /**
@@ -42,7 +42,7 @@ export function startSearch(store, terms) {
   store.takeOver();
   const branch = branchOf(store.state);
   if (!branch) return;
-  interrupt(true);
+  pool.cancel();
   const from = store.state.shown;
   /** @type {SearchState} */
   let search = {
@@ -63,44 +63,36 @@ export function startSearch(store, terms) {
     store.change({ search });
   };
   change({});
-  // Leave one core for the UI.
-  const workers = Math.min(WORKERS_MAX, Math.max(1, (navigator.hardwareConcurrency || 2) - 1));
+  const workers = poolSize();
   const order = /** @type {const} */ ({ kind: "search", ...terms, run: linkOf(branch, from), worker: 0, workers });
   const began = performance.now();
-  /** @type {(() => void)[]} */
-  let jobs = [];
   /** @type {import("../../pure/types.js").SearchHit | null} */
   let best = null;
   /** Each worker's next attempt. */
   const next = Array.from({ length: workers }, () => 0);
 
-  const endJobs = () => {
-    for (const end of jobs.splice(0)) end();
-  };
-  /** @param {Parameters<import("../../sim/jobs.js").OnReport>[0]} report */
+  /** @param {import("../../sim/jobs.js").Report} report */
   const checkFailure = (report) => {
     if (report.kind !== "refused" && report.kind !== "trapped") return;
-    endJobs();
+    pool.cancel();
     change({ phase: "stopped", error: report.kind === "refused" ? report.text : "The engine crashed during the search. This is a bug in the playground." });
   };
   /** @param {"finished" | "stopped"} phase the final phase if nothing was found @param {number} seconds the time limit for shrinking a hit */
   const conclude = (phase, seconds) => {
-    endJobs();
+    pool.cancel();
     change({ phase: best ? "shrinking" : phase });
     if (!best) return;
-    const shrink = startJob({ ...order, script: best.script, seconds }, (report) => {
+    pool.start({ ...order, script: best.script, seconds }, (report) => {
       checkFailure(report);
       if (report.kind === "continued") change({ phase: "finished", result: report.continuation });
     });
-    jobs = [shrink];
   };
 
-  interrupt = (isReplaced) => {
-    if (isReplaced) endJobs();
-    else if (search.phase === "searching" || search.phase === "shrinking") conclude("stopped", search.phase === "searching" ? terms.seconds : 0);
+  interrupt = () => {
+    if (search.phase === "searching" || search.phase === "shrinking") conclude("stopped", search.phase === "searching" ? terms.seconds : 0);
   };
-  jobs = next.map((_, worker) =>
-    startJob({ ...order, worker }, (report) => {
+  for (const worker of next.keys())
+    pool.start({ ...order, worker }, (report) => {
       checkFailure(report);
       if (report.kind === "search-begun") change({ goal: report.goal, notes: report.notes });
       if (report.kind === "over") next[worker] = Number.POSITIVE_INFINITY;
@@ -112,8 +104,7 @@ export function startSearch(store, terms) {
       }
       // Waiting for every attempt that could beat the best hit gives the same result on any number of workers.
       if (Math.min(...next) > (best?.rank ?? Number.MAX_SAFE_INTEGER)) conclude("finished", terms.seconds);
-    }),
-  );
+    });
 }
 
 /**

@@ -24,8 +24,9 @@ export async function findChallenge(id, link) {
  * @returns {Promise<{ story: Telling, link: string }>}
  */
 export async function prepareChallenge(story, link) {
-  const { terms, ruling: idle } = await judge(story, story.link, () => true);
-  if (!idle) throw new Error("The challenge could not be checked.");
+  const judged = await judge(story, story.link, () => true);
+  if (!judged) throw new Error("The challenge could not be checked.");
+  const { terms, ruling: idle } = judged;
   const all = story.name ? await builtInChallenges() : [];
   const next = all[all.findIndex(({ name }) => name === story.name) + 1] ?? null;
   return {

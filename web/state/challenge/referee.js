@@ -1,34 +1,26 @@
 /** Keeps the verdict on a challenge attempt (`state.ruling`) up to date, by running the engine's judge in a second instance. */
 
 import { ticksToVerdict } from "../../pure/story/challenge.js";
-import { Engine } from "../../sim/engine.js";
+import { CHUNK_TICKS, resumable } from "../../sim/replay.js";
 import { linkOf } from "../branches.js";
 import { messageOf } from "../errors.js";
-import { nextSlice } from "../slices.js";
 import { branchOf } from "../store.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
-
-const SLICE_MS = 10;
-const CHUNK_TICKS = 100;
 
 /**
  * @param {Telling} story
  * @param {string} attempt a link
  * @param {() => boolean} isWanted
- * @returns the challenge's terms, and the judge's result unless it was cancelled
+ * @returns the challenge's terms and the judge's result; null if it was cancelled
  */
-export async function judge(story, attempt, isWanted) {
+export function judge(story, attempt, isWanted) {
   const fields = (story.challenge_fields ?? []).map(({ name, value }) => `${name}:${value.replaceAll("\n", " ")}`);
-  const running = (await Engine.make()).judge(fields.join("\n"), story.link, attempt);
-  let ruling = null;
-  for (let start = performance.now(); !ruling && isWanted(); ) {
-    ruling = running.advance(CHUNK_TICKS);
-    if (ruling || performance.now() - start < SLICE_MS) continue;
-    await nextSlice();
-    start = performance.now();
-  }
-  return { terms: running.terms(), ruling };
+  const replay = resumable((engine) => engine.judge(fields.join("\n"), story.link, attempt));
+  return replay((running) => {
+    const ruling = running.advance(CHUNK_TICKS);
+    return ruling ? { terms: running.terms(), ruling } : null;
+  }, isWanted);
 }
 
 /** Judges the attempts in one run of a challenge, and pauses playback at the verdict. */
@@ -71,7 +63,7 @@ export class Referee {
     this.#store.change({ isJudging: true });
     let ruling = attempt === story.link ? story.challenge?.idle : null;
     try {
-      ruling ??= (await judge(story, attempt, isWanted)).ruling;
+      ruling ??= (await judge(story, attempt, isWanted))?.ruling;
     } catch (error) {
       this.#store.notify(`This attempt could not be judged. ${messageOf(error)}`, "warn");
     }

@@ -4,12 +4,11 @@ import { summarize } from "../../pure/editor/captions.js";
 import { findStaleCaptions } from "../../pure/editor/stale-captions.js";
 import { mergeLink, valueIn } from "../../pure/link.js";
 import { brokenLink } from "../../pure/story/playback.js";
-import { Engine } from "../../sim/engine.js";
+import { eachTick, startRun } from "../../sim/replay.js";
 import { parseStory, StoryLoadError, storyErrorLine } from "../../sim/stories.js";
 import { messageOf } from "../errors.js";
 import { playAhead, STORY_TICKS_MAX, storyDeadline } from "../story/lookahead.js";
 import { currentEpoch } from "./epoch.js";
-import { Pacer } from "./pacer.js";
 import { actionsSince, EVENTS_MAX } from "./record.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
@@ -105,8 +104,8 @@ function staleWarning({ line, title, sentences }) {
  */
 async function runScript({ link, stops, cards }, isWanted) {
   const script = valueIn(link, "do")?.split("_") ?? [];
-  const sim = (await Engine.make()).start(link);
-  const [pacer, deadline, ticks] = [new Pacer(), storyDeadline(link), [0]];
+  const sim = await startRun(link);
+  const ticks = [0];
   sim.setCardStops(stops);
   let previous = sim.frame();
   // Put the default group first, so that it wins a tie.
@@ -126,13 +125,12 @@ async function runScript({ link, stops, cards }, isWanted) {
       observed[index].push(...Array(count).fill(observation));
     });
   };
-  observeCards();
-  for (let tick = 1; ticks.length <= cards.length && tick <= deadline && isWanted(); tick += 1) {
-    sim.advanceTicks(1);
+  const step = (/** @type {number} */ tick) => {
+    if (tick > 0) sim.advanceTicks(1);
     observeCards();
-    if (tick % FRAME_TICKS === 0 && sim.frame().story.stuck) break;
-    if (pacer.isDue) await pacer.pause();
-  }
+    return ticks.length <= cards.length && !(tick > 0 && tick % FRAME_TICKS === 0 && sim.frame().story.stuck);
+  };
+  await eachTick(0, storyDeadline(link), step, isWanted);
   const { done, stuck } = sim.frame().story;
   if (stuck) return { ticks, observed, failure: { action: sim.storyFailedAction() ?? done, message: stuck } };
   return {

@@ -4,10 +4,9 @@ import { cardsAsMarkdown, composeStory, headerAsMarkdown } from "../../pure/edit
 import { tickOf } from "../../pure/link.js";
 import { isWithoutRules } from "../../pure/story/playback.js";
 import { violatedProperties } from "../../pure/violations.js";
-import { Engine } from "../../sim/engine.js";
+import { replayTo, startRun } from "../../sim/replay.js";
 import { callParser, parseStory } from "../../sim/stories.js";
 import { currentEpoch, statedEpoch, withEpoch } from "./epoch.js";
-import { Pacer } from "./pacer.js";
 import { recordMoments } from "./record.js";
 
 /** The length of the story if the run is still at tick 0. */
@@ -18,26 +17,23 @@ const SAMPLE_CARD = "\n\n## Sample card\n";
 /**
  * @param {Pick<import("../branches.js").Branch, "cluster" | "acts" | "live" | "telling">} branch
  * @param {string} group the one that the captions describe
+ * @param {() => boolean} isWanted once false, it stops early and its result is meaningless
  * @returns {Promise<{ markdown: string, warning: string }>}
  */
-export async function storyFromRun({ cluster, acts, live, telling }, group) {
+export async function storyFromRun({ cluster, acts, live, telling }, group, isWanted) {
   const last = Math.max(live.tick, ...acts.map(tickOf)) || UNSTARTED_TICKS;
   const cards = telling && !telling.challenge_fields && !isWithoutRules(telling, cluster) ? cardsAsMarkdown(telling) : [];
-  const [settings, sim] = await Promise.all([callParser("story_settings", cluster), start(cluster, acts)]);
+  const [settings, sim] = await Promise.all([callParser("story_settings", cluster), startRun(cluster)]);
+  // The actions are planned separately, since they may exceed the URL limit.
+  sim.plan(acts);
   // Keep the header only of a custom story. Changing a built-in one makes a new story.
   const header = telling?.words ? await headerOf(telling, settings) : "";
-  const { markdown, end } = composeStory(
-    settings,
-    await recordMoments(sim, { acts, end: last, group, cards, stops: cards.length > 0 && telling ? telling.stops : "" }),
-    header,
-  );
+  const stops = cards.length > 0 && telling ? telling.stops : "";
+  const { markdown, end } = composeStory(settings, await recordMoments(sim, { acts, end: last, group, cards, stops }, isWanted), header);
   if (end < last) return { markdown, warning: `The story ends at tick ${end} of ${last}, because more actions would not fit in a URL.` };
 
-  const replay = await start((await parseStory(markdown)).link, []);
-  for (const pacer = new Pacer(); replay.tick() < end; ) {
-    replay.advanceTicks(1);
-    if (pacer.isDue) await pacer.pause();
-  }
+  const replay = await startRun((await parseStory(markdown)).link);
+  await replayTo(replay, end, isWanted);
   const isSame = stateOf(replay, group) === stateOf(sim, group);
   return { markdown, warning: isSame ? "" : "The story ends in a different state than your run. Check its captions, or go back to share the run itself." };
 }
@@ -61,13 +57,6 @@ async function headerOf(story, settings) {
   if (!isWhole || (await callParser("story_settings", parsed.link)) !== settings) return headerAsMarkdown(story, settings);
   // If the header pins an engine version (epoch), update it: the new cards describe a run on the current engine.
   return (await statedEpoch(sample)) === null ? written : (await withEpoch(sample, await currentEpoch())).replace(SAMPLE_CARD, "");
-}
-
-/** @param {string} link @param {string[]} acts planned separately, since they may exceed the URL limit */
-async function start(link, acts) {
-  const sim = (await Engine.make()).start(link);
-  sim.plan(acts);
-  return sim;
 }
 
 /**

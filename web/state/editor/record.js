@@ -5,14 +5,13 @@
 
 import { changesBetween, expectationOf, summarize } from "../../pure/editor/captions.js";
 import { tickOf } from "../../pure/link.js";
-import { Pacer } from "./pacer.js";
+import { eachTick } from "../../sim/replay.js";
 
 /** @typedef {import("../../pure/editor/compose.js").Moment} Moment */
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 /** @typedef {import("../../sim/engine.js").Sim} Sim */
 /** @typedef {{ acts: string[], end: number, group: string, cards: Moment["cards"], stops: string }} Source cards, stops: of the run's story */
 
-const NO_EFFECT = /^(expect-|never-|end-story$)/;
 /** Reading a frame is expensive, so the sampling interval grows by one tick for every this many ticks since the last action. */
 const SAMPLING = 50;
 /** Changes within this many ticks of the first one, such as backups joining a new view, share its card. */
@@ -22,17 +21,17 @@ export const EVENTS_MAX = 30_000;
 /**
  * @param {Sim} sim a simulator at tick 0
  * @param {Source} source
+ * @param {() => boolean} isWanted
  * @returns {Promise<Moment[]>} from tick 0 to the end
  */
-export async function recordMoments(sim, { acts, end, group, cards, stops }) {
-  const pacer = new Pacer();
+export async function recordMoments(sim, { acts, end, group, cards, stops }, isWanted) {
   const actTicks = new Set(acts.map(tickOf));
   const firstAct = Math.min(...actTicks);
   const frameOf = (name = group) => {
     sim.selectGroup(name);
     return sim.frame();
   };
-  const { scriptTicks, cardTicks } = await findScriptTicks(sim, end, stops, cards.length);
+  const { scriptTicks, cardTicks } = await findScriptTicks(sim, end, stops, cards.length, isWanted);
   let frame = frameOf();
   let seen = summarize(frame);
   /** @type {Moment[]} */
@@ -42,12 +41,11 @@ export async function recordMoments(sim, { acts, end, group, cards, stops }) {
   let [cardsShown, lastAction, nextSample, reactionAt] = [0, 0, 0, 0];
   const isDue = (/** @type {number} */ tick) => actTicks.has(tick) || scriptTicks.has(tick) || cardTicks.includes(tick) || tick === reactionAt || tick === end;
 
-  for (let tick = 1; tick <= end; tick += 1) {
-    if (pacer.isDue) await pacer.pause();
+  const record = (/** @type {number} */ tick) => {
     const clients = warmup?.isWriting ? frameOf(warmup.group).clients : null;
     const clientsByGroup = scriptTicks.has(tick) || actTicks.has(tick) ? new Map(frame.groups.map(({ name }) => [name, frameOf(name).clients])) : null;
     sim.advanceTicks(1);
-    if (!(isDue(tick) || isDue(tick + 1) || clients || tick >= nextSample)) continue;
+    if (!(isDue(tick) || isDue(tick + 1) || clients || tick >= nextSample)) return true;
     const before = frame;
     frame = frameOf();
     const summary = summarize(frame);
@@ -55,7 +53,7 @@ export async function recordMoments(sim, { acts, end, group, cards, stops }) {
     const warm = actions.findLast(({ action }) => action.startsWith("warm."));
     if (warm) warmup = new Warmup(actions, warm.action, moments.length, frame.client_count);
     if (frame.settle) warmup?.stop();
-    const writes = warmup?.writesAt(tick, (warm ? clientsByGroup?.get(warmup.group) : clients) ?? [], actions) ?? [];
+    const writes = warmup?.writesAt(tick, (warm ? clientsByGroup?.get(warmup.group) : clients) ?? [], actions, sim) ?? [];
     // The original captions stop being true once the user intervenes.
     const reached = tick < firstAct ? cards.slice(cardsShown, cardTicks.filter((at) => at <= tick).length) : [];
     cardsShown += reached.length;
@@ -75,7 +73,9 @@ export async function recordMoments(sim, { acts, end, group, cards, stops }) {
     seen = summary;
     if (actions.length > 0) lastAction = tick;
     nextSample = tick + 2 + Math.floor((tick - lastAction) / SAMPLING);
-  }
+    return true;
+  };
+  await eachTick(1, end, record, isWanted);
   return foldIntoCards(moments);
 }
 
@@ -85,26 +85,29 @@ export async function recordMoments(sim, { acts, end, group, cards, stops }) {
  * @param {number} end
  * @param {string} stops
  * @param {number} cardCount
+ * @param {() => boolean} isWanted
  * @returns {Promise<{ scriptTicks: Set<number>, cardTicks: number[] }>} when an action of the story starts or completes, and when each card appears
  */
-async function findScriptTicks(sim, end, stops, cardCount) {
+async function findScriptTicks(sim, end, stops, cardCount, isWanted) {
   const ticks = new Set();
   sim.setCardStops(stops);
   /** @type {number[]} */
   const cardTicks = Array(sim.cardsReached()).fill(0);
   const { groups, story } = sim.frame();
-  const pacer = new Pacer();
   sim.maybeCheckpoint(0, 0, true);
-  for (let [tick, done, next] = [1, 0, 0]; tick <= end && (done < story.steps || cardTicks.length < cardCount); tick += 1) {
-    if (pacer.isDue) await pacer.pause();
+  let [done, next] = [0, 0];
+  const step = (/** @type {number} */ tick) => {
+    if (done >= story.steps && cardTicks.length >= cardCount) return false;
     sim.advanceTicks(1);
     const rows = sim.events(next, EVENTS_MAX, groups);
-    if (rows.some(({ act }) => act === "end-story")) break;
+    if (rows.some(({ act }) => act === "end-story")) return false;
     if (sim.storyDone() > done || rows.some(({ by }) => by === "story")) ticks.add(tick);
     done = sim.storyDone();
     for (const reached = sim.cardsReached(); cardTicks.length < reached; ) cardTicks.push(tick);
     next = (rows.at(-1)?.number ?? next - 1) + 1;
-  }
+    return true;
+  };
+  await eachTick(1, end, step, isWanted);
   sim.restore(0, [{ branch: 0, until: 0 }]);
   return { scriptTicks: ticks, cardTicks };
 }
@@ -116,7 +119,7 @@ async function findScriptTicks(sim, end, stops, cardCount) {
  */
 export function actionsSince(sim, frame) {
   return sim.events(frame.next_event, EVENTS_MAX, frame.groups).flatMap(({ by, act, refused, tick }) => {
-    if ((by !== "person" && by !== "story") || act === null || refused !== null || NO_EFFECT.test(act)) return [];
+    if ((by !== "person" && by !== "story") || act === null || refused !== null || !sim.actionFacts(act).has_effect) return [];
     return [{ tick, action: act, words: sim.describeAction(act) }];
   });
 }
@@ -162,11 +165,11 @@ class Warmup {
    * @param {number} tick
    * @param {Frame["clients"]} clients their state before the tick
    * @param {Moment["actions"]} actions the tick's other actions, which take precedence
+   * @param {Sim} sim
    * @returns {Moment["actions"]}
    */
-  writesAt(tick, clients, actions) {
-    const here = actions.filter(({ action }) => (/\.(meta|g\d+)$/.exec(action)?.[1] ?? "g0") === this.group);
-    const busy = here.map(({ action }) => Number(/^(?:write|read|read-back|send)\.c(\d)/.exec(action)?.[1]));
+  writesAt(tick, clients, actions, sim) {
+    const busy = actions.map(({ action }) => sim.actionFacts(action)).flatMap(({ group, client }) => (group === this.group ? [client] : []));
     const writers = clients.filter(({ id, free }) => free && this.#left[id] > 0 && !busy.includes(id));
     for (const { id } of writers) this.#left[id] -= 1;
     return writers.map(({ id }) => ({ tick, action: `write.c${id}${this.group === "g0" ? "" : `.${this.group}`}`, words: `C${id} writes` }));

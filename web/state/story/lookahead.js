@@ -1,11 +1,8 @@
 /** Runs ahead of playback in a second engine instance to find the ticks of upcoming events. */
 
 import { valueIn } from "../../pure/link.js";
-import { Engine, EngineTrap } from "../../sim/engine.js";
-import { nextSlice } from "../slices.js";
+import { eachTick, ignoreTrap, startRun } from "../../sim/replay.js";
 
-/** How long the lookahead may block the main thread before it yields. */
-const SLICE_MS = 5;
 /** The most ticks that a story may take. */
 export const STORY_TICKS_MAX = 100_000;
 /** If a disabled rule causes no violation within this many ticks, it may still cause one in the quiesce phase. */
@@ -20,27 +17,14 @@ const PENDING_VERDICTS = new Set(["running", "vacuous"]);
 
 /** @typedef {(sim: import("../../sim/engine.js").Sim, tick: number) => boolean} OnTick called at each tick; returns whether to continue */
 
-/**
- * @param {string} link
- * @param {number} ticksMax
- * @param {OnTick} onTick
- */
+/** @param {string} link @param {number} ticksMax @param {OnTick} onTick */
 export async function playAhead(link, ticksMax, onTick) {
-  const engine = await Engine.make();
-  try {
-    const sim = engine.start(link);
-    let start = performance.now();
-    for (let tick = 0; tick <= ticksMax; tick += 1) {
+  const play = (/** @type {Parameters<OnTick>[0]} */ sim) =>
+    eachTick(0, ticksMax, (tick) => {
       if (tick > 0) sim.advanceTicks(1);
-      if (!onTick(sim, tick)) return;
-      if (performance.now() - start < SLICE_MS) continue;
-      await nextSlice();
-      start = performance.now();
-    }
-  } catch (error) {
-    // Ignore an engine crash here: the shown run reports it when it reaches the same tick.
-    if (!(error instanceof EngineTrap)) throw error;
-  }
+      return onTick(sim, tick);
+    });
+  await startRun(link).then(play).catch(ignoreTrap);
 }
 
 /**

@@ -121,7 +121,7 @@ export class StoryNavigation {
 
   /** @param {string} action an action that a card suggests */
   async perform(action) {
-    await this.#hand.act(action);
+    await this.#hand.act(...action.split("_"));
     this.#store.play();
   }
 

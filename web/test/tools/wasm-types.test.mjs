@@ -27,7 +27,9 @@ const ORDERS = {
 
 /** Arguments for the calls that return JSON and take any. The last four advance the run. */
 const ARGUMENTS = {
+  action_facts: ["write.c0.meta"],
   events: [0, 20],
+  latency_breakdown: [0],
   fault_history: [0],
   log_entries: [1, Uint32Array.of(1)],
   marks: [0, 20],

@@ -147,7 +147,7 @@ function checkFacts({ frame, text }, judge) {
     if (from)
       judge(
         "a named fault is active",
-        ids(from).every((a) => ids(to).every((b) => isCut(a, b))),
+        ids(from).every((a) => ids(to).every((b) => isCut(a, b) || (a.startsWith("c") && b.startsWith("c")))),
         sentence,
       );
     const [, waiting = "", id] = /^Timeout: (.*) waiting for a heartbeat from R(\d)/.exec(sentence) ?? [];

@@ -93,7 +93,8 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
   const sides = (/** @type {number} */ bridges) => {
     const order = shuffled().slice(bridges);
     const size = 1 + below(order.length - 1);
-    return `${order.slice(0, size).join("")}${random() < 0.15 ? "c0" : ""}-${order.slice(size).join("")}`;
+    const [left, right] = random() < 0.25 ? ["c0", clients > 1 && random() < 0.6 ? "c1" : ""] : ["", ""];
+    return `${order.slice(0, size).join("")}${left}-${order.slice(size).join("")}${right}`;
   };
   const ends = () => {
     const [from, to] = shuffled();
@@ -165,8 +166,9 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
     (id) => [`fill.${id}`],
     (id) => [`hang.${id}`],
     () => some((id) => `hang.${id}`),
+    (id) => [`hang.${id}`, below(pick([2, 700])), `${pick(["kill", "crash"])}.${replica()}`],
     (id) => [`slow.${id}.${pick([20, 200, 1000])}`],
-    (id) => [pick([`fail-sync.${id}`, `fail-read.${id}`, `lie.${id}`, `skew.${id}.500`])],
+    (id) => [pick([`fail-sync.${id}`, `fail-read.${id}`, `lie.${id}`, `skew.${id}.500`, `tear.${id}`, `disarm.${id}`])],
     (id) => [pick(["heal", `restart.${id}`, `resume.${id}`, `fill.${id}.off`, `hang.${id}.off`, `release.${links()}`])],
     (id) => [
       pick([

@@ -34,15 +34,23 @@ async function look(link, tick) {
 
 for (const [name, link, tick, expected, sides] of /** @type {[string, string, number, RegExp, string[]?][]} */ ([
   ["a primary with a full disk", "act=100.fill.0", 3400, /^R0’s disk is full\. (?!.*has a quorum)/],
-  ["a needed backup with a full disk", "act=100.cut.2-01_110.fill.1", 2500, /^R1’s disk is full\. R2 is cut off/, ["no quorum", "cannot commit"]],
+  ["a needed backup with a full disk", "act=100.cut.2-01_110.fill.1", 2500, /^R1’s disk is full\. R2 is cut off/, ["no quorum", "no quorum"]],
   ["two full disks and no other fault", "load=0.2&act=100.fill.1_100.fill.2", 900, /^The disks of R1 and R2 are full\./],
   [
     "backups with full disks that have yet to learn of a commit",
     "seed=4003217&load=0.005&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&ordered=yes&crash=0.002&restart=0.005&crash-primary=yes&plane=consumer&offset-quorum=0.5&durability=replicated&act=137.drop.0to1.27_395.fill.1_395.load.500000_395.fill.0_395.fill.2",
     795,
-    /cannot ack new ops/,
+    /are full\. No quorum/,
   ],
-  ["a hung disk", "act=100.crash.2_110.hang.1", 600, /^R2 is down\. R1’s disk is hung\. R1 cannot ack/],
+  ["a hung disk", "act=100.crash.2_110.hang.1", 600, /^R2 is down\. R1’s disk is hung\. No quorum/],
+  ["a hung disk that cannot persist a view", "act=100.hang.1_100.kill.0", 9000, /^R0 is down\. R1’s disk is hung\. No quorum: a view change needs 2/],
+  [
+    "clients on both sides of a partition",
+    "clients=2&act=100.cut.0c0-12c1",
+    3000,
+    /^R0 and C0 are cut off from R1, R2 and C1\. .*Only C0 is stalled/,
+    ["no quorum", "has quorum"],
+  ],
   ["a hung disk that is never fsynced", "mutations=M74&act=100.crash.2_110.hang.1", 150, /R1’s disk is hung\. R0 still has a quorum/],
   [
     "a side whose primary may be deposed by chance",
@@ -51,7 +59,7 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
     /R1 still has a quorum/,
   ],
   ["a hung disk that acks from memory", "durability=replicated&act=100.crash.2_110.hang.1", 150, /R1’s disk is hung\. R0 still has a quorum/],
-  ["a lone voter beside a full disk", "act=100.cut.2-01_110.fill.1", 2500, /R1 cannot ack new ops/],
+  ["a lone voter beside a full disk", "act=100.cut.2-01_110.fill.1", 2500, /can get only 1/],
   ["timeouts that outlast the lookahead", "heartbeat-wait=50000&act=100.cut.0-12", 400, /Timeout/, ["no quorum", "2 running"]],
   ["a clog inside the majority", "act=100.cut.2-01_110.clog.0to1.1000_110.clog.1to0.1000", 400, /No quorum/, ["no quorum", "no quorum"]],
   ["an earlier vote that stands", "act=100.cut.0-1_300.crash.0", 760, /view change begins in 0\.4 s/],

@@ -2,8 +2,9 @@
 
 use serde::Serialize;
 
+use crate::collections::sort_by_key;
 use crate::oracle::Invariant;
-use crate::scenario::{Setting, Values};
+use crate::scenario::{Setting, Syntax, Topic, Values};
 use crate::trace::rule_summary;
 use crate::vsr::mutation::Mutation;
 
@@ -29,48 +30,19 @@ const RULE_TOPICS: &[(&str, &str)] = &[
     ("Shards and cluster configuration", "M45 M47 M49 M72 M73"),
 ];
 
-const DEPLOYMENT: &str = "Quorums, regions and retries";
-const TIMEOUTS: &str = "Timeouts";
-const LIMITS: &str = "Sizes and limits";
-
-/// Section headings in display order, each with the URL keys of its settings.
-const SETTING_TOPICS: &[(&str, &str)] = &[
-    (
-        "Crashes",
-        "crash restart cluster-crash cluster-restart view-change-crash crash-primary min-survivors \
-         crash-stability restart-stability",
-    ),
-    (
-        "Network",
-        "loss replay delay-min delay-mean capacity ordered clog clog-mean hold hold-all",
-    ),
-    (
-        "Network partitions",
-        "partition unpartition partition-stability unpartition-stability partition-mode partition-symmetry",
-    ),
-    (
-        "Disk faults",
-        "tear rot snapshot-rot superblock-rot misdirect lie slow wipe sync-fail read-fail disk-full atlas",
-    ),
-    ("Clocks", "clock-offset-max clock-drift-max"),
-    (
-        "Workload",
-        "load plane batch serial shell durability ack-quorum-ratio offset-quorum",
-    ),
-    (
-        DEPLOYMENT,
-        "replication-quorum view-change-quorum regions client-regions region-latency retry-to",
-    ),
-    (
-        TIMEOUTS,
-        "heartbeat heartbeat-wait view-change-wait vote-resend vote-expiry prepare-resend abdicate probe \
-         probe-attempts repair-retry retry jitter",
-    ),
-    (
-        LIMITS,
-        "pipeline slots sessions retention repair-chunk state-chunk shards mesh",
-    ),
-];
+fn heading(topic: Topic) -> &'static str {
+    match topic {
+        Topic::Crashes => "Crashes",
+        Topic::Network => "Network",
+        Topic::Partitions => "Network partitions",
+        Topic::Disks => "Disk faults",
+        Topic::Clocks => "Clocks",
+        Topic::Workload => "Workload",
+        Topic::Deployment => "Quorums, regions and retries",
+        Topic::Timeouts => "Timeouts",
+        Topic::Limits => "Sizes and limits",
+    }
+}
 
 /// All rules, settings and invariants. Rules and settings are ordered by topic.
 #[derive(Debug, Serialize)]
@@ -95,6 +67,14 @@ struct SettingEntry {
     key: &'static str,
     topic: &'static str,
     meaning: &'static str,
+    label: &'static str,
+    /// How a slider shows the value. `None` if it has no slider.
+    unit: Option<SliderUnit>,
+    /// The useful range, which can be narrower than the valid one.
+    min: u32,
+    max: u32,
+    /// The keywords, if the value is one.
+    options: &'static [&'static str],
     /// The meaning without its unit or keywords.
     summary: &'static str,
     is_probability: bool,
@@ -104,6 +84,44 @@ struct SettingEntry {
     value: String,
     /// Whether the `set` action can change this setting during a run.
     live: bool,
+}
+
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "lowercase")]
+enum SliderUnit {
+    /// The value is in ppm.
+    Percent,
+    Ticks,
+    Count,
+}
+
+impl SettingEntry {
+    fn of(setting: Setting, values: &Values) -> Self {
+        let (unit, options) = match setting.syntax() {
+            Syntax::Rate => (Some(SliderUnit::Percent), &[][..]),
+            Syntax::Ticks(..) => (Some(SliderUnit::Ticks), &[][..]),
+            Syntax::Number(..) => (setting.slider_max().map(|_| SliderUnit::Count), &[][..]),
+            Syntax::Word(words) => (None, words),
+            Syntax::Placement | Syntax::Latencies => (None, &[][..]),
+        };
+        let (min, max) = setting.range().into_inner();
+        Self {
+            key: setting.name(),
+            topic: heading(setting.topic()),
+            meaning: setting.meaning(),
+            label: setting.label(),
+            unit,
+            min,
+            max: setting.slider_max().unwrap_or(max),
+            options,
+            summary: setting.summary(),
+            is_probability: setting.is_probability(),
+            is_protocol: setting.topic() >= Topic::Deployment,
+            value: setting.text_for_link(setting.read(values)),
+            live: setting.changes_while_running(),
+        }
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -118,22 +136,17 @@ struct InvariantEntry {
 /// Builds the catalog, with the settings' values taken from `values`.
 #[must_use]
 pub fn catalog(values: &Values) -> Catalog {
-    let rules = by_topic(RULE_TOPICS, Mutation::from_name).map(|(topic, id)| RuleEntry {
-        id,
-        topic,
-        name: rule_summary(id),
-    });
-    let settings =
-        by_topic(SETTING_TOPICS, Setting::from_name).map(|(topic, setting)| SettingEntry {
-            key: setting.name(),
+    let rules = RULE_TOPICS.iter().flat_map(|&(topic, names)| {
+        let rules = names.split(' ').filter_map(Mutation::from_name);
+        rules.map(move |id| RuleEntry {
+            id,
             topic,
-            meaning: setting.meaning(),
-            summary: setting.summary(),
-            is_probability: setting.is_probability(),
-            is_protocol: [DEPLOYMENT, TIMEOUTS, LIMITS].contains(&topic),
-            value: setting.text_for_link(setting.read(values)),
-            live: setting.changes_while_running(),
-        });
+            name: rule_summary(id),
+        })
+    });
+    let mut settings = Setting::EVERY.to_vec();
+    sort_by_key(&mut settings, |it| it.topic());
+    let settings = settings.iter().map(|&it| SettingEntry::of(it, values));
     let invariants = Invariant::CHECKED.map(|id| InvariantEntry {
         id,
         kind: kind(id),
@@ -145,18 +158,6 @@ pub fn catalog(values: &Values) -> Catalog {
         settings: settings.collect(),
         invariants: invariants.into(),
     }
-}
-
-fn by_topic<T>(
-    topics: &'static [(&str, &str)],
-    parse: fn(&str) -> Option<T>,
-) -> impl Iterator<Item = (&'static str, T)> {
-    topics.iter().flat_map(move |&(topic, names)| {
-        names
-            .split(' ')
-            .filter_map(parse)
-            .map(move |item| (topic, item))
-    })
 }
 
 fn kind(invariant: Invariant) -> &'static str {

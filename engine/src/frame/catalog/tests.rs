@@ -5,22 +5,10 @@ use std::fmt::Write;
 use super::*;
 
 #[test]
-fn every_rule_and_setting_has_exactly_one_topic() {
-    for (topics, mut known) in [
-        (RULE_TOPICS, Mutation::all().map(Mutation::name).collect()),
-        (
-            SETTING_TOPICS,
-            Setting::all().map(Setting::name).collect::<Vec<_>>(),
-        ),
-    ] {
-        let mut listed: Vec<_> = topics
-            .iter()
-            .flat_map(|(_, names)| names.split(' '))
-            .collect();
-        listed.sort_unstable();
-        known.sort_unstable();
-        assert_eq!(listed, known);
-    }
+fn every_rule_has_exactly_one_topic() {
+    let mut listed = Vec::from_iter(RULE_TOPICS.iter().flat_map(|(_, names)| names.split(' ')));
+    listed.sort_unstable();
+    assert_eq!(listed, Vec::from_iter(Mutation::all().map(Mutation::name)));
 }
 
 #[test]

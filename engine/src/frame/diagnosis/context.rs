@@ -3,6 +3,7 @@
 use super::members::Members;
 use crate::frame::faults::{FaultKind, extents, names};
 use crate::ids::Process;
+use crate::scenario::fault::Impact;
 use crate::sim::faults::spans::Span;
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
@@ -13,44 +14,46 @@ const LINK_TEXT_MAX: usize = 64;
 /// Whether the diagnosis names this fault. It names every one that can delay a commit, unless the
 /// group is healthy: then only those that take a replica or link out.
 pub(super) fn is_named(span: &Span, is_healthy: bool, is_stalled: bool) -> bool {
-    match span.fault.kind {
-        FaultKind::IgnoredFsync | FaultKind::ClockSkew => false,
-        FaultKind::RandomClog | FaultKind::RandomHold => is_stalled,
-        FaultKind::SlowDisk | FaultKind::Delay | FaultKind::FixedDelay => is_stalled,
-        FaultKind::Clog | FaultKind::Filter | FaultKind::Hold => !is_healthy,
-        _ => true,
+    match span.fault.kind.impact() {
+        Impact::Harmless | Impact::Armed | Impact::Undermines => false,
+        Impact::Slows => is_stalled,
+        Impact::Interrupts => !is_healthy,
+        Impact::Disconnects | Impact::Prevents(_) => true,
     }
 }
 
+/// The words for the faults in some place, each once.
+fn states(is_here: fn(FaultKind) -> bool) -> impl Iterator<Item = &'static str> {
+    let all = || {
+        FaultKind::ALL
+            .iter()
+            .map(|it| (*it, it.description().state))
+    };
+    let is_first = move |kind, state| all().find(|it| it.1 == state) == Some((kind, state));
+    all().filter_map(move |(kind, state)| (is_here(kind) && is_first(kind, state)).then_some(state))
+}
+
 pub(super) fn describe(members: &Members, named: &[Span]) -> String {
-    let with = |kinds: &[FaultKind]| {
+    let with = |state: &str| {
         members.select(&|member| {
             let target = Process::Replica(member.id);
-            named
-                .iter()
-                .any(|it| it.target.0 == target && kinds.contains(&it.fault.kind))
+            let mut ours = named.iter().filter(|it| it.target == (target, target));
+            ours.any(|it| it.fault.kind.description().state == state)
         })
     };
-    let down = with(&[FaultKind::Crashed, FaultKind::Killed, FaultKind::Exited]);
+    let mut text = String::new();
+    for state in states(|it| !it.is_on_disk() && !it.is_on_link()) {
+        text += &are(with(state), state);
+    }
     let starting = members.select(&|it| it.is_running && it.status.is_none());
     let recovering = members
         .select(&|it| matches!(it.status, Some(Status::Recovering | Status::RecoveringHead)));
     let wiped = members.select(&|it| members.is_wiped(it));
-    let mut text = are(down, "down")
-        + &are(with(&[FaultKind::Paused]), "paused")
-        + &are(starting, "starting")
-        + &are(recovering, "recovering")
-        + &are(wiped, "wiped and cannot vote")
-        + &are(
-            with(&[FaultKind::WrongClusterSize]),
-            "running with the wrong cluster size",
-        );
-    for (kind, state) in [
-        (FaultKind::FullDisk, "full"),
-        (FaultKind::HungDisk, "hung"),
-        (FaultKind::SlowDisk, "slow"),
-    ] {
-        let replicas = with(&[kind]);
+    text += &are(starting, "starting");
+    text += &are(recovering, "recovering");
+    text += &are(wiped, "wiped and cannot vote");
+    for state in states(FaultKind::is_on_disk) {
+        let replicas = with(state);
         text += &match replicas.len() {
             0 => continue,
             1 => format!("{replicas}’s disk is {state}. "),
@@ -61,21 +64,11 @@ pub(super) fn describe(members: &Members, named: &[Span]) -> String {
 }
 
 fn describe_links(named: &[Span]) -> String {
-    const ROWS: [(&[FaultKind], &str); 5] = [
-        (&[FaultKind::Cut, FaultKind::RandomPartition], "cut"),
-        (&[FaultKind::Clog, FaultKind::RandomClog], "clogged"),
-        (&[FaultKind::Delay, FaultKind::FixedDelay], "delayed"),
-        (&[FaultKind::Filter], "filtered"),
-        (
-            &[FaultKind::Hold, FaultKind::RandomHold],
-            "holding messages",
-        ),
-    ];
-    let (mut text, mut states) = (String::new(), Vec::new());
-    for (kinds, state) in ROWS {
-        let extents = extents(named, &|it| kinds.contains(&it.fault.kind));
+    let (mut text, mut found) = (String::new(), Vec::new());
+    for state in states(FaultKind::is_on_link) {
+        let extents = extents(named, &|it| it.fault.kind.description().state == state);
         if !extents.is_empty() {
-            states.push(state);
+            found.push(state);
         }
         for extent in extents {
             let (from, to) = (
@@ -99,7 +92,7 @@ fn describe_links(named: &[Span]) -> String {
     if text.len() <= LINK_TEXT_MAX {
         return text;
     }
-    format!("Some links are {}. ", states.join(" or "))
+    format!("Some links are {}. ", found.join(" or "))
 }
 
 /// Formats as `R0 and R1`, or as `5 replicas` if there are many.

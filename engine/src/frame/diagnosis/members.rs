@@ -2,6 +2,9 @@
 //! clients are waiting.
 
 use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
+use crate::journal::{self, Zone};
+use crate::process_set::ProcessSet;
+use crate::scenario::fault::Ability;
 use crate::sim::Simulator;
 use crate::sim::client::connection::Connection;
 use crate::sim::network::packet::Payload;
@@ -11,6 +14,13 @@ use crate::vsr::io::Status;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::quorum::Quorums;
+
+/// With one of these, a replica goes through a view change without an fsync.
+const SKIP_PERSISTING: [Mutation; 3] = [
+    Mutation::SendDoViewChangeBeforeSync,
+    Mutation::SkipLogViewPersist,
+    Mutation::AckBeforeSync,
+];
 
 /// One replica's state in the group.
 #[derive(Clone, Copy, Default)]
@@ -33,6 +43,14 @@ pub(super) struct Member {
     pub(super) is_wal_full: bool,
     /// Its disk prevents it from acking another op.
     pub(super) is_disk_blocked: bool,
+    /// It can no longer ack any op that has yet to commit.
+    pub(super) has_acked_all_it_can: bool,
+    /// It can persist a new view, as it must before it sends its log, leads, or acks in that view.
+    pub(super) can_change_view: bool,
+    /// One bit for the checksum of each uncommitted op that it may hold. Ops can share a bit.
+    pub(super) held_ops: u64,
+    /// Its superblock has its current view.
+    pub(super) is_durable: bool,
     /// Its log lacks an op that it has not executed, so it must repair before it acks.
     pub(super) has_gap: bool,
     /// It has a log to rebuild from, so it no longer needs a primary.
@@ -55,7 +73,7 @@ impl<'a> Members<'a> {
             simulator,
             group,
             all: ids.map(|id| member(simulator, id, group)).collect(),
-            quorums: run.mutations.quorums(run.cluster.replicas),
+            quorums: run.effective_quorums(),
             progress: simulator.world().record.borrow().progress(group),
         }
     }
@@ -82,6 +100,10 @@ impl<'a> Members<'a> {
         superblock.is_none_or(|it| it.rebuilding)
     }
 
+    pub(super) fn can(&self, replica: ReplicaId, ability: Ability) -> bool {
+        self.simulator.faults_of(replica).allows(ability)
+    }
+
     /// Whether this type of message gets from one replica to another.
     pub(super) fn reaches(&self, from: ReplicaId, to: ReplicaId, kind: MessageKind) -> bool {
         from == to || self.is_open(Process::Replica(from), Process::Replica(to), kind)
@@ -99,6 +121,15 @@ impl<'a> Members<'a> {
             && packets.any(|it| it.payload.kind() == kind && it.payload.group() == self.group)
     }
 
+    /// The waiting clients that are cut off from a primary, if some other client is not.
+    pub(super) fn stranded_clients(&self, primary: ReplicaId) -> ProcessSet {
+        let clients = || connections(self.simulator, self.group);
+        let is_any_served = clients().any(|it| self.is_connected(it, primary));
+        let waiting = clients().filter(|it| is_any_served && it.first_sent_at().is_some());
+        let stranded = waiting.filter(|it| !self.is_connected(it, primary));
+        stranded.map(|it| Process::Client(it.client())).collect()
+    }
+
     /// Whether the client's requests reach the replica, and its replies come back.
     pub(super) fn is_connected(&self, client: &Connection, replica: ReplicaId) -> bool {
         let (client, replica) = (Process::Client(client.client()), Process::Replica(replica));
@@ -108,27 +139,39 @@ impl<'a> Members<'a> {
 }
 
 fn member(simulator: &Simulator, id: ReplicaId, group: GroupId) -> Member {
-    let node = &simulator.nodes()[usize::from(id.0)];
-    let is_running = node.up && !node.paused;
+    let (faults, run) = (simulator.faults_of(id), simulator.current_settings());
+    let (is_running, can_fsync) = (faults.allows(Ability::Run), faults.allows(Ability::Fsync));
+    let can_change_view = can_fsync || SKIP_PERSISTING.iter().any(|&it| run.mutations.contains(it));
     let Some(state) = simulator.group(id, group).filter(|_| is_running) else {
         return Member {
             id,
             is_running,
+            can_change_view,
+            held_ops: u64::MAX,
             ..Member::default()
         };
     };
     let (core, disk) = (&state.borrow().replica, simulator.world().disk(id));
     let (status, head) = (core.status(), core.log().head());
     let is_in_view = matches!(status, Status::Normal | Status::ViewChange);
-    let run = simulator.current_settings();
     // A backup learns of a commit late, so the next op to ack follows its primary's commit.
     let primary = simulator.group(core.view().primary(run.cluster.replicas), group);
     let committed = primary.map_or(Op(0), |it| it.borrow().replica.commit_max());
-    let needs_checkpoint = committed.max(core.commit_max()).next() > core.ack_limit();
+    let next = committed.max(core.commit_max()).next();
+    let needs_checkpoint = next > core.ack_limit();
     let mutations = run.mutations;
     let acks_early = mutations.contains(Mutation::AckBeforeSync);
     let skips_fsync = mutations.contains(Mutation::AckFromPageCache) || core.acks_from_memory();
     let needs_fsync = !acks_early && !skips_fsync;
+    let can_checkpoint = can_fsync && faults.allows(Ability::Allocate);
+    let is_disk_blocked =
+        !can_fsync && needs_fsync || !can_checkpoint && needs_checkpoint && !acks_early;
+    // An op that reached the disk before the fault can be acked again, and a checkpoint that got its space completes.
+    let has_stored_op = (next.0..=head.0).any(|op| core.log().is_synced(Op(op)));
+    let is_final = match can_fsync {
+        true => disk.has_refused(&journal::zone(group, Zone::Snapshots)),
+        false => needs_checkpoint || !has_stored_op,
+    };
     Member {
         id,
         is_running,
@@ -142,8 +185,16 @@ fn member(simulator: &Simulator, id: ReplicaId, group: GroupId) -> Member {
         uncommitted: core.acks().next(),
         do_view_changes: core.do_view_change_senders(),
         is_wal_full: head >= core.journal_limit(),
-        is_disk_blocked: disk.hangs() && needs_fsync
-            || (disk.hangs() || disk.is_full()) && needs_checkpoint && !acks_early,
+        is_disk_blocked,
+        has_acked_all_it_can: is_disk_blocked && is_final,
+        can_change_view,
+        is_durable: core.is_durable(),
+        // The WAL of a `replicated` group can supply ops that the log has dropped.
+        held_ops: (next.0..=head.0)
+            .filter_map(|op| core.log().prepare(Op(op)))
+            .fold(u64::MAX * u64::from(core.acks_from_memory()), |bits, it| {
+                bits | 1 << (it.header.checksum.0 % 64)
+            }),
         has_gap: (core.commit_min().0 + 1..=head.0).any(|op| core.log().prepare(Op(op)).is_none()),
         has_rebuild_log: core.has_rebuild_log(),
     }

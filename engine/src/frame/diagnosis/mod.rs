@@ -4,6 +4,7 @@
 
 mod context;
 mod members;
+mod outlook;
 mod primary;
 mod quorum;
 #[cfg(test)]
@@ -12,15 +13,18 @@ mod view_change;
 
 use serde::Serialize;
 
-use super::faults::{action_texts, undo_all};
+use super::faults::{action_texts, names};
 use crate::ids::{GroupId, ReplicaId, TICK_MICROS, View};
+use crate::process_set::ProcessSet;
 use crate::scenario::Verb;
 use crate::sim::Simulator;
 use crate::sim::client::connection::Connection;
+use crate::sim::faults::healing::undo_all;
 use crate::sim::faults::spans::Span;
 use crate::vsr::ReplicaSet;
 use members::Members;
 pub(super) use members::{connections, longest_wait};
+pub(super) use outlook::{Outlook, Reach};
 use quorum::Missing;
 
 /// A wait of more than two seconds without a commit is always a stall.
@@ -105,7 +109,7 @@ pub enum WaitCause {
     UndecidedOp,
     /// Too few backups follow the primary.
     TooFewBackups,
-    /// A full or hung disk keeps a replica from acking, or the primary from preparing.
+    /// A disk fault keeps a replica from acking, or the primary from preparing.
     BlockedDisk,
     MissingAcks,
     /// The primary is waiting for a checkpoint.
@@ -145,11 +149,20 @@ pub(super) fn diagnose_with(
     let members = Members::new(simulator, group);
     let wait = longest_wait(simulator, group);
     let waited_ticks = wait.map_or(0, |(_, since)| simulator.tick().0.saturating_sub(since.0));
-    let is_stalled = waited_ticks > stall_threshold_ticks(simulator, group);
     let serving = members.serving_primary();
+    // The wait of a client that is cut off says nothing about how quickly the others are served.
+    let stranded = serving.map_or_else(ProcessSet::default, |it| members.stranded_clients(it.id));
+    let is_stalled = match stranded.is_empty() {
+        true => waited_ticks > stall_threshold_ticks(simulator, group),
+        false => waited_ticks > STALL_TICKS,
+    };
     let view = serving.map_or_else(|| members.newest_view(), |it| it.view);
     let primary = members.primary_of(view);
-    let Finding { phase, cause, text } = if serving.is_some() {
+    let Finding {
+        phase,
+        cause,
+        mut text,
+    } = if serving.is_some() {
         let is_degraded = named.iter().any(|it| context::is_named(it, true, false));
         members.with_quorum(
             primary,
@@ -162,6 +175,10 @@ pub(super) fn diagnose_with(
     } else {
         members.without_quorum(view)
     };
+    if cause.is_none() && !stranded.is_empty() {
+        let verb = if stranded.len() == 1 { "is" } else { "are" };
+        text += &format!(" Only {} {verb} stalled.", names(stranded, " and "));
+    }
     named.retain(|it| context::is_named(it, cause.is_none(), is_stalled));
     let remedy = undo_all(&named);
     let mut context = context::describe(&members, &named);

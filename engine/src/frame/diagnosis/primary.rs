@@ -4,6 +4,7 @@ use super::context::share;
 use super::members::{Member, Members};
 use super::{Finding, GroupPhase, WaitCause, seconds};
 use crate::ids::Process;
+use crate::scenario::fault::Ability;
 use crate::sim::client::connection::Connection;
 use crate::vsr::kind::MessageKind;
 
@@ -24,8 +25,8 @@ impl Members<'_> {
             .started
             .filter(|it| it.view == view && it.tick >= changed_at);
         let is_awaited = client.is_some() && news.is_some_and(|it| it.first_commit.is_none());
-        let disk = self.simulator.world().disk(id);
-        let is_blocked = primary.is_wal_full && (disk.is_full() || disk.hangs());
+        let can_checkpoint = self.can(id, Ability::Allocate) && self.can(id, Ability::Fsync);
+        let is_blocked = primary.is_wal_full && !can_checkpoint;
         let waiting = match client {
             _ if is_blocked => Some(self.full_wal(primary, WaitCause::BlockedDisk)),
             Some(client) if is_stalled => Some(self.explain_wait(primary, client)),

@@ -1,8 +1,9 @@
-//! Two tests with a gap between them: whether a primary has a quorum now, and whether none can get
-//! one while the faults last. Each errs towards "no". In the gap, the diagnosis only reports state.
+//! Decides whether a primary has a quorum now, and whether none can get one while the faults last. Each test says
+//! "yes" only if it is certain. If neither is, the diagnosis only reports the replicas' state.
 
 use super::members::{Member, Members};
 use crate::ids::{Process, ReplicaId};
+use crate::scenario::fault::Ability;
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 use crate::vsr::kind::MessageKind;
@@ -26,7 +27,7 @@ impl Members<'_> {
     /// The replicas in the primary's view that get its Prepares and can ack them, itself included.
     pub(super) fn followers(&self, primary: &Member) -> ReplicaSet {
         // A repair may have to read the primary's disk.
-        let can_repair = !self.simulator.world().disk(primary.id).hangs();
+        let can_repair = self.can(primary.id, Ability::Read);
         self.select(&|it| {
             it.status == Some(Status::Normal)
                 && (can_repair || !it.has_gap)
@@ -70,11 +71,14 @@ impl Members<'_> {
     }
 
     pub(super) fn missing_quorum(&self) -> Option<Missing> {
-        let mut ids = self.all.iter().map(|it| it.id);
-        if self.may_miscount() || ids.any(|it| self.simulator.has_wrong_cluster_size(it)) {
+        // A misconfigured replica may commit in a cluster of its own, unless it is still rebuilding.
+        let strangers = self.select(&|it| !self.can(it.id, Ability::Join));
+        let rebuilding =
+            self.select(&|it| it.status == Some(Status::Rebuilding) && !it.has_rebuild_log);
+        if self.may_miscount() || !strangers.without(rebuilding).is_empty() {
             return None;
         }
-        let running = self.select(&|it| it.is_running);
+        let running = self.select(&|it| it.is_running).without(strangers);
         let wiped = self.select(&|it| {
             let to = Process::Replica(it.id);
             let has_sent_log = |from: &Member| {
@@ -92,7 +96,12 @@ impl Members<'_> {
         let candidates = self.candidates(voters);
         let (mut most_votes, mut most_acks) = (0, 0);
         for member in self.all.iter().filter(|it| voters.contains(it.id)) {
-            let votes = self.senders(voters, member.id, MessageKind::DoViewChange, false);
+            let votes = self.senders(
+                self.loggers(voters, member),
+                member.id,
+                MessageKind::DoViewChange,
+                false,
+            );
             most_votes = most_votes.max(votes.len());
             if !candidates.contains(member.id) {
                 continue;
@@ -101,11 +110,12 @@ impl Members<'_> {
                 .uncommitted
                 .map(|(_, ackers)| ackers)
                 .unwrap_or_default();
-            let possible = self.senders(voters, member.id, MessageKind::PrepareOk, true);
+            let ackers = self.ackers(voters, member);
+            let possible = self.senders(ackers, member.id, MessageKind::PrepareOk, true);
             if possible.union(acked).len() >= self.quorums.replication {
                 return None;
             }
-            let acks = self.senders(voters, member.id, MessageKind::PrepareOk, false);
+            let acks = self.senders(ackers, member.id, MessageKind::PrepareOk, false);
             most_acks = most_acks.max(acks.len());
         }
         Some(match candidates.is_empty() {
@@ -117,9 +127,52 @@ impl Members<'_> {
     /// The voters that are primaries, or could collect enough logs to become one.
     fn candidates(&self, voters: ReplicaSet) -> ReplicaSet {
         self.select(&|it| {
-            let logs = self.senders(voters, it.id, MessageKind::DoViewChange, true);
-            let is_electable = logs.union(it.do_view_changes).len() >= self.quorums.view_change;
-            voters.contains(it.id) && (it.leads || is_electable)
+            let logs = self.senders(
+                self.loggers(voters, it),
+                it.id,
+                MessageKind::DoViewChange,
+                true,
+            );
+            let has_logs = logs.union(it.do_view_changes).len() >= self.quorums.view_change;
+            let is_established = it.leads && (it.is_durable || it.status == Some(Status::Normal));
+            voters.contains(it.id)
+                && (is_established || it.can_change_view && (it.leads || has_logs))
+        })
+    }
+
+    /// The voters whose disks let them send a DoViewChange to this replica.
+    fn loggers(&self, voters: ReplicaSet, primary: &Member) -> ReplicaSet {
+        self.select(&|it| {
+            let has_persisted = it.is_durable && it.status == Some(Status::ViewChange);
+            let is_ours = self.primary_of(it.view).id == primary.id;
+            voters.contains(it.id) && (it.can_change_view || has_persisted && is_ours)
+        })
+    }
+
+    /// Whether the body of an op can get to this replica from any other.
+    fn can_receive_ops(&self, member: &Member) -> bool {
+        let mut others = self.all.iter().filter(|it| it.id != member.id);
+        others.any(|from| {
+            let kinds = [MessageKind::Prepare, MessageKind::RepairPrepare];
+            kinds.iter().any(|&it| self.reaches(from.id, member.id, it))
+        })
+    }
+
+    /// The voters that can get another op from this primary, and whose disks let them ack it.
+    fn ackers(&self, voters: ReplicaSet, primary: &Member) -> ReplicaSet {
+        self.select(&|it| {
+            let is_in_view = primary.leads && it.status.is_some() && it.view == primary.view;
+            let shared_ops = it.held_ops
+                & if self.can_receive_ops(primary) {
+                    u64::MAX
+                } else {
+                    primary.held_ops
+                };
+            let can_get_op = it.id == primary.id || shared_ops != 0 || self.can_receive_ops(it);
+            voters.contains(it.id)
+                && can_get_op
+                && !it.has_acked_all_it_can
+                && (it.can_change_view || is_in_view)
         })
     }
 

@@ -157,3 +157,14 @@ fn event_text_reflects_disabled_rules() {
         assert_eq!(count(Mutations::NONE), 0, "{mutation:?}: {reason}");
     }
 }
+
+#[test]
+fn a_client_on_the_minority_side_stalls_only_itself() {
+    let mut sim = simulate("v=1&clients=2&act=100.cut.0c0-12c1", 2_900);
+    assert_eq!(count_stalled_ticks(&mut sim, 200), 0);
+    let text = super::diagnose(sim.simulator(), sim.selected_group()).text;
+    assert!(text.ends_with(". Only C0 is stalled."), "{text}");
+    let faults = crate::frame::active_faults(sim.simulator());
+    let undos = Vec::from_iter(faults.iter().map(|it| it.undo.join("_")));
+    assert_eq!(undos, ["join.0c0-12c1"]);
+}

@@ -26,6 +26,8 @@ struct Hit {
     outcome: Option<Event>,
     /// Whether that was to prepare, store, ack, commit or execute the violation's op.
     is_about_op: bool,
+    /// Whether the replica had just stored that op, so that the hit is part of its write.
+    follows_op: bool,
     /// The number of faults before the hit.
     faults: u32,
 }
@@ -45,6 +47,8 @@ impl Hit {
 pub(super) struct DepartureSearch {
     hits: Vec<Hit>,
     faults: u32,
+    /// The step in which a replica last stored an op, if that was the violation's op.
+    stored: Option<(Tick, u32, ReplicaId)>,
     /// Enabling the rules before hit `low - 1` avoids the violation.
     low: usize,
     /// Enabling the rules before this hit does not. It starts just past the last hit.
@@ -73,9 +77,13 @@ impl DepartureSearch {
                 mutation,
                 outcome: None,
                 is_about_op: false,
+                follows_op: self.stored.take() == Some((event.tick, event.step, *replica)),
                 faults: self.faults,
             });
             return;
+        }
+        if let ProtocolEvent::Prepared { .. } | ProtocolEvent::Appended { .. } = note {
+            self.stored = is_about_op.then_some((event.tick, event.step, *replica));
         }
         let is_replication = class_of(&event.kind) == EventClass::Replication
             || matches!(note, ProtocolEvent::Filled { .. });
@@ -96,6 +104,13 @@ impl DepartureSearch {
         let is_in_group = |hit: &Hit| hit.event.kind.group() == Some(violation.group);
         if self.hits.iter().any(is_in_group) {
             self.hits.retain(is_in_group);
+        }
+        // A later op's fsync would have covered this op too, but the rule was broken at its own write.
+        let mut hits = self.hits.iter();
+        let own = hits.rfind(|it| it.follows_op && violation.replicas.contains(it.replica));
+        if let Some((number, mutation)) = own.map(|it| (it.event.number, it.mutation)) {
+            self.hits
+                .retain(|it| it.event.number <= number || it.mutation != mutation);
         }
         self.high = self.hits.len();
         self.likely = if is_liveness(violation.property) {

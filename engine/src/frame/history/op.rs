@@ -12,6 +12,7 @@ use crate::vsr::ReplicaSet;
 use crate::vsr::entry::{Header, Operation};
 use crate::vsr::events::protocol::{AckDurability, MergeOutcome, ProtocolEvent, SnapshotEvent};
 use crate::vsr::message::{Frame, Message};
+use crate::vsr::mutation::Mutation;
 
 pub(super) const LINES_MAX: usize = 14;
 
@@ -57,6 +58,8 @@ struct Entry {
 struct Holder {
     entry: Option<usize>,
     is_synced: bool,
+    /// Whether a disabled rule skips the fsync of the entry's write.
+    skips_fsync: bool,
     /// On a primary that has yet to commit the op, the number of acks.
     acks: Option<u8>,
     /// The latest log merge's decision: whether it kept the op, the copies and the nacks.
@@ -144,6 +147,15 @@ impl OpHistory {
                 } else {
                     self.add(event, by, ("received", entry, ""), Weight::Minor);
                 }
+            }
+            ProtocolEvent::Mutated {
+                mutation: Mutation::AckFromPageCache,
+            } if !holder.is_synced => {
+                self.holders[index].skips_fsync = holder.entry.is_some();
+            }
+            ProtocolEvent::Journaled { op, checksum } if op == ours && holder.skips_fsync => {
+                let phrase = ("wrote", self.entry(checksum), " without an fsync");
+                self.add(event, by, phrase, Weight::Normal);
             }
             ProtocolEvent::Journaled { op, checksum } if op == ours => {
                 let entry = self.entry(checksum);
@@ -421,6 +433,14 @@ impl OpHistory {
         let Some(entry) = holder.entry else {
             return;
         };
+        let (how, how_unsynced) = match event.kind {
+            EventKind::Crashed { .. } => ("lost power", "lost power without having fsynced"),
+            EventKind::Stopped { wait_ticks: 0, .. } => {
+                ("was killed", "was killed without having fsynced")
+            }
+            EventKind::Stopped { .. } => ("exited", "exited without having fsynced"),
+            _ => ("halted", "halted without having fsynced"),
+        };
         // What a later incarnation finds on disk is reported when it boots.
         if !std::mem::replace(&mut holder.is_synced, true) {
             self.lost_unsynced.insert(by);
@@ -433,10 +453,10 @@ impl OpHistory {
                 }
                 _ => String::new(),
             };
-            let phrase = ("went down without having fsynced", Some(entry), &*torn);
+            let phrase = (how_unsynced, Some(entry), &*torn);
             self.add(event, by, phrase, Weight::Loss);
         } else if self.is_explaining || !self.entries[entry].executed.contains(by) {
-            self.add(event, by, ("went down", None, ""), Weight::Minor);
+            self.add(event, by, (how, None, ""), Weight::Minor);
         }
     }
 
@@ -453,7 +473,7 @@ impl OpHistory {
         let entry = self.entry(checksum)?;
         self.entries[entry].reached.insert(replica);
         let holder = &mut self.holders[usize::from(replica.0)];
-        (holder.entry, holder.is_synced) = (Some(entry), false);
+        (holder.entry, holder.is_synced, holder.skips_fsync) = (Some(entry), false, false);
         Some(entry)
     }
 

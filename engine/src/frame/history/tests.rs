@@ -153,7 +153,7 @@ fn the_mark_is_on_the_hit_that_mattered() {
             Invariant::DurableAcks,
             &[
                 ">> R1 skipped rule M17",
-                "R1 went down without having fsynced",
+                "R1 lost power without having fsynced",
             ],
         ),
         // Later views skip the rule too, and so does an unrelated rule.
@@ -360,5 +360,24 @@ fn fuzzed_and_shrunk_failures_blame_the_disabled_rule() {
             let history = explain(&run, violation.property);
             assert_eq!(blamed_rule(&run, &history).name(), rule);
         }
+    }
+}
+
+#[test]
+fn a_write_without_an_fsync_is_marked_at_its_own_step() {
+    for (verb, stop) in [
+        ("crash.0", "R0 lost power"),
+        ("kill.0_a1.crash.0", "R0 was killed"),
+    ] {
+        let link = format!("v=1&load=0&mutations=M74&do=0.warm.1_a0.{verb}_a10.restart.0&at=200");
+        let history = explain(&decode(&link).unwrap(), Invariant::DurableAcks);
+        let steps = [
+            "prepared",
+            ">> R0 skipped rule M74",
+            "wrote op 1 without an fsync",
+            stop,
+        ];
+        assert_in_order(&history, &steps);
+        assert!(!text(&history).contains("R1 fsynced"), "{}", text(&history));
     }
 }

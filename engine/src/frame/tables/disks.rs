@@ -57,6 +57,8 @@ pub(super) enum Stored {
     /// In the page cache, which a power loss empties.
     Cached,
     Fsynced,
+    /// Durable without an fsync, because the kernel wrote the page back.
+    WrittenBack,
     Torn,
     Corrupt,
     /// The slot holds a block that was meant for another address.
@@ -116,7 +118,7 @@ pub fn disk_table(sim: &Simulation, id: ReplicaId) -> DiskTable {
             },
         };
         let state = |(stored, found): (Stored, Option<Identity>)| match stored {
-            Stored::Cached | Stored::Fsynced if found == entry => stored,
+            Stored::Cached | Stored::Fsynced | Stored::WrittenBack if found == entry => stored,
             _ if writing.is_some() => Stored::Memory,
             Stored::Torn | Stored::Corrupt | Stored::Misdirected => stored,
             _ => Stored::Absent,
@@ -198,8 +200,9 @@ fn read(device: &Disk<Block>, address: u64, window: Window) -> (Stored, Option<I
             Some(it) if journal::slot(it.op, window.slots) != journal::block_index(address) => {
                 (Stored::Misdirected, None)
             }
-            found if found == identity(durable.block()) => (Stored::Fsynced, found),
-            found => (Stored::Cached, found),
+            found if found != identity(durable.block()) => (Stored::Cached, found),
+            found if device.is_written_back(address) => (Stored::WrittenBack, found),
+            found => (Stored::Fsynced, found),
         },
     }
 }

@@ -275,3 +275,15 @@ fn timestamps_are_listed_only_while_a_clock_is_skewed() {
     assert!(skewed[3] > 3_600_000_000, "{skewed:?}");
     assert!(steps("v=1&seed=211&story=a44&mutations=M63")[1] < 0);
 }
+
+#[test]
+fn a_page_that_the_kernel_flushed_is_not_called_fsynced() {
+    let stored = |mutations: &str, ticks| {
+        let sim = simulate(&format!("v=1&load=0&do=0.warm.1{mutations}"), ticks);
+        let table = disk_table(&sim, crate::ids::ReplicaId(1));
+        table.wal.iter().find(|it| it.op.0 == 2).unwrap().prepare
+    };
+    assert_eq!(stored("&mutations=M74", 100), Stored::Cached);
+    assert_eq!(stored("&mutations=M74", 4_000), Stored::WrittenBack);
+    assert_eq!(stored("", 4_000), Stored::Fsynced);
+}

@@ -15,8 +15,9 @@ use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::observed::{MergeAttempt, MergeResult, Received};
+use crate::vsr::quorum::Quorums;
 use crate::vsr::view_change::dvc_merge::explain::{Explanation, MergeBasis, OpVerdict, explain};
-use crate::vsr::view_change::dvc_merge::{Merge, merge};
+use crate::vsr::view_change::dvc_merge::{Merge, merge_for};
 
 /// One view change, as its new primary saw it.
 #[derive(Debug, Serialize)]
@@ -122,12 +123,11 @@ pub(super) struct VerdictCell {
 }
 
 /// The DoViewChange messages that went into one merge, and the rules that it followed.
-#[derive(Default)]
 struct Inputs<'a> {
     ids: Vec<ReplicaId>,
     logs: Vec<&'a DoViewChange>,
     mutations: Mutations,
-    replica_count: u8,
+    attempt: &'a MergeAttempt,
 }
 
 /// Describes the selected group's view change to `view`, if it is recent enough to be remembered.
@@ -141,6 +141,7 @@ pub fn view_change_table(sim: &Simulation, view: View) -> Option<ViewChangeTable
     let unattempted = MergeAttempt {
         view,
         replica_count: count,
+        quorums: simulator.current_settings().quorums(),
         mutations: simulator.current_settings().mutations,
         received: Vec::new(),
         result: MergeResult::NotTried,
@@ -156,11 +157,7 @@ pub fn view_change_table(sim: &Simulation, view: View) -> Option<ViewChangeTable
         MergeResult::NotTried | MergeResult::Conflict => (None, false),
     };
     let is_conflict = matches!(attempt.result, MergeResult::Conflict);
-    let lawful = Inputs::of(
-        attempt,
-        attempt.mutations.replaced_by(Mutations::NONE),
-        change,
-    );
+    let lawful = Inputs::of(attempt, Mutations::NONE, change);
     let by_rule =
         (lawful.merge()).filter(|it| is_conflict || done.is_some_and(|done| differ(done, it)));
     let ops = columns(attempt, [done, by_rule.as_ref()]);
@@ -242,7 +239,7 @@ pub fn view_change_table(sim: &Simulation, view: View) -> Option<ViewChangeTable
         primary,
         progress,
         have: u8::try_from(voters).unwrap_or(u8::MAX),
-        need: attempt.mutations.quorums(attempt.replica_count).view_change,
+        need: actual.quorums().view_change,
         rows,
         merge,
         mutations: match by_rule {
@@ -277,8 +274,9 @@ impl<'a> Inputs<'a> {
     fn of(attempt: &'a MergeAttempt, mutations: Mutations, change: &'a ViewChange) -> Self {
         let mut inputs = Self {
             mutations,
-            replica_count: attempt.replica_count,
-            ..Self::default()
+            attempt,
+            ids: Vec::new(),
+            logs: Vec::new(),
         };
         for received in &attempt.received {
             if received.predates_wipe && !mutations.contains(Mutation::CountPreWipeVotes) {
@@ -298,11 +296,13 @@ impl<'a> Inputs<'a> {
     }
 
     fn merge(&self) -> Option<Merge> {
-        merge(&self.logs, self.replica_count, self.mutations).ok()
+        let (count, quorums) = (self.attempt.replica_count, self.attempt.quorums);
+        merge_for(None, &self.logs, count, quorums, self.mutations).ok()
     }
 
-    fn nack_quorum(&self) -> u8 {
-        self.mutations.quorums(self.replica_count).nack
+    fn quorums(&self) -> Quorums {
+        let (count, quorums) = (self.attempt.replica_count, self.attempt.quorums);
+        self.mutations.weaken(quorums, count)
     }
 
     fn explain(&self, merge: &Merge, own_log: Option<ReplicaId>, ops: &[Op]) -> Explanation {
@@ -312,7 +312,7 @@ impl<'a> Inputs<'a> {
             merge,
             &self.logs,
             self.mutations,
-            self.nack_quorum(),
+            self.quorums().nack,
             own_log,
             ops,
         )
@@ -342,7 +342,7 @@ impl<'a> Inputs<'a> {
             outcome: merge.outcome,
             basis: explained.basis,
             winner: own_log.or(winner.map(|index| self.ids[index])),
-            nack_quorum: self.nack_quorum(),
+            nack_quorum: self.quorums().nack,
             verdicts,
         }
     }

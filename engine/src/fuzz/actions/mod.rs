@@ -11,6 +11,8 @@ mod recovery;
 mod sampler;
 mod staged;
 #[cfg(test)]
+mod table_tests;
+#[cfg(test)]
 mod tests;
 mod view_change;
 

@@ -6,7 +6,6 @@ use super::sampler::Sampler;
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::{Action, Run, Setting, Verb};
 use crate::sim::Simulator;
-use crate::vsr::kind::KindSet;
 
 /// The `set` action is drawn more often, because it covers dozens of settings.
 const SET_WEIGHT: usize = 8;
@@ -35,7 +34,7 @@ pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
 
 /// Shorter timeouts fit more view changes into a run.
 pub(super) fn shorten_timeouts(run: &mut Run, divisor: u32) {
-    for setting in Setting::TIMEOUTS {
+    for setting in Setting::timeouts() {
         setting.write(setting.read(run).div_ceil(divisor), run);
     }
 }
@@ -86,13 +85,11 @@ impl RandomActions {
         }
         self.next_draw = now + u64::from(sampler.log_uniform(1..=self.gap_ticks_max));
         let action = draw_action(*sampler.pick(&self.rows)?, simulator, sampler)?;
-        if let Some(verb) = undo(action.verb, simulator.current_settings())
-            && sampler.percent(self.undo_percent)
-        {
+        let undos = undo(action, simulator.current_settings());
+        if !undos.is_empty() && sampler.percent(self.undo_percent) {
             let most = sampler.one_of([20, 200, 1_000]);
             let tick = now + u64::from(sampler.uniform(1..=most));
-            let group = action.group.filter(|_| verb.takes_group());
-            self.undos.push((tick, Action { verb, group }));
+            self.undos.extend(undos.into_iter().map(|it| (tick, it)));
         }
         Some(action)
     }
@@ -104,24 +101,17 @@ impl RandomActions {
     }
 }
 
-/// The verb that ends a fault, if it lasts. `before` has the settings from before it.
-pub(in crate::fuzz) fn undo(verb: Verb, before: &Run) -> Option<Verb> {
-    Some(match verb {
-        Verb::Crash(replica) | Verb::Kill(replica) => Verb::Restart(replica),
-        Verb::FailRegion(region, true) => Verb::FailRegion(region, false),
-        Verb::Pause(replica) => Verb::Resume(replica),
-        Verb::Cut(links) | Verb::Mute(links) => Verb::Join(links),
-        Verb::Clog(links, _) => Verb::Clog(links, 1),
-        Verb::Delay(links, _) | Verb::DelayExactly(links, _) => Verb::Delay(links, 0),
-        Verb::Filter(links, _, op) => Verb::Filter(links, KindSet::default(), op),
-        Verb::Hold(links, ..) => Verb::Release(links),
-        Verb::Lie(replica, true) => Verb::Lie(replica, false),
-        Verb::Fill(replica, true) => Verb::Fill(replica, false),
-        Verb::Hang(replica, true) => Verb::Hang(replica, false),
-        Verb::Slow(replica, _) => Verb::Slow(replica, 1),
-        Verb::Set(setting, _) => Verb::Set(setting, setting.read(before)),
-        Verb::Load(_) | Verb::Settle => Verb::Load(before.workload.load_per_million),
-        Verb::Profile(_) => Verb::Profile(before.faults.profile),
-        _ => return None,
-    })
+/// The actions that end a lasting fault, or change a setting back to its value in `before`.
+pub(in crate::fuzz) fn undo(action: Action, before: &Run) -> Vec<Action> {
+    let verbs = match action.verb {
+        Verb::Set(setting, _) => vec![Verb::Set(setting, setting.read(before))],
+        Verb::Load(_) | Verb::Settle => vec![Verb::Load(before.workload.load_per_million)],
+        Verb::Profile(_) => vec![Verb::Profile(before.faults.profile)],
+        verb => verb.undo(),
+    };
+    let in_group = |verb: Verb| Action {
+        verb,
+        group: action.group.filter(|_| verb.takes_group()),
+    };
+    verbs.into_iter().map(in_group).collect()
 }

@@ -8,7 +8,8 @@ use crate::ids::{
 };
 use crate::oracle::Invariant;
 use crate::run::Simulation;
-use crate::scenario::{Plane, Run, Verb};
+use crate::scenario::fault::Impact;
+use crate::scenario::{Effect, Plane, Run, Verb};
 use crate::trace::{Actor, Event, EventKind, Recorder, SourcedAction};
 use crate::vsr::events::protocol::ProtocolEvent;
 
@@ -333,14 +334,17 @@ impl Meter {
 
 /// Whether the verb can stop a running replica from serving, without ending its process.
 pub(super) fn disrupts(verb: Verb, replica: ReplicaId) -> bool {
-    let links = match verb {
-        Verb::Pause(at) | Verb::Hang(at, true) | Verb::Fill(at, true) => return at == replica,
-        Verb::Cut(links) | Verb::Mute(links) | Verb::Clog(links, _) | Verb::Hold(links, ..) => {
-            links
-        }
-        Verb::Filter(links, kinds, _) if !kinds.is_empty() => links,
-        _ => return false,
+    let (Effect::Opens(kind), Some(links)) = (verb.effect(), verb.target()) else {
+        return false;
     };
+    match kind.impact() {
+        Impact::Prevents(_) if matches!(verb, Verb::Crash(_) | Verb::Kill(_) | Verb::Boot(..)) => {
+            return false;
+        }
+        Impact::Prevents(_) => return verb.victim() == Some(replica),
+        Impact::Interrupts | Impact::Disconnects => {}
+        Impact::Harmless | Impact::Armed | Impact::Undermines | Impact::Slows => return false,
+    }
     links.iter().any(|link| {
         matches!(link, (Process::Replica(from), Process::Replica(to)) if from == replica || to == replica)
     })

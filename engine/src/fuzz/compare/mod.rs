@@ -17,7 +17,9 @@ mod vary;
 pub use measurement::{Measurement, RunFigures};
 pub use results::{Metric, MetricDifference, Point, Results, VariantSummary};
 pub(crate) use stats::Histogram;
-pub use stats::{Difference, Percentiles, duration_text};
+pub use stats::{Difference, Percentiles};
+
+pub use crate::scenario::duration::duration_text;
 
 use std::ops::RangeInclusive;
 
@@ -26,7 +28,8 @@ use serde::Serialize;
 use crate::error::InputError;
 use crate::ids::Tick;
 use crate::run::Simulation;
-use crate::scenario::{Run, Story, decode, encode, excerpt_for_error};
+use crate::scenario::duration::to_ticks;
+use crate::scenario::{Run, Story, decode, encode, excerpt_for_error, seeds_from_text};
 use meter::Meter;
 use script::{Player, Script};
 use vary::Variant;
@@ -135,7 +138,7 @@ impl Experiment {
         }
         let given_ticks = match ticks.trim() {
             "" | "auto" => None,
-            text => Some(vary::parse_ticks(text).map_err(|found| ticks_error(found, 1))?),
+            text => Some(to_ticks(text).ok_or_else(|| ticks_error(excerpt_for_error(text), 1))?),
         };
         let last_action = original.acts.last().map_or(0, |timed| timed.tick.0);
         if last_action > TICKS_MAX {
@@ -307,28 +310,11 @@ fn ticks_error(found: String, least: u64) -> InputError {
     InputError::new("ticks", found, expected)
 }
 
-/// Parses a number of seeds, which start at 1, or a range.
 fn parse_seeds(text: &str) -> Result<RangeInclusive<u64>, InputError> {
-    let compact: String = text.chars().filter(|it| !" _,".contains(*it)).collect();
-    let range = || {
-        // A list such as `1,2,3` must not be read as a count.
-        let mut groups = text.trim().split([',', ' ']).skip(1);
-        let Some((first, last)) = compact.split_once("..").or(compact.split_once('-')) else {
-            let count = compact.parse::<u64>().ok();
-            return count
-                .filter(|_| groups.all(|it| it.len() == 3))
-                .map(|it| (1, it));
-        };
-        let last = match last.strip_prefix('=') {
-            Some(last) => last.parse::<u64>().ok()?,
-            None => (last.parse::<u64>().ok()?).checked_sub(compact.contains("..").into())?,
-        };
-        Some((first.parse::<u64>().ok()?, last))
-    };
-    let expected = match range().filter(|(first, last)| first <= last) {
-        Some((first, last)) if last - first < SEEDS_MAX => return Ok(first..=last),
-        Some(_) => format!("at most {SEEDS_MAX} seeds"),
-        None => "a number of seeds such as 200, or a range such as 1..=200".to_owned(),
-    };
+    let seeds = seeds_from_text("seeds", text)?;
+    if seeds.end() - seeds.start() < SEEDS_MAX {
+        return Ok(seeds);
+    }
+    let expected = format!("at most {SEEDS_MAX} seeds");
     Err(InputError::new("seeds", excerpt_for_error(text), expected))
 }

@@ -3,14 +3,16 @@
 //! An action names replicas by their place after the primary, so a crash of the primary hits whoever is
 //! primary, and waits if there is none. An action that ends a fault follows the one that began it.
 
+use super::duration_text;
 use super::meter::{Meter, disrupts};
-use super::stats::{duration_text, narrow};
+use super::stats::narrow;
 use super::vary::Variant;
 use crate::error::InputError;
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
-use crate::scenario::{Action, Links, Run, Target, TimedAction, Verb};
+use crate::scenario::fault::FaultKind;
+use crate::scenario::{Action, Effect, Links, Run, Target, TimedAction, Verb};
 use crate::trace::{Actor, Event, EventKind, describe_action, labels};
 
 /// How long the original run may take to finish its story.
@@ -138,9 +140,7 @@ impl Script {
                 let note = "Added replicas join the larger side of each network fault.";
                 add_note(notes, note);
             }
-            if let Verb::Drop(_) | Verb::Dup(_) | Verb::Deliver(_) | Verb::DelayPacket(..) =
-                action.verb
-            {
+            if action.verb.effect() == Effect::Packet {
                 let note =
                     "Actions on a single packet hit another packet, or none, under other seeds.";
                 add_note(notes, note);
@@ -183,17 +183,7 @@ impl Script {
                 (Verb::Crash(_) | Verb::Kill(_), _) if !ends_lasting_fault(verb) => {
                     Some(Some(index))
                 }
-                (Verb::Pause(_), Verb::Resume(_))
-                | (Verb::Cut(_) | Verb::Mute(_), Verb::Join(_))
-                | (Verb::Hold(..), Verb::Release(_))
-                | (Verb::Filter(..), Verb::Filter(..))
-                | (Verb::Delay(..) | Verb::DelayExactly(..), Verb::Delay(..))
-                | (Verb::Slow(..), Verb::Slow(..))
-                | (Verb::Lie(..), Verb::Lie(..))
-                | (Verb::Fill(..), Verb::Fill(..))
-                | (Verb::Hang(..), Verb::Hang(..))
-                    if ends_lasting_fault(verb) =>
-                {
+                _ if ends_lasting_fault(verb) && verb.ends(other) && is_same_link(verb, other) => {
                     Some(Some(index))
                 }
                 _ => None,
@@ -381,23 +371,21 @@ fn scripted(event: &Event) -> Option<(Action, bool)> {
 }
 
 fn is_assertion(verb: Verb) -> bool {
-    matches!(verb, Verb::Expect(..) | Verb::Never(..))
+    verb.effect() == Effect::Asserts
 }
 
 /// Whether the verb ends a fault other than a crash.
 fn ends_lasting_fault(verb: Verb) -> bool {
-    match verb {
-        Verb::Filter(_, kinds, _) => kinds.is_empty(),
-        Verb::Resume(_)
-        | Verb::Join(_)
-        | Verb::Release(_)
-        | Verb::Delay(_, 0)
-        | Verb::Slow(_, 1)
-        | Verb::Lie(_, false)
-        | Verb::Fill(_, false)
-        | Verb::Hang(_, false) => true,
-        _ => false,
-    }
+    matches!(verb.effect(), Effect::Ends(kind) if kind != FaultKind::Crashed)
+}
+
+/// Whether two verbs that name the same replicas also have a link in common, if they act on links.
+fn is_same_link(verb: Verb, other: Verb) -> bool {
+    let (Some(ours), Some(theirs)) = (verb.target(), other.target()) else {
+        return false;
+    };
+    let is_undirected = verb.victim().is_some() || matches!(verb, Verb::Join(_));
+    is_undirected || ours.iter().any(|link| theirs.iter().any(|it| it == link))
 }
 
 fn is_story_running(sim: &Simulation) -> bool {

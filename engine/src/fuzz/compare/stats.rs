@@ -100,14 +100,3 @@ impl Difference {
 pub(super) fn narrow(number: u64) -> u32 {
     u32::try_from(number).unwrap_or(NEVER - 1)
 }
-
-/// Formats ticks as simulated time, such as `500 ms` or `5.1 s`.
-#[must_use]
-pub fn duration_text(ticks: u64) -> String {
-    match (ticks / 100, ticks % 100) {
-        (0, _) => format!("{} ms", ticks * 10),
-        (seconds, 0) => format!("{seconds} s"),
-        (seconds, rest) if rest.is_multiple_of(10) => format!("{seconds}.{} s", rest / 10),
-        (seconds, rest) => format!("{seconds}.{rest:02} s"),
-    }
-}

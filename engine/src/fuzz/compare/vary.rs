@@ -2,9 +2,10 @@
 //!
 //! `a/b=1/2,3/4` varies two keys together, and `a=1,2;b=3,4` takes every combination.
 
-use super::stats::duration_text;
 use crate::error::InputError;
-use crate::scenario::{Setting, excerpt_for_error, millionths_to_text, suggest, url_keys};
+use crate::scenario::duration::{duration_text, ticks_per_unit};
+use crate::scenario::seeds::parse_range;
+use crate::scenario::{Setting, Syntax, excerpt_for_error, millionths_to_text, suggest, url_keys};
 
 const VARIANTS_MAX: usize = 12;
 
@@ -74,7 +75,10 @@ pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
         let count = variants.len() * items.len();
         if count > VARIANTS_MAX {
             let (found, expected) = (
-                format!("{count} variants"),
+                format!(
+                    "{count} variants{}",
+                    if list.contains("..") { " or more" } else { "" }
+                ),
                 format!("at most {VARIANTS_MAX}"),
             );
             return Err(InputError::new("vary", found, expected));
@@ -100,9 +104,14 @@ pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
     Ok(variants)
 }
 
-/// Splits at commas or, without any, at spaces that are not followed by a unit.
+/// Expands a range such as `3..=7`. Otherwise splits at commas or, without any, at spaces that are not followed by a unit.
 fn split_list(list: &str) -> Vec<String> {
     let list = list.trim().trim_end_matches(',');
+    if let Some(range) = parse_range(list).filter(|_| list.contains("..")) {
+        // One more than the limit is enough for the error.
+        let values = range.take(VARIANTS_MAX + 1);
+        return values.map(|it| it.to_string()).collect();
+    }
     if list.contains(',') {
         return list.split(',').map(str::to_owned).collect();
     }
@@ -153,62 +162,7 @@ fn parse_value(key: &str, text: &str) -> Result<String, InputError> {
         }
         return Err(wrong(excerpt_for_error(text), "a whole number or a name"));
     };
-    if is_duration(setting) {
-        let parts = value.split('-').map(parse_ticks);
-        let parts: Result<Vec<String>, _> = parts.map(|it| it.map(|it| it.to_string())).collect();
-        let expected = "ticks, or a multiple of 10 ms such as 500ms or 2s";
-        value = parts
-            .map_err(|_| wrong(excerpt_for_error(text), expected))?
-            .join("-");
-    } else if setting.meaning().ends_with("in milliseconds") {
-        value = value.trim_end_matches("ms").to_owned();
-    }
-    let switch = match value.as_str() {
-        "yes" | "on" | "true" | "1" => ["yes", "1"],
-        "no" | "off" | "false" | "0" => ["no", "0"],
-        _ => ["", ""],
-    };
-    let parse = |text: &str| setting.value_from_text(&what, text);
-    let number = parse(&value).or_else(|error| {
-        let mut spellings = switch.iter().filter(|_| setting.range() == (0..=1));
-        spellings.find_map(|it| parse(it).ok()).ok_or(error)
-    })?;
-    Ok(setting.text_for_link(number))
-}
-
-fn is_duration(setting: Setting) -> bool {
-    !setting.is_probability() && setting.meaning().contains("ticks")
-}
-
-/// Parses ticks, or a time with its unit such as `1.5s`. An error is the text to quote.
-pub(super) fn parse_ticks(text: &str) -> Result<u64, String> {
-    let ticks = || {
-        let digits = text.find(|it: char| !it.is_ascii_digit() && it != '.');
-        let (number, unit) = text.split_at(digits.unwrap_or(text.len()));
-        let (times, mut per) = match unit.trim() {
-            "" => (1, 1),
-            unit => ticks_per_unit(unit)?,
-        };
-        let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
-        for _ in decimals.bytes() {
-            per = per.checked_mul(10)?;
-        }
-        let scaled = format!("{whole}{decimals}").parse::<u64>().ok()?;
-        let scaled = scaled.checked_mul(times)?;
-        scaled.is_multiple_of(per).then_some(scaled / per)
-    };
-    ticks().ok_or_else(|| excerpt_for_error(text))
-}
-
-/// The length of a unit in ticks, as a fraction.
-fn ticks_per_unit(unit: &str) -> Option<(u64, u64)> {
-    match unit.to_ascii_lowercase().as_str() {
-        "tick" | "ticks" => Some((1, 1)),
-        "ms" => Some((1, 10)),
-        "s" | "sec" | "second" | "seconds" => Some((100, 1)),
-        "min" => Some((6_000, 1)),
-        _ => None,
-    }
+    Ok(setting.text_for_link(setting.value_from_text(&what, &value)?))
 }
 
 fn label_of(key: &str, value: &str) -> String {
@@ -223,7 +177,9 @@ fn label_of(key: &str, value: &str) -> String {
             let ppm = setting.value_from_text(key, value).unwrap_or(0);
             format!("{key} {}%", millionths_to_text(ppm * 100))
         }
-        (_, Some(setting), Ok(ticks)) if is_duration(setting) => {
+        (_, Some(setting), Ok(ticks))
+            if matches!(setting.syntax(), Syntax::Ticks(..) | Syntax::Latencies) =>
+        {
             format!("{key} {}", duration_text(ticks))
         }
         _ => format!("{key} {value}"),

@@ -139,7 +139,7 @@ fn draw_durability(run: &mut Run, sampler: &mut Sampler) {
 /// Changes the proportions between the timeouts, and sometimes their scale.
 fn draw_timeouts(run: &mut Run, sampler: &mut Sampler) {
     let scale = sampler.one_of([1, 1, 2, 8]);
-    for setting in Setting::TIMEOUTS {
+    for setting in Setting::timeouts() {
         let halves = scale * sampler.one_of([1, 2, 2, 4]);
         let ticks = (setting.read(run) * halves).div_ceil(2);
         setting.write(ticks.min(2 * setting.read(&Values::default())), run);
@@ -166,7 +166,7 @@ fn draw_regions(run: &mut Run, sampler: &mut Sampler) {
     if sampler.percent(95) {
         let round_trip = ROUND_TRIP_TICKS + 2 * u32::from(most);
         let factor = (2 * round_trip).div_ceil(run.knobs.heartbeat_wait_ticks);
-        for setting in Setting::TIMEOUTS {
+        for setting in Setting::timeouts() {
             setting.write(setting.read(run) * factor, run);
         }
     }

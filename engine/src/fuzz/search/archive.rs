@@ -117,7 +117,10 @@ impl Summary {
                 facts.view.0 < view,
                 facts.log_view < facts.view,
                 facts.commit_min < facts.head,
-                (disk.hangs() || disk.slow_factor() > 1 || !node.up) && disk.is_dirty(),
+                (!disk.faults().allows(crate::scenario::fault::Ability::Fsync)
+                    || disk.slow_factor() > 1
+                    || !node.up)
+                    && disk.is_dirty(),
             ];
             let lag = magnitude(head - facts.head.0) << 2 | facts.status as u64;
             let word = flags

@@ -7,7 +7,7 @@ use crate::fuzz::actions::{Aim, Sampler, draw_aimed_action, undo};
 use crate::ids::{ClientId, Process, ReplicaId, Tick};
 use crate::process_set::ProcessSet;
 use crate::scenario::challenge::Tools;
-use crate::scenario::{Action, Links, MessageText, Run, TimedAction, Verb};
+use crate::scenario::{Action, Links, MessageText, Needs, Run, TimedAction, Tool, Verb};
 use crate::vsr::kind::{KindSet, MessageKind};
 
 /// How often to draw again when a move is impossible, forbidden or over budget.
@@ -51,7 +51,9 @@ impl Moves {
             .pick(0..trial.sim.run().cluster.replicas)
             .unwrap_or(0);
         let latest = trial.actions().last().map(|it| it.action.verb);
-        let latest = latest.and_then(victim).filter(|_| sampler.percent(60));
+        let latest = latest
+            .and_then(Verb::victim)
+            .filter(|_| sampler.percent(60));
         Self {
             tools,
             last_tool: None,
@@ -89,11 +91,8 @@ impl Moves {
 
     fn draw(&mut self, trial: &Trial<'_>, sampler: &mut Sampler) -> Option<Vec<Action>> {
         let simulator = trial.sim.simulator();
-        let mut undos = trial.actions().iter().rev().filter_map(|timed| {
-            let verb = undo(timed.action.verb, &trial.search.past)?;
-            let group = timed.action.group.filter(|_| verb.takes_group());
-            Some(Action { verb, group })
-        });
+        let done = trial.actions().iter().rev();
+        let mut undos = done.filter_map(|timed| undo(timed.action, &trial.search.past).pop());
         if sampler.percent(self.undo_percent) {
             return Some(vec![undos.nth(sampler.one_of([0, 0, 1, 2]))?]);
         }
@@ -140,7 +139,7 @@ impl Moves {
                 }
                 sends
             }
-            verb if victim(verb).is_some() && sampler.percent(self.together_percent) => {
+            verb if verb.victim().is_some() && sampler.percent(self.together_percent) => {
                 let mut actions = vec![action];
                 let share = sampler.one_of([60, 100]);
                 for replica in (0..trial.sim.run().cluster.replicas).map(ReplicaId) {
@@ -197,11 +196,12 @@ impl Moves {
 /// Whether a replica is running or down, as the tool needs it to be.
 fn suits(tool: &str, replica: ReplicaId, trial: &Trial<'_>) -> bool {
     let node = &trial.sim.simulator().nodes()[usize::from(replica.0)];
-    match tool {
-        "restart" | "boot" | "wipe" => !node.up,
-        "crash" => node.up || node.is_killed(),
-        "kill" | "pause" => node.up,
-        _ => true,
+    let found = Tool::ALL.iter().find(|it| Tools::covers(tool, it.name));
+    match found.map(|it| it.needs) {
+        Some(Needs::Down) => !node.up,
+        Some(Needs::Power) => node.up || node.is_killed(),
+        Some(Needs::Running) => node.up,
+        Some(Needs::Disk | Needs::Clock | Needs::Link) | None => true,
     }
 }
 
@@ -255,22 +255,4 @@ fn draw_links(
         _ => (near, far),
     };
     Some(Links { from, to })
-}
-
-/// The replica that a process or disk fault hits.
-fn victim(verb: Verb) -> Option<ReplicaId> {
-    match verb {
-        Verb::Crash(replica)
-        | Verb::Kill(replica)
-        | Verb::Restart(replica)
-        | Verb::Pause(replica)
-        | Verb::Wipe(replica)
-        | Verb::Tear(replica)
-        | Verb::Fill(replica, _)
-        | Verb::Hang(replica, _)
-        | Verb::Slow(replica, _)
-        | Verb::Lie(replica, _)
-        | Verb::Corrupt(replica, ..) => Some(replica),
-        _ => None,
-    }
 }

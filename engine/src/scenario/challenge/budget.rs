@@ -76,11 +76,10 @@ impl Budget {
                     directions +=
                         links.iter().count() * if matches!(verb, Verb::Cut(_)) { 2 } else { 1 };
                 }
-                Verb::Clog(links, _)
-                | Verb::Delay(links, _)
-                | Verb::DelayExactly(links, _)
-                | Verb::Filter(links, ..)
-                | Verb::Hold(links, ..) => {
+                _ if let Some(links) = verb.target()
+                    && verb.fault().is_some_and(|it| it.is_on_link())
+                    && !matches!(verb, Verb::Release(_)) =>
+                {
                     let kind = std::mem::discriminant(&verb);
                     for (from, to) in links.iter() {
                         directions += 1;

@@ -12,6 +12,7 @@ pub(crate) use library::CHALLENGE_IDS;
 pub use library::CHALLENGES;
 pub use tools::Tools;
 
+use super::duration::parse_duration;
 use super::problem::{Problem, parse_u32};
 use super::values::{Cluster, Values};
 use crate::error::InputError;
@@ -87,8 +88,10 @@ impl Challenge {
             }
             "tools" => self.tools.add(&words)?,
             "budget" => self.budget = Budget::parse(&words.join(" "))?,
-            "hold" => self.hold_ticks = parse_duration(&words.join(" "))?,
-            "time limit" => self.limit_ticks = Some(parse_duration(&words.join(" "))?),
+            "hold" => self.hold_ticks = parse_duration(&words.join(" "), 1, ATTEMPT_TICKS_MAX)?,
+            "time limit" => {
+                self.limit_ticks = Some(parse_duration(&words.join(" "), 1, ATTEMPT_TICKS_MAX)?)
+            }
             _ => return Ok(()),
         }
         if self
@@ -105,24 +108,8 @@ impl Challenge {
     }
 }
 
-/// Splits `30 s` or `30s` into a positive number and its unit.
+/// Splits `3 links` into a positive number and its unit.
 fn parse_quantity(text: &str) -> Option<(u32, &str)> {
     let (digits, unit) = text.split_at(text.bytes().take_while(u8::is_ascii_digit).count());
     Some((parse_u32(digits, 1, ATTEMPT_TICKS_MAX).ok()?, unit.trim()))
-}
-
-fn parse_duration(text: &str) -> Result<u32, Problem> {
-    let ticks = match parse_quantity(text) {
-        Some((count, "" | "tick" | "ticks")) => count,
-        Some((count, "s" | "sec" | "second" | "seconds")) => count * 100,
-        Some((count, "min" | "minute" | "minutes")) => count * 6_000,
-        _ => u32::MAX,
-    };
-    if ticks > ATTEMPT_TICKS_MAX {
-        return Err(Problem::invalid(
-            text,
-            "a duration of up to 60 min, such as 30 s or 250 ticks",
-        ));
-    }
-    Ok(ticks)
 }

@@ -1,7 +1,8 @@
 //! The tools (kinds of action, such as crash or partition) that a challenge allows.
 
+use crate::scenario::fault::{FaultKind, Impact};
 use crate::scenario::problem::Problem;
-use crate::scenario::script::verb::{ALIASES, Verb};
+use crate::scenario::script::verb::{ALIASES, Effect, Verb};
 use crate::scenario::suggest;
 
 const DEFAULT: [&str; 7] = [
@@ -39,7 +40,19 @@ impl Tools {
     pub fn allows(&self, verb: Verb) -> bool {
         let text = verb.to_string();
         let name = text.split('.').next().unwrap_or_default();
-        self.allows_as_heal(verb) || self.names().iter().any(|tool| Self::covers(tool, name))
+        // Only the undo of an armed fault has a verb of its own and no group.
+        let disarms = matches!(verb, Verb::Disarm(_)) && self.arms();
+        disarms
+            || self.allows_as_heal(verb)
+            || self.names().iter().any(|tool| Self::covers(tool, name))
+    }
+
+    fn arms(&self) -> bool {
+        let armed = FaultKind::ALL
+            .iter()
+            .filter(|it| it.impact() == Impact::Armed);
+        let mut verbs = armed.map(|it| it.description().tool);
+        verbs.any(|verb| self.names().iter().any(|tool| Self::covers(tool, verb)))
     }
 
     /// Whether a tool allows every action of the script verb with this name.
@@ -52,25 +65,7 @@ impl Tools {
 
     /// Whether the `heal` tool is allowed and `verb` removes a fault.
     pub(super) fn allows_as_heal(&self, verb: Verb) -> bool {
-        let removes_fault = match verb {
-            Verb::Heal
-            | Verb::Join(_)
-            | Verb::Release(_)
-            | Verb::Restart(_)
-            | Verb::Resume(_)
-            | Verb::Delay(_, 0)
-            | Verb::Slow(_, 1)
-            | Verb::Lie(_, false)
-            | Verb::Hang(_, false)
-            | Verb::FailRegion(_, false)
-            | Verb::Fill(_, false) => true,
-            // The UI unclogs a link by replacing its clog with a one-tick clog.
-            Verb::Clog(_, ticks) => ticks == 1,
-            Verb::Filter(_, kinds, _) => kinds.is_empty(),
-            Verb::Skew(_, skew) => skew.to_string() == "0",
-            _ => false,
-        };
-        removes_fault && self.names().contains(&"heal")
+        matches!(verb.effect(), Effect::Ends(_)) && self.names().contains(&"heal")
     }
 
     pub(super) fn add(&mut self, words: &[&str]) -> Result<(), Problem> {

@@ -122,7 +122,7 @@ const INVALID_URLS: &[(&str, &str, &str)] = &[
     ("v=1&crash=1.5", "crash: 1.5", "a probability from 0 to 1"),
     ("v=1&restart=2", "restart: 2", "a probability from 0 to 1"),
     ("v=1&loss=0.1234567", "loss: 0.1234567", "six decimals"),
-    ("v=1&crash-primary=1", "crash-primary: 1", "no, yes"),
+    ("v=1&crash-primary=2", "crash-primary: 2", "no, yes"),
     ("v=1&min-survivors=12", "min-survivors: 12", "quorum, 0, 1"),
     ("v=1&min-survivors=4", "min-survivors: 4", "from 0 to 3"),
     ("v=1&delay-min=0", "delay-min: 0", "from 1 to 10000"),
@@ -268,7 +268,7 @@ const INVALID_ACTIONS: &[(&str, &str, &str)] = &[
         "mutate without arguments",
         "mutate.M03 or mutate.M03.off",
     ),
-    ("mutate.m3", "m3", "a mutation: M01"),
+    ("mutate.x3", "x3", "a mutation: M01"),
     ("crash", "crash without arguments", "one replica: crash.2"),
     (
         "crash.9",

@@ -71,6 +71,10 @@ pub trait ObservedCluster {
     fn views_started(&self, group: GroupId) -> u64;
     /// Whether the given invariant, or any invariant if `None`, was violated in any group.
     fn violated(&self, invariant: Option<u8>) -> bool;
+    /// Whether the replica is a primary that has abdicated.
+    fn has_abdicated(&self, _group: GroupId, _replica: ReplicaId) -> bool {
+        false
+    }
 }
 
 /// A group's counters at the start of a wait, for conditions such as `new-view` and `reply`.
@@ -224,6 +228,8 @@ pub enum ReplicaPredicate {
     Executed(ClientId, RequestNumber),
     /// `session-c0`: the replica's client table has a session for this client.
     Session(ClientId),
+    /// `abdicated`: this primary has stopped its heartbeats, because nothing commits.
+    Abdicated,
 }
 
 impl Predicate {
@@ -318,7 +324,7 @@ impl Predicate {
             let all = "a condition: primary, no-primary, view-1, new-view, reply, replies-5, replied-c0-2, \
                  executed-c0-2, executed-c0-2-02, session-c0, session-c0-2, acks-1, commit, commit-5, \
                  same-log, same-log-02, violation, violation-I4; or, for one replica, r1- followed by up, \
-                 down, primary, normal, view-change, recovering, voted-v1, view-1, head-5, disk-5, \
+                 down, primary, normal, view-change, recovering, abdicated, voted-v1, view-1, head-5, disk-5, \
                  commit-5, acks-1, executed-c0-2 or session-c0 (append -v1 to primary, normal, \
                  view-change or recovering to name a view); prefix not- to negate";
             Problem::invalid(text, suggest::fix_typos(text, all))
@@ -347,6 +353,7 @@ impl ReplicaCondition {
                 ReplicaPredicate::Recovering => {
                     matches!(facts.status, Status::Recovering | Status::RecoveringHead)
                 }
+                ReplicaPredicate::Abdicated => now.has_abdicated(group, replica),
                 ReplicaPredicate::Voted(view) => facts.voted >= view,
                 ReplicaPredicate::View(view) => facts.view >= view,
                 ReplicaPredicate::Head(op) => facts.head >= op,
@@ -382,6 +389,7 @@ impl ReplicaCondition {
             ["session", client] => plain(ReplicaPredicate::Session(parse_client(client)?)),
             ["view", "change"] => plain(ReplicaPredicate::ViewChange),
             ["primary"] => plain(ReplicaPredicate::Primary),
+            ["abdicated"] => plain(ReplicaPredicate::Abdicated),
             ["normal"] => plain(ReplicaPredicate::Normal),
             ["recovering"] => plain(ReplicaPredicate::Recovering),
             [status @ .., view]
@@ -438,6 +446,7 @@ impl fmt::Display for ReplicaCondition {
             ReplicaPredicate::Primary => f.write_str("primary")?,
             ReplicaPredicate::Normal => f.write_str("normal")?,
             ReplicaPredicate::ViewChange => f.write_str("view-change")?,
+            ReplicaPredicate::Abdicated => f.write_str("abdicated")?,
             ReplicaPredicate::Recovering => f.write_str("recovering")?,
             ReplicaPredicate::Voted(view) => write!(f, "voted-v{view}")?,
             ReplicaPredicate::View(view) => write!(f, "view-{view}")?,

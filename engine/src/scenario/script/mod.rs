@@ -9,10 +9,12 @@ pub(super) mod skew;
 pub(super) mod targets;
 pub(super) mod trigger;
 pub(super) mod verb;
+pub(crate) mod words;
 
 use std::fmt;
 
-use super::problem::{Problem, excerpt_for_error, parse_u64};
+use super::duration::parse_duration;
+use super::problem::{Problem, excerpt_for_error};
 use super::values::Cluster;
 use crate::collections::sort_by_key;
 use crate::error::InputError;
@@ -78,7 +80,7 @@ pub(super) fn parse_story_action(text: &str) -> Result<StoryAction, Problem> {
 pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAction>, InputError> {
     let mut actions = parse_each(what, text, |part| {
         let (trigger, action) = split_trigger(part)?;
-        let tick = parse_u64(trigger, 1, TICK_MAX)
+        let tick = parse_duration(trigger, 1, TICK_MAX)
             .map_err(|_| Problem::invalid(trigger, format!("a tick from 1 to {TICK_MAX}")))?;
         Ok(TimedAction {
             tick: Tick(tick),
@@ -107,13 +109,14 @@ fn join_actions<T: fmt::Display>(parts: &[T]) -> String {
 }
 
 /// Splits an action into its trigger and verb. A `when-` trigger may end in a group name, as in
-/// `when-primary.meta.crash.0`, which is unambiguous because no verb has such a name.
+/// `when-primary.meta.crash.0`, and a time may have decimals, as in `1.5s.heal`. No verb has such a name.
 fn split_trigger(part: &str) -> Result<(&str, &str), Problem> {
     let expected = "TRIGGER.VERB, such as 120.crash.2";
     let none = || Problem::invalid(part, expected);
     let (trigger, action) = part.split_once('.').ok_or_else(none)?;
     let (word, rest) = action.split_once('.').unwrap_or((action, ""));
-    if trigger.starts_with("when-") && GroupName::parse(word).is_some() {
+    let has_decimals = word.starts_with(char::is_numeric) && word.ends_with(char::is_alphabetic);
+    if has_decimals || trigger.starts_with("when-") && GroupName::parse(word).is_some() {
         let both = trigger.len() + 1 + word.len();
         return if rest.is_empty() {
             Err(none())

@@ -3,25 +3,34 @@
 use super::*;
 use crate::scenario::link::docs_tests::examples;
 use crate::scenario::script::verb::{ALIASES, USAGES};
-use crate::scenario::{Action, GroupCondition};
+use crate::scenario::{Action, Effect, GroupCondition};
 
 const DOCS: &str = include_str!("../../../../docs/scripts.md");
 
+/// `UPDATE_EXPECT=1` regenerates the table.
 #[test]
-fn docs_have_a_valid_example_of_every_verb() {
-    let shown = examples(DOCS, "## Verbs");
-    for action in &shown {
-        Action::from_text(action).unwrap_or_else(|error| panic!("{error}"));
-        parse_acts("act", &format!("9.{action}")).unwrap_or_else(|error| panic!("{error}"));
-    }
-    for usage in USAGES {
-        let is_shown = |action: &&str| action.starts_with(usage.name);
-        assert!(
-            shown.iter().any(is_shown),
-            "{} is not in the docs",
-            usage.name
-        );
-    }
+fn docs_have_the_table_of_verbs() {
+    let (before, rest) = DOCS.split_once("| Verb | Effect |\n|---|---|\n").unwrap();
+    let (_, after) = rest.split_once("\n\n").unwrap();
+    let mut rows = Vec::from_iter(USAGES.iter().map(|usage| {
+        let effect = Action::from_text(usage.examples[0]).unwrap().verb.effect();
+        let section = match effect {
+            Effect::Opens(kind) | Effect::Ends(kind) if kind.is_on_link() => 1,
+            Effect::Opens(kind) | Effect::Ends(kind) if kind.is_on_disk() => 3,
+            Effect::Opens(_) | Effect::Ends(_) => 0,
+            Effect::Packet => 2,
+            Effect::Damages => 4,
+            Effect::Request => 5,
+            Effect::Configures | Effect::Directs => 6,
+            Effect::Asserts => 7,
+        };
+        let examples = usage.examples.join("` `");
+        (section, format!("| `{examples}` |{} |\n", usage.doc))
+    }));
+    rows.sort_by_key(|row| row.0);
+    let rows = String::from_iter(rows.into_iter().map(|row| row.1));
+    let page = format!("{before}| Verb | Effect |\n|---|---|\n{rows}\n{after}");
+    expect_test::expect_file!["../../../../docs/scripts.md"].assert_eq(&page);
 }
 
 #[test]

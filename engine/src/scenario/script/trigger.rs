@@ -4,7 +4,8 @@ use std::fmt;
 
 use super::group_condition::GroupCondition;
 use crate::ids::{TICK_MAX, Tick};
-use crate::scenario::problem::{Problem, parse_u32, parse_u64};
+use crate::scenario::duration::parse_duration;
+use crate::scenario::problem::Problem;
 use crate::scenario::values::Cluster;
 
 /// When a story's action runs, once the previous action has completed.
@@ -24,8 +25,8 @@ impl Trigger {
             return GroupCondition::parse(condition).map(Self::When);
         }
         let parsed = match text.strip_prefix('a') {
-            Some(ticks) => parse_u32(ticks, 0, 10_000_000).map(Self::After),
-            None => parse_u64(text, 0, TICK_MAX).map(|tick| Self::At(Tick(tick))),
+            Some(ticks) => parse_duration(ticks, 0, 10_000_000).map(Self::After),
+            None => parse_duration(text, 0, TICK_MAX).map(|tick| Self::At(Tick(tick))),
         };
         parsed.map_err(|_| {
             Problem::invalid(

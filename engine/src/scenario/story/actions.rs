@@ -22,8 +22,10 @@ pub(super) fn parse(word: &str, begins_card: bool) -> Result<StoryAction, Proble
     parse_ignoring_case(word, |word| parse_exact(word, begins_card))
 }
 
-pub(super) fn parse_button(target: &str) -> Result<Action, Problem> {
-    parse_ignoring_case(target, Action::parse)
+/// A button performs its actions, which are joined by `_`, in one tick.
+pub(super) fn parse_button(target: &str) -> Result<Vec<Action>, Problem> {
+    let parse = |action| parse_ignoring_case(action, Action::parse);
+    target.split('_').map(parse).collect()
 }
 
 /// Accepts the same capitalisation as a pasted URL, such as `100.Cut.0-12`.
@@ -104,7 +106,10 @@ pub(super) fn link_action(target: &str) -> Option<String> {
     let target = normalize_typography(target);
     // Notion and Word turn every link target into a web address.
     if let Some(("http" | "https", host)) = target.trim_end_matches('/').split_once("://") {
-        return Action::parse(host).is_ok().then(|| host.to_owned());
+        return host
+            .split('_')
+            .all(|it| Action::parse(it).is_ok())
+            .then(|| host.to_owned());
     }
     let is_file = target
         .rsplit_once('.')

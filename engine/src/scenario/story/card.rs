@@ -60,7 +60,7 @@ pub struct Answer {
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct ActionButton {
     pub text: String,
-    /// The script action, without a trigger.
+    /// The script actions, without triggers and joined by `_`.
     pub act: String,
 }
 

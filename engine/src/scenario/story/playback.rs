@@ -4,6 +4,7 @@
 use serde::Serialize;
 
 use super::values::normalize_typography;
+use crate::scenario::duration::{ticks_per_unit, to_ticks};
 use crate::scenario::problem::Problem;
 use crate::scenario::script::group_name::GroupName;
 use crate::scenario::script::trigger::Trigger;
@@ -80,9 +81,13 @@ fn parse_wait(line: &str, value: &str) -> Option<Result<PlaybackLine, Problem>> 
     let mut triggers = Vec::new();
     while !rest.is_empty() {
         let (text, tail) = match rest {
-            [ticks, "tick" | "ticks", tail @ ..] if is_number(ticks) => (format!("a{ticks}"), tail),
-            [seconds, "second" | "seconds" | "s", tail @ ..] if is_number(seconds) => {
-                (format!("a{seconds}00"), tail)
+            [number, unit, tail @ ..]
+                if number.starts_with(char::is_numeric) && ticks_per_unit(unit).is_some() =>
+            {
+                (format!("a{number}{unit}"), tail)
+            }
+            [time, tail @ ..] if !is_number(time) && to_ticks(time).is_some() => {
+                (format!("a{time}"), tail)
             }
             ["tick", tick, tail @ ..] if is_number(tick) => ((*tick).to_owned(), tail),
             [word, tail @ ..] if word.strip_prefix('a').is_some_and(is_number) => {
@@ -99,8 +104,9 @@ fn parse_wait(line: &str, value: &str) -> Option<Result<PlaybackLine, Problem>> 
         rest = tail;
     }
     // A word such as "r1-primry" or a bare number is a mistake. Plain words are a sentence.
-    let is_technical =
-        |word: &&str| word.contains(|c: char| c.is_ascii_digit() || c == '-') || *word == "ticks";
+    let is_technical = |word: &&str| {
+        word.contains(|c: char| c.is_ascii_digit() || c == '-') || ["ticks", "ms"].contains(word)
+    };
     match triggers.into_iter().collect::<Result<Vec<_>, _>>() {
         Ok(triggers) => (!triggers.is_empty()).then_some(Ok(PlaybackLine::Wait(triggers))),
         Err(_) => {

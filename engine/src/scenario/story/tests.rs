@@ -195,3 +195,14 @@ fn prose_is_not_mistaken_for_level_topic_or_tags() {
         assert_eq!(story.cards[2].text, text);
     }
 }
+
+#[test]
+fn a_button_may_have_several_actions_and_a_wait_any_duration() {
+    let story = read(&format!(
+        "{STORY}\nWait: 1.5 s, then 200ms\n\n[Crash two](crash.0_Crash.1)\n"
+    ));
+    assert_eq!(story.problems, []);
+    let card = story.cards.last().unwrap();
+    assert_eq!(card.invites[0].act, "crash.0_crash.1");
+    assert!(!card.text.contains("Wait"), "{}", card.text);
+}

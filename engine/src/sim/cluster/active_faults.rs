@@ -1,8 +1,9 @@
-//! Reports the active network and disk faults to the liveness checkers.
+//! Reports the active faults, above all to the liveness checkers.
 
 use super::Cluster;
 use crate::ids::{GroupId, Process, ReplicaId};
 use crate::oracle::{ActiveFaults, DurableState, Timing, prove_view_change_stall};
+use crate::scenario::fault::{FaultKind, FaultSet};
 
 /// A link with a smaller capacity than this counts as lossy, because bursts evict packets.
 const LOSSLESS_CAPACITY_MIN: u32 = 32;
@@ -28,15 +29,9 @@ impl ActiveFaults for Cluster {
     }
 
     fn is_hale(&self, replica: ReplicaId) -> bool {
-        let (node, disk) = (self.node(replica), self.disk(replica));
-        let has_healthy_disk =
-            !disk.ignores_fsync() && disk.slow_factor() == 1 && !disk.is_full() && !disk.hangs();
-        let is_delayed = disk.slow_ticks_left() > 0 || self.old_timer_ticks(replica) > 0;
-        node.up
-            && !node.paused
-            && has_healthy_disk
-            && !is_delayed
-            && !self.has_wrong_cluster_size(replica)
+        let is_delayed =
+            self.disk(replica).slow_ticks_left() > 0 || self.old_timer_ticks(replica) > 0;
+        !is_delayed && !self.faults_of(replica).impairs()
     }
 
     fn is_free(&self, from: Process, to: Process) -> bool {
@@ -59,6 +54,27 @@ impl ActiveFaults for Cluster {
 }
 
 impl Cluster {
+    /// The faults of a replica's process, disk and clock.
+    pub(crate) fn faults_of(&self, replica: ReplicaId) -> FaultSet {
+        let (node, mut faults) = (self.node(replica), self.disk(replica).faults());
+        let down = if node.is_killed() {
+            FaultKind::Killed
+        } else if node.starts_again.is_some() {
+            FaultKind::Exited
+        } else {
+            FaultKind::Crashed
+        };
+        let is_skewed = node.clock().offset_micros() != 0 || node.clock().drift_ppm() != 0;
+        faults.set(down, !node.up);
+        faults.set(FaultKind::Paused, node.paused);
+        faults.set(
+            FaultKind::WrongClusterSize,
+            self.has_wrong_cluster_size(replica),
+        );
+        faults.set(FaultKind::ClockSkew, is_skewed);
+        faults
+    }
+
     /// Ticks until all timers that the replica started before the last timeout change have expired.
     /// A running timer keeps its old duration.
     pub(crate) fn old_timer_ticks(&self, replica: ReplicaId) -> u64 {

@@ -1,8 +1,9 @@
 //! Disk faults: corruption, torn and misdirected writes, ignored fsyncs, and slow or hung I/O. The
 //! disk only proposes random faults. The simulator applies those that the cluster can survive.
 
-use crate::collections::sort_by;
+use crate::collections::{VecSet, sort_by};
 use crate::prng::{Draw, Purpose, Rng};
+use crate::scenario::fault::{FaultKind, FaultSet};
 use crate::sim::disk::sparse::SparseArray;
 use crate::sim::disk::{Block, Disk, Operation, State, Stored, SyncState, saturating_u32};
 
@@ -48,15 +49,14 @@ pub struct CrashLoss<B> {
 /// A disk's active faults and random fault rates.
 pub(in crate::sim) struct FaultState {
     pub(in crate::sim) rates: DiskFaultRates,
-    pub(in crate::sim) ignores_fsync: bool,
-    pub(in crate::sim) tears_on_crash: bool,
-    pub(super) writes_back_on_crash: bool,
-    pub(super) hangs: bool,
+    pub(super) active: FaultSet,
     /// The operations that came due while the disk hung.
     pub(super) hung: Vec<u64>,
     pub(in crate::sim) slow_factor: u32,
     pub(in crate::sim) slow_until_micros: u64,
     pub(super) crashes: u64,
+    /// The first address of each range that was refused since the disk became full.
+    pub(super) refused: VecSet<u64>,
     proposed: Vec<ProposedFault>,
 }
 
@@ -64,10 +64,8 @@ impl Default for FaultState {
     fn default() -> Self {
         Self {
             rates: DiskFaultRates::default(),
-            ignores_fsync: false,
-            tears_on_crash: false,
-            writes_back_on_crash: false,
-            hangs: false,
+            active: FaultSet::default(),
+            refused: VecSet::new(),
             hung: Vec::new(),
             slow_factor: 1,
             slow_until_micros: 0,
@@ -178,27 +176,28 @@ impl<B: Clone> Disk<B> {
 
     /// Sets whether the next crash tears every write that is not durable.
     pub fn set_tears_on_crash(&self, tears: bool) {
-        self.state.borrow_mut().faults.tears_on_crash = tears;
+        self.set_fault(FaultKind::TornWrites, tears);
     }
 
     #[must_use]
     pub fn tears_on_crash(&self) -> bool {
-        self.state.borrow().faults.tears_on_crash
+        self.faults().contains(FaultKind::TornWrites)
     }
 
     /// Sets whether the disk ignores fsync: it reports success, but a crash loses the writes. Once
     /// this is switched off, the next fsync persists everything still cached.
     pub fn set_ignores_fsync(&self, ignores: bool) {
-        self.state.borrow_mut().faults.ignores_fsync = ignores;
+        self.set_fault(FaultKind::IgnoredFsync, ignores);
     }
 
     #[must_use]
     pub fn ignores_fsync(&self) -> bool {
-        self.state.borrow().faults.ignores_fsync
+        self.faults().contains(FaultKind::IgnoredFsync)
     }
 
     /// Multiplies the latency of future operations by `factor`.
     pub fn set_slow_factor(&self, factor: u32) {
+        self.set_fault(FaultKind::SlowDisk, factor != 1);
         self.state.borrow_mut().faults.slow_factor = factor;
     }
 
@@ -207,17 +206,25 @@ impl<B: Clone> Disk<B> {
         self.state.borrow().faults.slow_factor
     }
 
-    /// Sets whether the disk hangs. Fsyncs and reads then wait, and writes reach only the cache.
-    pub(crate) fn set_hanging(&self, hangs: bool) {
-        let state = &mut *self.state.borrow_mut();
-        state.faults.hangs = hangs;
-        for number in std::mem::take(&mut state.faults.hung) {
-            self.schedule(state, number);
-        }
+    pub(crate) fn faults(&self) -> FaultSet {
+        self.state.borrow().faults.active
     }
 
-    pub(crate) fn hangs(&self) -> bool {
-        self.state.borrow().faults.hangs
+    /// Begins or ends a fault of this disk.
+    pub(crate) fn set_fault(&self, kind: FaultKind, is_active: bool) {
+        let state = &mut *self.state.borrow_mut();
+        state.faults.active.set(kind, is_active);
+        if !state.has(FaultKind::SlowDisk) {
+            state.faults.slow_factor = 1;
+        }
+        if !state.has(FaultKind::FullDisk) {
+            state.faults.refused = VecSet::new();
+        }
+        if !state.has(FaultKind::HungDisk) {
+            for number in std::mem::take(&mut state.faults.hung) {
+                self.schedule(state, number);
+            }
+        }
     }
 
     /// Simulates power loss. In-flight operations never complete, unsynced writes are lost unless
@@ -226,7 +233,7 @@ impl<B: Clone> Disk<B> {
         let mut state = self.state.borrow_mut();
         state.faults.crashes += 1;
         state.faults.slow_until_micros = 0;
-        if std::mem::take(&mut state.faults.writes_back_on_crash) {
+        if state.strikes(FaultKind::PartialWriteback) {
             state.write_back_some();
         }
         state.restore_discarded();
@@ -256,8 +263,8 @@ impl<B: Clone> Disk<B> {
         torn.dedup();
         state.damaged.extend(torn.iter().copied());
         state.torn.extend(torn.iter().copied());
-        state.faults.tears_on_crash = false;
-        state.failures.reset_for_new_process();
+        state.strikes(FaultKind::TornWrites);
+        state.has_sync_failed = false;
         CrashLoss {
             writes_lost,
             torn,
@@ -267,11 +274,20 @@ impl<B: Clone> Disk<B> {
 }
 
 impl<B> State<B> {
+    pub(super) fn has(&self, kind: FaultKind) -> bool {
+        self.faults.active.contains(kind)
+    }
+
+    /// Whether a fault was armed. It is not any more.
+    pub(super) fn strikes(&mut self, kind: FaultKind) -> bool {
+        self.faults.active.set(kind, false)
+    }
+
     fn is_torn(&self, write: u64) -> bool {
         let faults = &self.faults;
         let chance = faults.rates.tear_per_million;
-        if faults.tears_on_crash || chance == 0 {
-            return faults.tears_on_crash;
+        if self.has(FaultKind::TornWrites) || chance == 0 {
+            return self.has(FaultKind::TornWrites);
         }
         let key = [u64::from(self.replica) << 48 | faults.crashes, write];
         Draw::keyed(self.seed, Purpose::Tear, key).chance(chance)

@@ -15,12 +15,13 @@ use std::rc::Rc;
 
 use serde::Serialize;
 
+use crate::collections::VecMap;
 use crate::collections::{VecSet, sort_by};
 use crate::journal::Sector;
 use crate::prng::{Draw, Purpose};
+use crate::scenario::fault::FaultKind;
 use crate::shard::bus::{ReadFailed, SyncFailed};
 use crate::sim::disk::discard::Discarded;
-use crate::sim::disk::failures::IoErrors;
 use crate::sim::disk::faults::FaultState;
 use crate::sim::disk::page_cache::Layer;
 use crate::sim::disk::sparse::SparseArray;
@@ -93,7 +94,10 @@ pub(super) struct State<B> {
     /// Discarded blocks that a crash would restore.
     pub(super) discarded: Vec<Discarded<B>>,
     pub(super) faults: FaultState,
-    pub(super) failures: IoErrors,
+    /// Whether an fsync has failed since the replica's process started.
+    has_sync_failed: bool,
+    /// The write at each address that the kernel wrote back without an fsync.
+    written_back: VecMap<u64, u64>,
 }
 
 pub(super) enum Operation<B> {
@@ -163,7 +167,8 @@ impl<B: Clone> Disk<B> {
                 torn: VecSet::new(),
                 discarded: Vec::new(),
                 faults: FaultState::default(),
-                failures: IoErrors::default(),
+                has_sync_failed: false,
+                written_back: VecMap::new(),
             })),
         }
     }
@@ -245,7 +250,9 @@ impl<B: Clone> Disk<B> {
         let mut state = self.state.borrow_mut();
         let mut in_flight = state.in_flight.iter();
         let index = in_flight.position(|&(known, _)| known == number)?;
-        if state.faults.hangs && !matches!(state.in_flight[index].1, Operation::Write { .. }) {
+        if state.has(FaultKind::HungDisk)
+            && !matches!(state.in_flight[index].1, Operation::Write { .. })
+        {
             state.faults.hung.push(number);
             return None;
         }
@@ -261,7 +268,8 @@ impl<B: Clone> Disk<B> {
                 CompletionKind::Wrote { address }
             }
             Operation::Sync { covers, resolver } => {
-                if state.failures.take_sync_failure() {
+                if state.strikes(FaultKind::FailingFsync) {
+                    state.has_sync_failed = true;
                     let writes = state.mark_covered(covers, SyncState::SyncFailed);
                     resolver.resolve(Err(SyncFailed));
                     CompletionKind::SyncFailed { writes }
@@ -271,7 +279,7 @@ impl<B: Clone> Disk<B> {
                     CompletionKind::Synced { writes }
                 }
             }
-            Operation::Read { resolver, .. } if state.failures.take_read_failure() => {
+            Operation::Read { resolver, .. } if state.strikes(FaultKind::FailingRead) => {
                 resolver.resolve(Err(ReadFailed));
                 CompletionKind::ReadFailed
             }
@@ -373,7 +381,7 @@ impl<B: Clone> State<B> {
     }
 
     pub(super) fn make_durable(&mut self, covers: u64) -> u32 {
-        if self.faults.ignores_fsync {
+        if self.has(FaultKind::IgnoredFsync) {
             return self.pretend_to_sync(covers);
         }
         self.discarded.retain(|freed| freed.completed > covers);

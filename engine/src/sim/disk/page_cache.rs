@@ -6,6 +6,7 @@ use std::ops::Range;
 use crate::collections::sort_by;
 use crate::journal::Sector;
 use crate::prng::{Draw, Purpose};
+use crate::scenario::fault::FaultKind;
 use crate::sim::disk::{Block, CachedWrite, Disk, Operation, State, SyncState, saturating_u32};
 
 /// The age at which a dirty page is written back: Linux's default `dirty_expire_centisecs`.
@@ -71,14 +72,14 @@ impl<B: Clone> Disk<B> {
             .volatile
             .retain(|write| write.sync_state != SyncState::SyncFailed);
         state.faults.slow_until_micros = 0;
-        state.failures.reset_for_new_process();
+        state.has_sync_failed = false;
         saturating_u32(writes - state.volatile.len())
     }
 
     /// Writes back the dirty pages that have expired, whether or not a process is running.
     pub(crate) fn write_back_expired(&self) {
         let state = &mut *self.state.borrow_mut();
-        if state.faults.ignores_fsync || state.faults.hangs {
+        if state.has(FaultKind::IgnoredFsync) || state.has(FaultKind::HungDisk) {
             return;
         }
         let expiry = DIRTY_EXPIRY_MICROS * u64::from(state.faults.slow_factor);
@@ -87,17 +88,18 @@ impl<B: Clone> Disk<B> {
             write.sync_state == SyncState::Dirty && write.cached_micros + expiry <= now
         };
         if let Some(newest) = state.volatile.iter().rfind(is_expired) {
+            for write in state.volatile.iter().filter(is_expired) {
+                state.written_back.insert(write.address, write.block.write);
+            }
             state.make_durable(newest.completed);
         }
     }
 
-    /// Makes the next power loss keep a random subset of the writes that are not durable.
-    pub(crate) fn arm_partial_writeback(&self) {
-        self.state.borrow_mut().faults.writes_back_on_crash = true;
-    }
-
-    pub(crate) fn writes_back_on_crash(&self) -> bool {
-        self.state.borrow().faults.writes_back_on_crash
+    /// Whether the durable block at an address got there without an fsync.
+    pub(crate) fn is_written_back(&self, address: u64) -> bool {
+        let state = self.state.borrow();
+        let durable = state.durable.get(address);
+        durable.is_some_and(|it| state.written_back.get(&address) == Some(&it.block.write))
     }
 }
 
@@ -111,6 +113,7 @@ impl<B: Clone> State<B> {
         self.discarded.retain(|freed| !is_kept(!freed.completed));
         for write in std::mem::take(&mut self.volatile) {
             if write.sync_state != SyncState::SyncFailed && is_kept(write.block.write) {
+                self.written_back.insert(write.address, write.block.write);
                 self.persist(write.address, write.block);
             } else {
                 self.volatile.push(write);
@@ -120,7 +123,10 @@ impl<B: Clone> State<B> {
             match operation {
                 Operation::Write {
                     address, content, ..
-                } if is_kept(write) => self.persist(address, Block { write, content }),
+                } if is_kept(write) => {
+                    self.written_back.insert(address, write);
+                    self.persist(address, Block { write, content });
+                }
                 lost => self.in_flight.push((write, lost)),
             }
         }

@@ -7,7 +7,8 @@ use super::checkpoint_corruption::{
 };
 use crate::ids::{GroupId, Op, ReplicaId};
 use crate::journal::Zone;
-use crate::scenario::{Verb, WalPart};
+use crate::scenario::fault::{FaultKind, Impact};
+use crate::scenario::{Effect, Links, Verb, WalPart};
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::storage::{BlockState, Storage};
 
@@ -30,41 +31,25 @@ pub(crate) fn reason_to_skip(cluster: &Cluster, verb: Verb, group: GroupId) -> O
         {
             Some(format!("R{replica} is down and has no writes in flight"))
         }
-        Verb::PartialWriteback(replica) if cluster.disk(replica).writes_back_on_crash() => Some(
-            format!("R{replica}'s next crash is already set to keep some writes"),
-        ),
-        Verb::Hang(replica, hangs) => match (cluster.disk(replica).hangs(), hangs) {
-            (true, true) => Some(format!("R{replica}'s disk already hangs")),
-            (false, false) => Some(format!("R{replica}'s disk does not hang")),
-            (true, false) | (false, true) => None,
-        },
-        Verb::Tear(replica) => {
-            let tears = cluster.disk(replica).tears_on_crash();
-            tears.then(|| format!("R{replica}'s next crash is already set to tear writes"))
-        }
         Verb::Wipe(replica) if cluster.node(replica).up => Some(format!(
             "R{replica} is running; crash it before wiping its disk"
         )),
-        Verb::Lie(replica, ignores) => match (cluster.disk(replica).ignores_fsync(), ignores) {
-            (true, true) => Some(format!("R{replica}'s disk already ignores fsync")),
-            (false, false) => Some(format!("R{replica}'s disk already honours fsync")),
-            (true, false) | (false, true) => None,
-        },
-        Verb::Slow(replica, factor) if cluster.disk(replica).slow_factor() == factor => {
-            Some(format!("R{replica}'s disk already runs at that speed"))
+        Verb::Slow(replica, factor) => (cluster.disk(replica).slow_factor() == factor)
+            .then(|| format!("R{replica}'s disk already runs at that speed")),
+        Verb::Disarm(replica) => {
+            let mut faults = cluster.disk(replica).faults().iter();
+            let is_armed = faults.any(|it| it.impact() == Impact::Armed);
+            (!is_armed).then(|| format!("R{replica}'s disk has no armed fault"))
         }
-        Verb::FailSync(replica) if cluster.disk(replica).fails_sync() => {
-            Some(format!("R{replica}'s next fsync is already set to fail"))
+        _ => {
+            let (replica, kind) = (verb.victim()?, verb.fault().filter(|it| it.is_on_disk())?);
+            let state = kind.description().state;
+            match (cluster.disk(replica).faults().contains(kind), verb.effect()) {
+                (true, Effect::Opens(_)) => Some(format!("R{replica}'s disk is already {state}")),
+                (false, Effect::Ends(_)) => Some(format!("R{replica}'s disk is not {state}")),
+                _ => None,
+            }
         }
-        Verb::FailRead(replica) if cluster.disk(replica).fails_read() => Some(format!(
-            "R{replica}'s next disk read is already set to fail"
-        )),
-        Verb::Fill(replica, fills) => match (cluster.disk(replica).is_full(), fills) {
-            (true, true) => Some(format!("R{replica}'s disk is already full")),
-            (false, false) => Some(format!("R{replica}'s disk is not full")),
-            (true, false) | (false, true) => None,
-        },
-        _ => None,
     }
 }
 
@@ -94,22 +79,29 @@ fn misdirect_refusal(storage: Storage, op: Op, to: Op) -> Option<String> {
     shared.then(|| format!("ops {op} and {to} use the same WAL slot"))
 }
 
-/// Applies a disk fault that [`reason_to_skip`] has accepted.
-pub(crate) fn apply(cluster: &Cluster, verb: Verb, group: GroupId) {
-    let (Verb::Corrupt(replica, ..)
-    | Verb::Punch(replica, _)
-    | Verb::Misdirect(replica, ..)
-    | Verb::CorruptSnapshot(replica)
-    | Verb::CorruptSuperblock(replica, _)) = verb
-    else {
-        return change_disk(cluster, verb, group);
-    };
+/// Begins or ends a lasting fault of a disk, if [`reason_to_skip`] has accepted that.
+pub(crate) fn switch(cluster: &Cluster, verb: Verb, replica: ReplicaId) {
+    let disk = cluster.disk(replica);
+    match (verb, verb.effect()) {
+        (Verb::Slow(_, factor), _) => disk.set_slow_factor(factor),
+        (_, Effect::Opens(kind)) => disk.set_fault(kind, true),
+        _ => {
+            let is_ended = |it: &FaultKind| it.undo(Links::of_replica(replica)) == [verb];
+            for kind in disk.faults().iter().filter(is_ended) {
+                disk.set_fault(kind, false);
+            }
+        }
+    }
+}
+
+/// Damages stored data, if [`reason_to_skip`] has accepted that.
+pub(crate) fn apply(cluster: &Cluster, verb: Verb, replica: ReplicaId, group: GroupId) {
     let copies = cluster.copies_on(replica);
-    change_disk(cluster, verb, group);
+    damage(cluster, verb, group);
     cluster.report_destroyed_copies(replica, copies);
 }
 
-fn change_disk(cluster: &Cluster, verb: Verb, group: GroupId) {
+fn damage(cluster: &Cluster, verb: Verb, group: GroupId) {
     let storage = |replica| cluster.storage(replica, group);
     match verb {
         Verb::Corrupt(replica, op, part) => {
@@ -139,19 +131,11 @@ fn change_disk(cluster: &Cluster, verb: Verb, group: GroupId) {
                 cluster.report_damage(storage(replica), overwritten);
             }
         }
-        Verb::Tear(replica) => cluster.disk(replica).set_tears_on_crash(true),
-        Verb::PartialWriteback(replica) => cluster.disk(replica).arm_partial_writeback(),
-        Verb::Hang(replica, hangs) => cluster.disk(replica).set_hanging(hangs),
         Verb::CorruptSnapshot(replica) => corrupt_snapshot(cluster, storage(replica)),
         Verb::CorruptSuperblock(replica, copy) => {
             corrupt_superblock(cluster, storage(replica), copy)
         }
-        Verb::Lie(replica, ignores) => cluster.disk(replica).set_ignores_fsync(ignores),
-        Verb::Slow(replica, factor) => cluster.disk(replica).set_slow_factor(factor),
-        Verb::FailSync(replica) => cluster.disk(replica).set_sync_failing(true),
-        Verb::FailRead(replica) => cluster.disk(replica).set_read_failing(true),
-        Verb::Fill(replica, full) => cluster.disk(replica).set_full(full),
-        _ => {}
+        _ => unreachable!("{verb} damages no block"),
     }
 }
 

@@ -1,38 +1,50 @@
 //! Undoes injected faults, for some replicas or for the whole cluster. Damaged data stays damaged.
 
+use super::spans::{FaultLog, Span};
 use crate::ids::{ClientId, Process, ReplicaId};
 use crate::oracle::ActiveFaults;
-use crate::scenario::Verb;
+use crate::scenario::{Links, Verb};
 use crate::sim::cluster::Cluster;
 
-/// The actions that heal every link, disk and replica.
+/// The actions that heal every link, disk, clock and replica.
 pub(crate) fn healing_verbs(cluster: &Cluster) -> Vec<Verb> {
-    let repairs = cluster.replica_ids().flat_map(|it| repairs(cluster, it));
-    [Verb::Heal].into_iter().chain(repairs).collect()
+    let mut verbs = undo_all(&FaultLog::default().active(cluster));
+    if !verbs.contains(&Verb::Heal) {
+        verbs.insert(0, Verb::Heal);
+    }
+    verbs
 }
 
-fn repairs(cluster: &Cluster, replica: ReplicaId) -> impl Iterator<Item = Verb> {
-    let (node, disk) = (cluster.node(replica), cluster.disk(replica));
-    let needs_reboot = cluster.has_wrong_cluster_size(replica);
-    let repairs = [
-        (disk.ignores_fsync(), Verb::Lie(replica, false)),
-        (disk.slow_factor() != 1, Verb::Slow(replica, 1)),
-        (disk.is_full(), Verb::Fill(replica, false)),
-        (disk.hangs(), Verb::Hang(replica, false)),
-        (node.paused, Verb::Resume(replica)),
-        (needs_reboot, Verb::Crash(replica)),
-        (needs_reboot || !node.up, Verb::Restart(replica)),
-    ];
-    repairs
-        .into_iter()
-        .filter_map(|(is_needed, verb)| is_needed.then_some(verb))
+/// The actions that undo all of these faults, when run in one tick.
+pub(crate) fn undo_all(spans: &[Span]) -> Vec<Verb> {
+    let mut verbs = Vec::new();
+    if spans.iter().any(|it| it.fault.kind.is_on_link()) {
+        verbs.push(Verb::Heal);
+    }
+    // A replica must not boot from a disk that is still faulty.
+    for is_on_disk in [true, false] {
+        for span in spans {
+            let kind = span.fault.kind;
+            let replica = span.target.0.replica();
+            let replica = replica.filter(|_| !kind.is_on_link() && kind.is_on_disk() == is_on_disk);
+            for verb in replica.map_or(Vec::new(), |it| kind.undo(Links::of_replica(it))) {
+                if !verbs.contains(&verb) {
+                    verbs.push(verb);
+                }
+            }
+        }
+    }
+    // The crash that corrects a cluster size also ends a pause.
+    let all = verbs.clone();
+    verbs.retain(|verb| !matches!(verb, Verb::Resume(it) if all.contains(&Verb::Crash(*it))));
+    verbs
 }
 
-/// Whether no fault is active on any replica or between any two.
+/// Whether no fault impairs any replica, or the link between any two.
 pub(crate) fn is_healed(cluster: &Cluster) -> bool {
     cluster.replica_ids().all(|from| {
         let is_free = |to| cluster.is_free(Process::Replica(from), Process::Replica(to));
-        repairs(cluster, from).next().is_none() && cluster.replica_ids().all(is_free)
+        !cluster.faults_of(from).impairs() && cluster.replica_ids().all(is_free)
     })
 }
 
@@ -40,12 +52,9 @@ pub(crate) fn is_healed(cluster: &Cluster) -> bool {
 pub(crate) fn heal_core(cluster: &mut Cluster, core: &[ReplicaId]) {
     for &replica in core {
         let disk = cluster.disk(replica);
-        disk.set_ignores_fsync(false);
-        disk.set_slow_factor(1);
-        disk.set_full(false);
-        disk.set_hanging(false);
-        disk.set_sync_failing(false);
-        disk.set_read_failing(false);
+        disk.faults()
+            .iter()
+            .for_each(|it| disk.set_fault(it, false));
     }
     let members = core.iter().copied().map(Process::Replica).collect();
     cluster.network.heal_among(cluster.tick.0, members);

@@ -3,7 +3,7 @@
 pub(super) mod atlas;
 mod checkpoint_corruption;
 pub(super) mod damage;
-pub(super) mod healing;
+pub(crate) mod healing;
 pub(super) mod hold;
 pub(super) mod injection;
 mod kills;

@@ -1,10 +1,10 @@
 //! Records when each lasting fault begins and ends. It compares link, disk and process state before
 //! and after an injection, so it need not know what any verb does.
 
-use serde::Serialize;
-
 use crate::deployment::Region;
 use crate::ids::{Process, ReplicaId, Tick};
+pub use crate::scenario::fault::FaultKind;
+use crate::scenario::fault::Impact;
 use crate::sim::cluster::Cluster;
 use crate::sim::network::link_index;
 use crate::trace::Actor;
@@ -12,41 +12,6 @@ use crate::vsr::kind::KindSet;
 
 /// The number of ended faults that are kept, at least.
 const ENDED_KEPT: usize = 2_048;
-
-/// A kind of fault that lasts until it is undone or expires.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-#[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum FaultKind {
-    Crashed,
-    Killed,
-    /// The process ended by itself, after a disk error or a failed assertion.
-    Exited,
-    Paused,
-    WrongClusterSize,
-    FullDisk,
-    HungDisk,
-    SlowDisk,
-    IgnoredFsync,
-    ClockSkew,
-    Cut,
-    Clog,
-    Delay,
-    FixedDelay,
-    Filter,
-    Hold,
-    RandomPartition,
-    RandomClog,
-    RandomHold,
-}
-
-impl FaultKind {
-    /// Whether a fault profile injects this fault so often that single ones are not worth showing.
-    pub(crate) fn is_frequent(self) -> bool {
-        matches!(self, Self::RandomClog | Self::RandomHold)
-    }
-}
 
 /// A fault, without the replica or link that it affects.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -144,6 +109,12 @@ impl FaultLog {
         }
     }
 
+    /// Whether a fault can end by itself, at any completion of a disk.
+    pub(crate) fn has_armed_fault(&self) -> bool {
+        let mut open = self.open.iter();
+        open.any(|it| it.fault.kind.impact() == Impact::Armed)
+    }
+
     /// The active faults, oldest first. Without a log, they all appear to begin now.
     pub(crate) fn active(&self, cluster: &Cluster) -> Vec<Span> {
         let mut found = Vec::new();
@@ -203,48 +174,23 @@ fn all_faults(cluster: &Cluster, found: &mut Vec<(Fault, Target)>) {
 }
 
 fn replica_faults(cluster: &Cluster, replica: ReplicaId, found: &mut Vec<(Fault, Target)>) {
-    let (node, disk) = (cluster.node(replica), cluster.disk(replica));
-    let mut add = |is_active: bool, kind, amount| {
-        if is_active {
-            let (messages, at) = (KindSet::default(), Process::Replica(replica));
-            found.push((
-                Fault {
-                    kind,
-                    amount,
-                    messages,
-                },
-                (at, at),
-            ));
-        }
-    };
-    let down = if node.is_killed() {
-        FaultKind::Killed
-    } else if node.starts_again.is_some() {
-        FaultKind::Exited
-    } else {
-        FaultKind::Crashed
-    };
-    add(
-        !node.up,
-        down,
-        node.failed_region.map_or(0, |it| it as u64 + 1),
-    );
-    add(node.paused, FaultKind::Paused, 0);
-    add(
-        cluster.has_wrong_cluster_size(replica),
-        FaultKind::WrongClusterSize,
-        0,
-    );
-    add(disk.is_full(), FaultKind::FullDisk, 0);
-    add(disk.hangs(), FaultKind::HungDisk, 0);
-    add(
-        disk.slow_factor() > 1,
-        FaultKind::SlowDisk,
-        disk.slow_factor().into(),
-    );
-    add(disk.ignores_fsync(), FaultKind::IgnoredFsync, 0);
-    let is_skewed = node.clock().offset_micros() != 0 || node.clock().drift_ppm() != 0;
-    add(is_skewed, FaultKind::ClockSkew, 0);
+    let at = Process::Replica(replica);
+    for kind in cluster.faults_of(replica).iter() {
+        let amount = match (kind, cluster.node(replica).failed_region) {
+            (FaultKind::SlowDisk, _) => cluster.disk(replica).slow_factor().into(),
+            (FaultKind::Crashed, Some(region)) => region as u64 + 1,
+            _ => 0,
+        };
+        let messages = KindSet::default();
+        found.push((
+            Fault {
+                kind,
+                amount,
+                messages,
+            },
+            (at, at),
+        ));
+    }
 }
 
 fn link_faults(cluster: &Cluster, target: Target, found: &mut Vec<(Fault, Target)>) {

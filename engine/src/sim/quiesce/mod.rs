@@ -10,7 +10,7 @@ use crate::digest::checksum_words;
 use crate::ids::{Checksum, GroupId, ReplicaId, Tick};
 use crate::oracle::{ClusterView, Unconverged, check_converged};
 use crate::prng::{Purpose, Rng};
-use crate::scenario::{Setting, Verb};
+use crate::scenario::{Effect, Setting, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::{Cluster, oracle_config};
 use crate::sim::faults::healing;
@@ -106,38 +106,9 @@ impl Quiesce {
     /// Whether an action cancels the quiesce phase, because only an undisturbed core must converge.
     /// Disk, clock and process faults on replicas outside the core do not.
     pub(super) fn is_disturbed_by(&self, verb: Verb) -> bool {
-        match verb {
-            Verb::Settle
-            | Verb::EndStory
-            | Verb::Luck(_)
-            | Verb::Reseed(..)
-            | Verb::Pick(..)
-            | Verb::ReadLocal(..)
-            | Verb::Expect(..)
-            | Verb::Never(..) => false,
-            Verb::Crash(replica)
-            | Verb::Kill(replica)
-            | Verb::PartialWriteback(replica)
-            | Verb::Hang(replica, _)
-            | Verb::Restart(replica)
-            | Verb::Pause(replica)
-            | Verb::Resume(replica)
-            | Verb::Corrupt(replica, ..)
-            | Verb::CorruptSnapshot(replica)
-            | Verb::CorruptSuperblock(replica, _)
-            | Verb::Punch(replica, ..)
-            | Verb::Misdirect(replica, ..)
-            | Verb::Tear(replica)
-            | Verb::Lie(replica, ..)
-            | Verb::Slow(replica, ..)
-            | Verb::Skew(replica, ..)
-            | Verb::Wipe(replica)
-            | Verb::FailSync(replica)
-            | Verb::FailRead(replica)
-            | Verb::Fill(replica, _)
-            | Verb::Boot(replica, _) => self.core.contains(&replica),
-            _ => true,
-        }
+        let is_idle = matches!(verb.effect(), Effect::Directs | Effect::Asserts)
+            || matches!(verb, Verb::ReadLocal(..));
+        !is_idle && verb.victim().is_none_or(|it| self.core.contains(&it))
     }
 
     /// Checks whether the healed replicas (the core) have converged, stalled or missed the deadline.

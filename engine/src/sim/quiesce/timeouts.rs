@@ -102,7 +102,7 @@ pub(crate) fn reset_if_unusable(cluster: &mut Cluster, clients: &mut ClientPool)
         return;
     }
     let defaults = Values::default();
-    let timeouts = Setting::TIMEOUTS.into_iter();
+    let timeouts = Setting::timeouts();
     for setting in timeouts.chain([Setting::ProbeAttempts]) {
         setting.write(setting.read(&defaults), &mut cluster.run);
     }

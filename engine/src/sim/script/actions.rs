@@ -6,7 +6,7 @@ use super::refusal::validate;
 use super::{ScriptRunner, links};
 use crate::ids::GroupId;
 use crate::prng::Stream;
-use crate::scenario::{GroupCondition, Setting, Verb};
+use crate::scenario::{Effect, GroupCondition, Setting, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
 use crate::sim::faults::injection::FaultInjector;
@@ -57,6 +57,7 @@ impl ScriptRunner {
                 let (observer, group) = (Observer { cluster, clients }, action.group);
                 story.forbid(&observer, GroupCondition { condition, group }, on);
             }
+            Verb::Expect(..) => {}
             Verb::EndStory => story.cancel(),
             Verb::Settle => {
                 story.is_over |= by == Actor::Person;
@@ -76,6 +77,17 @@ impl ScriptRunner {
 
 /// Applies a validated verb that affects replicas, disks, clients or settings.
 fn apply(cluster: &mut Cluster, clients: &mut ClientPool, verb: Verb, group: GroupId) {
+    match (verb.effect(), verb.victim()) {
+        (Effect::Opens(kind) | Effect::Ends(kind), Some(replica)) if kind.is_on_disk() => {
+            return damage::switch(cluster, verb, replica);
+        }
+        (Effect::Damages, Some(replica)) if verb != Verb::Wipe(replica) => {
+            return damage::apply(cluster, verb, replica, group);
+        }
+        (Effect::Request, _) => return clients.apply(cluster, verb, group),
+        _ if links::handles(verb) => return,
+        _ => {}
+    }
     match verb {
         Verb::Crash(replica) => cluster.crash(replica),
         Verb::Kill(replica) => cluster.kill(replica),
@@ -84,31 +96,9 @@ fn apply(cluster: &mut Cluster, clients: &mut ClientPool, verb: Verb, group: Gro
         Verb::FailRegion(region, false) => cluster.restore_region(region),
         Verb::Pause(replica) => cluster.set_paused(replica, true),
         Verb::Resume(replica) => cluster.set_paused(replica, false),
-        Verb::Corrupt(..)
-        | Verb::CorruptSnapshot(_)
-        | Verb::CorruptSuperblock(..)
-        | Verb::Punch(..)
-        | Verb::Misdirect(..)
-        | Verb::Tear(_)
-        | Verb::PartialWriteback(_)
-        | Verb::Hang(..)
-        | Verb::Lie(..)
-        | Verb::Slow(..)
-        | Verb::FailSync(_)
-        | Verb::FailRead(_)
-        | Verb::Fill(..) => damage::apply(cluster, verb, group),
         Verb::Wipe(replica) => cluster.wipe(replica),
         Verb::Boot(replica, count) => cluster.restart_with_cluster_size(replica, count),
         Verb::Skew(replica, skew) => cluster.node(replica).clock.set_skew(skew),
-        Verb::Create(_)
-        | Verb::Delete(_)
-        | Verb::Write(..)
-        | Verb::Read(..)
-        | Verb::Enqueue(_)
-        | Verb::Send(..)
-        | Verb::ReadBack(_)
-        | Verb::ReadLocal(..)
-        | Verb::Warm(_) => clients.apply(cluster, verb, group),
         Verb::Load(rate) => settings::set(cluster, clients, Setting::Load, rate),
         Verb::Set(setting, value) => {
             settings::set(cluster, clients, setting, value);
@@ -138,23 +128,6 @@ fn apply(cluster: &mut Cluster, clients: &mut ClientPool, verb: Verb, group: Gro
             cluster.run.mutations = cluster.run.mutations.with(mutation, on);
             settings::apply(cluster, clients);
         }
-        Verb::Cut(_)
-        | Verb::Mute(_)
-        | Verb::Join(_)
-        | Verb::Clog(..)
-        | Verb::Delay(..)
-        | Verb::DelayExactly(..)
-        | Verb::Filter(..)
-        | Verb::Hold(..)
-        | Verb::Release(_)
-        | Verb::Drop(_)
-        | Verb::Dup(_)
-        | Verb::Deliver(_)
-        | Verb::DelayPacket(..)
-        | Verb::Heal
-        | Verb::EndStory
-        | Verb::Settle
-        | Verb::Expect(..)
-        | Verb::Never(..) => {}
+        _ => unreachable!("{verb} has no implementation"),
     }
 }

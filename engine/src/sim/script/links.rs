@@ -1,10 +1,14 @@
 //! Dispatches the actions that affect network links and packets.
 
 use crate::ids::GroupId;
-use crate::scenario::{PacketName, Verb};
+use crate::scenario::{Effect, PacketName, Verb};
 use crate::sim::cluster::Cluster;
 use crate::sim::network::verbs::NetworkActionError;
 use crate::trace::PacketOutcome;
+
+pub(super) fn handles(verb: Verb) -> bool {
+    verb.effect() == Effect::Packet || verb.fault().is_some_and(|it| it.is_on_link())
+}
 
 /// Applies a network verb. Any other verb succeeds without an effect.
 pub(super) fn apply(
@@ -56,6 +60,7 @@ pub(super) fn apply(
             network.heal(now);
             Ok(())
         }
+        _ if handles(verb) => unreachable!("{verb} has no implementation"),
         _ => Ok(()),
     }
 }

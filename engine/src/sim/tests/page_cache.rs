@@ -4,6 +4,7 @@ use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, ReplicaId};
 use crate::journal::{self, COPIES, Zone};
 use crate::oracle::{ActiveFaults, Invariant};
 use crate::run::Simulation;
+use crate::scenario::fault::FaultKind;
 use crate::sim::cluster::storage::{BlockState, Storage};
 use crate::testing::{
     act_and_run, assert_converges, assert_reached, rejection_reasons, simulate,
@@ -155,5 +156,11 @@ fn hung_disks_stop_commits_until_they_are_released() {
     assert!(sim.run_until(3_000, |sim| sim.totals().replies == 2));
     sim.heal();
     assert_converges(&mut sim);
-    assert!(!sim.simulator().cluster.disk(ReplicaId(2)).hangs());
+    assert!(
+        !sim.simulator()
+            .cluster
+            .disk(ReplicaId(2))
+            .faults()
+            .contains(FaultKind::HungDisk)
+    );
 }

@@ -81,3 +81,10 @@ fn a_single_replica_may_truncate_an_acked_op_in_a_view_change() {
         _61.restart.0_61.write.c4.to0_86.slow.0.57_137.slow.0.1_183.crash.0_184.restart.0_229.crash.0_230.restart.0";
     crate::testing::simulate_to_convergence(url, 300);
 }
+
+#[test]
+fn a_script_can_wait_for_an_abdication() {
+    let script = "0.warm.1_a0.filter.12to0.PrepareOk_a0.write.c0_a0.expect-not-r0-abdicated.0_a0.expect-r0-abdicated";
+    let sim = crate::testing::simulate(&format!("v=1&load=0&abdicate=100&do={script}"), 300);
+    assert_eq!(sim.story_done(), 5);
+}

@@ -1,7 +1,8 @@
 //! Shared labels for processes, op ranges and messages.
 
 use super::login;
-use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, RequestNumber};
+use crate::ids::{GROUP_METADATA, GroupId, Op};
+pub(crate) use crate::scenario::words::{count, list, numeral, process, request, ticks};
 use crate::vsr::io::{Status, Timer};
 use crate::vsr::message::{Frame, Message, Operation, Rejection};
 
@@ -14,51 +15,6 @@ pub(crate) fn group(id: GroupId) -> String {
     }
 }
 
-/// Formats a process as `R2` or `C0`.
-pub(in crate::trace) fn process(process: Process) -> String {
-    match process {
-        Process::Replica(replica) => format!("R{replica}"),
-        Process::Client(client) => format!("C{client}"),
-    }
-}
-
-/// Formats a duration as `1 tick` or `3 ticks`.
-pub(in crate::trace) fn ticks(ticks: u64) -> String {
-    match ticks {
-        1 => "1 tick".to_string(),
-        many => format!("{many} ticks"),
-    }
-}
-
-/// Spells out numbers below ten, with `none` for zero.
-pub(in crate::trace) fn numeral(number: u8) -> String {
-    const WORDS: [&str; 10] = [
-        "none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
-    ];
-    let word = WORDS.get(usize::from(number));
-    word.map_or(number.to_string(), ToString::to_string)
-}
-
-/// Formats a count with its noun: `1 vote`, `2 votes`.
-pub(crate) fn count(number: u64, thing: &str) -> String {
-    let plural = if number == 1 { "" } else { "s" };
-    format!("{number} {thing}{plural}")
-}
-
-/// Formats replicas as `R0`, `R0 and R2` or `R0, R1 and R2`.
-pub(crate) fn list(replicas: &[ReplicaId]) -> String {
-    let names: Vec<String> = replicas.iter().map(|id| format!("R{id}")).collect();
-    join_with_and(&names)
-}
-
-pub(in crate::trace) fn join_with_and(names: &[String]) -> String {
-    match names {
-        [] => String::new(),
-        [one] => one.clone(),
-        [most @ .., last] => format!("{} and {last}", most.join(", ")),
-    }
-}
-
 /// Formats an op range as `op 3` or `ops 3 to 9`.
 pub(in crate::trace) fn ops(from: Op, through: Op) -> String {
     if from == through {
@@ -68,15 +24,6 @@ pub(in crate::trace) fn ops(from: Op, through: Op) -> String {
     }
 }
 
-/// Formats a request as `request #3`, or as `session registration` for request number 0.
-pub(crate) fn request(request: RequestNumber) -> String {
-    match request {
-        RequestNumber(0) => "session registration".to_string(),
-        number => format!("request #{number}"),
-    }
-}
-
-/// Describes a replica's status, as the reason it ignored a message.
 pub(in crate::trace) fn status(status: Status) -> &'static str {
     match status {
         Status::Normal => "this replica is in normal status",

@@ -135,12 +135,13 @@ impl Reader {
                     .add(run.line(), "an action link outside a card", NEEDS_CARD);
                 continue;
             };
-            if let Some(action) = self.problems.check(run.line(), action) {
+            if let Some(actions) = self.problems.check(run.line(), action) {
                 card.invites.push(ActionButton {
                     text: run.trim().to_single_line(),
-                    act: action.to_string(),
+                    act: Vec::from_iter(actions.iter().map(ToString::to_string)).join("_"),
                 });
-                self.buttons.push((run.line(), action));
+                self.buttons
+                    .extend(actions.into_iter().map(|it| (run.line(), it)));
             }
         }
         only_buttons

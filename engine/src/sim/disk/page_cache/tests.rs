@@ -1,5 +1,6 @@
 //! Kills, writeback and hangs on a single disk.
 
+use crate::scenario::fault::FaultKind;
 use std::collections::BTreeSet;
 
 use super::*;
@@ -38,10 +39,10 @@ fn only_expired_pages_are_written_back_and_not_to_a_hung_disk() {
     it.write(1, 10);
     it.clock.advance(DIRTY_EXPIRY_MICROS);
     it.write(2, 20);
-    it.disk.set_hanging(true);
+    it.disk.set_fault(FaultKind::HungDisk, true);
     it.disk.write_back_expired();
     assert_eq!(it.disk.unsynced(), 2);
-    it.disk.set_hanging(false);
+    it.disk.set_fault(FaultKind::HungDisk, false);
     it.disk.write_back_expired();
     it.disk.crash();
     assert_eq!(it.sectors([1, 2]), [Block(10), Empty]);
@@ -58,7 +59,7 @@ fn partial_writeback_keeps_any_subset_and_tears_only_the_rest() {
         it.write(2, 20);
         it.disk.discard(4..5);
         drop(it.disk.write(3, 30));
-        it.disk.arm_partial_writeback();
+        it.disk.set_fault(FaultKind::PartialWriteback, true);
         it.disk.set_tears_on_crash(true);
         let loss = it.disk.crash();
         let [a, b, c, freed] = it.sectors([1, 2, 3, 4]);
@@ -68,7 +69,7 @@ fn partial_writeback_keeps_any_subset_and_tears_only_the_rest() {
         });
         let lost = kept.iter().filter(|&&it| !it).count();
         assert_eq!((loss.writes_lost as usize, loss.torn.len()), (lost, lost));
-        assert!(!it.disk.writes_back_on_crash());
+        assert!(!it.disk.faults().contains(FaultKind::PartialWriteback));
         subsets.insert((kept, freed == Empty));
     }
     assert_eq!(subsets.len(), 16);
@@ -77,12 +78,12 @@ fn partial_writeback_keeps_any_subset_and_tears_only_the_rest() {
 #[test]
 fn hung_disk_completes_only_writes_until_it_is_released() {
     let it = fixture();
-    it.disk.set_hanging(true);
+    it.disk.set_fault(FaultKind::HungDisk, true);
     it.write(1, 10);
     drop((it.disk.sync(), it.disk.read(vec![1])));
     assert_eq!(it.complete_all(), []);
     assert_eq!((it.disk.pending(), it.disk.durable(1)), (2, Empty));
-    it.disk.set_hanging(false);
+    it.disk.set_fault(FaultKind::HungDisk, false);
     assert_eq!(it.complete_all().len(), 2);
     assert_eq!(it.disk.durable(1), Block(10));
 }

@@ -233,15 +233,15 @@ fn misdirected_prepare_lands_only_in_the_wrong_slot() {
 fn injecting_an_already_active_disk_fault_is_rejected() {
     let mut simulator = idle_cluster("");
     for (text, refused) in [
-        ("tear.1", "R1's next crash is already set to tear writes"),
-        ("lie.1", "R1's disk already ignores fsync"),
-        ("lie.1.off", "R1's disk already honours fsync"),
+        ("tear.1", "R1's disk is already set to tear writes"),
+        ("lie.1", "R1's disk is already ignoring fsync"),
+        ("lie.1.off", "R1's disk is not ignoring fsync"),
         ("slow.1.20", "R1's disk already runs at that speed"),
         ("slow.1.1", "R1's disk already runs at that speed"),
         ("fill.1", "R1's disk is already full"),
         ("fill.1.off", "R1's disk is not full"),
-        ("fail-sync.1", "R1's next fsync is already set to fail"),
-        ("fail-read.1", "R1's next disk read is already set to fail"),
+        ("fail-sync.1", "R1's disk is already set to fail an fsync"),
+        ("fail-read.1", "R1's disk is already set to fail a read"),
     ] {
         assert_eq!(inject(&mut simulator, text), "", "{text}");
         assert_eq!(inject(&mut simulator, text), refused);

@@ -10,6 +10,7 @@ use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
+use crate::vsr::quorum::Quorums;
 
 /// The merge's decision on one op above the commit point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,17 +52,19 @@ pub fn merge(
     replica_count: u8,
     mutations: Mutations,
 ) -> Result<Merge, Conflict> {
-    merge_for(None, senders, replica_count, mutations)
+    let quorums = mutations.deployment.quorums(replica_count);
+    merge_for(None, senders, replica_count, quorums, mutations)
 }
 
-/// Like [`merge`], but also keeps the nacked ops that `primary` holds.
-pub(in crate::vsr) fn merge_for(
+/// Like [`merge`], with the configured `quorums`. It also keeps the nacked ops that `primary` holds.
+pub(crate) fn merge_for(
     primary: Option<&DoViewChange>,
     senders: &[&DoViewChange],
     replica_count: u8,
+    quorums: Quorums,
     mutations: Mutations,
 ) -> Result<Merge, Conflict> {
-    let quorums = mutations.quorums(replica_count);
+    let quorums = mutations.weaken(quorums, replica_count);
     let voters = senders.iter().filter(|dvc| !dvc.rebuilding);
     let have = u8::try_from(voters.count()).unwrap_or(u8::MAX);
     if have < quorums.view_change {

@@ -1,0 +1,127 @@
+//! Whether each replica is part of a quorum. The page labels a side of a network partition with the best
+//! outlook of its replicas.
+
+use serde::Serialize;
+
+use super::members::Members;
+use super::{Diagnosis, GroupPhase};
+use crate::frame::Prediction;
+use crate::ids::{GroupId, ReplicaId};
+use crate::sim::Simulator;
+use crate::vsr::ReplicaSet;
+use crate::vsr::io::Status;
+use crate::vsr::kind::MessageKind;
+use crate::vsr::quorum::Quorums;
+
+/// From best to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum SideVerdict {
+    /// Only a disabled rule allows this.
+    CommitsWithoutQuorum,
+    Commits,
+    Elects,
+    /// Its primary has a quorum, which no client reaches.
+    Unreached,
+    /// Its primary has a quorum, but no commit is predicted yet.
+    Quorum,
+    TooFewToCommit,
+    TooFewToElect,
+    NoQuorum,
+    /// Running ahead saw no commit anywhere.
+    Stalls,
+    Unknown,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(crate) struct Outlook {
+    pub(crate) verdict: SideVerdict,
+    /// The running replicas that it can exchange messages with, directly or through others, itself included.
+    running: u8,
+}
+
+/// Who can exchange messages with whom.
+pub(crate) struct Reach {
+    /// By replica, as for [`Outlook::running`].
+    components: Vec<ReplicaSet>,
+    primaries: ReplicaSet,
+    quorums: Quorums,
+}
+
+impl Reach {
+    pub(crate) fn new(simulator: &Simulator, group: GroupId) -> Self {
+        let members = Members::new(simulator, group);
+        let is_open = |from, to| {
+            MessageKind::ALL
+                .iter()
+                .any(|&it| members.reaches(from, to, it))
+        };
+        let near =
+            |id| members.select(&|it| it.is_running && is_open(id, it.id) && is_open(it.id, id));
+        let mut components = Vec::from_iter(members.all.iter().map(|it| near(it.id)));
+        for through in members.all.iter().map(|it| it.id) {
+            let theirs = components[usize::from(through.0)];
+            for ours in components.iter_mut().filter(|it| it.contains(through)) {
+                *ours = ours.union(theirs);
+            }
+        }
+        Self {
+            components,
+            primaries: members.select(&|it| it.leads && it.status == Some(Status::Normal)),
+            quorums: members.quorums,
+        }
+    }
+
+    /// `present` is `None` for a partition that is only previewed. An empty prediction stands for none.
+    pub(crate) fn outlooks(
+        &self,
+        present: Option<&Diagnosis>,
+        may_miscount: bool,
+        ahead: &Prediction,
+    ) -> Vec<Outlook> {
+        let quorum = present.map(|it| it.quorum).unwrap_or_default();
+        let is_hopeless = present.is_some_and(|it| it.phase == GroupPhase::NoQuorum);
+        // If that side already has a primary with a quorum, the predicted view change may not happen.
+        let has_primary =
+            present.is_some_and(|it| ahead.electing.contains(it.primary)) && !quorum.is_empty();
+        let serving = ahead
+            .committing
+            .union(ahead.electing)
+            .union(ahead.unreached);
+        let outlook = |(id, component): (ReplicaId, &ReplicaSet)| {
+            let running = component.len();
+            let is_short = running < self.quorums.replication;
+            let is_electing = ahead.electing.contains(id) && !has_primary;
+            let is_committing = ahead.committing.contains(id) || is_electing;
+            let lacks_primary = component.without(self.primaries) == *component;
+            // If only the primary is known to commit, any replica that it reaches may be in its quorum.
+            let is_undecided =
+                serving.len() == 1 && serving.without(*component).is_empty() && !is_short;
+            let verdict = match () {
+                () if is_committing && is_short => SideVerdict::CommitsWithoutQuorum,
+                () if is_committing && is_electing => SideVerdict::Elects,
+                () if is_committing => SideVerdict::Commits,
+                () if is_short && (running == 0 || !may_miscount) => SideVerdict::TooFewToCommit,
+                () if ahead.unreached.contains(id) => SideVerdict::Unreached,
+                () if ahead.electing.contains(id) => SideVerdict::Quorum,
+                () if quorum.contains(id) && !ahead.is_complete => SideVerdict::Quorum,
+                () if !is_hopeless && (!ahead.is_complete || may_miscount || is_undecided) => {
+                    SideVerdict::Unknown
+                }
+                () if lacks_primary && running < self.quorums.view_change => {
+                    SideVerdict::TooFewToElect
+                }
+                () if is_hopeless || !serving.is_empty() => SideVerdict::NoQuorum,
+                () => SideVerdict::Stalls,
+            };
+            Outlook { verdict, running }
+        };
+        (0..)
+            .map(ReplicaId)
+            .zip(&self.components)
+            .map(outlook)
+            .collect()
+    }
+}
