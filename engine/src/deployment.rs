@@ -16,6 +16,7 @@ pub struct Deployment {
     pub(crate) replica_regions: Placement,
     pub(crate) client_regions: Placement,
     pub(crate) region_latency: Latencies,
+    pub(crate) region_delays: RegionDelays,
     /// Whether a client resends a timed-out request to every replica, instead of the next one.
     pub retries_to_all: bool,
 }
@@ -27,6 +28,7 @@ impl Deployment {
         replica_regions: Placement(1),
         client_regions: Placement(1),
         region_latency: Latencies(4),
+        region_delays: RegionDelays::NONE,
         retries_to_all: false,
     };
 
@@ -44,6 +46,31 @@ impl Deployment {
     pub fn latency_ticks(self, from: Process, to: Process) -> u8 {
         self.region_latency
             .between(self.region_of(from), self.region_of(to))
+    }
+}
+
+/// The random delays that come on top of the latency between regions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct RegionDelays {
+    /// Each packet is delayed by up to this much.
+    pub(crate) jitter_ticks: u8,
+    /// The probability that a region has a latency spike in a given second.
+    pub(crate) spike_per_million: u32,
+    /// A spike delays all packets to and from its region equally, by up to this much.
+    pub(crate) spike_ticks_max: u8,
+}
+
+impl RegionDelays {
+    pub(crate) const NONE: Self = Self {
+        jitter_ticks: 0,
+        spike_per_million: 0,
+        spike_ticks_max: 50,
+    };
+
+    /// The most that they add to a packet.
+    pub(crate) fn ticks_max(self) -> u32 {
+        let spike = u32::from(self.spike_ticks_max) * self.spike_per_million.min(1);
+        u32::from(self.jitter_ticks) + spike
     }
 }
 

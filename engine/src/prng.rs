@@ -193,6 +193,8 @@ pub enum Purpose {
     Writeback = 30,
     /// Whether a crash in a tick is only a kill, and whether a killed replica is stopped again.
     Kill = 31,
+    /// Whether a region has a latency spike in a second, and its delay.
+    Spike = 32,
 }
 
 const _: () = assert!(

@@ -19,6 +19,9 @@ pub(super) fn set(cluster: &mut Cluster, clients: &mut ClientPool, setting: Sett
 /// Propagates the settings in `cluster.run` to every component that has a copy of them.
 pub(super) fn apply(cluster: &mut Cluster, clients: &mut ClientPool) {
     cluster.network.set_options(cluster.run.faults.network);
+    cluster
+        .network
+        .set_region_delays(cluster.run.deployment().region_delays);
     apply_disk_fault_rates(cluster);
     clients.apply_settings(&cluster.run);
     for replica in cluster.replica_ids() {

@@ -29,7 +29,7 @@ pub struct Timing {
     pub repair_retry_ticks: u32,
     /// How long a client waits before it retries.
     pub client_retry_ticks: u32,
-    /// Mean one-way delay, between the farthest regions.
+    /// Mean one-way delay between the farthest regions, with the most jitter and the largest spike.
     pub delay_mean_ticks: u32,
     /// Whether packets are dropped, at random or by links with a small capacity.
     pub lossy: bool,

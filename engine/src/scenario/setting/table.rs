@@ -245,4 +245,10 @@ settings! {
         Deployment "Region latency": "one-way latency added between regions" + ", in ticks: one value, or three for A-B, A-C and B-C, such as `4-7-10`";
     RetryTo "retry-to" mutations.deployment.retries_to_all: Word(&["next", "all"])
         Deployment "Clients retry on": "replicas to which a client resends a request" + ": `next`, `all`";
+    RegionJitter "region-jitter" mutations.deployment.region_delays.jitter_ticks: Ticks(0, 100)
+        Network "Region jitter" to 20: "maximum random delay of a packet between regions";
+    RegionSpike "region-spike" mutations.deployment.region_delays.spike_per_million: Rate
+        Network "Region spike rate" to 500_000: "probability per second that a region has a latency spike";
+    RegionSpikeMax "region-spike-max" mutations.deployment.region_delays.spike_ticks_max: Ticks(1, 100)
+        Network "Region spike delay": "maximum delay that a latency spike adds between regions";
 }

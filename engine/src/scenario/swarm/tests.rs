@@ -61,6 +61,9 @@ fn swarm_varies_settings_and_covers_all_cluster_sizes() {
         Setting::OffsetQuorum,
         Setting::Serial,
         Setting::Batch,
+        Setting::RegionJitter,
+        Setting::RegionSpike,
+        Setting::RegionSpikeMax,
     ];
     for setting in Setting::all() {
         let first = setting.read(&runs[0]);
@@ -185,7 +188,7 @@ fn swarm_settings_for_seed_211_do_not_change() {
          shards 1 mesh 2 wipe 0.0005 durability persisted cluster-crash 0 cluster-restart 0 \
          offset-quorum 1 sync-fail 0 read-fail 0 disk-full 0 serial no jitter yes batch 0 \
          crash-stability 300 restart-stability 500 hold 0 view-change-crash 0 hold-all 0 \
-         ordered no snapshot-rot 0 superblock-rot 0"
+         ordered no snapshot-rot 0 superblock-rot 0 region-jitter 0 region-spike 0 region-spike-max 50"
     );
 }
 

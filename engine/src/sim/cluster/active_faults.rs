@@ -23,7 +23,8 @@ impl ActiveFaults for Cluster {
             repair_retry_ticks: knobs.repair_retry_ticks,
             client_retry_ticks: self.run.workload.retry_ticks,
             delay_mean_ticks: network.delay_mean_ticks.max(network.delay_min_ticks)
-                + self.network.region_latency_max(),
+                + self.network.region_latency_max()
+                + self.network.region_delays().ticks_max(),
             lossy: network.loss_per_million > 0 || network.link_capacity < LOSSLESS_CAPACITY_MIN,
         }
     }

@@ -7,6 +7,7 @@ use super::kills;
 use super::nemesis::{CrashRates, Decision, NemesisOptions, ReplicaView};
 use super::random_damage::{self, TemporaryFaults};
 use crate::collections::VecMap;
+use crate::deployment::RegionDelays;
 use crate::ids::Tick;
 use crate::scenario::network::NetworkOptions;
 use crate::scenario::{
@@ -185,6 +186,7 @@ impl FaultInjector {
         faults.cluster_crash_per_million = 0;
         faults.cluster_restart_per_million = 0;
         faults.view_change_crash_per_million = 0;
+        cluster.run.mutations.deployment.region_delays = RegionDelays::NONE;
     }
 }
 

@@ -7,10 +7,11 @@
 pub mod link;
 pub mod packet;
 pub mod partition;
+mod regions;
 pub mod sets;
 pub mod verbs;
 
-use crate::deployment::Deployment;
+use crate::deployment::{Region, RegionDelays};
 use crate::digest::mix;
 use crate::ids::{ClientId, GroupId, Process, ReplicaId};
 use crate::prng::{Draw, Purpose, Rng};
@@ -53,6 +54,9 @@ pub struct Network<P> {
     /// The ticks that regions add to each packet, indexed like `links`. No action changes them.
     region_latency: Vec<u8>,
     region_latency_max: u8,
+    /// The two regions of each link that leaves its own, indexed like `links`.
+    regions_crossed: Vec<Option<[Region; 2]>>,
+    region_delays: RegionDelays,
 }
 
 /// Progress through one tick's deliveries, so that the caller can pause between any two.
@@ -146,22 +150,9 @@ impl<P: Payload> Network<P> {
             fullest: None,
             region_latency: vec![0; link_count],
             region_latency_max: 0,
+            regions_crossed: vec![None; link_count],
+            region_delays: RegionDelays::NONE,
         }
-    }
-
-    pub(crate) fn with_regions(mut self, deployment: Deployment) -> Self {
-        for &index in &self.link_indices {
-            let (from, to) = endpoints(index);
-            let ticks = deployment.latency_ticks(from, to);
-            self.region_latency[index] = ticks;
-            self.region_latency_max = self.region_latency_max.max(ticks);
-        }
-        self
-    }
-
-    /// The most ticks that regions add to any link.
-    pub(crate) fn region_latency_max(&self) -> u32 {
-        self.region_latency_max.into()
     }
 
     /// Reseeds future random delays and faults.
@@ -220,8 +211,6 @@ impl<P: Payload> Network<P> {
         is_copy: bool,
     ) -> SubmitReport<P> {
         let (seed, options) = (self.seed, &self.options);
-        let link = &mut self.links[index];
-        link.packets_sent += 1;
         let key = [index as u64, draw_key];
         let mut rng = Rng::keyed(seed, Purpose::Delay, key);
         let min = options.delay_min_ticks.max(1);
@@ -229,6 +218,11 @@ impl<P: Payload> Network<P> {
             .draw()
             .exponential_at_least(min, options.delay_mean_ticks);
         let mut order = rng.next_u64();
+        if self.region_delays.ticks_max() > 0 {
+            drawn += self.draw_region_delay(now, index, &mut rng);
+        }
+        let link = &mut self.links[index];
+        link.packets_sent += 1;
         if options.ordered {
             // A packet that replaces an evicted one adds no delay. Otherwise overload would push
             // the arrival time out until every packet is evicted before it is due.
@@ -561,7 +555,8 @@ impl<P: Payload> Network<P> {
             && user.loss_per_million.is_none()
     }
 
-    /// The mean delay of a packet sent now, or `None` if a lasting fault stops some messages.
+    /// The mean delay of a packet sent now, with the most jitter and the largest spike, or `None` if a
+    /// lasting fault stops some messages.
     pub(crate) fn mean_delay(&self, now: u64, from: Process, to: Process) -> Option<u32> {
         let index = link_index(from, to);
         let (link, options) = (&self.links[index], &self.options);
@@ -570,7 +565,8 @@ impl<P: Payload> Network<P> {
             && link.types.filtered.is_empty()
             && !link.holds_any()
             && loss.unwrap_or(options.loss_per_million) < 1_000_000;
-        let drawn = options.delay_mean_ticks.max(options.delay_min_ticks);
+        let drawn =
+            options.delay_mean_ticks.max(options.delay_min_ticks) + self.region_delay_max(index);
         let delay = link.manual.exact_delay_ticks;
         let delay = delay.unwrap_or(drawn.saturating_add(link.manual.extra_delay_ticks));
         let clog = u32::try_from(link.clogged_until().saturating_sub(now)).ok()?;
@@ -643,8 +639,9 @@ impl<P: Payload> Network<P> {
         let index = link_index(from, to);
         let link = &self.links[index];
         let manual = link.manual.exact_delay_ticks;
-        let added =
-            manual.unwrap_or(link.manual.extra_delay_ticks) + u32::from(self.region_latency[index]);
+        let added = manual.unwrap_or(link.manual.extra_delay_ticks)
+            + u32::from(self.region_latency[index])
+            + self.region_delay_max(index);
         let longest = MEANS_MAX * u64::from(self.options.delay_mean_ticks) + u64::from(added);
         let packets = link.in_transit().iter();
         packets

@@ -248,3 +248,41 @@ fn retrying_to_all_reaches_a_distant_primary_within_one_timeout() {
     assert_eq!(slowest("retry-to=all&shell=1"), 1);
     assert_eq!(slowest("act=9.set.retry-to.all"), 1);
 }
+
+#[test]
+fn jitter_and_spikes_delay_only_packets_between_regions_until_quiesce() {
+    const RUN: &str = "v=1&regions=2&delay-min=1&delay-mean=1&load=0.2";
+    // Each packet's delay, on links within a region and between regions.
+    let delays = |sim: &Simulation, from: u64| {
+        let mut all = [Vec::new(), Vec::new()];
+        for event in sim.events().filter(|it| it.tick.0 > from) {
+            if let EventKind::Sent { frame, due, .. } = event.kind {
+                let latency = sim.run().deployment().latency_ticks(frame.from, frame.to);
+                all[usize::from(latency > 0)].push(due.0 - event.tick.0 - u64::from(latency));
+            }
+        }
+        all
+    };
+    let mean = |it: &[u64]| it.iter().sum::<u64>() / it.len() as u64;
+    let [near, far] = delays(&simulate(&format!("{RUN}&region-jitter=20"), 600), 0);
+    assert_eq!(mean(&near), 1);
+    assert!((10..=12).contains(&mean(&far)), "{far:?}");
+
+    let mut sim = simulate(
+        &format!("{RUN}&region-spike=0.2&region-spike-max=80"),
+        2_000,
+    );
+    let [near, far] = delays(&sim, 0);
+    let late = far.iter().filter(|&&it| it > 15).count();
+    assert!(near.iter().all(|&it| it <= 15));
+    assert!(0 < late && late < far.len() / 2, "{late} of {}", far.len());
+    sim.act("set.region-spike.1000000").unwrap();
+    sim.advance_ticks(300);
+    assert_converges(&mut sim);
+    let quiet = sim.now().0;
+    sim.advance_ticks(500);
+    assert!(mean(&delays(&sim, quiet)[1]) <= 5);
+
+    let local = |keys: &str| simulate(&format!("v=1&{keys}"), 300).hash();
+    assert_eq!(local("region-jitter=9&region-spike=1"), local("regions=1"));
+}
