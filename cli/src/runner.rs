@@ -11,7 +11,7 @@ use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage};
 use engine::oracle::Suspension;
 use engine::run::{MutationState, Simulation, VerdictKind};
 use engine::scenario::{Cursor, Run, decode};
-use engine::trace::{Recorder, Recording};
+use engine::trace::{Recorder, Recording, Wait};
 use engine::vsr::message::MessageKind;
 
 use crate::output::coverage::Coverage;
@@ -29,6 +29,8 @@ pub(crate) struct Outcome {
     pub(crate) checks: Vec<(&'static str, u64)>,
     /// For how long, and why, each liveness check was suspended.
     pub(crate) suspensions: Vec<Suspension>,
+    /// The clients' outages. A sweep does not track them.
+    pub(crate) outages: Vec<Wait>,
     /// Client requests by type and outcome.
     pub(crate) coverage: Coverage,
     /// The protocol decisions reached. Only fuzzing runs track them.
@@ -84,7 +86,7 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
 
 /// Runs with fault injection and then, if `phases` says so, heals the cluster until it converges.
 pub(crate) fn simulate(mut run: Run, phases: FuzzOptions) -> Result<Outcome, InputError> {
-    let outcome = simulate_cancellable(&mut run, phases, &|_| {}, &|| false)?;
+    let outcome = simulate_cancellable(&mut run, phases, tracking_recorder(), &|_| {}, &|| false)?;
     Ok(outcome.expect("nobody asked to drop it"))
 }
 
@@ -95,11 +97,12 @@ pub(crate) fn simulate(mut run: Run, phases: FuzzOptions) -> Result<Outcome, Inp
 pub(crate) fn simulate_cancellable(
     script: &mut Run,
     phases: FuzzOptions,
+    recorder: Recorder,
     add_fuzzer: &dyn Fn(&mut FuzzRun),
     should_stop: &dyn Fn() -> bool,
 ) -> Result<Option<Outcome>, InputError> {
     let began = Instant::now();
-    let mut run = FuzzRun::begin(script.clone(), phases, null_recorder())?;
+    let mut run = FuzzRun::begin(script.clone(), phases, recorder)?;
     add_fuzzer(&mut run);
     run.track_coverage();
     let finish = |run: &FuzzRun| Outcome {
@@ -155,8 +158,13 @@ pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
 }
 
 /// Returns a recorder that stores no events. The counters do not depend on stored events.
-fn null_recorder() -> Recorder {
+pub(crate) fn null_recorder() -> Recorder {
     Recorder::new(Recording::Nothing, 0)
+}
+
+/// Returns a recorder that stores no events either, but makes the run track its faults and outages.
+fn tracking_recorder() -> Recorder {
+    Recorder::new(Recording::ActionsOnly, 0)
 }
 
 /// Runs `ticks` ticks without the linearizability checker, for benchmarks and golden hashes.
@@ -170,8 +178,7 @@ pub(crate) fn simulate_ticks(run: Run, ticks: u32) -> Result<Outcome, InputError
 /// Runs up to the position `at`, then checks linearizability.
 pub(crate) fn simulate_to(run: Run, at: Cursor) -> Result<Outcome, InputError> {
     let began = Instant::now();
-    // A run that records anything also tracks when each fault began.
-    let mut sim = Simulation::new(run, Recorder::new(Recording::ActionsOnly, 0))?;
+    let mut sim = Simulation::new(run, tracking_recorder())?;
     sim.keep_histories();
     sim.advance_to(at);
     sim.search_histories();
@@ -222,6 +229,7 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
             .map(|check| (check.id, check.compared))
             .collect(),
         suspensions: sim.suspensions(),
+        outages: sim.outages(),
         coverage: Coverage::from_engine(&sim.coverage()),
         decisions: None,
         mutations,

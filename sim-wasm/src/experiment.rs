@@ -47,6 +47,11 @@ impl ExperimentResults {
         to_js(&self.results.summaries())
     }
 
+    /// Returns the main figures in words, most telling first.
+    pub fn table(&self) -> Result<JsValue, JsError> {
+        to_js(&self.results.table())
+    }
+
     /// Returns each variant's runs, sorted by a metric, or null if there is no such metric.
     pub fn points(&self, metric: &str) -> Result<JsValue, JsError> {
         to_js(&Metric::from_name(metric).map(|metric| self.results.points(metric)))
@@ -56,6 +61,12 @@ impl ExperimentResults {
     #[must_use]
     pub fn link(&self, variant: usize, seed_offset: usize) -> Option<String> {
         self.results.link(variant, seed_offset).map(str::to_owned)
+    }
+
+    /// The share link of a measured run, positioned just before its fault.
+    #[must_use]
+    pub fn link_before_fault(&self, variant: usize, seed_offset: usize) -> Option<String> {
+        self.results.link_before_fault(variant, seed_offset)
     }
 
     #[must_use]

@@ -158,6 +158,6 @@ test("a tool accepts only valid targets, ends with its run, and passes axe", asy
 test("after a failover the narration says how long requests waited", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&act=301.crash.0&at=1200");
-  await person.page.getByText(/^R0 is down\. First commit in view 1: R1 committed op \d+; requests resumed after [4-7]\.\d\ss\.$/).waitFor();
+  await person.page.getByText(/^R0 is down\. First commit in view 1: R1 committed op \d+; requests resumed after [4-7](\.\d+)?\ss\.$/).waitFor();
   await person.close();
 });

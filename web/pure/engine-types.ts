@@ -193,6 +193,17 @@ export type ClientFrame = {
 /** A client's index, from 0. */
 export type ClientId = number;
 
+/** The time that a client spent waiting for a reply. */
+export type ClientWait = {
+  client: ClientId,
+  group: GroupId,
+  /** When the client first sent the request. */
+  from: Tick,
+  /** The time until the reply, or so far. */
+  ticks: number,
+  is_answered: boolean,
+};
+
 export type ClockFrame = {
   offset_micros: number,
   drift_ppm: number,
@@ -337,7 +348,9 @@ export type Diagnosis = {
 export type Difference = "lower"
   | "higher"
   | "within-noise"
-  | "same";
+  | "same"
+  | "mixed"
+  | "too-few-seeds";
 
 export type DiskStatus = {
   /** The disk ignores fsync. */
@@ -417,10 +430,22 @@ export type EventDetail = {
   source: SourceLine,
 };
 
+export type ExperimentCell = {
+  text: string,
+  /** The verdict against the first variant, or a detail. */
+  note: string,
+  /** Whether ops were lost, an invariant was violated, or a client was never answered. */
+  is_bad: boolean,
+  /** The figure in thousandths of the row's largest. */
+  bar: number,
+};
+
 /** What an experiment will run, for the heading of its results. */
 export type ExperimentPlan = {
   /** The run's actions in words. */
   scenario: string,
+  /** The settings that all variants share and that are not the default, in words. */
+  settings: Array<string>,
   /** The first seed, as text because it may not fit a JavaScript number. */
   first_seed: string,
   /** The number of seeds per variant. */
@@ -429,12 +454,29 @@ export type ExperimentPlan = {
   runs: number,
   /** The length of each run, unless it is still recovering then. */
   ticks: number,
-  /** A wait for a reply that is longer than this counts as an outage. */
+  /** A longer wait for a reply is an outage in the original run. Each variant reports its own. */
   outage_threshold_ticks: number,
   /** How the variants' runs differ from the original, besides the varied settings. */
   notes: Array<string>,
   /** What the figures leave out. */
   caveat: string,
+};
+
+export type ExperimentRow = {
+  label: string,
+  /** The metric whose distribution lies behind the figure. */
+  metric: Metric,
+  /** One per variant. */
+  cells: Array<ExperimentCell>,
+};
+
+/** Lost ops and violations come first, and then the figures that differ most. */
+export type ExperimentTable = {
+  /** The leading result in a sentence. It is empty with a single variant. */
+  headline: string,
+  /** The index of that result's row. */
+  lead: number,
+  rows: Array<ExperimentRow>,
 };
 
 /** A fault on some replicas or links, from when it was injected until it ended. */
@@ -923,7 +965,11 @@ export type Metric = "failover"
   | "availability"
   | "view_changes"
   | "lost_ops"
-  | "violations";
+  | "violations"
+  | "longest_outage"
+  | "new_view"
+  | "normal_latency_p50"
+  | "normal_latency_p99";
 
 /** How one metric compares with the first variant. */
 export type MetricDifference = {
@@ -1139,11 +1185,11 @@ export type PartitionMode = "none"
 export type PartitionSymmetry = "symmetric"
   | "asymmetric";
 
-/** Nearest-rank percentiles. One is `None` if it falls on a run that never recovered. */
+/** Nearest-rank percentiles. One is `None` if it falls on a sample that never ended. */
 export type Percentiles = {
   /** The number of samples. */
   count: number,
-  /** The sum of the samples, without the runs that never recovered. */
+  /** The sum of the samples, without those that never ended. */
   sum: number,
   p50: number | null,
   p90: number | null,
@@ -1625,12 +1671,15 @@ export type SenderRow = {
   cells: Array<SenderCell>,
 };
 
-/** Per-second statistics, their percentiles, and the highest-latency replies. */
+/** Per-second statistics, their percentiles, the highest-latency replies, and outages. */
 export type Series = {
   seconds: Array<SecondStats>,
   slowest: Array<SlowReply>,
   /** In ticks, over all replies. */
   latency: Percentiles | null,
+  outages: Array<ClientWait>,
+  /** A longer wait for a reply is an outage. */
+  outage_threshold_ticks: number,
   /** Deliveries per second, by message type. */
   delivered: Array<Percentiles | null>,
 };
@@ -2070,12 +2119,22 @@ export type VariantSummary = {
   detection_ticks: Percentiles | null,
   view_change_ticks: Percentiles | null,
   client_retry_ticks: Percentiles | null,
+  /** From the fault to the start of a later view. */
+  new_view_ticks: Percentiles | null,
+  /** Runs that ended while a client still waited for a reply. */
   never_recovered: number,
-  /** Over the replies of all runs. */
+  /** One sample per run, which is 0 without an outage. */
+  longest_outage_ticks: Percentiles | null,
+  /** A longer wait for a reply is an outage. If the runs' networks differ, this is the highest. */
+  outage_threshold_ticks: number,
+  /** Over the requests of all runs, corrected for coordinated omission. */
   latency_ticks: Percentiles | null,
+  /** Over the replies that ended no outage. */
+  normal_latency_ticks: Percentiles | null,
+  replies: number,
   /** Each latency in ticks, with its number of replies. */
   latency_histogram: Array<[number, number]>,
-  /** Requests without a reply when their run ended. */
+  /** Requests that were never answered. */
   unanswered: number,
   availability_ppm: number,
   /** The total of all runs. */

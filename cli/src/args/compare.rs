@@ -16,8 +16,8 @@ pub(crate) struct CompareArgs {
     /// The seeds of each variant: a count, 1..201 (exclusive) or 1..=200 (inclusive) [default: 200]
     #[arg(long, value_name = "A..B", allow_hyphen_values = true)]
     pub(crate) seeds: Option<String>,
-    /// Length of each run, such as 3000 or 30s; a run that is still failing over continues [default: up to
-    /// the URL's `at` position, and at least long enough to fail over after the last action]
+    /// Length of each run, such as 3000 or 30s; a run in which a client still waits continues [default: up to
+    /// the URL's `at` position, and at least long enough for its run to fail over after the last action]
     #[arg(long, value_name = "TICKS", allow_hyphen_values = true)]
     pub(crate) ticks: Option<String>,
     /// Print one JSON object per variant, with its runs

@@ -21,7 +21,6 @@ struct JsonLine<'a> {
     #[serde(flatten)]
     summary: &'a VariantSummary,
     ticks: u64,
-    outage_threshold_ticks: u32,
     runs: Vec<RunFigures>,
 }
 
@@ -32,11 +31,15 @@ pub(crate) fn run(arguments: &CompareArgs) -> Result<u8, InputError> {
     let progress = ProgressBar::new(plan.runs.into());
     let runs = (0..plan.runs).take_while(|_| !stop.should_stop());
     let measured = runs.par_bridge().try_for_each(|index| {
-        let measurement = experiment.measure(index)?;
-        results.lock().expect("no panic").add(measurement);
-        progress.inc(1);
+        let measurement = experiment.measure_until(index, &|| stop.should_stop())?;
+        if !stop.should_stop() {
+            results.lock().expect("no panic").add(measurement);
+            progress.inc(1);
+        }
         Ok::<(), InputError>(())
     });
+    // Finishing moves the bar to its end.
+    let done = progress.position();
     progress.finish_and_clear();
     measured?;
     let results = results.into_inner().expect("no panic");
@@ -45,7 +48,6 @@ pub(crate) fn run(arguments: &CompareArgs) -> Result<u8, InputError> {
             let line = JsonLine {
                 summary,
                 ticks: plan.ticks,
-                outage_threshold_ticks: plan.outage_threshold_ticks,
                 runs: results.figures(index),
             };
             out::line(serde_json::to_string(&line).expect("plain data is always JSON"));
@@ -61,7 +63,6 @@ pub(crate) fn run(arguments: &CompareArgs) -> Result<u8, InputError> {
         }
     }
     if stop.is_interrupted() {
-        let done = progress.position();
         out::note!("interrupted after {done} of {} runs", plan.runs);
     }
     Ok(stop.exit_code(true))

@@ -1,8 +1,6 @@
-//! The text report of `compare`: one table for each question, with a row per variant.
+//! The text report of `compare`: the main figures, most telling first, and then the details.
 
-use engine::fuzz::compare::{
-    Difference, Metric, Percentiles, Plan, Results, VariantSummary, duration_text,
-};
+use engine::fuzz::compare::{Metric, Percentiles, Plan, Results, VariantSummary, duration_text};
 
 use super::summary::counted;
 
@@ -11,55 +9,32 @@ const HISTOGRAM_COLUMNS: u64 = 20;
 
 pub(crate) fn report(plan: &Plan, results: &Results) -> String {
     let summaries = results.summaries();
+    let finished: u32 = summaries.iter().map(|it| it.seeds).sum();
+    let settings = match plan.settings.join(", ") {
+        none if none.is_empty() => "default settings".to_owned(),
+        settings => settings,
+    };
     let mut text = format!(
-        "Scenario: {}\n{} per variant, from seed {}; runs of {}\n",
+        "Scenario: {}; {settings}\n{} per variant, from seed {}; runs of {}\n",
         plan.scenario,
         counted(plan.seeds.into(), "seed", "seeds"),
         plan.first_seed,
         duration_text(plan.ticks),
     );
+    if finished < plan.runs {
+        text += &format!("Only {finished} of {} runs finished.\n", plan.runs);
+    }
+    if finished == 0 {
+        return text;
+    }
+    text += &main_figures(&summaries, results);
     text += &failover(&summaries, results);
-    let header = [
-        "Latency",
-        "p50",
-        "p90",
-        "p99",
-        "max",
-        "replies",
-        "p50 vs first",
-        "p99 vs first",
-    ];
-    text += &table(&header, &summaries, |_, it| {
-        let mut cells = percentile_cells(it.latency_ticks);
-        cells.push(it.latency_ticks.map_or(0, |it| it.count).to_string());
-        cells.extend([Metric::LatencyP50, Metric::LatencyP99].map(|metric| versus(it, metric)));
-        cells
+    let header = |title| [title, "p50", "p90", "p99", "max"];
+    text += &table(&header("Normal latency"), &summaries, |_, it| {
+        percentile_cells(it.normal_latency_ticks)
     });
-    let header = [
-        "Health",
-        "availability",
-        "vs first",
-        "view changes per run",
-        "lost ops",
-        "violations",
-    ];
-    text += &table(&header, &summaries, |_, it| {
-        let per_run = it.view_changes * 100 / u64::from(it.seeds.max(1));
-        let in_runs = |runs: u32, what: String| match runs {
-            0 => "0".to_owned(),
-            _ => format!("{what} in {}", counted(runs.into(), "run", "runs")),
-        };
-        vec![
-            format!(
-                "{}.{:02}%",
-                it.availability_ppm / 10_000,
-                it.availability_ppm / 100 % 100
-            ),
-            versus(it, Metric::Availability),
-            format!("{}.{:02}", per_run / 100, per_run % 100),
-            in_runs(it.runs_with_lost_ops, it.lost_ops.to_string()),
-            in_runs(it.violations, it.invariants.join(" ")),
-        ]
+    text += &table(&header("Latency with outages"), &summaries, |_, it| {
+        percentile_cells(it.latency_ticks)
     });
     text += &examples(&summaries, results);
     text += "\n";
@@ -71,11 +46,37 @@ pub(crate) fn report(plan: &Plan, results: &Results) -> String {
     {
         text += &format!("{note}\n");
     }
+    let mut thresholds = Vec::from_iter(
+        summaries
+            .iter()
+            .map(|it| duration_text(it.outage_threshold_ticks.into())),
+    );
+    if thresholds.iter().all(|it| *it == thresholds[0]) {
+        thresholds.truncate(1);
+    }
     text + &format!(
-        "An outage is a wait of more than {} without any reply. \"vs first\" compares runs of the same seed.\n{}\n",
-        duration_text(plan.outage_threshold_ticks.into()),
+        "An outage is a client's wait of more than {} for a reply. Verdicts compare with the first variant, seed by seed.\n{}\n",
+        thresholds.join(" / "),
         plan.caveat.replace(". ", ".\n"),
     )
+}
+
+/// The leading result, and a table with a column per variant.
+fn main_figures(summaries: &[VariantSummary], results: &Results) -> String {
+    let table = results.table();
+    let labels = summaries.iter().map(label);
+    let mut rows = vec![Vec::from_iter([String::new()].into_iter().chain(labels))];
+    for row in &table.rows {
+        let cells = row.cells.iter().map(|it| match it.note.as_str() {
+            "" => it.text.clone(),
+            note => format!("{} ({note})", it.text),
+        });
+        rows.push([row.label.to_owned()].into_iter().chain(cells).collect());
+    }
+    match table.headline.as_str() {
+        "" => align(&rows),
+        headline => format!("\n{headline}\n{}", align(&rows)),
+    }
 }
 
 fn failover(summaries: &[VariantSummary], results: &Results) -> String {
@@ -86,17 +87,7 @@ fn failover(summaries: &[VariantSummary], results: &Results) -> String {
     let slowest = points.iter().flatten().filter_map(|it| it.value).max();
     let slowest = u64::from(slowest.unwrap_or(0));
     let scale = format!("0 to {}", duration_text(slowest));
-    let header = [
-        "Failover",
-        "p50",
-        "p90",
-        "p99",
-        "max",
-        "runs",
-        "never recovered",
-        "vs first",
-        &scale,
-    ];
+    let header = ["Failover", "p50", "p90", "p99", "max", "runs", &scale];
     let totals = table(&header, summaries, |index, it| {
         let mut counts = [0; HISTOGRAM_COLUMNS as usize];
         for ticks in points[index].iter().filter_map(|point| point.value) {
@@ -110,8 +101,6 @@ fn failover(summaries: &[VariantSummary], results: &Results) -> String {
         let mut cells = percentile_cells(it.failover_ticks);
         cells.extend([
             it.failover_ticks.map_or(0, |it| it.count).to_string(),
-            it.never_recovered.to_string(),
-            versus(it, Metric::Failover),
             counts.into_iter().map(bar).collect(),
         ]);
         cells
@@ -136,7 +125,12 @@ fn examples(summaries: &[VariantSummary], results: &Results) -> String {
         let worst = results.figures(index).into_iter().max_by_key(|run| {
             let is_down = run.recovered == Some(false);
             let damage = (run.violations.len(), run.lost_ops, is_down);
-            (damage, run.failover_ticks, run.latency_p99_ticks)
+            (
+                damage,
+                run.longest_outage_ticks,
+                run.failover_ticks,
+                run.latency_p99_ticks,
+            )
         });
         if let Some(run) = worst {
             text += &format!("  {}: {}\n", summary.label, run.link);
@@ -179,19 +173,16 @@ fn percentile_cells(percentiles: Option<Percentiles>) -> Vec<String> {
     [it.p50, it.p90, it.p99, it.max].map(text).into()
 }
 
-fn versus(summary: &VariantSummary, metric: Metric) -> String {
-    let found = summary.versus_first.iter().find(|it| it.metric == metric);
-    let text = match found.map(|it| it.difference) {
-        Some(Difference::Lower) => "usually lower",
-        Some(Difference::Higher) => "usually higher",
-        Some(Difference::WithinNoise) => "within noise",
-        Some(Difference::Same) => "same",
-        _ => "-",
+fn label(summary: &VariantSummary) -> String {
+    let mark = if summary.unsafe_quorums {
+        " (unsafe)"
+    } else {
+        ""
     };
-    text.to_owned()
+    format!("{}{mark}", summary.label)
 }
 
-/// Lays out a blank line, the header, and a row per variant. All columns but the first align right.
+/// A table with a row per variant.
 fn table(
     header: &[&str],
     summaries: &[VariantSummary],
@@ -199,21 +190,15 @@ fn table(
 ) -> String {
     let mut rows = vec![header.iter().map(|&it| it.to_owned()).collect::<Vec<_>>()];
     for (index, summary) in summaries.iter().enumerate() {
-        let mark = if summary.unsafe_quorums {
-            " (unsafe)"
-        } else {
-            ""
-        };
-        rows.push(
-            [
-                vec![format!("  {}{mark}", summary.label)],
-                cells(index, summary),
-            ]
-            .concat(),
-        );
+        rows.push([vec![format!("  {}", label(summary))], cells(index, summary)].concat());
     }
+    align(&rows)
+}
+
+/// Lays out a blank line and the rows. All columns but the first align right.
+fn align(rows: &[Vec<String>]) -> String {
     let mut text = "\n".to_owned();
-    for row in &rows {
+    for row in rows {
         for (column, cell) in row.iter().enumerate() {
             let width = rows.iter().map(|row| row[column].chars().count()).max();
             let width = width.unwrap_or(0);

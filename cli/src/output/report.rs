@@ -51,6 +51,7 @@ pub(crate) fn outcome_text(outcome: &Outcome) -> String {
     let mut text = totals_text(&outcome.totals);
     text += &counts_text("delivered by type", &outcome.delivered);
     text += &counts_text("compared", &outcome.checks);
+    text.extend(summary::outages(outcome).map(|it| format!("outages           {it}\n")));
     text += &summary::suspensions(outcome, |text| format!("suspended         {text}\n"));
     text += &outcome.coverage.text();
     for mutation in &outcome.mutations {
@@ -282,6 +283,7 @@ pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
         "delivered_by_type": counts_json(&outcome.delivered),
         "checks": counts_json(&outcome.checks),
         "suspensions": outcome.suspensions,
+        "outages": outcome.outages,
         "coverage": outcome.coverage,
         "mutations": outcome.mutations,
         "hash": hex(outcome.hash),

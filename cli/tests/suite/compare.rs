@@ -1,16 +1,19 @@
-//! `compare`: its figures against the runs' JSON Lines traces, its input, and its CSV.
+//! `compare`: its figures against the runs' traces and client histories, its input, and its CSV.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::process::Stdio;
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::harness::{assert_refused, json_lines, run_cli, stderr, stdout};
+use crate::harness::{
+    assert_refused, command, json_lines, kill, report_value, run_cli, stderr, stdout,
+};
 
-const QUICK: &str =
-    "load=0.1&retry=30&heartbeat=6&heartbeat-wait=40&view-change-wait=60&vote-resend=10";
+const QUICK: &str = "load=0.1&retry=30&heartbeat=6&heartbeat-wait=40&view-change-wait=60&vote-resend=10&abdicate=120";
 
-/// The outage threshold of runs with the settings above: their client timeout.
-const OUTAGE_TICKS: u64 = 30;
+/// A longer wait is an outage.
+const OUTAGE_TICKS: u64 = 100;
 
 fn compare(arguments: &str) -> Vec<Value> {
     let output = run_cli(&format!("compare --json {arguments}"));
@@ -26,8 +29,8 @@ fn text(row: &Value) -> &str {
     row["text"].as_str().unwrap()
 }
 
-/// Replays a run's link, checks that it reaches the same hash, and returns its events and last tick.
-fn trace(run: &Value) -> (Vec<Value>, u64) {
+/// Replays a run's link, checks that it reaches the same hash, and returns its events.
+fn trace(run: &Value) -> Vec<Value> {
     let link = run["link"].as_str().unwrap();
     let mut rows = json_lines(&stdout(&run_cli(&format!(
         "trace --format jsonl --link {link}"
@@ -35,7 +38,7 @@ fn trace(run: &Value) -> (Vec<Value>, u64) {
     let end = rows.pop().unwrap();
     assert!(link.ends_with(end["hash"].as_str().unwrap()), "{link}");
     rows.retain(|row| row["line"] == "event" && row["class"] != "packet");
-    (rows, number(&end["tick"]))
+    rows
 }
 
 fn is_view_start(row: &Value) -> bool {
@@ -51,28 +54,137 @@ fn percentiles(mut samples: Vec<u64>) -> Value {
     json!({ "count": samples.len(), "sum": sum, "p50": at(50), "p90": at(90), "p99": at(99), "max": at(100) })
 }
 
-/// The ticks up to `planned` that lie in long stretches in which a request waits and no reply arrives.
-fn outage_ticks(rows: &[Value], end: u64, planned: u64) -> u64 {
-    let (mut waiting, mut since, mut stretches) = (BTreeSet::new(), 0, Vec::new());
-    for row in rows
-        .iter()
-        .filter(|row| row["class"] == "client" && row["replica"].is_null())
-    {
-        let (tick, client) = (number(&row["tick"]), number(&row["client"]));
-        if !row["waited_ticks"].is_null() {
-            stretches.push((since, tick));
-            waiting.remove(&client);
-            since = tick;
-        } else if waiting.insert(client) && waiting.len() == 1 {
-            since = tick;
+/// Each client's waits that began by tick `length`, from a run's exported history alone: when each
+/// began, how long it took, and whether it was answered.
+fn waits_in_history(run: &Value, length: u64) -> Vec<Vec<(u64, u64, bool)>> {
+    let link = run["link"].as_str().unwrap();
+    let history = json_lines(&stdout(&run_cli(&format!(
+        "trace --format history --link {link}"
+    ))));
+    let mut clients: BTreeMap<u64, Vec<(u64, u64, bool)>> = BTreeMap::new();
+    for operation in &history {
+        let waits = clients.entry(number(&operation["client"])).or_default();
+        let tick = number(&operation["time"]) / 10_000_000;
+        match waits.last_mut().filter(|(.., is_answered)| !is_answered) {
+            Some(wait) => {
+                *wait = (
+                    wait.0,
+                    tick - wait.0,
+                    operation["type"] == "ok" || operation["type"] == "fail",
+                )
+            }
+            None => waits.push((tick, 0, false)),
         }
     }
-    stretches.extend(waiting.first().map(|_| (since, end)));
-    stretches.retain(|(from, to)| to - from > OUTAGE_TICKS);
-    stretches
-        .into_iter()
-        .map(|(from, to)| to.min(planned) - from.min(planned))
-        .sum()
+    let begun = |waits: Vec<_>| {
+        waits
+            .into_iter()
+            .filter(|&(from, _, _)| from <= length)
+            .collect()
+    };
+    clients.into_values().map(begun).collect()
+}
+
+/// Computes a variant's outage and latency figures as docs/experiments.md defines them.
+fn figures_from_histories(variant: &Value) -> Value {
+    let length = number(&variant["ticks"]);
+    let (mut longest, mut normal, mut corrected) = (vec![], vec![], vec![]);
+    let (mut client_ticks, mut available) = (0, 0);
+    for run in variant["runs"].as_array().unwrap() {
+        let mut worst = 0;
+        for waits in waits_in_history(run, length) {
+            let (outages, quick): (Vec<_>, Vec<_>) = waits
+                .iter()
+                .partition(|&&(_, ticks, is_answered)| !is_answered || ticks > OUTAGE_TICKS);
+            let lost = outages
+                .iter()
+                .map(|&&(from, ticks, _)| (from + ticks).min(length) - from);
+            let up = length - lost.sum::<u64>();
+            (client_ticks, available) = (client_ticks + length, available + up);
+            normal.extend(quick.iter().map(|it| it.1));
+            let lengths = outages.iter().map(|it| if it.2 { it.1 } else { u64::MAX });
+            worst = lengths.fold(worst, u64::max);
+            let interval = up / quick.len() as u64;
+            for &(_, mut ticks, is_answered) in &waits {
+                if !is_answered {
+                    corrected.extend(
+                        (0..length + ticks)
+                            .step_by(interval as usize)
+                            .map(|_| u64::MAX),
+                    );
+                    continue;
+                }
+                corrected.push(ticks);
+                while ticks >= 2 * interval {
+                    ticks -= interval;
+                    corrected.push(ticks);
+                }
+            }
+        }
+        longest.push(worst);
+    }
+    json!({
+        "never_recovered": longest.iter().filter(|&&it| it == u64::MAX).count(),
+        "longest_outage_ticks": percentiles(longest),
+        "availability_ppm": available * 1_000_000 / client_ticks,
+        "normal_latency_ticks": percentiles(normal),
+        "latency_ticks": percentiles(corrected),
+    })
+}
+
+#[test]
+fn outage_and_latency_equal_those_computed_from_the_client_history() {
+    for (actions, vary) in [
+        (
+            "100.crash.0",
+            "replicas/heartbeat-wait=2/40,3/40,3/150,5/900",
+        ),
+        (
+            "100.cut.c1-012_400.join.c1-012_500.cut.c0-012",
+            "retry=5,200",
+        ),
+    ] {
+        let arguments = format!(
+            "--link v=1&{QUICK}&clients=2&prepare-resend=5&act={actions} --vary {vary} --seeds 2"
+        );
+        for variant in &compare(&arguments) {
+            for (key, expected) in figures_from_histories(variant).as_object().unwrap() {
+                assert_eq!(&variant[key], expected, "{key} of {}", variant["variant"]);
+            }
+        }
+    }
+}
+
+#[test]
+fn replay_of_a_run_reports_the_same_outage() {
+    let run = &compare("--link v=1&act=300.crash.0 --vary replicas=3 --seeds 1 --ticks 1500")[0]["runs"]
+        [0];
+    let replay = format!("replay --link {}", run["link"].as_str().unwrap());
+    let outages = &json_lines(&stdout(&run_cli(&format!("{replay} --json"))))[0]["outages"];
+    assert_eq!(outages[0]["ticks"], run["longest_outage_ticks"]);
+    assert!(
+        report_value(&stdout(&run_cli(&replay)), "outages").starts_with("1; at worst, C0 waited")
+    );
+}
+
+#[test]
+fn interrupt_abandons_long_runs_and_counts_only_finished_ones() {
+    let mut command =
+        command("compare --link v=1&load=1&clients=8 --vary replicas=9 --ticks 1000000");
+    let child = command
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    std::thread::sleep(Duration::from_secs(1));
+    kill(&child, "-INT");
+    let output = child.wait_with_output().unwrap();
+    assert_eq!(output.status.code(), Some(130));
+    assert!(
+        stderr(&output).contains("interrupted after 0 of 200 runs"),
+        "{}",
+        stderr(&output)
+    );
 }
 
 /// The acknowledged ops that lie beyond the head of a later view's log.
@@ -91,10 +203,10 @@ fn lost_ops(rows: &[Value]) -> usize {
 
 /// Computes a variant's figures from its traces, in which the first action is a fault on the primary.
 fn figures_from_traces(variant: &Value) -> Value {
-    let (mut failovers, mut latencies, mut phases) = (vec![], vec![], [vec![], vec![], vec![]]);
-    let (mut ticks, mut outage, mut view_changes, mut lost, mut violations) = (0, 0, 0, 0, 0);
+    let (mut failovers, mut new_views, mut phases) = (vec![], vec![], [vec![], vec![], vec![]]);
+    let (mut view_changes, mut lost, mut violations) = (0, 0, 0);
     for run in variant["runs"].as_array().unwrap() {
-        let (rows, end) = trace(run);
+        let rows = trace(run);
         let (before, after) =
             rows.split_at(rows.iter().position(|row| row["by"] == "person").unwrap());
         let old_views = before.iter().filter(|row| is_view_start(row));
@@ -122,13 +234,8 @@ fn figures_from_traces(variant: &Value) -> Value {
         } else {
             failovers.push(u64::MAX);
         }
-        let replies = rows
-            .iter()
-            .filter(|row| text(row).contains("the reply to request #"));
-        latencies.extend(replies.filter_map(|row| row["waited_ticks"].as_u64()));
-        let planned = number(&variant["ticks"]);
-        ticks += planned;
-        outage += outage_ticks(&rows, end, planned);
+        let new_view = later().find(|row| is_view_start(row));
+        new_views.push(new_view.map_or(u64::MAX, |row| number(&row["tick"]) - fault));
         view_changes += rows.iter().filter(|row| is_view_start(row)).count();
         lost += lost_ops(&rows);
         violations += usize::from(rows.iter().any(|row| row["class"] == "violation"));
@@ -141,8 +248,7 @@ fn figures_from_traces(variant: &Value) -> Value {
         "detection_ticks": detection,
         "view_change_ticks": view_change,
         "client_retry_ticks": retry,
-        "latency_ticks": percentiles(latencies),
-        "availability_ppm": (ticks - outage) * 1_000_000 / ticks,
+        "new_view_ticks": percentiles(new_views),
         "view_changes": view_changes,
         "lost_ops": lost,
         "violations": violations,
@@ -168,11 +274,7 @@ fn figures_equal_those_computed_from_the_traces() {
         [&sizes[0]["never_recovered"], &sizes[1]["never_recovered"]],
         [5, 0]
     );
-    let traces = broken[0]["runs"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|run| trace(run).0);
+    let traces = broken[0]["runs"].as_array().unwrap().iter().map(trace);
     let lost: Vec<usize> = traces.map(|rows| lost_ops(&rows)).collect();
     assert!(lost.iter().sum::<usize>() > 0);
     assert_eq!(broken[0]["lost_ops"], lost.iter().sum::<usize>());
@@ -193,7 +295,7 @@ fn crash_hits_the_primary_of_each_run_and_the_restart_follows_it() {
         let variant = &compare(&format!("--link v=1&{QUICK}&{script} {vary}"))[0];
         let mut victims = BTreeSet::new();
         for run in variant["runs"].as_array().unwrap() {
-            let (rows, _) = trace(run);
+            let rows = trace(run);
             let changes: Vec<&Value> = rows
                 .iter()
                 .filter(|row| !row["up"].is_null() && row["tick"] != 0)
@@ -248,11 +350,11 @@ fn url_of_an_experiment_needs_no_flags_and_csv_has_a_row_per_run() {
 
 #[test]
 fn run_without_a_crash_has_no_failover() {
-    let arguments = "--link v=1&at=2000 --vary durability=persisted,replicated --seeds 2";
+    let arguments = "--link v=1&at=3000 --vary durability=persisted,replicated --seeds 2";
     assert!(
         compare(arguments)
             .iter()
-            .all(|it| it["failover_ticks"].is_null() && it["ticks"] == 2000)
+            .all(|it| it["failover_ticks"].is_null() && it["ticks"] == 3000)
     );
     let report = stdout(&run_cli(&format!("compare {arguments}")));
     assert!(

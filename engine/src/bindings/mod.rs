@@ -16,6 +16,7 @@ use crate::judge::{goal_text, goal_with_names};
 use crate::run::Simulation;
 use crate::scenario::challenge::{Budget, Challenge};
 use crate::scenario::{Action, Effect, GroupName, TimedAction, Verb};
+use crate::trace::outage::{Wait, threshold_ticks};
 use crate::trace::{EventKind, Row, SecondStats, SlowReply, action_summary, is_routine};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::MessageKind;
@@ -52,7 +53,7 @@ pub fn log_rows(sim: &Simulation, first: u64, max: usize) -> Vec<LogRow> {
         .collect()
 }
 
-/// Per-second statistics, their percentiles, and the highest-latency replies.
+/// Per-second statistics, their percentiles, the highest-latency replies, and outages.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Series {
@@ -60,6 +61,9 @@ pub struct Series {
     slowest: Vec<SlowReply>,
     /// In ticks, over all replies.
     latency: Option<Percentiles>,
+    outages: Vec<Wait>,
+    /// A longer wait for a reply is an outage.
+    outage_threshold_ticks: u32,
     /// Deliveries per second, by message type.
     delivered: Vec<Option<Percentiles>>,
 }
@@ -81,6 +85,8 @@ impl From<&Simulation> for Series {
         Self {
             delivered: delivered.collect(),
             latency: latencies.percentiles(),
+            outages: sim.outages(),
+            outage_threshold_ticks: threshold_ticks(sim.run()),
             slowest: sim.slowest_replies(),
             seconds,
         }

@@ -39,6 +39,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::fuzz::compare::Metric>();
     types.visit::<crate::fuzz::compare::Plan>();
     types.visit::<crate::fuzz::compare::Point>();
+    types.visit::<crate::fuzz::compare::Table>();
     types.visit::<crate::fuzz::compare::VariantSummary>();
     types.visit::<crate::judge::Ruling>();
     types.visit::<crate::run::Reached>();

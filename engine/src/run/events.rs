@@ -1,7 +1,7 @@
 //! Reads the recorded events of a simulation, as typed values, text or statistics.
 
 use super::Simulation;
-use crate::trace::{Event, Milestone, MilestoneKind, Row, SecondStats, SlowReply};
+use crate::trace::{Event, Milestone, MilestoneKind, Row, SecondStats, SlowReply, Wait};
 
 /// # Reading events
 impl Simulation {
@@ -67,6 +67,13 @@ impl Simulation {
     #[must_use]
     pub fn stats_per_second(&self) -> Vec<SecondStats> {
         self.record().recorder().series().seconds()
+    }
+
+    /// The clients' outages so far. A simulation that records nothing has none. Unstable: only for the CLI.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn outages(&self) -> Vec<Wait> {
+        self.record().outages()
     }
 
     /// The recorded replies with the highest latency.

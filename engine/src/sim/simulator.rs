@@ -339,6 +339,9 @@ impl Simulator {
             for client in &mut self.clients.all {
                 client.retain_groups(&self.cluster.groups);
             }
+            if let Some(outages) = &mut self.cluster.record_mut().outages {
+                outages.retain_groups(&self.cluster.groups);
+            }
             self.wakeups.reset();
         }
         if self

@@ -6,6 +6,7 @@ mod compat;
 mod event;
 mod export;
 mod milestones;
+pub(crate) mod outage;
 mod recorder;
 pub mod schedule;
 mod series;
@@ -20,6 +21,8 @@ pub use export::jsonl::Line;
 pub use export::perfetto::{Perfetto, TraceEvent};
 pub use export::shiviz::{HEADER as SHIVIZ_HEADER, ShiViz};
 pub use milestones::{Milestone, MilestoneKind};
+#[doc(hidden)]
+pub use outage::Wait;
 pub use recorder::{EVENTS_KEPT_DEFAULT, Recorder, Recording};
 pub use series::{SecondStats, SlowReply, TimeSeries};
 pub(crate) use text::labels;

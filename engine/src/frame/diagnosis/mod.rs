@@ -14,7 +14,7 @@ mod view_change;
 use serde::Serialize;
 
 use super::faults::{action_texts, names};
-use crate::ids::{GroupId, ReplicaId, TICK_MICROS, View};
+use crate::ids::{GroupId, ReplicaId, View};
 use crate::process_set::ProcessSet;
 use crate::scenario::Verb;
 use crate::sim::Simulator;
@@ -244,10 +244,4 @@ fn stall_threshold_ticks(simulator: &Simulator, group: GroupId) -> u64 {
         .max()
         .map(|ticks| STALL_LATENCY_FACTOR * ticks.max(1));
     usual.map_or(STALL_TICKS, |ticks| ticks.min(STALL_TICKS))
-}
-
-/// Formats as `5.4 s`, rounded up, with a no-break space.
-fn seconds(ticks: u64) -> String {
-    let tenths = (ticks * TICK_MICROS).div_ceil(100_000);
-    format!("{}.{}\u{a0}s", tenths / 10, tenths % 10)
 }

@@ -2,8 +2,9 @@
 
 use super::context::share;
 use super::members::{Member, Members};
-use super::{Finding, GroupPhase, WaitCause, seconds};
-use crate::ids::Process;
+use super::{Finding, GroupPhase, WaitCause};
+use crate::ids::{Process, Tick};
+use crate::scenario::duration::duration_text;
 use crate::scenario::fault::Ability;
 use crate::sim::client::connection::Connection;
 use crate::vsr::kind::MessageKind;
@@ -42,10 +43,9 @@ impl Members<'_> {
                 false => Finding::waiting(GroupPhase::Normal, cause, text),
             };
         }
-        let (phase, text) = match news.and_then(|it| Some((it.first_commit?, it.outage_ticks))) {
-            Some((op, outage)) => {
-                let resumed = outage.map(|it| format!("; requests resumed after {}", seconds(it)));
-                let resumed = resumed.unwrap_or_default();
+        let (phase, text) = match news.and_then(|it| Some((it.first_commit?, it.tick))) {
+            Some((op, started)) => {
+                let resumed = self.outage_clause(started);
                 let text =
                     format!("First commit in view {view}: R{id} committed op {op}{resumed}.");
                 (GroupPhase::FirstCommit, text)
@@ -68,6 +68,25 @@ impl Members<'_> {
             cause: None,
             text,
         }
+    }
+
+    /// Names the longest outage that ended in the view that started at this tick, if any began before it.
+    fn outage_clause(&self, started: Tick) -> String {
+        let mut longest = 0;
+        for it in self.simulator.world().record.borrow().outages() {
+            let is_ended_by_view = (it.from.0..=it.from.0 + it.ticks).contains(&started.0);
+            if it.group == self.group && it.is_answered && is_ended_by_view {
+                longest = longest.max(it.ticks);
+            }
+        }
+        if longest == 0 {
+            return String::new();
+        }
+        let time = duration_text(longest);
+        format!(
+            "; requests resumed after {}\u{a0}s",
+            time.trim_end_matches([' ', 's'])
+        )
     }
 
     fn explain_wait(&self, primary: &Member, client: &Connection) -> (WaitCause, String) {

@@ -15,10 +15,19 @@ pub struct Measurement {
     pub(super) failover: Option<u32>,
     /// The parts of a failover that ended: detection, view change and client retry.
     pub(super) phases: [u32; 3],
-    /// The experiment's run length, which `ticks` exceeds if the run was still failing over.
-    pub(super) planned_ticks: u32,
-    /// The part of `planned_ticks` that was an outage.
+    /// From the fault of the failover to the start of a later view, or [`NEVER`].
+    pub(super) new_view_ticks: u32,
+    /// The tick of the failover's fault, or else of the first action, or 0.
+    pub(super) fault_tick: u32,
+    /// The run length times the number of clients.
+    pub(super) client_ticks: u32,
+    /// The part of `client_ticks` that was an outage.
     pub(super) outage_ticks: u32,
+    pub(super) outage_threshold_ticks: u32,
+    /// 0 without an outage, or [`NEVER`].
+    pub(super) longest_outage: u32,
+    /// When that outage began.
+    pub(super) outage_tick: u32,
     pub(super) unanswered: u32,
     pub(super) view_changes: u32,
     pub(super) lost_ops: u32,
@@ -27,7 +36,10 @@ pub struct Measurement {
     pub(super) actions_missed: u32,
     /// The story's actions ran at their original ticks instead of on their triggers.
     pub(super) is_retimed: bool,
+    /// One sample for each reply.
     pub(super) latencies: Histogram,
+    /// The same, with the requests that waiting clients did not send, and those that were never answered.
+    pub(super) corrected_latencies: Histogram,
     pub(super) link: String,
 }
 
@@ -37,7 +49,7 @@ pub struct Measurement {
 pub struct RunFigures {
     pub seed: u64,
     pub ticks: u32,
-    /// Whether a reply came from a later view, or `None` if the run had no failover.
+    /// False if a client was never answered, else true after a failover, and `None` without one.
     pub recovered: Option<bool>,
     pub failover_ticks: Option<u32>,
     pub detection_ticks: Option<u32>,
@@ -53,26 +65,47 @@ pub struct RunFigures {
     pub violations: Vec<&'static str>,
     /// The fragment of the run's share URL.
     pub link: String,
+    /// From the fault to the start of a later view.
+    pub new_view_ticks: Option<u32>,
+    /// 0 if the run had no outage.
+    pub longest_outage_ticks: Option<u32>,
+    pub normal_latency_p50_ticks: Option<u32>,
+    pub normal_latency_p99_ticks: Option<u32>,
 }
 
 impl Measurement {
     pub(super) fn availability_ppm(&self) -> u32 {
-        availability_ppm(self.outage_ticks.into(), self.planned_ticks.into())
+        availability_ppm(self.outage_ticks.into(), self.client_ticks.into())
+    }
+
+    pub(super) fn never_recovered(&self) -> bool {
+        self.unanswered > 0 || self.failover == Some(NEVER)
+    }
+
+    pub(super) fn new_view(&self) -> Option<u32> {
+        self.failover.and(Some(self.new_view_ticks))
+    }
+
+    /// The latencies of the replies that ended no outage.
+    pub(super) fn normal_latencies(&self) -> Histogram {
+        self.latencies.up_to(self.outage_threshold_ticks)
     }
 
     pub(super) fn figures(&self, seed: u64) -> RunFigures {
         let failover_ticks = self.failover.filter(|&ticks| ticks != NEVER);
         let [detection, view_change, retry] = self.phases.map(|it| failover_ticks.and(Some(it)));
-        let latency = self.latencies.percentiles();
+        let latency = self.corrected_latencies.percentiles();
+        let normal = self.normal_latencies().percentiles();
         RunFigures {
             seed,
             ticks: self.ticks,
-            recovered: self.failover.map(|ticks| ticks != NEVER),
+            recovered: (self.never_recovered() || self.failover.is_some())
+                .then(|| !self.never_recovered()),
             failover_ticks,
             detection_ticks: detection,
             view_change_ticks: view_change,
             client_retry_ticks: retry,
-            replies: latency.map_or(0, |it| it.count),
+            replies: self.latencies.len(),
             latency_p50_ticks: latency.and_then(|it| it.p50),
             latency_p99_ticks: latency.and_then(|it| it.p99),
             availability_ppm: self.availability_ppm(),
@@ -80,6 +113,10 @@ impl Measurement {
             lost_ops: self.lost_ops,
             violations: invariant_codes(self.violations),
             link: self.link.clone(),
+            new_view_ticks: self.new_view().filter(|&it| it != NEVER),
+            longest_outage_ticks: Some(self.longest_outage).filter(|&it| it != NEVER),
+            normal_latency_p50_ticks: normal.and_then(|it| it.p50),
+            normal_latency_p99_ticks: normal.and_then(|it| it.p99),
         }
     }
 
@@ -95,8 +132,13 @@ impl Measurement {
             detection,
             view_change,
             retry,
-            self.planned_ticks,
+            self.new_view_ticks,
+            self.fault_tick,
+            self.client_ticks,
             self.outage_ticks,
+            self.outage_threshold_ticks,
+            self.longest_outage,
+            self.outage_tick,
             self.unanswered,
             self.view_changes,
             self.lost_ops,
@@ -104,8 +146,9 @@ impl Measurement {
             self.actions_missed,
             self.is_retimed.into(),
         ];
-        for (ticks, count) in self.latencies.counts() {
-            numbers.extend([ticks, count]);
+        // Every reply's latency is also a corrected one.
+        for (ticks, count) in self.corrected_latencies.counts() {
+            numbers.extend([ticks, count, self.latencies.count_of(ticks)]);
         }
         let mut text = self.link.clone();
         for number in numbers {
@@ -119,14 +162,19 @@ impl Measurement {
     pub fn from_text(text: &str) -> Option<Self> {
         let mut words = text.split(' ');
         let link = words.next()?.to_owned();
-        let mut next = || words.next()?.parse::<u32>().ok();
+        let mut next = || next_number(&mut words);
         let mut measurement = Self {
             index: next()?,
             ticks: next()?,
             failover: (next()? == 1).then_some(next()?),
             phases: [next()?, next()?, next()?],
-            planned_ticks: next()?,
+            new_view_ticks: next()?,
+            fault_tick: next()?,
+            client_ticks: next()?,
             outage_ticks: next()?,
+            outage_threshold_ticks: next()?,
+            longest_outage: next()?,
+            outage_tick: next()?,
             unanswered: next()?,
             view_changes: next()?,
             lost_ops: next()?,
@@ -134,13 +182,20 @@ impl Measurement {
             actions_missed: next()?,
             is_retimed: next()? == 1,
             latencies: Histogram::default(),
+            corrected_latencies: Histogram::default(),
             link,
         };
         while let Some(ticks) = next() {
+            measurement.corrected_latencies.add(ticks, next()?);
             measurement.latencies.add(ticks, next()?);
         }
         Some(measurement)
     }
+}
+
+#[inline(never)]
+fn next_number(words: &mut std::str::Split<'_, char>) -> Option<u32> {
+    words.next()?.parse().ok()
 }
 
 /// Rounds down, so that any outage gives less than 100%.

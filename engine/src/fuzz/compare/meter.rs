@@ -1,15 +1,16 @@
-//! Measures one run from its events: failover, latency, outages, view changes and lost ops.
+//! Measures one run from its events: failover, the clients' waits, view changes and lost ops.
 
+use super::clients;
 use super::measurement::Measurement;
 use super::stats::{NEVER, narrow};
 use crate::ids::{
-    Checksum, ClientId, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick,
-    View,
+    Checksum, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick, View,
 };
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::scenario::fault::Impact;
 use crate::scenario::{Effect, Plane, Run, Verb};
+use crate::trace::outage::{OutageTracker, Wait};
 use crate::trace::{Actor, Event, EventKind, Recorder, SourcedAction};
 use crate::vsr::events::protocol::ProtocolEvent;
 
@@ -17,6 +18,8 @@ use crate::vsr::events::protocol::ProtocolEvent;
 struct Fault {
     tick: Tick,
     is_crash: bool,
+    /// The same view has served a request since. It may still stall, as with a hung disk.
+    is_survived: bool,
     /// The highest started view of each group at that tick. Other groups were in view 0.
     views: Vec<(GroupId, View)>,
     /// When a replica of each group first entered a later view.
@@ -49,7 +52,8 @@ pub(super) struct Meter {
     /// The group whose primary is "the primary": the one that gets the requests.
     group: GroupId,
     replicas: u8,
-    outage_threshold_ticks: u64,
+    /// The run length. Waits that begin later are not measured.
+    length: u64,
     /// Random faults start a failover up to this tick. Scripted ones always do.
     random_until: Tick,
     view: View,
@@ -59,10 +63,8 @@ pub(super) struct Meter {
     fault: Option<Fault>,
     pub(super) has_scripted_fault: bool,
     starts: Vec<ViewStart>,
-    /// The requests that await a reply.
-    pending: Vec<(ClientId, GroupId)>,
-    /// Since when a request has been pending and no reply has arrived.
-    waiting_since: Tick,
+    tracker: OutageTracker,
+    waits: Vec<Wait>,
     acknowledged: Vec<Entry>,
     /// The executed entries that were prepared after view 0, sorted by group and op.
     executed: Vec<Entry>,
@@ -70,19 +72,15 @@ pub(super) struct Meter {
 }
 
 impl Meter {
-    pub(super) fn new(
-        run: &Run,
-        planned_ticks: u64,
-        outage_threshold_ticks: u32,
-        random_until: Tick,
-    ) -> Self {
+    pub(super) fn new(run: &Run, length: u64, random_until: Tick) -> Self {
+        let tracker = OutageTracker::new(run);
         Self {
             group: match run.workload.plane {
                 Plane::Metadata => GROUP_METADATA,
                 _ => GROUP_PARTITION_0,
             },
             replicas: run.cluster.replicas,
-            outage_threshold_ticks: outage_threshold_ticks.into(),
+            length,
             random_until,
             view: View(0),
             primary: Some(ReplicaId(0)),
@@ -90,14 +88,15 @@ impl Meter {
             fault: None,
             has_scripted_fault: false,
             starts: Vec::new(),
-            pending: Vec::new(),
-            waiting_since: Tick(0),
+            waits: Vec::new(),
             acknowledged: Vec::new(),
             executed: Vec::new(),
             result: Measurement {
-                planned_ticks: narrow(planned_ticks),
+                client_ticks: narrow(length * u64::from(run.cluster.clients)),
+                outage_threshold_ticks: tracker.threshold_ticks,
                 ..Measurement::default()
             },
+            tracker,
         }
     }
 
@@ -122,12 +121,23 @@ impl Meter {
     }
 
     /// Whether a client is waiting for the end of a failover.
-    pub(super) fn is_failing_over(&self) -> bool {
-        self.fault.is_some() && !self.pending.is_empty()
+    fn is_failing_over(&self) -> bool {
+        self.fault.as_ref().is_some_and(|it| !it.is_survived) && !self.tracker.open.is_empty()
+    }
+
+    /// Whether the run must go on, to see how a failover or a measured wait ends.
+    pub(super) fn is_waiting(&self) -> bool {
+        let oldest = self.tracker.open.first();
+        self.is_failing_over() || oldest.is_some_and(|it| it.from.0 <= self.length)
     }
 
     pub(super) fn observe(&mut self, event: &Event) {
         let now = event.tick;
+        if let Some(wait) = self.tracker.observe(event)
+            && wait.from.0 <= self.length
+        {
+            self.waits.push(wait);
+        }
         match &event.kind {
             EventKind::Acted(sourced) => self.on_action(now, sourced),
             EventKind::Crashed { replica, .. } | EventKind::Stopped { replica, .. }
@@ -144,26 +154,13 @@ impl Meter {
                 self.actor = Actor::Nemesis;
                 self.on_note(now, *replica, *group, note);
             }
-            &EventKind::Requested { client, group, .. } => {
-                if self.pending.is_empty() {
-                    self.waiting_since = now;
-                }
-                if !self.pending.contains(&(client, group)) {
-                    self.pending.push((client, group));
-                }
-            }
             &EventKind::Replied {
-                client,
                 group,
                 ref reply,
                 view,
                 latency_ticks,
+                ..
             } => {
-                self.end_wait(now);
-                self.pending.retain(|&other| other != (client, group));
-                if reply.request.0 > 0 {
-                    self.result.latencies.add(narrow(latency_ticks), 1);
-                }
                 if reply.op > Op(0) {
                     let (op, checksum) = (reply.op, reply.checksum);
                     self.acknowledged.push(Entry {
@@ -179,9 +176,8 @@ impl Meter {
         }
     }
 
-    /// Forgets the requests to deleted groups, which no reply will answer.
     pub(super) fn retain_groups(&mut self, groups: &[GroupId]) {
-        self.pending.retain(|(_, group)| groups.contains(group));
+        self.tracker.retain_groups(groups);
     }
 
     fn on_action(&mut self, now: Tick, &SourcedAction { action, by }: &SourcedAction) {
@@ -201,7 +197,7 @@ impl Meter {
         let is_first = self
             .fault
             .as_ref()
-            .is_none_or(|it| is_crash && !it.is_crash);
+            .is_none_or(|it| it.is_survived || is_crash && !it.is_crash);
         if !is_first || self.result.failover.is_some() || !is_scripted && tick > self.random_until {
             return;
         }
@@ -215,6 +211,7 @@ impl Meter {
         self.fault = Some(Fault {
             tick,
             is_crash,
+            is_survived: false,
             views,
             entered: Vec::new(),
         });
@@ -272,32 +269,40 @@ impl Meter {
     }
 
     fn on_reply(&mut self, now: Tick, group: GroupId, view: View, latency_ticks: u64) {
-        let Some(fault) = &self.fault else { return };
-        if fault.is_later(group, view) {
-            let mut starts = self.starts.iter().rev();
-            let started = starts.find(|start| start.group == group && start.view == view);
-            let started = started.map_or(now, |start| start.tick).max(fault.tick);
-            let entered = fault.entered.iter().find(|(other, _)| *other == group);
-            // Without an entry, the view change had begun before the fault.
-            let entered = entered.map_or(fault.tick, |&(_, tick)| tick).min(started);
-            let phases = [(fault.tick, entered), (entered, started), (started, now)];
-            self.result.phases = phases.map(|(from, to)| narrow(to.0 - from.0));
-            self.result.failover = Some(narrow(now.0 - fault.tick.0));
-            self.fault = None;
-        } else if group == self.group && now.0 >= fault.tick.0 + latency_ticks {
-            // The same view served a request that was sent after the fault.
-            self.fault = None;
+        let sent = Tick(now.0 - latency_ticks);
+        let Some(fault) = self.fault.take_if(|it| it.is_later(group, view)) else {
+            if let Some(fault) = &mut self.fault {
+                fault.is_survived |= group == self.group && sent >= fault.tick;
+            }
+            return;
+        };
+        let mut starts = self.starts.iter().rev();
+        let started = starts.find(|start| start.group == group && start.view == view);
+        let started = started.map_or(now, |start| start.tick).max(fault.tick);
+        // A view that outlived the fault failed only when it left this request unanswered.
+        let from = if fault.is_survived {
+            sent.max(fault.tick)
+        } else {
+            fault.tick
+        };
+        if from > started {
+            return;
         }
+        let entered = fault.entered.iter().find(|(other, _)| *other == group);
+        // Without an entry, the view change had begun before the fault.
+        let entered = entered.map_or(from, |&(_, tick)| tick.clamp(from, started));
+        let phases = [(from, entered), (entered, started), (started, now)];
+        self.result.phases = phases.map(|(from, to)| narrow(to.0 - from.0));
+        self.record_failover(&fault, group, from, narrow(now.0 - from.0));
     }
 
-    fn end_wait(&mut self, now: Tick) {
-        let waited = now.0 - self.waiting_since.0;
-        if !self.pending.is_empty() && waited > self.outage_threshold_ticks {
-            // Every run is judged over the same time, however long it went on.
-            let end = now.0.min(self.result.planned_ticks.into());
-            self.result.outage_ticks += narrow(end.saturating_sub(self.waiting_since.0));
-        }
-        self.waiting_since = now;
+    fn record_failover(&mut self, fault: &Fault, group: GroupId, from: Tick, ticks: u32) {
+        let mut starts = self.starts.iter();
+        let first = starts
+            .find(|it| it.group == group && it.tick >= from && fault.is_later(group, it.view));
+        self.result.new_view_ticks = first.map_or(NEVER, |it| narrow(it.tick.0 - from.0));
+        self.result.failover = Some(ticks);
+        self.result.fault_tick = narrow(fault.tick.0);
     }
 
     /// Whether a later view started without the entry, or executed another in its place.
@@ -311,9 +316,20 @@ impl Meter {
     }
 
     pub(super) fn finish(mut self, sim: &Simulation) -> Measurement {
-        self.end_wait(sim.now());
-        if self.is_failing_over() {
-            self.result.failover = Some(NEVER);
+        for &wait in self
+            .tracker
+            .open
+            .iter()
+            .filter(|it| it.from.0 <= self.length)
+        {
+            let ticks = sim.now().0 - wait.from.0;
+            self.waits.push(Wait { ticks, ..wait });
+        }
+        clients::measure(&mut self.waits, self.length, &mut self.result);
+        if self.is_waiting()
+            && let Some(fault) = self.fault.take()
+        {
+            self.record_failover(&fault, self.group, fault.tick, NEVER);
         }
         let lost = self.acknowledged.iter().filter(|entry| self.is_lost(entry));
         let lost_ops = narrow(lost.count() as u64);
@@ -323,7 +339,6 @@ impl Meter {
         }
         Measurement {
             ticks: narrow(sim.now().0),
-            unanswered: narrow(self.pending.len() as u64),
             lost_ops,
             violations,
             link: sim.link(),

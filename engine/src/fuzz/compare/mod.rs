@@ -1,23 +1,30 @@
 //! Compare: repeats a run over many seeds for each variant of a setting, and summarises the runs.
 //!
-//! `vary` parses the variants, `script` carries the run's actions over to them, `meter` measures one
-//! run from its events, and `results` summarises the measurements with `stats`. All figures are
-//! integers, so they are the same on every platform. docs/experiments.md defines them.
+//! `vary` parses the variants, `script` carries the run's actions over to them, `meter` and
+//! `clients` measure one run from its events, `results` summarises the measurements with `metric` and
+//! `stats`, and `table` puts them into words. All figures are integers, so they are the same on every
+//! platform. docs/experiments.md defines them.
 
+mod clients;
 mod measurement;
 mod meter;
+mod metric;
 mod results;
 mod script;
 mod stats;
+mod table;
 #[cfg(test)]
 #[cfg(not(target_arch = "wasm32"))]
 mod tests;
 mod vary;
 
 pub use measurement::{Measurement, RunFigures};
-pub use results::{Metric, MetricDifference, Point, Results, VariantSummary};
+pub use metric::Metric;
+pub use results::{MetricDifference, Point, Results, VariantSummary};
 pub(crate) use stats::Histogram;
 pub use stats::{Difference, Percentiles};
+#[doc(hidden)]
+pub use table::Table;
 
 pub use crate::scenario::duration::duration_text;
 
@@ -30,9 +37,10 @@ use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::duration::to_ticks;
 use crate::scenario::{Run, Story, decode, encode, excerpt_for_error, seeds_from_text};
+use crate::trace::outage::threshold_ticks;
 use meter::Meter;
 use script::{Player, Script};
-use vary::Variant;
+use vary::{FIXED_KEYS, Variant};
 
 /// The most seeds per variant.
 const SEEDS_MAX: u64 = 10_000;
@@ -43,15 +51,14 @@ const TICKS_MAX: u64 = 1_000_000;
 /// The default length of a run without actions.
 const UNSCRIPTED_TICKS: u64 = 4_000;
 
-/// A run that has not recovered gives up after this many times the slowest ordinary failover.
-const GRACE_FAILOVERS: u64 = 4;
+/// A run that has not recovered gives up after this many times its slowest ordinary failover.
+const GRACE_FAILOVERS: u64 = 3;
 
 /// How often a run is checked for its end.
 const CHUNK_TICKS: u64 = 50;
 
-const CAVEAT: &str = "Times are simulated, in steps of 10 ms. They include timeouts, network delay and \
-    disk latency, but no CPU time, bandwidth or queueing under load, so a larger cluster looks cheaper \
-    than it is. Clients wait for a reply before they send again, so an outage slows only a few requests.";
+const CAVEAT: &str = "Times are simulated, and every network hop and disk operation takes at least 10 ms. \
+    They include no CPU time, bandwidth or queueing under load, so a larger cluster looks cheaper than it is.";
 
 /// A run, the variants to compare, and the seeds to repeat each with.
 ///
@@ -74,8 +81,8 @@ pub struct Experiment {
     variants: Vec<Variant>,
     seeds: RangeInclusive<u64>,
     ticks: u64,
-    grace_ticks: u64,
     outage_threshold_ticks: u32,
+    changed_settings: Vec<String>,
     notes: Vec<String>,
 }
 
@@ -86,6 +93,8 @@ pub struct Experiment {
 pub struct Plan {
     /// The run's actions in words.
     pub scenario: String,
+    /// The settings that all variants share and that are not the default, in words.
+    pub settings: Vec<String>,
     /// The first seed, as text because it may not fit a JavaScript number.
     pub first_seed: String,
     /// The number of seeds per variant.
@@ -94,7 +103,7 @@ pub struct Plan {
     pub runs: u32,
     /// The length of each run, unless it is still recovering then.
     pub ticks: u64,
-    /// A wait for a reply that is longer than this counts as an outage.
+    /// A longer wait for a reply is an outage in the original run. Each variant reports its own.
     pub outage_threshold_ticks: u32,
     /// How the variants' runs differ from the original, besides the varied settings.
     pub notes: Vec<String>,
@@ -118,10 +127,10 @@ impl Experiment {
             settings: shared_settings(link, &original),
             story: original.story.clone(),
             script: Script::default(),
+            changed_settings: changed_settings(&original, &variants),
             variants,
             ticks: 0,
-            grace_ticks: 0,
-            outage_threshold_ticks: original.workload.retry_ticks,
+            outage_threshold_ticks: threshold_ticks(&original),
             notes: Vec::new(),
         };
         let mut runs: Vec<Run> = Vec::new();
@@ -151,12 +160,13 @@ impl Experiment {
         for (variant, run) in experiment.variants.iter().zip(&runs) {
             script.check(run, notes).map_err(|it| variant.blame(it))?;
         }
-        let slowest = runs.iter().map(failover_allowance).max().unwrap_or(0);
         let least = script.last_tick().max(1);
-        experiment.grace_ticks = GRACE_FAILOVERS * slowest;
+        // The length follows from the original run alone, so that no variant changes another's figures.
         experiment.ticks = given_ticks.unwrap_or_else(|| {
             let unscripted = UNSCRIPTED_TICKS * u64::from(script.end == 0);
-            let enough = (script.end + slowest).next_multiple_of(100).min(TICKS_MAX);
+            let enough = (script.end + failover_allowance(&original))
+                .next_multiple_of(100)
+                .min(TICKS_MAX);
             enough.max(original.at.map_or(unscripted, |at| at.tick.0))
         });
         if !(least..=TICKS_MAX).contains(&experiment.ticks) {
@@ -170,6 +180,7 @@ impl Experiment {
     pub fn plan(&self) -> Plan {
         Plan {
             scenario: self.script.describe(),
+            settings: self.changed_settings.clone(),
             first_seed: self.seeds.start().to_string(),
             seeds: self.seed_count(),
             runs: self.run_count(),
@@ -195,6 +206,20 @@ impl Experiment {
     /// # Errors
     /// If a swarm profile draws settings for this seed that conflict with the variant.
     pub fn measure(&self, index: u32) -> Result<Measurement, InputError> {
+        self.measure_until(index, &|| false)
+    }
+
+    /// Like [`Self::measure`], but ends early once `should_stop` is true, and the result must then be
+    /// discarded. Unstable: only for the CLI.
+    ///
+    /// # Errors
+    /// As for [`Self::measure`].
+    #[doc(hidden)]
+    pub fn measure_until(
+        &self,
+        index: u32,
+        should_stop: &dyn Fn() -> bool,
+    ) -> Result<Measurement, InputError> {
         let count = self.variants.len();
         let variant = &self.variants[index as usize % count];
         let offset = (index as usize / count) as u64;
@@ -207,9 +232,9 @@ impl Experiment {
         if !self.script.can_use_triggers(&with_story) {
             with_story.story = Story::default();
         }
-        let (mut measurement, has_diverged) = self.play(with_story.clone())?;
+        let (mut measurement, has_diverged) = self.play(with_story.clone(), should_stop)?;
         if has_diverged {
-            measurement = self.play(run)?.0;
+            measurement = self.play(run, should_stop)?.0;
         }
         measurement.index = index;
         measurement.is_retimed = has_diverged || has_story && with_story.story.actions().is_empty();
@@ -217,16 +242,22 @@ impl Experiment {
     }
 
     /// Returns the measurement, and whether the run's story went differently from the original's.
-    fn play(&self, run: Run) -> Result<(Measurement, bool), InputError> {
+    fn play(
+        &self,
+        run: Run,
+        should_stop: &dyn Fn() -> bool,
+    ) -> Result<(Measurement, bool), InputError> {
         let mut player = Player::new(&self.script, &run);
         let times_random_faults = !self.script.has_primary_fault;
         let random_until = Tick(self.ticks * u64::from(times_random_faults));
-        let mut meter = Meter::new(&run, self.ticks, self.outage_threshold_ticks, random_until);
+        let mut meter = Meter::new(&run, self.ticks, random_until);
+        let grace_ticks =
+            GRACE_FAILOVERS * failover_allowance(&run) + u64::from(threshold_ticks(&run));
         let mut sim = Simulation::new(run, Meter::recorder())?;
-        while !sim.has_failed() && !player.has_diverged() {
+        while !sim.has_failed() && !player.has_diverged() && !should_stop() {
             let now = sim.now().0;
-            let is_busy = meter.is_failing_over() || player.is_busy(&sim);
-            let limit = self.ticks.max(player.last_tick()) + self.grace_ticks;
+            let is_busy = meter.is_waiting() || player.is_busy(&sim);
+            let limit = self.ticks.max(player.last_tick()) + grace_ticks;
             let end = if is_busy { limit } else { self.ticks };
             if now >= end {
                 break;
@@ -244,6 +275,9 @@ impl Experiment {
             meter.retain_groups(sim.groups());
         }
         let mut measurement = meter.finish(&sim);
+        if measurement.failover.is_none() {
+            measurement.fault_tick = stats::narrow(self.script.first_tick());
+        }
         measurement.actions_missed = player.actions_missed();
         Ok((
             measurement,
@@ -273,7 +307,6 @@ fn key_of(pair: &str) -> &str {
 
 /// The settings that the link gives or that its story implies.
 fn shared_settings(link: &str, original: &Run) -> Vec<String> {
-    const PER_RUN: [&str; 8] = ["v", "seed", "story", "do", "act", "at", "epoch", "hash"];
     let mut text = link.trim_start_matches('#').to_owned();
     let has_story = !original.story.actions().is_empty();
     if has_story {
@@ -292,17 +325,36 @@ fn shared_settings(link: &str, original: &Run) -> Vec<String> {
     let mut pairs: Vec<String> = Vec::new();
     for pair in text.split('&') {
         let key = key_of(pair);
-        if !PER_RUN.contains(&key) && pairs.iter().all(|other| key_of(other) != key) {
+        if !FIXED_KEYS.contains(&key) && pairs.iter().all(|other| key_of(other) != key) {
             pairs.push(pair.to_owned());
         }
     }
     pairs
 }
 
-/// Time to detect a crash, time out one view change, and retry at every replica.
+/// Describes the settings of the run that are neither varied nor the default, including those of its story.
+fn changed_settings(original: &Run, variants: &[Variant]) -> Vec<String> {
+    let mut run = original.clone();
+    run.story = Story::default();
+    let mut labels = Vec::new();
+    for pair in encode(&run).split('&') {
+        if let Some((key, value)) = pair.split_once('=')
+            && !FIXED_KEYS.contains(&key)
+            && variants.iter().all(|it| it.value_of(key).is_none())
+        {
+            labels.push(vary::label_of(key, value));
+        }
+    }
+    labels
+}
+
+/// Time for a primary to abdicate, for its backups to notice, to time out one view change, and to retry at
+/// every replica.
 fn failover_allowance(run: &Run) -> u64 {
     let retries = u64::from(run.workload.retry_ticks) * u64::from(run.cluster.replicas);
-    u64::from(run.knobs.heartbeat_wait_ticks + run.knobs.view_change_wait_ticks) + retries
+    let knobs = &run.knobs;
+    u64::from(knobs.abdicate_ticks + knobs.heartbeat_wait_ticks + knobs.view_change_wait_ticks)
+        + retries
 }
 
 fn ticks_error(found: String, least: u64) -> InputError {

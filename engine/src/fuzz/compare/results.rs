@@ -4,58 +4,19 @@ use serde::Serialize;
 
 use super::Experiment;
 use super::measurement::{Measurement, RunFigures, availability_ppm, invariant_codes};
+use super::metric::Metric;
 use super::stats::{Difference, Histogram, NEVER, Percentiles, narrow};
+use super::table::Table;
 use crate::collections::sort_by_key;
+use crate::ids::Tick;
+use crate::scenario::{Cursor, decode, encode};
+
+/// How long before its fault a run is opened.
+const LEAD_IN_TICKS: u32 = 10;
 
 const CSV_HEADER: &str = "variant,seed,ticks,recovered,failover_ticks,detection_ticks,view_change_ticks,\
     client_retry_ticks,replies,latency_p50_ticks,latency_p99_ticks,availability_ppm,view_changes,lost_ops,\
-    violations,link\n";
-
-/// A figure that each run has one of.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-#[serde(rename_all = "snake_case")]
-#[non_exhaustive]
-pub enum Metric {
-    Failover,
-    LatencyP50,
-    LatencyP99,
-    Availability,
-    ViewChanges,
-    LostOps,
-    Violations,
-}
-
-impl Metric {
-    const NAMES: [(&str, Self); 7] = [
-        ("failover", Self::Failover),
-        ("latency_p50", Self::LatencyP50),
-        ("latency_p99", Self::LatencyP99),
-        ("availability", Self::Availability),
-        ("view_changes", Self::ViewChanges),
-        ("lost_ops", Self::LostOps),
-        ("violations", Self::Violations),
-    ];
-
-    /// Finds a metric by its name in JSON.
-    #[must_use]
-    pub fn from_name(name: &str) -> Option<Self> {
-        let found = Self::NAMES.into_iter().find(|(other, _)| *other == name);
-        found.map(|(_, metric)| metric)
-    }
-
-    fn of(self, run: &Measurement) -> Option<u32> {
-        match self {
-            Self::Failover => run.failover,
-            Self::LatencyP50 => run.latencies.percentiles()?.p50,
-            Self::LatencyP99 => run.latencies.percentiles()?.p99,
-            Self::Availability => Some(run.availability_ppm()),
-            Self::ViewChanges => Some(run.view_changes),
-            Self::LostOps => Some(run.lost_ops),
-            Self::Violations => Some(run.violations.count_ones()),
-        }
-    }
-}
+    violations,link,new_view_ticks,longest_outage_ticks,normal_latency_p50_ticks,normal_latency_p99_ticks\n";
 
 /// One run in the distribution of a metric.
 #[derive(Clone, Copy, Debug, Serialize)]
@@ -95,12 +56,22 @@ pub struct VariantSummary {
     pub detection_ticks: Option<Percentiles>,
     pub view_change_ticks: Option<Percentiles>,
     pub client_retry_ticks: Option<Percentiles>,
+    /// From the fault to the start of a later view.
+    pub new_view_ticks: Option<Percentiles>,
+    /// Runs that ended while a client still waited for a reply.
     pub never_recovered: u32,
-    /// Over the replies of all runs.
+    /// One sample per run, which is 0 without an outage.
+    pub longest_outage_ticks: Option<Percentiles>,
+    /// A longer wait for a reply is an outage. If the runs' networks differ, this is the highest.
+    pub outage_threshold_ticks: u32,
+    /// Over the requests of all runs, corrected for coordinated omission.
     pub latency_ticks: Option<Percentiles>,
+    /// Over the replies that ended no outage.
+    pub normal_latency_ticks: Option<Percentiles>,
+    pub replies: u64,
     /// Each latency in ticks, with its number of replies.
     pub latency_histogram: Vec<[u32; 2]>,
-    /// Requests without a reply when their run ended.
+    /// Requests that were never answered.
     pub unanswered: u64,
     pub availability_ppm: u32,
     /// The total of all runs.
@@ -173,6 +144,23 @@ impl Results {
         Some(&seed.get(variant)?.as_ref()?.link)
     }
 
+    /// The same run, positioned just before its fault or, without one, its longest outage. Unstable: only
+    /// for the page.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn link_before_fault(&self, variant: usize, seed_offset: usize) -> Option<String> {
+        let (_, measured) = self.runs_of(variant).find(|it| it.0 == seed_offset)?;
+        let tick = if measured.fault_tick > 0 {
+            measured.fault_tick
+        } else {
+            measured.outage_tick
+        };
+        let mut run = decode(&measured.link).ok()?;
+        let tick = Tick(tick.saturating_sub(LEAD_IN_TICKS).into());
+        (run.at, run.expected_hash) = (Some(Cursor { tick, step: 0 }), None);
+        Some(encode(&run))
+    }
+
     /// For each variant, the runs that have the metric, lowest first.
     #[must_use]
     pub fn points(&self, metric: Metric) -> Vec<Vec<Point>> {
@@ -193,31 +181,57 @@ impl Results {
 
     #[must_use]
     pub fn summaries(&self) -> Vec<VariantSummary> {
-        let variants = 0..self.variants.len();
-        variants.map(|variant| self.summary(variant)).collect()
+        let mut all: Vec<VariantSummary> = Vec::new();
+        for variant in 0..self.variants.len() {
+            let mut summary = self.summary(variant);
+            for &(_, metric) in &Metric::NAMES {
+                if let Some(first) = all.first()
+                    && let Some(by_seed) = self.difference(variant, metric)
+                {
+                    let difference = metric.reconcile(by_seed, first, &summary);
+                    summary
+                        .versus_first
+                        .push(MetricDifference { metric, difference });
+                }
+            }
+            all.push(summary);
+        }
+        all
+    }
+
+    /// The main figures in words, most telling first. Unstable: only for the CLI and the page.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn table(&self) -> Table {
+        Table::new(&self.summaries())
     }
 
     fn summary(&self, variant: usize) -> VariantSummary {
         let mut summary = self.variants[variant].clone();
-        let [mut failovers, mut latencies] = <[Histogram; 2]>::default();
+        let [mut failovers, mut new_views, mut outages] = <[Histogram; 3]>::default();
+        let [mut latencies, mut corrected, mut normal] = <[Histogram; 3]>::default();
         let mut phases = <[Histogram; 3]>::default();
         let (mut ticks, mut outage_ticks, mut violations) = (0, 0, 0);
         for (_, run) in self.runs_of(variant) {
             summary.seeds += 1;
             if let Some(failover) = run.failover {
                 failovers.add(failover, 1);
-                summary.never_recovered += u32::from(failover == NEVER);
-                let parts = phases.iter_mut().zip(run.phases);
-                for (histogram, part) in parts.filter(|_| failover != NEVER) {
-                    histogram.add(part, 1);
+                new_views.add(run.new_view_ticks, 1);
+                for (histogram, part) in phases.iter_mut().zip(run.phases) {
+                    histogram.add(part, u32::from(failover != NEVER));
                 }
             }
-            for (latency, count) in run.latencies.counts() {
-                latencies.add(latency, count);
-            }
-            ticks += u64::from(run.planned_ticks);
+            outages.add(run.longest_outage, 1);
+            latencies.merge(&run.latencies);
+            corrected.merge(&run.corrected_latencies);
+            normal.merge(&run.normal_latencies());
+            ticks += u64::from(run.client_ticks);
             outage_ticks += u64::from(run.outage_ticks);
             violations |= run.violations;
+            summary.outage_threshold_ticks = summary
+                .outage_threshold_ticks
+                .max(run.outage_threshold_ticks);
+            summary.never_recovered += u32::from(run.never_recovered());
             summary.unanswered += u64::from(run.unanswered);
             summary.view_changes += u64::from(run.view_changes);
             summary.lost_ops += u64::from(run.lost_ops);
@@ -226,17 +240,16 @@ impl Results {
             summary.runs_with_missed_actions += u32::from(run.actions_missed > 0);
             summary.retimed_runs += u32::from(run.is_retimed);
         }
-        for (_, metric) in Metric::NAMES.into_iter().filter(|_| variant > 0) {
-            let difference = self.difference(variant, metric);
-            let entry = difference.map(|difference| MetricDifference { metric, difference });
-            summary.versus_first.extend(entry);
-        }
         VariantSummary {
             failover_ticks: failovers.percentiles(),
             detection_ticks: phases[0].percentiles(),
             view_change_ticks: phases[1].percentiles(),
             client_retry_ticks: phases[2].percentiles(),
-            latency_ticks: latencies.percentiles(),
+            new_view_ticks: new_views.percentiles(),
+            longest_outage_ticks: outages.percentiles(),
+            latency_ticks: corrected.percentiles(),
+            normal_latency_ticks: normal.percentiles(),
+            replies: latencies.len(),
             latency_histogram: latencies.counts().map(<[u32; 2]>::from).collect(),
             availability_ppm: availability_ppm(outage_ticks, ticks),
             invariants: invariant_codes(violations),
@@ -254,7 +267,7 @@ impl Results {
                 higher += u64::from(own > first);
             }
         }
-        (pairs > 0).then(|| Difference::from_signs(lower, higher))
+        (pairs > 0).then(|| Difference::from_signs(lower, higher, pairs))
     }
 
     /// One row per run. No field can contain a comma or a quote, because a URL cannot.
@@ -266,8 +279,8 @@ impl Results {
                 let recovered = run
                     .recovered
                     .map_or("", |it| if it { "true" } else { "false" });
-                csv += &format!("{variant},{},{},{recovered},", run.seed, run.ticks);
-                for number in [
+                csv += &format!("{variant},{},{},{recovered}", run.seed, run.ticks);
+                csv += &csv_cells(&[
                     run.failover_ticks,
                     run.detection_ticks,
                     run.view_change_ticks,
@@ -278,12 +291,26 @@ impl Results {
                     Some(run.availability_ppm),
                     Some(run.view_changes),
                     Some(run.lost_ops),
-                ] {
-                    csv += &number.map_or(",".to_owned(), |number| format!("{number},"));
-                }
-                csv += &format!("{},{}\n", run.violations.join(" "), run.link);
+                ]);
+                csv += &format!(",{},{}", run.violations.join(" "), run.link);
+                csv += &csv_cells(&[
+                    run.new_view_ticks,
+                    run.longest_outage_ticks,
+                    run.normal_latency_p50_ticks,
+                    run.normal_latency_p99_ticks,
+                ]);
+                csv += "\n";
             }
         }
         csv
     }
+}
+
+/// Writes a comma before each number.
+fn csv_cells(numbers: &[Option<u32>]) -> String {
+    let mut text = String::new();
+    for number in numbers {
+        text += &number.map_or(",".to_owned(), |number| format!(",{number}"));
+    }
+    text
 }

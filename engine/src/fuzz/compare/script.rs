@@ -65,7 +65,7 @@ impl Script {
             ..Self::default()
         };
         let last_action = run.acts.last().map_or(0, |timed| timed.tick.0);
-        let mut meter = Meter::new(run, 0, 0, Tick(0));
+        let mut meter = Meter::new(run, 0, Tick(0));
         let mut sim = Simulation::new(run.clone(), Meter::recorder())?;
         while !sim.has_failed()
             && (sim.now().0 < last_action
@@ -92,6 +92,10 @@ impl Script {
         Ok(script)
     }
 
+    pub(super) fn first_tick(&self) -> u64 {
+        self.steps.first().map_or(0, |step| step.tick)
+    }
+
     pub(super) fn last_tick(&self) -> u64 {
         self.steps.last().map_or(0, |step| step.tick)
     }
@@ -103,9 +107,7 @@ impl Script {
                 Verb::Set(setting, _) => variant.value_of(setting.name()).is_some(),
                 Verb::Load(_) => variant.value_of("load").is_some(),
                 Verb::Profile(_) => variant.value_of("faults").is_some(),
-                Verb::Mutate(rule, _) => variant
-                    .value_of("mutations")
-                    .is_some_and(|rules| rules.contains(rule.name())),
+                Verb::Mutate(..) => variant.value_of("mutations").is_some(),
                 _ => false,
             };
             let is_removed = variants.iter().any(overrides);

@@ -4,20 +4,23 @@ use serde::Serialize;
 
 use crate::collections::VecMap;
 
-/// The duration of a failover that did not end. It sorts after every other.
+/// The duration of a failover or a wait that did not end. It sorts after every other.
 pub(super) const NEVER: u32 = u32::MAX;
 
 /// The 1% point of the chi-squared distribution with one degree of freedom, times 100.
 const CHI_SQUARED_1_PERCENT: u64 = 664;
 
-/// Nearest-rank percentiles. One is `None` if it falls on a run that never recovered.
+/// With fewer pairs of runs, the sign test can show no difference.
+const PAIRS_MIN: u64 = 9;
+
+/// Nearest-rank percentiles. One is `None` if it falls on a sample that never ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct Percentiles {
     /// The number of samples.
     pub count: u64,
-    /// The sum of the samples, without the runs that never recovered.
+    /// The sum of the samples, without those that never ended.
     pub sum: u64,
     pub p50: Option<u32>,
     pub p90: Option<u32>,
@@ -30,9 +33,36 @@ pub struct Percentiles {
 pub(crate) struct Histogram(VecMap<u32, u32>);
 
 impl Histogram {
+    #[inline(never)]
     pub(crate) fn add(&mut self, value: u32, count: u32) {
-        let sum = self.0.entry(value).or_default();
-        *sum = sum.saturating_add(count);
+        if count > 0 {
+            let sum = self.0.entry(value).or_default();
+            *sum = sum.saturating_add(count);
+        }
+    }
+
+    pub(super) fn merge(&mut self, other: &Self) {
+        for (value, count) in other.counts() {
+            self.add(value, count);
+        }
+    }
+
+    /// The samples that are at most `most`.
+    pub(super) fn up_to(&self, most: u32) -> Self {
+        let mut part = Self::default();
+        for (value, count) in self.counts().take_while(|&(value, _)| value <= most) {
+            part.add(value, count);
+        }
+        part
+    }
+
+    pub(super) fn count_of(&self, value: u32) -> u32 {
+        self.0.get(&value).copied().unwrap_or(0)
+    }
+
+    /// The number of samples.
+    pub(super) fn len(&self) -> u64 {
+        self.counts().map(|(_, count)| u64::from(count)).sum()
     }
 
     /// Each value with its count, smallest first.
@@ -41,6 +71,7 @@ impl Histogram {
     }
 
     /// Returns `None` without samples.
+    #[inline(never)]
     pub(crate) fn percentiles(&self) -> Option<Percentiles> {
         let (mut count, mut sum) = (0, 0);
         for (value, times) in self.counts() {
@@ -78,14 +109,33 @@ pub enum Difference {
     WithinNoise,
     /// Equal in every seed.
     Same,
+    /// Most seeds differ one way, but the overall figure does not, or the better side recovers less often.
+    Mixed,
+    TooFewSeeds,
 }
 
 impl Difference {
-    /// A two-sided sign test at the 1% level, with continuity correction.
-    pub(super) fn from_signs(lower: u64, higher: u64) -> Self {
+    /// The verdict in words. Unstable: only for the CLI.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn text(self) -> &'static str {
+        match self {
+            Self::Lower => "usually lower",
+            Self::Higher => "usually higher",
+            Self::WithinNoise => "within noise",
+            Self::Same => "same",
+            Self::Mixed => "mixed",
+            Self::TooFewSeeds => "too few seeds",
+        }
+    }
+
+    /// A two-sided sign test at the 1% level, with continuity correction. `pairs` includes the ties.
+    pub(super) fn from_signs(lower: u64, higher: u64, pairs: u64) -> Self {
         let lead = lower.abs_diff(higher).saturating_sub(1);
         if lower + higher == 0 {
             Self::Same
+        } else if pairs < PAIRS_MIN {
+            Self::TooFewSeeds
         } else if 100 * lead * lead < CHI_SQUARED_1_PERCENT * (lower + higher) {
             Self::WithinNoise
         } else if lower > higher {

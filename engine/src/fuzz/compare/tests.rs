@@ -1,5 +1,5 @@
 //! Tests of the input syntax, the statistics and how actions carry over. The CLI's tests check the
-//! figures against traces.
+//! figures against traces and client histories, and web/test/experiment/ on random scenarios.
 
 use super::stats::NEVER;
 use super::*;
@@ -31,7 +31,8 @@ fn actions_of(results: &Results, variant: usize) -> String {
     crate::scenario::write_acts(&run.acts)
 }
 
-const QUICK: &str = "v=1&load=0.1&retry=30&heartbeat=6&heartbeat-wait=40&view-change-wait=60";
+const QUICK: &str =
+    "v=1&load=0.1&retry=30&heartbeat=6&heartbeat-wait=40&view-change-wait=60&abdicate=120";
 
 #[test]
 fn values_are_read_as_people_type_them() {
@@ -183,11 +184,13 @@ fn runs_that_never_recover_count_as_the_slowest() {
 #[test]
 fn sign_test_agrees_with_the_binomial_distribution() {
     // In 100 tosses of a coin, a split of 63 to 37 has p = 0.012, and 64 to 36 has p = 0.007.
-    assert_eq!(Difference::from_signs(37, 63), Difference::WithinNoise);
-    assert_eq!(Difference::from_signs(36, 64), Difference::Higher);
-    assert_eq!(Difference::from_signs(64, 36), Difference::Lower);
-    assert_eq!(Difference::from_signs(0, 3), Difference::WithinNoise);
-    assert_eq!(Difference::from_signs(0, 0), Difference::Same);
+    assert_eq!(Difference::from_signs(37, 63, 100), Difference::WithinNoise);
+    assert_eq!(Difference::from_signs(36, 64, 100), Difference::Higher);
+    assert_eq!(Difference::from_signs(64, 36, 100), Difference::Lower);
+    assert_eq!(Difference::from_signs(0, 3, 100), Difference::WithinNoise);
+    assert_eq!(Difference::from_signs(0, 8, 8), Difference::TooFewSeeds);
+    assert_eq!(Difference::from_signs(0, 9, 9), Difference::Higher);
+    assert_eq!(Difference::from_signs(0, 0, 3), Difference::Same);
 }
 
 #[test]
@@ -251,4 +254,86 @@ fn story_runs_on_its_triggers_and_a_disabled_rule_loses_its_write() {
         summaries.iter().map(outcome).collect::<Vec<_>>(),
         [(0, 0, 0), (1, 1, 0)]
     );
+}
+
+#[test]
+fn client_that_is_never_answered_counts_although_another_is_served() {
+    for cut in ["1.cut.c1-012", "100.cut.c1-012"] {
+        let results = run_all(
+            &format!("{QUICK}&clients=2&act={cut}&at=1000"),
+            "replicas=3",
+            "1",
+        );
+        let it = &results.summaries()[0];
+        assert_eq!((it.never_recovered, it.unanswered), (1, 1));
+        assert!((500_000..570_000).contains(&it.availability_ppm), "{it:?}");
+        assert_eq!(it.latency_ticks.unwrap().p99, None);
+        assert!(it.normal_latency_ticks.unwrap().max < Some(100));
+    }
+}
+
+#[test]
+fn sessions_that_keep_being_replaced_are_an_outage() {
+    let link = format!("{QUICK}&load=1&clients=8&sessions=1&prepare-resend=5&at=600")
+        .replace("load=0.1&", "");
+    let it = &run_all(&link, "replicas=3", "1").summaries()[0];
+    assert!(it.availability_ppm < 500_000, "{it:?}");
+}
+
+#[test]
+fn primary_that_serves_for_a_while_with_a_hung_disk_still_fails_over() {
+    let results = run_all(
+        &format!("{QUICK}&slots=16&pipeline=2&act=100.hang.0"),
+        "replicas=3",
+        "1",
+    );
+    let run = &results.figures(0)[0];
+    assert_eq!((run.recovered, run.view_changes), (Some(true), 1));
+    assert!(run.new_view_ticks > Some(100) && run.new_view_ticks < run.failover_ticks);
+    assert!(run.longest_outage_ticks > Some(100));
+    let opened = decode(&results.link_before_fault(0, 0).unwrap()).unwrap();
+    assert_eq!((opened.at.unwrap().tick, opened.acts.len()), (Tick(90), 1));
+}
+
+#[test]
+fn verdict_is_withdrawn_if_the_figures_or_a_stall_contradict_it() {
+    let variant = |availability_ppm, never_recovered| VariantSummary {
+        seeds: 100,
+        availability_ppm,
+        never_recovered,
+        ..VariantSummary::default()
+    };
+    let first = variant(582_400, 0);
+    for (own, expected) in [
+        (variant(600_000, 0), Difference::Higher),
+        (variant(564_200, 0), Difference::Mixed),
+        (variant(582_450, 0), Difference::Mixed),
+        (variant(600_000, 1), Difference::Mixed),
+    ] {
+        let verdict = Metric::Availability.reconcile(Difference::Higher, &first, &own);
+        assert_eq!(verdict, expected, "{own:?}");
+    }
+}
+
+#[test]
+fn table_leads_with_lost_ops_and_names_the_rule_and_the_settings() {
+    let table = run_all("v=1&story=a9", "mutations=none,M02", "1").table();
+    let rule = crate::vsr::mutation::Mutation::from_name("M02")
+        .unwrap()
+        .rule();
+    assert_eq!((table.lead, table.rows[0].label), (0, "Lost ops"));
+    assert!(table.rows[0].cells[1].text.ends_with("in 1 of 1 run"));
+    assert!(
+        table.headline.contains(rule.trim_end_matches('.')),
+        "{table:?}"
+    );
+    let plan = Experiment::new("v=1&story=opening&clients=2", "retry=1s,2s", "1", "")
+        .unwrap()
+        .plan();
+    let settings = plan.settings.join(", ");
+    assert!(
+        settings.starts_with("2 clients") && settings.contains("heartbeat-wait 180 ms"),
+        "{settings}"
+    );
+    assert!(!plan.settings.iter().any(|it| it.starts_with("retry")));
 }

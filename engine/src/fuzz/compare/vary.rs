@@ -6,11 +6,12 @@ use crate::error::InputError;
 use crate::scenario::duration::{duration_text, ticks_per_unit};
 use crate::scenario::seeds::parse_range;
 use crate::scenario::{Setting, Syntax, excerpt_for_error, millionths_to_text, suggest, url_keys};
+use crate::vsr::mutation::Mutation;
 
 const VARIANTS_MAX: usize = 12;
 
 /// URL keys that are not settings.
-const FIXED_KEYS: [&str; 8] = ["v", "seed", "story", "do", "act", "at", "epoch", "hash"];
+pub(super) const FIXED_KEYS: [&str; 8] = ["v", "seed", "story", "do", "act", "at", "epoch", "hash"];
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Variant {
@@ -165,11 +166,19 @@ fn parse_value(key: &str, text: &str) -> Result<String, InputError> {
     Ok(setting.text_for_link(setting.value_from_text(&what, &value)?))
 }
 
-fn label_of(key: &str, value: &str) -> String {
+pub(super) fn label_of(key: &str, value: &str) -> String {
     let setting = Setting::from_name(key);
     match (key, setting, value.parse::<u64>()) {
         ("mutations", ..) if value == "none" => "all rules enabled".to_owned(),
-        ("mutations", ..) => format!("{} disabled", value.replace('-', " and ")),
+        ("mutations", ..) => {
+            let mut label = String::new();
+            for code in value.split('-') {
+                let rule = Mutation::from_name(code).map_or(code, |it| it.rule());
+                let lead = if label.is_empty() { "without" } else { " and" };
+                label += &format!("{lead} “{}”", rule.trim_end_matches('.'));
+            }
+            label
+        }
         ("replicas" | "clients" | "partitions" | "shards" | "regions", _, Ok(count)) => {
             crate::trace::labels::count(count, key.trim_end_matches('s'))
         }

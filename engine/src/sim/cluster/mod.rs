@@ -30,6 +30,7 @@ use crate::sim::record::Record;
 use crate::sim::runtime::executor::TaskPicker;
 use crate::sim::world::World;
 use crate::trace::Recorder;
+use crate::trace::outage::OutageTracker;
 use crate::vsr::ReplicaSet;
 use crate::vsr::message::{Frame, MessageKind};
 use crate::vsr::quorum::Quorums;
@@ -106,7 +107,9 @@ impl Cluster {
             auditors = auditors.with_logins(&Rc::from(ROOT_PASSWORD));
         }
         let oracles = Oracles::new(oracle_config(&run)).with_mutations(run.mutations);
+        let outages = recorder.is_recording().then(|| OutageTracker::new(&run));
         let mut record = Record::new(recorder, oracles, auditors);
+        record.outages = outages;
         // Runs with different seeds must have different hashes, even if their events are the same.
         record.fold(run.seed);
         let world = World::new(replicas, seeds.disk, DiskOptions::default(), record);

@@ -18,6 +18,7 @@ use crate::digest::RunHash;
 use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::oracle::Oracles;
 use crate::shard::observed::Observed;
+use crate::trace::outage::{OutageTracker, Wait};
 use crate::trace::{EventKind, Recorder};
 use crate::vsr::message::MessageKind;
 use crate::vsr::mutation::Mutation;
@@ -59,6 +60,8 @@ pub struct Record {
     pub(crate) tracker: RequestTracker,
     pub(crate) coverage: coverage::Reached,
     mechanisms: Option<Mechanisms>,
+    /// `None` in a run that records nothing, so that fuzzing does not pay for it.
+    pub(crate) outages: Option<OutageTracker>,
     hash: RunHash,
     /// The number of violations already recorded as events.
     violations_recorded: usize,
@@ -72,6 +75,7 @@ impl Record {
     pub fn new(recorder: Recorder, oracles: Oracles, auditors: Auditors) -> Self {
         Self {
             mechanisms: recorder.keeps_everything().then(Mechanisms::default),
+            outages: None,
             recorder,
             oracles,
             auditors,
@@ -146,6 +150,12 @@ impl Record {
         &mut self.recorder
     }
 
+    /// The clients' outages so far, if the run tracks them.
+    pub(crate) fn outages(&self) -> Vec<Wait> {
+        let tracker = self.outages.as_ref();
+        tracker.map_or_else(Vec::new, |it| it.outages(self.tick))
+    }
+
     pub(crate) fn is_observing(&self) -> bool {
         self.mechanisms.is_some()
     }
@@ -176,6 +186,9 @@ impl Record {
         }
         if let Some(mechanisms) = &mut self.mechanisms {
             mechanisms.observe_event(&event);
+        }
+        if let Some(outages) = &mut self.outages {
+            outages.observe(&event);
         }
         self.recorder.keep(event);
         self.record_violations();

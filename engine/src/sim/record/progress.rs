@@ -25,8 +25,6 @@ pub(crate) struct StartedView {
     pub(crate) primary: ReplicaId,
     pub(crate) tick: Tick,
     pub(crate) first_commit: Option<Op>,
-    /// The latency of the first reply to a request that was sent before the view started.
-    pub(crate) outage_ticks: Option<u64>,
 }
 
 impl Record {
@@ -81,23 +79,9 @@ impl Record {
                     primary: replica,
                     tick,
                     first_commit: None,
-                    outage_ticks: None,
                 });
             }
             _ => {}
-        }
-    }
-
-    pub(super) fn note_reply(&mut self, group: GroupId, view: View, latency_ticks: u64) {
-        let started = self
-            .progress
-            .get_mut(&group)
-            .and_then(|it| it.started.as_mut());
-        if let Some(started) = started
-            && started.view == view
-            && self.tick.0 <= started.tick.0 + latency_ticks
-        {
-            started.outage_ticks.get_or_insert(latency_ticks);
         }
     }
 }

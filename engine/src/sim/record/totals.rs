@@ -177,14 +177,7 @@ impl Record {
             }
             EventKind::Crashed { .. } => self.counters.crashes += 1,
             EventKind::Restarted { .. } => self.counters.restarts += 1,
-            EventKind::Replied {
-                group,
-                reply,
-                view,
-                latency_ticks,
-                ..
-            } => {
-                self.note_reply(*group, *view, *latency_ticks);
+            EventKind::Replied { group, reply, .. } => {
                 if reply.request.0 > 0 {
                     self.counters.replies += 1;
                     self.group_counters.entry(*group).or_default().replies += 1;

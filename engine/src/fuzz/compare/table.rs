@@ -1,0 +1,271 @@
+//! The table of an experiment's main figures, in the words and order that the CLI, the page and posters show.
+
+use serde::Serialize;
+
+use super::duration_text;
+use super::metric::Metric;
+use super::results::VariantSummary;
+use super::stats::{Difference, NEVER, narrow};
+use crate::collections::sort_by_key;
+use crate::oracle::Invariant;
+use crate::scenario::millionths_to_text;
+use crate::trace::labels::count;
+
+/// Lost ops and violations come first, and then the figures that differ most.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "ExperimentTable"))]
+#[non_exhaustive]
+pub struct Table {
+    /// The leading result in a sentence. It is empty with a single variant.
+    pub headline: String,
+    /// The index of that result's row.
+    pub lead: usize,
+    pub rows: Vec<Row>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "ExperimentRow"))]
+#[non_exhaustive]
+pub struct Row {
+    pub label: &'static str,
+    /// The metric whose distribution lies behind the figure.
+    pub metric: Metric,
+    /// One per variant.
+    pub cells: Vec<Cell>,
+}
+
+#[derive(Clone, Debug, Default, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "ExperimentCell"))]
+#[non_exhaustive]
+pub struct Cell {
+    pub text: String,
+    /// The verdict against the first variant, or a detail.
+    pub note: String,
+    /// Whether ops were lost, an invariant was violated, or a client was never answered.
+    pub is_bad: bool,
+    /// The figure in thousandths of the row's largest.
+    pub bar: u32,
+    #[serde(skip)]
+    value: Option<u32>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Figure {
+    Of(Metric),
+    NeverRecovered,
+    FailoverP99,
+}
+
+/// The rows of a section stay together. Sections that differ equally stay in this order.
+const SECTIONS: [&[(&str, Figure)]; 8] = [
+    &[
+        ("Lost ops", Figure::Of(Metric::LostOps)),
+        ("Violations", Figure::Of(Metric::Violations)),
+    ],
+    &[("Never recovered", Figure::NeverRecovered)],
+    &[
+        ("Failover p50", Figure::Of(Metric::Failover)),
+        ("Time to new view p50", Figure::Of(Metric::NewView)),
+        ("Failover p99", Figure::FailoverP99),
+    ],
+    &[("Longest outage p50", Figure::Of(Metric::LongestOutage))],
+    &[("Availability", Figure::Of(Metric::Availability))],
+    &[("View changes per run", Figure::Of(Metric::ViewChanges))],
+    &[
+        ("Normal latency p50", Figure::Of(Metric::NormalLatencyP50)),
+        ("Normal latency p99", Figure::Of(Metric::NormalLatencyP99)),
+    ],
+    &[("Latency p99 with outages", Figure::Of(Metric::LatencyP99))],
+];
+
+/// A row's weight is its spread in thousandths, plus this if the difference is more than noise.
+const CLEAR: u32 = 1_000;
+
+impl Table {
+    pub(super) fn new(summaries: &[VariantSummary]) -> Self {
+        // Each row with the weight of its section, and its own.
+        let mut ranked: Vec<(u32, u32, Row)> = Vec::new();
+        for (index, section) in SECTIONS.iter().enumerate() {
+            let (first, mut most) = (ranked.len(), if index == 0 { u32::MAX } else { 0 });
+            for &(label, figure) in *section {
+                if let Some((weight, row)) = figure.row(label, summaries) {
+                    most = most.max(weight);
+                    ranked.push((0, weight, row));
+                }
+            }
+            for entry in &mut ranked[first..] {
+                entry.0 = most;
+            }
+        }
+        sort_by_key(&mut ranked, |it| u32::MAX - it.0);
+        let (mut rows, mut lead, mut most) = (Vec::new(), 0, 0);
+        for (_, weight, row) in ranked {
+            if weight > most {
+                (lead, most) = (rows.len(), weight);
+            }
+            rows.push(row);
+        }
+        let headline = match rows.get(lead) {
+            _ if summaries.len() < 2 => String::new(),
+            Some(row) if most >= CLEAR => headline(row, summaries),
+            _ if has_verdict(summaries, &|_, it| it == Difference::TooFewSeeds) => {
+                "There are too few seeds to tell the variants apart.".to_owned()
+            }
+            _ => "No variant is clearly better or worse than the first.".to_owned(),
+        };
+        Self {
+            headline,
+            lead,
+            rows,
+        }
+    }
+}
+
+/// Names the variants with the lowest and the highest figure.
+fn headline(row: &Row, summaries: &[VariantSummary]) -> String {
+    let (mut low, mut high) = ((u32::MAX, usize::MAX), (0, 0));
+    for (index, cell) in row.cells.iter().enumerate() {
+        if let Some(value) = cell.value {
+            (low, high) = (low.min((value, index)), high.max((value, index)));
+        }
+    }
+    let side = |index: usize| format!("{} ({})", row.cells[index].text, summaries[index].label);
+    format!("{}: from {} to {}.", row.label, side(low.1), side(high.1))
+}
+
+fn has_verdict(
+    summaries: &[VariantSummary],
+    is_wanted: &dyn Fn(Metric, Difference) -> bool,
+) -> bool {
+    let wanted = |it: &VariantSummary| {
+        it.versus_first
+            .iter()
+            .any(|it| is_wanted(it.metric, it.difference))
+    };
+    summaries.iter().any(wanted)
+}
+
+impl Figure {
+    fn metric(self) -> Metric {
+        match self {
+            Self::Of(metric) => metric,
+            Self::NeverRecovered => Metric::LongestOutage,
+            Self::FailoverP99 => Metric::Failover,
+        }
+    }
+
+    fn value(self, it: &VariantSummary) -> Option<u32> {
+        match self {
+            Self::Of(metric) => metric.figure(it),
+            Self::NeverRecovered => Some(it.never_recovered),
+            Self::FailoverP99 => it.failover_ticks.map(|it| it.p99.unwrap_or(NEVER)),
+        }
+    }
+
+    /// Returns the row with its weight, or `None` if it has nothing to show.
+    fn row(self, label: &'static str, summaries: &[VariantSummary]) -> Option<(u32, Row)> {
+        let (mut low, mut high) = (u64::MAX, 0);
+        for value in summaries.iter().filter_map(|it| self.value(it)) {
+            (low, high) = (low.min(value.into()), high.max(value.into()));
+        }
+        if low > high || self == Self::NeverRecovered && high == 0 {
+            return None;
+        }
+        let metric = self.metric();
+        // Without a floor, one view change against none would be the largest possible difference.
+        let floor = if metric == Metric::ViewChanges {
+            100
+        } else {
+            1
+        };
+        let spread = narrow((high - low) * 1_000 / (high + floor));
+        let is_clear =
+            |it, verdict| it == metric && matches!(verdict, Difference::Lower | Difference::Higher);
+        let weight = match self {
+            Self::Of(Metric::LostOps | Metric::Violations) => 3 * CLEAR * u32::from(high > 0),
+            Self::NeverRecovered => 2 * CLEAR,
+            Self::FailoverP99 => 0,
+            // The rows of the outage itself tell the same more plainly.
+            Self::Of(Metric::LatencyP99) => {
+                spread / 2 + CLEAR * u32::from(has_verdict(summaries, &is_clear))
+            }
+            Self::Of(_) => spread.max(1) + CLEAR * u32::from(has_verdict(summaries, &is_clear)),
+        };
+        let mut cells = Vec::new();
+        for summary in summaries {
+            cells.push(self.cell(summary, high));
+        }
+        Some((
+            weight,
+            Row {
+                label,
+                metric,
+                cells,
+            },
+        ))
+    }
+
+    fn cell(self, it: &VariantSummary, largest: u64) -> Cell {
+        let Some(value) = self.value(it) else {
+            return Cell {
+                text: "n/a".to_owned(),
+                ..Cell::default()
+            };
+        };
+        let of_runs = |runs: u32| format!("{runs} of {}", count(it.seeds.into(), "run"));
+        let hundredths = || match value % 100 {
+            0 => format!("{}", value / 100),
+            part => format!("{}{}", value / 100, &millionths_to_text(part * 10_000)[1..]),
+        };
+        let verdict = it
+            .versus_first
+            .iter()
+            .find(|it| Self::Of(it.metric) == self);
+        let verdict = verdict
+            .map(|it| it.difference)
+            .filter(|&it| it != Difference::Same);
+        let mut cell = Cell {
+            note: verdict.map_or("", Difference::text).to_owned(),
+            bar: narrow((u64::from(value) * 1_000).div_ceil(largest.max(1))),
+            is_bad: value == NEVER,
+            text: String::new(),
+            value: Some(value),
+        };
+        cell.text = match self {
+            Self::Of(Metric::LostOps | Metric::Violations) | Self::NeverRecovered => {
+                (cell.is_bad, cell.note) = (value > 0, String::new());
+                match self {
+                    _ if value == 0 => "0".to_owned(),
+                    Self::Of(Metric::LostOps) => {
+                        format!("{value} in {}", of_runs(it.runs_with_lost_ops))
+                    }
+                    _ => of_runs(value),
+                }
+            }
+            Self::Of(Metric::Availability) => hundredths() + "%",
+            Self::Of(Metric::ViewChanges) => hundredths(),
+            _ if value == NEVER => "never".to_owned(),
+            Self::Of(Metric::LongestOutage) if value == 0 => "none".to_owned(),
+            _ => duration_text(value.into()),
+        };
+        match self.metric() {
+            Metric::Violations => {
+                let violated = Invariant::CHECKED
+                    .iter()
+                    .filter(|each| it.invariants.contains(&each.id()));
+                cell.note = violated.map(|it| it.name()).collect::<Vec<_>>().join(", ");
+            }
+            // These stay finite however long a stall lasts, so they must not pass for a good result.
+            Metric::Availability | Metric::NormalLatencyP50 | Metric::NormalLatencyP99
+                if it.never_recovered > 0 =>
+            {
+                cell.note = format!(
+                    "then no reply in {}",
+                    count(it.never_recovered.into(), "run")
+                );
+            }
+            _ => {}
+        }
+        cell
+    }
+}

@@ -1,0 +1,145 @@
+//! Outages, measured from what each client sent and got back. Compare, the status line, Charts and the
+//! CLI all use this definition.
+//!
+//! A client *waits* for a group from its first unanswered request until its next reply. Retries and
+//! replaced sessions do not end a wait. An *outage* is a wait that is longer than [`threshold_ticks`].
+
+use serde::Serialize;
+
+use super::event::{Event, EventKind};
+use crate::ids::{ClientId, GroupId, Process, ReplicaId, Tick};
+use crate::scenario::Values;
+
+const SECOND_TICKS: u32 = 100;
+
+/// A request's four hops have exponential delays, whose sum exceeds this many means once in 10 million.
+const MEANS_MAX: u32 = 24;
+
+/// A request's four hops, and a round trip to spare.
+const HOPS_MAX: u32 = 6;
+
+/// The Prepares of concurrent requests can overtake each other, and must then be resent, with backoff.
+const RESENDS_MAX: u32 = 4;
+
+/// The time that a client spent waiting for a reply.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "ClientWait"))]
+#[non_exhaustive]
+pub struct Wait {
+    pub client: ClientId,
+    pub group: GroupId,
+    /// When the client first sent the request.
+    pub from: Tick,
+    /// The time until the reply, or so far.
+    pub ticks: u64,
+    pub is_answered: bool,
+    /// Whether the client only asked for a session.
+    #[serde(skip)]
+    pub(crate) is_registration: bool,
+}
+
+/// The longest wait that is no outage: what a request can take without any fault, rounded up to whole
+/// seconds. That is one second with the default settings.
+pub(crate) fn threshold_ticks(values: &Values) -> u32 {
+    let deployment = values.deployment();
+    let clients = (0..values.cluster.clients).map(|it| Process::Client(ClientId(it)));
+    let replicas = (0..values.cluster.replicas).map(|it| Process::Replica(ReplicaId(it)));
+    let mut between_regions = 0;
+    for from in clients.chain(replicas.clone()) {
+        for to in replicas.clone() {
+            if deployment.region_of(from) != deployment.region_of(to) {
+                let ticks =
+                    deployment.latency_ticks(from, to) + deployment.region_delays.jitter_ticks;
+                between_regions = between_regions.max(u32::from(ticks));
+            }
+        }
+    }
+    let mut slowest =
+        MEANS_MAX * values.faults.network.delay_mean_ticks + HOPS_MAX * between_regions;
+    if values.cluster.clients > 1 {
+        slowest += RESENDS_MAX * values.knobs.prepare_resend_ticks;
+    }
+    slowest.next_multiple_of(SECOND_TICKS)
+}
+
+/// Follows the clients' waits through a run's events.
+#[derive(Debug)]
+pub(crate) struct OutageTracker {
+    pub(crate) threshold_ticks: u32,
+    /// The unanswered waits, oldest first. Their `ticks` are not kept up to date.
+    pub(crate) open: Vec<Wait>,
+    /// The outages that have ended, in that order.
+    ended: Vec<Wait>,
+}
+
+impl OutageTracker {
+    pub(crate) fn new(values: &Values) -> Self {
+        Self {
+            threshold_ticks: threshold_ticks(values),
+            open: Vec::new(),
+            ended: Vec::new(),
+        }
+    }
+
+    /// Returns the wait that the event ends, whether or not it was an outage.
+    #[inline(never)]
+    pub(crate) fn observe(&mut self, event: &Event) -> Option<Wait> {
+        let (client, group, request, is_reply) = match &event.kind {
+            &EventKind::Requested {
+                client,
+                group,
+                request,
+                ..
+            } => (client, group, request, false),
+            EventKind::Replied {
+                client,
+                group,
+                reply,
+                ..
+            } => (*client, *group, reply.request, true),
+            _ => return None,
+        };
+        let is_registration = request.0 == 0;
+        let mut open = self.open.iter();
+        let Some(index) = open.position(|it| (it.client, it.group) == (client, group)) else {
+            if !is_reply {
+                self.open.push(Wait {
+                    client,
+                    group,
+                    from: event.tick,
+                    ticks: 0,
+                    is_answered: false,
+                    is_registration,
+                });
+            }
+            return None;
+        };
+        // A new session is no answer to the request that lost the old one.
+        if !is_reply || is_registration && !self.open[index].is_registration {
+            return None;
+        }
+        let mut wait = self.open.remove(index);
+        (wait.ticks, wait.is_answered) = (event.tick.0 - wait.from.0, true);
+        if wait.ticks > self.threshold_ticks.into() {
+            self.ended.push(wait);
+        }
+        Some(wait)
+    }
+
+    /// Forgets the waits for deleted groups, which clients give up.
+    pub(crate) fn retain_groups(&mut self, groups: &[GroupId]) {
+        self.open.retain(|it| groups.contains(&it.group));
+    }
+
+    /// The outages that have ended, in that order, and then those that continue at `now`.
+    pub(crate) fn outages(&self, now: Tick) -> Vec<Wait> {
+        let mut outages = self.ended.clone();
+        for &wait in &self.open {
+            let ticks = now.0 - wait.from.0;
+            if ticks > self.threshold_ticks.into() {
+                outages.push(Wait { ticks, ..wait });
+            }
+        }
+        outages
+    }
+}
