@@ -76,9 +76,11 @@ export type ExperimentResults = {
   add(run: string): void;
   csv(): string;
   link(variant: number, seedOffset: number): string | undefined;
+  link_before_fault(variant: number, seedOffset: number): string | undefined;
   plan(): Engine.ExperimentPlan;
   points(metric: Engine.Metric): Engine.RunPoint[][];
   summaries(): Engine.VariantSummary[];
+  table(): Engine.ExperimentTable;
 };
 
 /** The methods of `EventReplay` in `sim-wasm`. */

@@ -34,7 +34,7 @@ test("the engine's figures are the same natively and in wasm", async () => {
   const native = compare(run, "--vary", vary, "--seeds", seeds, "--json").trim().split("\n").map(JSON.parse);
   assert.deepEqual(
     results.summaries(),
-    native.map(({ runs, ticks, outage_threshold_ticks, ...summary }) => summary),
+    native.map(({ runs, ticks, ...summary }) => summary),
   );
   assert.ok(native.every((variant) => variant.seeds === 4 && variant.latency_ticks.count > 0));
 });
@@ -50,8 +50,10 @@ test("the bare page compares cluster sizes; a point opens its run, and URL, CSV 
   await finished(page, 36);
   assert.deepEqual(await figures(page).locator("thead th").allInnerTexts(), ["3 replicas", "5 replicas", "7 replicas"]);
   const table = await figures(page).textContent();
+  const lead = await figures(page).locator(".lead th").innerText();
   await isClean(person, "the results of an experiment", { part: ".scene" });
 
+  await page.getByText(/^Scenario: .* Settings: .*heartbeat-wait 180\sms/).waitFor();
   const strip = page.getByRole("slider", { name: /^Runs of 7 replicas/ });
   await strip.press("End");
   const [, seed] = /^seed (\d+):/.exec(await strip.getAttribute("aria-valuetext"));
@@ -77,12 +79,12 @@ test("the bare page compares cluster sizes; a point opens its run, and URL, CSV 
   await person.close();
 
   const { embed, context, close } = await host.post(code.replace(/<script.*\n/, ""));
-  await embed.getByText("Failover time, p50").waitFor();
+  await embed.getByText(lead, { exact: true }).waitFor();
   await pressPlay(embed);
   await finished(embed, 36);
   assert.equal(await figures(embed).textContent(), table);
   const [tab] = await Promise.all([context.waitForEvent("page"), embed.getByRole("slider", { name: /^Runs of 5 replicas/ }).click()]);
-  await tab.waitForURL(/replicas=5&.*hash=/, { waitUntil: "commit" });
+  await tab.waitForURL(/replicas=5&.*at=/, { waitUntil: "commit" });
   await close();
 });
 
@@ -122,6 +124,25 @@ test("by touch: bad input keeps the run and the results, Cancel keeps what was m
   await page.getByRole("slider", { name: /^Runs of 3 replicas/ }).waitFor();
   await person.button("Cancel").tap();
   await page.getByRole("slider", { name: /^Runs of 3 replicas/ }).tap();
-  await person.replica(0, "crashed").or(person.replica(0, "down")).waitFor();
+  await person.replica(0).waitFor();
+  await person.stands();
+  assert.match((await person.place()).link, /act=300\.crash\.0&at=290&/);
+  await person.close();
+});
+
+test("Charts and the status line show the outage that Compare measured", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
+  const { page } = person;
+  await person.open("v=1&act=300.crash.0", "?vary=replicas=7&seeds=82..%3D82");
+  const outage = (await figures(page).getByRole("row", { name: "Longest outage" }).getByRole("cell").innerText()).trim();
+  assert.match(outage, /^1\d\.\d+ s$/);
+  await person.open("v=1&seed=82&replicas=7&act=300.crash.0&at=2700");
+  await person.view("Cluster");
+  await page.getByText(`requests resumed after ${outage}.`).first().waitFor();
+  await person.view("Charts");
+  await page
+    .getByRole("region", { name: "Outages" })
+    .getByRole("button", { name: `${outage}: C0` })
+    .waitFor();
   await person.close();
 });

@@ -103,7 +103,7 @@ export class Distribution extends LitElement {
     const anchor = (/** @type {number} */ x) => (x < 2 ? "start" : x > 98 ? "end" : "middle");
     return html`${summaries.map((summary, variant) => (shown === "requests" ? histogram(summary, axis, grid) : this.#strip(data, shown, variant, axis, grid)))}
       <svg class="axis" aria-hidden="true">${axis.labels.map(([x, text]) => svg`<text x="${x}%" y="12" text-anchor=${anchor(x)}>${text}</text>`)}</svg>
-      <p class="soft">${shown === "requests" ? "Replies by latency. Both scales are logarithmic." : "Each point is a run. Select one to open it."}</p>`;
+      <p class="soft">${shown === "requests" ? "Replies by latency. Both scales are logarithmic." : "Each point is a run. Select one to open it just before its fault."}</p>`;
   }
 
   /**
@@ -116,7 +116,7 @@ export class Distribution extends LitElement {
   #strip({ summaries, points: all, firstSeed, open }, metric, variant, { x }, grid) {
     const [label, points] = [summaries[variant]?.label, all[variant] ?? []];
     if (points.length === 0)
-      return html`<div class="caption"><span>${label}</span><span class="soft num">${metric === "failover" ? "no failover" : "no samples"}</span></div><svg class="strip" aria-hidden="true">${grid}</svg>`;
+      return html`<div class="caption"><span>${label}</span><span class="soft num">${metric === "failover" || metric === "new_view" ? "no failover" : "no samples"}</span></div><svg class="strip" aria-hidden="true">${grid}</svg>`;
     const isActive = this.#cursor?.variant === variant;
     const rank = Math.min(points.length - 1, isActive ? (this.#cursor?.rank ?? 0) : points.length >> 1);
     const { value = null, seed_offset = 0 } = points[rank] ?? {};
@@ -162,10 +162,11 @@ export class Distribution extends LitElement {
  * @param {Axis} axis
  * @param {unknown} grid
  */
-function histogram({ label, latency_histogram: counts, latency_ticks: latency }, { x }, grid) {
+function histogram({ label, latency_histogram: counts }, { x }, grid) {
   const most = Math.log1p(counts.reduce((max, [, count]) => Math.max(max, count), 0));
   const bars = counts.map(([ticks, count]) => `M${x(ticks).toFixed(1)} 100V${Math.round(100 - (100 * Math.log1p(count)) / most)}`);
-  const text = latency ? `p50 ${durationText(latency.p50 ?? 0)}, max ${durationText(latency.max ?? 0)}` : "no replies";
+  const [slowest] = counts.at(-1) ?? [];
+  const text = slowest === undefined ? "no replies" : `slowest reply ${durationText(slowest)}`;
   return html`<div class="caption"><span>${label}</span><span class="soft num">${text}</span></div>
     <svg class="strip" aria-hidden="true">${grid}<svg viewBox="0 0 100 100" preserveAspectRatio="none"><path class="bars" d=${bars.join("")} /></svg></svg>`;
 }
@@ -195,7 +196,7 @@ function linearAxis(metric, points) {
  * @returns {Axis}
  */
 function logAxis(summaries) {
-  const decades = Math.ceil(Math.log10(Math.max(10, ...summaries.map(({ latency_ticks }) => latency_ticks?.max ?? 0))));
+  const decades = Math.ceil(Math.log10(Math.max(10, ...summaries.map(({ latency_histogram }) => latency_histogram.at(-1)?.[0] ?? 0))));
   const x = (/** @type {number | null} */ ticks) => (100 * Math.log10(ticks || 1)) / decades;
   return { x, labels: Array.from({ length: decades + 1 }, (_, power) => [x(10 ** power), durationText(10 ** power)]) };
 }

@@ -1,10 +1,10 @@
-/** The results of an experiment: progress, the table of figures, distributions, and the parts of a failover. */
+/** The results of an experiment: the answer, the table of figures, distributions, and the parts of a failover. */
 
 import { css, html, nothing, svg } from "lit";
 import { live } from "lit/directives/live.js";
 import { isEmbed } from "../../browser/host.js";
 import { save } from "../../browser/picture-files.js";
-import { DIFFERENCES, METRICS, notesOf, runsText, TABLE_ROWS } from "../../pure/analysis/experiment-text.js";
+import { METRICS, notesOf, runsText, scenarioText, thresholdText } from "../../pure/analysis/experiment-text.js";
 import { findReady } from "../../pure/analysis/ready-experiments.js";
 import { countText, durationText } from "../../pure/format.js";
 import { Experimenter } from "../../state/analysis/experimenter.js";
@@ -34,8 +34,8 @@ export class Results extends Panel {
         grid-template-columns: minmax(0, 1fr);
         gap: 8px;
       }
-      header.row > div {
-        flex: 1 1 260px;
+      header h2 {
+        flex: 1 1 auto;
       }
       h2,
       h3 {
@@ -46,7 +46,8 @@ export class Results extends Panel {
         height: 6px;
         accent-color: var(--accent);
       }
-      .reading {
+      .answer {
+        font-weight: 600;
         padding: 6px 12px;
         border-left: 3px solid var(--accent);
         background: var(--wash);
@@ -58,6 +59,7 @@ export class Results extends Panel {
         gap: 12px 28px;
       }
       .table {
+        container-type: inline-size;
         overflow-x: auto;
       }
       table {
@@ -82,10 +84,38 @@ export class Results extends Panel {
         font-weight: 400;
         text-align: left;
       }
+      tr.lead {
+        background: var(--wash);
+      }
+      tr.lead th {
+        color: var(--ink);
+        font-weight: 600;
+      }
+      /* A row's label moves above its figures, so that four variants fit on a phone. */
+      @container (width < 400px) {
+        table.wide tr {
+          display: flex;
+          flex-wrap: wrap;
+        }
+        table.wide tr > * {
+          flex: 1 1 0;
+          min-width: 0;
+          overflow-wrap: anywhere;
+        }
+        table.wide tbody th {
+          flex-basis: 100%;
+          padding-bottom: 0;
+          border: 0;
+        }
+        table.wide thead td {
+          display: none;
+        }
+      }
       small {
         display: block;
         color: var(--soft);
         font-size: 12px;
+        font-weight: 400;
         line-height: 1.1;
       }
       .bad {
@@ -149,36 +179,35 @@ export class Results extends Panel {
   render() {
     const { experimentState: state } = this.state;
     if (!state) return nothing;
-    const { request, plan, summaries, done, isRunning, error } = state;
+    const { request, plan, summaries, table, done, isRunning, error } = state;
     const ready = findReady(request);
+    const answer = ready?.answer ?? (done > 0 ? table.headline : "");
     const isComplete = done === plan.runs;
     const count = isComplete ? runsText(done) : `${countText(done)} of ${runsText(plan.runs)}`;
     return html`<header class="row">
-        <div>
-          <h2>${ready?.title ?? "Results"}</h2>
-          <p class="soft small">Scenario: ${plan.scenario}. ${countText(plan.seeds)} ${plan.seeds === 1 ? "seed" : "seeds"} per variant, ${durationText(plan.ticks)} per run.</p>
-        </div>
+        <h2>${ready?.title ?? "Results"}</h2>
         <span class="soft small num" role="status" aria-busy=${isRunning}>${isRunning ? "Running" : isComplete ? "Finished" : "Stopped"}: ${count}</span>
         ${isEmbed && isRunning ? html`<button @click=${() => this.#experimenter.cancel()}>Cancel</button>` : nothing}
         <button ?disabled=${done === 0} @click=${this.#export}>Export CSV</button>
       </header>
-      <progress max=${plan.runs} value=${done} aria-label="Runs measured"></progress>
+      ${isComplete ? nothing : html`<progress max=${plan.runs} value=${done} aria-label="Runs measured"></progress>`}
       ${error ? html`<p role="alert">${error}</p>` : nothing}
-      ${ready ? html`<p class="reading">${ready.reading}</p>` : nothing}
-      ${done === 0 ? nothing : html`<div class="figures">${table(summaries)}<div class="charts">${this.#distribution(state)}${phases(summaries)}</div></div>`}
+      ${answer ? html`<p class="answer">${answer}</p>` : nothing}
+      <p class="soft small">${keepUnits(scenarioText(plan))}</p>
+      ${done === 0 ? nothing : html`<div class="figures">${figures(state)}<div class="charts">${ready ? html`<p>${ready.reading}</p>` : nothing}${this.#distribution(state)}${phases(summaries)}</div></div>`}
       ${done > 0 && !hasFailover(summaries) ? html`<p class="small">There is no failover time, because no fault made a client wait for a new primary.${isEmbed ? "" : " To measure it, crash the primary in the Cluster view and compare again."}</p>` : nothing}
       ${[...plan.notes, ...summaries.flatMap(notesOf)].map((note) => html`<p class="small">${note}</p>`)}
       <p class="soft small">
-        “Usually higher”, “usually lower” and “within noise” compare each run with the first variant's run of the same seed. Availability excludes
-        waits of more than ${durationText(plan.outage_threshold_ticks)} without any reply. ${plan.caveat}
+        ${done > 0 ? `An outage is a client's wait of more than ${thresholdText(summaries)} for a reply.` : nothing} Verdicts such as “usually lower” compare each
+        run with the first variant's run of the same seed. ${plan.caveat}
         <a href="docs/experiments.html" target="_blank">How it is measured</a>
       </p>`;
   }
 
   /** @param {ExperimentState} state */
-  #distribution({ request, plan, summaries }) {
-    const shown = chosen.get(request) ?? (hasFailover(summaries) ? "failover" : "latency_p50");
-    const options = [...Object.entries(METRICS).map(([name, { label }]) => [name, `${label}, per run`]), ["requests", "Latency, per request"]];
+  #distribution({ request, plan, summaries, table }) {
+    const shown = chosen.get(request) ?? table.rows[table.lead]?.metric ?? "availability";
+    const options = [...Object.entries(METRICS).map(([name, { label }]) => [name, `${label}, per run`]), ["requests", "Latency, per reply"]];
     const choose = (/** @type {Event} */ event) => {
       chosen.set(request, /** @type {import("./distribution.js").Shown} */ (/** @type {HTMLSelectElement} */ (event.target).value));
       this.requestUpdate();
@@ -209,25 +238,23 @@ export class Results extends Panel {
   }
 }
 
+/** Keeps each time on one line with its unit. @param {string} text */
+const keepUnits = (text) => text.replace(/(\d) (m?s)\b/g, "$1\u00a0$2");
+
 /** @param {Summary[]} summaries */
 function hasFailover(summaries) {
   return summaries.some(({ failover_ticks }) => failover_ticks !== null);
 }
 
-/** @param {Summary[]} summaries */
-function table(summaries) {
-  const textOf = (/** @type {typeof TABLE_ROWS[number]} */ row, /** @type {Summary} */ summary) => (summary.seeds === 0 ? null : row.cell(summary));
-  const rows = TABLE_ROWS.filter((row) => summaries.some((summary) => textOf(row, summary) !== null));
-  return html`<div class="table" tabindex="0" role="group" aria-label="Figures"><table class="num">
-    <thead><tr><td></td>${summaries.map(({ label, unsafe_quorums }) => html`<th scope="col">${label}${unsafe_quorums ? html` <span class="tag">unsafe</span>` : nothing}</th>`)}</tr></thead>
+/** @param {ExperimentState} state */
+function figures({ summaries, table: { rows, lead } }) {
+  return html`<div class="table" tabindex="0" role="group" aria-label="Figures"><table class="num ${[3, 4].includes(summaries.length) ? "wide" : ""}">
+    <thead><tr><td></td>${summaries.map(({ label, unsafe_quorums }) => html`<th scope="col">${keepUnits(label)}${unsafe_quorums ? html` <span class="tag">unsafe</span>` : nothing}</th>`)}</tr></thead>
     <tbody>
       ${rows.map(
-        (row) => html`<tr>
-          <th scope="row">${row.label}</th>
-          ${summaries.map((summary) => {
-            const found = summary.versus_first.find(({ metric }) => metric === row.metric);
-            return html`<td class=${row.isBad?.(summary) ? "bad" : ""}>${textOf(row, summary) ?? "n/a"} <small>${found && DIFFERENCES[found.difference]}</small></td>`;
-          })}
+        ({ label, cells }, index) => html`<tr class=${index === lead ? "lead" : ""}>
+          <th scope="row">${label}</th>
+          ${cells.map(({ text, note, is_bad }) => html`<td class=${is_bad ? "bad" : ""}>${text} <small>${note}</small></td>`)}
         </tr>`,
       )}
     </tbody>

@@ -208,7 +208,7 @@ export class Post extends Panel {
     const query = address.searchParams;
     if (experiment) writeExperiment(experiment.request, experiment.request.base, query);
     const choice = this.state.table ?? cuedTable(branchOf(this.state)?.telling?.cues, this.state.caption) ?? AUTOMATIC;
-    const moment = { frame, rows, seconds: now.series()?.seconds ?? [], choice, tables: now, summaries: experiment?.summaries ?? [] };
+    const moment = { frame, rows, seconds: now.series()?.seconds ?? [], choice, tables: now, experiment };
     query.set("still", posterCode(this.#views, moment, codeOf(stillOf(frame, packets, now.ticks, forecast)), this.#second.still));
     if (this.#theme !== "auto") query.set("theme", this.#theme);
     query.set("caption", this.#caption);

@@ -1,4 +1,4 @@
-/** The Charts view: throughput, latency and views over time, a table of percentiles, and the slowest requests. */
+/** The Charts view: throughput, latency and views over time, outages, a table of percentiles, and the slowest requests. */
 
 import { css, html, nothing, svg } from "lit";
 import { columnsOf, SECOND_TICKS } from "../../pure/analysis/charts.js";
@@ -14,6 +14,7 @@ import "./slowest.js";
 
 /** The shortest time axis. */
 const MIN_TICKS = 500;
+const OUTAGES_SHOWN = 3;
 
 /**
  * The longest series read on the current branch, so that seeking back or switching views does not cut the charts short.
@@ -78,7 +79,7 @@ export class Charts extends Panel {
       }
       @container (width >= 560px) {
         .scroll > figure,
-        .scroll > section {
+        .scroll > section:not(.outages) {
           grid-column: span 3;
         }
       }
@@ -131,8 +132,28 @@ export class Charts extends Panel {
     return html`<div class="scroll" tabindex="0" role="group" aria-label="Charts">
       ${this.#rate("Throughput", "replies/s", columns, ({ replies }) => replies)} ${this.#latency(columns)}
       <vsr-slowest .app=${this.app} .replies=${series.slowest}></vsr-slowest>
-      ${this.#views(tick)} ${percentiles(series)}
+      ${this.#outages(series)} ${this.#views(tick)} ${percentiles(series)}
     </div>`;
+  }
+
+  /** @param {import("../../pure/types.js").Series} series */
+  #outages({ outages, outage_threshold_ticks: threshold }) {
+    const worst = outages
+      .slice()
+      .sort((a, b) => Number(a.is_answered) - Number(b.is_answered) || b.ticks - a.ticks)
+      .slice(0, OUTAGES_SHOWN);
+    const rows = worst.map(
+      ({ client, from, ticks, is_answered }) => html`<p>
+        <button class="link num" @click=${() => this.app.time.seek({ tick: from, step: 0 })}><b>${durationText(ticks)}</b>: C${client}, from tick ${from}</button>
+        ${is_answered ? nothing : html`<span class="soft">Still no reply.</span>`}
+      </p>`,
+    );
+    const count = outages.length > worst.length ? `The worst ${worst.length} of ${countText(outages.length)}.` : worst.length === 0 ? "None so far." : "";
+    return html`<section class="outages" aria-label="Outages">
+      <h2>Outages</h2>
+      ${rows}
+      <p class="soft small">${count} An outage is a client's wait of more than ${durationText(threshold)} for a reply.</p>
+    </section>`;
   }
 
   /**

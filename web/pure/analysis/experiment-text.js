@@ -1,4 +1,4 @@
-/** Text for the Compare view: suggested values, and the rows of its table. */
+/** Text for the Compare view: suggested values, metric names and notes. */
 
 import { countText, durationText } from "../format.js";
 import { controlOf, numberOf } from "../settings.js";
@@ -23,6 +23,8 @@ const SUGGESTED = {
   regions: "1, 2, 3",
   "client-regions": "a, b",
   "region-latency": "10 ms, 40 ms, 100 ms",
+  "region-jitter": "0, 20 ms, 100 ms",
+  "region-spike": "0, 5%, 20%",
   "retry-to": "next, all",
   durability: "persisted, replicated",
   "min-survivors": "quorum, 1",
@@ -47,11 +49,8 @@ export function suggestedValues(setting) {
   return values.map((each) => (unit === "ticks" ? durationText(each) : each)).join(", ");
 }
 
-/** @param {number | null} ticks null if it never ended */
-export const timeText = (ticks) => (ticks === null ? "never" : durationText(ticks));
-
 /** Rounds down, so that any outage shows. @param {number} ppm */
-export const availabilityText = (ppm) => `${Math.floor(ppm / 100) / 100} %`;
+const availabilityText = (ppm) => `${Math.floor(ppm / 100) / 100}%`;
 
 /** @param {number} count */
 export const runsText = (count) => `${countText(count)} ${count === 1 ? "run" : "runs"}`;
@@ -59,45 +58,32 @@ export const runsText = (count) => `${countText(count)} ${count === 1 ? "run" : 
 /** The metrics that have one value per run. @type {Record<Metric, { label: string, text: (value: number) => string }>} */
 export const METRICS = {
   failover: { label: "Failover time", text: durationText },
-  latency_p50: { label: "Latency p50", text: durationText },
-  latency_p99: { label: "Latency p99", text: durationText },
+  new_view: { label: "Time to new view", text: durationText },
+  longest_outage: { label: "Longest outage", text: durationText },
+  normal_latency_p50: { label: "Normal latency p50", text: durationText },
+  normal_latency_p99: { label: "Normal latency p99", text: durationText },
+  latency_p50: { label: "Latency p50 with outages", text: durationText },
+  latency_p99: { label: "Latency p99 with outages", text: durationText },
   availability: { label: "Availability", text: availabilityText },
   view_changes: { label: "View changes", text: String },
   lost_ops: { label: "Lost ops", text: String },
   violations: { label: "Violated invariants", text: String },
 };
 
-/** @type {Record<import("../types.js").Difference, string>} */
-export const DIFFERENCES = { lower: "usually lower", higher: "usually higher", "within-noise": "within noise", same: "" };
+/** @param {import("../types.js").ExperimentPlan} plan */
+export function scenarioText({ scenario, settings, seeds, ticks }) {
+  const size = `${countText(seeds)} ${seeds === 1 ? "seed" : "seeds"} per variant, ${durationText(ticks)} per run`;
+  return `Scenario: ${scenario}. Settings: ${settings.join(", ") || "the defaults"}. ${size}.`;
+}
 
 /**
- * @typedef {object} TableRow
- * @property {string} label
- * @property {(summary: Summary) => string | null} cell null if the variant has no samples
- * @property {Metric} [metric] the metric whose difference from the first variant is shown under the value
- * @property {(summary: Summary) => boolean} [isBad]
+ * @param {Summary[]} summaries
+ * @returns {string} the longest wait that is no outage, for each variant if they differ
  */
-
-/** @type {TableRow[]} */
-export const TABLE_ROWS = [
-  { label: "Failover p50", metric: "failover", cell: ({ failover_ticks: it }) => it && timeText(it.p50) },
-  { label: "Failover p99", cell: ({ failover_ticks: it }) => it && timeText(it.p99) },
-  { label: "Never recovered", cell: ({ failover_ticks: it, never_recovered }) => it && `${countText(never_recovered)} of ${countText(it.count)}` },
-  { label: "Latency p50", metric: "latency_p50", cell: ({ latency_ticks: it }) => it && timeText(it.p50) },
-  { label: "Latency p99", metric: "latency_p99", cell: ({ latency_ticks: it }) => it && timeText(it.p99) },
-  { label: "Availability", metric: "availability", cell: (it) => availabilityText(it.availability_ppm) },
-  { label: "View changes per run", metric: "view_changes", cell: (it) => String(Number((it.view_changes / it.seeds).toFixed(2))) },
-  {
-    label: "Lost ops",
-    isBad: (it) => it.lost_ops > 0,
-    cell: (it) => (it.lost_ops === 0 ? "0" : `${countText(it.lost_ops)} in ${runsText(it.runs_with_lost_ops)}`),
-  },
-  {
-    label: "Violations",
-    isBad: (it) => it.violations > 0,
-    cell: (it) => (it.violations === 0 ? "0" : `${it.invariants.join(", ")} in ${runsText(it.violations)}`),
-  },
-];
+export function thresholdText(summaries) {
+  const all = summaries.filter(({ seeds }) => seeds > 0).map(({ outage_threshold_ticks }) => durationText(outage_threshold_ticks));
+  return new Set(all).size > 1 ? `${all.join(" / ")} (by variant)` : (all[0] ?? "");
+}
 
 /**
  * @param {Summary} summary

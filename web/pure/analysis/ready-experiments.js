@@ -1,22 +1,39 @@
-/** The built-in experiments. `test/experiment/ready.test.mjs` checks each `reading` against the measured results. */
+/** The built-in experiments. `test/experiment/ready.test.mjs` checks each `answer` and `reading` against the measured results. */
 
 import { pairsOf, runOf } from "../link.js";
 
 /** @typedef {import("./experiment.js").ExperimentRequest} ExperimentRequest */
-/** @typedef {{ name: string, title: string, hook: string, tags: string[], request: ExperimentRequest, reading: string }} ReadyExperiment */
+/**
+ * @typedef {object} ReadyExperiment
+ * @property {string} name
+ * @property {string} title
+ * @property {string} hook
+ * @property {string[]} tags
+ * @property {ExperimentRequest} request
+ * @property {string} answer the better variant and its cost
+ * @property {string} reading why
+ */
 
 /** @type {ReadyExperiment[]} */
 export const READY_EXPERIMENTS = [
   {
     name: "heartbeat",
-    title: "Heartbeat timeout under packet loss",
-    hook: "A short timeout notices a crash sooner, but mistakes a lost heartbeat for one. Which should you choose?",
-    tags: ["timeout", "heartbeat", "packet loss", "failure detection", "failover"],
-    request: { base: "v=1&seed=211&loss=0.1&retry=30&act=3000.crash.0", vary: "heartbeat-wait=600ms,1.2s,2.5s,5s", seeds: "100", ticks: "" },
+    title: "Heartbeat timeout under latency spikes",
+    hook: "A short timeout notices a crash sooner, but mistakes a late heartbeat for one. Which should you choose?",
+    tags: ["timeout", "heartbeat", "latency spike", "jitter", "failure detection", "failover"],
+    request: {
+      base: "v=1&seed=211&delay-mean=1&load=0.05&retry=100&heartbeat=5&regions=3&retry-to=all&region-jitter=2&region-spike=0.2&region-spike-max=30&act=3000.crash.0",
+      vary: "heartbeat-wait=120ms,1.2s,5s",
+      seeds: "60",
+      ticks: "40s",
+    },
+    answer:
+      "1.2 s, or ten round trips, is best: 93% available. Its cost is a failover 1 s slower than with 120 ms. " +
+      "But 120 ms causes six needless view changes per run (79% available), and 5 s is slow to fail over (84%).",
     reading:
-      "The primary sends a heartbeat every 500 ms, and 10% of packets are lost. Failover takes about as long as the timeout, plus a second or so. " +
-      "At 600 ms, one lost heartbeat makes a backup vote, so a run has about three view changes where the crash needs one. " +
-      "At 1.2 s the needless ones are almost gone, and the median failover is less than half a second slower.",
+      "A round trip between regions takes about 120 ms, and a latency spike delays heartbeats by up to 300 ms. " +
+      "A timeout of one round trip mistakes spikes for a crash, and clients must then find the new primary. " +
+      "A longer timeout changes view only for the real crash, but every client waits it out.",
   },
   {
     name: "cluster-size",
@@ -24,8 +41,10 @@ export const READY_EXPERIMENTS = [
     hook: "Does a larger cluster take longer to replace its primary?",
     tags: ["failover", "cluster size", "client retry", "view change"],
     request: { base: "v=1&seed=211&act=300.crash.0", vary: "replicas=3,5,7", seeds: "200", ticks: "" },
+    answer:
+      "3 replicas fail over fastest: 8.5 s, against 12.5 s with 5 and 16.5 s with 7. The cost is that they tolerate only one failed replica, not two or three.",
     reading:
-      "The new view starts about 5 s after the crash in every cluster. Yet the median failover grows by about 4 s with every two replicas, and the difference is all client retry. " +
+      "The new view starts about 4.8 s after the crash in every cluster, so the difference is all client retry. " +
       "The client tries one replica every 2 s. In most runs it asks the new primary too early, and has to go round the whole cluster again.",
   },
   {
@@ -36,13 +55,16 @@ export const READY_EXPERIMENTS = [
     request: {
       base: "v=1&seed=211&replicas=5&clients=2&delay-mean=6&load=0.05&retry=100&retry-to=all&act=500.cut.04c0-123c1_1500.heal",
       vary: "replication-quorum/view-change-quorum=3/3,2/4,4/2,2/2",
-      seeds: "100",
-      ticks: "",
+      seeds: "60",
+      ticks: "25s",
     },
+    answer:
+      "Replication quorum 2 with view change quorum 4 is the best safe pair here: 79% available, with the lowest latency. " +
+      "The cost is that replacing a primary takes four of the five replicas. 2 with 2 is unsafe, and loses acknowledged ops.",
     reading:
-      "For 10 s, a network partition leaves the primary with one of its four backups. The smaller the replication quorum, the lower the median latency. " +
-      "With 3 and 3, the larger side takes over. With 2 and 4, the primary carries on, and the other side cannot replace it. " +
-      "With 4 and 2, neither side can commit a new request until the network heals. With 2 and 2, both sides commit, and most runs lose acknowledged ops.",
+      "For 10 s, a network partition leaves the primary with one backup and one of the two clients. " +
+      "With 3 and 3, the larger side takes over after 5 s. With 2 and 4, the primary carries on, and the other side cannot replace it. " +
+      "With 4 and 2, neither side can commit until the network heals. With 2 and 2, both sides commit, which only looks more available.",
   },
   {
     name: "regions",
@@ -50,9 +72,11 @@ export const READY_EXPERIMENTS = [
     hook: "What does a third region cost, and what does it buy when one region fails?",
     tags: ["region", "data center", "latency", "availability", "failover"],
     request: { base: "v=1&seed=211&delay-mean=1&load=0.05&regions=2&retry-to=all&act=1000.fail-region.a", vary: "regions=2,3", seeds: "100", ticks: "" },
+    answer:
+      "Three regions survive the loss of one, after an outage of about 6 s. Two regions never recover. The cost of three is normal latency: 240 ms against 90 ms.",
     reading:
-      "Regions are 40 ms apart, and the client and the primary are in region A. With two regions, A holds a quorum by itself, and median latency is about half of that with three. " +
-      "But when A fails, no run recovers. With three regions every commit crosses a region, and every run fails over, in about 6 s.",
+      "Regions are 40 ms apart. With two, region A holds the client and a whole quorum, so commits stay local, and nothing can replace A. " +
+      "With three, every commit crosses to another region and back. Local hops and disk operations take at least 10 ms here, so real local commits would be much faster.",
   },
   {
     name: "durability",
@@ -65,9 +89,11 @@ export const READY_EXPERIMENTS = [
       seeds: "100",
       ticks: "",
     },
+    answer:
+      "Persisted loses nothing when all replicas lose power. Replicated loses an acknowledged op in 5 of 100 runs. The cost of persisted is normal latency: 80 ms against 40 ms.",
     reading:
-      "Acking from memory halves the median latency on this fast network. When all three replicas lose power at once, replicated loses an acknowledged op in some runs, " +
-      "and persisted in none. No invariant is violated, because replicated does not promise to survive the loss of every copy.",
+      "Both latencies come from the simulator's floor of 10 ms: four network hops, plus four disk operations for persisted. Real hardware gives another ratio. " +
+      "No invariant is violated, because replicated does not promise to survive the loss of every copy.",
   },
 ];
 

@@ -6,7 +6,6 @@
  */
 
 import { logColumns } from "../data.js";
-import { durationText } from "../format.js";
 import { isShown } from "../groups.js";
 import { hueIndex } from "../stage/palette.js";
 import { modeOf, opsOf, shortLabel } from "../table/choice.js";
@@ -20,7 +19,7 @@ import { FATES, STANDINGS } from "../table/view-change-text.js";
  * @property {import("../types.js").Second[]} seconds
  * @property {import("../table/choice.js").TableChoice} choice the log table's mode
  * @property {Tables} tables
- * @property {import("../types.js").VariantSummary[]} [summaries] an experiment's results
+ * @property {{ summaries: import("../types.js").VariantSummary[], table: import("../types.js").ExperimentTable } | null} [experiment]
  */
 
 /**
@@ -45,6 +44,9 @@ const MERGE_OPS = 3;
 const LABEL_MAX = 7;
 const MESSAGES = 8;
 const BARS = 16;
+/** The characters that fit on a line of a phone, and the height of a line in thousandths of the pane. */
+const LINE_LENGTH = 52;
+const LINE = 45;
 
 /** @type {Record<string, (moment: Moment) => string[]>} */
 const SKETCHES = { logs: logTable, messages, charts, executor, experiment };
@@ -163,20 +165,36 @@ function viewChange({ view, ops, rows, merge }, range) {
   );
 }
 
-/** @param {Moment} moment */
-function experiment({ summaries = [] }) {
-  const isFailover = summaries.some(({ failover_ticks }) => failover_ticks);
-  const values = summaries.map((summary) => (isFailover ? summary.failover_ticks : summary.latency_ticks));
-  const [row, most] = [Math.min(240, 820 / summaries.length), Math.max(1, ...values.map((each) => each?.p50 ?? 0))];
-  const bars = summaries.flatMap(({ label }, index) => {
-    const [y, value] = [140 + index * row, values[index]];
-    const figure = !value ? "none" : value.p50 === null ? "never" : durationText(value.p50);
+/** Sketches the row that leads an experiment's results. @param {Moment} moment */
+function experiment({ experiment: results }) {
+  const lead = results?.table.rows[results.table.lead];
+  if (!lead) return [];
+  const row = Math.min(240, 820 / lead.cells.length);
+  const bars = lead.cells.flatMap(({ text: figure, bar }, index) => {
+    const lines = linesOf(results.summaries[index]?.label ?? "", `: ${figure}`, Math.max(1, Math.floor(row / LINE) - 2));
+    const top = 140 + index * row;
+    const y = top + lines.length * LINE;
     return [
-      text(500, y + row * 0.2, `${label}: ${figure}`),
-      mark("f", 0, [LEFT, y + row * 0.4, LEFT + ((value?.p50 ?? 0) / most) * (1000 - 2 * LEFT), y + row * 0.75]),
+      ...lines.map((line, at) => text(500, top + (at + 0.4) * LINE, line)),
+      mark("f", 0, [LEFT, y, LEFT + (bar / 1000) * (1000 - 2 * LEFT), y + Math.min(LINE, row / 5)]),
     ];
   });
-  return bars.length === 0 ? [] : [text(500, 70, isFailover ? "Failover time, p50" : "Latency, p50"), ...bars];
+  return [text(500, 70, lead.label), ...bars];
+}
+
+/**
+ * Wraps a label into at most `count` lines. It is shortened if necessary, so that its ending always shows.
+ * @param {string} label
+ * @param {string} ending
+ * @param {number} count
+ * @returns {string[]}
+ */
+function linesOf(label, ending, count) {
+  const whole = label + ending;
+  if (whole.length <= LINE_LENGTH) return [whole];
+  if (count === 1) return [`${label.slice(0, LINE_LENGTH - ending.length - 1)}…${ending}`];
+  const end = label.lastIndexOf(" ", LINE_LENGTH);
+  return end < 0 ? linesOf(label, ending, 1) : [label.slice(0, end), ...linesOf(label.slice(end + 1), ending, count - 1)];
 }
 
 /** @param {Moment} moment */

@@ -15,6 +15,7 @@ import { branchOf } from "../store.js";
  * @property {ExperimentRequest} request
  * @property {import("../../pure/types.js").ExperimentPlan} plan
  * @property {import("../../pure/types.js").VariantSummary[]} summaries
+ * @property {import("../../pure/types.js").ExperimentTable} table
  * @property {number} done runs measured
  * @property {boolean} isRunning
  * @property {string} error why it ended early
@@ -91,7 +92,7 @@ export class Experimenter {
 
   /** @param {number} variant @param {number} seedOffset */
   takeLink(variant, seedOffset) {
-    const link = this.#results?.link(variant, seedOffset) ?? "";
+    const link = this.#results?.link_before_fault(variant, seedOffset) ?? "";
     this.#opened = runOf(link);
     return link;
   }
@@ -105,7 +106,7 @@ export class Experimenter {
     let [done, refreshAt, error] = [0, 0, ""];
     const publish = () => {
       const began = performance.now();
-      this.#store.change({ experimentState: { request, plan, summaries: results.summaries(), done, isRunning: pool.isBusy, error } });
+      this.#store.change({ experimentState: { request, plan, summaries: results.summaries(), table: results.table(), done, isRunning: pool.isBusy, error } });
       refreshAt = done === 0 ? 0 : began + Math.max(REFRESH_MS, 20 * (performance.now() - began));
     };
     const finish = () => {
