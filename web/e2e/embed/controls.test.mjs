@@ -9,9 +9,9 @@ const site = await openSite();
 after(() => site.close());
 const { tools } = new (await engine("controls")).Playground("v=1").frame_tables();
 
-/** Opens a paused embed with these controls. */
+/** Opens an embed with these controls. */
 async function open(controls) {
-  const tab = await site.open({ reducedMotion: "reduce", viewport: { width: 1000, height: 800 } });
+  const tab = await site.open({ viewport: { width: 1000, height: 800 } });
   await tab.page.goto(`${site.url}embed.html?autoplay=1&controls=${encodeURIComponent(controls)}#v=1&at=100`);
   return { ...tab, bar: tab.page.getByRole("group", { name: "Fault tools" }) };
 }
