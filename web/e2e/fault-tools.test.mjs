@@ -103,7 +103,7 @@ test("kill, a power cut after it, a hung disk and partial writeback work by touc
   const more = person.button("More faults");
   assert.equal(await perform(more, person.button(/^Kill .*Unlike Crash, keeps the page cache/), person.replica(1)), "kill.1");
   assert.equal(await perform(more, person.button(/^Partial writeback The next/), person.replica(1, "killed")), "partial-writeback.1");
-  assert.equal(await perform(person.button("Crash"), page.getByText("A power cut: unsynced writes are lost."), person.replica(1, "killed")), "crash.1");
+  assert.equal(await perform(person.button("Crash"), page.getByText("Cuts the power: unsynced writes are lost."), person.replica(1, "killed")), "crash.1");
   await person.replica(1, "crashed").waitFor();
   assert.equal(await perform(more, person.button(/^Hang disk No/), person.replica(2)), "hang.2");
   assert.equal(await perform(person.replica(2, ".*disk hung"), person.button("Release disk of replica 2")), "hang.2.off");

@@ -32,11 +32,11 @@ test("each verb of a disk has its button, and its button its act", async () => {
   await page.getByRole("spinbutton", { name: "Overwritten op" }).fill("2");
   assert.equal(await press("Misdirect op 4"), "205.misdirect.1.op4.op2");
   assert.equal(await press("Tear writes"), "205.tear.1");
-  assert.equal(await verbs.getByRole("button", { name: "Tear writes" }).isDisabled(), true);
+  assert.equal(await press("Disarm"), "205.disarm.1");
   assert.equal(await press("Ignore fsync"), "205.lie.1");
   assert.equal(await press("Restore fsync"), "205.lie.1.off");
   assert.equal(await press("Slow disk"), "205.slow.1.20");
-  await page.getByText("Every operation takes 20 times as long now.").waitFor();
+  await page.getByText("Active now. I/O takes 20 times as long.").waitFor();
   assert.equal(await press("Restore speed"), "205.slow.1.1");
   await page.getByRole("combobox", { name: "Target replica" }).selectOption("2");
   const others = page.getByRole("list", { name: "Disk faults for R2" });
@@ -48,7 +48,7 @@ test("each verb of a disk has its button, and its button its act", async () => {
   assert.equal(await person.acts(fails.first()), "205.fail-sync.2");
   assert.equal(await person.acts(fails.last()), "205.fail-read.2");
   // A replica that has just started reads at once, so that only the sync is still to fail.
-  await others.getByRole("button", { name: "Fail next fsync", disabled: true }).waitFor();
+  await others.getByRole("listitem").filter({ hasText: "Active now. The replica never retries it." }).getByRole("button", { name: "Disarm" }).waitFor();
   assert.equal(await person.acts(others.getByRole("button", { name: "Fill disk" })), "205.fill.2");
   assert.equal(await person.acts(others.getByRole("button", { name: "Free space" })), "205.fill.2.off");
   await person.close();

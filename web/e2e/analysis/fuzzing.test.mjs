@@ -113,9 +113,8 @@ test("a seed that crashes the engine is reported, and fuzzing continues after it
         const fail = () => this.dispatchEvent(new ErrorEvent("error", { cancelable: true }));
         if (!order.isSingle || order.first === failing) return void setTimeout(fail);
         // Run up to the seed before the failing one, then simulate a crash.
-        const worker = /** @type {any} */ (this);
-        const hear = worker.onmessage;
-        worker.onmessage = (/** @type {MessageEvent} */ event) => (event.data.kind === "over" ? fail() : hear(event));
+        const hear = this.onmessage;
+        this.onmessage = (/** @type {MessageEvent} */ event) => (event.data.kind === "over" ? fail() : hear(event));
         super.postMessage({ ...order, last: failing - 1 });
       }
     };
