@@ -177,12 +177,12 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ("--min-survivors 5", "min-survivors: 5", "from 0 to 3"),
     (
         "--one-way-delay-min 9",
-        "--one-way-delay-mean: 3 (the default)",
+        "--one-way-delay-mean: 3 (30 ms), the default",
         "at least --one-way-delay-min, 9",
     ),
     (
         "--set delay-min=9 --one-way-delay-mean 4",
-        "--one-way-delay-mean: 4;",
+        "--one-way-delay-mean: 4 (40 ms);",
         "at least --set delay-min, 9",
     ),
     (
@@ -192,7 +192,7 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ),
     (
         "--set heartbeat=600",
-        "--set heartbeat-wait: 500 (the default)",
+        "--set heartbeat-wait: 500 (5 s), the default",
         "more than --set heartbeat, 600",
     ),
     (
@@ -261,8 +261,8 @@ const REFUSED: &[(&str, &str, &str)] = &[
         "--clock-offset-max: 1h",
         "from 0 to",
     ),
-    ("sweep --seeds 5..1", "--seeds: 5..1", "1..=2000"),
-    ("sweep --seeds 5", "--seeds: 5", "1..=2000"),
+    ("sweep --seeds 5..1", "--seeds: 5..1", "1..=200"),
+    ("sweep --seeds five", "--seeds: five", "1..=200"),
     (
         "sweep --seeds 1..3 --replicas 0",
         "--replicas: 0",

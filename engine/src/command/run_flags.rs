@@ -280,7 +280,7 @@ impl RunFlags {
         if let Some(conflict) = run.conflict() {
             let mut error = conflict.to_error(run, &|setting| self.flag_text(setting));
             if self.flag_that_set(conflict.setting).is_none() {
-                error.found += " (the default)";
+                error.found += ", the default";
             }
             return Err(error);
         }

@@ -54,7 +54,7 @@ fn conflicting_setting_change_is_rejected() {
         sim.simulator().current_settings().knobs.vote_expiry_ticks,
         51
     );
-    let expected = "vote-expiry must be more than vote-resend, 50";
+    let expected = "vote-expiry must be more than vote-resend, 50 (500 ms)";
     assert_eq!(rejection_reasons(&sim), [expected]);
 }
 

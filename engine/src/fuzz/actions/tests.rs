@@ -26,6 +26,8 @@ fn fuzzed(strategy: Strategy, run: Run) -> FuzzRun {
 
 #[test]
 fn fuzzed_runs_within_the_fault_model_converge() {
+    // The fuzzer may stop the workload before any client has a reply.
+    let mut vacuous = Vec::new();
     for (strategy, seeds) in [
         (Strategy::Random, 100),
         (Strategy::ViewChange, 20),
@@ -34,14 +36,14 @@ fn fuzzed_runs_within_the_fault_model_converge() {
         for seed in 1..=seeds {
             let run = fuzzed(strategy, strategy.initial_run(seed));
             let (verdict, link) = (run.simulation().verdict(), run.simulation().link());
-            assert_eq!(
-                verdict.kind,
-                VerdictKind::Converged,
-                "{}: {link}",
-                verdict.text
-            );
+            match verdict.kind {
+                VerdictKind::Converged => {}
+                VerdictKind::Vacuous => vacuous.push(link),
+                _ => panic!("{}: {link}", verdict.text),
+            }
         }
     }
+    assert!(vacuous.len() <= 2, "{vacuous:?}");
 }
 
 #[test]
