@@ -82,7 +82,7 @@ impl OutageTracker {
     }
 
     /// Returns the wait that the event ends, whether or not it was an outage.
-    #[inline(never)]
+    #[inline]
     pub(crate) fn observe(&mut self, event: &Event) -> Option<Wait> {
         let (client, group, request, is_reply) = match &event.kind {
             &EventKind::Requested {
@@ -99,14 +99,25 @@ impl OutageTracker {
             } => (*client, *group, reply.request, true),
             _ => return None,
         };
-        let is_registration = request.0 == 0;
+        self.update((client, group), request.0 == 0, is_reply, event.tick)
+    }
+
+    /// Kept out of line, because most events are neither requests nor replies.
+    #[inline(never)]
+    fn update(
+        &mut self,
+        (client, group): (ClientId, GroupId),
+        is_registration: bool,
+        is_reply: bool,
+        now: Tick,
+    ) -> Option<Wait> {
         let mut open = self.open.iter();
         let Some(index) = open.position(|it| (it.client, it.group) == (client, group)) else {
             if !is_reply {
                 self.open.push(Wait {
                     client,
                     group,
-                    from: event.tick,
+                    from: now,
                     ticks: 0,
                     is_answered: false,
                     is_registration,
@@ -119,7 +130,7 @@ impl OutageTracker {
             return None;
         }
         let mut wait = self.open.remove(index);
-        (wait.ticks, wait.is_answered) = (event.tick.0 - wait.from.0, true);
+        (wait.ticks, wait.is_answered) = (now.0 - wait.from.0, true);
         if wait.ticks > self.threshold_ticks.into() {
             self.ended.push(wait);
         }
