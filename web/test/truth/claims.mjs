@@ -325,7 +325,9 @@ function checkStall({ frame, tone, text }, run, copy, judge) {
   // The page makes no claim about faults that are injected later in the shown tick.
   const rest = copy();
   rest.advance_to(frame.tick, 0);
-  if (!hopeless && eventsSince(rest, frame.next_event).some(({ by, up }) => by === "person" || by === "story" || up === false)) return "none";
+  const hasNewFault = rawFaults(withCacheFaults(rest.frame())).some((fault) => !rawFaults(frame).includes(fault));
+  const hasActed = eventsSince(rest, frame.next_event).some(({ by, up }) => by === "person" || by === "story" || up === false);
+  if (!hopeless && (hasNewFault || hasActed)) return "none";
 
   /** @param {string[]} acts @param {number} ticks */
   const ends = (acts, ticks) => {
