@@ -91,6 +91,12 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
     /R0 still has a quorum/,
     ["no quorum", "has quorum"],
   ],
+  [
+    "a side that a bridge joins after losing heartbeats",
+    "seed=15006825&replicas=4&clients=2&faults=heavy&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&partitions=3&act=65.cut.21-0",
+    65,
+    /R0 still has a quorum/,
+  ],
   ["a story that acts later", "seed=211&story=a1", 633, /in 9\.[89] s/],
   ["a bridge that is primary", "replicas=5&act=100.cut.04-12_110.crash.0_120.crash.1", 2000, /R3/, ["has quorum", "has quorum"]],
   [

@@ -48,6 +48,7 @@ pub(crate) struct Reach {
     components: Vec<ReplicaSet>,
     primaries: ReplicaSet,
     quorums: Quorums,
+    is_lossy: bool,
 }
 
 impl Reach {
@@ -71,6 +72,7 @@ impl Reach {
             components,
             primaries: members.select(&|it| it.leads && it.status == Some(Status::Normal)),
             quorums: members.quorums,
+            is_lossy: simulator.current_settings().faults.network.loss_per_million > 0,
         }
     }
 
@@ -99,6 +101,10 @@ impl Reach {
             // If only the primary is known to commit, any replica that it reaches may be in its quorum.
             let is_undecided =
                 serving.len() == 1 && serving.without(*component).is_empty() && !is_short;
+            // A replica that bridges two sides votes with this one as soon as it misses enough heartbeats.
+            let may_elect =
+                self.is_lossy && !serving.is_empty() && running >= self.quorums.view_change;
+            let is_undecided = is_undecided || may_elect;
             let verdict = match () {
                 () if is_committing && is_short => SideVerdict::CommitsWithoutQuorum,
                 () if is_committing && is_electing => SideVerdict::Elects,
