@@ -93,7 +93,7 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
   ],
   [
     "a side that a bridge joins after losing heartbeats",
-    "seed=15006825&replicas=4&clients=2&faults=heavy&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&partitions=3&act=65.cut.21-0",
+    "seed=15006825&replicas=4&clients=2&faults=heavy&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&partitions=3&act=65.cut.21-0_86.crash.1_86.crash.3_102.restart.0_102.restart.3_102.restart.2_102.restart.1",
     65,
     /R0 still has a quorum/,
   ],
