@@ -1,10 +1,10 @@
 /** The page header: title, run controls, invariant status and the page-wide buttons. */
 
 import { css, html, nothing, svg } from "lit";
-import { violatedProperties } from "../../pure/violations.js";
 import { Panel, shared } from "../panel.js";
 import "./run-controls.js";
 import { short, upright } from "./sizes.js";
+import "./verdict.js";
 
 /** @typedef {import("../../state/store.js").Theme} Theme */
 
@@ -62,14 +62,6 @@ export class Header extends Panel {
       svg {
         width: 16px;
       }
-      button.status {
-        color: var(--ok);
-      }
-      button.violated {
-        color: var(--bad);
-        background: var(--bad-wash);
-        font-weight: 600;
-      }
       @media (width < 1260px), ${short} {
         hgroup p {
           display: none;
@@ -84,14 +76,6 @@ export class Header extends Panel {
         }
         button {
           padding-inline: 8px;
-        }
-        .noun {
-          display: none;
-        }
-      }
-      @media (width < 1140px) {
-        .long {
-          display: none;
         }
       }
       @media (width < 960px), ${short} {
@@ -154,8 +138,8 @@ export class Header extends Panel {
   ];
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ theme, frame, isDrawerOpen }) {
-    return [theme, isDrawerOpen, frame?.violations.length, frame?.violations.at(-1)?.property];
+  watched({ theme, isDrawerOpen }) {
+    return [theme, isDrawerOpen];
   }
 
   /** @override */
@@ -170,7 +154,7 @@ export class Header extends Panel {
       <vsr-run-controls .app=${this.app}></vsr-run-controls>
       <button class="quiet settings" aria-expanded=${isDrawerOpen} @click=${() => (isDrawerOpen ? store.closeDrawer() : store.showTab("run"))}>Settings</button>
       <div class="tools">
-        ${this.#status()}
+        <vsr-verdict .app=${this.app}></vsr-verdict>
         <button class="quiet icon" aria-label="Theme: ${theme}" title="Theme: ${theme}" @click=${() => store.setTheme(NEXT_THEME[theme])}>
           <svg viewBox="0 0 16 16" aria-hidden="true">
             <circle cx="8" cy="8" r="6.2" fill=${theme === "dark" ? "currentColor" : "none"} stroke="currentColor" stroke-width="1.5" />
@@ -184,15 +168,6 @@ export class Header extends Panel {
         <button class="main" @click=${() => store.showDialog("share")}>Share</button>
       </div>
     </header>`;
-  }
-
-  #status() {
-    const count = violatedProperties(this.state.frame?.violations ?? []).length;
-    const noun = count === 1 ? "invariant" : "invariants";
-    const label = count === 0 ? "Invariants hold" : `${count} ${noun} violated`;
-    return html`<button class="quiet status ${count > 0 ? "violated" : ""}" aria-label=${label} title=${label} @click=${() => this.app.store.showTab("checks")}>
-      ${count === 0 ? "✓" : "✕"}<span class="long"> ${count === 0 ? label : html`${count} <span class="noun">${noun} </span>violated`}</span>
-    </button>`;
   }
 }
 
