@@ -1903,6 +1903,8 @@ export type Suspension = {
   text: string,
   /** The ticks in which it applied to at least one group. */
   ticks: number,
+  /** Whether it applied at the latest periodic check. */
+  is_current: boolean,
 };
 
 /** A log entry, as far as its header tells. */

@@ -19,6 +19,8 @@ pub struct Suspension {
     pub text: String,
     /// The ticks in which it applied to at least one group.
     pub ticks: u64,
+    /// Whether it applied at the latest periodic check.
+    pub is_current: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,6 +116,7 @@ impl SuspensionLog {
                     reason: entry.reason.name(),
                     text: entry.reason.text(),
                     ticks: entry.ticks,
+                    is_current: entry.counted_at == self.checks.1,
                 });
             }
         }

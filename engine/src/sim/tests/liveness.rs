@@ -128,6 +128,16 @@ fn suspensions_are_reported_with_their_reason_and_length() {
     );
 }
 
+#[test]
+fn a_suspension_is_current_only_while_its_reason_applies() {
+    let link = "v=1&load=1&act=100.crash.1_100.crash.2_900.restart.1_900.restart.2";
+    for (ticks, is_current) in [(800, true), (2_000, false)] {
+        let all = simulate(link, ticks).suspensions();
+        let no_quorum = all.iter().find(|it| it.reason == "no-quorum").unwrap();
+        assert_eq!(no_quorum.is_current, is_current, "at tick {ticks}");
+    }
+}
+
 /// R1 creates a group late, and leaves view 0 in that tick because of the votes that it had buffered.
 #[test]
 fn votes_buffered_for_a_new_group_are_a_reason_to_leave_its_view() {
