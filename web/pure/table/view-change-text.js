@@ -203,7 +203,10 @@ function verdictLines(table, merge, isBrief) {
 /** @param {Table} table */
 function waitText({ merge, primary, rows, have, need, progress }) {
   const waits = progress === "in-progress" ? "Waiting" : "It was waiting";
-  const absent = names(rows.flatMap(({ standing }, id) => (["down", "silent", "void"].includes(standing) ? [id] : [])));
+  const missing = rows.flatMap(({ standing }, id) => (["down", "silent", "void"].includes(standing) ? [id] : []));
+  const down = missing.filter((id) => rows[id].standing === "down");
+  const state = progress === "in-progress" ? (down.length === 1 ? "is" : "are") : down.length === 1 ? "was" : "were";
+  const absent = names(missing) + (down.length > 0 ? ` (${names(down)} ${state} down)` : "");
   if (rows[primary]?.standing === "down")
     return `R${primary} is this view’s primary and is down, so the view change ${progress === "in-progress" ? "times" : "timed"} out.`;
   const outcome = merge?.outcome;
