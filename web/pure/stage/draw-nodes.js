@@ -43,7 +43,7 @@ export function drawReplica({ role, view }, r, { stage, sheet, ink, soft, rule, 
     r >= DETAIL.role &&
       (isDown || role === "paused"
         ? pill(below + 2, role, size, FAULT.fill, FAULT.ink)
-        : text(below, role, size, role === "backup" ? soft : hue, { ...halo(stage), ...(role !== "backup" && BOLD) })),
+        : text(below, hasView ? role : `${role} v${view}`, size, role === "backup" ? soft : hue, { ...halo(stage), ...(role !== "backup" && BOLD) })),
   ];
   return parts.filter(Boolean).join("");
 }
