@@ -6,6 +6,7 @@
 import { html, render } from "lit";
 import { followAddress, showLook } from "./browser/address.js";
 import { preventDragSelection } from "./browser/dragging.js";
+import { restoreExplore } from "./browser/explore.js";
 import { loadFonts } from "./browser/fonts.js";
 import { listenToGifts } from "./browser/given.js";
 import { followSight, isEmbed, isSmallDevice } from "./browser/host.js";
@@ -50,6 +51,7 @@ class App extends HTMLElement {
       const { earlier } = store.state;
       render(html`${isEmbed ? html`<vsr-embed .app=${app}></vsr-embed>` : earlier ? html`<vsr-earlier .app=${app}></vsr-earlier>` : html`<vsr-page .app=${app}></vsr-page>`}<vsr-way .app=${app}></vsr-way>`, this);
     };
+    restoreExplore(store);
     const draft = isEmbed ? null : draftBeforeReload();
     if (draft) store.openEditor({ kind: "restore", id: draft });
     let wasEarlier = false;

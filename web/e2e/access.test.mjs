@@ -27,7 +27,7 @@ test("axe finds nothing serious on the wide page", async () => {
   await person.page.keyboard.press("2");
   await person.page.getByRole("region", { name: "Replica 1", exact: true }).waitFor();
   await isClean(person, "a replica inspected", PANELS);
-  for (const tab of ["Run", "Faults", "Rules", "Invariants"]) {
+  for (const tab of ["Settings", "Faults", "Rules", "Invariants"]) {
     await person.tab(tab);
     await isClean(person, tab, PANELS);
   }
@@ -78,7 +78,7 @@ for (const viewport of [
     await person.open(TROUBLE);
     await isClean(person, "in trouble", { rules: COLOURS });
     await person.page.keyboard.press("2");
-    for (const tab of ["Inspector", "Run", "Faults", "Rules", "Invariants"]) {
+    for (const tab of ["Inspector", "Settings", "Faults", "Rules", "Invariants"]) {
       await person.tab(tab);
       await isClean(person, tab, { ...PANELS, rules: COLOURS });
     }

@@ -67,7 +67,7 @@ test("without the quorum rule, an acknowledged message is marked lost", async ()
   await person.seconds(1);
   await write(person, /hello.*acknowledged/s).waitFor();
   await crashPrimary(person);
-  await person.page.getByRole("slider", { name: "Speed" }).fill("6");
+  await person.speed.selectOption("0.5×");
   await person.button("Play").click();
   await write(person, /hello.*lost/s).waitFor();
   await person.button("Play").waitFor();

@@ -11,7 +11,7 @@ after(() => site.close());
 test("the Run tab starts a run with regions and unsafe quorums, and the stage marks both", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&replicas=4");
-  await person.tab("Run");
+  await person.tab("Settings");
   const form = person.page.getByRole("form", { name: "New run" });
   await form.getByLabel("Replication quorum", { exact: true }).selectOption("2");
   await form.getByText("share at least one replica").waitFor();
@@ -20,11 +20,11 @@ test("the Run tab starts a run with regions and unsafe quorums, and the stage ma
   await form.getByLabel("Regions", { exact: true }).selectOption("two regions");
   await form.getByLabel("Region of R3").selectOption("C");
   await form.getByLabel("Region of C0").selectOption("B");
-  await form.getByLabel("Region latency").fill("4-7");
+  await form.getByLabel("Region latency").fill("40-70");
   await form.getByLabel("Clients retry on").selectOption("all replicas");
   await person.button("Start").click();
   await form.getByRole("alert").getByText("region-latency").waitFor();
-  await form.getByLabel("Region latency").fill("40 ms-7-0.1s");
+  await form.getByLabel("Region latency").fill("40 ms-70-0.1s");
   await person.button("Start").click();
   await person.replica(3, ".*region C").waitFor();
   assert.match((await person.place()).link, /replication-quorum=2&view-change-quorum=2&regions=abac&client-regions=b&region-latency=4-7-10&retry-to=all/);

@@ -55,6 +55,7 @@ test("a link cut one way: its other direction still carries packets", async () =
   await person.link(0, 1).click();
   assert.equal(await person.acts(person.button("Cut R0 → R1")), "205.mute.0-1");
   await person.link(0, 1, ": R0 to R1 cut$").waitFor();
+  await person.listEvents("lost packets");
   await person.playUntil(person.log.getByRole("button", { name: /R1.*the link is cut/ }).first());
   assert.match(await person.acts(person.button("Rejoin R0–R1")), /\.join\.0-1$/);
   await person.link(0, 1, "$").waitFor();
@@ -108,6 +109,7 @@ test("behind a clog packets wait, with their count on the link, and then come al
   assert.equal(await drawn.count(), 1, "the count is on the link");
   await person.seconds(1);
   await person.link(0, 1, "$").waitFor();
+  await person.listEvents("replication", "ignored messages, checkpoints");
   const burst = person.log.getByRole("button", { name: /^405\s+R1 / });
   await burst.first().waitFor();
   assert.ok((await burst.count()) > 5, "they all came at tick 405");
@@ -167,6 +169,7 @@ test("one packet is dropped, another delivered at once, another sent twice", asy
     await packet.first().click();
     assert.equal(await person.acts(person.button(button ?? "")), `345.${verb}.${key}`);
     await person.tab("Events");
+    if (verb === "drop") await person.listEvents("lost packets");
     if (verb === "drop") await person.log.getByRole("button", { name: /dropped by a drop action/ }).waitFor();
   }
   await person.close();

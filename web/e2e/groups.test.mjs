@@ -29,6 +29,7 @@ test("each group has a tab, and the shown one its log, while the run stays the s
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(TWO);
+  await person.explore();
   const names = await page.getByRole("tablist", { name: "Shown group" }).getByRole("tab").allInnerTexts();
   assert.deepEqual(names.map((name) => name.replace(/\s*view \d+$/, "").trim()), ["metadata", "topic partition 0", "topic partition 1"]);
   assert.equal(await groupTab(person, "partition 0").getAttribute("aria-selected"), "true");
@@ -96,7 +97,7 @@ test("the log of events is that of the shown group, and of all on demand", async
 test("a run starts with as many partitions as are asked for", async () => {
   const person = await Person.calm(site);
   await person.open(TWO);
-  await person.tab("Run");
+  await person.tab("Settings");
   const { link } = await person.place();
   const field = person.page.getByRole("spinbutton", { name: /^Topic partitions/ });
   await field.fill("3");
@@ -114,7 +115,7 @@ test("the fields of a run that swarm drew have what it drew", async () => {
   await person.tab("Faults");
   const drawn = (/** @type {string} */ name) => page.locator("dt", { hasText: new RegExp(`^${name}$`) }).locator("xpath=following-sibling::dd[1]").innerText();
   const [partitions, shards] = [await drawn("Topic partitions"), await drawn("Shards")];
-  await person.tab("Run");
+  await person.tab("Settings");
   const field = (/** @type {RegExp} */ name) => page.getByRole("spinbutton", { name }).inputValue();
   assert.deepEqual([await field(/^Topic partitions/), await field(/^Shards/)], [partitions, shards]);
   await person.close();
@@ -123,7 +124,7 @@ test("the fields of a run that swarm drew have what it drew", async () => {
 test("a run starts with as many shards as are asked for", async () => {
   const person = await Person.calm(site);
   await person.open(TWO);
-  await person.tab("Run");
+  await person.tab("Settings");
   const { link } = await person.place();
   const field = person.page.getByRole("spinbutton", { name: /^Shards/ });
   await field.fill("2");
@@ -137,7 +138,7 @@ test("a run starts with the durability that is chosen, and says what it promises
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(TWO);
-  await person.tab("Run");
+  await person.tab("Settings");
   await page.getByText("it survives a power loss on all replicas").waitFor();
   const { link } = await person.place();
   await page.getByRole("combobox", { name: "Durability" }).selectOption("replicated");
@@ -151,7 +152,7 @@ test("a run starts with the durability that is chosen, and says what it promises
 test("a run starts with clients that log in where that is ticked", async () => {
   const person = await Person.calm(site);
   await person.open(TWO);
-  await person.tab("Run");
+  await person.tab("Settings");
   const { link } = await person.place();
   await person.page.getByRole("checkbox", { name: "Clients log in" }).click();
   await person.button("Start").click();
@@ -164,7 +165,7 @@ test("clients ask of the plane that is chosen, at the start and on the way", asy
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(TWO);
-  await person.tab("Run");
+  await person.tab("Settings");
   const { link } = await person.place();
   await page.getByRole("combobox", { name: "Workload" }).selectOption("metadata");
   await person.button("Start").click();
@@ -175,7 +176,7 @@ test("clients ask of the plane that is chosen, at the start and on the way", asy
   await person.page.keyboard.press("Home");
   await person.at(0);
   await person.seconds(3);
-  await person.tab("Faults");
+  await person.tab("Settings");
   const before = (await person.place()).acts.join("_");
   await page.locator("summary", { hasText: "Workload" }).click();
   await page.getByRole("combobox", { name: "Request mix" }).selectOption("mixed");

@@ -152,13 +152,12 @@ test("play, step, scrub, go back and return to live", async () => {
   assert.match(await actsBy(person, "3", "c"), /\.crash\.2$/);
   await person.page.getByRole("group", { name: "Other branches" }).getByRole("button", { name: /^Go to branch/ }).waitFor();
 
-  const pace = person.page.getByRole("slider", { name: "Speed" });
   const paces = [];
   for (const key of ["]", ".", "[", ",", "]", "."]) {
     await person.page.keyboard.press(key);
-    paces.push(Number(await pace.inputValue()));
+    paces.push(await person.speed.inputValue());
   }
-  assert.deepEqual(paces, [3, 4, 3, 2, 3, 4]);
+  assert.deepEqual(paces, ["0.05×", "0.1×", "0.05×", "0.02×", "0.05×", "0.1×"]);
   const { tick } = await person.place();
   await person.page.keyboard.press("Space");
   await person.page.waitForFunction((from) => /** @type {any} */ (document.querySelector("vsr-app")).tick > from, tick);
@@ -213,7 +212,7 @@ test("keys never take a letter from a field or Space from a button, and can be s
   const person = await Person.calm(site);
   await person.open(RUNNING);
   await person.page.keyboard.press("1");
-  await person.tab("Run");
+  await person.tab("Settings");
   const field = person.page.getByRole("textbox", { name: "URL or command line" });
   await field.focus();
   await person.page.keyboard.type("c x h l 12");

@@ -170,16 +170,37 @@ export class Person {
     return this.page.getByRole("region", { name: "Event log" });
   }
 
-  /** Opens a side panel. @param {string} name Events, Run, Faults, Rules, Invariants or Inspector */
+  /** @returns {Locator} the speed menu */
+  get speed() {
+    return this.page.getByRole("combobox", { name: "Speed" });
+  }
+
+  /** Opens Explore, unless it is open. It then stays open for the rest of the visit. */
+  async explore() {
+    if ((await this.button("Explore").getAttribute("aria-expanded")) === "false") await this.button("Explore").click();
+  }
+
+  /** Adds kinds of event to the event log. @param {string[]} filters */
+  async listEvents(...filters) {
+    await this.button("Filter").click();
+    for (const name of filters) await this.button(name).click();
+    await this.button("Filter").click();
+  }
+
+  /** Opens a side panel. @param {string} name Events, Settings, Faults, Rules, Invariants or Inspector */
   async tab(name) {
     const tabs = this.page.getByRole("tablist", { name: "Panels" });
-    if (!(await tabs.isVisible())) await this.page.getByRole("button", { name: /^(Settings|Details)$/, expanded: false }).first().click();
+    if (!(await tabs.isVisible())) {
+      await this.explore();
+      await this.page.getByRole("button", { name: /^(Settings|Details)$/, expanded: false }).first().click();
+    }
     await tabs.getByRole("tab", { name, exact: true }).click();
     await this.loaded();
   }
 
   /** Switches the main view. @param {string} name Cluster, Messages, Charts or Fuzz */
   async view(name) {
+    await this.explore();
     await this.page.getByRole("tablist", { name: "Views" }).getByRole("tab", { name, exact: true }).click();
     await this.loaded();
   }
@@ -193,10 +214,7 @@ export class Person {
 
   /** Plays as fast as the page can, until something is seen; then stands still. @param {Locator} seen */
   async playUntil(seen) {
-    const pace = this.page.getByRole("slider", { name: "Speed" });
-    if ((await pace.getAttribute("aria-valuetext")) !== "1×") {
-      await pace.fill("6");
-    }
+    await this.speed.selectOption("0.5×");
     await this.button("Play").click();
     await seen.waitFor();
     await this.button("Pause").click();

@@ -68,7 +68,7 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
     await assertSwipesChangeNothing(target);
 
   await open("v=1&seed=7&replicas=5&at=300");
-  await assertSwipesChangeNothing(page.getByRole("slider", { name: "Speed" }), 0.9);
+  await assertSwipesChangeNothing(person.speed, 0.9);
   const { x, y, width, height } = await stage.boundingBox();
   await swipe(x + 20, y + height / 2, width - 40, 0);
   assert.deepEqual((await person.place()).acts, [], "a drag cuts only once Partition is armed");
@@ -78,7 +78,7 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
   await assertSwipesChangeNothing(person.replica(4));
   await person.button("Cancel").tap();
 
-  await person.tab("Faults");
+  await person.tab("Settings");
   await page.getByRole("tabpanel").locator("details:has([type=range]) summary").first().tap();
   const slider = page.getByRole("tabpanel").getByRole("slider").first();
   await assertSwipesChangeNothing(slider, 0.7);
@@ -89,6 +89,7 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
   await person.lastAct(tapped);
   assert.equal((await person.place()).acts.length, 2, "a tap and a sideways drag set it once each");
   await person.button("Close the panel").tap();
+  await person.button("Explore").tap();
 
   const track = await person.timeline.boundingBox();
   await swipe(track.x + track.width * 0.7, track.y + 10, -track.width / 2, 5);
@@ -228,12 +229,11 @@ test("the Legend button covers none of nine replicas on a small phone", async ()
   await person.button("Legend").waitFor({ state: "hidden" });
 });
 
-test("on a low screen, a built-in story gives the fault tools' room to its table until it is closed", async () => {
+test("on a low screen, a story's table is whole, and the fault tools stay", async () => {
   await page.setViewportSize({ width: 360, height: 640 });
+  if (await page.getByRole("tablist", { name: "Views" }).isVisible()) await person.button("Explore").tap();
   await open("v=1&story=a1");
   await goTo("R2's shorter log wins");
   await assertOnScreen(page.locator("vsr-view-change .notes p").last());
-  assert.equal(await person.button("Crash").count(), 0);
-  await person.button("Close the story").tap();
-  await person.button("Crash").waitFor();
+  await assertOnScreen(person.button("Crash"));
 });

@@ -47,6 +47,7 @@ test("at the default speed, each phase of a failover can be read, and all take u
   await page.clock.runFor(1000);
   await watchFailover(person);
 
+  await person.explore();
   await page.getByLabel("Number of replicas").selectOption("5");
   await person.replica(4).waitFor();
   await page.clock.runFor(3000);
@@ -82,7 +83,7 @@ test("paused actions share a tick, through undo, redo, a branch and the URL", as
   await page.waitForURL(new RegExp(`\\?speed=0\\.1&idle=play#.*at=${tick}\\.2`));
 
   const history = async (name) => {
-    await person.tab("Run");
+    await person.tab("Settings");
     const { link } = await person.place();
     await person.button(name).click();
     await person.elsewhere(link);
@@ -95,7 +96,7 @@ test("paused actions share a tick, through undo, redo, a branch and the URL", as
   await person.seconds(1);
   const branch = await person.place();
   assert.equal((await replayer())(branch.link), branch.hash);
-  await page.getByRole("checkbox", { name: "Auto" }).check();
+  await person.speed.selectOption("Auto");
   await page.waitForURL((url) => url.search === "");
   await person.close();
 });

@@ -62,6 +62,7 @@ test("pointing at a cell of the matrix lights its packets and its events, on the
   await page.getByRole("heading", { name: "Replicas" }).hover();
   await page.locator("vsr-roster .lit").first().waitFor({ state: "detached" });
   await person.tab("Events");
+  await person.listEvents("replication");
   await cell.hover();
   await page.locator("vsr-events li.lit").first().waitFor();
   await person.button("Crash").hover();
@@ -94,7 +95,7 @@ test("a story tells its steps in words, and so do the rows it makes", async () =
   const person = await Person.calm(site);
   const { page } = person;
   await person.open("v=1&story=a1&at=650");
-  await person.tab("Run");
+  await person.tab("Settings");
   const story = page.getByRole("region", { name: "Story" });
   await story.getByRole("heading", { name: "Divergent logs: the latest view beats the longest log" }).waitFor();
   const steps = await story.getByRole("listitem").allInnerTexts();
@@ -124,6 +125,7 @@ test("on a phone, fault chips that do not fit can be scrolled to", async () => {
 test("the legend opens on request, from the stage and from Help", async () => {
   const person = await Person.calm(site);
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
+  await person.explore();
   const legend = person.page.getByRole("list", { name: "Legend" });
   for (const button of ["Legend", "Help"]) {
     await legend.waitFor({ state: "hidden" });

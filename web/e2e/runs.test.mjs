@@ -37,7 +37,7 @@ async function crash(replica) {
 
 /** @param {string} text */
 async function openText(text) {
-  await person.tab("Run");
+  await person.tab("Settings");
   await person.page.getByLabel("URL or command line").fill(text);
   await person.button("Open").click();
 }
@@ -45,6 +45,7 @@ async function openText(text) {
 test("the header starts new runs, and each control changes only what it names", async () => {
   const { page } = person;
   await person.open("");
+  await person.explore();
   const five = await change(() => page.getByLabel("Number of replicas").selectOption("5"));
   assert.match(five.link, /^v=1&seed=211&replicas=5&.*heartbeat-wait=18&.*at=0&/, "the opening story's timeouts stay");
   assert.doesNotMatch(five.link, /story=|ordered=/);
@@ -90,7 +91,7 @@ test("acting in the past forks, and both branches open after another run", async
   await person.page.getByText("Acting here forks the run.").waitFor();
   const fork = await crash(0);
   await navigate("v=1&story=a5");
-  await person.tab("Run");
+  await person.tab("Settings");
   assert.deepEqual(await change(() => person.button(/^crash R0 at/).click()), fork);
   assert.deepEqual(await change(() => person.button(/^seed 7, as opened/).click()), original);
 });
@@ -100,7 +101,7 @@ test("Back and Forward add no branches", async () => {
   await navigate("v=1&seed=2&at=60");
   await change(() => person.page.goBack());
   await change(() => person.page.goForward());
-  await person.tab("Run");
+  await person.tab("Settings");
   assert.equal(await person.button(/^seed \d, as opened/).count(), 2);
 });
 

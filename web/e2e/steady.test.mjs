@@ -94,11 +94,11 @@ test("nothing lies on the cells that prove a violation, and it is told in one li
     const { page } = person;
     await person.open(`${LOSES}&at=560`);
     // A story on a phone has no speed control.
-    if (viewport !== PHONE) await page.getByRole("slider", { name: "Speed" }).fill("6");
+    if (viewport !== PHONE) await person.speed.selectOption("0.5×");
     await person.button("Play").click();
     await person.replica(1, ".*involved in a violation").waitFor();
     await person.button("Play").waitFor();
-    if (viewport !== PHONE) assert.ok(await person.button("Challenges").isVisible());
+    if (viewport !== PHONE) assert.ok(await person.button("Stories").isVisible());
     const line = page.getByRole("button", { name: /^Violated at / });
     await line.waitFor();
     const told = [await boxOf(line), ...(await Promise.all((await page.locator("vsr-notices .notice").all()).map(boxOf)))];
@@ -161,7 +161,7 @@ test("with four clients and heavy faults the line above the stage speaks of stal
   const person = await Person.clocked(site);
   const { page } = person;
   await person.open("v=1&seed=8&clients=4&faults=heavy&load=0.2");
-  await page.getByRole("slider", { name: "Speed" }).fill("6");
+  await person.speed.selectOption("0.5×");
   const line = page.getByText("Why is nothing committing?");
   let begun = 0;
   let stalls = 0;
@@ -229,7 +229,7 @@ test("at 400% zoom the page scrolls vertically to every control", async () => {
   const person = await Person.calm(site, { viewport: { width: 320, height: 240 } });
   await person.open("v=1&at=50");
   assert.equal(await person.page.evaluate(() => document.documentElement.scrollWidth), 320);
-  for (const name of ["Play", "Pause", "Details", "Close the panel", "Share"]) await person.button(name).click();
+  for (const name of ["Play", "Pause", "Explore", "Details", "Close the panel", "Share"]) await person.button(name).click();
   await person.close();
 });
 

@@ -55,9 +55,7 @@ test("one request, step by step: Request, Prepare, PrepareOk, Reply", async () =
   const person = await Person.calm(site);
   await person.open("v=1&seed=7&load=0&act=1.warm.1&at=102");
   await person.tab("Events");
-  await person.button("Filter").click();
-  const filter = person.page.getByRole("group", { name: "Filter events" });
-  await filter.getByRole("button", { name: "packets" }).click();
+  await person.listEvents("replication", "packets");
   assert.match(await person.write(), /\.write\.c0(\.queued)?$/);
   /** @type {string[]} */
   const seen = [];
@@ -132,6 +130,7 @@ test("a step back stops at every event, also at those that nothing is sent after
 test("a row of the log leads to just after its event", async () => {
   const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
   await person.open("v=1&seed=7&load=0&act=1.warm.1_101.write.c0&at=108");
+  await person.listEvents("replication");
   const row = person.log.getByRole("button", { name: /R\d appended op 3 to its log$/ }).last();
   const { link } = await person.place();
   await row.click();
@@ -250,7 +249,7 @@ test("undo goes back to before the act, redo forwards again", async () => {
   await person.acts(person.button("Crash replica 0"));
   await person.seconds(1);
   const crashed = await isAsReplayed(person);
-  await person.tab("Run");
+  await person.tab("Settings");
   await person.button("Undo").click();
   await person.at(200);
   assert.deepEqual((await isAsReplayed(person)).acts, []);
@@ -292,7 +291,7 @@ test("from every checkpoint, going on and acting gives what a fresh replay gives
   const end = await isAsReplayed(person);
   const all = await person.checkpoints();
   assert.ok(all.length >= 4, `checkpoints at ${all}`);
-  await person.tab("Run");
+  await person.tab("Settings");
   const width = (await person.timeline.boundingBox())?.width ?? 0;
   assert.ok(width > 0);
   const ticksPerPixel = end.tick / width;

@@ -42,6 +42,7 @@ for (const viewport of SIZES) {
     await page.keyboard.press("1");
     await person.acts(person.button("Crash replica 0"));
     await person.seconds(1);
+    await person.explore();
     for (const [way, press] of Object.entries(WAYS)) {
       const see = (/** @type {Locator} */ found) => found.waitFor({ timeout: 10_000 }).catch(() => assert.fail(`by ${way}: ${found}`));
       const view = async (/** @type {string} */ name) => {

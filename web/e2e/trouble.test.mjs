@@ -158,6 +158,7 @@ test("storage that throws does not break the page", async () => {
     });
   });
   await person.open(RUNNING);
+  await person.explore();
   await person.button(/^Theme: system/).click();
   await person.button(/^Theme: light/).click();
   await person.button(/^Theme: dark/).waitFor();

@@ -34,6 +34,8 @@ export function newRunLink(link, changes) {
   const base = mergeLink(clusterOf(link), Object.fromEntries(drawn.map(([key]) => [key, null])));
   // Without faults, links deliver in order as TCP does. A fault profile brings reordering back.
   const order = profile === undefined ? {} : { ordered: (profile ?? "none") === "none" ? "yes" : null };
-  const latency = typeof changes["region-latency"] === "string" ? { "region-latency": changes["region-latency"].replaceAll(" ", "") } : {};
+  // The form asks for milliseconds, where a URL's bare number means ticks.
+  const typed = changes["region-latency"];
+  const latency = typeof typed === "string" ? { "region-latency": typed.replaceAll(" ", "").replace(/\d(?=$|-)/g, "$&ms") } : {};
   return mergeLink(base, { ...size, ...order, ...changes, ...latency });
 }

@@ -1,6 +1,6 @@
 /** How the engine's settings are presented. The engine supplies their labels, units, ranges, descriptions and values. */
 
-import { durationText, percentText } from "./format.js";
+import { percentText } from "./format.js";
 import { PLANES } from "./labels.js";
 
 /** @typedef {import("./types.js").Catalog["settings"][number]} Setting */
@@ -15,6 +15,7 @@ import { PLANES } from "./labels.js";
  */
 
 const PPM = 1_000_000;
+const TICK_MS = 10;
 
 export const RETRY_TARGETS = { next: "the next replica", all: "all replicas" };
 
@@ -48,14 +49,6 @@ export function controlOf({ key, label, unit, min, max, options }) {
 
 /**
  * @param {Setting} setting
- * @returns {boolean} whether it tunes the protocol, rather than faults or the workload
- */
-export function isProtocolSetting({ is_protocol }) {
-  return is_protocol;
-}
-
-/**
- * @param {Setting} setting
  * @returns {string} its description, without the unit or options that its control shows
  */
 export function hintOf(setting) {
@@ -77,11 +70,23 @@ export function numberOf(setting) {
  */
 export function quantityText(unit, value) {
   if (unit === "percent") return percentText(value);
-  return unit === "ticks" ? durationText(value) : String(value);
+  return unit === "ticks" ? `${value * TICK_MS} ms` : String(value);
+}
+
+/**
+ * @param {string} ticks region latencies as in a URL, such as `4-7-10`
+ * @returns {string} the same in milliseconds: `40ms-70ms-100ms`
+ */
+export function latencyText(ticks) {
+  return ticks
+    .split("-")
+    .map((part) => (/^\d+$/.test(part) ? `${Number(part) * TICK_MS}ms` : part))
+    .join("-");
 }
 
 /** @param {Setting} setting */
 export function valueText(setting) {
+  if (setting.key === "region-latency") return latencyText(setting.value);
   const { unit, options } = controlOf(setting);
   return unit ? quantityText(unit, numberOf(setting)) : (options?.[setting.value] ?? setting.value);
 }

@@ -21,7 +21,7 @@ export function speedParameters({ isAutoPace, pace, skipsQuiet }) {
 
 /**
  * @param {URLSearchParams} query
- * @returns {Speed} automatic unless `speed` is a positive number such as `0.5` or `2x`, which is clamped to the slider's range
+ * @returns {Speed} automatic unless `speed` is a positive number such as `0.5` or `2x`, which is clamped to the menu's range
  */
 export function speedIn(query) {
   const factor = Number((query.get("speed") ?? "").replace(/[x×]\s*$/i, "").replace(",", "."));
@@ -30,7 +30,7 @@ export function speedIn(query) {
   return { isAutoPace: false, pace, skipsQuiet: query.get("idle") !== "play" };
 }
 
-/** @param {number} pace @returns {number} the slider position at or just above it */
+/** @param {number} pace @returns {number} the index of the first speed in `PACES` that is at least as fast */
 export function paceIndex(pace) {
   return PACES.findIndex((each) => each >= pace);
 }

@@ -5,6 +5,7 @@
 
 import { withSource } from "../pure/story/url.js";
 import { Engine } from "../sim/engine.js";
+import { startRun } from "../sim/replay.js";
 import { guarded } from "./errors.js";
 import { branchOf, linkShown } from "./store.js";
 
@@ -96,6 +97,11 @@ export class Now {
   /** @returns {import("../pure/types.js").Catalog | null} all rules, settings and invariants; null while seeking */
   catalog() {
     return this.#query((sim) => sim.catalog());
+  }
+
+  /** @returns {Promise<import("../pure/types.js").SettingEntry[]>} the settings of a run whose URL sets none */
+  async defaultSettings() {
+    return (await startRun("v=1")).catalog().settings;
   }
 
   /** @returns {import("../pure/types.js").Series | null} what the run did until now, second by second; nothing on the way to another place */

@@ -5,6 +5,7 @@
  */
 
 import { AUTO } from "../pure/speed.js";
+import { tableCues } from "../pure/table/choice.js";
 import { wireEnds } from "../pure/wires.js";
 import { linkOf } from "./branches.js";
 
@@ -88,6 +89,8 @@ import { linkOf } from "./branches.js";
  * @property {import("./analysis/search.js").SearchState | null} search the latest "Search from here"
  * @property {import("../pure/analysis/experiment.js").ExperimentRequest | null} experiment what the Compare view is asked to run
  * @property {import("./analysis/experimenter.js").ExperimentState | null} experimentState
+ * @property {boolean} isExploring whether the page shows its other views and its secondary controls
+ * @property {boolean | null} areEventsOpen the visitor's choice; until they make one, the event log is open except during a story
  * @property {Tab} tab
  * @property {boolean} isDrawerOpen
  * @property {"share" | "keys" | "shelf" | "challenges" | null} dialog
@@ -166,6 +169,8 @@ export function initialState() {
     search: null,
     experiment: null,
     experimentState: null,
+    isExploring: false,
+    areEventsOpen: null,
     tab: "inspector",
     isDrawerOpen: false,
     dialog: null,
@@ -319,7 +324,17 @@ export class Store {
 
   /** @param {Scene} scene */
   showScene(scene) {
-    this.change({ scene });
+    this.change({ scene, isExploring: this.#state.isExploring || scene !== "stage" });
+  }
+
+  /** Closing Explore removes the tabs of the other views, so it returns to the cluster. @param {boolean} isExploring */
+  setExploring(isExploring) {
+    this.change({ isExploring, scene: isExploring ? this.#state.scene : "stage" });
+  }
+
+  /** @param {boolean} areEventsOpen */
+  setEventsOpen(areEventsOpen) {
+    this.change({ areEventsOpen });
   }
 
   /** @param {import("../pure/table/choice.js").TableChoice | null} choice null leaves it to the story card, or to the run */
@@ -358,11 +373,6 @@ export class Store {
 
   closeEditor() {
     this.change({ editor: null });
-  }
-
-  /** @param {boolean} skipsQuiet */
-  setSkipsQuiet(skipsQuiet) {
-    this.setSpeed({ isAutoPace: false, pace: this.#state.pace, skipsQuiet });
   }
 
   /** @param {import("../pure/speed.js").Speed} speed */
@@ -478,6 +488,22 @@ export function branchOf(state) {
  */
 export function challengeOf(state) {
   return state.caption?.step === "challenge" ? (branchOf(state)?.telling?.challenge ?? null) : null;
+}
+
+/**
+ * @param {State} state
+ * @returns {boolean} whether a story has the page to itself, without the controls and hints that would compete with its card
+ */
+export function isStoryOnly({ caption, isExploring, editor, beside }) {
+  return caption !== null && caption.step !== "challenge" && !isExploring && editor === null && beside === null;
+}
+
+/**
+ * @param {State} state
+ * @returns {boolean} whether the log table shows only the logs, because neither the story nor the URL asks for more
+ */
+export function isTablePlain(state) {
+  return isStoryOnly(state) && state.table === null && tableCues(branchOf(state)?.telling?.cues).length === 0;
 }
 
 /**

@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { engine } from "../e2e/person.mjs";
 import { matches } from "../pure/filter.js";
-import { controlOf, isProtocolSetting, numberOf } from "../pure/settings.js";
+import { controlOf, numberOf } from "../pure/settings.js";
 
 const { Playground } = await engine("settings");
 
 test("the engine accepts both ends of every slider and every menu option", () => {
   /** @type {import("../pure/settings.js").Setting[]} */
   const settings = new Playground("v=1").catalog().settings;
-  assert.equal(new Set(settings.filter(isProtocolSetting).map(({ topic }) => topic)).size, 3);
+  assert.equal(new Set(settings.filter(({ is_protocol }) => is_protocol).map(({ topic }) => topic)).size, 3);
   for (const [index, setting] of settings.entries()) {
     if (!setting.live) continue;
     const { unit, min = 0, max, options } = controlOf(setting);

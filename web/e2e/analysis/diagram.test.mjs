@@ -78,7 +78,7 @@ test("a diagram with little room follows the timeline without hanging", { timeou
   const person = await Person.calm(site, { viewport: { width: 390, height: 700 } });
   await person.open("v=1&seed=7&load=0.2&at=400");
   await person.view("Messages");
-  await person.tab("Run");
+  await person.tab("Settings");
   const box = await person.page.getByRole("group", { name: "Messages over time" }).boundingBox();
   assert.ok(box.height < 200, `${box.height} px`);
   const timeline = await person.page.getByRole("slider", { name: "Timeline" }).boundingBox();

@@ -118,7 +118,7 @@ test("rates of disks are settings of the script, and say what follows from them"
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(QUIET);
-  await person.tab("Faults");
+  await person.tab("Settings");
   const disks = page.getByRole("group", { name: "Disk faults" });
   await disks.locator("summary").click();
   const set = async (/** @type {string} */ name, /** @type {string} */ position) => {
@@ -151,7 +151,7 @@ test("swarm draws everything and prints every value", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(QUIET);
-  await person.tab("Run");
+  await person.tab("Settings");
   const { link } = await person.place();
   await page.getByRole("combobox", { name: "Fault profile" }).selectOption("swarm");
   await person.button("Start").click();
@@ -179,14 +179,13 @@ test("the knobs of the protocol are acts, with a sentence each", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
-  await person.tab("Rules");
-  await page.locator("summary", { hasText: "Timeouts" }).click();
+  await person.tab("Settings");
   const knob = page.getByRole("slider", { name: "Heartbeat timeout", exact: true });
   const before = (await person.place()).acts.join("_");
   await knob.fill("9");
   assert.equal(await person.lastAct(before), "205.set.heartbeat-wait.9");
   await page.getByText("Fewer than two heartbeats fit into the heartbeat timeout").waitFor();
-  const hints = await page.locator("vsr-protocol").evaluate((panel) => {
+  const hints = await page.locator("vsr-settings").evaluate((panel) => {
     const sliders = [...(panel.shadowRoot?.querySelectorAll("input[type=range]") ?? [])];
     return sliders.map((slider) => panel.shadowRoot?.getElementById(slider.getAttribute("aria-describedby") ?? "")?.textContent ?? "");
   });

@@ -49,8 +49,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await person.open(`${LOSES}&at=560`);
   assert.equal(await page.locator("vsr-timeline .bad").count(), 0);
   await person.replica(1, ".*involved in a violation").waitFor({ state: "detached" });
-  const pace = page.getByRole("slider", { name: "Speed" });
-  await pace.fill("6");
+  await person.speed.selectOption("0.5×");
   await person.button("Play").click();
   await person.replica(1, ".*involved in a violation").waitFor();
   await person.button("Play").waitFor();

@@ -51,7 +51,7 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
   assert.ok(url.endsWith(`&hash=${goal.hash}`), url);
   assert.deepEqual([goal.acts.slice(0, 2), goal.acts.length], [start.acts.slice(0, 2), 4]);
 
-  await person.tab("Run");
+  await person.tab("Settings");
   await person.button("Undo").click();
   await person.at(100);
   assert.deepEqual(await person.place(), start);

@@ -69,7 +69,7 @@ test("the address carries a run once something was done in it, and steps back le
   await person.page.getByText("verified", { exact: true }).waitFor();
   assert.equal(await fragment(person), acted);
 
-  await person.tab("Run");
+  await person.tab("Settings");
   await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`${site.url}#v=1&seed=5&${QUICK}&at=70`);
   await person.button("Open").click();
   await person.at(70);

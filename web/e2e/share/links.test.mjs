@@ -106,7 +106,7 @@ test("each broken link has its own message, beside a default cluster that works"
 test("a link pasted into the run panel is opened, and a broken one refused in words", async () => {
   const person = await Person.calm(site);
   await person.open("v=1");
-  await person.tab("Run");
+  await person.tab("Settings");
   const field = person.page.getByRole("textbox", { name: "URL or command line" });
   await field.fill("https://example.org/playground/#v=1&seed=99&at=40");
   await person.button("Open").click();
@@ -124,7 +124,7 @@ test("a link opens as people paste, save and drop it, and what was left out is t
   await person.page.getByText("ignored fbclid").waitFor();
   assert.match((await person.place()).link, /seed=7&at=50/);
 
-  await person.tab("Run");
+  await person.tab("Settings");
   await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`see <${site.url}#v=1&amp;seed=8&amp;at=60>, it is odd.`);
   await person.button("Open").click();
   await person.at(60);
@@ -158,7 +158,7 @@ const field = (person, name) => person.page.getByLabel(name, { exact: true });
 test("what is edited for another run starts nothing before Start, and then one run", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=5&at=40");
-  await person.tab("Run");
+  await person.tab("Settings");
   const before = await person.place();
   for (const [name, value] of /** @type {const} */ ([["Seed", "77"], ["Replicas, 1 to 9", "5"], ["Clients, 1 to 8", "3"]])) {
     await field(person, name).fill(value);
@@ -192,7 +192,7 @@ test("what is edited for another run starts nothing before Start, and then one r
 test("a bad number in the run panel is refused in words, and the run goes on as it was", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=5&at=40");
-  await person.tab("Run");
+  await person.tab("Settings");
   for (const [name, value, words] of /** @type {const} */ ([
     ["Seed", "18446744073709551616", /seed: .*2\^64/],
     ["Seed", "seven", /seed: seven/],

@@ -59,7 +59,7 @@ for (const [form, viewport] of /** @type {const} */ ([
       await picture("5-the-past-with-a-branch");
       if (form === "narrow") await person.tab("Inspector");
       await picture("6-a-replica");
-      for (const [tab, number] of /** @type {const} */ ([["Run", 7], ["Faults", 8], ["Invariants", 9], ["Rules", 14]])) {
+      for (const [tab, number] of /** @type {const} */ ([["Settings", 7], ["Faults", 8], ["Invariants", 9], ["Rules", 14]])) {
         await person.tab(tab);
         await picture(`${number}-${tab.toLowerCase()}`);
       }
@@ -88,7 +88,7 @@ for (const [form, viewport] of /** @type {const} */ ([
       await person.tab("Invariants");
       await picture("19-a-violation");
       await person.open("v=1&story=a1&at=650");
-      await person.tab("Run");
+      await person.tab("Settings");
       await picture("20-a-story");
       await person.open("v=1&seed=7&faults=swarm&at=200");
       await person.tab("Faults");

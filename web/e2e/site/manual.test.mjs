@@ -95,13 +95,14 @@ test("the header, glossary terms, invariants and rules link to the manual", asyn
     await tab.waitForURL(url);
     await tab.close();
   };
+  await page.getByRole("button", { name: "Explore" }).click();
   await follow(page.getByRole("link", { name: "Docs", exact: true }), `${base}docs/index.html`);
   await page.locator("vsr-card vsr-term button").first().hover();
   await follow(page.getByRole("link", { name: "Read more" }), /protocol\.html#/);
   await page.getByRole("button", { name: "Invariants hold" }).click();
   await follow(page.getByRole("link", { name: "I4", exact: true }), `${base}docs/invariants.html#i4`);
   await page.getByRole("tab", { name: /^Rules/ }).click();
-  await page.getByLabel("Filter rules and timeouts").fill("M03");
+  await page.getByLabel("Filter rules").fill("M03");
   await follow(page.getByRole("link", { name: "Docs for M03" }), `${base}docs/rules.html#m03`);
   await close();
 });

@@ -64,7 +64,7 @@ async function copySolution(person) {
 test("every built-in challenge is solved in order, starting from the header", async () => {
   const person = await Person.calm(host.site);
   await person.open("");
-  await press(person, "Challenges");
+  await press(person, "Stories");
   await person.button(/Trigger a failover/).click();
   for (const [id, steps] of Object.entries(SOLUTIONS)) {
     if (id !== "failover") await press(person, "Next challenge");
@@ -107,7 +107,7 @@ test("the verdict follows hints, undo, rewind, reload and cheating", async () =>
 
   await press(person, "Try again, Crash, R1");
   await shows(person, "1 of 1 action");
-  await person.tab("Run");
+  await person.tab("Settings");
   await person.button(/^Undo/).click();
   await press(person, "Close the panel");
   await shows(person, "0 of 1 action");

@@ -7,5 +7,5 @@
  */
 export async function openReady({ opener, store }, { request }) {
   if (!(await opener.open(request.base, { isCalm: true, isGiven: true }))) return;
-  store.change({ scene: "experiment", isDrawerOpen: false, experiment: { ...request } });
+  store.change({ scene: "experiment", isExploring: true, isDrawerOpen: false, experiment: { ...request } });
 }

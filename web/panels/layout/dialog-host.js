@@ -7,16 +7,19 @@ import { Panel, shared } from "../panel.js";
 
 /** @typedef {{ name: string, load: () => Promise<unknown>, render: (app: import("../panel.js").App) => unknown }} LazyDialog */
 
+/** @type {LazyDialog} */
+const LIBRARY = {
+  name: "the story library",
+  load: () => import("../story/shelf.js"),
+  render: (app) => html`<vsr-shelf-dialog .app=${app}></vsr-shelf-dialog>`,
+};
+
 /** @type {Record<string, LazyDialog>} */
 const DIALOGS = {
   keys: { name: "the keyboard shortcuts", load: () => import("../share/dialogs.js"), render: (app) => html`<vsr-keys-dialog .app=${app}></vsr-keys-dialog>` },
   share: { name: "the Share dialog", load: () => import("../share/dialogs.js"), render: (app) => html`<vsr-share-dialog .app=${app}></vsr-share-dialog>` },
-  challenges: {
-    name: "the challenges",
-    load: () => import("../story/shelf.js"),
-    render: (app) => html`<vsr-challenges-dialog .app=${app}></vsr-challenges-dialog>`,
-  },
-  shelf: { name: "the story library", load: () => import("../story/shelf.js"), render: (app) => html`<vsr-shelf-dialog .app=${app}></vsr-shelf-dialog>` },
+  shelf: LIBRARY,
+  challenges: LIBRARY,
 };
 
 export class DialogHost extends Panel {
@@ -62,7 +65,7 @@ export class DialogHost extends Panel {
       this.#failure = null;
       this.requestUpdate();
     };
-    return html`${Object.values(DIALOGS).map((dialog) => (this.#loaded.has(dialog) ? dialog.render(this.app) : nothing))}
+    return html`${[...this.#loaded].map((dialog) => dialog.render(this.app))}
     ${pending ? html`<p class="lazy" aria-busy="true">Loading ${pending.name}…</p>` : nothing}
     ${failure ? html`<p class="lazy" role="alert">${loadFailure(failure.error, () => this.app.store.showDialog(failure.id))} <button @click=${dismiss}>Close</button></p>` : nothing}`;
   }

@@ -1,6 +1,7 @@
 /**
- * Which group the page shows: metadata, or one of the partitions, as tabs. Hidden where there is one group alone, and
- * during a story that has no `Group:` line. Must never change the run: all groups go on, whichever is shown.
+ * Which group the page shows: metadata, or one of the partitions, as tabs. Hidden where there is one group alone, during a story that
+ * has no `Group:` line, and outside Explore while the default group is shown.
+ * Must never change the run: all groups go on, whichever is shown.
  */
 
 import { css, html, nothing } from "lit";
@@ -50,7 +51,7 @@ export class Groups extends Panel {
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     const { frame, caption } = state;
-    return [caption === null, branchOf(state)?.telling, frame?.group, frame?.groups.map(({ name, view, primary, commit_max: commit }) => `${name} ${view} ${primary} ${commit}`).join()];
+    return [caption === null, state.isExploring, state.group, branchOf(state)?.telling, frame?.group, frame?.groups.map(({ name, view, primary, commit_max: commit }) => `${name} ${view} ${primary} ${commit}`).join()];
   }
 
   /** @override */
@@ -59,7 +60,9 @@ export class Groups extends Panel {
     const shown = this.state.frame?.group;
     // Who is shown the first things about a log has no need of a second one.
     const isAboutGroups = branchOf(this.state)?.telling?.playback.some(({ setting }) => setting.kind === "group");
-    if (groups.length < 2 || (this.state.caption && !isAboutGroups)) return nothing;
+    const { caption, isExploring, group } = this.state;
+    const isWanted = caption ? isAboutGroups : isExploring || group !== null || shown !== "g0";
+    if (groups.length < 2 || !isWanted) return nothing;
     return html`<nav aria-label="Groups">
       <vsr-strip role="tablist" aria-label="Shown group" @keydown=${this.#keyed}>
         ${groups.map(

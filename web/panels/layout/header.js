@@ -97,12 +97,6 @@ export class Header extends Panel {
           display: none;
         }
       }
-      /* Hide the Challenges button where space is short. The story library lists them too. */
-      @media (width < 520px), (760px <= width < 1080px) {
-        .challenges {
-          display: none;
-        }
-      }
       @media (width < 440px) {
         h1 {
           font-size: min(17px, 4vw);
@@ -112,6 +106,9 @@ export class Header extends Panel {
         }
         button.icon {
           width: 24px;
+        }
+        a {
+          padding-inline: 2px;
         }
         hgroup {
           margin: 0;
@@ -125,12 +122,19 @@ export class Header extends Panel {
           order: 1;
           width: 100%;
         }
+      }
+      /* Beside a card and a full table, a small screen has no room for a second row. The Settings panel has the same fields. */
+      @media (width < 600px) and (height < 760px) {
         :host([compact]) vsr-run-controls {
           display: none;
         }
       }
       @media ${short} and (width < 760px) {
         vsr-run-controls {
+          order: 0;
+          width: auto;
+        }
+        .exploring vsr-run-controls {
           display: none;
         }
       }
@@ -138,36 +142,42 @@ export class Header extends Panel {
   ];
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ theme, isDrawerOpen }) {
-    return [theme, isDrawerOpen];
+  watched({ theme, isDrawerOpen, isExploring }) {
+    return [theme, isDrawerOpen, isExploring];
   }
 
   /** @override */
   render() {
-    const { theme, isDrawerOpen } = this.state;
+    const { isDrawerOpen, isExploring } = this.state;
     const { store } = this.app;
-    return html`<header>
+    return html`<header class=${isExploring ? "exploring" : ""}>
       <hgroup>
         <h1>VSR Playground</h1>
         <p>Deterministic simulation of Viewstamped Replication</p>
       </hgroup>
       <vsr-run-controls .app=${this.app}></vsr-run-controls>
-      <button class="quiet settings" aria-expanded=${isDrawerOpen} @click=${() => (isDrawerOpen ? store.closeDrawer() : store.showTab("run"))}>Settings</button>
+      <button class="quiet settings" ?hidden=${!isExploring} aria-expanded=${isDrawerOpen} @click=${() => (isDrawerOpen ? store.closeDrawer() : store.showTab("run"))}>Settings</button>
       <div class="tools">
         <vsr-verdict .app=${this.app}></vsr-verdict>
-        <button class="quiet icon" aria-label="Theme: ${theme}" title="Theme: ${theme}" @click=${() => store.setTheme(NEXT_THEME[theme])}>
-          <svg viewBox="0 0 16 16" aria-hidden="true">
-            <circle cx="8" cy="8" r="6.2" fill=${theme === "dark" ? "currentColor" : "none"} stroke="currentColor" stroke-width="1.5" />
-            ${theme === "system" ? svg`<path d="M8 1.8a6.2 6.2 0 0 1 0 12.4z" fill="currentColor"/>` : nothing}
-          </svg>
-        </button>
-        <button class="quiet icon" aria-label="Help" title="Keyboard shortcuts and legend" @click=${() => store.showDialog("keys")}>?</button>
-        <a href="docs/index.html" target="_blank">Docs</a>
+        ${isExploring ? this.#secondary() : nothing}
         <button @click=${() => store.showDialog("shelf")}>Stories</button>
-        <button class="challenges" @click=${() => store.showDialog("challenges")}>Challenges</button>
         <button class="main" @click=${() => store.showDialog("share")}>Share</button>
       </div>
     </header>`;
+  }
+
+  /** The page-wide buttons that Explore adds. */
+  #secondary() {
+    const { theme } = this.state;
+    const { store } = this.app;
+    return html`<button class="quiet icon" aria-label="Theme: ${theme}" title="Theme: ${theme}" @click=${() => store.setTheme(NEXT_THEME[theme])}>
+        <svg viewBox="0 0 16 16" aria-hidden="true">
+          <circle cx="8" cy="8" r="6.2" fill=${theme === "dark" ? "currentColor" : "none"} stroke="currentColor" stroke-width="1.5" />
+          ${theme === "system" ? svg`<path d="M8 1.8a6.2 6.2 0 0 1 0 12.4z" fill="currentColor"/>` : nothing}
+        </svg>
+      </button>
+      <button class="quiet icon" aria-label="Help" title="Keyboard shortcuts and legend" @click=${() => store.showDialog("keys")}>?</button>
+      <a href="docs/index.html" target="_blank">Docs</a>`;
   }
 }
 

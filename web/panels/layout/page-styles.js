@@ -103,6 +103,9 @@ export const pageStyles = css`
     border-top: 1px solid var(--rule);
     background: var(--paper);
   }
+  .logs.plain {
+    flex-basis: calc(72px + var(--replicas) * 21px);
+  }
   vsr-matrix {
     flex: auto;
     overflow: hidden auto;
@@ -119,9 +122,19 @@ export const pageStyles = css`
     padding: 6px 20px 12px;
     border-top: 1px solid var(--rule);
   }
+  .explore[aria-expanded="true"] {
+    border-color: var(--edge);
+    background: var(--press);
+  }
+  @media (width < 1100px) {
+    .explore span {
+      display: none;
+    }
+  }
   vsr-notices {
-    position: fixed;
-    inset: 62px 8px auto;
+    grid-area: work;
+    align-self: end;
+    margin-bottom: 8px;
     z-index: 8;
     pointer-events: none;
   }
@@ -143,6 +156,12 @@ export const pageStyles = css`
     vsr-card .reaction {
       flex: none;
       padding: 0;
+    }
+    /* A zoomed laptop has room for the status line under the card's text. A phone does not. */
+    @media (width < 600px), (height < 400px), (height >= 520px) {
+      .narrated .reaction {
+        display: none;
+      }
     }
     .logs {
       flex-shrink: 0;
@@ -173,21 +192,22 @@ export const pageStyles = css`
     .compact .screen vsr-matrix {
       flex-basis: max(${logsHeight} + 15px, var(--tallest, 0px));
     }
+    .compact .screen .plain {
+      min-height: calc(30px + min(var(--replicas), 5) * 18px);
+    }
+    .compact .screen .plain vsr-matrix {
+      flex-basis: max(68px + var(--replicas) * 18px, var(--tallest, 0px));
+    }
     /* A story that selects table modes is about the log table, so the cluster shrinks first. */
     .compact .screen.tables .logs {
       flex-shrink: 100;
-    }
-    /* Hide the toolbar during a story on a short screen. Replicas and links still have their menus. */
-    @media (height < 700px) {
-      .compact .needs-no-tools .toolbar {
-        display: none;
-      }
     }
     .screen vsr-groups {
       padding: 0 10px;
     }
     .compact .screen vsr-card {
       flex: 0 1 auto;
+      order: 1;
     }
     .document {
       padding: 14px;
@@ -205,8 +225,14 @@ export const pageStyles = css`
       color: var(--ink);
       background: var(--press);
     }
+    .explore {
+      padding-inline: 8px;
+      font-size: 14px;
+    }
     vsr-notices {
-      top: 6px;
+      position: fixed;
+      inset: 6px 8px auto;
+      align-self: auto;
     }
   }
   @media ${upright} {
@@ -215,7 +241,7 @@ export const pageStyles = css`
       min-height: 520px;
     }
     main {
-      grid-template: "work" minmax(0, 1fr) "time" auto "views" auto / minmax(0, 1fr);
+      grid-template: "work" minmax(0, 1fr) "views" auto "time" auto / minmax(0, 1fr);
     }
     .views {
       gap: 0;

@@ -1,8 +1,9 @@
 /** Lays out the page: header, current view, side column and timeline. */
 
 import { html, nothing } from "lit";
+import { toggleExplore } from "../../browser/explore.js";
 import { tableCues } from "../../pure/table/choice.js";
-import { branchOf, hidesRun } from "../../state/store.js";
+import { branchOf, hidesRun, isStoryOnly, isTablePlain } from "../../state/store.js";
 import { hasUsedEditor } from "../editor/authoring.js";
 import { dockStyles, historyDock } from "../history/dock.js";
 import { lazy } from "../lazy.js";
@@ -57,30 +58,34 @@ export class Page extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.phase, this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
+    return [state.phase, state.isExploring, isStoryOnly(state), isTablePlain(state), this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
   }
 
   /** @override */
   render() {
     const { app } = this;
-    const { phase, isDrawerOpen, editor } = this.state;
+    const { phase, isDrawerOpen, isExploring, editor } = this.state;
     if (phase === "failed") return html`<section class="document" role="alert"><h2>The playground cannot start.</h2><p>${this.state.failure}</p><button class="link" @click=${() => location.reload()}>Reload</button></section>`;
     if (phase !== "ready") return nothing;
+    // In every layout the story card precedes the cluster in the DOM, so that Next is an early tab stop.
     return html`
-      <vsr-header .app=${app} ?compact=${this.#isCompact}></vsr-header>
+      <vsr-header .app=${app} ?compact=${this.#isCompact && !isTablePlain(this.state)}></vsr-header>
       <vsr-banners .app=${app}></vsr-banners>
-      <main class="${isDrawerOpen ? "panel-open" : ""} ${editor ? "editing" : ""} ${this.#isCompact ? "compact" : ""}">
-        ${this.#switcher()} ${this.#view()}
-        ${this.#isCompact && this.#short.matches && !isDrawerOpen ? this.#card() : nothing}
-        ${editor ? html`<div class="editor">${storyEditor(html`<vsr-editor .app=${app}></vsr-editor>`)}<button @click=${() => app.store.closeEditor()}>Cancel</button></div>` : nothing}
+      <main class="${isDrawerOpen ? "panel-open" : ""} ${editor ? "editing" : ""} ${this.#isCompact ? "compact" : ""} ${isExploring ? "exploring" : ""}">
         <aside aria-label="Details">
           ${this.#wide.matches && !isDrawerOpen && hasUsedEditor() ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
           <vsr-side .app=${app} .isSheet=${!this.#wide.matches || editor !== null}></vsr-side>
         </aside>
+        ${this.#isCompact && this.#short.matches && !isDrawerOpen ? this.#card() : nothing}
+        ${this.#switcher()} ${this.#view()}
+        ${editor ? html`<div class="editor">${storyEditor(html`<vsr-editor .app=${app}></vsr-editor>`)}<button @click=${() => app.store.closeEditor()}>Cancel</button></div>` : nothing}
         <section class="time" aria-label="Time">
           <vsr-transport .app=${app}>
             ${this.state.odds ? probability(html`<vsr-odds .app=${app}></vsr-odds>`) : nothing}
             <vsr-timeline .app=${app} ?compact=${this.#isCompact}></vsr-timeline>
+            <button slot="end" class="explore" aria-label="Explore" aria-expanded=${isExploring} title="Show or hide the other views, the settings and the docs" @click=${() => toggleExplore(app.store)}>
+              Explore<span class="soft">: Messages, Fuzz, Settings…</span>
+            </button>
           </vsr-transport>
         </section>
         <vsr-notices .app=${app}></vsr-notices>
@@ -119,8 +124,8 @@ export class Page extends Panel {
   }
 
   #card() {
-    const hasReaction = this.#isStoryScreen && this.state.scene === "stage" && this.state.beside === null && !isNarrated(this.state);
-    return html`<vsr-card .app=${this.app}>${hasReaction ? this.#reaction() : nothing}</vsr-card>`;
+    const hasReaction = this.#isStoryScreen && this.state.scene === "stage" && this.state.beside === null;
+    return html`<vsr-card class=${isNarrated(this.state) ? "narrated" : ""} .app=${this.app}>${hasReaction ? this.#reaction() : nothing}</vsr-card>`;
   }
 
   #reaction() {
@@ -131,6 +136,7 @@ export class Page extends Panel {
     const { store } = this.app;
     const { scene, isDrawerOpen } = this.state;
     const isWide = this.#wide.matches;
+    if (!this.state.isExploring) return nothing;
     const toggle = () => (isDrawerOpen ? store.closeDrawer() : store.showTab(this.state.selection.kind === "none" ? "events" : "inspector"));
     return html`<div class="views">
       ${tabList("Views", VIEWS, scene, (id) => {
@@ -166,18 +172,19 @@ export class Page extends Panel {
     const isSendOnTop = isWide || isChallenge;
     // A challenge's card and tools leave no room for the logs.
     const areLogsBelow = editor !== null || (this.#isCompact && isChallenge);
-    const send = html`<vsr-send .app=${app}></vsr-send>`;
+    const send = isStoryOnly(this.state) ? nothing : html`<vsr-send .app=${app}></vsr-send>`;
     // What a card may refer to stays on its screen: the result of a read, and which group is shown.
     const isStoryScreen = this.#isStoryScreen;
     const writes = (/** @type {"read" | "writes" | null} */ only) => html`<vsr-writes .app=${app} .only=${only}></vsr-writes>`;
-    const logs = hasLogs ? html`<div class="logs"><vsr-matrix .app=${app}></vsr-matrix>${isWide ? writes(null) : isStoryScreen ? writes("read") : nothing}</div>` : nothing;
+    const logs = hasLogs ? html`<div class="logs ${isTablePlain(this.state) ? "plain" : ""}"><vsr-matrix .app=${app}></vsr-matrix>${isWide ? writes(null) : isStoryScreen ? writes("read") : nothing}</div>` : nothing;
     const data = hasLogs && !isWide ? html`<div class="data">${isSendOnTop ? nothing : send}${writes(isStoryScreen ? "writes" : null)}</div>` : nothing;
     const story = branchOf(this.state)?.telling;
-    // The opening introduces the fault tools, and a user's story may ask for them.
-    const needsNoTools = isNarrated(this.state) && Boolean(story?.name) && story?.name !== "opening";
+    // Without the row of tabs, the context goes into the toolbar.
+    const context = isWide && !this.state.isExploring ? this.#context(true) : nothing;
     return html`<div class="work">
-      <div class="screen ${isChallenge ? "challenge" : ""} ${tableCues(story?.cues).length > 0 ? "tables" : ""} ${needsNoTools ? "needs-no-tools" : ""}">
-        ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isSendOnTop ? send : nothing}</div>` : nothing}
+      <div class="screen ${isChallenge ? "challenge" : ""} ${tableCues(story?.cues).length > 0 ? "tables" : ""}">
+        ${this.#isCompact && !this.#short.matches ? this.#card() : nothing}
+        ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${context}${isSendOnTop ? send : nothing}</div>` : context}
         ${isStoryScreen ? html`<vsr-groups .app=${app}></vsr-groups>` : nothing}
         <section class="scene ${this.#isCompact && this.#short.matches ? "crowded" : ""}" aria-label=${view.label}>
           ${isPair ? pair(html`<vsr-pair .app=${app}></vsr-pair>`) : view.render(app)} ${this.#hasDock ? historyDock(app) : nothing}
@@ -187,7 +194,6 @@ export class Page extends Panel {
         ${hasTools && !this.#isStoryScreen ? this.#reaction() : nothing}
         ${this.#isCompact ? nothing : data}
         ${areLogsBelow ? nothing : logs}
-        ${this.#isCompact && !this.#short.matches ? this.#card() : nothing}
       </div>
       ${this.#isCompact ? data : nothing}
       ${areLogsBelow ? logs : nothing}
@@ -207,7 +213,7 @@ function disabledRules({ frame }) {
 
 /**
  * @param {Readonly<import("../../state/store.js").State>} state
- * @returns {boolean} whether the story explains the run, so that a small screen does without the active faults and the narration
+ * @returns {boolean} whether the story explains the run, so that a phone does without the active faults and the narration
  */
 function isNarrated({ caption }) {
   return caption !== null && ["card", "way", "end", "stuck"].includes(caption.step);

@@ -83,13 +83,13 @@ export class RunControls extends Panel {
   ];
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ frame }) {
-    return [frame?.seed, frame?.faults.profile, frame?.replica_count, frame?.client_count];
+  watched({ frame, isExploring }) {
+    return [isExploring, frame?.seed, frame?.faults.profile, frame?.replica_count, frame?.client_count];
   }
 
   /** @override */
   render() {
-    const { frame } = this.state;
+    const { frame, isExploring } = this.state;
     if (!frame) return nothing;
     const profile = String(frame.faults.profile);
     const counts = (/** @type {number} */ max) => Array.from({ length: max }, (_, index) => String(index + 1));
@@ -98,13 +98,13 @@ export class RunControls extends Panel {
       <span class="seed">
         <label for="seed" class="soft">seed</label>
         <input id="seed" name="seed" class="num" type="text" inputmode="numeric" autocomplete="off" .value=${live(String(frame.seed))} @change=${this.#changed} />
-        <button type="button" class="quiet" aria-label="New run with a random seed" title="New run with a random seed" @click=${() => this.#start("seed", randomSeed())}>
+        <button type="button" class="quiet" ?hidden=${!isExploring} aria-label="New run with a random seed" title="New run with a random seed" @click=${() => this.#start("seed", randomSeed())}>
           <svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1 4h2c5 0 4 8 9 8h3M1 12h2c5 0 4-8 9-8h3M13 2l2 2-2 2M13 10l2 2-2 2" /></svg>
         </button>
       </span>
       ${this.#select("faults", "Random faults", profilesWith(profile), profile, (name) => `faults: ${name}`)}
-      ${this.#select("replicas", "Number of replicas", counts(REPLICAS_MAX), String(frame.replica_count), plural("replica"))}
-      ${this.#select("clients", "Number of clients", counts(CLIENTS_MAX), String(frame.client_count), plural("client"))}
+      ${isExploring ? this.#select("replicas", "Number of replicas", counts(REPLICAS_MAX), String(frame.replica_count), plural("replica")) : nothing}
+      ${isExploring ? this.#select("clients", "Number of clients", counts(CLIENTS_MAX), String(frame.client_count), plural("client")) : nothing}
     </form>`;
   }
 

@@ -4,6 +4,7 @@ import { lazy } from "../lazy.js";
 
 export const charts = lazy("the charts", () => import("../tabs/charts.js"));
 export const diagram = lazy("the message diagram", () => import("../tabs/diagram.js"));
+export const events = lazy("the events", () => import("../tabs/events.js"));
 export const executor = lazy("the Executor view", () => import("../executor/executor.js"));
 export const experiment = lazy("the Compare view", () => import("../experiment/experiment.js"));
 export const eventDetail = lazy("the details", () => import("../history/event-detail.js"));

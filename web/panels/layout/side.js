@@ -36,8 +36,8 @@ export class Side extends Panel {
       }
       button[role="tab"] {
         flex: auto;
-        padding: 0 5px;
-        font-size: 14px;
+        padding: 0 2px;
+        font-size: 13.5px;
       }
       .close {
         flex: none;
@@ -53,7 +53,7 @@ export class Side extends Panel {
         overscroll-behavior: contain;
         outline-offset: -2px;
       }
-      .panel > vsr-events {
+      vsr-events {
         height: 100%;
       }
       vsr-card {
@@ -72,9 +72,21 @@ export class Side extends Panel {
         top: 7px;
         right: 6px;
       }
-      vsr-events {
+      .events {
+        position: relative;
+        flex: none;
+      }
+      .events > button {
+        margin: 5px 7px;
+      }
+      .events.open {
         flex: 1 1 0;
         overflow: hidden;
+      }
+      /* Beside the list's Filter button. */
+      .open > button {
+        position: absolute;
+        right: 56px;
       }
       vsr-history {
         flex: 0 1 auto;
@@ -87,11 +99,11 @@ export class Side extends Panel {
       .selection:has(~ vsr-history) {
         min-height: 25%;
       }
-      vsr-history ~ vsr-events {
+      vsr-history ~ .open {
         min-height: 130px;
       }
       /* With no room for all three sections, hide the event list, unless it has the focus. */
-      :is(vsr-card, .selection) ~ :is(.selection, vsr-history) ~ vsr-events:not(:focus-within) {
+      :is(vsr-card, .selection) ~ :is(.selection, vsr-history) ~ .open:not(:focus-within) {
         display: none;
       }
     `,
@@ -107,8 +119,8 @@ export class Side extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ tab, isDrawerOpen, caption, selection, follow }) {
-    return [tab, isDrawerOpen, caption === null, selection.kind, follow === null];
+  watched({ tab, isDrawerOpen, caption, selection, follow, areEventsOpen }) {
+    return [areEventsOpen, tab, isDrawerOpen, caption === null, selection.kind, follow === null];
   }
 
   /** @override */
@@ -122,7 +134,17 @@ export class Side extends Panel {
       ${PANELS.inspector.render(app)}
     </section>`;
     const history = this.state.follow === null ? nothing : historyPanel(html`<vsr-history .app=${app}></vsr-history>`);
-    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : nothing} ${selection.kind === "none" ? nothing : details} ${history} ${PANELS.events.render(app)}`;
+    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : nothing} ${selection.kind === "none" ? nothing : details} ${history} ${this.#events()}`;
+  }
+
+  /** The button is the same element open and closed, so that it keeps the focus. */
+  #events() {
+    const { caption, areEventsOpen } = this.state;
+    const isOpen = areEventsOpen ?? caption === null;
+    return html`<div class="events ${isOpen ? "open" : ""}">
+      <button class="quiet small" @click=${() => this.app.store.setEventsOpen(!isOpen)}>${isOpen ? "Hide events" : "Show events"}</button>
+      ${isOpen ? PANELS.events.render(this.app) : nothing}
+    </div>`;
   }
 
   #panel() {

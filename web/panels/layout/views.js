@@ -2,8 +2,7 @@
 
 import { html } from "lit";
 import "../stage/stage.js";
-import "../tabs/events.js";
-import { charts, diagram, executor, experiment, fuzz, sidePanel } from "./secondary.js";
+import { charts, diagram, events, executor, experiment, fuzz, sidePanel } from "./secondary.js";
 
 /** @typedef {import("../panel.js").App} App */
 
@@ -28,8 +27,8 @@ export const VIEWS = {
 
 /** @type {Record<import("../../state/store.js").Tab, Pick<View, "label" | "render">>} */
 export const PANELS = {
-  events: { label: "Events", render: (app) => html`<vsr-events .app=${app}></vsr-events>` },
-  run: { label: "Run", render: (app) => sidePanel(html`<vsr-run .app=${app}></vsr-run>`) },
+  events: { label: "Events", render: (app) => events(html`<vsr-events .app=${app}></vsr-events>`) },
+  run: { label: "Settings", render: (app) => sidePanel(html`<vsr-run .app=${app}></vsr-run>`) },
   faults: { label: "Faults", render: (app) => sidePanel(html`<vsr-faults .app=${app}></vsr-faults>`) },
   protocol: { label: "Rules", render: (app) => sidePanel(html`<vsr-protocol .app=${app}></vsr-protocol>`) },
   checks: { label: "Invariants", render: (app) => sidePanel(html`<vsr-checks .app=${app}></vsr-checks>`) },

@@ -10,6 +10,7 @@ import { isAboutOp, packetText } from "../../pure/message-kinds.js";
 import { clogTicksFor } from "../../pure/speed.js";
 import { DELAY_TICKS } from "../../state/tools.js";
 import { hasPower } from "../../pure/replica-state.js";
+import { wide } from "../layout/sizes.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel, icon } from "./controls.js";
 
@@ -123,7 +124,7 @@ export class Actions extends FaultPanel {
       ...(rest.length > 0 ? oneWay : []),
       hung.length > 0 ? forAll("hang", "Release disk of", hung, "hang.#.off") : forAll("hang", "Hang disk of", chosen, "hang.#"),
       forAll("partial-writeback", "Partial writeback on", powered.filter(({ disk }) => !disk.partial_writeback), "partial-writeback.#"),
-      ...this.regionActions.filter(({ region }) => ids.every((id) => region.replicas.includes(id))).map(({ label, hint, act }) => html`<button title=${hint} @click=${() => this.app.hand.act(act)}>${label}</button>`),
+      ...this.regionActions.filter(({ region }) => ids.every((id) => region.replicas.includes(id))).map(({ label, hint, act }) => html`<button title=${hint} @click=${(/** @type {MouseEvent} */ event) => this.#act(event, act)}>${label}</button>`),
       ids.length === 1 ? this.#opens("faults", "Disk…") : nothing,
       this.#opens("inspector", "Details…"),
     ];
@@ -171,7 +172,7 @@ export class Actions extends FaultPanel {
     const replicas = nodeNames(frame.replica_count);
     const [label, verb] = replicas.some((replica) => hasCut(frame, `c${id}`, replica)) ? ["Rejoin", "join"] : ["Isolate", "cut"];
     // The client may have become busy since this was rendered.
-    const write = () => this.app.hand.act(writeAct(this.state.frame ?? frame, id));
+    const write = (/** @type {MouseEvent} */ event) => this.#act(event, writeAct(this.state.frame ?? frame, id));
     const buttons = [
       this.allows("more") ? html`<button aria-label="Write from C${id}" @click=${write}>Write</button>` : nothing,
       this.#button("partition", label, `${label} C${id}`, `${verb}.c${id}-${replicas.join("")}`),
@@ -188,7 +189,17 @@ export class Actions extends FaultPanel {
   /** @param {import("./controls.js").Control} control @param {string} label @param {string} name @param {string[]} acts */
   #button(control, label, name, ...acts) {
     if (!this.allows(control) || acts.length === 0) return nothing;
-    return html`<button aria-label=${name} @click=${() => this.app.hand.act(...acts)}>${label}</button>`;
+    return html`<button aria-label=${name} @click=${(/** @type {MouseEvent} */ event) => this.#act(event, ...acts)}>${label}</button>`;
+  }
+
+  /**
+   * On a small screen the card would cover the cluster's reaction, so it closes. It stays for the keyboard, whose focus it holds.
+   * @param {MouseEvent} event
+   * @param {string[]} acts
+   */
+  #act(event, ...acts) {
+    void this.app.hand.act(...acts);
+    if (event.detail > 0 && !matchMedia(wide.cssText).matches) this.app.store.selectReplicas([]);
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
+import { isStoryOnly } from "../../state/store.js";
 import "../layout/strip.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel } from "./controls.js";
@@ -66,8 +67,8 @@ export class ActiveFaults extends FaultPanel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ frame, caption }) {
-    return [frame, caption];
+  watched(state) {
+    return [state.frame, state.caption, isStoryOnly(state)];
   }
 
   /** @override */
@@ -78,7 +79,7 @@ export class ActiveFaults extends FaultPanel {
     return html`<div role="group" aria-label="Active faults" tabindex="-1">
       ${
         faults.length === 0
-          ? html`<p class="soft">No active faults.${canPartition ? " Drag across the cluster to partition it." : ""}</p>`
+          ? html`<p class="soft" ?hidden=${isStoryOnly(this.state)}>No active faults.${canPartition ? " Drag across the cluster to partition it." : ""}</p>`
           : html`<vsr-strip>${repeat(
               faults,
               ({ split, label }) => (split ? "partition" : label),

@@ -13,7 +13,7 @@ import { isAboutOp } from "../../pure/message-kinds.js";
 import { isDamaged } from "../../pure/replica-state.js";
 import { AUTOMATIC, cuedTable, fetchText, modeOf, opsOf, opsText, shortLabel, TABLE_MODES } from "../../pure/table/choice.js";
 import { brokenOps } from "../../pure/violations.js";
-import { branchOf } from "../../state/store.js";
+import { branchOf, isTablePlain } from "../../state/store.js";
 import { short } from "../layout/sizes.js";
 import { lazy } from "../lazy.js";
 import { cellStyles, followCell } from "../table/cells.js";
@@ -26,6 +26,8 @@ import { hueOf, shared, Panel } from "../panel.js";
 /** Column widths in pixels, as in the styles: without and with the client in the label. */
 const COLUMN = { short: 60, long: 76 };
 const TAG_WIDTH = 20;
+/** Beside a story card, older ops would only be more to read. */
+const PLAIN_COLUMNS = 6;
 /** Above and below together, as in the styles. */
 const NARROW_PADDING = 12;
 /** How far back a frame reaches in each log. */
@@ -186,6 +188,7 @@ export class Matrix extends Panel {
         outline-offset: 1px;
       }
       td.says {
+        position: relative;
         padding-left: 12px;
         font-size: 13.5px;
         line-height: var(--cell);
@@ -257,7 +260,7 @@ export class Matrix extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.selection, state.lit, followedOp(state), state.table, state.caption?.step, state.caption?.told.number];
+    return [state.frame, state.selection, state.lit, followedOp(state), state.table, state.caption?.step, state.caption?.told.number, isTablePlain(state)];
   }
 
   /** @override */
@@ -297,9 +300,10 @@ export class Matrix extends Panel {
     const choice = this.state.table ?? cued ?? AUTOMATIC;
     // A view change hides neither a violation's evidence nor the cell that has the keyboard focus.
     const isPinned = frame.violations.length > 0 || this.shadowRoot?.querySelector("td:focus-visible");
-    const current = isPinned ? null : changes.current;
+    const isPlain = isTablePlain(this.state);
+    const current = isPinned || isPlain ? null : changes.current;
     const mode = modeOf(choice, current);
-    const isSide = this.#width >= SIDE.from;
+    const isSide = this.#width >= SIDE.from && !isPlain;
     const width = this.#width - (isSide ? SIDE.width : 0);
     /** Logs dismisses only the view changes so far: the next one appears by itself again. @param {typeof mode} next */
     const choose = (next) => {
@@ -315,7 +319,7 @@ export class Matrix extends Panel {
     };
     this.style.setProperty("--rows", String(frame.replica_count));
     return html`<div class=${isSide ? "side" : ""}>
-      <div class="modes" role="group" aria-label="Table">
+      <div class="modes" role="group" aria-label="Table" ?hidden=${isPlain}>
         ${TABLE_MODES.map((each) => html`<button class="quiet" aria-pressed=${each === mode} @click=${() => choose(each)}>${MODE_NAMES[each]}</button>`)}
       </div>
       <div>${tables[mode]()}</div>
@@ -339,8 +343,9 @@ export class Matrix extends Panel {
     const head = Math.max(...frame.replicas.map((replica) => replica.head));
     const firstBroken = Math.min(...frame.replicas.flatMap(({ id }) => [...brokenOps(frame, id)]));
     const marked = [firstBroken, this.parted ?? 0].filter((op) => op + ENTRIES_SHOWN > head && logs.some((log) => log.has(op)));
-    const room = width - (isNarrow ? 28 : 210);
+    const isPlain = isTablePlain(this.state);
     const column = withClient ? COLUMN.long : COLUMN.short;
+    const room = Math.min(width - (isNarrow ? 28 : 210), isPlain ? PLAIN_COLUMNS * column + 2 * TAG_WIDTH : width);
     const asked = repairs.flatMap(({ is_snapshot, from, through }) => (is_snapshot ? [through] : [from, through]));
     const followed = followedOp(this.state);
     const pinned = [...opsOf(range, Math.ceil(room / column)), ...marked, ...frame.data.pinned_ops, ...asked, ...truncated.map(({ entry }) => entry.op).sort((a, b) => a - b), ...(followed && followed <= head ? [followed] : [])];
@@ -348,7 +353,7 @@ export class Matrix extends Panel {
     if (older.length > 0) logs.forEach((log, id) => { for (const entry of this.app.now.logEntries(id, older) ?? []) log.set(entry.op, entry); });
     const { ops, tagged } = fitColumns(logs, Math.max(head, ...truncated.map(({ entry }) => entry.op)), pinned, room, column, range !== null);
     const truncation = truncationText(truncated);
-    const notes = isNarrow ? [truncation, ...repairs.map((fetch) => fetchText(fetch, frame.replicas[fetch.replica]?.asked)), timestamps.length > 0 && "Δt is the op’s timestamp minus the previous op’s."].filter(Boolean).join(" ") : "";
+    const notes = isNarrow && isPlain ? truncation : isNarrow ? [truncation, ...repairs.map((fetch) => fetchText(fetch, frame.replicas[fetch.replica]?.asked)), timestamps.length > 0 && "Δt is the op’s timestamp minus the previous op’s."].filter(Boolean).join(" ") : "";
     const lit = this.state.lit ?? this.#selectedOp() ?? followed;
     const lost = new Set(frame.data.writes.filter(({ state }) => state === "lost").map(({ checksum }) => checksum));
     const columnClass = (/** @type {number} */ op) => `${op === lit ? "lit" : ""} ${op === this.parted ? "parts" : ""} ${tagged.has(op) ? "tagged" : ""}`;
@@ -389,7 +394,7 @@ export class Matrix extends Panel {
                 ];
                 return this.#cell(entry, row, op, { kind: marks.join(" "), isSaved: op <= replica.checkpoint, isBroken, isTagged: tagged.has(op), withClient });
               })}
-              <td class="says">${frontiers(replica)}</td>
+              <td class="says">${isPlain ? html`<span class="unseen">${frontiers(replica)}</span>` : frontiers(replica)}</td>
             </tr>`;
           })}
         </tbody>

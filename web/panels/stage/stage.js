@@ -17,6 +17,7 @@ import { outlooksOf } from "../../pure/stage/forecast.js";
 import { isClient, splitOf, splitText } from "../../pure/stage/sides.js";
 import { blend, placeCard } from "../../pure/stage/stage-motion.js";
 import { clusterOf } from "../../pure/share/still.js";
+import { isStoryOnly } from "../../state/store.js";
 import { shared } from "../panel.js";
 import "./actions.js";
 import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./controls.js";
@@ -76,7 +77,7 @@ export class Stage extends FaultPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.selection, state.tool, state.lit, state.isPlaying, state.forecast];
+    return [state.frame, state.selection, state.tool, state.lit, state.isPlaying, state.forecast, isStoryOnly(state)];
   }
 
   /** @override */
@@ -182,7 +183,7 @@ export class Stage extends FaultPanel {
         ${stroke ? ["stroke", "stroke stripes"].map((kind) => svg`<path class=${kind} d="M${stroke.from.x} ${stroke.from.y}L${stroke.to.x} ${stroke.to.y}"/>`) : nothing}
       </svg>
       <div class="actions">${selection.kind === "none" || tool ? nothing : html`<vsr-actions .app=${app} .controls=${this.controls}></vsr-actions>`}</div>
-      ${this.isHalf || tool || this.controls?.length === 0 ? nothing : this.#legend()}
+      ${this.isHalf || tool || this.controls?.length === 0 || isStoryOnly(this.state) ? nothing : this.#legend()}
       ${frame && !tool && hasMinorityQuorum(frame) ? this.#quorums(frame) : nothing}
     `;
   }

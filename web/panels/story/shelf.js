@@ -1,4 +1,4 @@
-/** The story library: a dialog that lists the built-in stories by section, or ranked by a search. */
+/** The library: a dialog that lists the built-in stories, challenges and experiments by section, or ranked by a search. */
 
 import { css, html, nothing } from "lit";
 import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
@@ -18,6 +18,7 @@ import { sourceLinks } from "./sources.js";
 const THUMB = { width: 264, height: 176 };
 const TAGS_SHOWN = 3;
 const CHALLENGES = { title: "Challenges", description: "Reach a goal with a few tools and a limited number of actions. Easiest first.", isNumbered: true };
+const CHALLENGES_INDEX = 1;
 const FLAG = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M18 25V8h14l-3 4.5 3 4.5H18" fill="none" stroke="currentColor" stroke-linejoin="round" /></svg>`;
 const BARS = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M14 7v18m0-14h9m-9 5h20m-20 5h14" fill="none" stroke="currentColor" /></svg>`;
 const EXPERIMENTS = {
@@ -29,6 +30,9 @@ const EXPERIMENTS = {
     ({ title, hook, tags }) => /** @type {Telling} */ (/** @type {unknown} */ ({ title, hook, tags, shelf: "Experiments", rules: [], sources: [], cards: [] })),
   ),
 };
+
+/** On a touch screen, a focused search box raises the keyboard over the list. */
+const isTouch = () => matchMedia("(pointer: coarse)").matches;
 
 export class ShelfDialog extends Dialog {
   /** @override */
@@ -173,9 +177,20 @@ export class ShelfDialog extends Dialog {
   /** @type {Map<string, string>} */
   #drawn = new Map();
 
-  /** @override @returns {"shelf" | "challenges"} */
+  /** Whether the library has scrolled to the section for which it was opened. */
+  #hasJumped = false;
+
+  /** As "challenges", the library opens at that section. @override @returns {"shelf" | "challenges"} */
   get dialogName() {
-    return "shelf";
+    return this.state.dialog === "challenges" ? "challenges" : "shelf";
+  }
+
+  /** @override */
+  updated() {
+    super.updated();
+    const isWanted = this.state.dialog === "challenges" && this.#download === "done";
+    if (isWanted && !this.#hasJumped) this.#jumpTo(CHALLENGES_INDEX);
+    this.#hasJumped = isWanted;
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
@@ -192,7 +207,6 @@ export class ShelfDialog extends Dialog {
     }
     if (!this.#stills) void this.#loadStills();
     if (this.#download === "idle") void this.#loadStories();
-    if (this.dialogName === "challenges") return this.frame(CHALLENGES.title, this.#sections());
     const found = this.#find();
     return this.frame(
       "Stories",
@@ -201,11 +215,11 @@ export class ShelfDialog extends Dialog {
           type="search"
           aria-label="Search the stories"
           placeholder="Search: split brain, fsync, leader election, M08 …"
-          autofocus
+          ?autofocus=${!isTouch()}
           .value=${this.#query}
           @input=${(/** @type {Event} */ event) => this.#setQuery(/** @type {HTMLInputElement} */ (event.target).value)}
         />
-        <p class="soft" role="status">${found ? summaryOf(found) : nothing}</p>
+        <p class="soft" role="status" tabindex="-1">${found ? summaryOf(found) : nothing}</p>
         ${found ? html`${this.#list(found.stories, false)}<p class="all"><button @click=${() => this.#replaceQuery("")}>Show all stories</button></p>` : this.#sections()}`,
     );
   }
@@ -226,27 +240,24 @@ export class ShelfDialog extends Dialog {
   }
 
   /**
-   * The pressed button disappears with the old list, so focus moves to the search box.
+   * The pressed button disappears with the old list, so focus moves to the search box, or on a touch screen to the result count.
    * @param {string} query
    */
   #replaceQuery(query) {
     this.#setQuery(query);
-    this.renderRoot.querySelector("input")?.focus();
+    /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(isTouch() ? "[role=status]" : "input"))?.focus();
   }
 
   #sections() {
     if (this.#download instanceof Error) return html`<p class="lazy" role="alert">${this.#download.message} <button @click=${this.#retry}>Retry</button></p>`;
     if (this.#download !== "done") return html`<p class="lazy" aria-busy="true">Loading the story library…</p>`;
-    if (this.dialogName === "challenges") {
-      return html`<p class="soft">${CHALLENGES.description} <a href="docs/challenges.html" target="_blank">Write your own</a></p>${this.#list(this.#challenges, true)}`;
-    }
     const sections = sectionsOf(this.#stories);
-    sections.splice(1, 0, { ...CHALLENGES, stories: this.#challenges });
+    sections.splice(CHALLENGES_INDEX, 0, { ...CHALLENGES, stories: this.#challenges });
     sections.splice(3, 0, EXPERIMENTS);
     return html`<nav aria-label="Library sections">${sections.map(({ title }, index) => html`<button @click=${() => this.#jumpTo(index)}>${title}</button>`)}</nav>
       ${sections.map(
         ({ title, description, stories, isNumbered }) =>
-          html`<h3 tabindex="-1">${title}</h3>${description ? html`<p class="soft">${description}</p>` : nothing}${this.#list(stories, isNumbered)}`,
+          html`<h3 tabindex="-1">${title}</h3>${description ? html`<p class="soft">${description} ${stories === this.#challenges ? html`<a href="docs/challenges.html" target="_blank">Write your own</a>` : nothing}</p>` : nothing}${this.#list(stories, isNumbered)}`,
       )}`;
   }
 
@@ -271,7 +282,7 @@ export class ShelfDialog extends Dialog {
           </button>
           <div class="tags">
             <span class="level">${story.level ?? (EXPERIMENTS.stories.includes(story) ? "experiment" : "")}</span>
-            ${story.tags.slice(0, this.dialogName === "shelf" ? TAGS_SHOWN : 0).map((tag) => html`<button tabindex="-1" aria-label="Search for ${tag}" @click=${() => this.#replaceQuery(tag)}>${tag}</button>`)}
+            ${story.tags.slice(0, TAGS_SHOWN).map((tag) => html`<button tabindex="-1" aria-label="Search for ${tag}" @click=${() => this.#replaceQuery(tag)}>${tag}</button>`)}
           </div>
           ${story.sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(story.sources)}</p>` : nothing}
         </li>`,
@@ -333,13 +344,4 @@ function summaryOf({ stories, isPartial }) {
   return stories.length === 1 ? "1 story" : `${stories.length} stories, best match first`;
 }
 
-/** The library's Challenges section on its own. */
-class ChallengesDialog extends ShelfDialog {
-  /** @override */
-  get dialogName() {
-    return /** @type {const} */ ("challenges");
-  }
-}
-
 customElements.define("vsr-shelf-dialog", ShelfDialog);
-customElements.define("vsr-challenges-dialog", ChallengesDialog);

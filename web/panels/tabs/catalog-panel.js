@@ -34,6 +34,11 @@ export const catalogStyles = css`
     margin-bottom: 10px;
     color: var(--soft);
   }
+  .follows {
+    margin: 8px 0;
+    padding: 2px 0 2px 12px;
+    border-left: 3px solid var(--edge);
+  }
   details {
     border-top: 1px solid var(--rule);
   }

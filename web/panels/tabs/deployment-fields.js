@@ -2,13 +2,14 @@
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
-import { RETRY_TARGETS } from "../../pure/settings.js";
+import { latencyText, RETRY_TARGETS } from "../../pure/settings.js";
 import { lettersOf, quorumsOf } from "../../pure/stage/deployment.js";
 import { quorumPicture, quorumStyles } from "../stage/quorums.js";
 
 /**
  * @typedef {object} Form
- * @property {(key: string, fallback: string | number) => string} value the value that the next run would start with
+ * @property {(key: string, fallback: string | number, format?: (value: string) => string) => string} value the value that the next run would start
+ *   with; `format` applies until it is edited
  * @property {(key: string, value: string) => void} edit
  */
 
@@ -83,10 +84,10 @@ function regionFields(form, replicas, clients) {
     <div class="field">
       <label for="region-latency">Region latency</label>
       <span class="unit">
-        <input id="region-latency" type="text" autocomplete="off" aria-describedby="latency-unit" .value=${live(form.value("region-latency", 4))}
+        <input id="region-latency" type="text" autocomplete="off" aria-describedby="latency-unit" .value=${live(form.value("region-latency", 4, latencyText))}
           @input=${(/** @type {Event} */ event) => form.edit("region-latency", valueOfField(event))} />
-        <small id="latency-unit">one way, in ticks or as 40ms</small>
+        <small id="latency-unit">one way, in ms</small>
       </span>
     </div>
-    <p class="small soft drawn">One value, or three for A–B, A–C and B–C, such as 4-7-10.</p>`;
+    <p class="small soft drawn">One value, or three for A–B, A–C and B–C, such as 40-70-100.</p>`;
 }

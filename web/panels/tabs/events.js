@@ -25,16 +25,19 @@ const FILL_MS = 130;
 /** The filter for the rows that the engine marks as routine. */
 const ROUTINE = "self-acks, late acks, expectations";
 
-/** Filters, each over one or more of the engine's classes. */
+/** The filters. Those that start on select what the cluster decided, and what happened to it. @type {{ name: string, isDefault?: boolean, selects: (row: EventRow) => boolean }[]} */
 const GROUPS = [
-  { name: "view changes", classes: ["view-change"] },
-  { name: "faults", classes: ["fault", "violation"] },
-  { name: "replication", classes: ["replication"] },
-  { name: "clients", classes: ["client"] },
-  { name: "decisions", classes: ["decision", "repair"] },
-  { name: "packets", classes: ["packet"] },
-  { name: "timers", classes: ["timer"] },
-  { name: ROUTINE, classes: [] },
+  { name: "view changes", isDefault: true, selects: (row) => row.class === "view-change" },
+  { name: "faults", isDefault: true, selects: (row) => row.class === "fault" || row.class === "violation" },
+  { name: "commits", isDefault: true, selects: (row) => row.commit !== null },
+  { name: "repairs", isDefault: true, selects: (row) => row.class === "repair" },
+  { name: "clients", isDefault: true, selects: (row) => row.class === "client" },
+  { name: "replication", selects: (row) => row.class === "replication" },
+  { name: "ignored messages, checkpoints", selects: (row) => row.class === "decision" },
+  { name: "lost packets", selects: isLoss },
+  { name: "packets", selects: (row) => row.class === "packet" },
+  { name: "timers", selects: (row) => row.class === "timer" },
+  { name: ROUTINE, selects: () => false },
 ];
 
 /** A list that may be long. */
@@ -182,7 +185,7 @@ export class Events extends Panel {
   ];
 
   /** @type {Set<string>} */
-  #shownGroups = new Set(["view changes", "faults", "replication", "clients", "decisions"]);
+  #shownGroups = new Set(GROUPS.filter(({ isDefault }) => isDefault).map(({ name }) => name));
   /** @type {EventRow[]} */
   #rows = [];
   #filteredUpTo = 0;
@@ -329,10 +332,10 @@ export class Events extends Panel {
       this.#rows = [];
       this.#filteredUpTo = 0;
     }
-    const classes = new Set(GROUPS.flatMap((group) => (this.#shownGroups.has(group.name) ? group.classes : [])));
+    const groups = GROUPS.filter(({ name }) => this.#shownGroups.has(name));
     for (let index = this.#filteredUpTo; index < rows.length; index += 1) {
       const row = rows[index];
-      if (!row || !(classes.has(row.class) || (isLoss(row) && classes.has("fault")))) continue;
+      if (!row || !groups.some(({ selects }) => selects(row))) continue;
       if (row.routine && !this.#shownGroups.has(ROUTINE)) continue;
       if (this.#query !== "" && !matches(this.#query, row.replica === null ? "" : `R${row.replica}`, row.client === null ? "" : `C${row.client}`, row.text)) continue;
       if (!this.#hasOthers && !isShown(row, frame)) continue;
@@ -470,7 +473,7 @@ export class Events extends Panel {
 
 /**
  * @param {EventRow} row
- * @returns {boolean} a packet that did not arrive: worth a line even where packets are filtered out
+ * @returns {boolean} whether it is a packet, other than a heartbeat, that did not arrive
  */
 function isLoss(row) {
   return row.fate !== null && row.fate !== "delivered" && row.kind !== "Commit";

@@ -1,21 +1,19 @@
-/** The Faults panel: random fault injection and the workload, and manual faults for one replica's disk and clock. */
+/** The Faults panel: the fault profile, and manual faults for one replica's disk and clock. */
 
 import { css, html, nothing } from "lit";
 import { matches } from "../../pure/filter.js";
 import { followsFromFaults } from "../../pure/follows.js";
-import { isProtocolSetting } from "../../pure/settings.js";
 import { shared } from "../panel.js";
 import { CatalogPanel, catalogStyles } from "./catalog-panel.js";
 import "./clock-verbs.js";
 import "./disk-verbs.js";
 import { drawnList } from "./drawn.js";
-import { filterSettings, settingRow, settingStyles } from "./setting-row.js";
 
 const PROFILES = ["none", "light", "heavy", "swarm"];
 
-/** What the filter matches in the sections that are not lists of settings. */
+/** What the filter matches in each section. */
 const KEYWORDS = {
-  profile: `random fault profile ${PROFILES.join(" ")}`,
+  profile: `random fault profile rate probability loss crash network ${PROFILES.join(" ")}`,
   disk: "disk storage WAL corruption bit rot erase misdirected torn tear write ignore fail fsync read slow full fill wipe snapshot superblock kill -9 process power cut page cache partial writeback hang hung release",
   clock: "clock skew offset drift",
   quiesce: "quiesce settle liveness convergence",
@@ -26,7 +24,6 @@ export class Faults extends CatalogPanel {
   static styles = [
     shared,
     catalogStyles,
-    settingStyles,
     css`
       .choice {
         display: flex;
@@ -71,20 +68,19 @@ export class Faults extends CatalogPanel {
   render() {
     const { frame } = this.state;
     if (!frame) return nothing;
-    const { hand } = this.app;
+    const { hand, store } = this.app;
     // All versions of swarm share one button.
     const profile = String(frame.faults.profile).replace(/-\d+$/, "");
-    const settings = filterSettings(this.catalog.settings, this.query).filter((setting) => !isProtocolSetting(setting));
     const shows = (/** @type {string} */ keywords) => matches(this.query, keywords);
-    return html`${this.filterBox("Filter faults and workload", settings.length > 0 || Object.values(KEYWORDS).some(shows))}
-      <section aria-label="Random faults" ?hidden=${settings.length === 0 && !shows(KEYWORDS.profile)}>
-        <h2>Random faults and workload</h2>
+    return html`${this.filterBox("Filter faults", Object.values(KEYWORDS).some(shows))}
+      <section aria-label="Random faults" ?hidden=${!shows(KEYWORDS.profile)}>
+        <h2>Random faults</h2>
         <div class="choice" role="group" aria-label="Fault profile">
           ${PROFILES.map((name) => html`<button aria-pressed=${profile === name} @click=${() => hand.act(`profile.${name}`)}>${name}</button>`)}
         </div>
         ${followsFromFaults(frame, this.catalog.settings).map((text) => html`<p class="follows">${text}</p>`)}
-        ${this.topics(settings, (group) => group.map((setting) => settingRow(setting, this)))}
-        ${profile === "swarm" && shows(KEYWORDS.profile) ? drawnList(frame, this.catalog.settings) : nothing}
+        <p class="soft">A profile sets the fault rates. <button class="link" @click=${() => store.showTab("run")}>Edit them in Settings</button></p>
+        ${profile === "swarm" ? drawnList(frame, this.catalog.settings) : nothing}
       </section>
       <section aria-label="Disk" id="disk" ?hidden=${!shows(KEYWORDS.disk)}>
         <h2>Inject a disk fault</h2>

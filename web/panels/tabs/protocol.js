@@ -1,15 +1,12 @@
-/** The Rules panel: protocol rules that can be disabled, and the protocol's timeouts and limits. */
+/** The Rules panel: protocol rules that can be disabled. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { ruleUrl } from "../../pure/manual.js";
 import { matches } from "../../pure/filter.js";
-import { followsFromKnobs } from "../../pure/follows.js";
 import { countText } from "../../pure/format.js";
-import { isProtocolSetting } from "../../pure/settings.js";
 import { shared } from "../panel.js";
 import { CatalogPanel, catalogStyles } from "./catalog-panel.js";
-import { filterSettings, settingRow, settingStyles } from "./setting-row.js";
 
 /** @typedef {import("../../pure/types.js").Mutation & { topic: string, name: string, protects: string }} Rule */
 
@@ -18,7 +15,6 @@ export class Protocol extends CatalogPanel {
   static styles = [
     shared,
     catalogStyles,
-    settingStyles,
     css`
       li {
         display: grid;
@@ -51,7 +47,7 @@ export class Protocol extends CatalogPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched({ frame, stories }) {
-    return [stories, frame && JSON.stringify([frame.knobs, frame.mutations, frame.workload, frame.shards, frame.quorums, frame.regions, frame.retries_to_all, frame.faults.delay_mean_ticks])];
+    return [stories, frame && JSON.stringify(frame.mutations)];
   }
 
   /** @override */
@@ -59,17 +55,11 @@ export class Protocol extends CatalogPanel {
     const { frame } = this.state;
     if (!frame) return nothing;
     const rules = this.#rules(frame).filter(({ id, topic, name, rule, instead, protects, on }) => matches(this.query, id, topic, name, rule, instead, protects, on ? "disabled" : ""));
-    const settings = filterSettings(this.catalog.settings.filter(isProtocolSetting), this.query);
-    return html`${this.filterBox("Filter rules and timeouts", rules.length + settings.length > 0)}
+    return html`${this.filterBox("Filter rules", rules.length > 0)}
       <section aria-label="Rules" ?hidden=${rules.length === 0}>
         <h2>Protocol rules</h2>
         <p class="lead" ?hidden=${this.query !== ""}>Disable a rule to inject a bug, then add faults or fuzz until an invariant fails. “Break it” opens a run that exposes the bug.</p>
         ${this.topics(rules, (group) => html`<ul>${group.map((rule) => this.#rule(rule))}</ul>`, disabledNote)}
-      </section>
-      <section aria-label="Protocol settings" ?hidden=${settings.length === 0}>
-        <h2>Protocol settings</h2>
-        ${followsFromKnobs(frame).map((text) => html`<p class="follows">${text}</p>`)}
-        ${this.topics(settings, (group) => group.map((setting) => settingRow(setting, this)))}
       </section>`;
   }
 

@@ -1,14 +1,16 @@
 /**
- * The run: seed, sizes, load, fault profile and rates to start another one with, reset, undo, branches, opening a link.
+ * The Settings panel: the run's settings; then seed, sizes, load, fault profile and rates to start another one with, reset, undo, branches, opening a link.
  * What is edited starts nothing before Start. Must never check a value: the engine says what was wrong.
  */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { countText, durationText } from "../../pure/format.js";
+import { groupText } from "../../pure/groups.js";
 import { textOfFile } from "../../browser/given.js";
 import { positionText, tickOf, valueIn } from "../../pure/link.js";
 import { newRunLink, profilesWith, randomSeed } from "../../pure/new-run.js";
+import { historyOf } from "../../state/branches.js";
 import { branchOf } from "../../state/store.js";
 import { hasEndedStory } from "../../state/story/exit.js";
 import { DURABILITIES, PLANES } from "../../pure/labels.js";
@@ -16,6 +18,7 @@ import "../layout/term.js";
 import { shared, Panel } from "../panel.js";
 import { sourceLinks } from "../story/sources.js";
 import { deploymentFields, deploymentStyles } from "./deployment-fields.js";
+import "./settings.js";
 
 /** Fields that start a run. */
 export class RunPanel extends Panel {
@@ -25,7 +28,7 @@ export class RunPanel extends Panel {
     deploymentStyles,
     css`
       :host {
-        padding: 16px 18px 24px;
+        padding: 0 18px 24px;
       }
       section,
       .new {
@@ -199,15 +202,10 @@ export class RunPanel extends Panel {
     if (isSwarm) this.#drawn = this.app.now.catalog()?.settings ?? this.#drawn;
     const rate = (/** @type {string} */ key) => valueIn(link, key) ?? (isSwarm ? Number(this.#drawn.find((setting) => setting.key === key)?.value ?? 0) : 0);
     const profile = valueIn(link, "faults") ?? "none";
+    // The engine's total includes the groups that are not shown.
+    const views = new Set(historyOf(branches, branch, frame.group).spans.flatMap(({ from, view }) => (view && from <= frame.tick ? [view] : [])));
     const isEdited = Object.keys(this.#edits).length > 0;
-    return html`<section>
-        <h2>Open a run</h2>
-        <form class="row" @submit=${this.#paste}>
-          <input name="link" type="text" class="grow" aria-label="URL or command line" placeholder="URL or workload-fuzz command" autocomplete="off" />
-          <button>Open</button>
-          <label class="small soft">Or drop a run or story file anywhere on the page. <input type="file" accept=".txt,.vsr,.md,text/plain,text/markdown" aria-label="Run or story file" @change=${this.#file} /></label>
-        </form>
-      </section>
+    return html`<vsr-settings .app=${this.app}></vsr-settings>
       <form class="new" aria-label="New run" novalidate @submit=${this.#start}>
         <h2>New run</h2>
         <div class="field">
@@ -219,7 +217,7 @@ export class RunPanel extends Panel {
         </div>
         ${this.#number("replicas", "Replicas", "1 to 9", frame.replica_count, 1, 9, 1)}
         ${this.#number("clients", "Clients", "1 to 8", frame.client_count, 1, 8, 1)}
-        ${deploymentFields({ value: (key, fallback) => this.#value(key, valueIn(link, key) ?? fallback), edit: (key, value) => this.#edit(key, value) }, frame)}
+        ${deploymentFields({ value: (key, fallback, format = String) => this.#value(key, format(String(valueIn(link, key) ?? fallback))), edit: (key, value) => this.#edit(key, value) }, frame)}
         ${this.#groups(link, frame)}
         ${this.#number("load", "Load", "requests per idle client and tick", frame.workload.load_per_million / 1_000_000, 0, 1, 0.001)}
         ${this.#choice("faults", "Fault profile", profilesWith(profile), profile)}
@@ -237,14 +235,22 @@ export class RunPanel extends Panel {
         </div>
       </form>
       <section>
+        <h2>Open a run</h2>
+        <form class="row" @submit=${this.#paste}>
+          <input name="link" type="text" class="grow" aria-label="URL or command line" placeholder="URL or workload-fuzz command" autocomplete="off" />
+          <button>Open</button>
+          <label class="small soft">Or drop a run or story file anywhere on the page. <input type="file" accept=".txt,.vsr,.md,text/plain,text/markdown" aria-label="Run or story file" @change=${this.#file} /></label>
+        </form>
+      </section>
+      <section>
         <h2>This run</h2>
         <dl class="num">
           <dt>replies</dt>
           <dd>${countText(frame.totals.replies)}</dd>
           <dt>commits</dt>
           <dd>${countText(frame.totals.commits)}</dd>
-          <dt>view changes</dt>
-          <dd>${countText(frame.totals.view_changes)}</dd>
+          <dt>view changes in ${groupText(frame.group)}</dt>
+          <dd>${countText(views.size)}</dd>
           <dt>messages delivered, lost</dt>
           <dd>${countText(frame.totals.delivered)}, ${countText(frame.totals.lost)}</dd>
           <dt>simulated time</dt>

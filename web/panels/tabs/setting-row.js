@@ -19,7 +19,7 @@ export const settingStyles = css`
     padding: 5px 0;
   }
   .setting output {
-    min-width: 54px;
+    min-width: 62px;
     text-align: right;
   }
   .setting > :nth-child(2):not([type="range"]) {
@@ -39,11 +39,6 @@ export const settingStyles = css`
   .setting code {
     white-space: nowrap;
   }
-  .follows {
-    margin: 8px 0;
-    padding: 2px 0 2px 12px;
-    border-left: 3px solid var(--edge);
-  }
 `;
 
 /**
@@ -59,9 +54,10 @@ export function filterSettings(settings, query) {
 
 /**
  * @param {Setting} setting
+ * @param {Setting | undefined} standard the same setting in a default run
  * @param {import("../panel.js").Panel} panel
  */
-export function settingRow(setting, panel) {
+export function settingRow(setting, standard, panel) {
   const { key } = setting;
   const set = async (/** @type {string | number} */ value) => {
     await panel.app.hand.act(key === "load" ? `load.${value}` : `set.${key}.${value}`);
@@ -71,7 +67,8 @@ export function settingRow(setting, panel) {
   return html`<div class="setting num">
     <label for=${key}>${controlOf(setting).label}</label>
     ${setting.live ? control(setting, set) : html`<output id=${key}>${valueText(setting)}</output>`}
-    <p class="soft small" id="hint-${key}">${hintOf(setting)} ${setting.live ? nothing : "Fixed when the run starts."} <code class="mono">${key}=${setting.value}</code></p>
+    <p class="soft small" id="hint-${key}">${hintOf(setting)} ${setting.live ? nothing : "Fixed when the run starts."}
+      ${standard && standard.value !== setting.value ? `Default: ${valueText(standard)}.` : nothing} <code class="mono">${key}=${setting.value}</code></p>
   </div>`;
 }
 

@@ -3,10 +3,11 @@
  */
 
 import { css, html, nothing, svg } from "lit";
+import { live } from "lit/directives/live.js";
 import { clockText, PACES, paceText } from "../../pure/format.js";
 import { comparePositions, positionText } from "../../pure/link.js";
-import { AUTO, paceIndex } from "../../pure/speed.js";
-import { liveOf } from "../../state/store.js";
+import { AUTO } from "../../pure/speed.js";
+import { isStoryOnly, liveOf } from "../../state/store.js";
 import { isEmbed } from "../../browser/host.js";
 import { short, upright } from "../layout/sizes.js";
 import { lazy } from "../lazy.js";
@@ -33,12 +34,17 @@ export class Transport extends Panel {
     css`
       .frame {
         display: grid;
-        grid-template: "bar where" auto "bar track" auto / auto minmax(0, 1fr);
+        grid-template: "bar where end" auto "bar track end" auto / auto minmax(0, 1fr) auto;
         gap: 0 20px;
       }
       slot {
         grid-area: track;
         display: block;
+      }
+      slot[name="end"] {
+        grid-area: end;
+        align-self: start;
+        margin-top: 10px;
       }
       .bar {
         grid-area: bar;
@@ -66,28 +72,23 @@ export class Transport extends Panel {
         transform: scaleX(-1);
       }
       .speed {
-        display: grid;
-        grid-template-columns: auto auto;
-        gap: 0 6px;
+        display: flex;
+        gap: 6px;
         align-items: center;
-        margin-left: 10px;
+        margin-left: 6px;
         color: var(--soft);
         font-size: 13px;
         white-space: nowrap;
       }
-      [type="range"] {
-        width: 96px;
+      .speed select {
+        width: 78px;
+        padding: 0 2px 0 6px;
+        border-color: var(--rule);
+        color: var(--ink);
+        font-size: 14px;
       }
       output {
         width: 44px;
-      }
-      .checks {
-        grid-column: 1 / -1;
-        display: flex;
-        gap: 10px;
-      }
-      .auto [type="range"] {
-        opacity: 0.55;
       }
       .compact {
         display: flex;
@@ -100,10 +101,6 @@ export class Transport extends Panel {
         .compact output {
           display: none;
         }
-      }
-      label.check {
-        gap: 6px;
-        min-height: 24px;
       }
       .skips {
         border-radius: 2px;
@@ -153,23 +150,36 @@ export class Transport extends Panel {
       }
       @media ${upright} {
         .frame {
-          grid-template: "where" "track" "bar" / minmax(0, 1fr);
+          grid-template: "where where" "track track" "bar end" / minmax(0, 1fr) auto;
+          column-gap: 4px;
+        }
+        slot[name="end"] {
+          align-self: end;
+          margin: 0 0 1px;
         }
         .bar {
           flex-wrap: wrap;
           margin-top: 6px;
         }
         .speed {
-          flex: 1 1 136px;
-          grid-template-columns: minmax(24px, 1fr) auto;
-          margin-left: 4px;
+          margin-left: 0;
         }
-        [type="range"] {
-          width: 100%;
+        .icon.quiet {
+          width: min(34px, 7.5vw);
+        }
+        @media (width < 360px) {
+          .bar {
+            gap: 0;
+          }
+        }
+        @media (width < 440px) {
+          .speed output {
+            display: none;
+          }
         }
         /* The story card needs the room, and has its own Next and Back. */
         .story {
-          grid-template: "where where" "bar track" / auto minmax(0, 1fr);
+          grid-template: "where where where" "bar track end" / auto minmax(0, 1fr) auto;
           column-gap: 8px;
         }
         .story .bar {
@@ -194,46 +204,23 @@ export class Transport extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.proof, state.isPlaying, state.isAutoPace, state.pace, state.speed, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking, state.caption === null];
+    return [state.proof, state.isPlaying, state.isAutoPace, state.pace, state.speed, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking, state.caption === null, isStoryOnly(state)];
   }
 
   /** @override */
   render() {
-    const { isPlaying, isAutoPace, pace, speed, skipsQuiet, isSkipping, isTickOpen, shown, seeking, proof } = this.state;
-    const { store, time } = this.app;
+    const { isPlaying, isAutoPace, pace, speed, isSkipping, isTickOpen, shown, seeking, proof } = this.state;
+    const { time } = this.app;
+    const hasSteps = !isStoryOnly(this.state);
     const isPast = comparePositions(shown, liveOf(this.state)) < 0;
-    const current = html`<output class="num" aria-live="off" aria-label="Current speed" title="Current speed, relative to real time">${paceText(isPlaying ? speed : isAutoPace ? 0 : pace)}</output>`;
+    const current = html`<output class="num ${isSkipping && !isEmbed ? "skips" : ""}" aria-live="off" aria-label="Current speed" title="Current speed, relative to real time">${paceText(isPlaying ? speed : isAutoPace ? 0 : pace)}</output>`;
     const play = icon(isPlaying ? "Pause" : "Play", isPlaying ? ICONS.pause : ICONS.play, () => time.togglePlay(), "main");
     if (isEmbed) return html`<div class="compact">${play} ${this.#until()} ${current}</div>`;
     return html`<div class="frame ${this.state.caption ? "story" : ""}">
       <div class="bar" role="group" aria-label="Playback">
-        ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)} ${play}
-        ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")}
-        ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet")}
-        ${this.#until()}
-        <span class="speed ${isAutoPace ? "auto" : ""}">
-          <input
-            type="range"
-            aria-label="Speed"
-            title="Speed, relative to real time"
-            aria-valuetext=${isAutoPace ? "Auto" : paceText(pace)}
-            min="0"
-            max=${PACES.length - 1}
-            step="1"
-            .value=${String(paceIndex(pace))}
-            @input=${(/** @type {Event} */ event) => time.setPace(PACES[Number(typed(event))] ?? pace)}
-          />
-          ${current}
-          <span class="checks">
-            <label class="check" title="Hurry through timeouts and routine writes, and slow down for view changes, repairs and recoveries">
-              <input type="checkbox" .checked=${isAutoPace} @change=${() => (isAutoPace ? time.setPace(pace) : store.setSpeed(AUTO))} />Auto
-            </label>
-            <label class="check" title="Fast-forward while the cluster only waits for a timeout">
-              <input type="checkbox" .checked=${skipsQuiet} @change=${() => store.setSkipsQuiet(!skipsQuiet)} />
-              <span class=${isSkipping ? "skips" : ""}>Skip idle</span>
-            </label>
-          </span>
-        </span>
+        ${hasSteps ? icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0) : nothing} ${play}
+        ${hasSteps ? [icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet"), icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet"), this.#until()] : nothing}
+        <span class="speed">${this.#speedMenu()} ${hasSteps ? current : nothing}</span>
       </div>
       <div class="where num">
         <span class="clock">${clockText(shown.tick)}</span>
@@ -249,7 +236,24 @@ export class Transport extends Panel {
         }
       </div>
       <slot></slot>
+      <slot name="end"></slot>
     </div>`;
+  }
+
+  /** Auto, then each fixed speed with and without skipping idle time. A URL may add a speed of its own. */
+  #speedMenu() {
+    const { isAutoPace, pace, skipsQuiet } = this.state;
+    const paces = [...new Set([...PACES, pace])].sort((a, b) => a - b);
+    const fixed = (/** @type {boolean} */ skips) => paces.map((each) => ({ isAutoPace: false, pace: each, skipsQuiet: skips }));
+    const [skipping, steady] = [fixed(true), fixed(false)];
+    const option = (/** @type {import("../../pure/speed.js").Speed} */ speed) =>
+      html`<option .selected=${live(!isAutoPace && speed.pace === pace && speed.skipsQuiet === skipsQuiet)}>${paceText(speed.pace)}${speed.skipsQuiet ? "" : " steady"}</option>`;
+    const choose = (/** @type {Event} */ event) => this.app.store.setSpeed([AUTO, ...skipping, ...steady][/** @type {HTMLSelectElement} */ (event.target).selectedIndex] ?? AUTO);
+    return html`<select aria-label="Speed" title="Speed, relative to real time. Auto hurries through timeouts, and slows down for view changes and repairs" @change=${choose}>
+      <option .selected=${live(isAutoPace)}>Auto</option>
+      <optgroup label="Skip idle time">${skipping.map(option)}</optgroup>
+      <optgroup label="Play idle time too">${steady.map(option)}</optgroup>
+    </select>`;
   }
 
   #until() {
@@ -284,14 +288,6 @@ function icon(name, drawing, work, kind = "", isOff = false) {
   return html`<button class="icon ${kind}" aria-label=${name} title=${name} ?disabled=${isOff} @click=${work}>
     <svg viewBox="0 0 16 16" aria-hidden="true">${drawing}</svg>
   </button>`;
-}
-
-/**
- * @param {Event} event
- * @returns {string}
- */
-function typed(event) {
-  return /** @type {HTMLInputElement} */ (event.target).value;
 }
 
 customElements.define("vsr-transport", Transport);

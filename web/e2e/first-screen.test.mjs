@@ -1,0 +1,195 @@
+/** The first screen stays small, and everything that it leaves out is one press away. */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { openSite } from "./harness.mjs";
+import { Person, QUICK } from "./person.mjs";
+
+const LAPTOP = { viewport: { width: 1366, height: 768 } };
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const CONTROLS_MAX = 32;
+const WORDS_MAX = 170;
+
+/** @type {import("./harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+/** Runs in the page. Records the packet labels, which are on a canvas. */
+function recordCanvasText() {
+  const { prototype } = CanvasRenderingContext2D;
+  const { fillText, clearRect } = prototype;
+  prototype.clearRect = function (...rect) {
+    this.canvas.texts = [];
+    clearRect.apply(this, rect);
+  };
+  prototype.fillText = function (text, ...place) {
+    this.canvas.texts?.push(text);
+    fillText.call(this, text, ...place);
+  };
+}
+
+/**
+ * Runs in the page. Each replica, client and link is a control. The log table is one, as it is one tab stop whose cells all do the same.
+ * A word is any run of characters with a letter or digit in it, so `op 3` is two.
+ */
+function census() {
+  const [controls, texts] = [[], []];
+  const isOnScreen = ({ width, height, top, bottom }) => width + height > 2 && bottom > 0 && top < innerHeight;
+  const visit = (element) => {
+    if (element.matches(".unseen, option, optgroup")) return;
+    if (element.checkVisibility({ visibilityProperty: true }) && isOnScreen(element.getBoundingClientRect())) {
+      if (element.matches("button, a[href], input, select, textarea, summary, [role=button], [role=slider], table:has([data-op])"))
+        controls.push(element.ariaLabel ?? (element.textContent.trim() || element.name));
+      const own = [...element.childNodes].filter(({ nodeType }) => nodeType === Node.TEXT_NODE).map(({ data }) => data);
+      const field = element.matches("input") ? element.value || element.placeholder : element.selectedOptions?.[0].text;
+      texts.push(own.join(""), field ?? "", element.dataset.view ? `v${element.dataset.view}` : "", ...(element.texts ?? []));
+    }
+    for (const child of [...(element.shadowRoot?.children ?? []), ...element.children]) visit(child);
+  };
+  visit(document.body);
+  return { controls, words: texts.flatMap((text) => text.split(/\s+/)).filter((word) => /[\p{L}\p{N}]/u.test(word)) };
+}
+
+for (const [name, crashesFromMs] of [
+  ["watches", Number.POSITIVE_INFINITY],
+  ["crashes the primary", 15_000],
+]) {
+  test(`for 30 s, a visitor who ${name} sees at most ${CONTROLS_MAX} controls and ${WORDS_MAX} words at once`, async (context) => {
+    const person = await Person.clocked(site, LAPTOP);
+    const { page } = person;
+    await page.addInitScript(recordCanvasText);
+    await person.open("");
+    const primary = page.getByRole("button", { name: /^Replica \d, primary/ });
+    let hasCrashed = false;
+    const most = { controls: [], words: [] };
+    for (let ms = 0; ms < 30_000; ms += 100) {
+      await page.clock.runFor(100);
+      if (!hasCrashed && ms >= crashesFromMs && (await primary.count()) > 0) {
+        hasCrashed = true;
+        await person.button("Crash").click();
+        await primary.click();
+      }
+      const seen = await page.evaluate(census);
+      for (const kind of ["controls", "words"]) if (seen[kind].length > most[kind].length) most[kind] = seen[kind];
+    }
+    context.diagnostic(`${most.controls.length} controls, ${most.words.length} words`);
+    assert.ok((await person.place()).tick > 0);
+    assert.equal(hasCrashed, Number.isFinite(crashesFromMs));
+    assert.ok(most.controls.includes("Log matrix") && most.words.includes("primary"), "the census sees the table and the drawing");
+    assert.ok(most.controls.length <= CONTROLS_MAX, `${most.controls.length}: ${most.controls.join(" | ")}`);
+    assert.ok(most.words.length <= WORDS_MAX, `${most.words.length}: ${most.words.join(" ")}`);
+    await person.close();
+  });
+}
+
+test("at every size, the first screen has the fault tools, the seed and Share, and the card is an early tab stop", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  for (const [width, height] of [
+    [1366, 768],
+    [390, 844],
+    [360, 640],
+    [844, 390],
+    [667, 375],
+  ]) {
+    await page.setViewportSize({ width, height });
+    await person.open("");
+    const buttons = ["Crash", "Partition", "Clog", "Heal", "Invariants hold", "Stories", "Share", "Explore"].map((name) => person.button(name));
+    for (const control of [...buttons, page.getByRole("textbox", { name: "seed" }), page.getByLabel("Random faults")]) {
+      const box = await control.boundingBox();
+      assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, `${control} at ${width}`);
+    }
+    const area = async (part) => page.locator(part).evaluate(({ offsetWidth, offsetHeight }) => offsetWidth * offsetHeight);
+    assert.ok((await area("vsr-stage")) > (await area("vsr-matrix")), `the cluster at ${width}`);
+    let stops = 0;
+    for (; (await page.locator("vsr-card .row button:focus").count()) === 0; stops += 1) {
+      assert.ok(stops < 10, `tab stops at ${width}`);
+      await page.keyboard.press("Tab");
+    }
+  }
+  await person.close();
+});
+
+test("Explore and the events stay as the visitor left them, and a URL that names a view opens it", async () => {
+  const person = await Person.calm(site, LAPTOP);
+  const { page } = person;
+  const views = page.getByRole("tablist", { name: "Views" });
+  await person.open("v=1&at=50", "?view=charts");
+  await views.getByRole("tab", { name: "Charts", selected: true }).waitFor();
+  await person.view("Cluster");
+  assert.ok(await views.isVisible(), "the tabs stay under the pointer");
+  await person.open("v=1&at=50", "?group=meta");
+  await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
+  await person.open("v=1&story=a5&at=40", "?table=disk");
+  await page.getByRole("button", { name: "Disk", pressed: true }).waitFor();
+
+  await person.open("v=1&story=a5");
+  assert.deepEqual([await views.count(), await person.log.count()], [0, 0]);
+  await person.button("Show events").click();
+  await person.button("Next").click();
+  await person.log.waitFor();
+  await person.button("Explore").click();
+  await person.open("");
+  await person.view("Fuzz");
+  assert.equal(await person.button("Explore").getAttribute("aria-expanded"), "true");
+  await person.button("Explore").click();
+  await person.replica(0).waitFor();
+  await person.open("");
+  assert.equal(await views.count(), 0);
+  await person.close();
+});
+
+test("the events list decisions, and routine and lost messages are a filter away", async () => {
+  const person = await Person.calm(site, LAPTOP);
+  await person.open("v=1&seed=7&load=0&act=1.warm.1_100.crash.2_101.write.c0&at=130");
+  await person.log.getByText(/^committed op 3/).waitFor();
+  const routine = person.log.getByText(/could not deliver|appended op 3/);
+  assert.equal(await routine.count(), 0);
+  await person.listEvents("replication", "lost packets");
+  for (const text of ["could not deliver", "appended op 3"]) await routine.filter({ hasText: text }).first().waitFor();
+  await person.close();
+});
+
+test("Settings lists changed settings first, in milliseconds, and counts the shown group's view changes", async () => {
+  const person = await Person.calm(site, LAPTOP);
+  const { page } = person;
+  await person.open("v=1&heartbeat-wait=200&act=100.crash.0&at=600");
+  await person.tab("Settings");
+  const changed = page.getByRole("region", { name: "Changed settings" });
+  assert.deepEqual(await changed.locator("label, output").allInnerTexts(), ["Heartbeat timeout", "2000 ms"]);
+  await changed.getByText("Default: 5000 ms.").waitFor();
+  await page.getByRole("tab", { name: /^metadata\s+view 1/ }).waitFor();
+  assert.equal(await page.locator("dt:has-text('view changes') + dd").innerText(), "1");
+
+  await person.button("Run until…").click();
+  await person.button("Commit").click();
+  const [notice, tabs] = [await page.locator(".notice").boundingBox(), await page.getByRole("tablist", { name: "Views" }).boundingBox()];
+  assert.ok(notice.y > tabs.y + tabs.height, "the notice leaves the tabs free");
+  await person.close();
+});
+
+test("on a phone, a replica's menu closes after an action, and the library opens without the keyboard", async () => {
+  const person = await Person.calm(site, PHONE);
+  const { page } = person;
+  await person.open(`v=1&seed=7&${QUICK}&at=204`);
+  await person.replica(0).tap();
+  await person.button("Crash replica 0").tap();
+  await person.replica(0, "crashed").waitFor();
+  assert.equal(await page.getByRole("toolbar", { name: "Actions" }).count(), 0);
+  await person.button("Stories").tap();
+  await page.getByRole("heading", { name: "Challenges" }).waitFor();
+  assert.equal(await page.locator("input:focus").count(), 0);
+  await person.close();
+});
+
+test("at 150% zoom, a story keeps the status line and the view numbers", async () => {
+  const person = await Person.calm(site, { viewport: { width: 911, height: 430 } });
+  await person.open("v=1&story=opening&at=137");
+  await person.page.locator("vsr-narration").waitFor();
+  const views = person.page.locator("vsr-stage .drawing").getByText(/\b(view |v)1$/);
+  assert.equal(await views.count(), 3);
+  await person.close();
+});
