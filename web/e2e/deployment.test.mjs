@@ -48,7 +48,7 @@ test("on a phone, a region fails from a replica's card and its chip restores it"
 test("quorums that are no majority are named, and the Fuzz view expects unsafe ones to fail", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=5&replicas=7&act=51.cut.056-1234&at=607");
-  await person.button("3 commit, 5 change the view").click();
+  await person.button("Flexible quorums: 3 of 7 to commit, 5 to change view").click();
   await person.page.getByRole("link", { name: "Why a quorum need not be a majority" }).waitFor();
   await person.page.goto(`${site.url}?view=fuzz#v=1&replication-quorum=1&view-change-quorum=2`);
   await person.page.getByText("a replication quorum of 1 and a view change quorum of 2 need not intersect").waitFor();

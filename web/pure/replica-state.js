@@ -26,7 +26,7 @@ export function diskFaults({ disk, log }) {
 }
 
 /** @param {string | undefined} role @returns {boolean} whether the role means that the process is not running */
-export const isDownRole = (role) => role === "crashed" || role === "killed" || role === "exited";
+export const isDownRole = (role) => role === "crashed" || role === "killed" || role === "exited" || role === "halted";
 
 /** @param {import("./types.js").Replica} replica @returns {boolean} whether the machine is on, so that a power cut can still lose its page cache */
 export const hasPower = ({ up, disk }) => up || disk.killed;
@@ -50,21 +50,23 @@ export function displayedTimer(replica) {
  * @param {import("./types.js").Replica} replica
  * @returns {string} its role or status, in one or two words
  */
-export function roleOf(replica) {
+function roleOf(replica) {
   if (!replica.up) return replica.disk.killed ? "killed" : replica.disk.starts_again === null ? "crashed" : "exited";
   if (replica.paused) return "paused";
   if (replica.status === "view-change") return "view change";
   if (replica.status === "recovering" || replica.status === "recovering-head") return "recovering";
   if (replica.status === "rebuilding") return "rebuilding";
   if (replica.status === "booting") return "starting";
-  return replica.primary ? "primary" : "backup";
+  if (replica.primary) return replica.abdicated ? "abdicated" : "primary";
+  return "backup";
 }
 
 /**
  * @param {import("./types.js").Replica} replica
- * @param {import("./types.js").Diagnosis} diagnosis
- * @returns {string} like `roleOf`, but "stale primary" for a deposed primary that does not know it yet
+ * @param {Pick<import("./types.js").Frame, "diagnosis" | "active_faults">} frame
+ * @returns {string} like `roleOf`, but "halted" for a replica that stopped itself, and "stale primary" for a deposed primary that still acts as one
  */
-export function roleInTruth(replica, diagnosis) {
-  return diagnosis.stale_primaries.includes(replica.id) ? "stale primary" : roleOf(replica);
+export function roleInTruth(replica, { diagnosis, active_faults: faults }) {
+  if (faults.some(({ kind, by, undo }) => kind === "crashed" && by === null && undo.includes(`restart.${replica.id}`))) return "halted";
+  return !replica.abdicated && diagnosis.stale_primaries.includes(replica.id) ? "stale primary" : roleOf(replica);
 }

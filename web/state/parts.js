@@ -4,6 +4,7 @@
  */
 
 import { StoryNavigation } from "./story/navigation.js";
+import { announceStatus } from "./announcer.js";
 import { Beside } from "./beside.js";
 import { Forecaster } from "./forecaster.js";
 import { Hand } from "./hand.js";
@@ -34,6 +35,7 @@ export function makeParts(clock = null) {
   const recorder = new Recorder(store);
   const teller = new StoryPlayback(store);
   openCuedHistories(store);
+  announceStatus(store);
   const reader = new Reader(store, player, recorder, teller);
   const travel = new Travel(store, recorder, reader);
   const forecaster = new Forecaster(store, travel);

@@ -3,6 +3,7 @@
  * what the conductor hands it and changes the store. Must never advance a run.
  */
 
+import { isShown } from "../pure/groups.js";
 import { comparePositions } from "../pure/link.js";
 import { rowText } from "../pure/labels.js";
 import { branchWith, changeBranch, historyOf, lineageOf } from "./branches.js";
@@ -190,7 +191,9 @@ export class Recorder {
       if (row.refused !== null && row.by === "person") this.#store.notify(`Action rejected: ${row.refused}.`, "warn");
       if (row.packet !== null && row.fate !== null && row.fate !== "delivered") this.bursts.push({ row, at: time });
     }
-    for (const row of marks) if (row.big) this.#store.say(rowText(row));
+    // During playback, the announcer sums events up in the status line.
+    const { frame, isPlaying } = this.#store.state;
+    if (!isPlaying) for (const row of marks) if (row.big && isShown(row, frame)) this.#store.say(rowText(row));
     if (this.bursts.length > BURSTS_MAX) this.bursts.splice(0, this.bursts.length - BURSTS_MAX);
   }
 

@@ -2,10 +2,12 @@
 
 import { css, html, nothing } from "lit";
 import { firstDivergentOp } from "../../pure/analysis/divergence.js";
+import { verdictOf } from "../../pure/verdict.js";
 import { figure, shared, Panel } from "../panel.js";
 import "../stage/matrix.js";
 import "../stage/stage.js";
 import { diagram } from "./secondary.js";
+import { verdictIcon, verdictStyles } from "./verdict.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 
@@ -14,6 +16,7 @@ export class Pair extends Panel {
   /** @override */
   static styles = [
     shared,
+    verdictStyles,
     css`
       :host {
         display: grid;
@@ -42,11 +45,8 @@ export class Pair extends Panel {
         margin: 0;
       }
       .state {
-        color: var(--ok);
+        color: var(--verdict);
         font-size: 14px;
-      }
-      .bad {
-        color: var(--bad);
       }
       vsr-matrix {
         border-top: 1px solid var(--rule);
@@ -180,9 +180,9 @@ export class Pair extends Panel {
  * @param {Frame} frame
  * @param {number | null} parted
  */
-function stateOf({ violations }, parted) {
-  const isBroken = violations.length > 0;
-  return html`<span class="state ${isBroken ? "bad" : ""}">${isBroken ? "✕ invariant violated" : "✓ invariants hold"}</span>
+function stateOf(frame, parted) {
+  const { state, label, detail } = verdictOf(frame);
+  return html`<span class="state" data-verdict=${state} title=${detail || nothing}>${verdictIcon(state)} ${label}</span>
     ${parted === null ? nothing : html`<span class="soft small">logs diverge at op ${parted}</span>`}`;
 }
 

@@ -1,30 +1,64 @@
-/** The verdict in the header: a button that opens the Invariants panel. */
+/** The verdict on the shown run, as a button that opens the Invariants panel, and the icon and colours of every verdict on the page. */
 
-import { css, html } from "lit";
-import { violatedProperties } from "../../pure/violations.js";
+import { css, html, nothing } from "lit";
+import { comparePositions } from "../../pure/link.js";
+import { VERDICT_ICONS, verdictOf } from "../../pure/verdict.js";
+import { historyOf } from "../../state/branches.js";
+import { liveOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
+
+/** Colours the element with a verdict's state in `data-verdict`, and sizes its icon. */
+export const verdictStyles = css`
+  [data-verdict] {
+    --verdict: var(--bad);
+  }
+  [data-verdict="holds"] {
+    --verdict: var(--ok);
+  }
+  [data-verdict="suspended"] {
+    --verdict: var(--soft);
+  }
+  .verdict-icon {
+    width: 15px;
+    height: 15px;
+    vertical-align: -2px;
+    fill: none;
+    stroke: var(--verdict);
+    stroke-width: 1.8;
+  }
+`;
+
+/** @param {import("../../pure/verdict.js").VerdictState} state */
+export function verdictIcon(state) {
+  return html`<svg class="verdict-icon" viewBox="0 0 16 16" aria-hidden="true"><path d=${VERDICT_ICONS[state]} /></svg>`;
+}
+
+/**
+ * Like `verdictOf`, but knows of a violation that the timeline shows ahead of a rewound run.
+ * @param {Readonly<import("../../state/store.js").State>} state
+ */
+export function shownVerdict(state) {
+  const { frame, branches, branch, shown } = state;
+  const marks = comparePositions(shown, liveOf(state)) < 0 ? historyOf(branches, branch).marks : [];
+  return frame && verdictOf(frame, marks.find(({ kind }) => kind === "violation")?.tick);
+}
 
 export class Verdict extends Panel {
   /** @override */
   static styles = [
     shared,
+    verdictStyles,
     css`
-      button.status {
+      button.quiet {
         padding-inline: 7px;
-        color: var(--ok);
+        color: var(--verdict);
       }
-      button.violated {
-        color: var(--bad);
+      button.quiet:is([data-verdict="violated"], [data-verdict="lost"]) {
         background: var(--bad-wash);
         font-weight: 600;
       }
-      @media (width < 1380px) {
-        .noun {
-          display: none;
-        }
-      }
       @media (width < 1140px) {
-        .long {
+        :host(:not([labelled])) span {
           display: none;
         }
       }
@@ -32,17 +66,17 @@ export class Verdict extends Panel {
   ];
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ frame }) {
-    return [frame?.violations.length, frame?.violations.at(-1)?.property];
+  watched(state) {
+    return Object.values(shownVerdict(state) ?? {});
   }
 
   /** @override */
   render() {
-    const count = violatedProperties(this.state.frame?.violations ?? []).length;
-    const noun = count === 1 ? "invariant" : "invariants";
-    const label = count === 0 ? "Invariants hold" : `${count} ${noun} violated`;
-    return html`<button class="quiet status ${count > 0 ? "violated" : ""}" aria-label=${label} title=${label} @click=${() => this.app.store.showTab("checks")}>
-      ${count === 0 ? "✓" : "✕"}<span class="long"> ${count === 0 ? label : html`${count} <span class="noun">${noun} </span>violated`}</span>
+    const verdict = shownVerdict(this.state);
+    if (!verdict) return nothing;
+    const { state, label, detail } = verdict;
+    return html`<button class="quiet" data-verdict=${state} aria-label=${label} title=${detail || label} @click=${() => this.app.store.showTab("checks")}>
+      ${verdictIcon(state)} <span>${label}</span>
     </button>`;
   }
 }

@@ -8,6 +8,7 @@ import { logPictureOf } from "../../pure/share/log-picture.js";
 import { detailedPictureOf } from "../../pure/share/picture.js";
 import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
 import { stillOf } from "../../pure/share/still.js";
+import { verdictOf } from "../../pure/verdict.js";
 import { shared, Panel } from "../panel.js";
 import { exportStyles } from "./export-styles.js";
 
@@ -74,7 +75,7 @@ export class ImageExport extends Panel {
     const words = this.#hasCaption && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
     /** @type {Parameters<typeof slideOf>[0]["draw"]} */
     const draw = (form) => (this.#subject === "logs" ? logPictureOf(frame, form) : detailedPictureOf(frame, still, form));
-    return slideOf({ title: words.title, text: words.text, look: this.#theme, size: this.#size, faces: this.#fontFaces, draw });
+    return slideOf({ title: words.title, text: words.text, look: this.#theme, size: this.#size, verdict: verdictOf(frame), faces: this.#fontFaces, draw });
   }
 
   /** @param {string} svg */

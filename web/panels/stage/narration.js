@@ -2,8 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { milestoneLine } from "../../pure/stage/milestone.js";
-import { narrate } from "../../pure/stage/narration.js";
+import { statusLine } from "../../pure/stage/status-line.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { Panel, shared } from "../panel.js";
 
@@ -23,14 +22,14 @@ export class Narration extends Panel {
         min-width: 0;
       }
       .line {
-        --height: 38px;
+        --height: var(--line-height, 38px);
         display: flex;
         gap: 8px;
         align-items: center;
         max-width: 100%;
         height: calc(var(--height) + 2px);
         min-height: 0;
-        line-height: 18px;
+        line-height: max(18px, 1.2em);
         text-align: left;
       }
       p::before {
@@ -46,6 +45,10 @@ export class Narration extends Panel {
       }
       .stalled::before {
         border-width: 5px;
+        border-radius: 1px;
+      }
+      .lost::before {
+        border: 5px solid var(--bad);
         border-radius: 1px;
       }
       .text {
@@ -97,6 +100,15 @@ export class Narration extends Panel {
     `,
   ];
 
+  /** @override */
+  static properties = { ...Panel.properties, milestone: { attribute: false } };
+
+  constructor() {
+    super();
+    /** A milestone to show instead of the one that playback has slowed down for. @type {import("../../pure/types.js").Milestone | null} */
+    this.milestone = null;
+  }
+
   /** When the engine began to report the current stall. @type {number | null} */
   #stalledSince = null;
   #sizes = new ResizeObserver(() => this.#fit());
@@ -145,8 +157,8 @@ export class Narration extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ frame, forecast, isPlaying, milestone }) {
-    return [frame, forecast, isPlaying, milestone];
+  watched({ frame, forecast, isPlaying, milestone, caption }) {
+    return [frame, forecast, isPlaying, milestone, caption?.step];
   }
 
   /** @override */
@@ -157,25 +169,22 @@ export class Narration extends Panel {
 
   /** @override */
   render() {
-    const { frame, forecast } = this.state;
+    const { frame, caption, milestone } = this.state;
     if (!frame) return nothing;
-    const [violated, ...others] = violatedProperties(frame.violations);
-    if (violated) {
-      const { words, tick } = violated.first;
-      return html`<button class="line" title=${words} @click=${() => (isEmbed ? this.app.store.showHistory(violated.property) : this.app.store.showTab("checks"))}>
-        <span class="text"><b>Violated at tick ${tick}:</b> ${words}</span>
+    const line = statusLine(frame, { ...this.state, milestone: this.milestone ?? milestone });
+    // The empty line keeps its height, so that a stall does not move the cluster.
+    if (!line) return html`<div class="line"></div>`;
+    const { tone, label, loss, text } = line;
+    if (tone === "violated") {
+      const [{ property }, ...others] = violatedProperties(frame.violations);
+      return html`<button class="line" title=${text} @click=${() => (isEmbed ? this.app.store.showHistory(property) : this.app.store.showTab("checks"))}>
+        <span class="text"><b>${label}:</b> ${text}</span>
         ${others.length === 0 ? nothing : html`<u>${others.length} more</u>`}
       </button>`;
     }
-    if (this.state.milestone) {
-      const { label, text } = milestoneLine(this.state.milestone);
-      return html`<p class="line num waiting"><span class="text"><span class="phase">${label}:</span> ${text}</span></p>`;
-    }
-    const { tone, text } = narrate(frame, forecast);
-    const why = this.#stalledSince !== null && performance.now() - this.#stalledSince >= STALL_MS;
-    const lost = frame.totals.acked_ops_lost ?? 0;
-    const loss = lost > 0 ? html`<strong>${lost} acknowledged ${lost === 1 ? "op" : "ops"} lost.</strong> ` : nothing;
-    return html`<p class="line num ${tone}"><span class="text">${loss}${why ? html`<b>Why is nothing committing?</b> ` : nothing}${text}</span></p>`;
+    const asksWhy = !caption && this.#stalledSince !== null && performance.now() - this.#stalledSince >= STALL_MS;
+    const lead = label ? html`<span class="phase">${label}:</span> ` : asksWhy ? html`<b>Why is nothing committing?</b> ` : nothing;
+    return html`<p class="line num ${loss ? "lost" : tone}"><span class="text">${loss ? html`<strong>${loss}</strong> ` : nothing}${lead}${text}</span></p>`;
   }
 }
 

@@ -101,7 +101,7 @@ export class Roster extends Panel {
               <button class=${hueOf(replica.view)} @click=${() => store.selectReplica(replica.id, false)}>
                 <span class="unseen">Select replica ${replica.id}:</span>
                 <b>R${replica.id}</b>
-                <span class="grow">${roleInTruth(replica, frame.diagnosis)}</span>
+                <span class="grow">${roleInTruth(replica, frame)}</span>
                 <span class="soft num">view ${replica.view}${replica.up ? `, committed ${replica.commit_min} of ${replica.head}` : ""}</span>
               </button>
             </li>`,

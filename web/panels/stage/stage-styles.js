@@ -136,6 +136,11 @@ export const stageStyles = css`
     font-size: 13px;
     white-space: nowrap;
   }
+  @container (width < 480px) {
+    button.sizes span {
+      display: none;
+    }
+  }
   button.unsafe {
     border-color: var(--bad);
     color: var(--bad);

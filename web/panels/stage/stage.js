@@ -192,7 +192,7 @@ export class Stage extends FaultPanel {
   #quorums(frame) {
     const { replication, view_change: viewChange } = frame.quorums;
     const isUnsafe = hasUnsafeQuorums(frame);
-    const text = `${replication} ${replication === 1 ? "commits" : "commit"}, ${viewChange} ${viewChange === 1 ? "changes" : "change"} the view`;
+    const text = html`<span>Flexible quorums: </span>${replication} of ${frame.replica_count} to commit, ${viewChange} to change view`;
     return html`<div @keydown=${this.keepEscape}>
       <button class="sizes ${isUnsafe ? "unsafe" : ""}" popovertarget="quorums" @click=${() => placePopover(this.#part("#quorums"), this.#part(".sizes"), QUORUMS_WIDTH)}>${isUnsafe ? "Unsafe quorums" : text}</button>
       <div id="quorums" popover tabindex="0">

@@ -49,7 +49,7 @@ function describeNode(frame, node) {
   const replica = frame.replicas[Number(node)];
   if (!replica) return "";
   const facts = [
-    `Replica ${node}, ${roleInTruth(replica, frame.diagnosis)}, view ${replica.view}`,
+    `Replica ${node}, ${roleInTruth(replica, frame)}, view ${replica.view}`,
     replica.up && `committed ${replica.commit_min} of ${replica.head}`,
     ...diskFaults(replica),
     isClockOff(replica) && "clock skew",

@@ -4,13 +4,17 @@ import { css, html, nothing } from "lit";
 import { invariantUrl } from "../../pure/manual.js";
 import { byTopic, matches } from "../../pure/filter.js";
 import { countText, durationText } from "../../pure/format.js";
+import { invariantState } from "../../pure/verdict.js";
 import { violatedProperties } from "../../pure/violations.js";
 import "../history/history.js";
+import { shownVerdict, verdictIcon, verdictStyles } from "../layout/verdict.js";
 import { shared } from "../panel.js";
 import { CatalogPanel, catalogStyles } from "./catalog-panel.js";
 
-/** Verdicts whose names do not explain themselves. @type {Record<string, string>} */
-const VERDICTS = { excused: "Expected stall", stuck: "Unexpected stall", "story-stuck": "Script did not finish", "engine-fault": "Engine error" };
+/** What an invariant's icon means. */
+const STATES = { holds: "holds", suspended: "suspended now", lost: "data lost outside the fault model", violated: "violated" };
+/** The engine's verdicts that say more than "Invariants hold". @type {Record<string, string>} */
+const OUTCOMES = { converged: "Converged", vacuous: "Vacuous", "story-stuck": "Script did not finish" };
 
 /** What the oracles say. */
 export class Checks extends CatalogPanel {
@@ -18,22 +22,18 @@ export class Checks extends CatalogPanel {
   static styles = [
     shared,
     catalogStyles,
+    verdictStyles,
     css`
       li {
+        position: relative;
         display: grid;
         grid-template-columns: 20px 1fr auto;
         gap: 2px 8px;
         padding: 7px 0;
         border-top: 1px solid var(--rule);
       }
-      li svg {
-        width: 15px;
-        height: 15px;
-        margin-top: 3px;
-        color: var(--ok);
-      }
-      li .violated {
-        color: var(--bad);
+      .state {
+        color: var(--verdict);
       }
       .name {
         font-weight: 600;
@@ -53,15 +53,14 @@ export class Checks extends CatalogPanel {
         font-weight: 600;
       }
       .verdict {
-        border-left: 3px solid var(--edge);
+        border-left: 3px solid var(--verdict);
         padding-left: 12px;
         margin-bottom: 14px;
       }
       .verdict b {
         display: block;
       }
-      h2::first-letter,
-      .verdict b::first-letter {
+      h2::first-letter {
         text-transform: uppercase;
       }
       .violations {
@@ -144,16 +143,17 @@ export class Checks extends CatalogPanel {
     const { frame } = this.state;
     if (!frame) return nothing;
     const { verdict } = frame;
+    const shown = shownVerdict(this.state);
     // A history stays open while its reader visits the steps before the violation.
     const { follow } = this.state;
     const isAhead = follow?.startsWith("I") && !frame.violations.some(({ property }) => property === follow);
     const invariants = this.catalog.invariants.flatMap(({ id, kind, meaning, when }) => {
       const check = frame.checks.find((other) => other.id === id);
       const suspensions = frame.suspensions.filter(({ invariant }) => invariant === id);
-      return check && matches(this.query, id, check.name, kind, meaning, when) ? { ...check, topic: kind, meaning, when, suspensions } : [];
+      return check && matches(this.query, id, check.name, kind, meaning, when) ? { ...check, state: invariantState(frame, check), topic: kind, meaning, when, suspensions } : [];
     });
     return html`${this.filterBox("Filter invariants", invariants.length > 0)}
-      ${(verdict.kind === "running" && !verdict.text) || frame.violations.length > 0 ? nothing : html`<p class="verdict"><b>${VERDICTS[verdict.kind] ?? verdict.kind.replace("-", " ")}</b> ${verdict.text}</p>`}
+      ${shown && frame.violations.length === 0 ? summary(shown, verdict) : nothing}
       ${verdict.kind === "excused" && !isAhead ? html`<p class="row"><button @click=${() => this.app.store.showHistory("I12")}>Show history</button></p>` : nothing}
       ${isAhead ? html`<vsr-history .app=${this.app}></vsr-history>` : nothing}
       ${frame.violations.length === 0 ? nothing : this.#violations(frame)}
@@ -193,12 +193,18 @@ export class Checks extends CatalogPanel {
   }
 }
 
-/** @param {import("../../pure/types.js").Check & { meaning: string, when: string, suspensions: import("../../pure/types.js").Frame["suspensions"] }} invariant */
+/** @param {import("../../pure/verdict.js").PageVerdict} shown @param {import("../../pure/types.js").Frame["verdict"]} verdict the engine's */
+function summary({ state, label, detail }, { kind, text }) {
+  if (!detail && !text) return nothing;
+  const outcome = state === "holds" && OUTCOMES[kind];
+  return html`<p class="verdict" data-verdict=${state}><b>${verdictIcon(state)} ${outcome || label}</b> ${detail} ${text}</p>`;
+}
+
+/** @param {Omit<import("../../pure/types.js").Check, "state"> & { state: keyof typeof STATES, meaning: string, when: string, suspensions: import("../../pure/types.js").Frame["suspensions"] }} invariant */
 function invariantRow({ id, name, state, compared, meaning, when, suspensions }) {
-  const icon = state === "holds" ? "M2.5 8.5l3.6 3.8L13.5 4" : "M3 3l10 10M13 3L3 13";
-  return html`<li>
-    <svg class=${state} viewBox="0 0 16 16" role="img" aria-label=${state}><path d=${icon} fill="none" stroke="currentColor" stroke-width="2"/></svg>
-    <span><span class="name">${name}</span> <a class="id" href=${invariantUrl(id)} target="_blank">${id}</a></span>
+  return html`<li data-verdict=${state}>
+    <span>${verdictIcon(state)}</span>
+    <span><span class="name">${name}</span> <a class="id" href=${invariantUrl(id)} target="_blank">${id}</a> <span class=${state === "holds" ? "unseen" : "state small"}>${STATES[state]}</span></span>
     <span class="soft small num">${compared > 0 ? `${countText(compared)} ${compared === 1 ? "check" : "checks"}` : nothing}</span>
     <span class="text">${meaning}</span>
     <span class="text soft"><i>Checked:</i> ${when}</span>

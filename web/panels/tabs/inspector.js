@@ -10,7 +10,7 @@ import { durationText } from "../../pure/format.js";
 import { nodeLabel } from "../../pure/stage/sides.js";
 import { rowText, timerText } from "../../pure/labels.js";
 import { classOf, KINDS, packetText } from "../../pure/message-kinds.js";
-import { roleInTruth, roleOf } from "../../pure/replica-state.js";
+import { roleInTruth } from "../../pure/replica-state.js";
 import { clockText } from "./clock-verbs.js";
 import { stateOf } from "./disk-verbs.js";
 import "./wire.js";
@@ -172,10 +172,10 @@ export class Inspector extends Panel {
    * @param {Frame} frame
    */
   #replica(replica, frame) {
-    const role = roleInTruth(replica, frame.diagnosis);
+    const role = roleInTruth(replica, frame);
     const before = this.#before?.replicas[replica.id];
-    const leads = replica.primary ? `${role} of view ${replica.view}` : `${role}, view ${replica.view}`;
-    if (!replica.up) return this.#down(replica);
+    const leads = role.endsWith("primary") ? `${role} of view ${replica.view}` : `${role}, view ${replica.view}`;
+    if (!replica.up) return this.#down(replica, role);
     return html`<section class=${hueOf(replica.view)} aria-label="Replica ${replica.id}">
       <h2>Replica ${replica.id} <span class="tag">${leads}</span></h2>
       <dl class="num">
@@ -211,10 +211,11 @@ export class Inspector extends Panel {
   /**
    * Without power only the disk speaks.
    * @param {Replica} replica
+   * @param {string} role
    */
-  #down(replica) {
+  #down(replica, role) {
     return html`<section class=${hueOf(replica.view)} aria-label="Replica ${replica.id}">
-        <h2>Replica ${replica.id} <span class="tag">${roleOf(replica)}</span></h2>
+        <h2>Replica ${replica.id} <span class="tag">${role}</span></h2>
         <p class="lead">Its in-memory state is lost. ${replica.disk.killed ? html`It will restart from this state on disk, plus any writes in its <vsr-term word="page cache">page cache</vsr-term>.` : "It will restart from this state on disk."}</p>
         <dl class="num">
           <dt><vsr-term word="view">view</vsr-term></dt>

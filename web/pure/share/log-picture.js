@@ -15,7 +15,8 @@ const ROW_MAX = 62;
  * @param {{ width: number, height: number, look: import("../stage/palette.js").Look }} form
  * @returns {string}
  */
-export function logPictureOf({ replicas, client_count, data, diagnosis }, { width, height, look }) {
+export function logPictureOf(frame, { width, height, look }) {
+  const { replicas, client_count, data } = frame;
   const { stage, ink, soft, faint, rule, on, views } = PALETTES[look];
   const count = Math.max(2, Math.floor((width - LABEL) / COLUMN_MIN));
   const ops = logColumns(Math.max(...replicas.map(({ head }) => head)), count, data.pinned_ops);
@@ -29,7 +30,7 @@ export function logPictureOf({ replicas, client_count, data, diagnosis }, { widt
   );
   const rows = replicas.map((replica, at) => {
     const y = top + at * row;
-    const role = roleInTruth(replica, diagnosis);
+    const role = roleInTruth(replica, frame);
     const hue = replica.up ? (views[hueIndex(replica.view)] ?? ink) : faint;
     const label =
       `<text x="0" y="${round(y + side / 2 + 1)}" font-size="17" font-weight="600" fill="${hue}">R${replica.id}</text>` +

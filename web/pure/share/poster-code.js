@@ -201,9 +201,9 @@ function linesOf(label, ending, count) {
 function logs({ frame: { replicas }, choice }) {
   const ops = logColumns(Math.max(...replicas.map(({ head }) => head)), OPS, opsOf(choice.ops, OPS), OPS - 1);
   const [column, row] = [WIDTH / OPS, 900 / replicas.length];
-  return replicas.flatMap(({ id, log }, index) => {
+  return replicas.flatMap(({ id, log, pinned }, index) => {
     const y = 50 + (index + 0.5) * row;
-    const cells = log
+    const cells = [...pinned, ...log]
       .filter(({ op, state }) => ops.includes(op) && state !== "missing")
       .map(({ op, view, state }) => {
         const x = LEFT + ops.indexOf(op) * column;

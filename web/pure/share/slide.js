@@ -1,6 +1,7 @@
 /** A self-contained SVG slide: title, drawing and caption. User text is escaped. */
 
 import { PALETTES } from "../stage/palette.js";
+import { VERDICT_ICONS } from "../verdict.js";
 import { isRightToLeft, wrapText } from "./wrap.js";
 
 /** The slide's size in SVG units. Each export size is a multiple of it. */
@@ -23,18 +24,20 @@ export const SLIDE_SIZES = { post: { name: "a post, 1200 × 675", scale: 1.25 },
  * @param {string} slide.text
  * @param {import("../stage/palette.js").Look} slide.look
  * @param {SlideSize} slide.size
+ * @param {import("../verdict.js").PageVerdict} [slide.verdict] shown in a corner, unless the invariants hold
  * @param {string} slide.faces `@font-face` rules that embed the fonts
  * @param {(form: { width: number, height: number, look: import("../stage/palette.js").Look }) => string} slide.draw returns the drawing as
  *   SVG markup of the given size
  * @returns {{ svg: string, width: number, height: number }}
  */
-export function slideOf({ title, text, look, size, faces, draw }) {
-  const { stage, ink, soft } = PALETTES[look];
+export function slideOf({ title, text, look, size, verdict, faces, draw }) {
+  const { stage, ink, soft, bad } = PALETTES[look];
   const { scale } = SLIDE_SIZES[size];
   const titles = wrapText(title, (WIDTH - 2 * MARGIN) / (TITLE.size * BOLD_SERIF), TITLE.linesMax);
   const lines = wrapText(text, (WIDTH - 2 * MARGIN) / TEXT.size, TEXT.linesMax);
   const top = titles.length === 0 ? MARGIN / 2 : MARGIN + titles.length * TITLE.line;
-  const bottom = lines.length === 0 ? MARGIN / 2 : MARGIN + lines.length * TEXT.line;
+  const hasVerdict = verdict !== undefined && verdict.state !== "holds";
+  const bottom = lines.length === 0 && !hasVerdict ? MARGIN / 2 : MARGIN + lines.length * TEXT.line;
   const form = { width: WIDTH - 2 * MARGIN, height: HEIGHT - top - bottom, look };
   /** @param {string} words @param {boolean} isRtl @param {number} y @param {string} style */
   const write = (words, isRtl, y, style) =>
@@ -52,6 +55,7 @@ export function slideOf({ title, text, look, size, faces, draw }) {
     ),
     `<g transform="translate(${MARGIN} ${top})">${draw(form)}</g>`,
     ...lines.map((line, index) => write(line, isRightToLeft(text), HEIGHT - bottom + TEXT.line * (index + 1) - 4, `font-size="${TEXT.size}" fill="${soft}"`)),
+    hasVerdict ? verdictMarkup(verdict, verdict.state === "suspended" ? soft : bad) : "",
   ];
   const [width, height] = [WIDTH * scale, HEIGHT * scale];
   const type = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
@@ -60,6 +64,12 @@ export function slideOf({ title, text, look, size, faces, draw }) {
     width,
     height,
   };
+}
+
+/** @param {import("../verdict.js").PageVerdict} verdict @param {string} colour */
+function verdictMarkup({ state, label }, colour) {
+  const icon = `<path d="${VERDICT_ICONS[state]}" fill="none" stroke="${colour}" stroke-width="1.8"/>`;
+  return `<g transform="translate(${MARGIN} ${HEIGHT - 26})">${icon}<text x="22" y="13" font-size="15" font-weight="600" fill="${colour}">${label}</text></g>`;
 }
 
 /** @param {string} text */

@@ -56,7 +56,21 @@ import { displayedTimer, diskFaults, isClockOff, isDamaged, roleInTruth } from "
 export const CELLS = 8;
 
 /** Codes store an index into this list, so add new roles at the end. */
-const ROLES = ["backup", "primary", "stale primary", "view change", "recovering", "rebuilding", "starting", "paused", "crashed", "killed", "exited"];
+const ROLES = [
+  "backup",
+  "primary",
+  "stale primary",
+  "view change",
+  "recovering",
+  "rebuilding",
+  "starting",
+  "paused",
+  "crashed",
+  "killed",
+  "exited",
+  "halted",
+  "abdicated",
+];
 const CELL_STATES = /** @type {const} */ (["", "known", "done"]);
 const CLIENT_STATES = /** @type {const} */ (["idle", "registers", "asks"]);
 const BLOCKS = /** @type {const} */ (["", "cut", "partitioned"]);
@@ -85,7 +99,7 @@ export function stillOf(frame, packets, now, forecast = {}) {
     replicas: frame.replicas.map((replica) => {
       const timer = replica.up && !replica.paused ? displayedTimer(replica) : null;
       return {
-        role: roleInTruth(replica, frame.diagnosis),
+        role: roleInTruth(replica, frame),
         view: replica.view,
         wait: timer ? timer.left / Math.max(1, timer.of) : 0,
         cells: Array.from({ length: CELLS }, (_, index) => cellOf(replica, newest - CELLS + 1 + index)),
@@ -164,8 +178,10 @@ export function idleStill(replicas, clients) {
  * @param {number} op
  * @returns {StillCell}
  */
-function cellOf({ head, log, view }, op) {
-  const entry = op <= head ? log.find((each) => each.op === op) : undefined;
+function cellOf({ head, log, pinned, checkpoint, view }, op) {
+  const entry = op <= head ? (log.find((each) => each.op === op) ?? pinned.find((each) => each.op === op)) : undefined;
+  // An op that has left the log is in the checkpoint.
+  if (!entry && op <= checkpoint) return { state: "done", hue: hueIndex(view), isDamaged: false };
   const state = !entry || entry.state === "missing" ? "" : entry.state === "committed" ? "done" : "known";
   return { state, hue: hueIndex(entry?.view ?? view), isDamaged: entry !== undefined && isDamaged(entry) };
 }

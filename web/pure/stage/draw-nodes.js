@@ -27,7 +27,7 @@ export function drawReplica({ role, view }, r, { stage, sheet, ink, soft, rule, 
   const parts = [
     isDown
       ? tag("circle", { r: r * 0.95, fill: FAULT.ink, stroke: FAULT.fill, "stroke-width": r * 0.1, "stroke-dasharray": role !== "crashed" && r / 4 }) +
-        at({ x: 0, y: -r * 0.3 }, line(crossPath(r * 0.27), FAULT.fill, r * 0.16))
+        at({ x: 0, y: -r * 0.3 }, line(role === "halted" ? `M${-r * 0.36} 0H${r * 0.36}` : crossPath(r * 0.27), FAULT.fill, r * 0.16))
       : tag("circle", { r: r * 0.96, fill: sheet, stroke: rule, "stroke-width": r * 0.07 }) +
         tag("circle", {
           r: r * 0.82,

@@ -1,0 +1,55 @@
+/** Chooses what the line under the cluster says: a violation, a milestone or the diagnosis, and less while a story card speaks. */
+
+import { lossText, verdictOf } from "../verdict.js";
+import { violatedProperties } from "../violations.js";
+import { hasUnsafeQuorums } from "./deployment.js";
+import { milestoneLine } from "./milestone.js";
+import { narrate } from "./narration.js";
+
+/**
+ * @typedef {import("../types.js").Frame} Frame
+ * @typedef {object} StatusLine
+ * @property {import("./narration.js").Narration["tone"] | "violated"} tone
+ * @property {string} label the name of a milestone, or the tick of a violation
+ * @property {string} loss the acknowledged ops that were lost
+ * @property {string} text
+ */
+
+/** The caption steps at which a card that its author wrote describes the run. */
+const SPEAKING = ["card", "way", "end"];
+
+/**
+ * @param {Frame} frame
+ * @param {object} [context]
+ * @param {import("./forecast.js").Forecast} [context.forecast]
+ * @param {import("../types.js").Milestone | null} [context.milestone]
+ * @param {{ step: string } | null} [context.caption]
+ * @param {boolean} [context.isPlaying]
+ * @returns {StatusLine | null} null if there is nothing to add to the card
+ */
+export function statusLine(frame, { forecast, milestone, caption, isPlaying } = {}) {
+  const step = caption?.step ?? "";
+  const isCardSpeaking = SPEAKING.includes(step);
+  const violated = violatedProperties(frame.violations);
+  // A story moves on from its violation, one tick after which a script sees it. Playback pauses between cards for one that no card explains.
+  const isCurrent = !isCardSpeaking || (step === "way" && !isPlaying) || violated.some(({ first }) => frame.tick <= first.tick + 1);
+  if (violated.length > 0 && isCurrent) {
+    const { tick, words } = violated[0].first;
+    return { tone: "violated", label: `Violated at tick ${tick}`, loss: "", text: step === "broke" ? "show its history." : words };
+  }
+  const loss = lossText(frame);
+  if (milestone && (!isCardSpeaking || step === "way")) return { tone: "waiting", loss, ...milestoneLine(milestone) };
+  const { tone, text } = narrate(frame, forecast);
+  if (!isCardSpeaking) return { tone, label: "", loss, text: text + minorityText(frame) };
+  if (frame.diagnosis.phase === "no-quorum") return { tone, label: "", loss, text: frame.diagnosis.text };
+  if (tone === "stalled" || verdictOf(frame).state === "suspended") return { tone, label: "", loss, text };
+  return loss ? { tone, label: "", loss, text: "" } : null;
+}
+
+/** Explains commits by a minority, which look like a bug to someone who knows Raft. @param {Frame} frame */
+function minorityText(frame) {
+  const { diagnosis, quorums, replica_count: count } = frame;
+  const { length } = diagnosis.quorum;
+  if (diagnosis.cause !== null || length === 0 || 2 * length > count || hasUnsafeQuorums(frame)) return "";
+  return ` A commit needs only ${quorums.replication} of ${count}, because a view change needs ${quorums.view_change}: the two always overlap.`;
+}

@@ -1,0 +1,65 @@
+/** Decides the verdict on a run, and on each invariant, from one frame. Everything that shows a verdict gets it here. */
+
+import { violatedProperties } from "./violations.js";
+
+/**
+ * @typedef {import("./types.js").Frame} Frame
+ * @typedef {keyof typeof VERDICT_ICONS} VerdictState
+ * @typedef {{ state: VerdictState, label: string, detail: string }} PageVerdict label: a few words; detail: sentences, or empty
+ */
+
+/** Stroked paths in a 16 × 16 box. */
+export const VERDICT_ICONS = {
+  holds: "M2.5 8.5l3.6 3.8L13.5 4",
+  suspended: "M5.5 3v10M10.5 3v10",
+  lost: "M8 2l6.5 12h-13zM8 6.5v3.5M8 11v1.5",
+  violated: "M3 3l10 10M13 3L3 13",
+};
+
+const DURABILITY = "I4";
+const AVAILABILITY = "I16";
+
+/**
+ * The verdict covers all groups, up to the frame's tick.
+ * @param {Frame} frame
+ * @param {number} [violationAhead] the tick of a violation that was seen before rewinding to this frame
+ * @returns {PageVerdict}
+ */
+export function verdictOf(frame, violationAhead) {
+  const violated = violatedProperties(frame.violations);
+  const { kind } = frame.verdict;
+  if (violated.length > 0) {
+    return { state: "violated", label: `${violated.length} ${violated.length === 1 ? "invariant" : "invariants"} violated`, detail: violated[0].first.words };
+  }
+  if (kind === "engine-fault" || kind === "stuck") return { state: "violated", label: kind === "stuck" ? "Unexpected stall" : "Engine error", detail: "" };
+  if (frame.totals.acked_ops_lost > 0) {
+    const detail = `${lossText(frame)} No invariant is violated, because VSR cannot keep an op through these faults.`;
+    return { state: "lost", label: "Data lost", detail };
+  }
+  if (kind === "excused") return { state: "suspended", label: "Expected stall", detail: "No invariant is violated, but the replicas cannot converge." };
+  const reason = suspensionOf(frame, AVAILABILITY);
+  if (reason) return { state: "suspended", label: "Liveness suspended", detail: `The safety invariants hold. Availability is not checked now: ${reason}.` };
+  if (violationAhead === undefined) return { state: "holds", label: "Invariants hold", detail: "" };
+  return { state: "holds", label: "No violation yet", detail: `An invariant is violated later, at tick ${violationAhead}.` };
+}
+
+/** @param {Frame} frame @param {import("./types.js").Check} check @returns {VerdictState} */
+export function invariantState(frame, { id, state }) {
+  if (state === "violated") return state;
+  if (id === DURABILITY && frame.totals.acked_ops_lost > 0) return "lost";
+  return suspensionOf(frame, id) ? "suspended" : "holds";
+}
+
+/** @param {Frame} frame @returns {string} empty unless acknowledged ops were lost without a violation */
+export function lossText({ totals: { acked_ops_lost: lost } }) {
+  return lost > 0 ? `${lost} acknowledged ${lost === 1 ? "op" : "ops"} lost, outside the fault model.` : "";
+}
+
+/** @param {Frame} frame @param {string} id @returns {string | undefined} why the invariant is not being checked at this tick */
+function suspensionOf({ suspensions, diagnosis }, id) {
+  const reason = suspensions.find(({ invariant, is_current }) => invariant === id && is_current)?.text;
+  if (id !== AVAILABILITY) return reason;
+  // The engine records this suspension only while a client waits. In a group that still commits, it would come and go with each request.
+  if (diagnosis.phase === "no-quorum") return "there is no quorum";
+  return diagnosis.cause === null ? undefined : reason;
+}

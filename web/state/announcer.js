@@ -1,0 +1,31 @@
+/** Announces the status line to screen readers when the shown group's situation changes, and stays silent about its passing details. */
+
+import { statusLine } from "../pure/stage/status-line.js";
+
+/** A situation is announced once it has lasted this long, so that scrubbing and fast playback are quiet. */
+const SETTLE_MS = 1000;
+
+/** @param {import("./store.js").Store} store */
+export function announceStatus(store) {
+  let situation = "";
+  let announced = "";
+  let timer = 0;
+  const announce = () => {
+    const { frame, caption } = store.state;
+    const line = frame && statusLine(frame, { caption });
+    // The alarm announces violations.
+    if (!line || line.tone === "violated" || situation === announced) return;
+    announced = situation;
+    store.say(`${line.loss} ${line.text}`.trim());
+  };
+  store.subscribe(({ frame }) => {
+    if (!frame) return;
+    const { phase, cause, view, context } = frame.diagnosis;
+    // The phases of a view change are one situation.
+    const current = [frame.group, context, frame.totals.acked_ops_lost, cause === null ? view : phase === "no-quorum"].join();
+    if (current === situation) return;
+    situation = current;
+    clearTimeout(timer);
+    timer = setTimeout(announce, SETTLE_MS);
+  });
+}

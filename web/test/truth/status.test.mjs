@@ -1,0 +1,103 @@
+/** The verdict, the status line and the drawn replicas agree with real runs. */
+
+import assert from "node:assert/strict";
+import { mock, test } from "node:test";
+import { slideOf } from "../../pure/share/slide.js";
+import { codeOf, readStill, stillOf } from "../../pure/share/still.js";
+import { statusLine } from "../../pure/stage/status-line.js";
+import { invariantState, verdictOf } from "../../pure/verdict.js";
+import { withCacheFaults } from "../../sim/frames.js";
+import { announceStatus } from "../../state/announcer.js";
+import { Store } from "../../state/store.js";
+import { open } from "./runs.mjs";
+
+const LOST = "seed=9&load=0&act=50.lie.0_50.lie.1_50.lie.2_60.send.c0.pay_200.crash.0_200.crash.1_200.crash.2_210.restart.0_210.restart.1_210.restart.2";
+const TWO_DOWN = "load=1&act=100.crash.1_100.crash.2_1500.restart.1_1500.restart.2";
+const HALTED = "story=spin&mutations=M72";
+const SHORT_TIMEOUT = "regions=3&region-latency=100&view-change-wait=3&act=500.crash.0_600.restart.0";
+const THREE_OF_SEVEN = "seed=5&replicas=7&act=51.cut.056-1234";
+
+/** @param {string} link @param {number[]} ticks */
+async function framesAt(link, ...ticks) {
+  const { run } = await open(`v=1&${link}`);
+  const frames = ticks.map((tick) => {
+    run.advance_to(tick, 0);
+    return withCacheFaults(run.frame());
+  });
+  run.free();
+  return frames;
+}
+
+/** @param {string} link @param {number} tick @returns the replicas as a poster draws them */
+async function posterReplicas(link, tick) {
+  const [frame] = await framesAt(link, tick);
+  return readStill(codeOf(stillOf(frame, [], tick)))?.replicas ?? [];
+}
+
+for (const [link, tick, label, exceptions] of /** @type {const} */ ([
+  ["load=1", 500, "Invariants hold", {}],
+  [LOST, 3000, "Data lost", { I4: "lost", I19: "suspended" }],
+  [TWO_DOWN, 1000, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
+  [TWO_DOWN, 4000, "Invariants hold", {}],
+  ["load=0&act=100.crash.0_100.crash.1", 600, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
+  [SHORT_TIMEOUT, 1500, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
+  [THREE_OF_SEVEN, 607, "Invariants hold", {}],
+  [HALTED, 600, "1 invariant violated", { I0: "violated" }],
+])) {
+  test(`${link} at tick ${tick}: ${label}`, async () => {
+    const [frame] = await framesAt(link, tick);
+    const verdict = verdictOf(frame);
+    assert.equal(verdict.label, label);
+    const states = frame.checks.map((check) => [check.id, invariantState(frame, check)]);
+    assert.deepEqual(Object.fromEntries(states.filter(([, state]) => state !== "holds")), exceptions);
+    const { svg } = slideOf({ title: "", text: "", look: "light", size: "post", faces: "", verdict, draw: () => "" });
+    assert.equal(svg.includes(label), verdict.state !== "holds", "an exported image names any other verdict");
+  });
+}
+
+test("under a story card, the status line reports only stalls and losses", async () => {
+  const context = { caption: { step: "card" } };
+  const [healthy, stalled] = await framesAt(TWO_DOWN, 90, 1000);
+  assert.match(statusLine(healthy)?.text ?? "", /has a quorum/);
+  assert.equal(statusLine(healthy, context), null);
+  assert.match(statusLine(stalled, context)?.text ?? "", /^No quorum/);
+  const [lost] = await framesAt(LOST, 3000);
+  assert.equal(statusLine(lost, context)?.loss, "1 acknowledged op lost, outside the fault model.");
+  const [fresh, old] = await framesAt(HALTED, 3, 600);
+  assert.equal(statusLine(fresh, context)?.tone, "violated");
+  assert.equal(statusLine(old, context), null);
+  assert.equal(statusLine(old)?.tone, "violated");
+});
+
+test("the status line explains commits by a minority, and only those", async () => {
+  const [whole, split] = await framesAt(THREE_OF_SEVEN, 50, 607);
+  assert.doesNotMatch(statusLine(whole)?.text ?? "", /overlap/);
+  assert.match(statusLine(split)?.text ?? "", /needs only 3 of 7, because a view change needs 5/);
+});
+
+test("a failover is announced in three sentences, not one for each phase or commit", async () => {
+  const frames = await framesAt("load=1&act=200.crash.0", ...Array.from({ length: 300 }, (_, index) => 100 + 4 * index));
+  mock.timers.enable({ apis: ["setTimeout"] });
+  const store = new Store();
+  const say = mock.method(store, "say", () => {});
+  announceStatus(store);
+  for (const frame of frames) {
+    store.change({ frame });
+    mock.timers.tick(500);
+  }
+  mock.timers.reset();
+  const said = say.mock.calls.map((call) => call.arguments[0]);
+  assert.equal(said.length, 3, said.join("\n"));
+  assert.match(said.join("\n"), /^R0 is the primary.*\nR0 is down\..*\nR0 is down\..*view 1/);
+});
+
+test("a poster keeps the log strips after a checkpoint", async () => {
+  for (const { cells } of await posterReplicas("load=1", 3000)) assert.deepEqual(new Set(cells.slice(0, -1).map(({ state }) => state)), new Set(["done"]));
+});
+
+test("a poster tells an abdicated primary from a primary, and a halted replica from a crashed one", async () => {
+  const rolesAt = async (/** @type {string} */ link, /** @type {number} */ tick) => (await posterReplicas(link, tick)).map(({ role }) => role);
+  assert.deepEqual(await rolesAt(TWO_DOWN, 200), ["primary", "crashed", "crashed"]);
+  assert.deepEqual(await rolesAt(TWO_DOWN, 1400), ["abdicated", "crashed", "crashed"]);
+  assert.deepEqual(await rolesAt(HALTED, 600), ["halted", "primary", "backup"]);
+});
