@@ -4,6 +4,7 @@
  */
 
 import { restOf, sidesAct } from "../pure/acts.js";
+import { isValidSplit } from "../pure/faults.js";
 import { PACES } from "../pure/format.js";
 import { keyOf } from "../pure/keyboard.js";
 import { paceIndex } from "../pure/speed.js";
@@ -18,11 +19,16 @@ export const KEYS = [
   { keys: [",", "."], text: "Slower or faster (also [ and ])" },
   { keys: ["L"], text: "Return to live" },
   { keys: ["1", "… 9"], text: "Select R0 … R8; Shift adds to the selection" },
-  { keys: ["C"], text: "Crash (cut the power) or restart the selected replicas" },
-  { keys: ["K"], text: "Kill (kill -9) or restart the selected replicas" },
+  { keys: ["C"], text: "Crash (cut the power) or restart the selected replicas, or the one that you pick next" },
+  { keys: ["K"], text: "The same with kill -9" },
+  { keys: ["P"], text: "Partition: move replicas with 1 … 9, then press P again" },
+  { keys: ["G"], text: "Clog the link between the two replicas that you pick next" },
+  { keys: ["W"], text: "Send a write" },
   { keys: ["X"], text: "Isolate the selected replicas, or cut the selected link" },
   { keys: ["H"], text: "Heal the network" },
-  { keys: ["Esc"], text: "Cancel, clear the selection or close the panel or history" },
+  { keys: ["F"], text: "Present in full screen" },
+  { keys: ["Page Down", "Page Up"], text: "While presenting: next or previous card or milestone" },
+  { keys: ["Esc"], text: "Cancel, clear the selection, close the panel or history, or stop presenting" },
   { keys: ["?"], text: "Show this help" },
 ];
 
@@ -86,6 +92,10 @@ function press(key, { shiftKey, repeat }, app) {
     l: () => time.returnToLive(),
     c: () => stopOrRestart(app, "crash", hasPower),
     k: () => stopOrRestart(app, "kill", ({ up }) => up),
+    p: () => partition(app),
+    g: () => tools.toggle("clog"),
+    w: () => app.audience.write(),
+    f: () => store.setPresenting(true),
     x: () => cut(app),
     h: () => tools.heal(),
     "?": () => store.showDialog("keys"),
@@ -112,10 +122,18 @@ function changePace({ store, time }, by) {
  * @param {"crash" | "kill"} verb
  * @param {(replica: import("../pure/types.js").Replica) => boolean} canStop
  */
-async function stopOrRestart({ store, hand }, verb, canStop) {
+async function stopOrRestart({ store, hand, tools }, verb, canStop) {
   const { selection, frame } = store.state;
+  if (selection.kind === "none") tools.toggle(verb);
   if (selection.kind !== "replicas" || !frame) return;
   for (const replica of frame.replicas) if (selection.ids.includes(replica.id)) await hand.act(`${canStop(replica) ? verb : "restart"}.${replica.id}`);
+}
+
+/** Opens the partition builder, or applies its draft. @param {App} app */
+function partition({ store, tools }) {
+  const { tool } = store.state;
+  if (tool?.kind === "partition" && isValidSplit(tool.draft)) tools.partition(tool.draft);
+  else tools.toggle("partition");
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * How a run is being viewed, as a URL query: `view`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `idle`, `compare` with its two `name`s,
- * and an experiment's keys. The fragment holds only the run, so the CLI and older builds read such URLs too.
+ * How a run is being viewed, as a URL query: `view`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `idle`, `present`, `compare` with its two
+ * `name`s, and an experiment's keys. The fragment holds only the run, so the CLI and older builds read such URLs too.
  */
 
 import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analysis/experiment.js";
@@ -13,7 +13,7 @@ import { linkOf } from "../state/branches.js";
 import { branchOf, SCENES } from "../state/store.js";
 import { cardFollow } from "../state/story/cued-history.js";
 
-const KEYS = ["view", "group", "poll", "table", "ops", "follow", "speed", "idle", "compare", "name", ...EXPERIMENT_KEYS];
+const KEYS = ["view", "group", "poll", "table", "ops", "follow", "speed", "idle", "present", "compare", "name", ...EXPERIMENT_KEYS];
 const NAME_LENGTH_MAX = 80;
 
 /**
@@ -28,6 +28,7 @@ export function viewQuery(state) {
   const cursor = scene === "executor" && cursorOf({ poll, shown });
   if (cursor) query.set("poll", `${cursor.tick}.${cursor.name}`);
   for (const [key, value] of speedParameters(state)) query.set(key, value);
+  if (state.isPresenting) query.set("present", "1");
   writeTable(table, query);
   if (follow !== null && follow !== cardFollow(state)) query.set("follow", follow);
   const branch = branchOf(state);
@@ -55,6 +56,7 @@ export async function showView({ store, now, beside }, search, isFromStart) {
   showExperiment(store, query);
   store.change({ poll: parseCursor(query.get("poll"), store.state.shown) });
   store.setSpeed(speedIn(query));
+  store.setPresenting(query.has("present"));
   store.showTable(parseTable(query));
   const group = store.state.frame?.groups.find(({ name }) => name === query.get("group"));
   if (group) now.showGroup(group.name);

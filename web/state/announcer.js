@@ -21,8 +21,9 @@ export function announceStatus(store) {
   store.subscribe(({ frame }) => {
     if (!frame) return;
     const { phase, cause, view, context } = frame.diagnosis;
-    // The phases of a view change are one situation.
-    const current = [frame.group, context, frame.totals.acked_ops_lost, cause === null ? view : phase === "no-quorum"].join();
+    // The phases of a view change are one situation, and so is its aftermath.
+    const isServing = cause === null || phase === "first-commit";
+    const current = [frame.group, context, frame.totals.acked_ops_lost, isServing ? view : phase === "no-quorum"].join();
     if (current === situation) return;
     situation = current;
     clearTimeout(timer);

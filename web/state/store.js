@@ -97,6 +97,7 @@ import { linkOf } from "./branches.js";
  * @property {import("../pure/types.js").StoryEntry[]} stories the built-in ones, in the order of the shelf
  * @property {"link" | "post"} shareTab the tab that the Share dialog opens with
  * @property {import("./editor/session.js").EditorRequest | null} editor what the story editor was asked to open; null while it is closed
+ * @property {boolean} isPresenting
  * @property {Theme} theme
  * @property {boolean} hasKeys
  * @property {boolean} isCalm nothing moves until asked: a person wants little motion
@@ -177,6 +178,7 @@ export function initialState() {
     stories: [],
     shareTab: "link",
     editor: null,
+    isPresenting: false,
     theme: "system",
     hasKeys: true,
     isCalm: false,
@@ -378,6 +380,11 @@ export class Store {
   /** @param {import("../pure/speed.js").Speed} speed */
   setSpeed(speed) {
     this.change({ ...speed, speed: speed.pace, isSkipping: false });
+  }
+
+  /** @param {boolean} isPresenting */
+  setPresenting(isPresenting) {
+    this.change({ isPresenting });
   }
 
   /** @param {Theme} theme */

@@ -97,6 +97,11 @@ export class Header extends Panel {
           display: none;
         }
       }
+      @media (width < 520px) {
+        .present {
+          display: none;
+        }
+      }
       @media (width < 440px) {
         h1 {
           font-size: min(17px, 4vw);
@@ -177,6 +182,7 @@ export class Header extends Panel {
         </svg>
       </button>
       <button class="quiet icon" aria-label="Help" title="Keyboard shortcuts and legend" @click=${() => store.showDialog("keys")}>?</button>
+      <button class="quiet present" title="Present in full screen (F)" @click=${() => store.setPresenting(true)}>Present</button>
       <a href="docs/index.html" target="_blank">Docs</a>`;
   }
 }

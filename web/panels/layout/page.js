@@ -34,6 +34,8 @@ const storyEditor = lazy("the story editor", () => import("../editor/editor.js")
 
 const pair = lazy("the side-by-side view", () => import("./pair.js"));
 
+const presenter = lazy("presenter mode", () => import("../presenter/presenter.js"));
+
 export class Page extends Panel {
   /** @override */
   static styles = [shared, tabStyles, pageStyles, editingStyles, dockStyles];
@@ -58,7 +60,7 @@ export class Page extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.phase, state.isExploring, isStoryOnly(state), isTablePlain(state), this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
+    return [state.phase, state.isPresenting, state.isExploring, isStoryOnly(state), isTablePlain(state), this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
   }
 
   /** @override */
@@ -67,6 +69,7 @@ export class Page extends Panel {
     const { phase, isDrawerOpen, isExploring, editor } = this.state;
     if (phase === "failed") return html`<section class="document" role="alert"><h2>The playground cannot start.</h2><p>${this.state.failure}</p><button class="link" @click=${() => location.reload()}>Reload</button></section>`;
     if (phase !== "ready") return nothing;
+    if (this.state.isPresenting) return presenter(html`<vsr-presenter .app=${app}></vsr-presenter>`);
     // In every layout the story card precedes the cluster in the DOM, so that Next is an early tab stop.
     return html`
       <vsr-header .app=${app} ?compact=${this.#isCompact && !isTablePlain(this.state)}></vsr-header>

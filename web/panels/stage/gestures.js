@@ -119,6 +119,7 @@ export class Gestures {
   /** @param {MouseEvent} event */
   #pointOf({ clientX, clientY }) {
     const { left, top } = this.#stage.getBoundingClientRect();
-    return { x: clientX - left, y: clientY - top };
+    const { magnification } = this.#stage;
+    return { x: (clientX - left) / magnification, y: (clientY - top) / magnification };
   }
 }

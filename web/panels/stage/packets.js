@@ -64,9 +64,10 @@ export class PacketPainter {
   /**
    * @param {number} width
    * @param {number} height
+   * @param {number} magnification
    */
-  resize(width, height) {
-    const ratio = Math.min(3, window.devicePixelRatio || 1);
+  resize(width, height, magnification = 1) {
+    const ratio = Math.min(3, (window.devicePixelRatio || 1) * magnification);
     this.#canvas.width = Math.round(width * ratio);
     this.#canvas.height = Math.round(height * ratio);
     this.#context?.setTransform(ratio, 0, 0, ratio, 0, 0);

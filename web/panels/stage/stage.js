@@ -119,9 +119,14 @@ export class Stage extends FaultPanel {
     return this.#painter?.near(point, reach);
   }
 
+  /** Presenter mode scales the stage with a transform. */
+  get magnification() {
+    return this.getBoundingClientRect().width / this.offsetWidth || 1;
+  }
+
   #measure() {
     const { clientWidth: width, clientHeight: height } = this;
-    if (width !== this.#size.width || height !== this.#size.height) this.#painter?.resize(width, height);
+    if (width !== this.#size.width || height !== this.#size.height) this.#painter?.resize(width, height, this.magnification);
     this.#size = { width, height };
     this.#cardKey = "";
     this.requestUpdate();

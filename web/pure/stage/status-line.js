@@ -17,6 +17,8 @@ import { narrate } from "./narration.js";
 
 /** The caption steps at which a card that its author wrote describes the run. */
 const SPEAKING = ["card", "way", "end"];
+/** How long a violation is reported between two cards. Playback pauses within this time for one that no card explains. */
+const VIOLATION_TICKS = 100;
 
 /**
  * @param {Frame} frame
@@ -24,15 +26,15 @@ const SPEAKING = ["card", "way", "end"];
  * @param {import("./forecast.js").Forecast} [context.forecast]
  * @param {import("../types.js").Milestone | null} [context.milestone]
  * @param {{ step: string } | null} [context.caption]
- * @param {boolean} [context.isPlaying]
  * @returns {StatusLine | null} null if there is nothing to add to the card
  */
-export function statusLine(frame, { forecast, milestone, caption, isPlaying } = {}) {
+export function statusLine(frame, { forecast, milestone, caption } = {}) {
   const step = caption?.step ?? "";
   const isCardSpeaking = SPEAKING.includes(step);
   const violated = violatedProperties(frame.violations);
-  // A story moves on from its violation, one tick after which a script sees it. Playback pauses between cards for one that no card explains.
-  const isCurrent = !isCardSpeaking || (step === "way" && !isPlaying) || violated.some(({ first }) => frame.tick <= first.tick + 1);
+  // A story moves on from its violation. The card that explains one comes a tick after it.
+  const age = step === "way" ? VIOLATION_TICKS : 1;
+  const isCurrent = !isCardSpeaking || violated.some(({ first }) => frame.tick <= first.tick + age);
   if (violated.length > 0 && isCurrent) {
     const { tick, words } = violated[0].first;
     return { tone: "violated", label: `Violated at tick ${tick}`, loss: "", text: step === "broke" ? "show its history." : words };

@@ -1,0 +1,122 @@
+/** Presenter mode, driven by keys alone. With `VSR_ALL_STORIES=1`, every built-in story is checked for overflow. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { dist } from "../tools/server.mjs";
+import { openSite } from "./harness.mjs";
+import { Person } from "./person.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+/** @type {import("./harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+const PROJECTOR = { width: 1024, height: 768 };
+const WIDE = { width: 1920, height: 1080 };
+/** Before it is magnified, this screen is as narrow as the first and as low as the second. */
+const TIGHTEST = { width: 780, height: 558 };
+/** @type {[string, typeof WIDE][]} */
+const STORIES = process.env.VSR_ALL_STORIES
+  ? JSON.parse(await readFile(`${dist}stories.json`, "utf8")).map((/** @type {{ name: string }} */ { name }) => [name, TIGHTEST])
+  : [
+      ["a1", WIDE],
+      ["a26", PROJECTOR],
+    ];
+
+/** @param {Page} page @returns {Promise<string[]>} the elements that scroll, cut their content off or reach beyond the screen */
+function overflows(page) {
+  return page.locator("vsr-presenter").evaluate(async (presenter) => {
+    for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
+    /** @type {(root: ShadowRoot | null) => Element[]} */
+    const within = (root) => [...(root?.querySelectorAll("*") ?? [])].flatMap((element) => [element, ...within(element.shadowRoot)]);
+    const found = within(presenter.shadowRoot).filter((element) => {
+      const { right, bottom, width } = element.getBoundingClientRect();
+      if (!(element instanceof HTMLElement) || width < 5 || element.matches(".more") || !element.checkVisibility({ visibilityProperty: true })) return false;
+      const { overflowY, textOverflow } = getComputedStyle(element);
+      const isCut = element.scrollHeight > element.clientHeight + 3 || (element.scrollWidth > element.clientWidth + 3 && textOverflow !== "ellipsis");
+      return (overflowY !== "visible" && isCut) || right > innerWidth + 1 || bottom > innerHeight + 1;
+    });
+    return found.map((element) => `${/** @type {ShadowRoot} */ (element.getRootNode()).host.localName} ${element.localName}.${element.className}`);
+  });
+}
+
+/** @param {Page} page @returns {Promise<{ step: string, number: number, chosen: number | null, isPlaying: boolean }>} */
+function storyState(page) {
+  return page.locator("vsr-presenter").evaluate((/** @type {any} */ { state: { caption, isPlaying } }) => ({ step: caption.step, ...caption.told, isPlaying }));
+}
+
+for (const [story, viewport] of STORIES) {
+  test(`Page Down alone presents ${story}, and every card fits ${viewport.width} × ${viewport.height}`, async () => {
+    const person = await Person.hasty(site, { reducedMotion: "no-preference", viewport });
+    const { page } = person;
+    await person.open(`v=1&story=${story}`, "?present=1");
+    const numbers = new Set();
+    const problems = new Set();
+    for (let presses = 0; presses < 60; presses += 1) {
+      await page.waitForFunction((presenter) => !(/** @type {any} */ (presenter).state.isPlaying), await page.locator("vsr-presenter").elementHandle());
+      await person.stands();
+      const { step, number } = await storyState(page);
+      numbers.add(number);
+      for (const element of await overflows(page)) problems.add(`card ${number}: ${element}`);
+      await page.keyboard.press("PageDown");
+      if (step === "end") break;
+    }
+    assert.deepEqual([...problems], []);
+    const { step, number } = await storyState(page);
+    assert.equal(step, "end", "a press too many leaves the last card up");
+    numbers.add(0);
+    assert.equal(numbers.size, number + 1, "every card waited for a key");
+    await page.keyboard.press("PageUp");
+    await page
+      .locator("vsr-card")
+      .getByText(number > 1 ? `${number - 1} of ${number}` : /./)
+      .first()
+      .waitFor();
+    await person.close();
+  });
+}
+
+test("without a story, keys inject faults and step through milestones, and Escape keeps the run", async () => {
+  const person = await Person.calm(site, { viewport: PROJECTOR });
+  const { page } = person;
+  const line = page.locator("vsr-presenter vsr-narration");
+  const press = async (/** @type {string[]} */ ...keys) => {
+    for (const key of keys) await page.keyboard.press(key);
+  };
+  await person.open("v=1&load=1&at=200");
+  await press("f");
+  await line.waitFor();
+  await page.waitForURL(/\?present=1/);
+  await press("?");
+  await page.getByRole("dialog").getByText("Page Down").waitFor();
+  await press("Escape");
+  await page.getByRole("dialog").waitFor({ state: "hidden" });
+
+  await press("c", "1");
+  await person.replica(0, "crashed").waitFor();
+  await press("PageDown");
+  await line.getByText("voted to leave view 0").waitFor();
+  await press("PageDown");
+  await line.getByText("Votes:").waitFor();
+  await press("PageUp");
+  await line.getByText("voted to leave view 0").waitFor();
+  await press("p", "2", "p");
+  await page.getByRole("group", { name: /partitioned/ }).waitFor();
+
+  // The pointer finds a replica on the magnified stage.
+  await person.replica(2).click();
+  await page.getByRole("button", { name: /^Replica 2/, pressed: true }).waitFor();
+  await press("Escape");
+  await line.waitFor();
+  const { link, hash } = await person.place();
+  await press("Escape");
+  await page.locator("vsr-header").waitFor();
+  await page.waitForURL((url) => url.search === "");
+  assert.deepEqual(await person.place().then((place) => [place.link, place.hash]), [link, hash]);
+  await person.close();
+});

@@ -1,0 +1,183 @@
+/** Presenter mode: the cluster, the logs and one narrator, magnified to fill the screen, and stepped with Page Down and Page Up. */
+
+import { html, nothing } from "lit";
+import { comparePositions } from "../../pure/link.js";
+import { tableCues } from "../../pure/table/choice.js";
+import { MilestoneSteps } from "../../state/milestone-steps.js";
+import { branchOf } from "../../state/store.js";
+import "../layout/pair.js";
+import { executor } from "../layout/secondary.js";
+import { Panel, shared } from "../panel.js";
+import { presenterStyles } from "./styles.js";
+
+/** The smallest screen that the layout fits, before it is magnified and without the logs. */
+const LANDSCAPE = { width: 780, height: 390 };
+const PORTRAIT = { width: 390, height: 600 };
+const EXECUTOR = { width: 900, height: 540 };
+/** The height of the logs. A story that shows the other tables needs room for their notes. */
+const LOGS = { plain: 105, tables: 150, perReplica: 21 };
+/** The card's text gets the largest of these sizes at which the story's longest card fits. */
+const CARD_FONT_SIZES = [19, 18, 17, 16, 15, 14, 13];
+/** The caption steps from which a card lies ahead, and those from which one lies behind. */
+const BEFORE_CARD = ["card", "way"];
+const AFTER_CARD = [...BEFORE_CARD, "end", "over", "aside", "stuck"];
+
+export class Presenter extends Panel {
+  /** @override */
+  static styles = [shared, presenterStyles];
+
+  /** @type {MilestoneSteps | null} */
+  #steps = null;
+  /** The step that a key last went to. @type {import("../../state/milestone-steps.js").Step | null} */
+  #step = null;
+  /** Presses are handled in order, since a step takes a while. */
+  #presses = Promise.resolve();
+  #listeners = new AbortController();
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    const { store, audience, tools } = this.app;
+    this.#steps = new MilestoneSteps(store);
+    this.#listeners = new AbortController();
+    const { signal } = this.#listeners;
+    // In the capture phase, Escape arrives before it has closed anything.
+    window.addEventListener("keydown", this.#onKey, { capture: true, signal });
+    window.addEventListener("resize", () => this.requestUpdate(), { signal });
+    // In full screen, the browser keeps Escape to itself.
+    document.addEventListener("fullscreenchange", () => (document.fullscreenElement ? this.requestUpdate() : this.#leave()), { signal });
+    if (navigator.userActivation?.isActive) enterFullScreen();
+    // As with reduced motion, every card waits for a key.
+    store.setCalm(true);
+    audience.touch();
+    tools.cancel();
+    store.closeEditor();
+    store.clearSelection();
+    if (this.state.caption) store.change({ isPlaying: false, isSkipping: false });
+  }
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.#listeners.abort();
+    this.app.store.setCalm(matchMedia("(prefers-reduced-motion: reduce)").matches);
+    if (document.fullscreenElement) void document.exitFullscreen();
+  }
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched({ caption, scene, beside, frame, isDrawerOpen }) {
+    return [caption, scene, beside, frame?.replica_count, isDrawerOpen, this.#milestone];
+  }
+
+  get #milestone() {
+    return this.#step && comparePositions(this.#step.at, this.state.shown) === 0 ? this.#step.milestone : null;
+  }
+
+  /** @override */
+  render() {
+    const { app } = this;
+    const { caption, scene, beside } = this.state;
+    const view = beside
+      ? html`<vsr-pair .app=${app}></vsr-pair>`
+      : scene === "executor"
+        ? executor(html`<vsr-executor .app=${app}></vsr-executor>`)
+        : html`<vsr-stage .app=${app}></vsr-stage>`;
+    return html`<main class=${caption ? "" : "alone"} tabindex="-1" aria-label="Presenter mode">
+        <div class="bar">
+          <vsr-verdict labelled .app=${app}></vsr-verdict>
+          <nav aria-label="Presenter controls">
+            ${caption && BEFORE_CARD.includes(caption.step) ? nothing : html`${this.#button("Back", () => this.#press(-1))}${this.#button("Next", () => this.#press(1))}`}
+            ${this.#button("Keys", () => app.store.showDialog("keys"))}
+            ${document.fullscreenEnabled && !document.fullscreenElement ? this.#button("Full screen", enterFullScreen) : nothing}
+            ${this.#button("Exit", () => this.#leave())}
+          </nav>
+          ${caption ? html`<vsr-groups .app=${app}></vsr-groups>` : nothing}
+        </div>
+        ${caption ? html`<vsr-card .app=${app}></vsr-card>` : nothing}
+        <div class="view">${view}</div>
+        <div class="line">
+          <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
+          <vsr-writes .app=${app} .only=${"read"}></vsr-writes>
+          <vsr-narration .app=${app} .milestone=${this.#milestone}></vsr-narration>
+        </div>
+        ${beside || scene === "executor" ? nothing : html`<div class="logs"><vsr-matrix .app=${app}></vsr-matrix></div>`}
+        <div class="messages"><vsr-banners .app=${app}></vsr-banners><vsr-notices .app=${app}></vsr-notices></div>
+      </main>
+      <vsr-dialog-host .app=${app}></vsr-dialog-host>`;
+  }
+
+  /** @param {string} label @param {() => void} onClick */
+  #button(label, onClick) {
+    return html`<button class="quiet" @click=${onClick}>${label}</button>`;
+  }
+
+  /** @override */
+  firstUpdated() {
+    this.renderRoot.querySelector("main")?.focus();
+  }
+
+  /** @override */
+  async updated() {
+    // A button asked for a side panel, which only the page has.
+    if (this.state.isDrawerOpen) this.#leave();
+    const hasTables = tableCues(branchOf(this.state)?.telling?.cues).length > 0;
+    const logs = (hasTables ? LOGS.tables : LOGS.plain) + (this.state.frame?.replica_count ?? 0) * LOGS.perReplica;
+    const { width, height } = innerWidth < innerHeight ? PORTRAIT : this.state.scene === "executor" ? EXECUTOR : LANDSCAPE;
+    this.style.setProperty("--logs", `${logs}px`);
+    this.style.setProperty("--scale", String(Math.min(innerWidth / width, innerHeight / (height + logs))));
+    const card = /** @type {import("../story/card.js").StoryCardBox | null} */ (this.renderRoot.querySelector("vsr-card"));
+    await card?.updateComplete;
+    const text = card?.renderRoot.querySelector(".stack");
+    if (!card || !text) return;
+    for (const size of CARD_FONT_SIZES) {
+      card.style.fontSize = `${size}px`;
+      if (text.scrollHeight <= text.clientHeight) break;
+    }
+  }
+
+  #onKey = (/** @type {KeyboardEvent} */ event) => {
+    const { dialog, tool, selection } = this.state;
+    if (dialog !== null || event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.key === "PageDown" || event.key === "PageUp") {
+      event.preventDefault();
+      if (!event.repeat) this.#press(event.key === "PageDown" ? 1 : -1);
+    } else if (event.key === "f" && this.state.hasKeys) {
+      enterFullScreen();
+    } else if (event.key === "Escape" && !tool && selection.kind === "none") {
+      const isInPopover = event.composedPath().some((node) => node instanceof ShadowRoot && node.querySelector(":popover-open"));
+      if (!isInPopover) this.#leave();
+    }
+  };
+
+  /** @param {1 | -1} direction */
+  #press(direction) {
+    this.#presses = this.#presses.then(() => this.#go(direction));
+  }
+
+  /** @param {1 | -1} direction */
+  async #go(direction) {
+    const { store, audience, time } = this.app;
+    const step = this.state.caption?.step ?? "";
+    if (direction < 0 && AFTER_CARD.includes(step)) return audience.back();
+    if (BEFORE_CARD.includes(step)) return audience.goOn();
+    // One press too many must not take the last card off the screen.
+    if (step === "end") return;
+    store.takeOver();
+    const found = await this.#steps?.find(direction);
+    if (found === "none") store.notify("No milestone in the next minute. Inject a fault, or press Space to play.");
+    if (typeof found !== "object") return;
+    this.#step = found;
+    await time.seek(found.at);
+  }
+
+  #leave() {
+    this.app.store.setPresenting(false);
+  }
+}
+
+function enterFullScreen() {
+  // If the browser refuses, the mode fills the window.
+  if (document.fullscreenEnabled) document.documentElement.requestFullscreen().catch(() => {});
+}
+
+customElements.define("vsr-presenter", Presenter);
