@@ -21,6 +21,16 @@ test("a lost acknowledged op is shown under the cluster and named in the Invaria
   const person = await Person.calm(site);
   await person.open(`${POWER_LOSS}&at=2000`);
   assert.match(await person.page.locator("vsr-narration .line").innerText(), /1 acknowledged op lost/);
-  await person.tab("Invariants");
+  await person.button("Data lost").click();
+  await person.page.locator("vsr-checks li", { hasText: "Durability" }).getByText("data lost outside the fault model").waitFor();
   await person.page.getByText("Acknowledged but lost: op 5 in g0").waitFor();
+});
+
+test("a run that is rewound to before its violation does not say that the invariants hold", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&story=spin&mutations=M72&at=100");
+  await person.button("1 invariant violated").waitFor();
+  await person.page.keyboard.press("Home");
+  await person.button("No violation yet").click();
+  await person.page.getByText("An invariant is violated later, at tick 2.").waitFor();
 });

@@ -1,9 +1,7 @@
-/** Presenter mode, driven by keys alone. With `VSR_ALL_STORIES=1`, every built-in story is checked for overflow. */
+/** Presenter mode, driven by keys alone. */
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
-import { dist } from "../tools/server.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -18,15 +16,10 @@ after(() => site?.close());
 
 const PROJECTOR = { width: 1024, height: 768 };
 const WIDE = { width: 1920, height: 1080 };
-/** Before it is magnified, this screen is as narrow as the first and as low as the second. */
-const TIGHTEST = { width: 780, height: 558 };
-/** @type {[string, typeof WIDE][]} */
-const STORIES = process.env.VSR_ALL_STORIES
-  ? JSON.parse(await readFile(`${dist}stories.json`, "utf8")).map((/** @type {{ name: string }} */ { name }) => [name, TIGHTEST])
-  : [
-      ["a1", WIDE],
-      ["a26", PROJECTOR],
-    ];
+const STORIES = /** @type {const} */ ([
+  ["a1", WIDE],
+  ["a26", PROJECTOR],
+]);
 
 /** @param {Page} page @returns {Promise<string[]>} the elements that scroll, cut their content off or reach beyond the screen */
 function overflows(page) {

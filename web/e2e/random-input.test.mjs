@@ -65,7 +65,7 @@ async function runSeed(site, seed, stories) {
       return !app.isSeeking && app.link;
     });
     await person.open(await link.jsonValue());
-    await page.getByText("verified", { exact: true }).waitFor();
+    await page.getByText(/^(verified|exact replay)$/).waitFor();
     await person.close();
   } catch (cause) {
     throw new Error(`seed ${seed} failed at ${page.url()} after:\n${log.join("\n")}\n${cause}`, { cause });

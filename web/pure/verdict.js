@@ -11,7 +11,7 @@ import { violatedProperties } from "./violations.js";
 /** Stroked paths in a 16 × 16 box. */
 export const VERDICT_ICONS = {
   holds: "M2.5 8.5l3.6 3.8L13.5 4",
-  suspended: "M5.5 3v10M10.5 3v10",
+  suspended: "M2 8a6 6 0 1 0 12 0A6 6 0 1 0 2 8M5 8h6",
   lost: "M8 2l6.5 12h-13zM8 6.5v3.5M8 11v1.5",
   violated: "M3 3l10 10M13 3L3 13",
 };

@@ -74,7 +74,7 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
 
   const friend = await Person.calm(site);
   await friend.open(link);
-  await friend.page.getByText("verified", { exact: true }).waitFor();
+  await friend.page.getByText("exact replay", { exact: true }).waitFor();
   await friend.page
     .getByRole("button", { name: /violated/ })
     .first()

@@ -97,7 +97,7 @@ export class Header extends Panel {
           display: none;
         }
       }
-      @media (width < 520px) {
+      @media (width < 520px), (760px <= width < 900px) and (height >= 520px) {
         .present {
           display: none;
         }

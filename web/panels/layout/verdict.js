@@ -58,6 +58,11 @@ export class Verdict extends Panel {
         font-weight: 600;
       }
       @media (width < 1140px) {
+        .crowded span {
+          display: none;
+        }
+      }
+      @media (width < 640px) {
         :host(:not([labelled])) span {
           display: none;
         }
@@ -67,7 +72,7 @@ export class Verdict extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return Object.values(shownVerdict(state) ?? {});
+    return [state.isExploring, ...Object.values(shownVerdict(state) ?? {})];
   }
 
   /** @override */
@@ -75,7 +80,7 @@ export class Verdict extends Panel {
     const verdict = shownVerdict(this.state);
     if (!verdict) return nothing;
     const { state, label, detail } = verdict;
-    return html`<button class="quiet" data-verdict=${state} aria-label=${label} title=${detail || label} @click=${() => this.app.store.showTab("checks")}>
+    return html`<button class="quiet ${this.state.isExploring && !this.state.isPresenting ? "crowded" : ""}" data-verdict=${state} aria-label=${label} title=${detail || label} @click=${() => this.app.store.showTab("checks")}>
       ${verdictIcon(state)} <span>${label}</span>
     </button>`;
   }

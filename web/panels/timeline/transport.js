@@ -7,6 +7,7 @@ import { live } from "lit/directives/live.js";
 import { clockText, PACES, paceText } from "../../pure/format.js";
 import { comparePositions, positionText } from "../../pure/link.js";
 import { AUTO } from "../../pure/speed.js";
+import { verdictOf } from "../../pure/verdict.js";
 import { isStoryOnly, liveOf } from "../../state/store.js";
 import { isEmbed } from "../../browser/host.js";
 import { short, upright } from "../layout/sizes.js";
@@ -123,7 +124,7 @@ export class Transport extends Panel {
         font-weight: 600;
       }
       .proof {
-        color: var(--ok);
+        color: var(--soft);
         line-height: 17px;
       }
       .past {
@@ -225,7 +226,7 @@ export class Transport extends Panel {
       <div class="where num">
         <span class="clock">${clockText(shown.tick)}</span>
         <span class="soft">tick <span>${positionText(shown)}</span></span>
-        ${proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">verified</span>` : nothing}
+        ${proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(this.state.frame)}</span>` : nothing}
         ${seeking ? html`<span class="soft long">replaying tick ${seeking.at} of ${seeking.to}</span>` : nothing}
         ${isTickOpen && !isPlaying && !isPast ? html`<span class="soft"><span class="long">Until you step or play, </span>actions share this tick</span>` : nothing}
         ${
@@ -288,6 +289,11 @@ function icon(name, drawing, work, kind = "", isOff = false) {
   return html`<button class="icon ${kind}" aria-label=${name} title=${name} ?disabled=${isOff} @click=${work}>
     <svg viewBox="0 0 16 16" aria-hidden="true">${drawing}</svg>
   </button>`;
+}
+
+/** "Verified" would read as a verdict on a run that has gone wrong. @param {import("../../pure/types.js").Frame | null} frame */
+function proofText(frame) {
+  return frame && ["violated", "lost"].includes(verdictOf(frame).state) ? "exact replay" : "verified";
 }
 
 customElements.define("vsr-transport", Transport);
