@@ -24,7 +24,7 @@ const STORIES = /** @type {const} */ ([
 /** @param {Page} page @returns {Promise<string[]>} the elements that scroll, cut their content off or reach beyond the screen */
 function overflows(page) {
   return page.locator("vsr-presenter").evaluate(async (presenter) => {
-    for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
+    for (let frame = 0; frame < 4; frame += 1) await new Promise(requestAnimationFrame);
     /** @type {(root: ShadowRoot | null) => Element[]} */
     const within = (root) => [...(root?.querySelectorAll("*") ?? [])].flatMap((element) => [element, ...within(element.shadowRoot)]);
     const found = within(presenter.shadowRoot).filter((element) => {

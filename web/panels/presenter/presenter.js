@@ -2,9 +2,7 @@
 
 import { html, nothing } from "lit";
 import { comparePositions } from "../../pure/link.js";
-import { tableCues } from "../../pure/table/choice.js";
 import { MilestoneSteps } from "../../state/milestone-steps.js";
-import { branchOf } from "../../state/store.js";
 import "../layout/pair.js";
 import { executor } from "../layout/secondary.js";
 import { Panel, shared } from "../panel.js";
@@ -14,8 +12,7 @@ import { presenterStyles } from "./styles.js";
 const LANDSCAPE = { width: 780, height: 390 };
 const PORTRAIT = { width: 390, height: 600 };
 const EXECUTOR = { width: 900, height: 540 };
-/** The height of the logs. A story that shows the other tables needs room for their notes. */
-const LOGS = { plain: 105, tables: 150, perReplica: 21 };
+const LOGS = { height: 125, perReplica: 21 };
 /** The card's text gets the largest of these sizes at which the story's longest card fits. */
 const CARD_FONT_SIZES = [19, 18, 17, 16, 15, 14, 13];
 /** The caption steps from which a card lies ahead, and those from which one lies behind. */
@@ -33,6 +30,7 @@ export class Presenter extends Panel {
   /** Presses are handled in order, since a step takes a while. */
   #presses = Promise.resolve();
   #listeners = new AbortController();
+  #sizes = new ResizeObserver(() => requestAnimationFrame(() => this.#fitCard()));
 
   /** @override */
   connectedCallback() {
@@ -60,6 +58,7 @@ export class Presenter extends Panel {
   disconnectedCallback() {
     super.disconnectedCallback();
     this.#listeners.abort();
+    this.#sizes.disconnect();
     this.app.store.setCalm(matchMedia("(prefers-reduced-motion: reduce)").matches);
     if (document.fullscreenElement) void document.exitFullscreen();
   }
@@ -100,7 +99,7 @@ export class Presenter extends Panel {
           <vsr-writes .app=${app} .only=${"read"}></vsr-writes>
           <vsr-narration .app=${app} .milestone=${this.#milestone}></vsr-narration>
         </div>
-        ${beside || scene === "executor" ? nothing : html`<div class="logs"><vsr-matrix .app=${app}></vsr-matrix></div>`}
+        ${beside || scene === "executor" ? nothing : html`<vsr-matrix .app=${app}></vsr-matrix>`}
         <div class="messages"><vsr-banners .app=${app}></vsr-banners><vsr-notices .app=${app}></vsr-notices></div>
       </main>
       <vsr-dialog-host .app=${app}></vsr-dialog-host>`;
@@ -117,17 +116,21 @@ export class Presenter extends Panel {
   }
 
   /** @override */
-  async updated() {
+  updated() {
     // A button asked for a side panel, which only the page has.
     if (this.state.isDrawerOpen) this.#leave();
-    const hasTables = tableCues(branchOf(this.state)?.telling?.cues).length > 0;
-    const logs = (hasTables ? LOGS.tables : LOGS.plain) + (this.state.frame?.replica_count ?? 0) * LOGS.perReplica;
+    const logs = LOGS.height + (this.state.frame?.replica_count ?? 0) * LOGS.perReplica;
     const { width, height } = innerWidth < innerHeight ? PORTRAIT : this.state.scene === "executor" ? EXECUTOR : LANDSCAPE;
     this.style.setProperty("--logs", `${logs}px`);
     this.style.setProperty("--scale", String(Math.min(innerWidth / width, innerHeight / (height + logs))));
-    const card = /** @type {import("../story/card.js").StoryCardBox | null} */ (this.renderRoot.querySelector("vsr-card"));
-    await card?.updateComplete;
-    const text = card?.renderRoot.querySelector(".stack");
+    // Observing anew reports the size at once, and so fits each new card.
+    this.#sizes.disconnect();
+    for (const card of this.renderRoot.querySelectorAll("vsr-card")) this.#sizes.observe(card);
+  }
+
+  #fitCard() {
+    const card = /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("vsr-card"));
+    const text = card?.shadowRoot?.querySelector(".stack");
     if (!card || !text) return;
     for (const size of CARD_FONT_SIZES) {
       card.style.fontSize = `${size}px`;

@@ -64,15 +64,13 @@ export const presenterStyles = css`
     width: calc(40vw / var(--scale, 1));
     border-left: 1px solid var(--rule);
   }
-  .logs {
+  vsr-matrix {
     grid-area: logs;
-    display: flex;
-    height: var(--logs);
+    /* Nobody scrolls a slide, so long notes make the table taller. */
+    --notes-contain: none;
+    min-height: var(--logs);
     border-top: 1px solid var(--rule);
     background: var(--paper);
-  }
-  vsr-matrix {
-    flex: 1;
   }
   .messages {
     position: absolute;

@@ -54,7 +54,7 @@ export const modeStyles = css`
   }
   /* Beside the table, long notes scroll instead of moving the cluster. */
   .mode:not(.stacked) .notes {
-    contain: size;
+    contain: var(--notes-contain, size);
     overflow: auto;
     min-height: 68px;
   }
