@@ -21,8 +21,8 @@ export function announceStatus(store) {
   store.subscribe(({ frame }) => {
     if (!frame) return;
     const { phase, cause, view, context } = frame.diagnosis;
-    // The phases of a view change are one situation, and so is its aftermath.
-    const isServing = cause === null || phase === "first-commit";
+    // The phases of a view change are one situation, and a client that retries is none.
+    const isServing = cause === null || cause === "client-at-backup" || cause === "no-reply";
     const current = [frame.group, context, frame.totals.acked_ops_lost, isServing ? view : phase === "no-quorum"].join();
     if (current === situation) return;
     situation = current;
