@@ -71,3 +71,15 @@ fn a_client_accepts_a_lower_session_number_after_data_loss() {
     let sim = crate::testing::simulate(url, 7_000);
     crate::testing::assert_verdict(&sim, crate::run::VerdictKind::Converged);
 }
+
+/// A power cut loses C2's session 6. Op 5 of the next view rejects its request, and op 6 registers C2 again
+/// before that rejection is sent.
+#[test]
+fn a_request_of_a_lost_session_may_be_rejected_after_its_number_is_reused() {
+    let url = "v=1&seed=110059909&replicas=1&clients=4&faults=light&crash=0.5&restart=1&crash-primary=yes&min-survivors=0&load=1&retry=60\
+        &heartbeat=14&heartbeat-wait=40&view-change-wait=50&vote-resend=14&vote-expiry=126&prepare-resend=8&abdicate=250&probe=26\
+        &repair-retry=26&repair-chunk=1&pipeline=6&slots=24&rot=0.01&slow=0.02&state-chunk=4096&wipe=0.002&durability=replicated\
+        &crash-stability=20&restart-stability=150&regions=3&act=1500.settle";
+    let sim = crate::testing::simulate(url, 7_000);
+    crate::testing::assert_verdict(&sim, crate::run::VerdictKind::Converged);
+}

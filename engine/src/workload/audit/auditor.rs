@@ -364,10 +364,6 @@ impl Auditor {
             return;
         }
         let altered = sent.body_checksum != checksum_bytes(&prepare.body);
-        if altered && self.losses.has_session(header.client, header.session) {
-            // The session's number was reused, and this request belongs to the lost session.
-            return;
-        }
         sent.executed = Some(Executed {
             op: header.op,
             checksum: header.checksum,

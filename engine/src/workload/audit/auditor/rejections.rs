@@ -76,12 +76,21 @@ impl Auditor {
         });
     }
 
+    /// Whether the request belongs to a session that the log has lost. A later session can have the same
+    /// number, but a client uses that one only after its registration is acknowledged.
+    fn is_of_lost_session(&self, client: ClientId, session: Op, request: RequestNumber) -> bool {
+        let sent = self.in_flight.get(&(client, session, request));
+        self.losses.has_session(client, session)
+            && (!self.sessions.is_open(client, session)
+                || sent.is_none_or(|it| it.acked_when_sent < session))
+    }
+
     /// Returns the fact in the committed log that contradicts a refusal, if there is one.
     fn contradiction(&self, refusal: Refusal) -> Option<&'static str> {
         let (client, session, sessions) = (refusal.client, refusal.session, &self.sessions);
         let is_open = sessions.is_open(client, session);
         match refusal.request {
-            Some(_) if !is_open && self.losses.has_session(client, session) => None,
+            Some((request, _)) if self.is_of_lost_session(client, session, request) => None,
             None | Some((_, Rejection::NoSession | Rejection::SessionTooOld)) if is_open => {
                 Some("the session is open")
             }
