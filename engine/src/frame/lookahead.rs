@@ -88,7 +88,7 @@ pub struct Lookahead {
     had_chance: bool,
     /// The diagnosis at the start, and whether actions then changed the faults.
     present: (Diagnosis, bool),
-    /// Who reaches whom once those actions have applied.
+    /// Who reaches whom once those actions, and no others, have applied.
     reach: Option<Reach>,
     prediction: Prediction,
 }
@@ -126,8 +126,12 @@ impl Lookahead {
         }
         let mut horizon = Tick(now.0 + ticks.clamp(TIMELINE_TICKS.1, HORIZON_TICKS_MAX));
         // The rest of this tick's actions cannot be cancelled, so the faults cannot be held.
+        let mut reach = None;
         if question != Question::Timeline && sim.simulator().has_action_due() {
             (horizon, is_conclusive) = (now, false);
+            reach = actions
+                .is_empty()
+                .then(|| Reach::new(sim.simulator(), group));
         }
         let heads = sim.replicas_in(group).map(|it| it.head);
         Ok(Self {
@@ -142,7 +146,7 @@ impl Lookahead {
             committed: None,
             had_chance: !diagnosis.quorum.is_empty(),
             present: (diagnosis, !actions.is_empty()),
-            reach: None,
+            reach,
             prediction: Prediction {
                 from: now,
                 ..Prediction::default()

@@ -159,6 +159,21 @@ test("between two actions of a tick, the page does not blame healing for the sec
   assert.deepEqual(tally.failures, []);
 });
 
+test("between two actions of a tick, the sides are labelled for the links as they are", async () => {
+  const tally = new Tally();
+  const acts = "57.hold.0toc0.StartViewChange.g0_57.settle_57.clog.2to1.300_57.clog.1to2.300";
+  await tally.check(`v=1&seed=15009952&replicas=3&clients=2&faults=swarm&retry-to=all&mutations=M22&act=${acts}`, [{ tick: 57, step: 1 }]);
+  assert.deepEqual(tally.failures, []);
+});
+
+test("full disks can still ack an op for a new primary that has not learned of its commit", async () => {
+  const tally = new Tally();
+  const timeouts = "heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20";
+  const acts = "114.slow.0.20_364.load.500000_364.fill.1_364.fill.0_364.fill.2";
+  await tally.check(`v=1&seed=15004269&clients=8&faults=heavy&load=0&${timeouts}&retry=30&replication-quorum=3&act=${acts}`, [{ tick: 1446, step: 0 }]);
+  assert.deepEqual(tally.failures, []);
+});
+
 test("a wiped replica that gets a log from the primary before it crashes may still complete a quorum", async () => {
   const tally = new Tally();
   for (let tick = 240; tick < 260; tick += 1)

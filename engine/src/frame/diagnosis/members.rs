@@ -43,7 +43,9 @@ pub(super) struct Member {
     pub(super) is_wal_full: bool,
     /// Its disk prevents it from acking another op.
     pub(super) is_disk_blocked: bool,
-    /// It can no longer ack any op that has yet to commit.
+    /// The first op that neither it nor its primary knows to be committed.
+    pub(super) next_op: Op,
+    /// It can no longer ack any op from `next_op` on.
     pub(super) has_acked_all_it_can: bool,
     /// It can persist a new view, as it must before it sends its log, leads, or acks in that view.
     pub(super) can_change_view: bool,
@@ -186,6 +188,7 @@ fn member(simulator: &Simulator, id: ReplicaId, group: GroupId) -> Member {
         do_view_changes: core.do_view_change_senders(),
         is_wal_full: head >= core.journal_limit(),
         is_disk_blocked,
+        next_op: next,
         has_acked_all_it_can: is_disk_blocked && is_final,
         can_change_view,
         is_durable: core.is_durable(),

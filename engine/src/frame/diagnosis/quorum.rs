@@ -169,9 +169,11 @@ impl Members<'_> {
                     primary.held_ops
                 };
             let can_get_op = it.id == primary.id || shared_ops != 0 || self.can_receive_ops(it);
+            // A primary that has not learned of a commit collects the acks for that op again.
+            let has_op_to_ack = !it.has_acked_all_it_can || primary.next_op < it.next_op;
             voters.contains(it.id)
                 && can_get_op
-                && !it.has_acked_all_it_can
+                && has_op_to_ack
                 && (it.can_change_view || is_in_view)
         })
     }
