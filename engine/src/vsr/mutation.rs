@@ -204,7 +204,7 @@ mutations! {
         ["I13", "I12"];
     NewerViewIgnored 41 "M41"
         "A replica that gets a message from a newer view requests that view from the sender."
-        "The message is ignored."
+        "A message from a newer view is ignored."
         ["I12"];
     UnpinnedSnapshot 42 "M42"
         "A snapshot is retained until its state transfer completes."
@@ -228,7 +228,7 @@ mutations! {
         ["I4", "I12"];
     IgnoreNewerDoViewChange 48 "M48"
         "A DoViewChange for a higher view moves its receiver to that view."
-        "The message is ignored."
+        "A DoViewChange for a higher view is ignored."
         ["I16", "I12"];
     SkipClusterSizeCheck 49 "M49"
         "A replica accepts only disks and messages with its own cluster configuration."
@@ -248,7 +248,7 @@ mutations! {
         ["I4"];
     IgnoreNewerStartViewChange 53 "M53"
         "A StartViewChange for a higher view moves its receiver to that view."
-        "The message is ignored."
+        "A StartViewChange for a higher view is ignored."
         ["I16", "I12"];
     CheckpointNotAcked 54 "M54"
         "A replica also acks ops that its checkpoint covers."

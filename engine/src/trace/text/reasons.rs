@@ -427,6 +427,9 @@ fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {
             "no op reached a quorum for {}",
             labels::ticks(u64::from(ticks))
         ),
+        LeaveCause::ProbesUnanswered { attempts: 0 } => {
+            "it restarted, and has no peer to ask for the view".to_string()
+        }
         LeaveCause::ProbesUnanswered { attempts } => {
             format!("no reply to {}", count(u64::from(attempts), "probe"))
         }
