@@ -2,6 +2,7 @@
 //! check, a protocol bug would shrink to whatever is simplest, such as destroying every copy of an op.
 
 use crate::fuzz::Goal;
+use crate::oracle::Invariant;
 use crate::run::Simulation;
 
 /// The reasons why a run that meets its goal may not show the failure being shrunk.
@@ -14,6 +15,8 @@ pub(super) struct Caveats {
     /// A fault was more than the protocol is designed to survive.
     is_outside_fault_model: bool,
     is_story_stuck: bool,
+    /// The lost op is a session registration. Every run has one, so it would replace a lost write.
+    has_lost_only_session: bool,
     /// Only the checks at the end of a run meet the goal. Its tick is then arbitrary.
     pub(super) needs_final_checks: bool,
 }
@@ -29,6 +32,8 @@ impl Caveats {
             has_other_verdict: first.is_some_and(|it| Some(it.property) != goal.invariant()),
             is_outside_fault_model: !oracles.is_within_atlas(),
             is_story_stuck: simulator.story_failure().is_some(),
+            has_lost_only_session: goal.invariant().is_some_and(Invariant::reports_lost_op)
+                && !oracles.has_lost_request(),
             needs_final_checks,
         }
     }
@@ -39,6 +44,7 @@ impl Caveats {
             && self.has_other_verdict <= other.has_other_verdict
             && self.is_outside_fault_model <= other.is_outside_fault_model
             && self.is_story_stuck <= other.is_story_stuck
+            && self.has_lost_only_session <= other.has_lost_only_session
             && self.needs_final_checks <= other.needs_final_checks
     }
 }

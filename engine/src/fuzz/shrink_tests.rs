@@ -174,3 +174,16 @@ fn failure_that_only_the_final_checks_find_ends_no_later() {
     let tick = shrunk.run.at.unwrap().tick;
     assert!(tick < Tick(1_000), "{}", encode(&shrunk.run));
 }
+
+#[test]
+fn a_lost_write_does_not_shrink_to_a_lost_session_registration() {
+    let goal = Reaches(GroupCondition::from_text("violation-I4").unwrap());
+    let power_cut = "40.crash.0_40.crash.1_40.crash.2_50.restart.0_50.restart.1_50.restart.2";
+    let link = format!("v=1&seed=1&load=0.2&mutations=M74&act={power_cut}");
+    let shrunk = shrink_url(&link, &goal, 900);
+    let sim = crate::testing::simulate(&encode(&shrunk.run), 900);
+    // Op 1 is the only client's registration.
+    let violations = sim.violations();
+    let lost = violations.iter().find(|it| it.property.id() == "I4");
+    assert!(lost.unwrap().op > Some(crate::ids::Op(1)));
+}

@@ -96,6 +96,11 @@ impl Serialize for Invariant {
 }
 
 impl Invariant {
+    /// Whether a violation means that a committed op is gone.
+    pub(crate) fn reports_lost_op(self) -> bool {
+        matches!(self, Self::MonotonicCommits | Self::Durability)
+    }
+
     /// Whether the invariant demands progress. The others are safety invariants.
     pub(crate) fn is_liveness(self) -> bool {
         matches!(

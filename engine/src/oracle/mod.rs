@@ -555,6 +555,11 @@ impl Oracles {
         self.violation_log.violations()
     }
 
+    /// Whether a violation reported the loss of an op other than a session registration.
+    pub(crate) fn has_lost_request(&self) -> bool {
+        self.violation_log.has_lost_request
+    }
+
     /// Returns a plain-language summary of each violation, in the same order: the affected request,
     /// what happened to it, and the disabled rules that may have caused it.
     #[must_use]

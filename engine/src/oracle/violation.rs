@@ -67,6 +67,8 @@ pub struct ViolationLog {
     violation_counts: [u64; INVARIANT_COUNT],
     check_counts: [u64; INVARIANT_COUNT],
     pub(super) suspensions: SuspensionLog,
+    /// Whether a violation reported the loss of an op other than a session registration.
+    pub(super) has_lost_request: bool,
 }
 
 impl ViolationLog {
@@ -142,6 +144,8 @@ impl Report<'_> {
         summary: impl FnOnce(&RequestOwners) -> String,
     ) {
         let (owners, causes) = (self.owners, self.causes);
+        self.violation_log.has_lost_request |=
+            invariant.reports_lost_op() && !op.is_some_and(|op| owners.is_registration(op));
         let violation = Violation {
             property: invariant,
             tick: self.tick,

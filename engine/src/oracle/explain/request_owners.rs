@@ -91,6 +91,13 @@ impl RequestOwners {
         is_alone.then_some(entry.header.checksum)
     }
 
+    /// Whether the first entry that was seen at `op` registers a session.
+    pub(in crate::oracle) fn is_registration(&self, op: Op) -> bool {
+        let index = op.0.checked_sub(self.base.0);
+        let entry = index.and_then(|it| self.entries.get(usize::try_from(it).ok()?)?.as_ref());
+        entry.is_some_and(|it| it.header.operation == Operation::Register)
+    }
+
     /// Describes an entry like the event log does: `op 3 (C0's write, request #2)`.
     pub(in crate::oracle) fn describe_entry(&self, op: Op, checksum: Checksum) -> String {
         match self.find(op, checksum) {

@@ -364,6 +364,7 @@ impl Durability {
             self.drop_above(head);
         }
         let floor = commit_max.max(self.base).max(Op(1));
+        let mut lost = None;
         for op in (floor.0..=self.replied_max.0).map(Op) {
             let Some(copies) = self.get(op).copied() else {
                 continue;
@@ -375,16 +376,19 @@ impl Durability {
             }
             report.count_check(Invariant::Durability);
             if let Some(mismatch) = started.mismatch(op, copies.checksum) {
-                // All later ops are lost too, so one violation is enough.
-                report_lost_op(
-                    (op, copies.checksum),
-                    copies.view,
-                    &started,
-                    mismatch,
-                    report,
-                );
-                break;
+                // All later ops are lost too, so one violation is enough. It names a client's
+                // request if there is one, since that says more than a session registration.
+                let is_request = !report.owners.is_registration(op);
+                if is_request || lost.is_none() {
+                    lost = Some((op, copies, mismatch));
+                }
+                if is_request {
+                    break;
+                }
             }
+        }
+        if let Some((op, copies, how)) = lost {
+            report_lost_op((op, copies.checksum), copies.view, &started, how, report);
         }
         self.started.push_back(started);
         if self.started.len() > STARTED_KEPT {
