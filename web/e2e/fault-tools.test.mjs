@@ -107,9 +107,10 @@ test("kill, a power cut after it, a hung disk and partial writeback work by touc
   await person.replica(1, "crashed").waitFor();
   assert.equal(await perform(more, person.button(/^Hang disk No/), person.replica(2)), "hang.2");
   assert.equal(await perform(person.replica(2, ".*disk hung"), person.button("Release disk of replica 2")), "hang.2.off");
+  await person.replica(2).tap();
   await page.getByText("Crash cuts the power. Kill keeps the page cache.").waitFor();
   assert.equal(await perform(person.button("Kill replica 2")), "kill.2");
-  assert.equal(await perform(person.button("Cut power to replica 2")), "crash.2");
+  assert.equal(await perform(person.replica(2), person.button("Cut power to replica 2")), "crash.2");
   assert.equal(await perform("1", "k"), "kill.0");
   await person.replica(0, "killed").waitFor();
   assert.equal(await perform("c"), "crash.0");

@@ -51,6 +51,7 @@ test("the shown group stays shown in the past and back, and its hashes too", asy
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(TWO);
+  await person.explore();
   await groupTab(person, "partition 1").click();
   const [before, log] = [await person.place(), await person.matrix.textContent()];
   await page.locator("body").press("Home");
@@ -70,6 +71,7 @@ test("what is done to a log is done to that of the shown group", async () => {
   const { page } = person;
   await person.open(`v=1&seed=7&partitions=2&${QUICK.replace("load=0.2", "load=0")}&at=204`);
   assert.equal(await person.write(), "205.write.c0");
+  await person.explore();
   await groupTab(person, "partition 1").click();
   assert.equal(await person.write(), "205.write.c0.queued.g1");
   await person.seconds(1);

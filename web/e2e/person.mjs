@@ -182,9 +182,8 @@ export class Person {
 
   /** Adds kinds of event to the event log. @param {string[]} filters */
   async listEvents(...filters) {
-    await this.button("Filter").click();
-    for (const name of filters) await this.button(name).click();
-    await this.button("Filter").click();
+    const events = this.page.locator("vsr-events");
+    for (const name of ["Filter", ...filters, "Filter"]) await events.getByRole("button", { name, exact: true }).click();
   }
 
   /** Opens a side panel. @param {string} name Events, Settings, Faults, Rules, Invariants or Inspector */

@@ -235,5 +235,5 @@ test("on a low screen, a story's table is whole, and the fault tools stay", asyn
   await open("v=1&story=a1");
   await goTo("R2's shorter log wins");
   await assertOnScreen(page.locator("vsr-view-change .notes p").last());
-  await assertOnScreen(person.button("Crash"));
+  await assertOnScreen(page.locator("vsr-fault-tools"));
 });

@@ -67,6 +67,7 @@ test("a row that has room for all, once the page's type has come, points to no m
   const isOpen = new Promise((resolve) => (letCome = resolve));
   await page.route("**/fonts/*", (route) => isOpen.then(() => route.continue()));
   await person.open("v=1");
+  await person.explore();
   await page.locator("vsr-groups vsr-strip").waitFor();
   letCome();
   await page.waitForFunction(() => document.fonts.size > 0);
@@ -239,12 +240,13 @@ test("header and toolbar controls are whole and apart at every width", async () 
   await person.open("v=1&story=opening&at=24");
   await page.waitForFunction(() => document.fonts.size > 0);
   const controls = page.locator("vsr-header, .toolbar").locator("button:visible, a:visible, input:visible, select:visible");
-  for (const height of [390, 900]) {
+  for (const [height, isExploring] of [[390, false], [900, false], [390, true], [900, true]]) {
+    if (isExploring) await person.explore();
     for (const width of [320, 360, 390, 570, 600, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440]) {
       await page.setViewportSize({ width, height });
       await page.evaluate(() => new Promise(requestAnimationFrame));
       const boxes = await controls.evaluateAll((all) => all.map((each) => ({ ...each.getBoundingClientRect().toJSON(), name: each.textContent?.trim() })));
-      assert.ok(boxes.length > 10);
+      assert.ok(boxes.length >= (isExploring ? 11 : 10));
       for (const [index, box] of boxes.entries()) {
         assert.ok(box.left >= 0 && box.right <= width, `${width}×${height}: ${box.name} is cut off`);
         for (const other of boxes.slice(index + 1)) assert.ok(isApart(box, other), `${width}×${height}: ${box.name} overlaps ${other.name}`);

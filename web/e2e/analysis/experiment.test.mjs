@@ -43,6 +43,7 @@ test("the bare page compares cluster sizes; a point opens its run, and URL, CSV 
   const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
   const { page } = person;
   await person.open("");
+  await person.explore();
   assert.equal(await page.getByRole("tablist", { name: "Views" }).getByRole("tab").count(), 6);
   await person.view("Compare");
   await page.getByLabel("Seeds").fill("12");

@@ -27,6 +27,7 @@ test("an event expands in place and opens its op's history, which Messages highl
   await person.open("v=1&seed=211&ordered=yes&act=129.crash.0&at=650");
   const { hash } = await person.place();
 
+  await person.listEvents("replication", "ignored messages, checkpoints");
   const row = person.log.getByRole("button", { name: /R1\s*started view 1/ });
   await row.click();
   const detail = person.log.locator("vsr-event-detail");
