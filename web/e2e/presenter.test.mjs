@@ -28,8 +28,8 @@ function overflows(page) {
     /** @type {(root: ShadowRoot | null) => Element[]} */
     const within = (root) => [...(root?.querySelectorAll("*") ?? [])].flatMap((element) => [element, ...within(element.shadowRoot)]);
     const found = within(presenter.shadowRoot).filter((element) => {
-      const { right, bottom, width } = element.getBoundingClientRect();
-      if (!(element instanceof HTMLElement) || width < 5 || element.matches(".more") || !element.checkVisibility({ visibilityProperty: true })) return false;
+      const { right, bottom, height } = element.getBoundingClientRect();
+      if (!(element instanceof HTMLElement) || height < 5 || element.matches(".more") || !element.checkVisibility({ visibilityProperty: true })) return false;
       const { overflowY, textOverflow } = getComputedStyle(element);
       const isCut = element.scrollHeight > element.clientHeight + 3 || (element.scrollWidth > element.clientWidth + 3 && textOverflow !== "ellipsis");
       return (overflowY !== "visible" && isCut) || right > innerWidth + 1 || bottom > innerHeight + 1;

@@ -25,6 +25,7 @@ export const executorStyles = css`
     flex: none;
     gap: 5px;
     padding: 2px;
+    flex-wrap: var(--phases-wrap, nowrap);
     overflow-x: auto;
     white-space: nowrap;
     font-size: 13px;

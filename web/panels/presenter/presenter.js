@@ -1,20 +1,20 @@
 /** Presenter mode: the cluster, the logs and one narrator, magnified to fill the screen, and stepped with Page Down and Page Up. */
 
 import { html, nothing } from "lit";
+import { groupText } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
 import { MilestoneSteps } from "../../state/milestone-steps.js";
+import "../executor/executor.js";
 import "../layout/pair.js";
-import { executor } from "../layout/secondary.js";
 import { Panel, shared } from "../panel.js";
 import { presenterStyles } from "./styles.js";
 
 /** The smallest screen that the layout fits, before it is magnified and without the logs. */
 const LANDSCAPE = { width: 780, height: 390 };
 const PORTRAIT = { width: 390, height: 600 };
-const EXECUTOR = { width: 900, height: 540 };
 const LOGS = { height: 125, perReplica: 21 };
-/** The card's text gets the largest of these sizes at which the story's longest card fits. */
-const CARD_FONT_SIZES = [19, 18, 17, 16, 15, 14, 13];
+/** The card's text gets the largest of these sizes at which it fits. */
+const CARD_FONT_SIZES = [21, 20, 19, 18, 17, 16, 15, 14, 13, 12];
 /** The caption steps from which a card lies ahead, and those from which one lies behind. */
 const BEFORE_CARD = ["card", "way"];
 const AFTER_CARD = [...BEFORE_CARD, "end", "over", "aside", "stuck"];
@@ -30,7 +30,7 @@ export class Presenter extends Panel {
   /** Presses are handled in order, since a step takes a while. */
   #presses = Promise.resolve();
   #listeners = new AbortController();
-  #sizes = new ResizeObserver(() => requestAnimationFrame(() => this.#fitCard()));
+  #sizes = new ResizeObserver(() => requestAnimationFrame(() => this.#fit()));
 
   /** @override */
   connectedCallback() {
@@ -64,8 +64,8 @@ export class Presenter extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ caption, scene, beside, frame, isDrawerOpen }) {
-    return [caption, scene, beside, frame?.replica_count, isDrawerOpen, this.#milestone];
+  watched({ caption, scene, beside, group, frame, isDrawerOpen }) {
+    return [caption, scene, beside, group, frame?.replica_count, isDrawerOpen, this.#milestone];
   }
 
   get #milestone() {
@@ -75,24 +75,24 @@ export class Presenter extends Panel {
   /** @override */
   render() {
     const { app } = this;
-    const { caption, scene, beside } = this.state;
+    const { caption, scene, beside, group } = this.state;
     const view = beside
       ? html`<vsr-pair .app=${app}></vsr-pair>`
       : scene === "executor"
-        ? executor(html`<vsr-executor .app=${app}></vsr-executor>`)
+        ? html`<vsr-executor .app=${app}></vsr-executor>`
         : html`<vsr-stage .app=${app}></vsr-stage>`;
     return html`<main class=${caption ? "" : "alone"} tabindex="-1" aria-label="Presenter mode">
         <div class="bar">
           <vsr-verdict labelled .app=${app}></vsr-verdict>
+          ${group === null ? nothing : html`<span class="soft small">${group === "meta" ? "" : "topic "}${groupText(group)}</span>`}
           <nav aria-label="Presenter controls">
             ${caption && BEFORE_CARD.includes(caption.step) ? nothing : html`${this.#button("Back", () => this.#press(-1))}${this.#button("Next", () => this.#press(1))}`}
             ${this.#button("Keys", () => app.store.showDialog("keys"))}
             ${document.fullscreenEnabled && !document.fullscreenElement ? this.#button("Full screen", enterFullScreen) : nothing}
             ${this.#button("Exit", () => this.#leave())}
           </nav>
-          ${caption ? html`<vsr-groups .app=${app}></vsr-groups>` : nothing}
         </div>
-        ${caption ? html`<vsr-card .app=${app}></vsr-card>` : nothing}
+        ${caption ? html`<vsr-card slide .app=${app}></vsr-card>` : nothing}
         <div class="view">${view}</div>
         <div class="line">
           <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
@@ -120,15 +120,18 @@ export class Presenter extends Panel {
     // A button asked for a side panel, which only the page has.
     if (this.state.isDrawerOpen) this.#leave();
     const logs = LOGS.height + (this.state.frame?.replica_count ?? 0) * LOGS.perReplica;
-    const { width, height } = innerWidth < innerHeight ? PORTRAIT : this.state.scene === "executor" ? EXECUTOR : LANDSCAPE;
+    const { width, height } = innerWidth < innerHeight ? PORTRAIT : LANDSCAPE;
     this.style.setProperty("--logs", `${logs}px`);
     this.style.setProperty("--scale", String(Math.min(innerWidth / width, innerHeight / (height + logs))));
     // Observing anew reports the size at once, and so fits each new card.
     this.#sizes.disconnect();
-    for (const card of this.renderRoot.querySelectorAll("vsr-card")) this.#sizes.observe(card);
+    for (const part of this.renderRoot.querySelectorAll("vsr-card, vsr-executor")) this.#sizes.observe(part);
   }
 
-  #fitCard() {
+  #fit() {
+    const executor = /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("vsr-executor"));
+    const view = executor?.parentElement;
+    if (executor && view) executor.style.scale = String(Math.min(view.clientWidth / executor.offsetWidth, view.clientHeight / executor.offsetHeight));
     const card = /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("vsr-card"));
     const text = card?.shadowRoot?.querySelector(".stack");
     if (!card || !text) return;

@@ -25,8 +25,8 @@ export const presenterStyles = css`
   .bar {
     grid-area: bar;
     display: flex;
-    flex-wrap: wrap;
     gap: 0 4px;
+    white-space: nowrap;
     align-items: center;
     padding: 2px 8px;
   }
@@ -41,8 +41,18 @@ export const presenterStyles = css`
   }
   .view {
     grid-area: view;
+    position: relative;
     display: grid;
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+  }
+  /* The Executor view takes the height that it needs, and is then scaled to fit. */
+  vsr-executor {
+    --phases-wrap: wrap;
+    position: absolute;
+    width: 560px;
+    height: auto;
+    contain: none;
+    transform-origin: 0 0;
   }
   .line {
     grid-area: line;

@@ -134,6 +134,16 @@ export const cardStyles = css`
     flex: 0 1 auto;
     text-overflow: ellipsis;
   }
+  /* Presenter mode fits each card's text to the box, and needs the buttons only as a fallback for keys. */
+  :host([slide]) .spacer {
+    display: none;
+  }
+  :host([slide]) :is(h2, .title) {
+    font-size: 1.15em;
+  }
+  :host([slide]) .row {
+    font-size: 12px;
+  }
   /* The progress bar of the auto-advance countdown. */
   i {
     position: absolute;
