@@ -2,14 +2,11 @@
 
 import { css, html, nothing } from "lit";
 import { firstDivergentOp } from "../../pure/analysis/divergence.js";
-import { verdictOf } from "../../pure/verdict.js";
 import { figure, shared, Panel } from "../panel.js";
 import "../stage/matrix.js";
 import "../stage/stage.js";
 import { diagram } from "./secondary.js";
-import { verdictIcon, verdictStyles } from "./verdict.js";
-
-/** @typedef {import("../../pure/types.js").Frame} Frame */
+import { shownVerdict, verdictIcon, verdictStyles } from "./verdict.js";
 
 /** Both clusters, with their logs. */
 export class Pair extends Panel {
@@ -150,7 +147,7 @@ export class Pair extends Panel {
         : nothing;
     if (scene === "messages") {
       return html`<section class="both" aria-label="${here}, and ${there}">
-        <div class="head"><h2>${here}</h2>${stateOf(frame, parted)}<span class="soft">above</span><h2>${there}</h2>${stateOf(other, parted)}<span class="soft">below</span>${close}</div>
+        <div class="head"><h2>${here}</h2>${stateOf(this.state, parted)}<span class="soft">above</span><h2>${there}</h2>${stateOf(beside.app.store.state, parted)}<span class="soft">below</span>${close}</div>
         ${first}
         ${diagram(html`<vsr-diagram .app=${this.app}></vsr-diagram>`)}
       </section>`;
@@ -158,14 +155,14 @@ export class Pair extends Panel {
     // The second run only follows the first, so it is inert.
     return html`
       <section aria-label=${here}>
-        <div class="head"><h2>${here}</h2>${stateOf(frame, parted)}</div>
+        <div class="head"><h2>${here}</h2>${stateOf(this.state, parted)}</div>
         <vsr-stage .app=${this.app} .isHalf=${true} .controls=${this.controls}></vsr-stage>
         <vsr-matrix .app=${this.app} .parted=${parted}></vsr-matrix>
       </section>
       <section aria-label=${there}>
         <div class="head">
           <h2>${there}</h2>
-          ${stateOf(other, parted)}
+          ${stateOf(beside.app.store.state, parted)}
           ${close}
         </div>
         <vsr-stage .app=${beside.app} .isHalf=${true} inert></vsr-stage>
@@ -177,11 +174,13 @@ export class Pair extends Panel {
 }
 
 /**
- * @param {Frame} frame
+ * @param {Readonly<import("../../state/store.js").State>} run
  * @param {number | null} parted
  */
-function stateOf(frame, parted) {
-  const { state, label, detail } = verdictOf(frame);
+function stateOf(run, parted) {
+  const verdict = shownVerdict(run);
+  if (!verdict) return nothing;
+  const { state, label, detail } = verdict;
   return html`<span class="state" data-verdict=${state} title=${detail || nothing}>${verdictIcon(state)} ${label}</span>
     ${parted === null ? nothing : html`<span class="soft small">logs diverge at op ${parted}</span>`}`;
 }

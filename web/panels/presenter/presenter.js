@@ -10,9 +10,9 @@ import { Panel, shared } from "../panel.js";
 import { presenterStyles } from "./styles.js";
 
 /** The smallest screen that the layout fits, before it is magnified and without the logs. */
-const LANDSCAPE = { width: 780, height: 390 };
+const LANDSCAPE = { width: 780, height: 400 };
 const PORTRAIT = { width: 390, height: 600 };
-const LOGS = { height: 125, perReplica: 21 };
+const LOGS = { height: 95, perReplica: 21 };
 /** The card's text gets the largest of these sizes at which it fits. */
 const CARD_FONT_SIZES = [21, 20, 19, 18, 17, 16, 15, 14, 13, 12];
 /** The caption steps from which a card lies ahead, and those from which one lies behind. */
