@@ -11,7 +11,7 @@ import {
   recoveryNotes,
   recoveryText,
   slotText,
-  slotWord,
+  STORED_WORDS,
   snapshotsText,
   superblockSummary,
   superblockText,
@@ -26,7 +26,7 @@ import { modeStyles, TableMode } from "./mode.js";
 /** @typedef {(text: string, content: unknown, kind?: string) => unknown} Cell */
 
 /** Pixel widths, as in the styles. */
-const COLUMN = 56;
+const COLUMN = 76;
 const LABELS = 140;
 const NOTES = 420;
 /** More notes would push a phone's story card off screen. The rest are available by selecting a cell. */
@@ -41,9 +41,20 @@ export class Disks extends TableMode {
     cellStyles,
     modeStyles,
     css`
+      .slot {
+        display: flex;
+        gap: 1px;
+        margin-right: 3px;
+      }
       .c {
         width: 54px;
         font-size: 11px;
+      }
+      .c.header {
+        width: 16px;
+      }
+      .header.absent {
+        border: 1px dotted var(--edge);
       }
       .memory {
         border-style: dotted;
@@ -117,10 +128,16 @@ export class Disks extends TableMode {
   /** The last disk state that was read, shown while a seek is in progress. @type {DiskTable[]} */
   #disks = [];
 
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched(state) {
+    return [...super.watched(state), Number(isQuizOpen(state))];
+  }
+
   /** @override */
   render() {
-    const disks = this.app.now.disks() ?? this.#disks;
-    this.#disks = disks;
+    this.#disks = this.app.now.disks() ?? this.#disks;
+    // Recovery's decisions could give away the answer to a quiz.
+    const disks = isQuizOpen(this.state) ? this.#disks.map((disk) => ({ ...disk, recovery: [] })) : this.#disks;
     const replicas = this.state.frame?.replicas ?? [];
     const slots = disks[0]?.durable.slots ?? 1;
     const fetches = this.changes?.fetches ?? [];
@@ -149,6 +166,7 @@ export class Disks extends TableMode {
     }
     if (hasRecovered && (!this.isStacked || lines.length < 2))
       lines.push(html`<p><i class="badge kept">✓</i>marks the entries that recovery found intact at boot.</p>`);
+    lines.push(html`<p>Each op is written twice: first its prepare, then a copy of its header (H).</p>`);
     const down = replicas.filter(({ up }) => !up).map(({ id }) => `R${id}`);
     return this.layout({
       label: "Disks",
@@ -185,6 +203,11 @@ export class Disks extends TableMode {
   }
 }
 
+/** @param {Readonly<import("../../state/store.js").State>} state */
+function isQuizOpen({ caption }) {
+  return caption !== null && caption.told.answers.length > 0 && caption.told.chosen === null;
+}
+
 /**
  * @param {Cell} cell
  * @param {DiskTable} disk
@@ -200,14 +223,16 @@ function walCell(cell, { durable, wal, recovery }, op, { note, isAsked, isUp }) 
   const badge = !recovered ? nothing : isNotable(recovered) ? html`<i class="badge">${note}</i>` : html`<i class="badge kept">✓</i>`;
   const kind = isAsked ? "asked" : "";
   if (found?.op !== op) return cell(text, html`<span class="c word">${found ? `has op ${found.op}` : ""}${badge}</span>`, kind);
-  const isDamaged = isBroken(found.prepare) || isBroken(found.header);
-  const isFilled = isDurable(found.prepare) && isDurable(found.header) && !found.is_truncated;
-  const look = isDamaged ? "broken" : `${hueOf(found.view ?? 0)} ${isFilled ? "committed" : found.prepare}`;
+  const lookOf = (/** @type {import("../../pure/types.js").Stored} */ stored) =>
+    isBroken(stored) ? "broken" : `${hueOf(found.view ?? 0)} ${isDurable(stored) && !found.is_truncated ? "committed" : stored}`;
   // Only a crash tears a write, so a running replica found this one during its last recovery.
   const isTruncated = found.is_truncated || (isUp && found.prepare === "torn" && recovered?.action === "truncate");
   return cell(
     text,
-    html`<span class="c ${look} ${isTruncated ? "struck" : ""}"><bdi>${slotWord(found)}</bdi>${isDamaged ? cracked : nothing}${badge}</span>`,
+    html`<span class="slot">
+      <span class="c ${lookOf(found.prepare)} ${isTruncated ? "struck" : ""}"><bdi>${STORED_WORDS[found.prepare]}</bdi>${isBroken(found.prepare) ? cracked : nothing}</span>
+      <span class="c header ${lookOf(found.header)}">${isBroken(found.header) ? "×" : found.header === "absent" ? "" : "H"}${badge}</span>
+    </span>`,
     kind,
   );
 }

@@ -19,7 +19,7 @@ const PLACES = {
 };
 
 /** @type {Record<Stored, string>} */
-const WORDS = {
+export const STORED_WORDS = {
   absent: "missing",
   memory: "memory",
   cached: "cache",
@@ -55,7 +55,7 @@ export const isBroken = (stored) => stored === "torn" || stored === "corrupt" ||
  * @returns {string} a short label for the slot's cell
  */
 export function slotWord({ prepare, header }) {
-  return isBroken(header) && !isBroken(prepare) ? "bad header" : WORDS[prepare];
+  return isBroken(header) && !isBroken(prepare) ? "bad header" : STORED_WORDS[prepare];
 }
 
 /**
