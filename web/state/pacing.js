@@ -133,7 +133,9 @@ export function tempoOf(frame, packets, unchangedTicks, pace) {
   const awaitsTimeout = isElecting && (cause === "primary-silent" || phase === "normal") && timedOut.length < frame.quorums.view_change;
   const arriving = packets.filter(({ from, to }) => !isBlocked(wireOf(frame, from, to)) && frame.replicas[Number(to)]?.up !== false);
   // Skipping ahead would close the window in which a power cut loses an acknowledged write.
-  const awaitsWriteback = frame.replicas.some(({ up, disk }) => up && !disk.lies && disk.unsynced > 0 && disk.pending === 0);
+  const running = frame.replicas.filter(({ up }) => up);
+  const isHeadVolatile = running.every((replica) => replica.writes_pending > 0) && running.some(({ head, commit_min }) => commit_min === head);
+  const awaitsWriteback = isHeadVolatile || running.some(({ disk }) => !disk.lies && disk.unsynced > 0 && disk.pending === 0);
   return {
     least: isFailover ? Math.max(pace, Math.min(FAILOVER.paceMax, pace * FAILOVER.factor)) : pace,
     isIdle: skippableTicks(frame) > 0 && (awaitsTimeout || (!awaitsWriteback && isQuiet(frame, arriving, unchangedTicks))),

@@ -68,6 +68,9 @@ export class ChallengeCard extends Panel {
       b {
         font-weight: 600;
       }
+      .soft b {
+        color: var(--ink);
+      }
       a {
         color: inherit;
       }
@@ -132,13 +135,19 @@ export class ChallengeCard extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [branchOf(state)?.telling, state.isJudging, state.isPlaying, this.#acts.length, ...Object.values(this.#progress)];
+    return [branchOf(state)?.telling, state.isJudging, state.isPlaying, this.#acts.length, this.#write, ...Object.values(this.#progress)];
   }
 
   get #progress() {
     const { ruling, shown, isJudging } = this.state;
     const progress = progressAt(ruling, shown);
     return isJudging ? { ...progress, verdict: null } : progress;
+  }
+
+  /** The state of the user's last message. A small screen has no room for the list of writes. */
+  get #write() {
+    const write = this.state.frame?.data.writes.findLast(({ by, text }) => by === "person" && text !== null);
+    return write ? `“${write.text}”: ${write.state}.` : "";
   }
 
   get #acts() {
@@ -201,7 +210,7 @@ export class ChallengeCard extends Panel {
     if (verdict) return html`<p class="verdict ${verdict.outcome}"><b>${headlineOf(verdict)}</b> ${verdict.reason}</p>`;
     if (this.#acts.length === 0) return nothing;
     if (heldSeconds > 0) return html`<p class="soft num">The goal has held for ${heldSeconds} of ${hold / 100} s.</p>`;
-    return html`<p class="soft">Goal not reached yet.${this.state.isPlaying ? "" : " Play or skip to let time pass."}</p>`;
+    return html`<p class="soft"><b><bdi>${this.#write}</bdi></b> Goal not reached yet.${this.state.isPlaying ? "" : " Play or skip to let time pass."}</p>`;
   }
 
   /** @param {Telling} story */
