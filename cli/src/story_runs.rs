@@ -1,17 +1,20 @@
 //! Runs a story in two ways: as written, and with the protocol rules that it demonstrates disabled.
 
 use engine::error::InputError;
+use engine::frame::choose_outcome;
 use engine::ids::Tick;
 use engine::oracle::Violation;
 use engine::run::{Simulation, Verdict, VerdictKind};
-use engine::scenario::{ParsedStory, Run, Staging};
-use engine::trace::Recorder;
+use engine::scenario::{ActionButton, ParsedStory, Question, Run, Staging};
+use engine::trace::{Recorder, Recording};
 use engine::vsr::mutation::Mutation;
 
 /// Tick limit for a story run as written.
 const TICKS_MAX: u64 = 100_000;
 /// Tick limit for a violation to appear when the story's rules are disabled.
 const MUTATED_TICKS_MAX: u64 = 10_000;
+/// How long to follow a run after the reader presses a button. The page looks as far ahead.
+pub(crate) const OUTCOME_TICKS: u32 = 2_000;
 
 /// The final state of a story run.
 pub(crate) struct End {
@@ -31,8 +34,20 @@ pub(crate) struct AsWritten {
     pub(crate) broken_cards: Vec<Tick>,
     /// Whether every card of both runs appeared.
     pub(crate) has_all_cards: bool,
+    /// What each choice leads to at the cards that wait for the reader.
+    pub(crate) choices: Vec<Choice>,
     /// The story demonstrates a bug, and only the invariants that it waits for were violated.
     pub(crate) is_violation_expected: bool,
+}
+
+/// One thing that a reader can do at a card that waits, and the outcomes that follow.
+pub(crate) struct Choice {
+    /// The 1-based number of the card.
+    pub(crate) card: usize,
+    /// `None` if the reader does nothing.
+    pub(crate) button: Option<ActionButton>,
+    /// The tick, title and text of each outcome in turn, or why the button's action is rejected.
+    pub(crate) outcomes: Result<Vec<(Tick, String, String)>, String>,
 }
 
 /// The result of running a story with its rules disabled.
@@ -68,8 +83,24 @@ impl AsWritten {
             broken_cards = card_ticks(without_rules(story), stops, count, false)?;
             has_all_cards &= broken_cards.len() == count;
         }
+        let mut choices = Vec::new();
+        for question in &staging.questions {
+            let Some(&asked_at) = cards.get(question.card - 1) else {
+                break;
+            };
+            let buttons = story.cards[question.card - 1].invites.iter().cloned();
+            for button in buttons.map(Some).chain([None]) {
+                let until = cards.get(question.card).filter(|_| button.is_none());
+                choices.push(Choice {
+                    card: question.card,
+                    outcomes: follow_choice(story, question, button.as_ref(), asked_at, until),
+                    button,
+                });
+            }
+        }
         Ok(Self {
             end,
+            choices,
             cards,
             broken_cards,
             has_all_cards,
@@ -163,6 +194,44 @@ fn card_ticks(
         sim.tick();
     }
     Ok(ticks)
+}
+
+/// Presses a button as the page does, and lists the outcomes up to `until`, the tick of the next card.
+fn follow_choice(
+    story: &ParsedStory,
+    question: &Question,
+    button: Option<&ActionButton>,
+    asked_at: Tick,
+    until: Option<&Tick>,
+) -> Result<Vec<(Tick, String, String)>, String> {
+    // Only a run that records every event remembers its view changes.
+    let recorder = Recorder::new(Recording::Everything, 1);
+    let mut sim = Simulation::new(story.run.clone(), recorder).map_err(|it| it.to_string())?;
+    while sim.now() < asked_at && !sim.has_failed() {
+        sim.tick();
+    }
+    if let Some(button) = button {
+        let is_running = sim.story_done() < story.run.story.actions().len();
+        let exit = is_running.then_some("end-story");
+        for action in exit.into_iter().chain(button.act.split('_')) {
+            sim.apply_text(action).map_err(|it| it.to_string())?;
+        }
+    }
+    let (mut outcomes, mut last) = (Vec::new(), None);
+    for _ in 0..OUTCOME_TICKS {
+        sim.tick();
+        if until.is_some_and(|&tick| sim.now() >= tick) {
+            break;
+        }
+        let chosen = choose_outcome(&sim, &question.conditions, asked_at);
+        if let Some(chosen) = chosen.map_err(|it| it.to_string())?
+            && last.replace(chosen.index) != Some(chosen.index)
+        {
+            let card = &question.outcomes[chosen.index].card;
+            outcomes.push((sim.now(), chosen.fill(&card.title), chosen.fill(&card.text)));
+        }
+    }
+    Ok(outcomes)
 }
 
 /// Whether the run checked nothing: no client got a reply, or no op was compared across replicas.

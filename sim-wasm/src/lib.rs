@@ -333,6 +333,17 @@ impl Playground {
         stops.map_or(0, |stops| self.sim.cards_reached(stops))
     }
 
+    /// Returns the outcome that answers a story's question now, or null. Its card appeared at `asked_at`.
+    ///
+    /// # Errors
+    /// If the text is not a question's `conditions`.
+    pub fn outcome(&self, conditions: &str, asked_at: u32) -> Result<JsValue, JsError> {
+        let asked_at = engine::ids::Tick(asked_at.into());
+        to_js(&engine::frame::choose_outcome(
+            &self.sim, conditions, asked_at,
+        )?)
+    }
+
     /// The index of the story action that was rejected, timed out or set a violated `never`.
     #[must_use]
     pub fn story_failed_action(&self) -> Option<usize> {

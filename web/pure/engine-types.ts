@@ -172,6 +172,14 @@ export type CheckText = {
 /** A 64-bit checksum. Serialised as 16 hex digits, since JavaScript numbers hold only 53 bits. */
 export type Checksum = string;
 
+/** The outcome that holds now. */
+export type ChosenOutcome = {
+  /** Its index among the question's outcomes. */
+  index: number,
+  /** The name and value of each placeholder that has a value. */
+  values: Array<[string, string]>,
+};
+
 /** A client's state in the selected consensus group. */
 export type ClientFrame = {
   id: number,
@@ -1822,6 +1830,8 @@ export type Staging = {
   playback: Array<PlaybackCue>,
   /** The cards below a "Break it" heading. */
   broken: BrokenRun | null,
+  /** The cards that wait for the reader, in order. */
+  questions: Array<StoryQuestion>,
 };
 
 /** Stall counts by cause. Serialized by name, so that adding a cause keeps saved results valid. */
@@ -1867,6 +1877,33 @@ export type StoryDocument = {
   playback: Array<PlaybackCue>,
   /** The cards below a "Break it" heading. */
   broken: BrokenRun | null,
+  /** The cards that wait for the reader, in order. */
+  questions: Array<StoryQuestion>,
+};
+
+/** A card that replaces a [`Question`] while its conditions hold. Its text may have placeholders. */
+export type StoryOutcome = {
+  formatted: Array<Formatted>,
+  /** The 1-based line number of the card's heading. */
+  line: number,
+  title: string,
+  /** The narration, one paragraph per line. */
+  text: string,
+  /** The choices of the card's quiz, if it has one. */
+  answers: Array<Answer>,
+  /** The card's action buttons. */
+  invites: Array<ActionButton>,
+  /** The number of script actions that have run when the card appears. */
+  after_actions: number,
+};
+
+/** A card that waits for the reader, and the cards that can answer it. */
+export type StoryQuestion = {
+  /** The 1-based number of the card that waits. */
+  card: number,
+  /** For `frame::choose_outcome`: each outcome's conditions and placeholders, such as `lost-write serving_{primary}`. */
+  conditions: string,
+  outcomes: Array<StoryOutcome>,
 };
 
 /** A description of each action in the story's script. */
@@ -2230,6 +2267,9 @@ export type Vocabulary = {
   /** The conditions again for each replica id, with that replica in place of R1. */
   conditions_by_replica: Array<Array<Term>>,
   goals: Array<Term>,
+  /** The conditions that only an `Outcome:` line can use. */
+  outcomes: Array<Term>,
+  placeholders: Array<Term>,
   tools: Array<Term>,
   rules: Array<Term>,
   messages: Array<Term>,

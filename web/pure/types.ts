@@ -128,6 +128,7 @@ export type Playground = {
   story(): Engine.StorySteps;
   story_done(): number;
   cards_reached(): number;
+  outcome(conditions: string, asked_at: number): Engine.ChosenOutcome | null;
   story_failed_action(): number | undefined;
   tick(): number;
   trace_tick(): Engine.TickSchedule | null;

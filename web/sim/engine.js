@@ -392,6 +392,15 @@ export class Sim {
     return this.#call(() => this.#handle.cards_reached());
   }
 
+  /**
+   * @param {string} conditions of a story's question
+   * @param {number} askedAt the tick of its card
+   * @returns {import("../pure/types.js").ChosenOutcome | null} the first outcome that holds now
+   */
+  outcome(conditions, askedAt) {
+    return this.#call(() => this.#handle.outcome(conditions, askedAt));
+  }
+
   /** @returns {number | undefined} the index of the story's action that failed */
   storyFailedAction() {
     return this.#call(() => this.#handle.story_failed_action());

@@ -81,7 +81,7 @@ export class Reader {
     if (shown.step === 0) sim.maybeCheckpoint(shown.tick, id);
     this.#recorder.remember(frame, id);
     if (isMoving) this.#recorder.tell(fresh, marks);
-    this.#teller.watch(frame, acts);
+    this.#teller.watch(frame, acts, sim);
     if (acts.length > 0 || !this.#teller.willExplain(frame.tick)) this.#alarm.heed(frame);
   }
 }

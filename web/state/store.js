@@ -18,9 +18,9 @@ import { linkOf } from "./branches.js";
  * @typedef {typeof SCENES[number]} Scene
  * @typedef {"system" | "light" | "dark"} Theme
  * @typedef {{ id: number, tone: "plain" | "good" | "warn" | "bad", text: string }} Notice
- * @typedef {"card" | "way" | "end" | "over" | "aside" | "stuck" | "without" | "broke" | "challenge"} CaptionStep
+ * @typedef {"card" | "way" | "end" | "outcome" | "over" | "aside" | "stuck" | "without" | "broke" | "challenge"} CaptionStep
  *   card: time holds for it; end: for the last one; way: to the next; over: played on from the end; aside: a person took part before
- *   it; stuck: the next card never comes; without: rules are out; broke: that was seen
+ *   it; outcome: the answer to a card that waits for the reader; stuck: the next card never comes; without: rules are out; broke: that was seen
  * @typedef {{ step: CaptionStep, title: string, text: string, told: Told }} Caption what is told of the run
  */
 
@@ -30,8 +30,9 @@ import { linkOf } from "./branches.js";
  * @property {number} number of the card that stands, or came last; 0 is the cover
  * @property {number} count of its cards
  * @property {boolean} hasRules it is about rules that can be taken out
- * @property {boolean} hasWritten a person wrote something in this run
- * @property {"nothing" | "sought" | "known"} ahead whether something will break, without rules, and when
+ * @property {boolean} isWaiting the card waits for the reader, who has not acted yet
+ * @property {import("../pure/types.js").StoryOutcome | null} outcome
+ * @property {"nothing" | "sought" | "known"} ahead whether a violation, with rules disabled, or another outcome is still to come
  * @property {import("../pure/types.js").StoryAnswer[]} answers
  * @property {number | null} chosen the answer that was given, by its place; -1 where somebody wanted to be shown
  * @property {string} verdict whether that was right, in a word

@@ -179,6 +179,8 @@ test("completions depend on the place in the line", () => {
     conditions: terms("r1-up"),
     conditions_by_replica: [0, 1, 2, 3, 4].map((id) => terms(`r${id}-up`)),
     goals: terms("lost-write"),
+    outcomes: terms("serving"),
+    placeholders: terms("copies"),
     tools: terms("clog"),
     rules: terms("M01"),
     messages: terms("Commit"),
@@ -215,6 +217,11 @@ test("completions depend on the place in the line", () => {
     ["Show: what the d"],
     ["Follow: ", "op ", "I4"],
     ["Follow: op 9"],
+    ["Ou", "Outcome: "],
+    ["Wait: re", "reader", "r1-up"],
+    ["Outcome: r1-up, not-s", "serving", "r1-up"],
+    ["Outcome: the write is l"],
+    ["It is on {c", "copies}"],
   ]) {
     assert.deepEqual(completionsFor(before, "card", vocabulary)?.options.map(({ label }) => label) ?? [], expected, before);
   }

@@ -4,6 +4,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pictureOf } from "../pure/share/picture.js";
 import { readStill } from "../pure/share/still.js";
+import { OPENING_ID } from "../pure/story/library.js";
 
 const SIZE = { width: 520, height: 340 };
 
@@ -12,7 +13,7 @@ const SIZE = { width: 520, height: 340 };
  * @param {string} glue URL of the engine's glue module, to preload
  */
 export async function writeFirstPaint(folder, glue) {
-  const still = readStill(JSON.parse(await readFile(join(folder, "stills/opening.json"), "utf8")).still);
+  const still = readStill(JSON.parse(await readFile(join(folder, `stills/${OPENING_ID}.json`), "utf8")).still);
   if (!still) throw new Error("the poster of the opening story cannot be read");
   const images = /** @type {const} */ (["light", "dark"]).map((look) => {
     const svg = encodeURIComponent(pictureOf(still, { ...SIZE, look }));

@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { valueIn } from "../pure/link.js";
+import { OPENING_ID } from "../pure/story/library.js";
 
 /** @typedef {import("../pure/types.js").Telling} Telling */
 
@@ -80,5 +81,5 @@ export async function writeStoryFiles(folder) {
     link,
     tags: tags.filter((tag) => tag === "executor"),
   }));
-  return JSON.stringify({ mark: hash.digest("hex").slice(0, 12), integrity, opening: stories[0], index });
+  return JSON.stringify({ mark: hash.digest("hex").slice(0, 12), integrity, opening: stories.find(({ name }) => name === OPENING_ID), index });
 }

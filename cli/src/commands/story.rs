@@ -16,7 +16,7 @@ use crate::output::out;
 use crate::output::report::{hex, verdict_name};
 use crate::runner::exit_code;
 use crate::story_input::{StagedStory, label, open, read_file};
-use crate::story_runs::{AsWritten, End, WithoutRules};
+use crate::story_runs::{AsWritten, Choice, End, OUTCOME_TICKS, WithoutRules};
 
 /// Exit code when disabling the story's rules causes no violation.
 const NO_VIOLATION: u8 = 1;
@@ -119,7 +119,7 @@ fn print_report(name: &str, (story, staging): &StagedStory) -> Result<u8, InputE
         return Ok(out::BAD_INPUT);
     }
     let played = AsWritten::run(story, staging)?;
-    print_cards(story, &played.cards);
+    print_cards(story, &played.cards, &played.choices);
     let End { verdict, link, .. } = &played.end;
     out::line(format_args!(
         "\nplayed         {}",
@@ -129,11 +129,11 @@ fn print_report(name: &str, (story, staging): &StagedStory) -> Result<u8, InputE
         out::line(format_args!("               {}", verdict.text));
     }
     out::line(format_args!("link           {link}"));
-    let overlapping = overlapping_cards(story, &played);
-    for problem in &overlapping {
+    let card_problems = card_problems(story, &played);
+    for problem in &card_problems {
         print_problem(name, problem);
     }
-    if !story.problems.is_empty() || !overlapping.is_empty() {
+    if !story.problems.is_empty() || !card_problems.is_empty() {
         return Ok(out::BAD_INPUT);
     }
     if !played.passed() {
@@ -163,7 +163,7 @@ fn print_report(name: &str, (story, staging): &StagedStory) -> Result<u8, InputE
         for text in broken.hook.lines() {
             out::line(with_urls(&narration, 0, text));
         }
-        print_cards(&narration, &played.broken_cards);
+        print_cards(&narration, &played.broken_cards, &[]);
     }
     Ok(passed_exit_code(&played, mutated.as_ref()))
 }
@@ -194,16 +194,36 @@ fn print_problem(name: &str, problem: &StoryProblem) {
     out::line(format_args!("{name}:{line}: {found}; expected {expected}"));
 }
 
-fn print_cards(story: &ParsedStory, ticks: &[Tick]) {
+fn print_cards(story: &ParsedStory, ticks: &[Tick], choices: &[Choice]) {
     for (number, (card, tick)) in (1..).zip(story.cards.iter().zip(ticks)) {
         out::line(format_args!("tick {:>7}   {}", tick.0, card.title));
         print_card_body(story, number, card);
+        choices
+            .iter()
+            .filter(|it| it.card == number)
+            .for_each(print_choice);
     }
     for card in &story.cards[ticks.len()..] {
         out::line(format_args!(
             "       never   {} (line {})",
             card.title, card.line
         ));
+    }
+}
+
+fn print_choice(choice: &Choice) {
+    let Some(outcomes) = choice.outcomes.as_ref().ok().filter(|it| !it.is_empty()) else {
+        return;
+    };
+    match &choice.button {
+        Some(button) => out::line(format_args!("{:14} after [{}]:", "", button.text)),
+        None => out::line(format_args!("{:14} if the reader does nothing:", "")),
+    }
+    for (tick, title, text) in outcomes {
+        out::line(format_args!("tick {:>7}     {title}", tick.0));
+        for text in text.lines() {
+            out::line(format_args!("{:16} {text}", ""));
+        }
     }
 }
 
@@ -236,6 +256,30 @@ fn print_card_body(story: &ParsedStory, number: usize, card: &Card) {
             invite.text, invite.act
         ));
     }
+}
+
+/// The errors in cards that only running the story finds.
+fn card_problems(story: &ParsedStory, played: &AsWritten) -> Vec<StoryProblem> {
+    let unanswered = played.choices.iter().filter_map(|choice| {
+        let label = &choice.button.as_ref()?.text;
+        let (found, expected) = match &choice.outcomes {
+            Err(reason) => (
+                format!("[{label}] fails: {}", reason.trim_end_matches('.')),
+                "an action that is possible at this card",
+            ),
+            Ok(outcomes) if outcomes.is_empty() => (
+                format!("no outcome holds within {OUTCOME_TICKS} ticks of [{label}]"),
+                "an outcome for it, or a last one with \"Outcome: otherwise\"",
+            ),
+            Ok(_) => return None,
+        };
+        Some(StoryProblem {
+            line: story.cards[choice.card - 1].line,
+            found,
+            expected: expected.to_owned(),
+        })
+    });
+    unanswered.chain(overlapping_cards(story, played)).collect()
 }
 
 /// Reports story cards shown in the same tick as the previous card despite actions in between.
@@ -302,7 +346,7 @@ impl<'a> Row<'a> {
         let mutated = WithoutRules::run(story)?;
         let code = if !story.challenge_fields.is_empty() {
             challenge::validate(name, story).map(|_| 0)?
-        } else if !overlapping_cards(story, &played).is_empty() {
+        } else if !card_problems(story, &played).is_empty() {
             out::BAD_INPUT
         } else if played.passed() {
             passed_exit_code(&played, mutated.as_ref())

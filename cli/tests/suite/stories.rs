@@ -119,3 +119,29 @@ fn mutations_in_settings_combine_with_story_rules() {
     let link = row["without"]["link"].as_str().unwrap();
     assert!(link.contains("mutations=M08-M26"), "{link}");
 }
+
+#[test]
+fn each_button_of_a_waiting_card_must_get_an_outcome() {
+    let manual = include_str!("../../../docs/stories.md");
+    let example = manual.split("```md\n").nth(1).unwrap();
+    let example = format!("# T\n\n{}", example.split("\n```\n").next().unwrap());
+    let run = |from: &str, to: &str| {
+        assert!(example.contains(from), "{from}");
+        let file = TempFile::with_content("question.md", example.replace(from, to));
+        let output = run_cli(&format!("story {}", file.path()));
+        (output.status.code(), stdout(&output))
+    };
+    let (code, report) = run("", "");
+    assert_eq!(code, Some(0), "{report}");
+    assert!(report.contains("after [Crash the primary]:"), "{report}");
+    assert!(report.contains("had op 2, and its log won"), "{report}");
+
+    let (code, report) = run("(crash.0)", "(restart.0)");
+    assert_eq!(code, Some(2), "{report}");
+    assert!(report.contains(":3: [Crash the primary] fails"), "{report}");
+
+    let only_if_lost = "Outcome: lost-write\nOutcome:";
+    let (code, report) = run("Outcome:", only_if_lost);
+    assert_eq!(code, Some(2), "{report}");
+    assert!(report.contains(":3: no outcome holds"), "{report}");
+}

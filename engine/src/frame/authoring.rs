@@ -20,6 +20,36 @@ const GOALS: [(&str, &str); 3] = [
     ("no-commits", "no op commits"),
 ];
 
+const OUTCOMES: [(&str, &str); 8] = [
+    (
+        "surviving-write",
+        "the write is acknowledged, and a later view's primary has it",
+    ),
+    ("lost-write", "an acknowledged write is lost"),
+    ("acked-write", "the write is acknowledged and not lost"),
+    ("pending-write", "the write has no reply yet"),
+    ("serving", "a primary has a quorum"),
+    ("no-quorum", "nothing can commit while the faults last"),
+    ("idle-1s", "the reader has not acted for this long"),
+    ("otherwise", "always true"),
+];
+
+const PLACEHOLDERS: [(&str, &str); 7] = [
+    ("write", "the write's text"),
+    ("op", "the write's op, once it is acknowledged"),
+    ("copies", "the replicas that have the acknowledged write"),
+    ("primary", "the primary that has a quorum"),
+    ("view", "that primary's view"),
+    (
+        "winner",
+        "the replica that had the write, and whose log won the view change",
+    ),
+    (
+        "damage",
+        "the run's disk wipes, disk faults and disabled rules",
+    ),
+];
+
 const FIELDS: [(&str, &str); 13] = [
     ("Settings", "the cluster, as URL keys"),
     ("Rules", "the rules that Break it disables"),
@@ -48,6 +78,9 @@ pub struct Vocabulary {
     /// The conditions again for each replica id, with that replica in place of R1.
     conditions_by_replica: Vec<Vec<Term>>,
     goals: Vec<Term>,
+    /// The conditions that only an `Outcome:` line can use.
+    outcomes: Vec<Term>,
+    placeholders: Vec<Term>,
     tools: Vec<Term>,
     rules: Vec<Term>,
     messages: Vec<Term>,
@@ -117,6 +150,10 @@ pub fn vocabulary() -> Vocabulary {
             })
             .collect(),
         goals: GOALS.map(|(label, detail)| term(label, detail)).into(),
+        outcomes: OUTCOMES.map(|(label, detail)| term(label, detail)).into(),
+        placeholders: PLACEHOLDERS
+            .map(|(label, detail)| term(label, detail))
+            .into(),
         tools: tools.iter().map(|name| term(name, "")).collect(),
         rules: Mutation::all()
             .map(|rule| term(rule.name(), rule.rule()))
@@ -197,6 +234,15 @@ mod tests {
         for field in STORY_FIELDS {
             assert!(FIELDS.iter().any(|(name, _)| *name == field), "{field}");
         }
+    }
+
+    #[test]
+    fn every_outcome_term_parses_and_every_placeholder_is_offered() {
+        for (label, _) in OUTCOMES {
+            let term = crate::scenario::OutcomeTerm::parse(label, Run::default().cluster);
+            assert!(term.is_ok(), "{label}");
+        }
+        assert_eq!(PLACEHOLDERS.map(|it| it.0), crate::scenario::PLACEHOLDERS);
     }
 
     #[test]

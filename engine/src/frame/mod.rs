@@ -14,6 +14,7 @@ mod history;
 mod latency;
 mod links;
 mod lookahead;
+mod outcome;
 mod packets;
 mod replicas;
 mod settings;
@@ -36,6 +37,7 @@ pub(crate) use latency::Breakdown;
 pub use latency::latency_breakdown;
 pub use links::LinkFrame;
 pub use lookahead::{Lookahead, Prediction, Question};
+pub use outcome::{ChosenOutcome, choose_outcome};
 pub use packets::{PACKET_STRIDE, packets};
 pub use replicas::{
     AckFrame, ClockFrame, OpFrame, OpState, ReplicaFrame, ReplicaStatus, SessionFrame, TimerFrame,

@@ -52,6 +52,7 @@ pub use script::condition::{
 pub use script::group_condition::{Baseline, GroupCondition};
 pub use script::group_name::GroupName;
 pub use script::message_text::{MESSAGE_BYTES_MAX, MessageText};
+pub(crate) use script::outcome_term::{OutcomeTerm, PLACEHOLDERS};
 pub use script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX, Skew};
 pub use script::targets::{Links, PacketName, WalPart};
 pub use script::trigger::Trigger;
@@ -68,7 +69,7 @@ pub use story::{
     ActionButton, Answer, CARD_WORDS_MAX, Card, Cue, Field, Formatted, ParsedStory,
     STORY_BYTES_MAX, STORY_FIELDS, Span, StoryProblem,
 };
-pub use story::{BrokenRun, PlaybackCue, PlaybackSetting, Staging};
+pub use story::{BrokenRun, Outcome, PlaybackCue, PlaybackSetting, Question, Staging};
 pub(crate) use story_scripts::StoryScript;
 pub use values::{Cluster, Shards, Values, Workload};
 

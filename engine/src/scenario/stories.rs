@@ -20,7 +20,7 @@ pub struct BuiltIn {
 
 macro_rules! stories {
     ($($name:literal)+) => {
-        /// All built-in stories, starting with the one that the page opens by default.
+        /// All built-in stories.
         pub const BUILT_IN: &[BuiltIn] = &[$(BuiltIn {
             name: $name,
             text: include_str!(concat!("../../stories/", $name, ".md")),
@@ -118,6 +118,8 @@ stories! {
     "dirty-boot"
     "wal-replay"
     "iggy4433"
+    "survive"
+    "raft"
 }
 
 #[cfg(test)]

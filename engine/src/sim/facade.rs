@@ -117,6 +117,16 @@ impl Simulator {
         self.cluster.storage(replica, group).has_entry(entry)
     }
 
+    /// Like [`Self::has_entry`], but also true once a checkpoint has replaced the entry.
+    pub(crate) fn has_write(
+        &self,
+        replica: ReplicaId,
+        group: GroupId,
+        entry: (Op, Checksum),
+    ) -> bool {
+        self.cluster.storage(replica, group).has_write(entry)
+    }
+
     /// Whether a replica's WAL has a readable prepare that its redundant header does not match.
     pub(crate) fn has_mismatched_slot(&self, replica: ReplicaId, group: GroupId) -> bool {
         let storage = self.cluster.storage(replica, group);

@@ -240,7 +240,7 @@ export class EmbedController {
     switch (command.type) {
       case "play":
         if (!isAtCard) store.play();
-        else if (!isFresh) await audience.goOn();
+        else if (!isFresh) time.togglePlay();
         return;
       case "pause":
         audience.touch();

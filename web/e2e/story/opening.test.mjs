@@ -1,4 +1,4 @@
-/** The opening story, on a virtual clock: requests flow, the primary crashes, and the visitor sends a write. */
+/** The opening story: it asks whether a write survives, and answers from what the visitor did. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -27,11 +27,6 @@ async function isAt(person, title) {
   await cardOf(person).getByRole("heading", { name: title, exact: true }).waitFor();
 }
 
-/** All of the story was looked through: until then a page knows only the cards so far. @param {Person} person */
-async function isKnown(person) {
-  await cardOf(person).getByText("5 of 5", { exact: true }).last().waitFor();
-}
-
 /**
  * A visit whose clock stands until a test lets it run.
  * @param {string} [link]
@@ -42,93 +37,159 @@ async function timed(link = "") {
   return person;
 }
 
-/** Presses on until the last card stands. @param {Person} person */
-async function toItsEnd(person) {
+/** @param {Person} person @param {string | RegExp} name */
+const press = (person, name) => cardOf(person).getByRole("button", { name }).click();
+
+/** @param {Person} person */
+async function toTheQuestion(person) {
   await person.open("");
-  for (const title of ["The primary crashes", "View change: R1 takes over", "The write commits", "R0 restarts", "Your turn"]) {
-    await cardOf(person).getByRole("button", { name: "Next" }).click();
+  for (const title of ["You write “hi”", "Your turn"]) {
+    await press(person, "Next");
     await isAt(person, title);
   }
 }
 
-test("it keeps moving under its cards, leaves time to read each, and comes to its end without a touch", async () => {
-  const person = await timed();
-  await isAt(person, "Failover: the primary crashes");
-  const seconds = new Map();
-  let [title, paused] = ["", 0];
-  for (let elapsed = 0; elapsed < 90 && title !== "Your turn"; elapsed += 1) {
-    paused += await person.button("Play").count();
-    await person.page.clock.runFor(1000);
-    [title] = (await cardOf(person).locator(".words").innerText()).split("\n");
-    seconds.set(title, (seconds.get(title) ?? 0) + 1);
+/** @param {Person} person @param {number} id */
+async function crash(person, id) {
+  await person.replica(id).click();
+  await person.acts(person.button(`Crash replica ${id}`));
+}
+
+/**
+ * Skips to the last outcome, and checks its text and size.
+ * @param {Person} person
+ * @param {string} title
+ * @param {string | RegExp} text
+ */
+async function isAnswered(person, title, text) {
+  const card = cardOf(person);
+  for (let presses = 0; presses < 5 && (await card.getByRole("button", { name: "Skip ahead" }).count()) > 0; presses += 1) {
+    await card.getByRole("button", { name: "Skip ahead" }).click({ timeout: 1000 }).catch(() => {});
+    await person.stands();
   }
-  const cards = ["The primary crashes", "View change: R1 takes over", "The write commits", "R0 restarts"];
-  assert.deepEqual([...seconds.keys()], ["Failover: the primary crashes", ...cards, "Your turn"]);
-  assert.equal(paused, 0, "seconds for which it was paused");
-  for (const card of cards) assert.ok(seconds.get(card) >= 6, `“${card}” stays for ${seconds.get(card)} s`);
+  await card.getByRole("button", { name: /^Next story/ }).waitFor();
+  await isAt(person, title);
+  await card.getByText(text).waitFor();
+  await isSmall(person);
+}
+
+/** The first screen has room for 40 words and three controls on the card. @param {Person} person */
+async function isSmall(person) {
+  const words = (await cardOf(person).innerText()).split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word));
+  assert.ok(words.length <= 40, `${words.length} words: ${words.join(" ")}`);
+  assert.ok((await cardOf(person).locator("button:visible, a:visible").count()) <= 3, words.join(" "));
+}
+
+test("it keeps moving, asks within 20 seconds, and answers a visitor who does nothing", async () => {
+  const person = await timed();
+  const firstSeen = new Map();
+  for (let seconds = 0; seconds < 40; seconds += 1) {
+    const [title] = (await cardOf(person).locator(".words").innerText()).split("\n");
+    if (!firstSeen.has(title)) firstSeen.set(title, seconds);
+    await isSmall(person);
+    await person.page.clock.runFor(1000);
+    assert.equal(await person.button("Play").count(), 0, `paused after ${seconds} s`);
+  }
+  assert.deepEqual([...firstSeen.keys()], ["Does your write survive?", "You write “hi”", "Your turn", "Nothing has failed yet"]);
+  const [, write, turn, answer] = firstSeen.values();
+  assert.ok(turn <= 16 && turn - write >= 5 && answer - turn >= 10, [...firstSeen].join("; "));
+  await cardOf(person).getByText("“hi” is still on R0, R1 and R2, and R0 is still primary.").waitFor();
+  assert.match(await person.acts(cardOf(person).getByRole("button", { name: "Crash the primary" })), /\.crash\.0$/);
+  await person.page.clock.runFor(25_000);
+  await isAt(person, "It survived");
+  await person.close();
+});
+
+test("after the crash the answer follows a reload, a share URL, a rewind and an undo, and offers the story for Raft users", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await toTheQuestion(person);
+  await person.acts(cardOf(person).getByRole("button", { name: "Crash the primary" }));
+  await isAt(person, "Not decided yet");
+  const survived = "R1 had “hi” (op 2), and its log won the view change.";
+  await isAnswered(person, "It survived", survived);
   await person.replica(1, "primary, view 1").waitFor();
+  const { link, hash } = await person.place();
+  await page.waitForFunction((now) => location.hash === `#${now}`, link);
+
+  await page.locator("body").press("Shift+ArrowLeft");
+  await isAt(person, "Does your write survive?");
+  await page.locator("body").press("Shift+ArrowRight");
+  await isAt(person, "It survived");
+  await page.locator("body").press("ControlOrMeta+z");
+  await isAt(person, "Your turn");
+
+  await person.open(link);
+  await isAnswered(person, "It survived", survived);
+  await page.reload();
+  await person.stands();
+  await isAnswered(person, "It survived", survived);
+  assert.equal((await person.place()).hash, hash);
+  await press(person, "Next story: VSR for people who know Raft");
+  await isAt(person, "VSR for people who know Raft");
   await person.close();
 });
 
-test("at its end a visitor writes, and follows the write to its reply", async () => {
-  const person = await Person.hasty(site);
-  await toItsEnd(person);
-  const act = await person.acts(cardOf(person).getByRole("button", { name: "Write something" }).first());
-  assert.match(act, /\.write\.c0/);
-  await isAt(person, "The write is acknowledged.");
-  await cardOf(person).getByText("C0 has the reply").waitFor();
-  await cardOf(person).getByRole("button", { name: /^Next story/ }).click();
-  await person.page.waitForFunction(() => /story=(?!opening)/.test(document.querySelector("vsr-app").link));
-  await cardOf(person).getByRole("heading").filter({ hasNotText: "The write is acknowledged." }).waitFor();
+test("two crashes, a restart, a partition and a crashed backup each get their own answer", async () => {
+  const person = await Person.calm(site);
+  await toTheQuestion(person);
+  await crash(person, 0);
+  await crash(person, 1);
+  await isAnswered(person, "Not lost, but stalled", "“hi” is still on R0, R1 and R2. Without a quorum");
+  await person.acts(person.button("Heal"));
+  await isAnswered(person, "It survived", /had “hi” \(op 2\)/);
+
+  await press(person, "Try again");
+  await isAt(person, "Your turn");
+  await person.replica(0).click();
+  await person.acts(person.button("Isolate R0"));
+  await isAnswered(person, "It survived", "R1 is the new primary");
+  await person.replica(0, "stale primary").waitFor();
+
+  await press(person, "Try again");
+  await isAt(person, "Your turn");
+  await crash(person, 2);
+  await isAnswered(person, "It is safe so far", "R0 is primary and has a quorum.");
   await person.close();
 });
 
-test("under reduced motion it opens paused, with the same words", async () => {
+test("a visitor who acts before the question gets an answer too", async () => {
   const person = await Person.calm(site);
   await person.open("");
-  await isAt(person, "Failover: the primary crashes");
-  await person.page.clock.install();
-  await person.page.clock.runFor(3000);
-  assert.equal((await person.place()).tick, 0);
-  await cardOf(person).getByRole("button", { name: "Next" }).click();
-  await isAt(person, "The primary crashes");
-  await person.replica(0, "crashed").waitFor();
+  await crash(person, 0);
+  await isAt(person, "There is no write to lose");
+  await person.acts(cardOf(person).getByRole("button", { name: "Write “hi”" }));
+  await isAnswered(person, "It is safe so far", "“hi” is on R1 and R2. R1 is primary");
   await person.close();
 });
 
-test("after a reload, and for a friend, the page is the one that was left", async () => {
-  const person = await Person.hasty(site);
-  await toItsEnd(person);
-  await person.acts(cardOf(person).getByRole("button", { name: "Write something" }).first());
-  await isAt(person, "The write is acknowledged.");
-  await person.button("Pause").click();
-  const { link, hash } = await person.place();
-  const words = await cardOf(person).innerText();
-  await person.tab("Rules");
-  await person.page.waitForFunction((now) => location.hash === `#${now}` && history.state?.tab === "protocol", link);
-  await person.page.reload();
-  await person.stands();
-  await person.page.getByRole("tab", { name: "Rules", selected: true }).waitFor();
-  await person.button("Close the panel").click();
-  await isAt(person, "The write is acknowledged.");
-  await isKnown(person);
-  assert.equal((await person.place()).hash, hash);
-  assert.equal(await cardOf(person).innerText(), words);
+test("a URL shows the answer of its run: lost to wipes, lost to ignored fsyncs, and survived in the earlier opening", async () => {
+  const person = await Person.calm(site);
+  const onAll = (/** @type {string} */ action) => [0, 1, 2].map((id) => `${action}.${id}`).join("_");
+  await person.open(`v=1&story=survive&act=${onAll("30.crash")}_${onAll("31.wipe")}&at=40`);
+  await isAnswered(person, "It is lost", "did not outlive 3 disk wipes.");
+  await person.open(`v=1&story=survive&act=${onAll("13.lie")}_${onAll("30.crash")}_${onAll("40.restart")}&at=600`);
+  await isAnswered(person, "It is lost", "did not outlive ignored fsyncs on R0, R1 and R2.");
+  await person.open("v=1&seed=211&story=opening&act=138.send.c0.hi_234.crash.1_418.read-back.c0&at=511");
+  await isAt(person, "It survived");
+  await cardOf(person).getByText(/^R2 had “hi” \(op \d+\), and its log won the view change/).waitFor();
+  await person.close();
+});
 
-  const friend = await Person.calm(site);
-  await friend.open(link);
-  await isAt(friend, "The write is acknowledged.");
-  await isKnown(friend);
-  assert.equal(await cardOf(friend).innerText(), words);
-  await friend.close();
-
+test("under reduced motion it opens paused, and a closed story stays closed after a reload", async () => {
+  const person = await Person.calm(site);
+  await person.open("");
+  await isAt(person, "Does your write survive?");
+  await person.page.waitForTimeout(500);
+  assert.equal((await person.place()).tick, 0);
+  await person.acts(cardOf(person).getByRole("button", { name: "Close the story" }));
+  await person.button("Explore").click();
   const groups = person.page.getByRole("tablist", { name: "Shown group" });
-  await cardOf(person).getByRole("button", { name: "Close the story" }).click();
   await groups.getByRole("tab", { name: /^metadata/ }).click();
   await person.page.waitForFunction(() => history.state?.group === "meta");
   await person.page.reload();
   await person.stands();
-  assert.equal(await cardOf(person).count(), 0, "what was closed stays closed");
+  assert.equal(await cardOf(person).count(), 0);
   assert.equal(await groups.getByRole("tab", { name: /^metadata/ }).getAttribute("aria-selected"), "true");
   await person.close();
 });
@@ -159,7 +220,7 @@ async function isTrue(person, glue, name) {
 }
 
 test("no card is untrue while somebody does nothing for five minutes", async () => {
-  const person = await timed();
+  const person = await timed("v=1&story=opening");
   const glue = await engine("idle");
   let cards = 0;
   for (let seconds = 0; seconds < 300; seconds += 2) {

@@ -16,7 +16,7 @@ const LOGS = { height: 95, perReplica: 21 };
 /** The card's text gets the largest of these sizes at which it fits. */
 const CARD_FONT_SIZES = [21, 20, 19, 18, 17, 16, 15, 14, 13, 12];
 /** The caption steps from which a card lies ahead, and those from which one lies behind. */
-const BEFORE_CARD = ["card", "way"];
+const BEFORE_CARD = ["card", "way", "outcome"];
 const AFTER_CARD = [...BEFORE_CARD, "end", "over", "aside", "stuck"];
 
 export class Presenter extends Panel {

@@ -4,7 +4,8 @@ import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { keyed } from "lit/directives/keyed.js";
 import { isEmbed } from "../../browser/host.js";
-import { pathEnding } from "../../pure/story/library.js";
+import { OPENING_ID, pathEnding } from "../../pure/story/library.js";
+import { questionAt } from "../../pure/story/outcomes.js";
 import { cardsOf, storyAfter } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { branchOf } from "../../state/store.js";
@@ -39,14 +40,16 @@ export class StoryCardBox extends Panel {
     if (caption.step === "challenge") return challengeCard(html`<vsr-challenge-card .app=${this.app}></vsr-challenge-card>`);
     const { told, title, text, step } = caption;
     const story = branchOf(this.state)?.telling;
-    const formatted = story?.formatted?.filter(({ card }) => card === told.number) ?? [];
+    const formatted = told.outcome?.formatted ?? story?.formatted?.filter(({ card }) => card === told.number) ?? [];
+    // Each glossary term is a button, and the first screen has no room for more.
+    const seen = story?.name === OPENING_ID ? null : new Set();
     const last = step === "way" && title === "" && story ? cardsOf(story)[told.number] : undefined;
     return html`<article aria-label="Story">
       <div class="content">
         ${head(caption)}
         <div class="stack">
           <div class="words" dir="auto">
-            ${step === "broke" ? html`<h2>${title}</h2><p>${explain(text, new Set())}</p>` : last ? lastCard(last, formatted) : wordsOf(title, text, formatted)}
+            ${step === "broke" ? html`<h2>${title}</h2><p>${explain(text, new Set())}</p>` : last ? lastCard(last, formatted, seen) : wordsOf(title, text, formatted, seen)}
             ${step === "end" && endingOf(story) ? html`<p><strong>${endingOf(story)}</strong></p>` : nothing}
             ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
             ${answersOf(told.answers, formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
@@ -63,14 +66,13 @@ export class StoryCardBox extends Panel {
   }
 
   /**
-   * The card's action links. The last card of a built-in story ends with "Write something" instead.
+   * The card's action links. Those of a card that waits for the reader are its main buttons instead.
    * @param {import("../../state/store.js").Caption} caption
    */
   #offers({ step, told }) {
     const story = branchOf(this.state)?.telling;
-    const labels = this.#buttons(step, told).map(({ label }) => label);
-    const offers = story?.cards[told.number - 1]?.invites?.filter(({ text }) => !labels.includes(text)) ?? [];
-    if (offers.length === 0 || !(step === "card" || (["end", "over"].includes(step) && !story?.name))) return nothing;
+    const offers = story?.cards[told.number - 1]?.invites ?? [];
+    if (offers.length === 0 || told.isWaiting || !["card", "end", "over"].includes(step)) return nothing;
     return html`<div class="answers" role="group" aria-label="Suggested actions">
       ${offers.map(({ text, act }) => html`<button @click=${() => this.app.audience.perform(act)}>${text}</button>`)}
     </div>`;
@@ -105,39 +107,39 @@ export class StoryCardBox extends Panel {
    * @param {Told} told
    * @returns {CardButton[]} the card's buttons, the main one first
    */
-  #buttons(step, { number, answers, chosen, hasRules, hasWritten, ahead }) {
+  #buttons(step, { number, count, answers, chosen, hasRules, isWaiting, outcome, ahead }) {
     const { audience } = this.app;
     const { beside, isPlaying, stories } = this.state;
     const goOn = () => audience.goOn();
     const back = number > 0 ? [{ label: "Back", work: () => audience.back() }] : [];
     const story = branchOf(this.state)?.telling;
-    const offersChallenge = (!isEmbed && story?.name === "opening") || endingOf(story) !== undefined;
+    const offersChallenge = endingOf(story) !== undefined;
     /** @type {CardButton} */
     const again = { label: "Replay", work: () => audience.again(), ...(offersChallenge && { kind: "optional" }) };
     const mend = { label: "Restore the rule", work: () => audience.mend(), isMain: step === "broke" };
     const more = storyAfter(stories, story?.name ?? null)?.title;
     // An embed shows only its author's story, so it has no "Next story" button.
     const next = isEmbed ? [] : [{ label: "Next story", more, work: () => audience.next() }];
-    // At the end, suggest disabling the story's rule, or sending a write if it has none. After that, suggest the next story.
-    const invites = hasRules
-      ? { label: "Break it", work: () => audience.breakIt(), isMain: true }
-      : { label: "Write something", work: () => audience.write(), isMain: true };
+    const breakIt = hasRules ? [{ label: "Break it", work: () => audience.breakIt() }] : [];
     const compare = { label: "Show side by side", more: "with and without the rule", work: () => this.app.beside.openRules(), isMain: true };
     const broke = beside ? [{ ...mend, isMain: true }, ...next] : [compare, { ...mend, isMain: false }, ...next];
-    const endButtons = story?.isBrokenRun
-      ? broke
-      : hasWritten && !hasRules
-        ? [...next.map((press) => ({ ...press, isMain: true })), again]
-        : [invites, ...next, again];
+    /** @type {CardButton[]} */
+    const endButtons = story?.isBrokenRun ? broke : withMain([...breakIt, ...next, again]);
     // A phone's header has no room for the Challenges button.
     if (offersChallenge) endButtons.push({ label: "Try a challenge", work: async () => this.app.store.showDialog("challenges") });
     const isQuizOpen = answers.length > 0 && chosen === null;
+    const invites = [...(isWaiting ? (story?.cards[number - 1]?.invites ?? []) : []), ...(outcome?.invites ?? [])];
+    const choices = invites.map(({ text, act }) => ({ label: text, work: () => audience.perform(act) }));
+    if (choices.length > 0 && step !== "outcome") return withMain([...choices, ...back]);
+    const onward = number < count ? [{ label: "Next", work: () => audience.showCard(number + 1) }] : [...breakIt, ...next];
+    const retry = choices.length > 0 ? [] : [{ label: "Try again", work: () => audience.back() }];
     /** @type {Record<import("../../state/store.js").CaptionStep, CardButton[]>} */
     const buttons = {
       card: [{ label: isQuizOpen ? "Show me" : "Next", work: goOn, isMain: !isQuizOpen, kind: "step" }, ...back],
       way: [{ label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying, kind: "step" }, ...back],
       challenge: [],
       end: endButtons,
+      outcome: ahead === "nothing" ? withMain([...choices, ...onward, ...retry]) : [...choices, { label: "Skip ahead", work: goOn, kind: "step" }, ...retry],
       over: endButtons,
       stuck: [again, ...back, ...next],
       aside: [{ label: "Back to the story", work: () => audience.comeBack(), isMain: true }],
@@ -147,6 +149,11 @@ export class StoryCardBox extends Panel {
     };
     return buttons[step];
   }
+}
+
+/** @param {CardButton[]} buttons @returns {CardButton[]} with the first as the main one */
+function withMain(buttons) {
+  return buttons.map((button, index) => ({ ...button, isMain: index === 0 }));
 }
 
 /**
@@ -159,21 +166,21 @@ function endingOf(story) {
 
 /** @param {import("../../state/store.js").Caption} caption */
 function head({ title, step, told: { story, number, count } }) {
-  return html`<div class="head ${step === "card" || step === "way" ? "counts" : ""}"><span>${title === story ? "Story" : story}</span>${number === 0 ? nothing : html`<span class="num">${number} of ${count}</span>`}</div>`;
+  return html`<div class="head ${step === "card" || step === "way" ? "counts" : ""}"><span>${title === story ? "Story" : story}</span>${number === 0 || step === "outcome" ? nothing : html`<span class="num">${number} of ${count}</span>`}</div>`;
 }
 
 /**
  * @param {string} title
  * @param {string} text one paragraph per line
  * @param {Formatted} formatted
+ * @param {Set<string> | null} seen as for `proseOf`
  */
-function wordsOf(title, text, formatted) {
-  return html`${title === "" ? nothing : html`<h2>${proseOf(title, formatted, null)}</h2>`} ${paragraphs(text, formatted)}`;
+function wordsOf(title, text, formatted, seen) {
+  return html`${title === "" ? nothing : html`<h2>${proseOf(title, formatted, null)}</h2>`} ${paragraphs(text, formatted, seen)}`;
 }
 
-/** @param {string} text @param {Formatted} formatted */
-function paragraphs(text, formatted) {
-  const seen = new Set();
+/** @param {string} text @param {Formatted} formatted @param {Set<string> | null} seen */
+function paragraphs(text, formatted, seen) {
   return text.split("\n").map((line) => (line === "" ? nothing : html`<p>${proseOf(line, formatted, seen)}</p> `));
 }
 
@@ -181,9 +188,10 @@ function paragraphs(text, formatted) {
  * The previous card, which stays visible until the next one. Its title is not a heading, since it no longer describes the current tick.
  * @param {import("../../pure/types.js").StoryCard} card
  * @param {Formatted} formatted
+ * @param {Set<string> | null} seen
  */
-function lastCard({ title, text, answers }, formatted) {
-  return html`<div class="title">${proseOf(title, formatted, null)}</div> ${paragraphs(text, formatted)} ${answersOf(answers, formatted, -1)}`;
+function lastCard({ title, text, answers }, formatted, seen) {
+  return html`<div class="title">${proseOf(title, formatted, null)}</div> ${paragraphs(text, formatted, seen)} ${answersOf(answers, formatted, -1)}`;
 }
 
 /**
@@ -197,9 +205,10 @@ function spacers(story) {
     .flatMap(parseSources)
     .map(({ label }) => label)
     .join(" · ")}`;
-  return cards.map(({ title, text, answers, invites }, index) => {
-    const isLast = index === cards.length - 1;
-    const buttons = [answers, isLast && story.name ? [] : (invites ?? [])].filter(({ length }) => length > 0);
+  return [...cards, ...story.questions.flatMap(({ outcomes }) => outcomes)].map(({ title, text, answers, invites }, index) => {
+    const isInRow = index >= cards.length || questionAt(story, index) !== undefined;
+    const isLast = index === cards.length - 1 && !isInRow;
+    const buttons = [answers, isInRow ? [] : invites].filter(({ length }) => length > 0);
     return html`<div class="spacer" dir="auto">
       <div class="title" data-text=${title}></div> ${text.split("\n").map((line) => html`<p data-text=${line}></p> `)}
       ${isLast && endingOf(story) ? html`<p><strong data-text=${endingOf(story)}></strong></p>` : nothing}

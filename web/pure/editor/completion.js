@@ -15,10 +15,13 @@ const CUES = [
   { label: "Show", detail: "the mode and range of the log table" },
   { label: "Follow", detail: "open the history of an op or a violation" },
   { label: "Wait", detail: "delay the card until a condition, a tick or a delay" },
+  { label: "Outcome", detail: "below a card with Wait: reader, show this card while these conditions hold" },
   { label: "Speed", detail: "the playback speed from this card on: 0.5x or auto" },
   { label: "Pause", detail: "no: keep playing under this card" },
   { label: "Group", detail: "the consensus group to show: meta or g1" },
 ];
+
+const READER = { label: "reader", detail: "wait for the reader to act; the cards below have Outcome: lines" };
 
 const TABLES = [
   { label: "logs", detail: "the logs, even during a view change" },
@@ -55,7 +58,10 @@ export function completionsFor(before, place, vocabulary) {
   const field = name?.toLowerCase();
   if (field === "show" || field === "follow") return inCue(field, value, vocabulary);
   // A line with more words may be ordinary prose, where Enter must not insert a completion.
-  if (field === "wait" && /^[\w-]*$/.test(value) && !/^\d/.test(value)) return inCondition(value, vocabulary, []);
+  if (field === "wait" && /^[\w-]*$/.test(value) && !/^\d/.test(value)) return inCondition(value, vocabulary, [READER]);
+  if (field === "outcome" && /^([\w.-]+, *)*[\w-]*$/.test(value)) return inCondition(value.split(/, */).at(-1) ?? "", vocabulary, vocabulary.outcomes);
+  const placeholder = /\{(\w*)$/.exec(before)?.[1];
+  if (place === "card" && placeholder !== undefined) return { typed: placeholder, options: suffixed(vocabulary.placeholders, "}") };
   if (place === "card") return null;
   const typed = before.split(/[^\w.-]/).at(-1) ?? "";
   switch (field) {

@@ -3,13 +3,16 @@
 /** @typedef {import("../types.js").StoryEntry} StoryEntry */
 /** @typedef {{ title: string, description: string, isNumbered: boolean }} Heading */
 
+/** The story that the page opens by default. */
+export const OPENING_ID = "survive";
+
 /** @type {(Heading & { ids: string[], ending?: string })[]} A story may be on several paths. ending: shown on the last card of the last story */
 export const PATHS = [
   {
     title: "Start here",
     description: "The core of Viewstamped Replication, in order. No prior knowledge of the protocol is needed.",
     isNumbered: true,
-    ids: ["opening", "m01", "a9", "a5", "a1", "a42", "a45", "a25"],
+    ids: [OPENING_ID, "raft", "m01", "a9", "a5", "a1", "a42", "a45", "a25"],
     ending: "That completes “Start here”. Next, try a challenge or go on to the real bugs.",
   },
   {

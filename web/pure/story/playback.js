@@ -2,6 +2,7 @@
 
 import { sectionsOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "../link.js";
+import { questionAt } from "./outcomes.js";
 import { STORY_BYTES_MAX } from "./url.js";
 
 /** @typedef {import("../types.js").Telling} Telling */
@@ -62,11 +63,12 @@ export function playbackSetting({ playback }, kind, card) {
 /**
  * @param {Telling} telling
  * @param {number} card
- * @returns {boolean} whether it says `Pause: no`; a quiz and the last card always pause
+ * @returns {boolean} whether it says `Pause: no`; a quiz always pauses, and so does the last card unless it waits for the reader
  */
-export function playsThrough({ playback, cards }, card) {
+export function playsThrough(telling, card) {
+  const { playback, cards } = telling;
   const cue = playback.findLast((each) => each.setting.kind === "pause" && each.card === card);
-  return cue?.setting.value === false && card < cards.length && cards[card - 1]?.answers.length === 0;
+  return cue?.setting.value === false && (card < cards.length || questionAt(telling, card) !== undefined) && cards[card - 1]?.answers.length === 0;
 }
 
 /**

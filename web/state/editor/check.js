@@ -3,10 +3,12 @@
 import { summarize } from "../../pure/editor/captions.js";
 import { findStaleCaptions } from "../../pure/editor/stale-captions.js";
 import { mergeLink, valueIn } from "../../pure/link.js";
+import { OUTCOME_TICKS } from "../../pure/story/outcomes.js";
 import { brokenLink } from "../../pure/story/playback.js";
-import { eachTick, startRun } from "../../sim/replay.js";
+import { eachTick, replayTo, startRun } from "../../sim/replay.js";
 import { parseStory, StoryLoadError, storyErrorLine } from "../../sim/stories.js";
 import { messageOf } from "../errors.js";
+import { END_STORY } from "../story/exit.js";
 import { playAhead, STORY_TICKS_MAX, storyDeadline } from "../story/lookahead.js";
 import { currentEpoch } from "./epoch.js";
 import { actionsSince, EVENTS_MAX } from "./record.js";
@@ -33,6 +35,8 @@ export class StoryChecker {
   #cached = null;
   /** @type {{ key: string, reached: number } | null} */
   #brokenCards = null;
+  /** What was wrong with each button at the last check; empty if nothing was. @type {Map<string, string>} */
+  #buttons = new Map();
 
   /**
    * Uses the current engine, whatever epoch the text states.
@@ -62,6 +66,8 @@ export class StoryChecker {
       if (failure) return refuse([{ line: story.action_lines?.[failure.action] ?? 1, message: failure.message }]);
       const unreached = story.cards[ticks.length - 1] ?? (await this.#unreachedBrokenCard(story, isWanted));
       if (unreached) return refuse([{ line: unreached.line, message: `what this card waits for does not happen within ${STORY_TICKS_MAX} ticks` }]);
+      const unanswered = await this.#unansweredButtons(story, ticks, isWanted);
+      if (unanswered.length > 0) return refuse(unanswered);
       // The text does not say which consensus group its captions describe, so use the group with the fewest stale ones.
       const [stale] = observed.map((group) => findStaleCaptions(story, group)).sort((a, b) => countStatements(a) - countStatements(b));
       const playable = { story, ticks };
@@ -70,6 +76,29 @@ export class StoryChecker {
       const line = error instanceof StoryLoadError ? null : await storyErrorLine(markdown).catch(() => null);
       return { problems: [{ line: line ?? 1, message: messageOf(error) }], playable: null, story: null, stale: [] };
     }
+  }
+
+  /**
+   * Presses each button of the cards that wait for the reader.
+   * @param {Telling} story
+   * @param {number[]} ticks of the cover and each card
+   * @param {() => boolean} isWanted
+   * @returns {Promise<Problem[]>}
+   */
+  async #unansweredButtons({ link, cards, questions }, ticks, isWanted) {
+    const tried = new Map();
+    const problems = [];
+    for (const { card, conditions } of questions) {
+      const { line, invites } = cards[card - 1];
+      for (const { text, act } of invites) {
+        const key = `${link} ${ticks[card]} ${act} ${conditions}`;
+        const failure = this.#buttons.get(key) ?? (await tryButton(link, ticks[card], act, conditions, isWanted));
+        tried.set(key, failure);
+        if (failure !== "") problems.push({ line, message: `[${text}]: ${failure}` });
+      }
+    }
+    if (isWanted()) this.#buttons = tried;
+    return problems;
   }
 
   /** @param {Telling} story @param {() => boolean} isWanted */
@@ -87,6 +116,33 @@ export class StoryChecker {
     if (isWanted()) this.#brokenCards = { key, reached };
     return cards[reached];
   }
+}
+
+/**
+ * @param {string} link
+ * @param {number} tick of the button's card
+ * @param {string} act the button's actions
+ * @param {string} conditions of the card's outcomes
+ * @param {() => boolean} isWanted
+ * @returns {Promise<string>} why the button gets no outcome; empty if it gets one
+ */
+async function tryButton(link, tick, act, conditions, isWanted) {
+  const sim = await startRun(link);
+  await replayTo(sim, tick, isWanted);
+  const { done, steps } = sim.frame().story;
+  try {
+    for (const action of [...(done < steps ? [END_STORY] : []), ...act.split("_")]) sim.act(action);
+  } catch (error) {
+    return messageOf(error);
+  }
+  let isAnswered = false;
+  const step = () => {
+    sim.advanceTicks(1);
+    isAnswered = sim.outcome(conditions, tick) !== null;
+    return !isAnswered;
+  };
+  await eachTick(1, OUTCOME_TICKS, step, isWanted);
+  return isAnswered ? "" : `no outcome holds within ${OUTCOME_TICKS} ticks: expected one for this button, or a last one with "Outcome: otherwise"`;
 }
 
 /** @param {StaleCaption[]} stale */

@@ -1,6 +1,7 @@
 /** Runs ahead of playback in a second engine instance to find the ticks of upcoming events. */
 
-import { valueIn } from "../../pure/link.js";
+import { actsOf, tickOf, valueIn } from "../../pure/link.js";
+import { OUTCOME_TICKS } from "../../pure/story/outcomes.js";
 import { eachTick, ignoreTrap, startRun } from "../../sim/replay.js";
 
 /** The most ticks that a story may take. */
@@ -49,6 +50,27 @@ export async function quiesceAction(link) {
   });
   // Start quiesce at the same tick as the CLI, because the random choice of replicas that stay up depends on the tick.
   return isBroken ? null : `${FAULT_PHASE_TICKS + 1}.settle`;
+}
+
+/**
+ * @param {string} link of a run in which the reader has acted
+ * @param {string} conditions of a story's question
+ * @param {() => boolean} isWanted
+ * @param {typeof playAhead} ahead
+ * @returns {Promise<number[]>} each tick at which a different outcome begins to hold
+ */
+export async function findOutcomes(link, conditions, isWanted, ahead = playAhead) {
+  const acted = actsOf(link).map(tickOf);
+  /** @type {number[]} */
+  const ticks = [];
+  let last = -1;
+  await ahead(link, Math.max(...acted) + OUTCOME_TICKS, (sim, tick) => {
+    const index = tick < acted[0] ? last : (sim.outcome(conditions, 0)?.index ?? last);
+    if (index !== last) ticks.push(tick);
+    last = index;
+    return isWanted();
+  });
+  return ticks;
 }
 
 /** The ticks at which a story's playback will pause, found by running it ahead. */

@@ -1,4 +1,4 @@
-/** The user's actions in a story: next, back, quiz answers, "Break it", resuming, and the final write. */
+/** The user's actions in a story: next, back, quiz answers, "Break it", resuming, and writing. */
 
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
@@ -52,11 +52,27 @@ export class StoryNavigation {
     if (group !== null && group !== frame?.group) queueMicrotask(() => now.showGroup(group));
   }
 
-  /** The Next button: leaves the current card, resumes playback, or if already playing, skips to the next card. */
+  /**
+   * The Next button: leaves the current card, resumes playback, or if already playing, skips to the next card. At a card that waits for the
+   * reader, it presses the first button. It then steps through the outcomes, and returns to the story.
+   */
   async goOn() {
-    if (this.#playback.isHolding) this.#playback.goOn();
+    const { caption } = this.#store.state;
+    const button = caption?.told.isWaiting && branchOf(this.#store.state)?.telling?.cards[caption.told.number - 1]?.invites[0];
+    if (button) await this.perform(button.act);
+    else if (this.#playback.isHolding) this.#playback.goOn();
+    else if (caption?.step === "outcome") await this.#leaveOutcome(caption.told.number);
     else if (!this.#store.state.isPlaying) this.#store.play();
     else await this.skip();
+  }
+
+  /** @param {number} card the one that waited */
+  async #leaveOutcome(card) {
+    await this.#playback.outcomesFound;
+    const tick = this.#playback.nextOutcomeTick;
+    if (tick === undefined) return this.#goTo(card + 1);
+    this.#store.takeOver();
+    await this.#travel.go(this.#store.state.branch, { tick, step: 0 });
   }
 
   /** Seeks to the next card. */
@@ -74,9 +90,12 @@ export class StoryNavigation {
     await this.#goTo(card);
   }
 
-  /** Seeks to the previous card. */
+  /** Seeks to the previous card, or from an outcome to the card that waited. */
   async back() {
-    await this.#goTo(this.#playback.isHolding ? this.#playback.last - 1 : this.#playback.last);
+    const { caption } = this.#store.state;
+    if (caption?.step === "outcome") return this.#goTo(caption.told.number);
+    const isAtCard = this.#playback.isHolding || caption?.told.isWaiting;
+    await this.#goTo(isAtCard ? this.#playback.last - 1 : this.#playback.last);
   }
 
   /**

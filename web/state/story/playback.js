@@ -5,26 +5,29 @@
 
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { speedIn } from "../../pure/speed.js";
+import { fillOutcome, questionAt } from "../../pure/story/outcomes.js";
 import { cardsAt, cardsOf, isWithoutRules, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
 import { tableCues } from "../../pure/table/choice.js";
 import { violatedProperties } from "../../pure/violations.js";
-import { writerOf } from "../../pure/written.js";
-import { TrackedWrite } from "../tracked-write.js";
+import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
-import { StoryLookahead, playAhead } from "./lookahead.js";
+import { findOutcomes, StoryLookahead, playAhead } from "./lookahead.js";
 import { hasEndedStory } from "./exit.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 /** @typedef {import("../../pure/types.js").StoryCard} StoryCard */
 /** @typedef {import("../store.js").Caption} Caption */
-/** @typedef {{ telling: import("../../pure/types.js").Telling, isBroken: boolean, given: string[], cards: StoryCard[], lookahead: StoryLookahead, trackedWrite: TrackedWrite }} ActiveStory
+/** @typedef {import("../../sim/engine.js").Sim} Sim */
+/** @typedef {{ telling: import("../../pure/types.js").Telling, isBroken: boolean, given: string[], cards: StoryCard[], lookahead: StoryLookahead }} ActiveStory
  *   isBroken: the story's rules are disabled and no cards narrate that; given: actions that came with such a run, not from the user */
 
 /** Long enough to see which answer was right. */
 const ANSWERED_MS = 2500;
 const NOTHING_READ = { card: -1, tick: -1 };
+const NO_OUTCOMES = { key: "", ticks: [] };
 const TRY_IT_TEXT = "Crash a replica, partition the network or clog a link, and watch the cluster react.";
 const LEFT = { title: "You left the story.", text: "The rest of its script is cancelled. Faults that it already injected stay until you undo them." };
+const UNANSWERED = { title: "Watch the cluster.", text: "" };
 const CHANGED = { title: "You changed the run.", text: "The story’s script continues, but its outcome may differ." };
 
 /** Drives the story card in `state.caption`. It does nothing in a run without a story. */
@@ -46,8 +49,12 @@ export class StoryPlayback {
   #chosen = null;
   /** Milliseconds until the card auto-advances; null if it waits for the user. @type {number | null} */
   #autoAdvanceMs = null;
-  /** @type {{ frame: Frame, acts: string[] } | null} */
+  /** @type {{ frame: Frame, acts: string[], sim: Sim } | null} */
   #seen = null;
+  /** The ticks at which the outcome changes in the run with the user's actions; null until known. @type {{ key: string, ticks: number[] | null }} */
+  #outcomes = NO_OUTCOMES;
+  /** Resolves once `nextOutcomeTick` is known. */
+  outcomesFound = Promise.resolve();
 
   /**
    * @param {import("../store.js").Store} store
@@ -71,6 +78,11 @@ export class StoryPlayback {
   /** @returns {number} the current or most recent card; -1 before the first */
   get last() {
     return this.#card ?? this.lastAt(this.#store.state.shown.tick);
+  }
+
+  /** @returns {number | undefined} the next tick at which the outcome changes, as far as known */
+  get nextOutcomeTick() {
+    return this.#outcomes.ticks?.find((tick) => tick > this.#store.state.shown.tick);
   }
 
   /**
@@ -109,15 +121,15 @@ export class StoryPlayback {
     this.#card = null;
     this.#read = NOTHING_READ;
     this.#seen = null;
+    this.#outcomes = NO_OUTCOMES;
     this.#referee?.end();
     this.#referee = telling?.challenge?.makeReferee(this.#store) ?? null;
     if (!telling || this.#referee) return;
-    const onChange = () => this.#refresh();
-    const lookahead = new StoryLookahead(this.#playAhead, onChange);
+    const lookahead = new StoryLookahead(this.#playAhead, () => this.#refresh());
     const isBroken = isWithoutRules(telling, cluster) && !telling.isBrokenRun;
     const cards = cardsOf(telling);
     const given = isBroken ? acts : [];
-    this.#story = { telling, isBroken, given, cards, lookahead, trackedWrite: new TrackedWrite(cluster, this.#playAhead, onChange) };
+    this.#story = { telling, isBroken, given, cards, lookahead };
     void (isBroken ? lookahead.findBreak(mergeLink(cluster, { act: given.join("_") || null })) : lookahead.findCards(cluster, telling));
   }
 
@@ -145,9 +157,10 @@ export class StoryPlayback {
   /**
    * @param {Frame} frame
    * @param {string[]} acts the user's actions up to this frame
+   * @param {Sim} sim at this frame
    */
-  watch(frame, acts) {
-    this.#seen = { frame, acts };
+  watch(frame, acts, sim) {
+    this.#seen = { frame, acts, sim };
     this.#acts = acts.filter((act) => !this.#story?.given.includes(act));
     if (this.#referee && !this.#isDismissed) {
       this.#referee.watch();
@@ -164,11 +177,11 @@ export class StoryPlayback {
     if (card !== undefined && this.#card === null && this.#store.state.isPlaying && this.#playsThrough(card)) {
       this.#read = { card, tick };
       this.#enter(card);
-      this.#show(this.#playingCaption(this.#story, frame));
+      this.#show(this.#questionCaption(this.#story, frame, sim) ?? this.#playingCaption(this.#story, frame));
       this.#store.say(spoken(this.#story.cards[card]));
     } else if (card === undefined) {
       this.#card = null;
-      this.#show(this.#playingCaption(this.#story, frame));
+      this.#show(this.#questionCaption(this.#story, frame, sim) ?? this.#playingCaption(this.#story, frame));
     } else if (this.#card === null || !standing.includes(this.#card)) {
       this.stand(card);
     }
@@ -185,7 +198,7 @@ export class StoryPlayback {
     this.#enter(card);
     this.#card = card;
     this.#chosen = null;
-    this.#autoAdvanceMs = isCalm || !isPlaying || this.#isLast(card) ? null : readingMs(content);
+    this.#autoAdvanceMs = isCalm || !isPlaying || this.#isLast(card) || this.#waitsAt(card) ? null : readingMs(content);
     this.#store.change({ isPlaying: false, isSkipping: false });
     this.#show(this.#pausedCaption(card, content));
   }
@@ -258,6 +271,8 @@ export class StoryPlayback {
    */
   pace({ pace, shown, skipsQuiet, isAutoPace }) {
     const left = this.ticksLeft(shown.tick);
+    // Skipping idle time would hurry the reader.
+    if (left === Number.POSITIVE_INFINITY && this.#store.state.caption?.told.isWaiting) return pace;
     if (!this.#story || !skipsQuiet || left === Number.POSITIVE_INFINITY) return null;
     const { telling, cards, lookahead } = this.#story;
     const last = this.lastAt(shown.tick);
@@ -295,9 +310,14 @@ export class StoryPlayback {
     return card === (this.#story?.cards.length ?? 0) - 1;
   }
 
+  /** @param {number} card */
+  #waitsAt(card) {
+    return this.#story !== null && questionAt(this.#story.telling, card) !== undefined;
+  }
+
   /** Updates the caption after the lookahead or the story has changed. */
   #refresh() {
-    if (this.#seen) this.watch(this.#seen.frame, this.#seen.acts);
+    if (this.#seen) this.watch(this.#seen.frame, this.#seen.acts, this.#seen.sim);
   }
 
   /**
@@ -308,8 +328,62 @@ export class StoryPlayback {
   #pausedCaption(card, content) {
     const isOpen = this.#chosen === null && content.answers.length > 0;
     const verdict = this.#chosen === null ? "" : verdictOf(content, this.#chosen);
-    const told = { ...this.#cardState(card), answers: content.answers, chosen: this.#chosen, verdict, restMs: this.#autoAdvanceMs };
-    return { step: this.#isLast(card) && !isOpen ? "end" : "card", title: content.title, text: content.text, told };
+    const told = {
+      ...this.#cardState(card),
+      answers: content.answers,
+      chosen: this.#chosen,
+      verdict,
+      restMs: this.#autoAdvanceMs,
+      isWaiting: this.#waitsAt(card),
+    };
+    return { step: this.#isLast(card) && !isOpen && !told.isWaiting ? "end" : "card", title: content.title, text: content.text, told };
+  }
+
+  /**
+   * The outcome that holds at this frame, or else the card that waits for one. An action before that card also gets its outcomes.
+   * @param {ActiveStory} story
+   * @param {Frame} frame
+   * @param {Sim} sim
+   * @returns {Caption | null} null if no card waits for the reader
+   */
+  #questionCaption({ telling, isBroken, cards }, frame, sim) {
+    const [first] = this.#acts;
+    const before = this.lastAt(first === undefined ? frame.tick : tickOf(first) - 1);
+    const isAnswerable = (/** @type {number} */ card) => card >= before || this.tickOf(card) === this.tickOf(before);
+    const question = first === undefined ? questionAt(telling, before) : telling.questions.find(({ card }) => isAnswerable(card));
+    if (!question || isBroken) return null;
+    // The simulator has moved on from this frame, and the next `watch` is on its way.
+    if (sim.isDead || sim.tick() !== frame.tick) return this.#store.state.caption;
+    const { card, conditions } = question;
+    const chosen = sim.outcome(conditions, this.tickOf(card) ?? 0);
+    const outcome = chosen && fillOutcome(question, chosen);
+    if (!outcome && card > before) return null;
+    const isWaiting = first === undefined;
+    // Once the reader has acted, the card's own text no longer describes the run.
+    const { title, text } = outcome ?? (isWaiting ? cards[card] : UNANSWERED);
+    const told = { ...this.#cardState(card), outcome, isWaiting };
+    if (isWaiting) {
+      this.#outcomes = NO_OUTCOMES;
+      return { step: outcome ? "outcome" : "way", title, text, told };
+    }
+    this.#findOutcomes(conditions);
+    const ahead = this.#outcomes.ticks === null ? "sought" : this.nextOutcomeTick === undefined ? "nothing" : "known";
+    return { step: "outcome", title, text, told: { ...told, ahead } };
+  }
+
+  /** Runs ahead, unless it has already done so for these actions. @param {string} conditions */
+  #findOutcomes(conditions) {
+    const branch = branchOf(this.#store.state);
+    const link = branch ? linkOf(branch, null) : "";
+    const key = `${link} ${conditions}`;
+    if (key === this.#outcomes.key) return;
+    this.#outcomes = { key, ticks: null };
+    const search = this.#outcomes;
+    const isWanted = () => search === this.#outcomes;
+    this.outcomesFound = findOutcomes(link, conditions, isWanted, this.#playAhead).then((ticks) => {
+      search.ticks = ticks;
+      if (isWanted()) this.#refresh();
+    });
   }
 
   /**
@@ -318,7 +392,7 @@ export class StoryPlayback {
    * @param {Frame} frame
    * @returns {Caption}
    */
-  #playingCaption({ telling, isBroken, cards, lookahead, trackedWrite }, frame) {
+  #playingCaption({ telling, isBroken, cards, lookahead }, frame) {
     const [first] = this.#acts;
     const before = this.lastAt(first === undefined ? frame.tick : tickOf(first) - 1);
     const told = this.#cardState(before);
@@ -340,12 +414,8 @@ export class StoryPlayback {
       return { step: isOver ? "broke" : "without", title, text: worst?.first.words ?? "", told: { ...told, out: worst ? [] : out, ahead } };
     }
     const isOver = this.#isLast(before);
-    if (first !== undefined) {
-      const write = trackedWrite.words(frame, this.#acts, this.#store.state.rows);
-      const words = write ?? (isOver ? { title: "Try it yourself.", text: TRY_IT_TEXT } : hasEndedStory(this.#acts) ? LEFT : CHANGED);
-      return { step: isOver ? "over" : "aside", ...words, told: { ...told, hasWritten: this.#acts.some((act) => writerOf(act) !== null) } };
-    }
     if (isOver) return { step: "over", title: "Try it yourself.", text: TRY_IT_TEXT, told };
+    if (first !== undefined) return { step: "aside", ...(hasEndedStory(this.#acts) ? LEFT : CHANGED), told };
     if (lookahead.stuck !== "" && before === lookahead.ticks.length - 1) {
       return { step: "stuck", title: `“${cards[before + 1]?.title}” is never reached.`, text: lookahead.stuck, told };
     }
@@ -365,7 +435,8 @@ export class StoryPlayback {
       number: Math.max(0, card),
       count: (cards?.length ?? 1) - 1,
       hasRules: (telling?.rules.length ?? 0) > 0,
-      hasWritten: false,
+      isWaiting: false,
+      outcome: null,
       ahead: "nothing",
       answers: [],
       chosen: null,
@@ -379,8 +450,8 @@ export class StoryPlayback {
   #show(caption) {
     const before = this.#store.state.caption;
     const isSameText = before?.title === caption.title && before.text === caption.text;
-    const isAlike = (/** @type {"number" | "hasWritten" | "ahead"} */ key) => before?.told[key] === caption.told[key];
-    const isSame = isSameText && before.step === caption.step && isAlike("number") && isAlike("hasWritten") && isAlike("ahead");
+    const isAlike = (/** @type {"number" | "isWaiting" | "ahead"} */ key) => before?.told[key] === caption.told[key];
+    const isSame = isSameText && before.step === caption.step && isAlike("number") && isAlike("isWaiting") && isAlike("ahead");
     if (isSame && caption.step !== "card" && caption.step !== "end") return;
     this.#store.change({ caption });
     if (!isSameText && caption.title !== "") this.#store.say(spoken(caption));

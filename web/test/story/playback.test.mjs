@@ -33,6 +33,7 @@ const story = (cards = [card("All agree", 2, "Each has it."), ASKS, card("The en
   words: "",
   stops: cards.map((each) => each.after_actions).join(" "),
   playback: [],
+  questions: [],
 });
 
 /** The tick at which each of the story's actions completes. */

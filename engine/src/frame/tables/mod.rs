@@ -7,6 +7,7 @@ mod tests;
 mod view_change;
 
 pub use disks::{DiskTable, disk_table};
+pub(super) use view_change::winning_log;
 pub use view_change::{ViewChangeTable, view_change_table};
 
 use serde::Serialize;

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::{TableEntry, is_current, table_entry};
 use crate::collections::VecSet;
-use crate::ids::{Checksum, Op, ReplicaId, View};
+use crate::ids::{Checksum, GroupId, Op, ReplicaId, View};
 use crate::run::Simulation;
 use crate::sim::record::Record;
 use crate::sim::record::mechanisms::ViewChange;
@@ -133,9 +133,27 @@ struct Inputs<'a> {
 /// Describes the selected group's view change to `view`, if it is recent enough to be remembered.
 #[must_use]
 pub fn view_change_table(sim: &Simulation, view: View) -> Option<ViewChangeTable> {
+    table_in(sim, sim.selected_group(), view)
+}
+
+/// The replica whose log the table marks as the winner, and its DoViewChange.
+pub(in crate::frame) fn winning_log(
+    sim: &Simulation,
+    group: GroupId,
+    view: View,
+) -> Option<(ReplicaId, Rc<DoViewChange>)> {
+    let winner = table_in(sim, group, view)?.merge?.winner?;
+    let record = sim.record();
+    let mut changes = record.mechanisms(group)?.view_changes.iter();
+    let attempt = changes.find(|it| it.view == view)?.attempt.as_ref()?;
+    let received = attempt.received.iter().find(|it| it.from == winner)?;
+    Some((winner, Rc::clone(&received.dvc)))
+}
+
+fn table_in(sim: &Simulation, group: GroupId, view: View) -> Option<ViewChangeTable> {
     let simulator = sim.simulator();
     let record = simulator.world().record.borrow();
-    let known = record.mechanisms(sim.selected_group())?;
+    let known = record.mechanisms(group)?;
     let change = known.view_changes.iter().find(|it| it.view == view)?;
     let count = simulator.current_settings().cluster.replicas;
     let unattempted = MergeAttempt {

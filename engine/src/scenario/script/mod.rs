@@ -5,6 +5,7 @@ pub(super) mod condition;
 pub(super) mod group_condition;
 pub(super) mod group_name;
 pub(super) mod message_text;
+pub(super) mod outcome_term;
 pub(super) mod skew;
 pub(super) mod targets;
 pub(super) mod trigger;

@@ -19,6 +19,7 @@ mod misspelled;
 mod outline;
 mod playback;
 mod problems;
+mod question;
 mod reader;
 mod staging;
 mod values;
@@ -36,6 +37,7 @@ use fields::{Name, RawField, is_valid_field};
 pub use playback::PlaybackSetting;
 pub use problems::StoryProblem;
 use problems::{LineIndex, Problems};
+pub use question::{Outcome, Question};
 use reader::Reader;
 pub use staging::{BrokenRun, PlaybackCue, Staging};
 
@@ -146,8 +148,11 @@ impl ParsedStory {
         }
         let cues = std::mem::take(&mut reader.cues);
         let lines = std::mem::take(&mut reader.playback);
+        let questions = std::mem::take(&mut reader.questions);
+        let advice = std::mem::take(&mut reader.advice);
         let mut story = Self::assemble(title, reader);
-        let staging = Staging::extract(&mut story, cues, &lines);
+        let mut staging = Staging::extract(&mut story, cues, &lines, questions);
+        staging.advice = advice;
         Ok((story, staging))
     }
 

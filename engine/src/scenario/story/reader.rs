@@ -11,7 +11,8 @@ use super::inline::{Inline, InlineBuf};
 use super::markdown::{Block, Kind};
 use super::misspelled::Misspelled;
 use super::outline::heading_level;
-use super::problems::Problems;
+use super::problems::{Problems, StoryProblem};
+use super::question::{Outcome, Question, Role};
 use super::staging::CardLine;
 use super::values::{is_url_key, starts_with_setting};
 use crate::scenario::script::StoryAction;
@@ -32,6 +33,9 @@ pub(super) struct Reader {
     pub(super) formatted: Vec<Formatted>,
     pub(super) cues: Vec<Cue>,
     pub(super) playback: Vec<CardLine>,
+    pub(super) questions: Vec<Question>,
+    /// Warnings, which unlike `problems` leave the story valid.
+    pub(super) advice: Vec<StoryProblem>,
     pub(super) actions: Vec<(u32, StoryAction)>,
     pub(super) buttons: Vec<(u32, Action)>,
     pub(super) problems: Problems,
@@ -41,6 +45,9 @@ pub(super) struct Reader {
 /// The state of the header or card being read.
 #[derive(Default)]
 struct Section {
+    role: Role,
+    /// The number and value of each `Outcome:` line.
+    outcome_lines: Vec<(u32, String)>,
     first_action: usize,
     has_code_block: bool,
     hidden: Option<hidden::Hidden>,
@@ -64,12 +71,18 @@ impl Reader {
             .chunk_by(|_, next| heading_level(next).is_none())
             .peekable();
         while let Some(blocks) = sections.next() {
+            let is_card = heading_level(&blocks[0]).is_some();
+            let next = sections.peek().copied().unwrap_or_default();
             reader.section = Section {
+                role: match is_card && !is_challenge {
+                    true => reader.section.role.of_next(blocks, next),
+                    false => Role::Plain,
+                },
                 first_action: reader.actions.len(),
                 has_code_block: blocks.iter().any(|block| matches!(block.kind, Kind::Code)),
                 ..Section::default()
             };
-            if heading_level(&blocks[0]).is_some() {
+            if is_card {
                 reader.read_card(&blocks[0], &blocks[1..], sections.peek().is_none());
             } else {
                 reader.read_blocks(blocks, reader.scope(Region::Header));
@@ -116,7 +129,43 @@ impl Reader {
         let (body, footer) = blocks.split_at(footer.unwrap_or(blocks.len()));
         self.read_blocks(body, scope);
         self.read_blocks(footer, self.scope(Region::Footer));
-        self.finish_card();
+        match self.section.role {
+            Role::Plain => self.finish_card(),
+            Role::Question => {
+                self.finish_card();
+                self.questions.push(Question {
+                    card: self.cards.len(),
+                    ..Question::default()
+                });
+            }
+            Role::Outcome => self.finish_outcome(),
+        }
+    }
+
+    /// Moves the card that was just read from the story's sequence to its question.
+    fn finish_outcome(&mut self) {
+        let number = self.cards.len();
+        let (Some(mut card), Some(question)) = (self.cards.pop(), self.questions.last_mut()) else {
+            return;
+        };
+        if self.actions.drain(self.section.first_action..).count() > 0 {
+            let expected = "a button, [label](action), or the action in the next card";
+            self.problems
+                .add(card.line, "an action in an outcome", expected);
+        }
+        let directives = self.cues.extract_if(.., |it| it.card == number).count()
+            + self.playback.extract_if(.., |it| it.card == number).count();
+        if directives + card.answers.drain(..).count() > 0 {
+            let found = "a quiz, or a line such as \"Show:\", in an outcome";
+            let expected = "only text and buttons; the waiting card's lines still apply";
+            self.problems.add(card.line, found, expected);
+        }
+        let formatted = self.formatted.extract_if(.., |it| it.card == number);
+        question.outcomes.push(Outcome {
+            card,
+            formatted: formatted.collect(),
+            lines: std::mem::take(&mut self.section.outcome_lines),
+        });
     }
 
     fn finish_card(&mut self) {

@@ -10,6 +10,7 @@ use super::card::{Card, Formatted};
 use super::cue::Cue;
 use super::playback::{PlaybackLine, PlaybackSetting};
 use super::problems::{Problems, StoryProblem};
+use super::question::Question;
 
 /// The heading that starts the narration of the broken run.
 const BREAK_HEADING: &str = "break it";
@@ -26,6 +27,11 @@ pub struct Staging {
     pub playback: Vec<PlaybackCue>,
     /// The cards below a "Break it" heading.
     pub broken: Option<Box<BrokenRun>>,
+    /// The cards that wait for the reader, in order.
+    pub questions: Vec<Question>,
+    /// Warnings that the reader of the file found.
+    #[serde(skip)]
+    pub(super) advice: Vec<StoryProblem>,
 }
 
 /// A `Speed:`, `Pause:` or `Group:` line.
@@ -57,15 +63,23 @@ pub(super) struct CardLine {
 }
 
 impl Staging {
-    /// Returns style advice on the cards of the broken run, like [`ParsedStory::warnings`].
+    /// Returns style advice on outcomes and the cards of the broken run, like [`ParsedStory::warnings`].
     #[must_use]
     pub fn warnings(&self) -> Vec<StoryProblem> {
         let cards = self.broken.iter().flat_map(|broken| &broken.cards);
-        cards.filter_map(Card::length_warning).collect()
+        let outcomes = self.questions.iter().flat_map(|it| &it.outcomes);
+        let cards = outcomes.map(|outcome| &outcome.card).chain(cards);
+        let too_long = cards.filter_map(Card::length_warning);
+        too_long.chain(self.advice.iter().cloned()).collect()
     }
 
     /// Moves the cards of the broken run out of `story`, and adds the errors of `lines` to it.
-    pub(super) fn extract(story: &mut ParsedStory, cues: Vec<Cue>, lines: &[CardLine]) -> Self {
+    pub(super) fn extract(
+        story: &mut ParsedStory,
+        cues: Vec<Cue>,
+        lines: &[CardLine],
+        mut questions: Vec<Question>,
+    ) -> Self {
         let mut problems = Problems(std::mem::take(&mut story.problems));
         for CardLine {
             card,
@@ -84,6 +98,18 @@ impl Staging {
             }
         }
         let cover = broken_cover(&story.cards, lines).unwrap_or(usize::MAX);
+        for question in &mut questions {
+            question.compile(story.run.cluster, &mut problems);
+            let card = &story.cards[question.card - 1];
+            if question.card >= cover {
+                let found = "\"Wait: reader\" below \"Break it\"";
+                problems.add(card.line, found, "it in a card above that heading");
+            } else if !card.answers.is_empty() {
+                let found = "a quiz in a card that waits for the reader";
+                problems.add(card.line, found, "the quiz in a card of its own");
+            }
+        }
+        questions.retain(|question| question.card < cover);
         let (cues, broken_cues) = split(cues, cover, |cue| &mut cue.card);
         let (formatted, broken_formatted) =
             split(std::mem::take(&mut story.formatted), cover, |it| {
@@ -109,6 +135,7 @@ impl Staging {
         story.problems.sort_by_key(|problem| problem.line);
         Self {
             broken,
+            questions,
             ..Self::new(&story.cards, 0, cues, lines)
         }
     }
@@ -140,7 +167,7 @@ impl Staging {
             stops: stops.join(" "),
             cues,
             playback,
-            broken: None,
+            ..Self::default()
         }
     }
 }

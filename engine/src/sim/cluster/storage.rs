@@ -161,6 +161,12 @@ impl Storage<'_> {
             })
     }
 
+    /// Whether the replica has an entry's body, or a state that includes its op and no sign of another entry there.
+    pub(crate) fn has_write(self, entry: (Op, Checksum)) -> bool {
+        self.has_entry(entry)
+            || (self.state_op() >= entry.0 && self.stored_checksum(entry.0).is_none())
+    }
+
     /// The checksum of `op`, if both its header and its prepare are intact.
     pub(super) fn durable_checksum(self, op: Op) -> Option<Checksum> {
         let prepare = self.read(self.address(op, Zone::Prepares));

@@ -11,6 +11,8 @@ use crate::scenario::story::cue::{self, Cue};
 use crate::scenario::story::fields::{Name, misspelled_field, split_field_name};
 use crate::scenario::story::inline::{Inline, InlineBuf, Mark};
 use crate::scenario::story::playback;
+use crate::scenario::story::problems::StoryProblem;
+use crate::scenario::story::question::{self, Role};
 use crate::scenario::story::staging::CardLine;
 
 const BULLETS: [char; 8] = ['-', '*', '+', '•', '◦', '·', '–', '\u{f0b7}'];
@@ -34,6 +36,9 @@ impl Reader {
         let mut pending = Pending::default();
         while let Some(line) = lines.next() {
             let number = number.take();
+            if self.read_question_line(line) {
+                continue;
+            }
             // A word alone on a line may be a wrapped part of a sentence rather than an action.
             let before = pending.text.trimmed().text;
             let starts_sentence = before.is_empty()
@@ -81,6 +86,24 @@ impl Reader {
             }
         }
         self.flush(pending);
+    }
+
+    /// Returns `true` if the line is the `Wait: reader` of a question, or the conditions of an outcome.
+    fn read_question_line(&mut self, line: Inline<'_>) -> bool {
+        match (self.section.role, question::outcome_value(line.text)) {
+            (Role::Outcome, Some(value)) => self.section.outcome_lines.push((line.line(), value)),
+            (Role::Question, _) if question::is_reader_wait(line.text) => {}
+            _ => {
+                let missing = question::missing_half(line.text).filter(|_| !self.is_challenge);
+                self.advice.extend(missing.map(|expected| StoryProblem {
+                    line: line.line(),
+                    found: format!("{} is read as narration", excerpt_for_error(line.text)),
+                    expected: expected.to_owned(),
+                }));
+                return false;
+            }
+        }
+        true
     }
 
     /// Whether the line holds script actions to run. If the card has a code block, only that runs.

@@ -1,0 +1,28 @@
+/** The text of a story's outcome. The engine chooses the outcome and the values of its placeholders. */
+
+/** @typedef {import("../types.js").StoryQuestion} StoryQuestion */
+
+/** How long an outcome may take to follow the reader's action. `workload-fuzz story` looks as far ahead. */
+export const OUTCOME_TICKS = 2000;
+
+/**
+ * @param {import("../types.js").Telling} telling
+ * @param {number} card
+ * @returns {StoryQuestion | undefined} the card's outcomes, if it waits for the reader
+ */
+export function questionAt({ questions }, card) {
+  return questions.find((question) => question.card === card);
+}
+
+/**
+ * @param {StoryQuestion} question
+ * @param {import("../types.js").ChosenOutcome} chosen
+ * @returns {import("../types.js").StoryOutcome} that outcome, with its placeholders replaced
+ */
+export function fillOutcome({ outcomes }, { index, values }) {
+  const known = new Map(values);
+  const fill = (/** @type {string} */ text) => text.replace(/\{(\w+)\}/g, (placeholder, name) => known.get(name) ?? placeholder);
+  const outcome = outcomes[index];
+  const formatted = outcome.formatted.map(({ card, spans }) => ({ card, spans: spans.map((span) => ({ ...span, text: fill(span.text) })) }));
+  return { ...outcome, title: fill(outcome.title), text: fill(outcome.text), formatted };
+}

@@ -1,0 +1,183 @@
+/**
+ * The opening's answers are true. A reader acts at random, and each sentence is compared with the replicas' logs, the view change table
+ * and a later read. `VSR_READERS=1000` tries more readers, and `VSR_FIRST_READER` others.
+ */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+import { OPENING_ID } from "../../pure/story/library.js";
+import { fillOutcome } from "../../pure/story/outcomes.js";
+import { countWords } from "../../pure/story/playback.js";
+import { dist } from "../../tools/server.mjs";
+import { builtInStories } from "../../tools/story-files.mjs";
+
+const glue = await import(`data:text/javascript;base64,${await readFile(`${dist}sim-wasm.js`, "base64")}`);
+glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
+
+const stories = await builtInStories(dist);
+const storyOf = (id) => stories.find(({ name }) => name === id);
+const READERS = Number(process.env.VSR_READERS ?? 200);
+const FIRST = Number(process.env.VSR_FIRST_READER ?? 1);
+/** The story's title and the buttons take the rest of a card's 40 words. */
+const WORDS_MAX = 26;
+const ALL = [0, 1, 2];
+const each = (verb, ids = ALL) => ids.map((id) => `${verb}.${id}`);
+
+/** Each returns the actions of one tick, given the replicas in a random order. */
+const MOVES = [
+  ([a]) => [`crash.${a}`],
+  () => ["crash.0"],
+  ([a, b]) => each("crash", [a, b]),
+  () => each("crash"),
+  ([a]) => [`kill.${a}`],
+  ([a]) => [`restart.${a}`],
+  () => each("restart"),
+  ([a, b, c]) => [`cut.${a}-${b}${c}`],
+  ([a, b, c]) => [`mute.${a}-${b}${c}`],
+  ([a, b]) => [`clog.${a}to${b}.0`],
+  ([a, b, c]) => [`filter.${b}${c}to${a}.Prepare-RepairPrepare`],
+  ([a]) => [`pause.${a}`],
+  () => ["heal", ...each("restart"), ...each("resume")],
+  ([a]) => [`crash.${a}`, `wipe.${a}`],
+  () => [...each("crash"), ...each("wipe")],
+  () => each("lie"),
+  ([a]) => [`corrupt.${a}.op2.both`],
+  () => ["send.c0.again"],
+];
+
+/** @returns {(below: number) => number} */
+function randomOf(seed) {
+  let state = Math.imul(seed, 0x9e3779b1) >>> 1 || 1;
+  return (below) => {
+    state = (state * 48_271) % 2_147_483_647;
+    return state % below;
+  };
+}
+
+const replicasIn = (text) => [...text.matchAll(/R(\d)/g)].map(([, id]) => Number(id));
+/** The replicas whose log, or disk while they are down, has the write's body. */
+const holdersOf = (replicas, { checksum }) => ALL.filter((id) => replicas[id].log.some((entry) => entry.checksum === checksum && entry.label !== null));
+
+/** @returns {string} the title of the outcome, after checking its text against the run */
+function checkAnswer(run, question, acts, holdersAtMerge) {
+  const chosen = run.outcome(question.conditions, 0);
+  assert.ok(chosen, "an outcome holds");
+  const { title, text } = fillOutcome(question, chosen);
+  assert.ok(countWords(`${title} ${text}`) <= WORDS_MAX && !text.includes("{"), text);
+  const { data, replicas, diagnosis, totals } = run.frame();
+  const named = data.writes.filter((write) => text.includes(`“${write.text}”`));
+  const op = Number(/op (\d+)/.exec(text)?.[1]);
+  const write = op ? named.findLast((it) => it.op === op) : named.at(-1);
+  if (title === "There is no write to lose") {
+    assert.ok([undefined, "unknown"].includes(data.writes.at(-1)?.state), title);
+    return title;
+  }
+  assert.ok(write, text);
+  if (title.startsWith("It is not acknowledged")) {
+    assert.equal(write.state, "pending");
+    return title;
+  }
+  const holders = holdersOf(replicas, write);
+  if (title === "It is lost") {
+    assert.ok(write.state === "lost" || holders.length === 0, `${text} It is on ${holders}.`);
+    assert.equal(Number(/(\d+) disk wipe/.exec(text)?.[1] ?? 0), totals.wipes, text);
+    assert.equal(
+      text.includes("ignored fsyncs"),
+      acts.some((act) => act.startsWith("lie.")),
+      text,
+    );
+    return title;
+  }
+  assert.equal(write.state, "acknowledged", text);
+  const copies = /is (?:still )?on ((?:R\d|, | and )+)/.exec(text)?.[1];
+  if (copies) assert.deepEqual(replicasIn(copies), holders, text);
+  const primary = /R(\d) is (?:the new )?primary/.exec(text)?.[1];
+  if (primary) assert.ok(replicas[primary].primary && replicas[primary].up, text);
+  if (title === "Not lost, but stalled") assert.equal(diagnosis.phase, "no-quorum");
+  if (title === "It survived") {
+    assert.ok(diagnosis.view > 0 && holders.includes(diagnosis.primary), text);
+    const winner = /^R(\d) had/.exec(text)?.[1];
+    if (winner) assert.equal(run.view_change(diagnosis.view).merge.winner, Number(winner), text);
+    if (winner) assert.ok(holdersAtMerge(diagnosis.view, write).includes(Number(winner)), text);
+  }
+  return title;
+}
+
+/** Plays on, and checks what the answer implies. */
+function checkFuture(run, title) {
+  const { data, totals } = run.frame();
+  if (title === "Not lost, but stalled") {
+    // Acks that are in flight may still arrive.
+    run.advance_ticks(30);
+    const before = run.frame().totals.replies;
+    run.advance_ticks(300);
+    assert.equal(run.frame().totals.replies, before, "nothing commits without a quorum");
+  }
+  if (!["It survived", "It is safe so far", "It is lost"].includes(title)) return;
+  run.plan([...["heal", ...each("restart"), ...each("resume")].map((act) => `${run.tick() + 1}.${act}`), `${run.tick() + 200}.read-back.c0`].join("_"));
+  run.advance_ticks(900);
+  const { texts } = run.frame().data.read;
+  if (title !== "It is lost") assert.ok(texts?.includes(data.writes.at(-1).text) ?? totals.wipes + totals.disk_faults > 0, `the read returned ${texts}`);
+  else assert.ok((texts?.length ?? 0) < data.writes.length, `the read returned ${texts}`);
+}
+
+test("every answer of the opening is true, whatever the reader does", (context) => {
+  const { link, questions } = storyOf(OPENING_ID);
+  const seen = new Map();
+  for (let reader = FIRST; reader < FIRST + READERS; reader += 1) {
+    const random = randomOf(reader);
+    const run = new glue.Playground(link);
+    const acts = [];
+    /** Replays the run to the tick before the view's merge, when no replica has fetched anything for it. */
+    const holdersAtMerge = (view, write) => {
+      const { tick } = run.events(0, 30_000).find((row) => row.group !== 0 && row.text.startsWith(`merged the logs for view ${view}:`));
+      const replay = new glue.Playground(run.link());
+      replay.advance_ticks(tick - 1);
+      const holders = holdersOf(replay.frame().replicas, write);
+      replay.free();
+      return holders;
+    };
+    try {
+      // The question is asked at tick 27.
+      run.advance_ticks(random(3) === 0 ? random(27) : 27 + random(40));
+      let title = "";
+      for (let moves = 1 + random(4); moves > 0; moves -= 1) {
+        const first = random(3);
+        const order = random(2) === 0 ? [first, (first + 1) % 3, (first + 2) % 3] : [first, (first + 2) % 3, (first + 1) % 3];
+        const move = [...(acts.length === 0 ? ["end-story"] : []), ...MOVES[random(MOVES.length)](order)];
+        run.plan(move.map((act) => `${run.tick() + 1}.${act}`).join("_"));
+        acts.push(...move);
+        for (const ticks of [1 + random(20), random(120)]) {
+          run.advance_ticks(ticks);
+          title = checkAnswer(run, questions[0], acts, holdersAtMerge);
+          seen.set(title, (seen.get(title) ?? 0) + 1);
+        }
+      }
+      checkFuture(run, title);
+    } catch (error) {
+      throw new Error(`reader ${reader}, ${run.link()}: ${error.message}`, { cause: error });
+    }
+    run.free();
+  }
+  context.diagnostic([...seen].map(([title, count]) => `${title}: ${count}`).join("; "));
+  const reachable = questions[0].outcomes.map(({ title }) => title).filter((title) => title !== "Nothing has failed yet");
+  assert.deepEqual(new Set(seen.keys()), new Set(reachable));
+});
+
+test("the view change tables of the story for Raft users show what its cards say", () => {
+  const { link, stops, cards } = storyOf("raft");
+  const run = new glue.Playground(link);
+  run.set_card_stops(stops);
+  const verdictAt = (title, view, op) => {
+    while (run.cards_reached() <= cards.findIndex((card) => card.title.startsWith(title))) run.advance_ticks(1);
+    const { ops, rows, merge, primary } = run.view_change(view);
+    const column = ops.indexOf(op);
+    return { primary, votes: rows.map(({ cells }) => cells[column]?.vote ?? null), nacks: merge.verdicts[column].nacks };
+  };
+  assert.deepEqual(run.frame().quorums, { replication: 2, view_change: 3, nack: 3 });
+  assert.deepEqual(verdictAt("Difference 3", 1, 3), { primary: 1, votes: [null, "nack", "present", "nack"], nacks: 2 });
+  assert.deepEqual(verdictAt("Difference 4", 2, 4), { primary: 2, votes: ["nack", "abstain", "nack", null], nacks: 2 });
+  assert.deepEqual(verdictAt("Three nacks", 2, 4), { primary: 2, votes: ["nack", "abstain", "nack", "nack"], nacks: 3 });
+  run.free();
+});
