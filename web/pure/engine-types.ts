@@ -1305,6 +1305,8 @@ export type ReadFrame = {
   client: ClientId,
   tick: Tick,
   state: RequestState,
+  /** The replica that answered a `read-local`. */
+  replica: ReplicaId | null,
   /** Decoded from the reply that the client received. */
   texts: Array<string> | null,
 };

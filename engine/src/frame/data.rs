@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::ids::{Checksum, ClientId, GroupId, Op, RequestNumber, Tick};
+use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick};
 use crate::machine::codec::{Answer, Command, PINNED_MAX, pinned_text};
 use crate::scenario::MESSAGE_BYTES_MAX;
 use crate::sim::Simulator;
@@ -43,6 +43,8 @@ pub struct ReadFrame {
     pub client: ClientId,
     pub tick: Tick,
     pub state: RequestState,
+    /// The replica that answered a `read-local`.
+    pub replica: Option<ReplicaId>,
     /// Decoded from the reply that the client received.
     pub texts: Option<Vec<String>>,
 }
@@ -76,6 +78,7 @@ pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
                 client: request.client,
                 tick: request.tick,
                 state: request.state,
+                replica: request.local_replica,
                 texts: result.and_then(|result| decode_message_texts(result)),
             });
         } else if writes.len() < PINNED_MAX {

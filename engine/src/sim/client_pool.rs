@@ -210,7 +210,7 @@ impl ClientPool {
                 let result = running.and_then(|it| it.borrow().machine.read(&body));
                 let tracker = &mut cluster.world.record.borrow_mut().tracker;
                 tracker.track(cluster.tick, client, group, body);
-                tracker.answer_latest_locally(result);
+                tracker.answer_latest_locally(replica, result);
             }
             Verb::Create(client) | Verb::Delete(client) => {
                 let (of, count) = (TopicPath::FIRST, 1);

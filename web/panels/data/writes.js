@@ -59,6 +59,13 @@ export class Writes extends Panel {
       bdi {
         font-weight: 600;
       }
+      strong {
+        display: inline-block;
+        padding: 1px 8px;
+        border: 1.5px solid var(--ink);
+        border-radius: 4px;
+        font-size: 15px;
+      }
       li bdi {
         overflow: hidden;
         text-overflow: ellipsis;
@@ -127,13 +134,14 @@ export class Writes extends Panel {
 
 /** @param {import("../../pure/data.js").Read} read */
 function readLine(read) {
-  return html`<p data-testid="read-back"><span class="soft">Read at ${clockText(read.tick)}:</span> ${readResult(read)}</p>`;
+  const source = read.replica === null ? "" : ` from R${read.replica}`;
+  return html`<p data-testid="read-back"><span class="soft">Read${source} at ${clockText(read.tick)}:</span> ${readResult(read)}</p>`;
 }
 
 /** @param {import("../../pure/data.js").Read} read */
 function readResult({ state, texts }) {
   if (texts === null) return state === "pending" ? "waiting for the reply" : "no reply, the session was lost";
-  if (texts.length === 0) return "none of your messages found";
+  if (texts.length === 0) return html`<strong>none of your messages found</strong>`;
   return texts.map((text, index) => html`${index > 0 ? ", " : ""}“<bdi>${text}</bdi>”`);
 }
 

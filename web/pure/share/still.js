@@ -28,7 +28,7 @@ import { displayedTimer, diskFaults, isClockOff, isDamaged, roleInTruth } from "
  * @property {boolean} isBroken whether it is involved in an invariant violation
  */
 
-/** @typedef {{ state: "idle" | "registers" | "asks", request: number, target: number, queued: number }} StillClient */
+/** @typedef {{ state: "idle" | "registers" | "asks", request: number, target: number, queued: number, note?: string }} StillClient */
 
 /**
  * @typedef {object} StillLane one direction of a network link that has a fault
@@ -51,6 +51,8 @@ import { displayedTimer, diskFaults, isClockOff, isDamaged, roleInTruth } from "
  * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes
  */
+
+const LOCAL_READ_TICKS = 20;
 
 /** Ops shown as cells below a replica. */
 export const CELLS = 8;
@@ -108,11 +110,12 @@ export function stillOf(frame, packets, now, forecast = {}) {
         isBroken: frame.violations.some(({ replicas }) => replicas.includes(replica.id)),
       };
     }),
-    clients: frame.clients.map(({ state, request, target, queued }) => ({
+    clients: frame.clients.map(({ id, state, request, target, queued }) => ({
       state: state === "waiting" ? "asks" : state === "registering" ? "registers" : "idle",
       request,
       target,
       queued,
+      ...localRead(frame, id),
     })),
     quorums: [frame.quorums.replication, frame.quorums.view_change],
     outlooks: outlooksOf(frame, forecast),
@@ -129,6 +132,16 @@ export function stillOf(frame, packets, now, forecast = {}) {
       isQueued,
     })),
   };
+}
+
+/**
+ * A `read-local` sends no packet, so for a moment its client points at the replica and shows the result.
+ * @param {import("../types.js").Frame} frame
+ * @param {number} client
+ */
+function localRead({ data: { read }, tick }, client) {
+  if (read?.client !== client || read.replica === null || tick > read.tick + LOCAL_READ_TICKS) return {};
+  return { target: read.replica, note: read.texts ? `read: ${read.texts.length || "empty"}` : "read failed" };
 }
 
 /** @type {WeakMap<import("../types.js").Frame, Still>} */

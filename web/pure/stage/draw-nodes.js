@@ -88,12 +88,12 @@ export function drawCells({ cells, role }, r, { stage, ink, rule, faint, views }
  * @param {import("./geometry.js").Point} half half the width and height of its box
  * @param {Palette} colours
  */
-export function drawClient({ state, request, queued }, id, { x, y }, { sheet, edge, ink, soft, on }) {
-  const [isIdle, isLarge] = [state === "idle", y > 15];
+export function drawClient({ state, request, queued, note }, id, { x, y }, { sheet, edge, ink, soft, on }) {
+  const [isIdle, isLarge] = [state === "idle" && !note, y > 15];
   return (
     tag("rect", { x: -x, y: -y, width: 2 * x, height: 2 * y, rx: y * 0.45, fill: sheet, stroke: isIdle ? edge : ink, "stroke-width": isIdle ? 1.2 : 1.8 }) +
     text(isLarge ? -7 : 0, `C${id}`, Math.min(14, y + 1), ink, BOLD) +
-    (isLarge ? text(8, isIdle ? "client" : state === "asks" ? `request #${request}` : "registering", 11, soft) : "") +
+    (isLarge ? text(8, note ?? (isIdle ? "client" : state === "asks" ? `request #${request}` : "registering"), 11, note ? ink : soft) : "") +
     (queued > 0 ? at({ x, y: 4 - y }, pill(0, `+${queued}`, 11, ink, on)) : "")
   );
 }

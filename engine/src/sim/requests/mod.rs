@@ -7,7 +7,7 @@ use std::rc::Rc;
 use serde::Serialize;
 
 use crate::digest::checksum_bytes;
-use crate::ids::{ClientId, GroupId, Op, Tick, View};
+use crate::ids::{ClientId, GroupId, Op, ReplicaId, Tick, View};
 use crate::trace::{Actor, EventKind};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Header, Reply};
@@ -39,7 +39,9 @@ pub(crate) struct TrackedRequest {
     pub by: Option<Actor>,
     pub state: RequestState,
     pub reply: Option<(Rc<Reply>, View)>,
-    /// The result of a read that bypassed the log, and so has no reply.
+    /// The replica that answered a read that bypassed the log, and so has no reply.
+    pub local_replica: Option<ReplicaId>,
+    /// The result of such a read.
     pub local_result: Option<Rc<[u8]>>,
     is_sent: bool,
 }
@@ -79,15 +81,17 @@ impl RequestTracker {
             by: self.actor,
             state: RequestState::Pending,
             reply: None,
+            local_replica: None,
             local_result: None,
             is_sent: false,
         });
     }
 
     /// Completes the request that was just tracked with a replica's local answer.
-    pub fn answer_latest_locally(&mut self, result: Option<Rc<[u8]>>) {
+    pub fn answer_latest_locally(&mut self, replica: ReplicaId, result: Option<Rc<[u8]>>) {
         if let Some(request) = self.requests.back_mut() {
             request.state = RequestState::Acknowledged;
+            request.local_replica = Some(replica);
             request.local_result = result;
         }
     }
