@@ -19,9 +19,11 @@ import { limitCheckpoints } from "./sim/engine.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
 import { followTheme } from "./browser/theme.js";
-import "./panels/layout/earlier.js";
+import { lazy } from "./panels/lazy.js";
 import "./panels/layout/page.js";
 import "./panels/layout/way.js";
+
+const earlierBuild = lazy("the earlier version", () => import("./panels/layout/earlier.js"));
 
 /** The checkpoint budget where memory is scarce. A post may have many embeds, and a phone kills a large tab without warning. */
 const SMALL_CHECKPOINT_BYTES = 16 * 1024 * 1024;
@@ -49,7 +51,7 @@ class App extends HTMLElement {
     // embed.html loads the chunk that defines vsr-embed before it creates this element.
     const draw = () => {
       const { earlier } = store.state;
-      render(html`${isEmbed ? html`<vsr-embed .app=${app}></vsr-embed>` : earlier ? html`<vsr-earlier .app=${app}></vsr-earlier>` : html`<vsr-page .app=${app}></vsr-page>`}<vsr-way .app=${app}></vsr-way>`, this);
+      render(html`${isEmbed ? html`<vsr-embed .app=${app}></vsr-embed>` : earlier ? earlierBuild(html`<vsr-earlier .app=${app}></vsr-earlier>`) : html`<vsr-page .app=${app}></vsr-page>`}<vsr-way .app=${app}></vsr-way>`, this);
     };
     restoreExplore(store);
     const draft = isEmbed ? null : draftBeforeReload();

@@ -4,9 +4,11 @@
 
 import { css, html, LitElement } from "lit";
 import { termUrl } from "../../pure/manual.js";
-import { GLOSSARY } from "../../pure/glossary.js";
+import { onDemand } from "../../pure/on-demand.js";
 
 let terms = 0;
+/** The first screen has no terms, so the first one downloads the definitions. @type {Record<string, string>} */
+let definitions = {};
 
 /** `<vsr-term word="view">view</vsr-term>` */
 export class Term extends LitElement {
@@ -61,6 +63,13 @@ export class Term extends LitElement {
 
   #id;
 
+  /** If the download fails, the tip still links to the manual. @override */
+  async firstUpdated() {
+    const glossary = await onDemand("the glossary", () => import("../../pure/glossary.js")).catch(() => null);
+    definitions = glossary?.GLOSSARY ?? definitions;
+    this.requestUpdate();
+  }
+
   /** @override */
   render() {
     // Safari does not focus a pressed button or link. The tip keeps the focus on the button, so that it stays open for a click.
@@ -72,7 +81,7 @@ export class Term extends LitElement {
       @keydown=${(/** @type {KeyboardEvent} */ event) => event.key === "Escape" && this.#hide()}
       ><button type="button" aria-describedby=${this.#id} @click=${() => this.renderRoot.querySelector("button")?.focus()}><slot>${this.word}</slot></button
       ><span popover="manual" @mousedown=${(/** @type {Event} */ event) => event.preventDefault()}
-        ><span id=${this.#id} role="tooltip">${GLOSSARY[this.word] ?? ""}</span> <a href=${termUrl(this.word)} target="_blank">Read more</a></span
+        ><span id=${this.#id} role="tooltip">${definitions[this.word] ?? ""}</span> <a href=${termUrl(this.word)} target="_blank">Read more</a></span
       ></span
     >`;
   }

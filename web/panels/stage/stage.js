@@ -22,13 +22,15 @@ import { shared } from "../panel.js";
 import "./actions.js";
 import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./controls.js";
 import { Gestures } from "./gestures.js";
-import "./legend.js";
+import { lazy } from "../lazy.js";
 import { PacketPainter } from "./packets.js";
 import { quorumPicture, quorumStyles } from "./quorums.js";
 import { stageStyles } from "./stage-styles.js";
 import { linkTargets, litCells, nodeTargets, selectedNodes } from "./targets.js";
 
 /** @typedef {import("../../pure/stage/layout.js").Layout} Layout */
+
+const legend = lazy("the legend", () => import("./legend.js"));
 
 const TRANSITION_MS = 380;
 /** From this many ticks a second, random partitions come and go too fast to move replicas for each. */
@@ -211,7 +213,7 @@ export class Stage extends FaultPanel {
     const isOpen = this.renderRoot.querySelector("#legend:popover-open") !== null;
     return html`<div @keydown=${this.keepEscape}>
       <button class="quiet legend ${legendCorner(this.#transition?.to)}" popovertarget="legend" @click=${() => placePopover(this.#part("#legend"), this.#part(".legend"), LEGEND_WIDTH)}>Legend</button>
-      <div id="legend" popover tabindex="0" @toggle=${() => this.requestUpdate()}>${isOpen ? html`<vsr-legend></vsr-legend>` : nothing}</div>
+      <div id="legend" popover tabindex="0" @toggle=${() => this.requestUpdate()}>${isOpen ? legend(html`<vsr-legend></vsr-legend>`) : nothing}</div>
     </div>`;
   }
 
