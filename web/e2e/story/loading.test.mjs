@@ -44,7 +44,7 @@ test("story downloads are lazy, can be retried, and never replace a later choice
   };
 
   await person.open("");
-  await heading("Failover");
+  await heading("Does your write survive?");
   assert.deepEqual(
     requests.filter((url) => /\/stor(ies|y-wasm)/.test(url)),
     [],

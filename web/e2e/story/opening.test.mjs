@@ -63,10 +63,10 @@ async function crash(person, id) {
  */
 async function isAnswered(person, title, text) {
   const card = cardOf(person);
-  for (let presses = 0; presses < 5 && (await card.getByRole("button", { name: "Skip ahead" }).count()) > 0; presses += 1) {
-    await card.getByRole("button", { name: "Skip ahead" }).click({ timeout: 1000 }).catch(() => {});
-    await person.stands();
-  }
+  const answer = card.getByRole("heading", { name: title, exact: true });
+  const skip = card.getByRole("button", { name: "Skip ahead" });
+  await answer.or(skip).first().waitFor();
+  if (!(await answer.isVisible())) await skip.click();
   await card.getByRole("button", { name: /^Next story/ }).waitFor();
   await isAt(person, title);
   await card.getByText(text).waitFor();
@@ -116,7 +116,9 @@ test("after the crash the answer follows a reload, a share URL, a rewind and an 
   await isAt(person, "Does your write survive?");
   await page.locator("body").press("Shift+ArrowRight");
   await isAt(person, "It survived");
-  await page.locator("body").press("ControlOrMeta+z");
+  await person.tab("Settings");
+  await person.button("Undo").click();
+  await person.button("Close the panel").click();
   await isAt(person, "Your turn");
 
   await person.open(link);
@@ -143,7 +145,7 @@ test("two crashes, a restart, a partition and a crashed backup each get their ow
   await isAt(person, "Your turn");
   await person.replica(0).click();
   await person.acts(person.button("Isolate R0"));
-  await isAnswered(person, "It survived", "R1 is the new primary");
+  await isAnswered(person, "It survived", "New primary R1");
   await person.replica(0, "stale primary").waitFor();
 
   await press(person, "Try again");
@@ -172,7 +174,7 @@ test("a URL shows the answer of its run: lost to wipes, lost to ignored fsyncs, 
   await isAnswered(person, "It is lost", "did not outlive ignored fsyncs on R0, R1 and R2.");
   await person.open("v=1&seed=211&story=opening&act=138.send.c0.hi_234.crash.1_418.read-back.c0&at=511");
   await isAt(person, "It survived");
-  await cardOf(person).getByText(/^R2 had “hi” \(op \d+\), and its log won the view change/).waitFor();
+  await cardOf(person).getByText(/^R0 had “hi” \(op 6\), and its/).waitFor();
   await person.close();
 });
 

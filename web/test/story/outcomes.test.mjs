@@ -92,7 +92,7 @@ function checkAnswer(run, question, acts, holdersAtMerge) {
   assert.equal(write.state, "acknowledged", text);
   const copies = /is (?:still )?on ((?:R\d|, | and )+)/.exec(text)?.[1];
   if (copies) assert.deepEqual(replicasIn(copies), holders, text);
-  const primary = /R(\d) is (?:the new )?primary/.exec(text)?.[1];
+  const primary = (/R(\d) is primary/.exec(text) ?? /New primary R(\d)/.exec(text))?.[1];
   if (primary) assert.ok(replicas[primary].primary && replicas[primary].up, text);
   if (title === "Not lost, but stalled") assert.equal(diagnosis.phase, "no-quorum");
   if (title === "It survived") {
