@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { isClean } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -17,8 +18,8 @@ after(() => site?.close());
 const PROJECTOR = { width: 1024, height: 768 };
 const WIDE = { width: 1920, height: 1080 };
 const STORIES = /** @type {const} */ ([
-  ["a1", WIDE],
-  ["a26", PROJECTOR],
+  ["raft", PROJECTOR],
+  ["a26", WIDE],
 ]);
 
 /** @param {Page} page @returns {Promise<string[]>} the elements that scroll, cut their content off or reach beyond the screen */
@@ -73,6 +74,23 @@ for (const [story, viewport] of STORIES) {
     await person.close();
   });
 }
+
+test("Page Down answers a card that waits for the reader, and Page Up returns to it", async () => {
+  const person = await Person.hasty(site, { viewport: PROJECTOR });
+  const { page } = person;
+  await person.open("v=1&story=survive", "?present=1");
+  const answer = page.locator("vsr-card").getByRole("heading", { name: "It survived" });
+  for (let presses = 0; !(await answer.isVisible()); presses += 1) {
+    assert.ok(presses < 20, "the answer comes");
+    await page.keyboard.press("PageDown");
+    await person.stands();
+    assert.deepEqual(await overflows(page), []);
+  }
+  await isClean(person, "presenter mode");
+  await page.keyboard.press("PageUp");
+  await person.button("Crash the primary").waitFor();
+  await person.close();
+});
 
 test("without a story, keys inject faults and step through milestones, and Escape keeps the run", async () => {
   const person = await Person.calm(site, { viewport: PROJECTOR });

@@ -158,7 +158,7 @@ export class Narration extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched({ frame, forecast, isPlaying, milestone, caption }) {
-    return [frame, forecast, isPlaying, milestone, caption?.step];
+    return [frame, forecast, isPlaying, milestone, caption];
   }
 
   /** @override */

@@ -25,11 +25,12 @@ const VIOLATION_TICKS = 100;
  * @param {object} [context]
  * @param {import("./forecast.js").Forecast} [context.forecast]
  * @param {import("../types.js").Milestone | null} [context.milestone]
- * @param {{ step: string } | null} [context.caption]
+ * @param {{ step: string, text: string } | null} [context.caption]
  * @returns {StatusLine | null} null if there is nothing to add to the card
  */
 export function statusLine(frame, { forecast, milestone, caption } = {}) {
-  const step = caption?.step ?? "";
+  // Playback goes on under the outcome of a card that waited, as it does between cards. Until one applies, the card has no text.
+  const step = caption?.step === "outcome" && caption.text ? "way" : (caption?.step ?? "");
   const isCardSpeaking = SPEAKING.includes(step);
   const violated = violatedProperties(frame.violations);
   // A story moves on from its violation. The card that explains one comes a tick after it.

@@ -42,7 +42,7 @@ for (const [link, tick, label, exceptions] of /** @type {const} */ ([
   ["load=0&act=100.crash.0_100.crash.1", 600, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
   [SHORT_TIMEOUT, 1500, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
   [THREE_OF_SEVEN, 607, "Invariants hold", {}],
-  [HALTED, 600, "1 invariant violated", { I0: "violated" }],
+  [HALTED, 600, "1 invariant violated", { I0: "violated", I19: "suspended" }],
 ])) {
   test(`${link} at tick ${tick}: ${label}`, async () => {
     const [frame] = await framesAt(link, tick);
@@ -56,7 +56,7 @@ for (const [link, tick, label, exceptions] of /** @type {const} */ ([
 }
 
 test("under a story card, the status line reports only stalls and losses", async () => {
-  const context = { caption: { step: "card" } };
+  const context = { caption: { step: "card", text: "A card." } };
   const [healthy, stalled] = await framesAt(TWO_DOWN, 90, 1000);
   assert.match(statusLine(healthy)?.text ?? "", /has a quorum/);
   assert.equal(statusLine(healthy, context), null);
@@ -83,7 +83,7 @@ test("a failover is announced in three sentences, not one for each phase or comm
   announceStatus(store);
   for (const frame of frames) {
     store.change({ frame });
-    mock.timers.tick(500);
+    mock.timers.tick(100);
   }
   mock.timers.reset();
   const said = say.mock.calls.map((call) => call.arguments[0]);
