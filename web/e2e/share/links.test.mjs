@@ -153,7 +153,7 @@ test("a link opens as people paste, save and drop it, and what was left out is t
 });
 
 /** @param {Person} person @param {string} name */
-const field = (person, name) => person.page.getByLabel(name, { exact: true });
+const field = (person, name) => person.page.getByRole("form", { name: "New run" }).getByLabel(name, { exact: true });
 
 test("what is edited for another run starts nothing before Start, and then one run", async () => {
   const person = await Person.calm(site);

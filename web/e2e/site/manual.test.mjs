@@ -95,7 +95,6 @@ test("the header, glossary terms, invariants and rules link to the manual", asyn
     await tab.waitForURL(url);
     await tab.close();
   };
-  await page.getByRole("button", { name: "Explore" }).click();
   await follow(page.getByRole("link", { name: "Docs", exact: true }), `${base}docs/index.html`);
   await page.locator("vsr-card vsr-term button").first().hover();
   await follow(page.getByRole("link", { name: "Read more" }), /protocol\.html#/);

@@ -108,6 +108,7 @@ export class Header extends Panel {
         }
         header {
           column-gap: 2px;
+          padding-inline: clamp(4px, 15vw - 44px, 10px);
         }
         button.icon {
           width: 24px;
@@ -165,6 +166,7 @@ export class Header extends Panel {
       <div class="tools">
         <vsr-verdict .app=${this.app}></vsr-verdict>
         ${isExploring ? this.#secondary() : nothing}
+        <a href="docs/index.html" target="_blank">Docs</a>
         <button @click=${() => store.showDialog("shelf")}>Stories</button>
         <button class="main" @click=${() => store.showDialog("share")}>Share</button>
       </div>
@@ -182,8 +184,7 @@ export class Header extends Panel {
         </svg>
       </button>
       <button class="quiet icon" aria-label="Help" title="Keyboard shortcuts and legend" @click=${() => store.showDialog("keys")}>?</button>
-      <button class="quiet present" title="Present in full screen (F)" @click=${() => store.setPresenting(true)}>Present</button>
-      <a href="docs/index.html" target="_blank">Docs</a>`;
+      <button class="quiet present" title="Present in full screen (F)" @click=${() => store.setPresenting(true)}>Present</button>`;
   }
 }
 

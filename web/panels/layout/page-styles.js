@@ -122,7 +122,12 @@ export const pageStyles = css`
     padding: 6px 20px 12px;
     border-top: 1px solid var(--rule);
   }
-  .explore[aria-expanded="true"] {
+  .explore {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+  }
+  .explore [aria-expanded="true"] {
     border-color: var(--edge);
     background: var(--press);
   }
@@ -225,7 +230,7 @@ export const pageStyles = css`
       color: var(--ink);
       background: var(--press);
     }
-    .explore {
+    .explore button {
       padding-inline: 8px;
       font-size: 14px;
     }

@@ -86,9 +86,10 @@ export class Page extends Panel {
           <vsr-transport .app=${app}>
             ${this.state.odds ? probability(html`<vsr-odds .app=${app}></vsr-odds>`) : nothing}
             <vsr-timeline .app=${app} ?compact=${this.#isCompact}></vsr-timeline>
-            <button slot="end" class="explore" aria-label="Explore" aria-expanded=${isExploring} title="Show or hide the other views, the settings and the docs" @click=${() => toggleExplore(app.store)}>
-              Explore<span class="soft">: Messages, Fuzz, Settings…</span>
-            </button>
+            <div slot="end" class="explore">
+              <button aria-expanded=${isExploring} title="Show or hide the other views and the settings" @click=${() => toggleExplore(app.store)}>Explore</button>
+              <span class="soft small">Messages, Fuzz, Settings…</span>
+            </div>
           </vsr-transport>
         </section>
         <vsr-notices .app=${app}></vsr-notices>
