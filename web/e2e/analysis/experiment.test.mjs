@@ -42,7 +42,7 @@ test("the engine's figures are the same natively and in wasm", async () => {
 test("the bare page compares cluster sizes; a point opens its run, and URL, CSV and embed give the same figures", async () => {
   const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
   const { page } = person;
-  await person.open("");
+  await person.open("v=1&story=opening");
   await person.explore();
   assert.equal(await page.getByRole("tablist", { name: "Views" }).getByRole("tab").count(), 6);
   await person.view("Compare");
