@@ -140,8 +140,7 @@ fn each_button_of_a_waiting_card_must_get_an_outcome() {
     assert_eq!(code, Some(2), "{report}");
     assert!(report.contains(":3: [Crash the primary] fails"), "{report}");
 
-    let only_if_lost = "Outcome: lost-write\nOutcome:";
-    let (code, report) = run("Outcome:", only_if_lost);
+    let (code, report) = run("Outcome:", "Outcome: lost-write,");
     assert_eq!(code, Some(2), "{report}");
     assert!(report.contains(":3: no outcome holds"), "{report}");
 }

@@ -134,6 +134,10 @@ impl Question {
         let mut compiled = Vec::new();
         for Outcome { card, lines, .. } in &self.outcomes {
             let mut terms = Vec::new();
+            if let Some(&(line, _)) = lines.get(1) {
+                let expected = "a heading above it, or all conditions on one line";
+                problems.add(line, "a second \"Outcome:\" line in one card", expected);
+            }
             for (line, value) in lines {
                 let conditions = problems.check(*line, parse_conditions(value, cluster));
                 terms.extend(conditions.unwrap_or_default());
@@ -194,7 +198,6 @@ mod tests {
             "**Outcome:** `R0–down` and `not-serving`.",
             "- outcome: R0 down; not serving",
             "Outcome: when-r0-down not-serving",
-            "Outcome: r0-down\nOutcome: not-serving",
         ] {
             let (story, staging) = read("**Wait:** for the reader.", line);
             assert_eq!(story.problems, [], "{line}");
@@ -225,6 +228,7 @@ mod tests {
             ("Outcome: new-view", 14, "view-1"),
             ("Outcome: idle-soon", 14, "2s"),
             ("Outcome:", 14, "otherwise"),
+            ("Outcome: serving\n\nOutcome: r0-down", 16, "a heading"),
             ("Outcome: serving\n\n{leader} leads.", 12, "{primary}"),
             ("Outcome: serving\n\n    crash.0", 12, "[label](action)"),
             ("Outcome: serving\n\nShow: disk", 12, "text and buttons"),
