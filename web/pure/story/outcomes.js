@@ -21,8 +21,13 @@ export function questionAt({ questions }, card) {
  */
 export function fillOutcome({ outcomes }, { index, values }) {
   const known = new Map(values);
-  const fill = (/** @type {string} */ text) => text.replace(/\{(\w+)\}/g, (placeholder, name) => known.get(name) ?? placeholder);
+  /** A value that starts a paragraph gets a capital. @param {string} text */
+  const fill = (text, startsParagraph = true) =>
+    text.replace(/\{(\w+)\}/g, (placeholder, name, offset) => {
+      const value = known.get(name) ?? placeholder;
+      return (offset === 0 ? startsParagraph : text[offset - 1] === "\n") ? value[0].toUpperCase() + value.slice(1) : value;
+    });
   const outcome = outcomes[index];
-  const formatted = outcome.formatted.map(({ card, spans }) => ({ card, spans: spans.map((span) => ({ ...span, text: fill(span.text) })) }));
+  const formatted = outcome.formatted.map(({ card, spans }) => ({ card, spans: spans.map((span, at) => ({ ...span, text: fill(span.text, at === 0) })) }));
   return { ...outcome, title: fill(outcome.title), text: fill(outcome.text), formatted };
 }

@@ -165,6 +165,14 @@ test("every answer of the opening is true, whatever the reader does", (context) 
   assert.deepEqual(new Set(seen.keys()), new Set(reachable));
 });
 
+test("a value gets a capital at the start of a paragraph, and is never searched for placeholders", () => {
+  const spans = ["{op}", " is ", "{op}"].map((text) => ({ text, styles: [], url: null }));
+  const outcomes = [{ title: "{write}", text: "Kept.\n{op} is {op}", formatted: [{ card: 1, spans }] }];
+  const values = Object.entries({ write: "“{op}”", op: "op 2" });
+  const { title, text, formatted } = fillOutcome({ outcomes }, { index: 0, values });
+  assert.deepEqual([title, text, formatted[0].spans.map((span) => span.text).join("")], ["“{op}”", "Kept.\nOp 2 is op 2", "Op 2 is op 2"]);
+});
+
 test("the view change tables of the story for Raft users show what its cards say", () => {
   const { link, stops, cards } = storyOf("raft");
   const run = new glue.Playground(link);
