@@ -234,3 +234,17 @@ test("a story is opened by pasting its text", async () => {
   await cardOf(person).getByRole("heading", { name: "The next primary knows least" }).waitFor();
   await person.close();
 });
+
+test("the Disk mode draws a header apart from its prepare, and keeps recovery's decision until the quiz is answered", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open("v=1&story=a26&at=119");
+  await cardOf(person).getByRole("button", { name: "Show me" }).waitFor();
+  const slot = page.getByRole("cell", { name: /^R1, slot 4, op 4.*header corrupt/ });
+  assert.deepEqual(await slot.locator(".c").allInnerTexts(), ["corrupt", "×"]);
+  const decision = page.locator("vsr-disks p", { hasText: "Recovery cannot truncate it" });
+  assert.equal(await decision.count(), 0);
+  await cardOf(person).getByRole("button", { name: "No: R1 may have acked it" }).click();
+  await decision.waitFor();
+  await person.close();
+});
