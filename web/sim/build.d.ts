@@ -12,4 +12,4 @@ declare const SUMS: string;
 declare const PACKS: string;
 
 /** From `tools/story-files.mjs`: the content hash of all story files, the parser's checksum, and what a first visit needs. */
-declare const STORIES: { mark: string; integrity: string; opening: import("../pure/types.js").Telling; index: import("../pure/types.js").StoryEntry[] };
+declare const STORIES: { mark: string; integrity: string; opening: import("../pure/types.js").Telling; index: [name: string, title: string, shelf: string, level: import("../pure/types.js").Telling["level"], rules: string[], tags: string[]][] };

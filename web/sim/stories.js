@@ -21,9 +21,15 @@ let parserAttempts = 0;
 
 export const OPENING = STORIES.opening;
 
+/** The URLs of built-in stories differ only in the story's name. */
+const INDEX = STORIES.index.map(([name, title, shelf, level, rules, tags]) => {
+  const link = OPENING.link.replace(/story=[^&]+/, `story=${name}`);
+  return { name, title, shelf, level, rules, tags, link };
+});
+
 /** @returns {import("../pure/types.js").StoryEntry[]} every built-in story, in full where it has been loaded */
 export function storyIndex() {
-  return STORIES.index.map((entry) => loaded.get(entry.name) ?? entry);
+  return INDEX.map((entry) => loaded.get(entry.name) ?? entry);
 }
 
 /**
@@ -31,7 +37,7 @@ export function storyIndex() {
  * @returns {Promise<Telling | null>} null if no built-in story has that name
  */
 export async function builtInStory(name) {
-  if (!loaded.has(name) && STORIES.index.some((entry) => entry.name === name)) {
+  if (!loaded.has(name) && INDEX.some((entry) => entry.name === name)) {
     loaded.set(name, await download("the story", `stories/${name}.json`, (response) => response.json()));
   }
   return loaded.get(name) ?? null;

@@ -72,14 +72,6 @@ export async function writeStoryFiles(folder) {
   await write("challenges.json", JSON.stringify(challenges));
   for (const { name } of challenges) await write(`stories/challenge-${name}.txt`, await readFile(new URL(`../challenges/${name}.md`, SOURCES), "utf8"));
   // Outside the library, only the tag that selects a view matters.
-  const index = stories.map(({ name, title, shelf, level, rules, link, tags }) => ({
-    name,
-    title,
-    shelf,
-    level,
-    rules,
-    link,
-    tags: tags.filter((tag) => tag === "executor"),
-  }));
+  const index = stories.map(({ name, title, shelf, level, rules, tags }) => [name, title, shelf, level, rules, tags.filter((tag) => tag === "executor")]);
   return JSON.stringify({ mark: hash.digest("hex").slice(0, 12), integrity, opening: stories.find(({ name }) => name === OPENING_ID), index });
 }
