@@ -30,7 +30,7 @@ function overflows(page) {
     const within = (root) => [...(root?.querySelectorAll("*") ?? [])].flatMap((element) => [element, ...within(element.shadowRoot)]);
     const found = within(presenter.shadowRoot).filter((element) => {
       const { right, bottom, height } = element.getBoundingClientRect();
-      if (!(element instanceof HTMLElement) || height < 5 || element.matches(".more") || !element.checkVisibility({ visibilityProperty: true })) return false;
+      if (!(element instanceof HTMLElement) || height < 5 || !element.checkVisibility({ visibilityProperty: true })) return false;
       const { overflowY, textOverflow } = getComputedStyle(element);
       const isCut = element.scrollHeight > element.clientHeight + 3 || (element.scrollWidth > element.clientWidth + 3 && textOverflow !== "ellipsis");
       return (overflowY !== "visible" && isCut) || right > innerWidth + 1 || bottom > innerHeight + 1;

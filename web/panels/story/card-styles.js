@@ -135,7 +135,7 @@ export const cardStyles = css`
     text-overflow: ellipsis;
   }
   /* Presenter mode fits each card's text to the box, and needs the buttons only as a fallback for keys. */
-  :host([slide]) .spacer {
+  :host([slide]) :is(.spacer, .more) {
     display: none;
   }
   :host([slide]) :is(h2, .title) {
