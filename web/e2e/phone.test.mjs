@@ -147,7 +147,8 @@ test("every card of the beginner path shows the cluster, the logs and its text a
       assert.deepEqual(await page.evaluate(inspect), { faults: [], places }, `${story}: ${text}`);
       if (!isLast && (await onward.count()) > 0) await page.touchscreen.tap(places[0] + 20, places[1] + 15);
     }
-    assert.ok(titles.size >= 4, `${story}: ${[...titles]}`);
+    // The opening waits for the visitor at its third title.
+    assert.ok(titles.size >= (story === "survive" ? 3 : 4), `${story}: ${[...titles]}`);
   }
 });
 
