@@ -50,7 +50,7 @@ impl Reason {
     fn text(self) -> String {
         let text = match self {
             Self::Timeouts(timeout) => return timeout.to_string(),
-            Self::NoQuorum => "no quorum was healthy and connected",
+            Self::NoQuorum => "too few replicas were healthy and connected",
             Self::ClientCutOff => "no waiting client could reach every running replica",
             Self::ExpectedStall => "the healthy replicas lacked the data to continue",
             Self::NoSource => "a lagging replica was unhealthy, or no reachable peer could help it",
