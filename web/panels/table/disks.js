@@ -230,8 +230,8 @@ function walCell(cell, { durable, wal, recovery }, op, { note, isAsked, isUp }) 
   return cell(
     text,
     html`<span class="slot">
-      <span class="c ${lookOf(found.prepare)} ${isTruncated ? "struck" : ""}"><bdi>${STORED_WORDS[found.prepare]}</bdi>${isBroken(found.prepare) ? cracked : nothing}</span>
-      <span class="c header ${lookOf(found.header)}">${isBroken(found.header) ? "×" : found.header === "absent" ? "" : "H"}${badge}</span>
+      <span class="c ${lookOf(found.prepare)} ${isTruncated ? "struck" : ""}"><bdi>${STORED_WORDS[found.prepare]}</bdi>${isBroken(found.prepare) ? cracked : nothing}${badge}</span>
+      <span class="c header ${lookOf(found.header)}">${isBroken(found.header) ? "×" : found.header === "absent" ? "" : "H"}</span>
     </span>`,
     kind,
   );
