@@ -65,6 +65,8 @@ export class RandomInput {
     if (roll < 0.76) return this.#drag(this.#pick(["vsr-stage", "body"]));
     if (roll < 0.79) {
       const size = this.#pick(SIZES);
+      // Chromium refuses to resize a window in full screen.
+      if (await page.evaluate(() => document.fullscreenElement !== null)) return "keep the full screen";
       await page.setViewportSize(size);
       return `resize to ${size.width}×${size.height}`;
     }
