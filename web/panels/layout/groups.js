@@ -1,7 +1,7 @@
 /**
  * Which group the page shows: metadata, or one of the partitions, as tabs. Hidden where there is one group alone, during a story that
  * has no `Group:` line, and outside Explore while the default group is shown.
- * Must never change the run: all groups go on, whichever is shown.
+ * Selecting a group does not affect the run: every group keeps running.
  */
 
 import { css, html, nothing } from "lit";
