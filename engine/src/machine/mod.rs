@@ -18,7 +18,7 @@ pub use partition::{Partition, RETENTION_DEFAULT, RETENTION_MAX};
 pub use wire::NAME_BYTES_MAX;
 
 use crate::digest::Field;
-use crate::ids::{Checksum, GROUP_METADATA, GroupId};
+use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op};
 use crate::vsr::io::{Malformed, StateMachine};
 use crate::vsr::message::Prepare;
 
@@ -88,6 +88,10 @@ impl StateMachine for Machine {
 
     fn read(&self, body: &[u8]) -> Option<Rc<[u8]>> {
         self.partition()?.read(body)
+    }
+
+    fn newest_group_op(&self) -> Op {
+        self.metadata().map_or(Op(0), Metadata::newest_group_op)
     }
 
     fn digest(&self) -> Checksum {

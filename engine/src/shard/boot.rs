@@ -152,7 +152,7 @@ fn is_blank<B: MessageBus>(bus: &B, group: GroupId) -> bool {
 
 /// Returns whether this replica may have served the group before its disk was wiped. That is
 /// possible while the metadata group is rebuilding, and afterwards if the group was created by an
-/// op that may have been committed before the wipe.
+/// op whose commit may have been stable before the wipe.
 fn may_have_served_before_wipe<B: MessageBus>(boot: &Boot<B>, id: GroupId) -> bool {
     let Some(metadata) = boot.host.get(GROUP_METADATA) else {
         return true;

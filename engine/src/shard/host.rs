@@ -31,6 +31,8 @@ pub struct Host<B: MessageBus> {
     stored: RefCell<VecMap<GroupId, StoredGroup>>,
     changes: Cell<u64>,
     catalogue: RefCell<Option<Rc<Catalogue>>>,
+    /// The stable commit number of the metadata group.
+    stable_commit: Cell<Op>,
 }
 
 /// Tracks when a group's disk space can be freed.
@@ -72,6 +74,7 @@ impl<B: MessageBus> Default for Host<B> {
             stored: RefCell::default(),
             changes: Cell::new(0),
             catalogue: RefCell::default(),
+            stable_commit: Cell::default(),
         }
     }
 }
@@ -165,6 +168,19 @@ impl<B: MessageBus> Host<B> {
     /// Replaces the catalogue. Only shard 0 calls this.
     pub fn publish(&self, catalogue: Catalogue) {
         *self.catalogue.borrow_mut() = Some(Rc::new(catalogue));
+    }
+
+    /// Records the metadata group's stable commit number, and returns whether it is new. Only shard 0 calls this.
+    pub(super) fn publish_stable_commit(&self, op: Op) -> bool {
+        let is_new = self.stable_commit.replace(op) != op;
+        self.changes.set(self.changes.get() + u64::from(is_new));
+        is_new
+    }
+
+    /// Returns whether the group's creation is stable. Until then the replica must not open it, because it
+    /// would not know after a wipe that it had.
+    pub(crate) fn is_creation_stable(&self, id: GroupId) -> bool {
+        id.created_by() <= self.stable_commit.get()
     }
 
     #[must_use]

@@ -215,7 +215,8 @@ impl<B: MessageBus> Shard<B> {
         }
         self.catalogue_applied_at = changes;
         for (&id, &durability) in &catalogue.alive {
-            if self.mesh.owner(id) != self.id || self.host.hosts(id) {
+            let is_due = self.mesh.owner(id) == self.id && self.host.is_creation_stable(id);
+            if !is_due || self.host.hosts(id) {
                 continue;
             }
             let (bus, boot) = (self.bus.clone(), Rc::clone(&self.boot));
@@ -238,6 +239,12 @@ impl<B: MessageBus> Shard<B> {
         // would recreate groups that were deleted before the checkpoint.
         if !group.replica.has_checkpoint_state() {
             return;
+        }
+        if self
+            .host
+            .publish_stable_commit(group.replica.stable_commit())
+        {
+            self.mesh.notify_groups_changed();
         }
         let now = MetadataProgress {
             executed: group.replica.commit_min(),

@@ -81,6 +81,11 @@ pub trait StateMachine {
     fn read(&self, _body: &[u8]) -> Option<Rc<[u8]>> {
         None
     }
+    /// The op that created the newest group that still exists, if this state machine creates groups. The
+    /// replica makes that op's commit [stable](crate::vsr::Replica::stable_commit).
+    fn newest_group_op(&self) -> Op {
+        Op(0)
+    }
     /// A digest of the whole state, updated as ops execute.
     fn digest(&self) -> Checksum;
     /// Serializes the whole state. Replicas that executed the same ops produce identical bytes.

@@ -290,6 +290,14 @@ pub enum Message {
         leads: bool,
         lives: Rc<MinIncarnations>,
     },
+    /// A `Commit` from any replica, sent while a new group waits for its creation to become stable.
+    #[non_exhaustive]
+    CommitSynced {
+        /// A commit number that is in the sender's superblock, and that its view's primary has reached.
+        synced: Op,
+        /// The highest commit number that the sender knows to be stable.
+        stable: Op,
+    },
 }
 
 impl Message {
@@ -301,7 +309,7 @@ impl Message {
             Self::PrepareOk { .. } => MessageKind::PrepareOk,
             Self::Reply(_) => MessageKind::Reply,
             Self::Eviction { .. } => MessageKind::Eviction,
-            Self::Commit { .. } => MessageKind::Commit,
+            Self::Commit { .. } | Self::CommitSynced { .. } => MessageKind::Commit,
             Self::StartViewChange => MessageKind::StartViewChange,
             Self::DoViewChange(_) => MessageKind::DoViewChange,
             Self::StartView(_) => MessageKind::StartView,
@@ -330,6 +338,7 @@ impl Message {
             Self::PrepareOk { op, .. } => Some(*op),
             Self::Reply(reply) => Some(reply.op),
             Self::Commit { commit_max } => Some(*commit_max),
+            Self::CommitSynced { synced, .. } => Some(*synced),
             Self::DoViewChange(dvc) => Some(dvc.head),
             Self::StartView(start) => Some(start.head()),
             Self::RequestPrepares { from, .. } => Some(*from),
@@ -389,6 +398,7 @@ impl Message {
                 rejection,
             } => mix(mix(mix(hash, session.0), request.0), *rejection as u64),
             Self::Commit { commit_max } => mix(hash, commit_max.0),
+            Self::CommitSynced { synced, stable } => mix(mix(hash, synced.0), stable.0),
             Self::StartViewChange | Self::RequestRebuild => hash,
             Self::RebuildAnswer {
                 answers,

@@ -7,6 +7,7 @@ use crate::ids::{Incarnation, Op, REPLICAS_MAX, ReplicaId};
 use crate::vsr::message::DoViewChange;
 use crate::vsr::normal::abdication::{CatchUpProgress, PrimaryVote};
 use crate::vsr::normal::acks::PendingAcks;
+use crate::vsr::normal::stable_commit::CommitReports;
 use crate::vsr::recovery::rebuilding::RebuildRequest;
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::view_change::lagging_primary::PrimaryLag;
@@ -46,6 +47,7 @@ pub(super) struct Phase {
     /// On the primary, the replicas that have acked each op above `commit_max`.
     pub(super) acks: VecDeque<ReplicaSet>,
     pub(super) resend_attempts: u32,
+    pub(super) commit_reports: CommitReports,
 }
 
 impl Phase {

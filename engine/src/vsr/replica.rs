@@ -21,6 +21,7 @@ use crate::vsr::knobs::Knobs;
 use crate::vsr::log::{DroppedEntry, Log};
 use crate::vsr::message::{Frame, Message, Prepare};
 use crate::vsr::mutation::{Mutation, Mutations, Rules};
+use crate::vsr::normal::stable_commit::StableCommit;
 use crate::vsr::observed::Fact;
 use crate::vsr::phase::Phase;
 use crate::vsr::quorum::Quorums;
@@ -69,6 +70,7 @@ pub struct Replica {
     pub(super) log_view: View,
     pub(super) commit_min: Op,
     pub(super) commit_max: Op,
+    pub(super) stable: StableCommit,
     /// The newest checkpoint on disk. The durable superblock may still reference an older one.
     pub(super) checkpoint: Checkpoint,
     /// The op of the last snapshot that this incarnation loaded.
@@ -140,6 +142,7 @@ impl Replica {
             log_view: superblock.log_view,
             commit_min: superblock.checkpoint.op(),
             commit_max: superblock.commit_max,
+            stable: StableCommit::default(),
             checkpoint: superblock.checkpoint.clone(),
             restored_checkpoint: superblock.checkpoint.op(),
             log: Log::from_checkpoint(Rc::clone(&superblock.checkpoint.header)),
@@ -195,6 +198,7 @@ impl Replica {
         }
         self.send_ready_acks(ctx);
         self.trust_nacks_if_caught_up(ctx);
+        self.stabilize_commit(ctx);
         self.assert_invariants(ctx);
     }
 
@@ -241,6 +245,9 @@ impl Replica {
             } => self.on_prepare(sender, &prepare, commit_max, ctx),
             Message::PrepareOk { op, checksum } => self.on_prepare_ok(sender, op, checksum, ctx),
             Message::Commit { commit_max } => self.on_heartbeat(sender, commit_max, ctx),
+            Message::CommitSynced { synced, stable } => {
+                self.on_commit_synced(sender, (synced, stable), ctx);
+            }
             Message::StartViewChange => self.on_start_view_change(sender, ctx),
             Message::DoViewChange(dvc) => self.on_do_view_change(sender, dvc, ctx),
             Message::StartView(start) => self.on_start_view(sender, &start, ctx),
@@ -326,6 +333,10 @@ impl Replica {
         self.superblock_in_flight = Some(Rc::clone(&superblock));
         self.superblock_dirty = false;
         ctx.effects.push(Effect::WriteSuperblock(superblock));
+    }
+
+    pub(super) fn is_writing_superblock(&self) -> bool {
+        self.superblock_in_flight.is_some()
     }
 
     /// Persists a newly installed log. Messages that depend on the log wait for this write.

@@ -33,7 +33,7 @@ pub struct Superblock {
     pub lives: [Incarnation; REPLICAS_MAX as usize],
     /// Whether this replica's disk was wiped and is not rebuilt yet.
     pub rebuilding: bool,
-    /// After a rebuild, the last op that may have been committed before the wipe.
+    /// After a rebuild, the last op whose commit may have been stable before the wipe.
     pub rebuilt: Option<Op>,
     /// The headers of ops `commit_max..=head` in the log of `log_view`. In a `replicated` group, the last header
     /// of each recent view that ends below them comes first (protocol section 9).

@@ -102,6 +102,15 @@ impl<'a> Members<'a> {
         superblock.is_none_or(|it| it.rebuilding)
     }
 
+    /// Whether the group was created at run time, and no replica has opened it or may do so yet.
+    pub(super) fn awaits_stable_creation(&self) -> bool {
+        self.all.iter().all(|it| {
+            let host = self.simulator.nodes()[usize::from(it.id.0)].host();
+            !host.is_creation_stable(self.group)
+                && self.simulator.superblock_of(it.id, self.group).is_none()
+        })
+    }
+
     pub(super) fn can(&self, replica: ReplicaId, ability: Ability) -> bool {
         self.simulator.faults_of(replica).allows(ability)
     }

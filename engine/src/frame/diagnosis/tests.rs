@@ -41,6 +41,15 @@ fn stall_reason_names_the_fault_and_the_phase() {
 }
 
 #[test]
+fn unopened_topic_partition_names_the_op_that_it_waits_for() {
+    let url = "v=1&plane=mixed&load=0&act=20.write.c0.meta_90.filter.012to012.Commit_95.create.c0";
+    let sim = simulate(url, 200);
+    let text = super::diagnose(sim.simulator(), sim.groups()[2]).text;
+    assert!(text.starts_with("No replica has opened"), "{text}");
+    assert!(text.contains("the commit of op 3,"), "{text}");
+}
+
+#[test]
 fn heavy_faults_rarely_report_a_stall() {
     for seed in 7..12 {
         let url = format!("v=1&seed={seed}&clients=4&faults=heavy&load=0.2");

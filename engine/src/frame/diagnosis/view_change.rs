@@ -54,6 +54,11 @@ impl Members<'_> {
             let behind =
                 self.select(&|it| matches!(it.status, Some(Status::Normal | Status::ViewChange)));
             let text = match behind.is_empty() {
+                true if self.awaits_stable_creation() => format!(
+                    "No replica has opened this topic partition: none knows yet that a quorum has \
+                     fsynced the commit of op {}, which created it in the metadata group.",
+                    self.group.created_by()
+                ),
                 true => "No replica knows of a running primary yet. ".into(),
                 false => are(behind, &format!("in a view before view {view}")),
             };

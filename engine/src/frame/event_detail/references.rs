@@ -8,7 +8,7 @@ use crate::vsr::events::host::HostEvent as Host;
 use crate::vsr::events::protocol::{
     AckDurability, EnterCause, MergeOutcome, ProtocolEvent as E, SnapshotEvent as Snapshot,
 };
-use crate::vsr::message::MessageKind;
+use crate::vsr::message::{Message, MessageKind};
 use crate::vsr::mutation::Mutation;
 
 /// A page of the manual, and a heading on it.
@@ -149,7 +149,7 @@ references! { of_message, MESSAGES, MessageKind {
     MessageKind::Request => NORMAL NORMAL "fn on_request(";
     MessageKind::Prepare => NORMAL NORMAL "fn on_prepare(" [AcceptOldViewPrepare];
     MessageKind::PrepareOk => NORMAL NORMAL "fn on_prepare_ok(" [CountStaleAcks];
-    MessageKind::Commit => NORMAL NORMAL "fn on_heartbeat(" "The primary broadcasts its commit number as a heartbeat.";
+    MessageKind::Commit => NORMAL NORMAL "fn on_heartbeat(" "A Commit carries a commit number. The primary broadcasts one as its heartbeat.";
     MessageKind::Reply => NORMAL CLIENT "EventKind::Replied" [ReplyBeforeCommit];
     MessageKind::Eviction => SESSIONS CLIENT "EventKind::SessionLost";
     MessageKind::StartViewChange => VOTING VIEW_CHANGE "fn on_start_view_change(" [SmallViewQuorum];
@@ -176,6 +176,14 @@ references! { of_other, OTHERS, &EventKind {
     EventKind::Stopped { .. } => RECOVERY LIFECYCLE "EventKind::Stopped";
     EventKind::Restarted { .. } => RECOVERY LIFECYCLE "EventKind::Restarted" [AcceptStaleStartView];
 }}
+
+/// This message shares its kind with heartbeats.
+static COMMIT_SYNCED: Reference = Reference {
+    section: RECOVERY,
+    source: source::STABLE_COMMIT.find("fn on_commit_synced("),
+    rule: Some("A new group opens once a quorum has fsynced the commit that created it."),
+    mutation: None,
+};
 
 static ACTION: Reference = Reference {
     section: VERBS,
@@ -246,6 +254,9 @@ checkers! {
 
 pub(super) fn of(event: &EventKind) -> Reference {
     let found = match event {
+        EventKind::Sent { frame, .. } if matches!(frame.message, Message::CommitSynced { .. }) => {
+            Some(COMMIT_SYNCED)
+        }
         EventKind::Sent { frame, .. } => of_message(frame.message.kind()),
         EventKind::Ended { kind, .. } => of_message(*kind),
         EventKind::Violated(violated) => {
@@ -292,5 +303,13 @@ pub(super) fn all() -> Vec<Reference> {
     let messages =
         MessageKind::ALL.map(|it| of_message(it).expect("every message has a reference"));
     let invariants = Invariant::CHECKED.map(of_invariant);
-    [DECISIONS, OTHERS, &[ACTION], &rules, &messages, &invariants].concat()
+    [
+        DECISIONS,
+        OTHERS,
+        &[ACTION, COMMIT_SYNCED],
+        &rules,
+        &messages,
+        &invariants,
+    ]
+    .concat()
 }

@@ -73,6 +73,7 @@ source_files! {
     NORMAL "vsr/normal/mod.rs";
     IDENTITY "vsr/recovery/identity.rs";
     RECOVERY "vsr/recovery/mod.rs";
+    STABLE_COMMIT "vsr/normal/stable_commit.rs";
     REBUILDING "vsr/recovery/rebuilding/mod.rs";
     REPLICA "vsr/replica.rs";
     TRANSITIONS "vsr/replica/transitions.rs";

@@ -144,6 +144,11 @@ impl StateMachine for Metadata {
         result
     }
 
+    fn newest_group_op(&self) -> Op {
+        let ops = self.groups().into_iter().map(|it| it.group.created_by());
+        ops.max().unwrap_or_default()
+    }
+
     fn digest(&self) -> Checksum {
         Checksum(self.digest)
     }

@@ -7,12 +7,13 @@
 //!
 //! - StartViewChange, RequestStartView, repair messages and replies do not bind the sender to a view.
 //! - A wipe, or an ignored fsync of the superblock, resets the bound.
+//! - A replica has nothing to rebuild in a group that was created at run time, and that it has never run.
 //!
 //! A wiped replica must send no binding message until it is rebuilt, since only that makes it safe to void
 //! its old votes. It may send an untrusted DoViewChange marked `rebuilding`, which is no vote, and is then
 //! held to that view like any other replica (protocol section 9).
 
-use crate::ids::{Incarnation, ReplicaId, View};
+use crate::ids::{GroupId, Incarnation, ReplicaId, View};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::MemberView;
 use crate::oracle::violation::Report;
@@ -50,6 +51,8 @@ impl Default for ViewState {
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct MonotonicViews {
     replicas: Vec<ViewState>,
+    /// The replicas that have run the group, on any disk.
+    has_run: ReplicaSet,
 }
 
 /// Whether sending a message of this kind binds the sender to the message's view.
@@ -93,9 +96,10 @@ impl MonotonicViews {
         *self.state_of(replica) = ViewState::default();
     }
 
-    pub(in crate::oracle) fn on_disk_wiped(&mut self, replica: ReplicaId) {
+    pub(in crate::oracle) fn on_disk_wiped(&mut self, replica: ReplicaId, group: GroupId) {
         self.reset(replica);
-        self.state_of(replica).awaits_rebuild = true;
+        let was_member = group.created_by().0 == 0 || self.has_run.contains(replica);
+        self.state_of(replica).awaits_rebuild = was_member;
     }
 
     pub(in crate::oracle) fn on_rebuilt(&mut self, replica: ReplicaId) {
@@ -110,6 +114,7 @@ impl MonotonicViews {
         view: View,
         report: &mut Report,
     ) {
+        self.has_run.insert(replica);
         let kind = message.kind();
         if !binds_to_view(kind) {
             return;
@@ -151,6 +156,9 @@ impl MonotonicViews {
     /// Checks that a replica's view, durable view and durable log_view have not decreased.
     pub(in crate::oracle) fn on_state_changed(&mut self, member: &MemberView, report: &mut Report) {
         let replica = member.replica;
+        if member.up {
+            self.has_run.insert(replica);
+        }
         let state = self.state_of(replica);
         let before = *state;
         let same_incarnation = member.up && before.incarnation == member.incarnation;
@@ -232,6 +240,19 @@ mod tests {
         world.send(2, 0, ack());
         world.tick();
         assert_eq!(world.violation_count(Invariant::MonotonicViews), 0);
+    }
+
+    #[test]
+    fn a_new_group_must_be_rebuilt_only_by_replicas_that_have_run_it() {
+        let mut views = MonotonicViews::default();
+        views.has_run.insert(ReplicaId(0));
+        let (initial, created) = (GroupId(1), GroupId(3 << 8 | 1));
+        for (replica, group, expected) in
+            [(0, created, true), (1, created, false), (1, initial, true)]
+        {
+            views.on_disk_wiped(ReplicaId(replica), group);
+            assert_eq!(views.state_of(ReplicaId(replica)).awaits_rebuild, expected);
+        }
     }
 
     #[test]

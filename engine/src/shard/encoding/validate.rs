@@ -139,6 +139,7 @@ pub(super) fn frame(frame: &Frame) -> Checked {
             ops([start.commit_max, start.checkpoint])?;
             suffix(&start.suffix, start.commit_max, group)
         }
+        Message::CommitSynced { stable, .. } => ops([*stable]),
         Message::RequestPrepares { to, .. } => ops([*to]),
         Message::RepairDone { from, evicted, .. } => ops([*from, evicted.unwrap_or_default()]),
         Message::StateTransferTarget(manifest) => header(&manifest.header, group),

@@ -150,7 +150,7 @@ fn run_until_group_freed(sim: &mut Simulation, replica: ReplicaId) -> GroupId {
 fn crash_does_not_revive_a_freed_group() {
     let one = ReplicaId(1);
     let (mut lost, mut kept) = (0, 0);
-    for ticks_after in 0..8 {
+    for ticks_after in [0, 1, 2, 4, 8, 16, 64, 256] {
         let mut sim = simulation_from_url("v=1&seed=11&load=0");
         let freed = run_until_group_freed(&mut sim, one);
         sim.advance_ticks(ticks_after);

@@ -7,7 +7,6 @@ use super::damage;
 use super::nemesis::ReplicaView;
 use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::journal::{self, Block, Sector, Zone};
-use crate::machine::metadata::Command;
 use crate::oracle::BrokenAssumption;
 use crate::scenario::{Action, Setting, Verb, WalPart};
 use crate::sim::cluster::Cluster;
@@ -116,12 +115,8 @@ fn prepare_matches_header(storage: Storage, op: Op) -> bool {
 /// intersect every view change quorum, none of them is rebuilding, and every op stays within its fault budget.
 fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
     let mut groups = cluster.groups.iter();
-    let mut others = cluster
-        .storages(GROUP_METADATA)
-        .filter(|it| it.replica != replica);
     cluster.quorums().view_change > 1
         && (!needs_every_vote(cluster) || keeps_its_primaries_without(cluster, replica))
-        && !others.any(|it| has_future_group_to_rebuild(cluster, it))
         && groups.all(|&group| {
             let ops = cluster.storage(replica, group).prepares().into_iter();
             // A wipe also takes away this replica's nack of an op that only others have written.
@@ -131,25 +126,6 @@ fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
                 && !is_snapshot_needed(cluster, replica, group)
                 && ops.all(|op| is_within_budget(cluster, replica, group, op))
         })
-}
-
-/// Whether a rebuilt metadata log creates a group that does not exist yet. If a view change carried that op over,
-/// nobody can tell whether the wiped replica had already executed it and served the group.
-fn has_future_group_to_rebuild(cluster: &Cluster, metadata: Storage) -> bool {
-    let executed = cluster.record().oracles.last_executed(GROUP_METADATA);
-    let rebuilt = metadata.superblock().and_then(|it| it.rebuilt);
-    metadata.prepares().iter().any(|prepare| {
-        let op = prepare.header.op;
-        op > executed
-            && Some(op) <= rebuilt
-            && matches!(
-                Command::decode(&prepare.body),
-                Ok(Command::CreateTopic {
-                    partitions: 1..,
-                    ..
-                } | Command::CreatePartitions { .. })
-            )
-    })
 }
 
 fn needs_every_vote(cluster: &Cluster) -> bool {
@@ -287,18 +263,6 @@ mod tests {
             let simulation = simulate_to_convergence(&rebuilt, 1_000);
             assert!(simulation.record().oracles.is_within_atlas());
         }
-    }
-
-    #[test]
-    fn wipe_is_refused_while_a_peer_has_a_future_group_to_rebuild() {
-        let link = |request| {
-            format!(
-                "v=1&plane=mixed&load=0&act=20.write.c0.meta_90.filter.012to012.PrepareOk_95.{request}\
-                 _110.crash.0_111.wipe.0_112.restart.0"
-            )
-        };
-        assert!(!allows(&link("create.c0"), "wipe.2"));
-        assert!(allows(&link("write.c0.meta"), "wipe.2"));
     }
 
     #[test]

@@ -4,8 +4,8 @@ use crate::ids::{GROUP_METADATA, ReplicaId};
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::testing::{
-    assert_verdict, count_protocol_events, hashes, hosting_events, inspect_replica,
-    rejection_reasons, simulate, simulate_and_quiesce, simulate_to_convergence,
+    assert_converges, assert_verdict, count_protocol_events, hashes, hosting_events,
+    inspect_replica, rejection_reasons, simulate, simulate_and_quiesce, simulate_to_convergence,
     simulation_from_url,
 };
 use crate::vsr::Replica;
@@ -175,14 +175,62 @@ fn groups_created_before_a_wipe_are_rebuilt_and_later_ones_start_empty() {
 }
 
 #[test]
-fn group_is_rebuilt_if_a_view_change_carries_its_creation_over_the_wipe() {
-    let url = "v=1&plane=mixed&load=0&act=20.write.c0.meta_90.filter.012to012.PrepareOk_95.create.c0\
-               _110.crash.0_111.wipe.0_112.restart.0_400.filter.012to012.none";
-    let sim = simulate_to_convergence(url, 1_000);
-    let group_initializers = group_initializers(&sim);
-    assert_eq!(group_initializers.len(), 2);
-    assert!(!group_initializers.contains(&ReplicaId(0)));
+fn two_disks_may_be_wiped_in_turn_while_a_view_change_carries_over_a_creation() {
+    for durability in ["persisted", "replicated"] {
+        let url = format!(
+            "v=1&plane=mixed&load=0&durability={durability}&act=20.write.c0.meta\
+             _90.filter.012to012.PrepareOk_95.create.c0_110.crash.0_111.wipe.0_112.restart.0\
+             _500.crash.2_501.wipe.2_502.restart.2_900.filter.012to012.none_1500.write.c0.g1"
+        );
+        let sim = simulate_to_convergence(&url, 2_000);
+        assert!(sim.record().oracles.is_within_atlas());
+        assert_eq!(group_initializers(&sim).len(), 3, "{url}");
+    }
+}
+
+/// Only R0 knows that the creation is committed. Had it opened the group and prepared a request, it would prepare
+/// another one at the same op and view after its wipe.
+#[test]
+fn replica_does_not_serve_a_group_that_a_wipe_would_make_it_forget() {
+    let url = "v=1&plane=mixed&load=0&clients=2&delay-mean=1&act=20.write.c0.meta_90.filter.0to12.Commit.meta\
+               _95.create.c0_110.write.c0.g1_130.crash.0_130.filter.012to012.PrepareOk.meta_131.wipe.0\
+               _132.restart.0_400.write.c1.g1_500.heal";
+    let mut sim = simulate(url, 129);
+    assert_eq!((sim.groups().len(), group_initializers(&sim).len()), (3, 0));
+    sim.advance_ticks(1_000);
+    assert_converges(&mut sim);
+    assert_eq!(group_initializers(&sim).len(), 3);
+}
+
+/// R0 and R1 serve the group without R2, and crash. Only R1's superblock says that the creation is committed.
+#[test]
+fn served_group_is_rebuilt_although_no_running_replica_knew_of_its_creation() {
+    let url = "v=1&plane=mixed&load=0&delay-mean=1&act=20.write.c0.meta_90.cut.01-2_95.create.c0\
+               _130.write.c0.g1_180.crash.0_180.crash.1_181.wipe.0_181.heal\
+               _182.filter.012to012.PrepareOk.meta_183.restart.0_183.restart.1_2000.heal";
+    let sim = simulate_to_convergence(url, 2_500);
+    let mut initializers = group_initializers(&sim);
+    initializers.sort_unstable();
+    assert_eq!(initializers, [0, 1, 2].map(ReplicaId));
     assert_eq!(rebuild_count(&sim), 3);
+}
+
+#[test]
+fn backups_open_a_group_although_the_metadata_primary_cannot_fsync() {
+    let url = "v=1&plane=mixed&load=0&act=20.write.c0.meta_90.slow.0.1000_95.create.c0";
+    let mut initializers = group_initializers(&simulate(url, 200));
+    initializers.sort_unstable();
+    assert_eq!(initializers, [ReplicaId(1), ReplicaId(2)]);
+}
+
+#[test]
+fn lost_reports_of_a_creation_are_resent() {
+    let url = "v=1&plane=mixed&load=0&act=20.write.c0.meta_90.filter.12to012.Commit_95.create.c0\
+               _300.filter.12to012.none";
+    let mut sim = simulate(url, 299);
+    assert!(!group_initializers(&sim).contains(&ReplicaId(0)));
+    sim.advance_ticks(200);
+    assert_eq!(group_initializers(&sim).len(), 3);
 }
 
 #[test]

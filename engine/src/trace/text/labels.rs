@@ -80,6 +80,9 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
             self::rejection(*rejection)
         ),
         Message::Commit { commit_max } => format!("Commit up to op {commit_max} (heartbeat)"),
+        Message::CommitSynced { synced, stable } => {
+            format!("Commit up to op {synced} (fsynced; stable up to op {stable})")
+        }
         Message::StartViewChange => format!("StartViewChange to leave view {view}"),
         Message::DoViewChange(vote) => format!(
             "DoViewChange for view {view} (log_view {}, head op {})",

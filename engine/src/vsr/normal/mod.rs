@@ -3,6 +3,7 @@
 pub(super) mod abdication;
 pub(super) mod acks;
 pub(super) mod commit;
+pub(super) mod stable_commit;
 
 use std::rc::Rc;
 
@@ -700,6 +701,7 @@ impl Replica {
     /// lost its log, votes to leave instead, and returns false if that completes a quorum.
     fn count_as_heartbeat(&mut self, commit_max: Op, ctx: &mut Context<'_>) -> bool {
         self.reset_heartbeat_timeout();
+        self.phase.commit_reports.record_announced(commit_max);
         self.watch_primary_commit(commit_max, ctx);
         self.status() == Status::Normal
     }

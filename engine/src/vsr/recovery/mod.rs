@@ -249,6 +249,7 @@ impl Replica {
     }
 
     pub(super) fn on_probe_due(&mut self, ctx: &mut Context<'_>) {
+        self.resend_commit_report(ctx);
         match self.status() {
             Status::Recovering | Status::RecoveringHead => self.probe_all(ctx),
             Status::Rebuilding => self.send_request_rebuild(ctx),

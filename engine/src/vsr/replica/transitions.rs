@@ -167,7 +167,7 @@ impl Replica {
             "only a rebuild that has adopted a log may finish"
         );
         let (view, head) = (self.view, self.log.head());
-        self.rebuild.finish(view);
+        self.rebuild.finish();
         self.status = Status::Normal;
         self.normal_since = self.timers.now();
         self.timers.stop(Timer::Probe);

@@ -404,7 +404,8 @@ impl Cluster {
             Message::StartView(_)
             | Message::Prepare { .. }
             | Message::PrepareOk { .. }
-            | Message::Commit { .. } => view,
+            | Message::Commit { .. }
+            | Message::CommitSynced { .. } => view,
             Message::StartViewChange => disk.log_view,
             Message::RequestStartView { .. }
             | Message::RequestPrepares { .. }

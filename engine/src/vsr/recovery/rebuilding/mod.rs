@@ -67,7 +67,7 @@ pub(in crate::vsr) struct Rebuild {
     offer: Option<(View, Rc<StartView>)>,
     /// The adopted log. The rebuild completes once all of it is on disk.
     target: Option<Rc<StartView>>,
-    /// After a rebuild, the last op that may have been committed before the wipe.
+    /// After a rebuild, the last op whose commit may have been stable before the wipe.
     completed_head: Option<Op>,
     /// Identifies the responses to this boot's claims.
     nonce: u64,
@@ -95,13 +95,9 @@ impl Rebuild {
         self.pending_requests.iter().any(|(it, _)| it.0 > 0)
     }
 
-    /// Ends the rebuild in `view`. Its primary sent the target after the wipe, so the ops that it had prepared
-    /// itself and not yet committed were not committed before the wipe.
-    pub(in crate::vsr) fn finish(&mut self, view: View) {
-        let last = self.target.take().map(|target| {
-            let inherited = target.log().iter().filter(|header| header.view < view);
-            inherited.fold(target.commit_max, |last, header| last.max(header.op))
-        });
+    /// Ends the rebuild. The primary sent the target after the wipe, so it has every commit that was stable by then.
+    pub(in crate::vsr) fn finish(&mut self) {
+        let last = self.target.take().map(|target| target.commit_max);
         self.completed_head = self.completed_head.max(last);
         self.answers = Default::default();
     }
@@ -171,8 +167,8 @@ impl Replica {
         self.rebuild.has_target() || self.rebuild.offer.is_some()
     }
 
-    /// The last op that may have been committed before the disk was wiped, once it is rebuilt. An earlier
-    /// incarnation may have served any group created up to this op.
+    /// The last op whose commit may have been [stable](Self::stable_commit) before the disk was wiped, once it is
+    /// rebuilt. An earlier incarnation may have served any group created up to this op.
     #[must_use]
     pub fn rebuilt_head(&self) -> Option<Op> {
         self.rebuild.completed_head
