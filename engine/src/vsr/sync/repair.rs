@@ -86,7 +86,7 @@ impl Replica {
             return self.cancel_repair();
         }
         let Some((hole, through)) = self.next_missing_range() else {
-            let wait = self.repair.trailing_ticks;
+            let wait = self.cap_repair_timeout(self.repair.trailing_ticks);
             return self.timers.start_if_stopped(Timer::RepairRetry, wait);
         };
         let unexecuted = self.commit_min.next();
@@ -213,11 +213,16 @@ impl Replica {
         }
         // The response is still arriving, so extend the timeout.
         let timeout_ticks = self.repair.request.map(|request| request.timeout_ticks);
-        let wait = timeout_ticks.unwrap_or(self.repair.trailing_ticks);
+        let wait = self.cap_repair_timeout(timeout_ticks.unwrap_or(self.repair.trailing_ticks));
         if self.timers.is_running(Timer::RepairRetry) {
             self.timers.start(Timer::RepairRetry, wait);
         }
         self.continue_repair(ctx);
+    }
+
+    /// Limits a timeout that was computed earlier to what the current setting allows, including jitter.
+    fn cap_repair_timeout(&self, ticks: u32) -> u32 {
+        ticks.min((2 * self.knobs.repair_retry_ticks).max(TRAILING_TICKS_MIN))
     }
 
     /// Returns how long to wait for the rest of a response. Packets can be reordered by an unknown

@@ -232,6 +232,13 @@ impl Cluster {
         &self.knobs
     }
 
+    pub(crate) fn set_knobs(&mut self, knobs: Knobs) {
+        for replica in self.nodes.iter_mut().filter_map(|it| it.replica.as_mut()) {
+            replica.set_knobs(knobs.clone());
+        }
+        self.knobs = knobs;
+    }
+
     pub(crate) fn replica_count(&self) -> u8 {
         u8::try_from(self.nodes.len()).unwrap()
     }

@@ -126,6 +126,31 @@ fn repair_does_not_time_out_while_entries_keep_arriving() {
 }
 
 #[test]
+fn late_entry_restarts_the_retry_timer_with_the_current_timeout() {
+    // With RepairDone, the timeout is estimated from how long the response took.
+    for is_answered in [false, true] {
+        let slow = Knobs {
+            repair_retry_ticks: 50_000,
+            ..Knobs::default()
+        };
+        let mut cluster = cluster_with_lagging_backup(slow, 3);
+        cluster.heal();
+        cluster.block(0, 2, MessageKind::RepairPrepare);
+        cluster.block(0, 2, MessageKind::RepairDone);
+        cluster.run(2_000);
+        if is_answered {
+            cluster.inject(0, 2, 0, Message::repair_done(Op(2), Op(4), Op(0), true));
+        }
+        cluster.set_knobs(Knobs::default());
+        let prepare = prepare_at(&cluster, 0, 4);
+        cluster.inject(0, 2, 0, Message::RepairPrepare { prepare });
+        cluster.heal();
+        cluster.run(2 * u64::from(cluster.knobs().repair_retry_ticks) + 20);
+        assert_eq!(cluster.replica(2).commit_min(), Op(4), "{is_answered}");
+    }
+}
+
+#[test]
 fn repair_tries_the_next_peer_when_one_does_not_respond() {
     let mut cluster = cluster_with_lagging_backup(knobs_with_repair_chunk(128), 3);
     cluster.heal();
