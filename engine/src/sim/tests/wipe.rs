@@ -3,6 +3,7 @@
 use crate::ids::{GROUP_METADATA, ReplicaId};
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
+use crate::scenario::{Action, Verb};
 use crate::testing::{
     assert_converges, assert_verdict, count_protocol_events, hashes, hosting_events,
     inspect_replica, rejection_reasons, simulate, simulate_and_quiesce, simulate_to_convergence,
@@ -38,6 +39,33 @@ fn wiped_backup_rebuilds_every_group_under_load() {
         [],
         "a wiped replica initializes no group"
     );
+}
+
+/// Only R0 and R2 have the log, which ends at a checkpoint. R2 loses power just after its rebuild.
+#[test]
+fn disk_that_is_rebuilt_from_a_snapshot_can_replace_the_other_copy() {
+    let mut second_wipes = 0;
+    for delay in 0..10 {
+        let url = format!(
+            "v=1&load=0&slots=16&pipeline=4&do=0.warm.1_a0.filter.02to1.Prepare-RepairPrepare-StateChunk\
+             _a0.load.1000000_when-commit-32.load.0_a100.crash.2_a0.wipe.2_a1.restart.2\
+             _when-r2-normal.expect-r2-commit-32_a{delay}.crash.2_a0.crash.0"
+        );
+        let mut sim = simulate(&url, 1_000);
+        assert_eq!(rebuild_count(&sim), 2);
+        if sim
+            .simulator()
+            .is_within_atlas(Action::of(Verb::Wipe(ReplicaId(0))))
+        {
+            sim.apply_text("wipe.0").unwrap();
+            second_wipes += 1;
+        }
+        sim.advance_ticks(1);
+        sim.heal();
+        assert_converges(&mut sim);
+        assert_eq!(sim.totals().acked_ops_lost, 0, "{url}");
+    }
+    assert!((1..10).contains(&second_wipes), "{second_wipes}");
 }
 
 #[test]

@@ -158,7 +158,8 @@ impl Replica {
         };
         let place = self.free_snapshot_area();
         ctx.emit_snapshot_event(SnapshotEvent::SnapshotWritten { op, place });
-        if op > self.commit_min && !self.install_fetched_snapshot(&snapshot, ctx) {
+        let is_fetched = op > self.commit_min;
+        if is_fetched && !self.install_fetched_snapshot(&snapshot, ctx) {
             self.snapshots.writing = None;
             self.abandon_transfer(TransferEnd::OtherContent, ctx);
             self.write_next_snapshot(ctx);
@@ -169,6 +170,9 @@ impl Replica {
             snapshot: checksum,
             place,
         };
+        if is_fetched {
+            self.resume_after_transfer(ctx);
+        }
         self.write_superblock(ctx);
         self.verify_hash_chain(ctx);
         self.execute(ctx);

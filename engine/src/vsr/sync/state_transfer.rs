@@ -483,12 +483,17 @@ impl Replica {
         self.pause_transfer();
         self.transfer = Transfer::default();
         ctx.emit_snapshot_event(SnapshotEvent::TransferFinished { op, executed });
+        true
+    }
+
+    /// Continues the rebuild or the catch-up that waited for a snapshot. That must be the checkpoint by now, so
+    /// that the superblock which ends a rebuild references it.
+    pub(in crate::vsr) fn resume_after_transfer(&mut self, ctx: &mut Context<'_>) {
         self.rebuild_step(ctx);
         if self.is_normal_backup() {
             self.phase.known_view_head = self.phase.known_view_head.max(self.commit_max);
             self.on_probe_due(ctx);
         }
-        true
     }
 }
 
