@@ -1,9 +1,10 @@
 //! Log repair. A lagging replica fetches each op's body once, in as few requests as the chunk size
 //! allows. A larger chunk is never slower, even on a link with little capacity.
 
-use crate::ids::{Op, ReplicaId};
+use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
 use crate::run::Simulation;
-use crate::testing::{simulate, simulate_to_convergence};
+use crate::testing::{assert_converges, simulate, simulate_to_convergence};
+use crate::vsr::log::SlotState;
 use crate::vsr::message::MessageKind;
 
 fn commit_min(sim: &Simulation, replica: u8) -> Op {
@@ -77,4 +78,22 @@ fn stale_start_view_does_not_roll_back_a_state_transfer() {
     let url = format!("v=1&seed=211&load=0&retry=100&delay-mean=1&slots=16&pipeline=4&do={script}");
     let sim = simulate_to_convergence(&url, 4_000);
     assert!(sim.totals().transfers > 0);
+}
+
+/// R0 restarts with view 1's header for op 2, view 0's body in that WAL slot, and a gap at op 3.
+#[test]
+fn stale_body_does_not_replace_a_listed_header_below_a_gap() {
+    let url = "v=1&seed=203004419&replicas=4&clients=2&delay-mean=1&load=0&retry=78&heartbeat-wait=66\
+        &durability=replicated&act=1.cut.0-123_81.join.0-123_89.mute.1-23_89.slow.0.32_89.write.c0.to1\
+        _92.slow.0.1_92.write.c1.to1_100.join.01-23_100.crash.1_100.crash.0_101.restart.0_102.restart.1";
+    let mut sim = simulate(url, 213);
+    let group = sim
+        .simulator()
+        .group(ReplicaId(0), GROUP_PARTITION_0)
+        .unwrap();
+    let states = [2, 3].map(|op| group.borrow().replica.log().state(Op(op)));
+    assert_eq!(states, [SlotState::Known, SlotState::Missing]);
+    sim.advance_ticks(1_000);
+    assert_converges(&mut sim);
+    assert_eq!((sim.totals().replies, sim.totals().acked_ops_lost), (2, 0));
 }

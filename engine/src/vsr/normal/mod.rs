@@ -604,13 +604,17 @@ impl Replica {
         Ok(())
     }
 
-    /// Whether an entry would fill a gap from the commit point up, although another view prepared it. The suffix
+    /// Whether an entry would fill a gap from the commit point up, although it is not in our log. The suffix
     /// lists every such op that `log_view` inherited, and a DoViewChange presents them all as that view's.
     fn is_from_another_log(&self, header: &Header) -> bool {
         let head = self.log.head();
         (self.commit_max.min(head)..=head).contains(&header.op)
-            && self.log.state(header.op) == SlotState::Missing
-            && header.view != self.log_view
+            && match self.log.state(header.op) {
+                SlotState::Missing => header.view != self.log_view,
+                // The header is that log's, even if a gap above it keeps the hash chain from proving so.
+                SlotState::Known => self.log.identity(header.op) != Some(header.checksum),
+                SlotState::Held { .. } | SlotState::Checkpointed => false,
+            }
     }
 
     pub(super) fn on_heartbeat(&mut self, sender: Sender, commit_max: Op, ctx: &mut Context<'_>) {
