@@ -163,7 +163,11 @@ impl Claims {
     }
 }
 
-fn report_false_claim(replica: ReplicaId, (invariant, reason): Objection, report: &mut Report) {
+pub(super) fn report_false_claim(
+    replica: ReplicaId,
+    (invariant, reason): (Invariant, &str),
+    report: &mut Report,
+) {
     let text = format!("R{replica} {reason}");
     report.violated(
         invariant,

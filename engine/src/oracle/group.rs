@@ -14,6 +14,7 @@ use super::liveness::no_lost_wakeup::NoLostWakeup;
 use super::liveness::repair_progress::RepairProgress;
 use super::liveness::stable_primary::StablePrimary;
 use super::liveness::stable_sessions::StableSessions;
+use super::prerequisites::Prerequisites;
 use super::safety::agreement::{self, Agreement};
 use super::safety::assertions;
 use super::safety::bounded_queues::BoundedQueues;
@@ -51,6 +52,7 @@ pub(super) struct Group {
     /// Each replica's state as of its last change.
     seen: Vec<Option<MemberView>>,
     pub(super) claims: Claims,
+    pub(super) prerequisites: Prerequisites,
     agreement: Agreement,
     monotonic_commits: MonotonicCommits,
     pub(super) durability: Durability,
@@ -82,6 +84,7 @@ impl Group {
             views: vec![View(0); replicas],
             seen: vec![None; replicas],
             claims: Claims::default(),
+            prerequisites: Prerequisites::new(config),
             agreement: Agreement::default(),
             monotonic_commits: MonotonicCommits::new(
                 !config.quorums.intersect(config.replica_count),
@@ -115,6 +118,7 @@ impl Group {
             .on_sent(frame, due.0.saturating_sub(report.tick.0));
         self.monotonic_views
             .on_sent(replica, &frame.message, frame.view, report);
+        self.prerequisites.on_sent(replica, frame);
         match (&frame.message, frame.to) {
             (Message::DoViewChange(vote), _) => {
                 self.durable_acks.on_do_view_change(frame.view);
@@ -220,6 +224,7 @@ impl Group {
         note: &ProtocolEvent,
         report: &mut Report,
     ) {
+        self.prerequisites.on_protocol_event(replica, note);
         match note {
             ProtocolEvent::RuleBroken { rule, op } => {
                 assertions::report_failure(replica, rule, *op, report)
@@ -391,6 +396,7 @@ impl Group {
         self.durability.truncate_above(view, head);
         self.monotonic_commits.truncate_above(head);
         self.claims.truncate_above(head);
+        self.prerequisites.truncate_above(head);
         if self.canonical_log.truncate_above(head) {
             self.exactly_once.truncate_above(head);
             self.rollback = Some((view, head));
@@ -451,6 +457,8 @@ impl Group {
         self.damaged_ops.clear_repaired(members, view.logs);
         self.durable_acks
             .check_booted_replicas(members, &self.damaged_ops, view.logs, report);
+        let disks = (view.logs.synced_disks(), &self.damaged_ops);
+        self.prerequisites.end_of_tick(members, disks, report);
         let mut checkpoint_moved = false;
         let changed = members.iter().filter(|it| changed.contains(it.replica));
         for member in changed {

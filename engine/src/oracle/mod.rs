@@ -19,6 +19,7 @@ mod invariant;
 mod liveness;
 mod log_scanner;
 mod loss;
+mod prerequisites;
 mod safety;
 #[cfg(test)]
 mod testing;
@@ -38,6 +39,7 @@ pub use liveness::stall::{
 #[doc(hidden)]
 pub use liveness::suspension::Suspension;
 pub use loss::Loss;
+pub(crate) use prerequisites::SyncedDisks;
 pub use safety::linearizability::{Operation, SearchResult, Sequential, search};
 pub use view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
 pub use violation::{Violation, ViolationLog};
@@ -524,6 +526,7 @@ impl Oracles {
         for group in &mut self.groups {
             let (_, executed) = group.canonical_log.range();
             group.claims.on_disk_wiped(replica, executed);
+            group.prerequisites.on_disk_wiped(replica, executed);
             group.durability.on_disk_wiped(replica);
             group.durable_acks.on_disk_wiped(replica);
             group.monotonic_views.on_disk_wiped(replica, group.id);

@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use super::Oracles;
 use super::invariant::Invariant;
 use super::liveness::active_faults::FakeFaults;
 use super::view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
 use super::violation::Violation;
+use super::{Oracles, SyncedDisks};
 use crate::digest::checksum_bytes;
 use crate::ids::{
     Checksum, ClientId, GROUP_PARTITION_0, GroupId, Incarnation, Op, Process, ReplicaId,
@@ -15,7 +15,7 @@ use crate::ids::{
 use crate::trace::{Event, EventKind, PacketOutcome};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::{Status, Timer};
+use crate::vsr::io::{Status, Superblock, Timer};
 use crate::vsr::message::{Frame, Header, Message, Operation, Prepare, Reply};
 use crate::vsr::quorum::Quorums;
 
@@ -66,6 +66,10 @@ pub(super) fn fork(header: &Header) -> Header {
 pub(super) struct FakeLogs {
     /// Whether the disks have no snapshot and no operation in flight.
     pub(super) is_disk_unused: bool,
+    /// One per replica, or none if the test does not model fsync.
+    pub(super) superblocks: Vec<Superblock>,
+    /// A WAL slot whose header is that of another entry.
+    pub(super) stale_header: Option<(ReplicaId, Op)>,
     entries: Vec<Vec<Option<Checksum>>>,
     /// Overrides for what a disk read returns.
     stored: Vec<(u8, Op, Option<Checksum>)>,
@@ -108,7 +112,25 @@ impl FakeLogs {
     }
 }
 
+impl SyncedDisks for FakeLogs {
+    fn superblock(&self, replica: ReplicaId, _: GroupId) -> Option<Rc<Superblock>> {
+        Some(Rc::new(self.superblocks[usize::from(replica.0)].clone()))
+    }
+
+    fn has_entry(&self, replica: ReplicaId, _: GroupId, op: Op) -> bool {
+        self.entry(replica, op).is_some()
+    }
+
+    fn has_snapshot(&self, _: ReplicaId, _: GroupId, _: Op) -> bool {
+        !self.is_disk_unused
+    }
+}
+
 impl Logs for FakeLogs {
+    fn synced_disks(&self) -> Option<&dyn SyncedDisks> {
+        (!self.superblocks.is_empty()).then_some(self)
+    }
+
     fn was_snapshot_written(&self, _: ReplicaId, _: GroupId, _: Op) -> bool {
         !self.is_disk_unused
     }
@@ -124,6 +146,11 @@ impl Logs for FakeLogs {
 
     fn durable_checksum(&self, replica: ReplicaId, _: GroupId, op: Op) -> Option<Checksum> {
         self.entry(replica, op)
+    }
+
+    fn readable_checksum(&self, replica: ReplicaId, _: GroupId, op: Op) -> Option<Checksum> {
+        self.entry(replica, op)
+            .filter(|_| self.stale_header != Some((replica, op)))
     }
 
     fn stored_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {

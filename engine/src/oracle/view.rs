@@ -174,6 +174,11 @@ pub trait Logs {
         true
     }
 
+    #[doc(hidden)]
+    fn synced_disks(&self) -> Option<&dyn super::SyncedDisks> {
+        None
+    }
+
     /// Whether the replica's disk is known to have no operation in flight.
     fn is_disk_idle(&self, _replica: ReplicaId) -> bool {
         false

@@ -13,6 +13,7 @@ const SPELLED_OUT_MAX: usize = 3;
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct Causes {
     disabled: Mutations,
+    was_any_disabled: bool,
     /// The rules whose absence has changed a decision.
     triggered: Mutations,
     pub(in crate::oracle) assumptions: BrokenAssumptions,
@@ -34,6 +35,12 @@ impl Causes {
 
     pub(in crate::oracle) fn set_disabled(&mut self, mutation: Mutation, disabled: bool) {
         self.disabled = self.disabled.with(mutation, disabled);
+        self.was_any_disabled |= disabled;
+    }
+
+    /// Whether only a bug could cause a violation.
+    pub(in crate::oracle) fn is_empty(&self) -> bool {
+        !self.was_any_disabled && self.quorum_warning.is_none() && self.assumptions.named.is_empty()
     }
 
     /// Turns a clause about a violation into a sentence, followed by the disabled rules.

@@ -1,6 +1,7 @@
 //! I18, storage consistency: when the WAL is idle, every entry in a replica's memory can be read back from
 //! its disk (TigerBeetle's storage checker). Checks one op of one replica per tick in rotation, and all ops
-//! once the cluster is quiescent.
+//! once the cluster is quiescent. In normal status, an executed entry needs its redundant header too, or the
+//! replica could not serve it. That is checked under the same conditions as the `prerequisites`.
 //!
 //! Exceptions:
 //!
@@ -16,6 +17,7 @@ use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
+use crate::vsr::io::Status;
 
 /// Checks that each idle replica's in-memory log matches its disk (I18). `member` and `op` are the
 /// position of the background scan.
@@ -78,11 +80,28 @@ impl StorageConsistency {
         };
         report.count_check(Invariant::StorageConsistency);
         let stored = logs.stored_checksum(replica, group, op);
-        if stored == Some(held) || faults.contains(replica, op) || self.reported.contains(replica) {
+        let needs_header =
+            member.status == Status::Normal && op <= member.commit_min && report.causes.is_empty();
+        let is_complete = stored == Some(held)
+            && (!needs_header || logs.readable_checksum(replica, group, op) == stored);
+        if is_complete || faults.contains(replica, op) || self.reported.contains(replica) {
             return;
         }
         // Report each replica once: a journal bug usually affects many entries.
         self.reported = self.reported.with(replica);
+        if stored == Some(held) {
+            let text = format!(
+                "R{replica} has executed op {op}, but has left its WAL slot without a matching header"
+            );
+            let replicas = ReplicaSet::one(replica);
+            return report.violated(
+                Invariant::StorageConsistency,
+                Some(op),
+                replicas,
+                text.clone(),
+                |_| text,
+            );
+        }
         let on_disk = stored.map_or("nothing".to_owned(), |other| other.to_string());
         report.violated(
             Invariant::StorageConsistency,
@@ -141,6 +160,21 @@ mod tests {
             assert_eq!(world.violations()[0].op, Some(Op(3)));
             run_full_scan(&mut world);
             assert_eq!(world.violation_count(Invariant::StorageConsistency), 1);
+        }
+    }
+
+    #[test]
+    fn executed_entry_needs_its_header_once_the_replica_has_rejoined() {
+        for (status, violations) in [(Status::Recovering, 0), (Status::Normal, 1)] {
+            let mut world = FakeCluster::new(3);
+            world.execute_everywhere(5);
+            world.members[1].status = status;
+            world.logs.stale_header = Some((ReplicaId(1), Op(3)));
+            world.check_after_convergence();
+            assert_eq!(
+                world.violation_count(Invariant::StorageConsistency),
+                violations
+            );
         }
     }
 

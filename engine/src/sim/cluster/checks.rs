@@ -1,15 +1,16 @@
 //! Runs the invariant checkers on a copy of the replicas' state at the end of each tick.
 
+use std::rc::Rc;
+
 use super::Cluster;
 use super::node::INBOX_FRAMES_MAX;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op, ReplicaId};
-use crate::journal::{self, Block, Zone};
-use crate::oracle::{ClusterView, FullestLink, Logs, MemberView, Timers};
+use crate::oracle::{ClusterView, FullestLink, Logs, MemberView, SyncedDisks, Timers};
 use crate::shard::{Group, GroupHandle};
 use crate::sim::disk::page_cache::Layer;
 use crate::sim::world::SimBus;
 use crate::vsr::ReplicaSet;
-use crate::vsr::io::SNAPSHOT_AREAS;
+use crate::vsr::io::Superblock;
 
 impl Cluster {
     /// Updates `groups` and `members` at the end of a tick. Returns whether a metadata op was
@@ -243,20 +244,36 @@ impl Logs for Cluster {
     }
 
     fn was_snapshot_written(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
-        let disk = self.disk(replica);
-        (0..SNAPSHOT_AREAS).any(|area| {
-            let address = journal::address(group, Zone::Snapshots, area);
-            let block = disk
-                .cached(address)
-                .or_else(|| disk.original_content(address));
-            block
-                .and_then(Block::snapshot)
-                .is_some_and(|it| it.op() >= op)
-        })
+        self.storage(replica, group)
+            .through(Layer::Cached)
+            .was_snapshot_written(op)
+    }
+
+    fn synced_disks(&self) -> Option<&dyn SyncedDisks> {
+        Some(self)
     }
 
     fn is_disk_idle(&self, replica: ReplicaId) -> bool {
         self.disk(replica).pending() == 0
+    }
+}
+
+impl SyncedDisks for Cluster {
+    fn superblock(&self, replica: ReplicaId, group: GroupId) -> Option<Rc<Superblock>> {
+        self.storage(replica, group)
+            .through(Layer::Synced)
+            .superblock()
+    }
+
+    fn has_entry(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
+        let storage = self.storage(replica, group).through(Layer::Synced);
+        storage.durable_checksum(op).is_some()
+    }
+
+    fn has_snapshot(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
+        self.storage(replica, group)
+            .through(Layer::Synced)
+            .was_snapshot_written(op)
     }
 }
 

@@ -9,7 +9,7 @@ use crate::journal::{self, Block, Sector, Zone, open_superblock};
 use crate::oracle::{DurableSlot, DurableState, Slot};
 use crate::sim::disk::Disk;
 use crate::sim::disk::page_cache::Layer;
-use crate::vsr::io::Superblock;
+use crate::vsr::io::{SNAPSHOT_AREAS, Superblock};
 use crate::vsr::message::Prepare;
 
 /// The data that one replica stores for one consensus group. It shows only durable blocks, unless
@@ -130,6 +130,20 @@ impl Storage<'_> {
         })
     }
 
+    /// Whether a snapshot at `op` or later was written, even if it is corrupt now.
+    pub(super) fn was_snapshot_written(self, op: Op) -> bool {
+        (0..SNAPSHOT_AREAS).any(|area| {
+            let address = journal::address(self.group, Zone::Snapshots, area);
+            let block = self
+                .read(address)
+                .block()
+                .or_else(|| self.disk.original_content(address));
+            block
+                .and_then(Block::snapshot)
+                .is_some_and(|it| it.op() >= op)
+        })
+    }
+
     pub(crate) fn is_snapshot_corrupt(self) -> bool {
         self.snapshot().is_some_and(|snapshot| !snapshot.is_intact)
     }
@@ -220,11 +234,13 @@ impl Storage<'_> {
         let head = superblock.head().max(own_head.unwrap_or_default());
         let checkpoint = superblock.checkpoint.op();
         let limit = checkpoint.0 + u64::from(self.wal_slots);
-        let hidden = (head.0 + 1..=limit)
-            .rev()
-            .map(Op)
-            .find(|&op| self.is_op_unreadable(op));
-        let hidden = hidden.unwrap_or_default();
+        // Only a slot with a header can hide an op, and a large WAL is mostly empty.
+        let written = self.scan(Zone::Headers).map(|(address, _)| {
+            let slot = u64::from(journal::block_index(address));
+            Op(limit - (limit - slot) % u64::from(self.wal_slots))
+        });
+        let hidden = written.filter(|&op| op > head && self.is_op_unreadable(op));
+        let hidden = hidden.max().unwrap_or_default();
         let slots = (checkpoint.0 + 1..=head.max(hidden).0).map(Op).map(|op| {
             let index = prepares.binary_search_by_key(&op, |prepare| prepare.header.op);
             let held = index.ok().map(|index| Rc::clone(&prepares[index]));

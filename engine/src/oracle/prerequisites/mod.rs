@@ -1,0 +1,310 @@
+//! Checks what must be fsynced before a replica takes a step, in the tick of that step. A step that comes too
+//! early does harm only if several faults hit the next few ticks, which a fuzzer rarely achieves.
+//!
+//! Like a replica's own assertions (I0), these checks end once a rule has been disabled, so that the run shows
+//! what the rule protects. They also assume quorums that intersect, and faults within the fault atlas.
+
+use std::rc::Rc;
+
+use super::claims::report_false_claim;
+use super::faults::DamagedOps;
+use super::invariant::Invariant;
+use super::view::{ClusterConfig, MemberView};
+use super::violation::Report;
+use crate::ids::{
+    GROUP_METADATA, GroupId, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View,
+};
+use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use crate::vsr::io::Superblock;
+use crate::vsr::message::{Frame, Message};
+use crate::vsr::quorum::Quorums;
+
+/// The writes for which an fsync has returned, even if the disk ignored it. Not public API.
+pub trait SyncedDisks {
+    fn superblock(&self, replica: ReplicaId, group: GroupId) -> Option<Rc<Superblock>>;
+
+    /// Whether both WAL rings have an entry at `op`.
+    fn has_entry(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool;
+
+    /// Whether a snapshot at `op` or later was fsynced, even if it is corrupt now.
+    fn has_snapshot(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool;
+}
+
+/// A step that relies on stored state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Step {
+    SentLog(View),
+    ActedInView(View),
+    Probed(Incarnation),
+    ReportedCommit(Op),
+    AnsweredRebuild(ReplicaId, Incarnation),
+    UsedSnapshot(Op),
+    OpenedGroup,
+    EndedRebuild(View),
+    StartedView(View),
+    ResumedNacks(Op),
+}
+
+/// What is known of a replica since its disk was last wiped.
+#[derive(Clone, Debug, Default)]
+struct History {
+    /// The highest view that it has acted in, so that only the first message of a view costs a disk scan.
+    acted_in: View,
+    /// The incarnation of its latest RequestRebuild.
+    requested: Incarnation,
+    /// The first view in which each peer responded to that incarnation.
+    answers: [Option<View>; REPLICAS_MAX as usize],
+    /// The incarnation that finished the rebuild, and its view.
+    rebuilt: Option<(Incarnation, View)>,
+    /// The last op that was executed before the wipe, until the superblock says that the rebuild is over.
+    owed: Option<Op>,
+}
+
+#[derive(Debug)]
+pub(super) struct Prerequisites {
+    quorums: Quorums,
+    replicas: Vec<History>,
+    unchecked: Vec<(ReplicaId, Step)>,
+}
+
+impl Prerequisites {
+    pub(super) fn new(config: &ClusterConfig) -> Self {
+        Self {
+            quorums: config.quorums,
+            replicas: vec![History::default(); usize::from(config.replica_count)],
+            unchecked: Vec::new(),
+        }
+    }
+
+    fn record(&mut self, replica: ReplicaId, step: Step) {
+        if !self.unchecked.contains(&(replica, step)) {
+            self.unchecked.push((replica, step));
+        }
+    }
+
+    pub(super) fn on_sent(&mut self, replica: ReplicaId, frame: &Frame) {
+        let (Some(history), Process::Replica(to)) =
+            (self.replicas.get_mut(usize::from(replica.0)), frame.to)
+        else {
+            return;
+        };
+        let step = match frame.message {
+            Message::Prepare { .. }
+            | Message::PrepareOk { .. }
+            | Message::Commit { .. }
+            | Message::StartView(_)
+                if frame.view > history.acted_in =>
+            {
+                history.acted_in = frame.view;
+                Step::ActedInView(frame.view)
+            }
+            Message::DoViewChange(_) => Step::SentLog(frame.view),
+            Message::RequestStartView {
+                recovering: true, ..
+            } => Step::Probed(frame.incarnation),
+            Message::CommitSynced { synced, .. } => Step::ReportedCommit(synced),
+            Message::RebuildAnswer { answers, .. } | Message::ClaimAnswer { answers, .. } => {
+                let wiped = &mut self.replicas[usize::from(to.0)];
+                if wiped.requested == answers {
+                    wiped.answers[usize::from(replica.0)].get_or_insert(frame.view);
+                }
+                Step::AnsweredRebuild(to, answers)
+            }
+            Message::RequestRebuild | Message::ClaimIncarnation { .. } => {
+                if std::mem::replace(&mut history.requested, frame.incarnation) != frame.incarnation
+                {
+                    history.answers.fill(None);
+                }
+                return;
+            }
+            _ => return,
+        };
+        self.record(replica, step);
+    }
+
+    pub(super) fn on_protocol_event(&mut self, replica: ReplicaId, event: &ProtocolEvent) {
+        let step = match *event {
+            ProtocolEvent::State(SnapshotEvent::SnapshotWritten { op, .. }) => {
+                Step::UsedSnapshot(op)
+            }
+            ProtocolEvent::Hosting(HostEvent::Created) => Step::OpenedGroup,
+            ProtocolEvent::TrustRegained { head } => Step::ResumedNacks(head),
+            ProtocolEvent::ViewStarted { view, .. } => Step::StartedView(view),
+            ProtocolEvent::Rebuilt { view, .. } => {
+                let history = &mut self.replicas[usize::from(replica.0)];
+                history.rebuilt = Some((history.requested, view));
+                Step::EndedRebuild(view)
+            }
+            // Another log replaces the one that was complete.
+            ProtocolEvent::LogAdopted { .. } | ProtocolEvent::Merged { .. } => {
+                let is_obsolete = |step| matches!(step, Step::ResumedNacks(_));
+                return self
+                    .unchecked
+                    .retain(|&(of, step)| of != replica || !is_obsolete(step));
+            }
+            _ => return,
+        };
+        self.record(replica, step);
+    }
+
+    pub(super) fn on_disk_wiped(&mut self, replica: ReplicaId, executed: Op) {
+        self.unchecked.retain(|&(of, _)| of != replica);
+        self.replicas[usize::from(replica.0)] = History {
+            owed: Some(executed),
+            ..History::default()
+        };
+    }
+
+    /// Called when faults have destroyed the ops above `head`, so that no rebuild can restore them.
+    pub(super) fn truncate_above(&mut self, head: Op) {
+        for history in &mut self.replicas {
+            history.owed = history.owed.min(Some(head));
+        }
+    }
+
+    pub(super) fn end_of_tick(
+        &mut self,
+        members: &[MemberView],
+        (disks, damaged): (Option<&dyn SyncedDisks>, &DamagedOps),
+        report: &mut Report,
+    ) {
+        let steps = std::mem::take(&mut self.unchecked);
+        let Some(disks) = disks.filter(|_| report.causes.is_empty()) else {
+            return;
+        };
+        for (replica, step) in steps {
+            let member = &members[usize::from(replica.0)];
+            if !self.is_allowed(step, member, disks) {
+                report_false_claim(replica, (step.invariant(), &step.describe()), report);
+            }
+        }
+        for member in members {
+            if let Some(missing) = self.check_rebuilt_disk(member, disks, damaged) {
+                let reason = format!("marked its disk as rebuilt before it had fsynced {missing}");
+                report_false_claim(member.replica, (Invariant::MonotonicViews, &reason), report);
+            }
+        }
+    }
+
+    fn is_allowed(&self, step: Step, member: &MemberView, disks: &dyn SyncedDisks) -> bool {
+        let (replica, group) = (member.replica, member.group);
+        let own = disks.superblock(replica, group);
+        match step {
+            Step::SentLog(view) => own.is_some_and(|it| it.view >= view),
+            Step::ActedInView(view) => own.is_some_and(|it| it.log_view >= view),
+            Step::Probed(incarnation) => own.is_some_and(|it| it.incarnation >= incarnation),
+            Step::ReportedCommit(op) => own.is_some_and(|it| it.commit_max >= op),
+            Step::AnsweredRebuild(peer, incarnation) => {
+                own.is_some_and(|it| it.lives[usize::from(peer.0)] >= incarnation)
+            }
+            Step::UsedSnapshot(op) => disks.has_snapshot(replica, group, op),
+            Step::OpenedGroup => {
+                // A wiped disk may have been part of the quorum.
+                let all = (0..).map(ReplicaId).take(self.replicas.len());
+                let informed = all.filter(|&other| {
+                    let metadata = disks.superblock(other, GROUP_METADATA);
+                    metadata.is_none_or(|it| it.rebuilding || it.commit_max >= group.created_by())
+                });
+                informed.count() >= usize::from(self.quorums.replication)
+            }
+            Step::EndedRebuild(view) => {
+                let answers = &self.replicas[usize::from(replica.0)].answers;
+                let confirmed = answers.iter().flatten().filter(|&&it| it <= view).count();
+                // The rest could otherwise start a later view with a vote from before the wipe.
+                self.replicas.len() - confirmed < usize::from(self.quorums.view_change)
+            }
+            Step::StartedView(view) => own.is_some_and(|it| self.knows_rebuilds_before(view, &it)),
+            Step::ResumedNacks(head) => {
+                !member.up || !member.trusted || member.held >= head.min(member.head)
+            }
+        }
+    }
+
+    /// Returns what a disk lacks when its superblock first says that it is rebuilt. From then on, another disk
+    /// may be wiped.
+    fn check_rebuilt_disk(
+        &mut self,
+        member: &MemberView,
+        disks: &dyn SyncedDisks,
+        damaged: &DamagedOps,
+    ) -> Option<String> {
+        let (replica, group) = (member.replica, member.group);
+        let history = &mut self.replicas[usize::from(replica.0)];
+        let (owed, (_, view)) = history.owed.zip(history.rebuilt)?;
+        let superblock = disks.superblock(replica, group)?;
+        if superblock.rebuilding {
+            return None;
+        }
+        history.owed = None;
+        let mut ops = (superblock.checkpoint.op().0 + 1..=owed.0).map(Op);
+        let is_missing =
+            |&op: &Op| !disks.has_entry(replica, group, op) && !damaged.contains(replica, op);
+        if let Some(op) = ops.find(is_missing) {
+            return Some(format!("op {op}, which was committed before the wipe"));
+        }
+        let knows_peers = self.knows_rebuilds_before(view.next(), &superblock);
+        (!knows_peers).then(|| "the incarnation of every rebuilt peer".into())
+    }
+
+    /// Whether a superblock voids the old votes of each replica that was rebuilt in a view before `view`.
+    fn knows_rebuilds_before(&self, view: View, superblock: &Superblock) -> bool {
+        let mut peers = self.replicas.iter().zip(superblock.lives);
+        peers.all(|(peer, recorded)| {
+            peer.rebuilt
+                .is_none_or(|(incarnation, since)| since >= view || recorded >= incarnation)
+        })
+    }
+}
+
+impl Step {
+    fn invariant(self) -> Invariant {
+        match self {
+            Self::UsedSnapshot(_) | Self::ReportedCommit(_) => Invariant::StorageConsistency,
+            Self::ResumedNacks(_) => Invariant::SafeTruncation,
+            Self::SentLog(_)
+            | Self::ActedInView(_)
+            | Self::Probed(_)
+            | Self::AnsweredRebuild(..)
+            | Self::OpenedGroup
+            | Self::StartedView(_)
+            | Self::EndedRebuild(_) => Invariant::MonotonicViews,
+        }
+    }
+
+    /// Says that the step came too early.
+    fn describe(self) -> String {
+        match self {
+            Self::SentLog(view) => format!("sent a DoViewChange before it had fsynced view {view}"),
+            Self::ActedInView(view) => {
+                format!("acted in view {view} before it had fsynced that view's log")
+            }
+            Self::Probed(_) => "probed before it had fsynced its new incarnation".into(),
+            Self::ReportedCommit(op) => {
+                format!("reported the commit of op {op} before it had fsynced it")
+            }
+            Self::AnsweredRebuild(peer, _) => {
+                format!("responded to R{peer} before it had fsynced R{peer}'s new incarnation")
+            }
+            Self::UsedSnapshot(op) => {
+                format!("relied on the snapshot of op {op} before it had fsynced it")
+            }
+            Self::OpenedGroup => {
+                "opened a topic partition before a quorum had fsynced the commit that created it"
+                    .into()
+            }
+            Self::StartedView(view) => {
+                format!("started view {view} without the incarnation of a rebuilt peer")
+            }
+            Self::EndedRebuild(view) => {
+                format!("ended its rebuild before enough peers had confirmed view {view}")
+            }
+            Self::ResumedNacks(head) => {
+                format!("resumed its nacks before it had fetched the log up to op {head}")
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;
