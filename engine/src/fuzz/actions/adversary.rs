@@ -53,6 +53,8 @@ pub(super) struct Adversary {
 impl Adversary {
     pub(super) fn new(run: &Run, rounds: Rounds, group: GroupId, sampler: &mut Sampler) -> Self {
         let replicas = run.cluster.replicas;
+        // Without a warm-up, the faults hit the clients' registrations.
+        let is_cold = matches!(rounds, Rounds::Staged(_)) && sampler.percent(15);
         Self {
             rounds,
             group,
@@ -62,7 +64,7 @@ impl Adversary {
 
             round: 0,
             round_began: 0,
-            round_ends: WARM_UP_TICKS,
+            round_ends: if is_cold { 0 } else { WARM_UP_TICKS },
             awaited: None,
             scheduled: Vec::new(),
             undos: Vec::new(),
@@ -158,6 +160,7 @@ impl Adversary {
         match fault {
             Fault::IsolatePrimary => self.isolate(primary, sampler),
             Fault::IsolateAny => self.isolate(other, sampler),
+            Fault::IsolateTarget => self.cut(links_from(&[target], count), 1),
             Fault::Drop(kinds) => self.filter(all_links(count), kinds, 1),
             Fault::Lag => {
                 let backups = (0..count)
@@ -290,8 +293,8 @@ impl Adversary {
                 self.target = sampler.pick(backups).unwrap_or(primary);
             }
             Fault::TargetPrimary => self.target = primary,
-            // The fault atlas judges the actions of a tick by the state before it, so each kind of
-            // damage has its own tick in the round.
+            Fault::TargetSuccessor => self.target = view.next().primary(count),
+            // The fault atlas allows one damaging action per tick, so each kind has its own tick in the round.
             Fault::WipeTarget => {
                 self.schedule(0, Verb::Crash(target));
                 self.schedule(1, Verb::Wipe(target));

@@ -11,6 +11,8 @@ pub(super) enum Fault {
     IsolatePrimary,
     /// Partition a random minority.
     IsolateAny,
+    /// Partition the target for one round.
+    IsolateTarget,
     /// Drop these message types on all links.
     Drop(&'static [MessageKind]),
     /// Drop Prepares sent to one backup, so that it falls behind.
@@ -66,6 +68,8 @@ pub(super) enum Fault {
     TargetBackup,
     /// Make the primary the target.
     TargetPrimary,
+    /// Make the primary of the next view the target.
+    TargetSuccessor,
     /// Restart the target on an empty disk.
     WipeTarget,
     /// Kill the target or cut its power, and restart it.

@@ -170,7 +170,7 @@ impl ActionFuzzer {
                 return false;
             };
             if sim.run().faults.disk.atlas {
-                actions.retain(|&action| simulator.is_within_atlas(action));
+                simulator.retain_within_atlas(&mut actions);
             }
             let has_load = simulator.current_settings().workload.load_per_million > 0;
             if self.pacing.ends_idle && percent_done >= IDLE_FROM_PERCENT && has_load {

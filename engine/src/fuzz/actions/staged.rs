@@ -3,10 +3,11 @@
 
 use super::fault_mix::Fault::{
     self, BareQuorum, Blackout, CrashPrimary, CutLink, Damage, DamageTarget, Deafen, Depose,
-    DiskSpike, Drop, FullDisk, Hole, HungDisk, IsolateAny, IsolatePrimary, Kill, KillMany, Lag,
-    Late, LateAcks, LateVotes, Load, LoneVote, LosePrimary, Misconfigure, MisdirectHead, NoRepair,
-    Outage, Reboot, SlowDisk, SlowDisks, SlowLinks, SlowPrimary, StaleAcks, StaleStartView, Starve,
-    StopTarget, TargetBackup, TargetPrimary, Uninformed, Unreplicated, Wipe, WipeTarget, Withhold,
+    DiskSpike, Drop, FullDisk, Hole, HungDisk, IsolateAny, IsolatePrimary, IsolateTarget, Kill,
+    KillMany, Lag, Late, LateAcks, LateVotes, Load, LoneVote, LosePrimary, Misconfigure,
+    MisdirectHead, NoRepair, Outage, Reboot, SlowDisk, SlowDisks, SlowLinks, SlowPrimary,
+    StaleAcks, StaleStartView, Starve, StopTarget, TargetBackup, TargetPrimary, TargetSuccessor,
+    Uninformed, Unreplicated, Wipe, WipeTarget, Withhold,
 };
 use super::fault_mix::Step::{
     self, Checkpoint, Deadline, DiskWrite, HeadOnDisk, LongDelay, Overwrite, Recovering, Reply,
@@ -99,8 +100,8 @@ const FORGET_VOTE: &[Round] = &[
 ];
 
 /// The rounds before the target becomes the only witness of a commit: none of note, one that leaves a
-/// replaced entry in its WAL, or one that leaves a StartView in flight.
-const BEFORE_WITNESS: [&[Round]; 3] = [
+/// replaced entry in its WAL, or one that leaves a StartView or a slow disk write in flight.
+const BEFORE_WITNESS: [&[Round]; 4] = [
     &[(&[(TargetBackup, 100), (Load, 20)], &[LongDelay], 50)],
     &[
         (
@@ -111,6 +112,7 @@ const BEFORE_WITNESS: [&[Round]; 3] = [
         (&[], &[LongDelay], 0),
     ],
     &[(&[(TargetBackup, 100), (StaleStartView, 100)], &[Timeout], 0)],
+    &[(&[(TargetBackup, 100), (DiskSpike, 100)], &[Reply], 100)],
 ];
 
 const BARE_COMMIT: &[Round] = &[
@@ -200,8 +202,53 @@ const INTERRUPT_RECOVERY: Round = (
     50,
 );
 
+/// A deposed primary stops while it overwrites its entry with a committed one, and misses further commits.
+const INTERRUPT_OVERWRITE: &[Round] = &[
+    (
+        &[(TargetPrimary, 100), (IsolatePrimary, 100)],
+        &[ViewStarted],
+        100,
+    ),
+    (&[(IsolateTarget, 100)], &[Reply], 100),
+    (&[], &[Overwrite], 0),
+    (&[(StopTarget, 100), (IsolateTarget, 80)], &[Reply], 100),
+    (&[], &[LongDelay], 0),
+];
+
+/// The power fails before any disk has the newest ops.
+const LOSE_UNWRITTEN: &[Round] = &[
+    (
+        &[(TargetPrimary, 100), (SlowPrimary, 100), (SlowDisks, 100)],
+        &[LongDelay],
+        70,
+    ),
+    (&[(Blackout, 100)], &[ViewStarted], 20),
+    (&[], &[Reply], 100),
+];
+
+const FALL_BEHIND: Round = (
+    &[(Load, 100), (Starve, 80), (Late(ENTRIES), 30)],
+    &[LongDelay],
+    0,
+);
+
+/// The log and the view move on while the target fetches or writes a snapshot.
+const INTERRUPT_TRANSFER: Round = (
+    &[
+        (Load, 70),
+        (Drop(&[StateChunk]), 40),
+        (Late(&[StateChunk]), 15),
+        (SlowDisk, 15),
+        (DiskSpike, 20),
+        (CrashPrimary, 30),
+        (StopTarget, 10),
+    ],
+    &[LongDelay, LongDelay, Recovering, Checkpoint, ViewStarted],
+    30,
+);
+
 const COMPETE: Round = (
-    &[(TargetPrimary, 40), (IsolatePrimary, 95)],
+    &[(TargetPrimary, 40), (IsolatePrimary, 95), (DiskSpike, 20)],
     &[ViewStarted],
     85,
 );
@@ -330,7 +377,7 @@ impl Staged {
     fn draw_cycle(self, sampler: &mut Sampler) -> Vec<Round> {
         let repeats = sampler.uniform(2..=5) as usize;
         match self {
-            Self::Rebuild => match sampler.uniform(0..=5) {
+            Self::Rebuild => match sampler.uniform(0..=6) {
                 0 => FORGET_VOTE.to_vec(),
                 1..=3 => [WIPE, &[INTERRUPT_REBUILD; 5][..repeats]].concat(),
                 _ => [WIPE, REPLACE_LOG].concat(),
@@ -339,14 +386,25 @@ impl Staged {
                 let ending = [sampler.one_of(FAIL_WITNESS), AWAIT_VIEW, AWAIT_VIEW];
                 [sampler.one_of(BEFORE_WITNESS), BARE_COMMIT, &ending].concat()
             }
+            Self::Reboot if sampler.percent(20) => {
+                let aim: Round = (&[(TargetSuccessor, 70)], &[ShortDelay], 0);
+                [
+                    &[aim],
+                    &[FALL_BEHIND; 5][..repeats],
+                    &[INTERRUPT_TRANSFER; 8],
+                ]
+                .concat()
+            }
             Self::Reboot => {
                 let stop = [sampler.one_of(STOPS)];
                 [PROMISE, &stop, &[INTERRUPT_RECOVERY; 5][2..repeats]].concat()
             }
-            Self::CompetingLogs => match sampler.uniform(0..=6) {
+            Self::CompetingLogs => match sampler.uniform(0..=8) {
                 0 => vec![ROTATE; 16],
                 1 => HIDE_VIEW.to_vec(),
                 2 | 3 => [&[COMPETE; 5][..repeats], &REPLACE_LOG[1..]].concat(),
+                4 => LOSE_UNWRITTEN.to_vec(),
+                5 => INTERRUPT_OVERWRITE.to_vec(),
                 _ => [&[COMPETE; 5][..repeats], LOSE_WINNER].concat(),
             },
             Self::Outage => vec![

@@ -121,6 +121,6 @@ fn each_staged_strategy_finds_a_bug_of_its_kind() {
             verdict(&mutated, seed).is_failure()
                 && !verdict(&RunFlags::default(), seed).is_failure()
         };
-        assert!((1..=100).any(is_found), "{name}");
+        assert!((1..=500).any(is_found), "{name}");
     }
 }
