@@ -97,3 +97,18 @@ fn stale_body_does_not_replace_a_listed_header_below_a_gap() {
     assert_converges(&mut sim);
     assert_eq!((sim.totals().replies, sim.totals().acked_ops_lost), (2, 0));
 }
+
+/// R3 needs op 10 or later to reach its head, but the primary is cut off and R1 has only op 8.
+#[test]
+fn lagging_replica_takes_the_only_snapshot_within_reach() {
+    let url = "v=1&seed=210226166&replicas=4&clients=3&delay-mean=1&retry=29&heartbeat=30&heartbeat-wait=70\
+        &view-change-wait=240&vote-resend=14&vote-expiry=252&prepare-resend=4&abdicate=250&probe=13\
+        &repair-retry=52&pipeline=4&slots=16&tear=1&durability=replicated&jitter=no&view-change-quorum=4\
+        &act=31.load.1000000_31.write.c0.to0_61.load.0_61.cut.0-123_3148.heal";
+    let mut sim = simulate(url, 200);
+    assert_eq!(commit_min(&sim, 3), Op(4));
+    sim.advance_ticks(2_900);
+    assert_eq!(commit_min(&sim, 3), Op(8));
+    sim.advance_ticks(100);
+    assert_converges(&mut sim);
+}

@@ -37,6 +37,8 @@ pub(in crate::vsr) struct Transfer {
     source: u8,
     /// Whether the source has sent anything new since our last request.
     made_progress: bool,
+    /// The timeouts since the last offer or chunk of a sufficient snapshot.
+    timeouts: u8,
     request: Option<ChunkRequest>,
 }
 
@@ -149,15 +151,20 @@ impl Replica {
         self.log.held_through()
     }
 
-    /// The oldest checkpoint worth fetching: the WAL must hold every op from there to the head.
-    fn oldest_useful_checkpoint(&self) -> Op {
+    /// The oldest checkpoint from which repair can reach the head: the WAL must hold every op between.
+    fn oldest_sufficient_checkpoint(&self) -> Op {
         let slots = u64::from(self.knobs.journal_slots);
-        let reaches = Op(self.log.head().0.saturating_sub(slots));
-        let ours = self.checkpoint();
-        reaches
-            .max(self.transfer.wanted)
-            .max(ours)
-            .max(self.commit_min.next())
+        Op(self.log.head().0.saturating_sub(slots)).max(self.transfer.wanted)
+    }
+
+    /// The oldest checkpoint worth fetching. Once every peer has had its turn to supply a sufficient
+    /// one, any that advances this replica will do, although another transfer must follow it.
+    fn oldest_useful_checkpoint(&self) -> Op {
+        let advances = self.checkpoint().max(self.commit_min.next());
+        if self.transfer.timeouts >= self.config.replica_count {
+            return advances;
+        }
+        advances.max(self.oldest_sufficient_checkpoint())
     }
 
     pub(in crate::vsr) fn require_snapshot(
@@ -169,6 +176,7 @@ impl Replica {
         let wanted = wanted.max(self.commit_min.next());
         if wanted > self.transfer.wanted {
             self.transfer.wanted = wanted;
+            self.transfer.timeouts = 0;
             ctx.emit_snapshot_event(SnapshotEvent::TransferStarted { wanted, cause });
         }
     }
@@ -360,6 +368,7 @@ impl Replica {
             ctx.emit(ProtocolEvent::TimerFired {
                 timer: Timer::StateRetry,
             });
+            self.transfer.timeouts = self.transfer.timeouts.saturating_add(1);
             self.transfer_step(ctx);
         }
     }
@@ -389,6 +398,9 @@ impl Replica {
         if self.forfeit_if_behind(sender.replica, head, ctx) {
             return;
         }
+        if head >= self.oldest_sufficient_checkpoint() {
+            self.transfer.timeouts = 0;
+        }
         let transfer = &mut self.transfer;
         let is_pending =
             |request: ChunkRequest| transfer.source != peer || request.snapshot == target.checksum;
@@ -413,6 +425,7 @@ impl Replica {
         let kind = MessageKind::StateChunk;
         let from = Some(sender.replica);
         let is_awaited = self.needs_snapshot();
+        let sufficient = self.oldest_sufficient_checkpoint();
         let transfer = &mut self.transfer;
         let mut downloads = transfer.downloads.iter_mut();
         let download = downloads.find(|it| it.target.checksum == snapshot && !it.has(index));
@@ -431,6 +444,9 @@ impl Replica {
             have: download.have,
             of: download.target.len(),
         });
+        if download.target.op() >= sufficient {
+            transfer.timeouts = 0;
+        }
         transfer.made_progress |= sender.replica.0 == transfer.source;
         let request = transfer.request.filter(|it| it.snapshot == snapshot);
         let is_answered =

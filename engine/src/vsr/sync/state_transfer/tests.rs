@@ -443,6 +443,45 @@ fn new_transfer_is_not_offered_the_previous_transfers_snapshot() {
     assert_eq!([2, 2, 3].map(&mut offered), [Op(24), Op(24), Op(36)]);
 }
 
+/// R2 has an offer of op 36 from the primary, but gets no chunks. It also reaches R1, which is cut
+/// off from the rest, and whose snapshot of op 18 is too old for repair to continue from.
+fn cluster_with_an_outdated_source() -> Cluster {
+    let mut cluster = Cluster::with_knobs(5, SMALL_WAL);
+    cluster.warm_up(0);
+    for lagging in [2, 1] {
+        cluster.isolate(lagging);
+        commit_writes(&mut cluster, 18);
+    }
+    cluster.heal();
+    for other in [0, 3, 4] {
+        cluster.cut(other, 1);
+        cluster.block(other, 2, STATE_CHUNK);
+    }
+    assert!(cluster.run_until(400, |cluster| is_fetching(cluster, 2)));
+    cluster
+}
+
+#[test]
+fn older_snapshot_is_fetched_if_no_sufficient_one_arrives() {
+    let mut cluster = cluster_with_an_outdated_source();
+    cluster.run(3_000);
+    assert_eq!(cluster.finished_transfers(2), [18]);
+    assert!(cluster.replica(2).needs_snapshot());
+    cluster.heal();
+    assert!(cluster.run_until(1_000, |cluster| caught_up(cluster, 2)));
+    assert_eq!(cluster.finished_transfers(2), [18, 36]);
+    assert_eq!(cluster.applied(2), cluster.applied(0));
+}
+
+#[test]
+fn older_snapshot_is_not_fetched_after_a_few_timeouts() {
+    let mut cluster = cluster_with_an_outdated_source();
+    cluster.run(4 * u64::from(cluster.knobs().repair_retry_ticks));
+    cluster.heal();
+    assert!(cluster.run_until(1_000, |cluster| caught_up(cluster, 2)));
+    assert_eq!(cluster.finished_transfers(2), [36]);
+}
+
 #[test]
 fn wiped_replica_finishes_its_transfer_while_the_log_moves_on() {
     let mut cluster = cluster_with_lagging_backup(SMALL_WAL);
