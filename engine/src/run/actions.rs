@@ -74,12 +74,33 @@ impl Simulation {
             }
             applied.push(self.schedule_action_at(action, tick));
         }
-        while !applied.is_empty() && (self.now() < tick || !self.is_tick_open()) {
+        if !applied.is_empty() {
+            self.run_actions_of(tick);
+        }
+        Ok(applied)
+    }
+
+    /// Runs actions at the start of the next tick, except those that the fault atlas forbids if it is
+    /// enabled. Each is judged after the previous one has run, because they share one budget.
+    pub(crate) fn apply_within_atlas(&mut self, actions: &[Action]) -> Vec<TimedAction> {
+        let tick = Tick(self.now().0 + 1);
+        let mut applied = Vec::new();
+        for &action in actions {
+            if !self.run.faults.disk.atlas || self.simulator.is_within_atlas(action) {
+                applied.push(self.schedule_action_at(action, tick));
+                self.run_actions_of(tick);
+            }
+        }
+        applied
+    }
+
+    /// Advances to just after the user actions of `tick`, which must have some.
+    fn run_actions_of(&mut self, tick: Tick) {
+        while self.now() < tick || !self.is_tick_open() {
             if self.advance(StopAt::Event).is_none() || self.now() > tick {
                 break;
             }
         }
-        Ok(applied)
     }
 
     /// Whether the run stands just after this tick's actions, so that [`apply_now`](Self::apply_now) adds to

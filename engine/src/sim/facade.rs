@@ -240,11 +240,6 @@ impl Simulator {
         }
     }
 
-    pub(crate) fn retain_within_atlas(&self, actions: &mut Vec<Action>) {
-        atlas::retain_survivable(&self.cluster, actions);
-    }
-
-    #[cfg(test)]
     pub(crate) fn is_within_atlas(&self, action: Action) -> bool {
         atlas::is_survivable(&self.cluster, action)
     }

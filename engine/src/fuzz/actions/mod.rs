@@ -169,15 +169,12 @@ impl ActionFuzzer {
             let Some(mut actions) = actions else {
                 return false;
             };
-            if sim.run().faults.disk.atlas {
-                simulator.retain_within_atlas(&mut actions);
-            }
             let has_load = simulator.current_settings().workload.load_per_million > 0;
             if self.pacing.ends_idle && percent_done >= IDLE_FROM_PERCENT && has_load {
                 actions.push(Action::of(Verb::Load(0)));
             }
-            for action in actions {
-                self.script_bytes += sim.schedule_action(action).to_string().len() + 1;
+            for applied in sim.apply_within_atlas(&actions) {
+                self.script_bytes += applied.to_string().len() + 1;
             }
             sim.advance_ticks(1);
         }

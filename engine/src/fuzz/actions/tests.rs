@@ -7,7 +7,7 @@ use super::*;
 use crate::fuzz::{FuzzOptions, FuzzRun, Limit, Reaches, ShrinkInput, shrink};
 use crate::run::VerdictKind;
 use crate::scenario::{Setting, decode};
-use crate::testing::{simulate, simulation_from_url};
+use crate::testing::{hashes, simulate, simulation_from_url};
 use crate::trace::{Recorder, Recording};
 use crate::vsr::mutation::Mutation;
 
@@ -132,4 +132,31 @@ fn finds_and_shrinks_a_log_selection_bug() {
     };
     let shrunk = shrink(&input, &mut |_| {}).unwrap();
     assert!(shrunk.run.acts.len() * 3 < run.acts.len());
+}
+
+#[test]
+fn faults_of_one_tick_share_their_budget() {
+    for (replicas, batch, kept) in [
+        (3, "crash.2 wipe.1 wipe.2", 2),
+        (3, "corrupt.0.op2.prepare wipe.1", 1),
+        (3, "corrupt.0.op2.prepare corrupt.1.op2.prepare", 1),
+        (3, "corrupt.0.op2.prepare corrupt.1.op1.prepare", 2),
+        (5, "corrupt.0.op2.prepare corrupt.1.op2.prepare", 2),
+        (3, "wipe.1 crash.0", 2),
+        (3, "restart.0 heal write.c0", 3),
+        (2, "wipe.1 kill.0", 1),
+        (2, "crash.0 wipe.1", 1),
+    ] {
+        let url = format!("v=1&replicas={replicas}&load=0&do=0.warm.1_a60.crash.1");
+        let mut sim = simulate(&url, 300);
+        let actions = batch.split(' ').map(|it| Action::from_text(it).unwrap());
+        let actions: Vec<_> = actions.collect();
+        let applied = sim.apply_within_atlas(&actions);
+        let applied: Vec<_> = applied.iter().map(|it| it.action).collect();
+        assert_eq!(applied, actions[..kept], "{batch}");
+        sim.advance_ticks(1);
+        assert!(sim.record().oracles.is_within_atlas(), "{batch}");
+        let replay = simulate(&sim.link(), 301);
+        assert_eq!(hashes(&replay), hashes(&sim), "{batch}");
+    }
 }

@@ -8,7 +8,7 @@ use super::nemesis::ReplicaView;
 use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::journal::{self, Block, Sector, Zone};
 use crate::oracle::BrokenAssumption;
-use crate::scenario::{Action, Effect, Setting, Verb, WalPart};
+use crate::scenario::{Action, Setting, Verb, WalPart};
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::storage::{BlockState, Storage};
 use crate::vsr::io::Status;
@@ -35,29 +35,6 @@ pub(crate) fn report_if_unsurvivable(cluster: &Cluster, action: Action) {
     if !is_harmless && !is_survivable(cluster, action) {
         let oracles = &mut cluster.record_mut().oracles;
         oracles.assumption_broken(cluster.tick, BrokenAssumption::Damage(action));
-    }
-}
-
-/// Keeps those actions of one tick that the cluster must survive together. Each is judged by the state before
-/// the tick, so an action is dropped if an earlier one may use up its budget.
-pub(crate) fn retain_survivable(cluster: &Cluster, actions: &mut Vec<Action>) {
-    let stops_rebuild = |wipe: Verb, stop: Verb| {
-        matches!((wipe, stop), (Verb::Wipe(wiped), Verb::Crash(other) | Verb::Kill(other)) if wiped != other)
-            && needs_every_vote(cluster)
-    };
-    let conflicts = |one: Verb, other: Verb| {
-        matches!(
-            (one.effect(), other.effect()),
-            (Effect::Damages, Effect::Damages)
-        ) || stops_rebuild(one, other)
-            || stops_rebuild(other, one)
-    };
-    for action in std::mem::take(actions) {
-        if is_survivable(cluster, action)
-            && !actions.iter().any(|it| conflicts(it.verb, action.verb))
-        {
-            actions.push(action);
-        }
     }
 }
 
@@ -248,24 +225,6 @@ mod tests {
     fn allows(link: &str, action: &str) -> bool {
         let action = Action::from_text(action).unwrap();
         is_survivable(&simulate(link, 300).simulator().cluster, action)
-    }
-
-    #[test]
-    fn faults_of_one_tick_share_their_budget() {
-        for (replicas, batch, kept) in [
-            (3, ["wipe.1", "wipe.2"], 1),
-            (3, ["corrupt.0.op2.prepare", "wipe.1"], 1),
-            (3, ["wipe.1", "crash.0"], 2),
-            (2, ["wipe.1", "kill.0"], 1),
-            (2, ["crash.0", "wipe.1"], 1),
-        ] {
-            let url = format!("v=1&replicas={replicas}&load=0&do=0.warm.1_a60.crash.1");
-            assert!(batch.iter().all(|action| allows(&url, action)));
-            let all = batch.map(|it| Action::from_text(it).unwrap());
-            let mut actions = all.to_vec();
-            retain_survivable(&simulate(&url, 300).simulator().cluster, &mut actions);
-            assert_eq!(actions, all[..kept], "{batch:?}");
-        }
     }
 
     #[test]
