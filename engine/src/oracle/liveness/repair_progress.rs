@@ -412,6 +412,17 @@ fn can_rebuild(
     })
 }
 
+/// Whether the two replicas hold the ops from the peer's state to `member`'s checkpoint. If not, they cannot
+/// replace a corrupt snapshot of that checkpoint.
+fn can_restore_checkpoint(member: &MemberView, peer: &MemberView, view: &ClusterView) -> bool {
+    let holds = |it: &MemberView, op| {
+        let stored = view.logs.stored_checksum(it.replica, it.group, op);
+        stored.is_some() || view.logs.checksum_at(it.replica, it.group, op).is_some()
+    };
+    let mut between = (peer.commit_min.0 + 1..=member.checkpoint.0).map(Op);
+    between.all(|op| holds(peer, op) || holds(member, op))
+}
+
 /// Returns a healthy, connected peer with the committed op that `member` lacks, or a snapshot that
 /// covers it, and the mean delay to that peer. Prefers the `previous` one.
 fn find_repair_source(
@@ -432,6 +443,7 @@ fn find_repair_source(
             peer.checkpoint >= hole
                 && peer.commit_min >= peer.checkpoint
                 && peer.head >= member.head
+                && can_restore_checkpoint(member, peer, view)
         } else if member.fetchable {
             committed.is_some()
                 && logs.checksum_at(replica, group, hole) == committed

@@ -112,3 +112,20 @@ fn lagging_replica_takes_the_only_snapshot_within_reach() {
     sim.advance_ticks(100);
     assert_converges(&mut sim);
 }
+
+/// R2's snapshot of op 48 is corrupt, and it reaches only R1, which stopped at op 12.
+#[test]
+fn peer_is_no_source_for_a_corrupt_snapshot_that_neither_can_recompute() {
+    let url = "v=1&replicas=5&load=0&delay-mean=1&slots=16&pipeline=4&do=0.warm.1_a0.load.1000000\
+        _when-commit-12.crash.1_when-commit-50.load.0_a100.crash.2_a0.corrupt-snapshot.2\
+        _a0.filter.034to12.StateChunk_a1.restart.1_a0.restart.2_a50.cut.034-12_6001.heal";
+    let mut sim = simulate(url, 6_000);
+    for replica in [1, 2].map(ReplicaId) {
+        let wal = sim.simulator().wal_prepares(replica, GROUP_PARTITION_0);
+        assert!(wal.iter().all(|it| it.header.op != Op(20)));
+    }
+    assert_eq!([1, 2].map(|it| commit_min(&sim, it)), [Op(8), Op(0)]);
+    assert_eq!(sim.violations(), []);
+    sim.advance_ticks(10);
+    assert_converges(&mut sim);
+}

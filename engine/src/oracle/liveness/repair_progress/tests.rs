@@ -184,6 +184,21 @@ fn stalled_state_transfer_is_a_violation() {
 }
 
 #[test]
+fn older_snapshot_counts_only_if_the_ops_up_to_a_corrupt_one_exist() {
+    // The peers have executed op 8, and hold op 9.
+    for (corrupt, violations) in [(8, 1), (9, 1), (10, 0)] {
+        let mut world = cluster_needing_state_transfer();
+        world.members[1].checkpoint = Op(corrupt);
+        for peer in [0, 2] {
+            world.members[peer].commit_min = Op(8);
+        }
+        wait(&mut world, 20_000);
+        let found = world.violation_count(Invariant::RepairProgress);
+        assert_eq!(found, violations, "op {corrupt}");
+    }
+}
+
+#[test]
 fn snapshot_chunks_and_disk_writes_count_as_progress() {
     let mut world = cluster_needing_state_transfer();
     for index in 0..10 {
