@@ -62,6 +62,8 @@ marks! {
     SnapshotOvertaken "checkpoint.snapshot-overtaken"
     /// The in-memory log skipped ahead to a view's log that starts beyond the WAL.
     LogSkipped "transfer.log-skipped"
+    /// After repeated timeouts, a chunk arrived of a snapshot that another transfer must follow.
+    OlderSnapshot "transfer.older-snapshot"
     /// Repair served an entry that the log had skipped over for a state transfer.
     SkippedEntryServed "repair.skipped-entry-served"
 }

@@ -447,6 +447,10 @@ impl Replica {
         if download.target.op() >= sufficient {
             transfer.timeouts = 0;
         }
+        self.marks.hit_if(
+            transfer.timeouts >= self.config.replica_count,
+            Mark::OlderSnapshot,
+        );
         transfer.made_progress |= sender.replica.0 == transfer.source;
         let request = transfer.request.filter(|it| it.snapshot == snapshot);
         let is_answered =

@@ -467,6 +467,7 @@ fn older_snapshot_is_fetched_if_no_sufficient_one_arrives() {
     cluster.run(3_000);
     assert_eq!(cluster.finished_transfers(2), [18]);
     assert!(cluster.replica(2).needs_snapshot());
+    cluster.replica(2).marks.assert_hit(Mark::OlderSnapshot);
     cluster.heal();
     assert!(cluster.run_until(1_000, |cluster| caught_up(cluster, 2)));
     assert_eq!(cluster.finished_transfers(2), [18, 36]);
