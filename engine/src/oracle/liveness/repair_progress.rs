@@ -225,7 +225,7 @@ impl RepairProgress {
                 _ => find_repair_source(member, members, previous, canonical, view),
             };
             match source {
-                Some(source) => state.check_progress(member, source, members.len(), view, report),
+                Some(source) => state.check_progress(member, source, members, view, report),
                 None => {
                     state.wait = None;
                     report.suspended(Invariant::RepairProgress, Reason::NoSource);
@@ -258,10 +258,11 @@ impl RepairState {
         &mut self,
         member: &MemberView,
         (source, delay): (ReplicaId, u32),
-        replicas: usize,
+        members: &[MemberView],
         view: &ClusterView,
         report: &mut Report,
     ) {
+        let replicas = members.len();
         let (hole, log_view, timing) = (first_hole(member), member.log_view, view.weather.pace());
         self.wait
             .take_if(|it| (it.hole, it.log_view, it.timing) != (hole, log_view, timing));
@@ -302,13 +303,20 @@ impl RepairState {
         let waited = view.tick.0 - since.0;
         if waited > deadline && !std::mem::replace(&mut self.reported_timeout, true) {
             let replica = member.replica;
+            let is_older = members[usize::from(source.0)].checkpoint < member.checkpoint;
+            let help = if member.needs_state && is_older {
+                format!(
+                    "it could recompute its own from R{source}'s older snapshot and the ops within reach"
+                )
+            } else {
+                format!("R{source} has it and is reachable")
+            };
             report.violated(
                 Invariant::RepairProgress,
                 Some(hole),
                 ReplicaSet::one(replica),
                 format!(
-                    "R{replica} has been missing {} for {waited} ticks with no repair progress, although \
-                     R{source} has it and is reachable",
+                    "R{replica} has been missing {} for {waited} ticks with no repair progress, although {help}",
                     describe_missing(member, hole)
                 ),
                 |owners| {
@@ -321,8 +329,7 @@ impl RepairState {
                     };
                     let waited = format_seconds(waited);
                     format!(
-                        "R{replica} has been missing {what} for {waited}, although R{source} has it and \
-                         is reachable"
+                        "R{replica} has been missing {what} for {waited}, although {help}"
                     )
                 },
             );
@@ -412,15 +419,22 @@ fn can_rebuild(
     })
 }
 
-/// Whether the two replicas hold the ops from the peer's state to `member`'s checkpoint. If not, they cannot
-/// replace a corrupt snapshot of that checkpoint.
-fn can_restore_checkpoint(member: &MemberView, peer: &MemberView, view: &ClusterView) -> bool {
+/// Whether `member` and the replicas that it reaches hold the ops from `peer`'s state to `member`'s checkpoint.
+/// If not, that state cannot replace a corrupt snapshot of the checkpoint.
+fn can_restore_checkpoint(
+    member: &MemberView,
+    peer: &MemberView,
+    members: &[MemberView],
+    view: &ClusterView,
+) -> bool {
+    let is_reachable =
+        |it: &&MemberView| it.replica == member.replica || delay_to(it, member, view).is_some();
     let holds = |it: &MemberView, op| {
         let stored = view.logs.stored_checksum(it.replica, it.group, op);
         stored.is_some() || view.logs.checksum_at(it.replica, it.group, op).is_some()
     };
     let mut between = (peer.commit_min.0 + 1..=member.checkpoint.0).map(Op);
-    between.all(|op| holds(peer, op) || holds(member, op))
+    between.all(|op| members.iter().filter(is_reachable).any(|it| holds(it, op)))
 }
 
 /// Returns a healthy, connected peer with the committed op that `member` lacks, or a snapshot that
@@ -443,7 +457,7 @@ fn find_repair_source(
             peer.checkpoint >= hole
                 && peer.commit_min >= peer.checkpoint
                 && peer.head >= member.head
-                && can_restore_checkpoint(member, peer, view)
+                && can_restore_checkpoint(member, peer, members, view)
         } else if member.fetchable {
             committed.is_some()
                 && logs.checksum_at(replica, group, hole) == committed

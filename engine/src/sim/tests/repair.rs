@@ -113,13 +113,29 @@ fn lagging_replica_takes_the_only_snapshot_within_reach() {
     assert_converges(&mut sim);
 }
 
-/// R2's snapshot of op 48 is corrupt, and it reaches only R1, which stopped at op 12.
+/// R2's snapshot is corrupted after op `head`. Until the next tick it reaches only R1, which stopped at op 12.
+fn corrupt_snapshot_beside_a_lagging_peer(head: u64) -> Simulation {
+    let url = format!(
+        "v=1&replicas=5&load=0&delay-mean=1&slots=16&pipeline=4&do=0.warm.1_a0.load.1000000\
+        _when-commit-12.crash.1_when-commit-{head}.load.0_a100.crash.2_a0.corrupt-snapshot.2\
+        _a0.filter.034to12.StateChunk_a1.restart.1_a0.restart.2_a50.cut.034-12_6001.heal"
+    );
+    simulate(&url, 6_000)
+}
+
+#[test]
+fn corrupt_snapshot_that_could_be_recomputed_is_reported_and_fetched_after_healing() {
+    let mut sim = corrupt_snapshot_beside_a_lagging_peer(26);
+    sim.advance_ticks(2_000);
+    assert_eq!([1, 2].map(|it| commit_min(&sim, it)), [Op(26); 2]);
+    let violations = sim.violations();
+    assert_eq!(violations.len(), 1, "{violations:?}");
+    assert!(violations[0].text.contains("from R1's older snapshot"));
+}
+
 #[test]
 fn peer_is_no_source_for_a_corrupt_snapshot_that_neither_can_recompute() {
-    let url = "v=1&replicas=5&load=0&delay-mean=1&slots=16&pipeline=4&do=0.warm.1_a0.load.1000000\
-        _when-commit-12.crash.1_when-commit-50.load.0_a100.crash.2_a0.corrupt-snapshot.2\
-        _a0.filter.034to12.StateChunk_a1.restart.1_a0.restart.2_a50.cut.034-12_6001.heal";
-    let mut sim = simulate(url, 6_000);
+    let mut sim = corrupt_snapshot_beside_a_lagging_peer(50);
     for replica in [1, 2].map(ReplicaId) {
         let wal = sim.simulator().wal_prepares(replica, GROUP_PARTITION_0);
         assert!(wal.iter().all(|it| it.header.op != Op(20)));

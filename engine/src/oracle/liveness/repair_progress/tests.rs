@@ -199,6 +199,23 @@ fn older_snapshot_counts_only_if_the_ops_up_to_a_corrupt_one_exist() {
 }
 
 #[test]
+fn older_snapshot_counts_if_a_third_replica_holds_the_ops_after_it() {
+    for is_up in [true, false] {
+        let mut world = cluster_needing_state_transfer();
+        // Only R0 has a snapshot, and only R2 has op 10.
+        world.members[1].checkpoint = Op(10);
+        world.members[2].checkpoint = Op(0);
+        world.logs.put(2, &chain(10)[9]);
+        if !is_up {
+            world.crash(2);
+        }
+        wait(&mut world, 20_000);
+        let found = world.violation_count(Invariant::RepairProgress);
+        assert_eq!(found, u64::from(is_up));
+    }
+}
+
+#[test]
 fn snapshot_chunks_and_disk_writes_count_as_progress() {
     let mut world = cluster_needing_state_transfer();
     for index in 0..10 {
