@@ -16,7 +16,9 @@ use crate::trace::{Event, EventKind, PacketOutcome};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Status, Superblock, Timer};
-use crate::vsr::message::{Frame, Header, Message, Operation, Prepare, Reply};
+use crate::vsr::message::{
+    DoViewChange, DvcEntry, Frame, Header, Message, Operation, Prepare, Reply, Vote,
+};
 use crate::vsr::quorum::Quorums;
 
 pub(super) const GROUP: GroupId = GROUP_PARTITION_0;
@@ -59,6 +61,36 @@ pub(super) fn fork(header: &Header) -> Header {
         ..header.clone()
     }
     .with_checksum()
+}
+
+/// Builds a DoViewChange with one vote per op, from op 1. `forked` selects conflicting headers.
+pub(super) fn do_view_change(log_view: u32, votes: &[Vote], forked: bool) -> Rc<DoViewChange> {
+    let headers = chain(votes.len() as u64);
+    let entries: Vec<DvcEntry> = headers
+        .into_iter()
+        .zip(votes)
+        .map(|(header, &vote)| DvcEntry {
+            op: header.op,
+            header: Some(if forked {
+                fork(&header).into()
+            } else {
+                header.into()
+            }),
+            vote,
+        })
+        .collect();
+    Rc::new(DoViewChange {
+        log_view: View(log_view),
+        commit_max: Op(0),
+        head: Op(entries.len() as u64),
+        entries,
+        uncertain: false,
+        trusted: true,
+        rebuilding: false,
+        inventory: None,
+        checkpoint: Op(0),
+        lives: Default::default(),
+    })
 }
 
 /// Entry checksums by replica and op. Memory and disk agree unless a test overrides one of them.

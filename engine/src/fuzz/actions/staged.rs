@@ -83,6 +83,7 @@ const INTERRUPT_REBUILD: Round = (
         (Lag, 20),
         (Load, 15),
         (Late(&[RebuildAnswer, StartView]), 10),
+        (HungDisk, 20),
     ],
     TARGET_STEPS,
     50,

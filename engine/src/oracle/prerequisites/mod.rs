@@ -34,6 +34,7 @@ pub trait SyncedDisks {
 /// A step that relies on stored state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
+    Voted,
     SentLog(View),
     ActedInView(View),
     Probed(Incarnation),
@@ -99,6 +100,7 @@ impl Prerequisites {
                 history.acted_in = frame.view;
                 Step::ActedInView(frame.view)
             }
+            Message::StartViewChange if history.owed.is_some() => Step::Voted,
             Message::DoViewChange(_) => Step::SentLog(frame.view),
             Message::RequestStartView {
                 recovering: true, ..
@@ -191,6 +193,7 @@ impl Prerequisites {
         let (replica, group) = (member.replica, member.group);
         let own = disks.superblock(replica, group);
         match step {
+            Step::Voted => own.is_some_and(|it| !it.rebuilding),
             Step::SentLog(view) => own.is_some_and(|it| it.view >= view),
             Step::ActedInView(view) => own.is_some_and(|it| it.log_view >= view),
             Step::Probed(incarnation) => own.is_some_and(|it| it.incarnation >= incarnation),
@@ -262,7 +265,8 @@ impl Step {
         match self {
             Self::UsedSnapshot(_) | Self::ReportedCommit(_) => Invariant::StorageConsistency,
             Self::ResumedNacks(_) => Invariant::SafeTruncation,
-            Self::SentLog(_)
+            Self::Voted
+            | Self::SentLog(_)
             | Self::ActedInView(_)
             | Self::Probed(_)
             | Self::AnsweredRebuild(..)
@@ -275,6 +279,9 @@ impl Step {
     /// Says that the step came too early.
     fn describe(self) -> String {
         match self {
+            Self::Voted => {
+                "sent a StartViewChange before it had fsynced the end of its rebuild".into()
+            }
             Self::SentLog(view) => format!("sent a DoViewChange before it had fsynced view {view}"),
             Self::ActedInView(view) => {
                 format!("acted in view {view} before it had fsynced that view's log")

@@ -1,7 +1,7 @@
 //! Each step is a violation on a disk that lacks its prerequisite, and passes on one that has it.
 
 use super::*;
-use crate::oracle::testing::{FakeCluster, GROUP};
+use crate::oracle::testing::{FakeCluster, GROUP, do_view_change};
 use crate::trace::EventKind;
 use crate::vsr::Replica;
 use crate::vsr::ReplicaConfig;
@@ -71,6 +71,15 @@ fn message_needs_its_state_in_the_superblock() {
     assert_required("R1 acted in view 1", |world, is_met| {
         world.logs.superblocks[1].log_view = View(is_met.into());
         world.send(1, 1, Message::Commit { commit_max: Op(0) });
+    });
+    assert_required("R1 sent a StartViewChange", |world, is_met| {
+        rebuild(world, 1, 0);
+        world.logs.superblocks[1].rebuilding = !is_met;
+        world.send(1, 0, Message::StartViewChange);
+    });
+    assert_required("R1 sent a DoViewChange", |world, is_met| {
+        world.logs.superblocks[1].view = View(is_met.into());
+        world.send(1, 1, Message::DoViewChange(do_view_change(0, &[], false)));
     });
     assert_required("R1 probed", |world, is_met| {
         world.logs.superblocks[1].incarnation = Incarnation(is_met.into());

@@ -1,6 +1,6 @@
 //! After a disk wipe, the replica rebuilds every group, or the stall is provably unavoidable.
 
-use crate::ids::{GROUP_METADATA, ReplicaId};
+use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, ReplicaId};
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Action, Verb};
@@ -345,4 +345,24 @@ fn each_wipe_gets_a_higher_incarnation_in_every_group() {
             assert_eq!(group.borrow().replica.incarnation().0, 2_000_001);
         }
     }
+}
+
+/// R2's disk hangs during the write that ends its rebuild, so the power cut restarts the rebuild. If R2's vote had
+/// deposed R0, the view change would wait for R2, and R2 for a primary.
+#[test]
+fn rebuilt_replica_votes_only_once_the_end_of_its_rebuild_is_durable() {
+    let url = "v=1&load=0&delay-mean=1&replication-quorum=2&view-change-quorum=3\
+        &act=100.crash.2_101.wipe.2_102.restart.2_127.hang.2_130.filter.1to0.PrepareOk_130.write.c0.to0";
+    let view =
+        |sim: &Simulation| inspect_replica(sim, ReplicaId(0), GROUP_PARTITION_0, Replica::view).0;
+
+    let power_cut = format!("{url}_2000.crash.2_2001.hang.2.off_2002.restart.2_2003.heal");
+    let mut sim = simulate(&power_cut, 1_999);
+    assert_eq!((rebuild_count(&sim), view(&sim)), (2, 0));
+    sim.advance_ticks(10);
+    assert_converges(&mut sim);
+    assert_eq!((rebuild_count(&sim), sim.totals().replies), (3, 1));
+
+    let write_completes = format!("{url}_1900.filter.2to0.PrepareOk_2000.hang.2.off");
+    assert_eq!(view(&simulate(&write_completes, 2_200)), 1);
 }

@@ -112,8 +112,8 @@ impl Replica {
     }
 
     /// Broadcasts our vote to leave the view, if we have cast one, and schedules its
-    /// retransmission. The vote is sent only if the view number is durable, and it promises
-    /// nothing.
+    /// retransmission. The vote promises nothing, but it is sent only if the view number and the end
+    /// of any rebuild are durable: after a crash, a rebuild needs the primary that the vote deposes.
     pub(super) fn send_start_view_change(&mut self, ctx: &mut Context<'_>) {
         if !self.has_voted() {
             return;
@@ -123,7 +123,7 @@ impl Replica {
             .record(self.config.replica, self.timers.now());
         let ticks = self.retry_interval(self.knobs.vote_resend_ticks);
         self.timers.start(Timer::StartViewChangeResend, ticks);
-        if self.durable.view == self.view {
+        if self.durable.view == self.view && !self.durable.rebuilding {
             self.broadcast(&Message::StartViewChange, ctx);
         }
     }

@@ -1,38 +1,8 @@
 //! Tests of the safety half of I17 on synthetic DoViewChange messages.
 
 use super::*;
-use crate::oracle::testing::{FakeCluster, chain, fork};
+use crate::oracle::testing::{FakeCluster, chain, do_view_change};
 use crate::vsr::message::Message;
-
-/// Builds a DoViewChange with one vote per op, from op 1. `forked` selects conflicting headers.
-fn do_view_change(log_view: u32, votes: &[Vote], forked: bool) -> Rc<DoViewChange> {
-    let headers = chain(votes.len() as u64);
-    let entries: Vec<DvcEntry> = headers
-        .into_iter()
-        .zip(votes)
-        .map(|(header, &vote)| DvcEntry {
-            op: header.op,
-            header: Some(if forked {
-                fork(&header).into()
-            } else {
-                header.into()
-            }),
-            vote,
-        })
-        .collect();
-    Rc::new(DoViewChange {
-        log_view: View(log_view),
-        commit_max: Op(0),
-        head: Op(entries.len() as u64),
-        entries,
-        uncertain: false,
-        trusted: true,
-        rebuilding: false,
-        inventory: None,
-        checkpoint: Op(0),
-        lives: Default::default(),
-    })
-}
 
 fn send_vote(world: &mut FakeCluster, replica: u8, vote: &Rc<DoViewChange>) {
     world.send(replica, 1, Message::DoViewChange(Rc::clone(vote)));
