@@ -359,6 +359,10 @@ fn rebuilt_replica_votes_only_once_the_end_of_its_rebuild_is_durable() {
     let power_cut = format!("{url}_2000.crash.2_2001.hang.2.off_2002.restart.2_2003.heal");
     let mut sim = simulate(&power_cut, 1_999);
     assert_eq!((rebuild_count(&sim), view(&sim)), (2, 0));
+    let votes = count_protocol_events(&sim, |replica, event| {
+        replica == ReplicaId(2) && matches!(event, ProtocolEvent::LeaveVoted { .. })
+    });
+    assert_eq!(votes, 0, "the trace shows no vote that was not sent");
     sim.advance_ticks(10);
     assert_converges(&mut sim);
     assert_eq!((rebuild_count(&sim), sim.totals().replies), (3, 1));

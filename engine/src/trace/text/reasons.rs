@@ -230,9 +230,10 @@ pub(in crate::trace) fn describe(
         ProtocolEvent::RebuildAimed { view, head } => {
             format!("must rebuild up to op {head}, the head of view {view}")
         }
-        ProtocolEvent::Rebuilt { view, head } => {
-            format!("finished rebuilding view {view} up to op {head} and can vote and ack again")
-        }
+        ProtocolEvent::Rebuilt { view, head } => format!(
+            "finished rebuilding view {view} up to op {head}: it acks again, and can vote once its \
+             superblock is fsynced"
+        ),
         ProtocolEvent::State(event) => checkpoint::describe(event),
         ProtocolEvent::Forfeited {
             view,

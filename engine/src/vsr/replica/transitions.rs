@@ -174,7 +174,7 @@ impl Replica {
         ctx.emit(ProtocolEvent::Rebuilt { view, head });
         self.emit_became_normal(ctx);
         self.reset_heartbeat_timeout();
-        // A crash before this write completes repeats the rebuild, so no vote is sent until then. Any view
+        // A crash before this write completes repeats the rebuild, so no vote is cast until then. Any view
         // entered meanwhile becomes durable in a superblock that also records the end of the rebuild.
         self.write_superblock(ctx);
     }

@@ -68,7 +68,14 @@ impl Replica {
     }
 
     pub(super) fn vote_to_leave(&mut self, cause: LeaveCause, ctx: &mut Context<'_>) {
-        if !self.has_voted() {
+        if self.durable.rebuilding {
+            // A crash would restart the rebuild, which needs the primary that the vote deposes. So wait again.
+            let (timer, ticks) = match self.status() {
+                Status::ViewChange => (Timer::ViewChangeWait, self.view_change_timeout()),
+                _ => (Timer::HeartbeatWait, self.knobs.heartbeat_wait_ticks),
+            };
+            self.timers.start_if_stopped(timer, ticks);
+        } else if !self.has_voted() {
             self.phase.own_vote = OwnVote::Cast;
             self.announce_vote(cause, ctx);
         }
@@ -112,8 +119,8 @@ impl Replica {
     }
 
     /// Broadcasts our vote to leave the view, if we have cast one, and schedules its
-    /// retransmission. The vote promises nothing, but it is sent only if the view number and the end
-    /// of any rebuild are durable: after a crash, a rebuild needs the primary that the vote deposes.
+    /// retransmission. The vote is sent only if the view number is durable, and it promises
+    /// nothing.
     pub(super) fn send_start_view_change(&mut self, ctx: &mut Context<'_>) {
         if !self.has_voted() {
             return;
@@ -123,7 +130,7 @@ impl Replica {
             .record(self.config.replica, self.timers.now());
         let ticks = self.retry_interval(self.knobs.vote_resend_ticks);
         self.timers.start(Timer::StartViewChangeResend, ticks);
-        if self.durable.view == self.view && !self.durable.rebuilding {
+        if self.durable.view == self.view {
             self.broadcast(&Message::StartViewChange, ctx);
         }
     }
