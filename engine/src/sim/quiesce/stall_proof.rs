@@ -44,10 +44,12 @@ pub(super) fn prove_group(
         .map(|&it| cluster.storage(it, group).durable_state());
     let disks: Vec<DurableState> = disks.flatten().collect();
     let count = cluster.run.cluster.replicas;
-    // The first topic partition is the default, and is left unnamed.
     let prefix = match cluster.group_name(group) {
-        None | Some(GroupName::Partition(0)) => String::new(),
-        Some(name) => format!("in {name} "),
+        None => String::new(),
+        // The first topic partition is the default, so it needs a name only beside another group.
+        Some(GroupName::Partition(0)) if stalls.len() == 1 => String::new(),
+        Some(GroupName::Partition(index)) => format!("in topic partition {index}, "),
+        Some(GroupName::Metadata) => "in the metadata group, ".into(),
     };
     let reason = format!("{prefix}{}", reason.text);
     let expected = |cause, proof: &str| ExpectedStall {

@@ -246,3 +246,12 @@ fn the_deadline_excludes_the_time_in_which_the_core_needed_an_unhealed_replica()
     let quiesce = simulation.simulator().quiesce_state().unwrap();
     assert_eq!(quiesce.outcome, Some(super::Outcome::Converged));
 }
+
+#[test]
+fn stall_of_several_groups_names_each() {
+    let url = "v=1&view-change-quorum=1&load=0&do=0.warm.1_a20.crash.2_a0.wipe.2_a1.restart.2_a0.write.c0";
+    let explanation = simulate_and_quiesce(url, 200).verdict().text;
+    for group in ["in the metadata group, R2", "; in topic partition 0, R0"] {
+        assert!(explanation.contains(group), "{explanation}");
+    }
+}
