@@ -64,6 +64,16 @@ const WIPE: &[Round] = &[
     ),
 ];
 
+/// A StartView stays in flight while its receiver acks later ops, and arrives during the rebuild.
+const OUTDATE_START_VIEW: &[Round] = &[
+    (
+        &[(TargetBackup, 100), (StaleStartView, 100)],
+        &[LongDelay],
+        0,
+    ),
+    (&[], &[Reply], 100),
+];
+
 /// The log that the target is fetching is replaced, and the target loses power while it follows.
 const REPLACE_LOG: &[Round] = &[
     (&[(Depose, 100)], &[ViewStarted], 10),
@@ -378,8 +388,14 @@ impl Staged {
     fn draw_cycle(self, sampler: &mut Sampler) -> Vec<Round> {
         let repeats = sampler.uniform(2..=5) as usize;
         match self {
-            Self::Rebuild => match sampler.uniform(0..=6) {
+            Self::Rebuild => match sampler.uniform(0..=7) {
                 0 => FORGET_VOTE.to_vec(),
+                7 => [
+                    OUTDATE_START_VIEW,
+                    &WIPE[1..],
+                    &[INTERRUPT_REBUILD; 5][..repeats],
+                ]
+                .concat(),
                 1..=3 => [WIPE, &[INTERRUPT_REBUILD; 5][..repeats]].concat(),
                 _ => [WIPE, REPLACE_LOG].concat(),
             },
