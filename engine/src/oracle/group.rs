@@ -118,7 +118,8 @@ impl Group {
             .on_sent(frame, due.0.saturating_sub(report.tick.0));
         self.monotonic_views
             .on_sent(replica, &frame.message, frame.view, report);
-        self.prerequisites.on_sent(replica, frame);
+        self.prerequisites
+            .on_sent(replica, frame, &self.canonical_log);
         match (&frame.message, frame.to) {
             (Message::DoViewChange(vote), _) => {
                 self.durable_acks.on_do_view_change(frame.view);
@@ -259,6 +260,12 @@ impl Group {
             ProtocolEvent::Acked { op, checksum, .. } => {
                 let view = self.view_of(replica);
                 self.durable_acks.on_acked(replica, (*op, *checksum, view));
+                self.prerequisites
+                    .reported_logs
+                    .on_acked(replica, (view, *op, *checksum));
+                if !self.is_replicated {
+                    self.prerequisites.on_durable_ack(replica, *op, *checksum);
+                }
                 self.record_copy(replica, *op, *checksum);
             }
             ProtocolEvent::EntryDropped { op, checksum, .. } => {
@@ -278,6 +285,9 @@ impl Group {
             } => {
                 self.set_view(replica, *view);
                 self.accept_unavoidable_loss(*view, *head, suffix);
+                self.prerequisites
+                    .reported_logs
+                    .on_view_started(*view, *head, suffix);
                 self.one_log_per_view
                     .on_view_started(replica, *view, *head, suffix, report);
                 self.monotonic_commits.on_view_started(

@@ -149,8 +149,8 @@ impl SyncedDisks for FakeLogs {
         Some(Rc::new(self.superblocks[usize::from(replica.0)].clone()))
     }
 
-    fn has_entry(&self, replica: ReplicaId, _: GroupId, op: Op) -> bool {
-        self.entry(replica, op).is_some()
+    fn synced_checksum(&self, replica: ReplicaId, _: GroupId, op: Op) -> Option<Checksum> {
+        self.entry(replica, op)
     }
 
     fn has_snapshot(&self, _: ReplicaId, _: GroupId, _: Op) -> bool {

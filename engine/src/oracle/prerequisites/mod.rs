@@ -4,28 +4,32 @@
 //! Like a replica's own assertions (I0), these checks end once a rule has been disabled, so that the run shows
 //! what the rule protects. They also assume quorums that intersect, and faults within the fault atlas.
 
+mod reported_logs;
+
 use std::rc::Rc;
 
+use super::canonical_log::CanonicalLog;
 use super::claims::report_false_claim;
 use super::faults::DamagedOps;
 use super::invariant::Invariant;
 use super::view::{ClusterConfig, MemberView};
 use super::violation::Report;
 use crate::ids::{
-    GROUP_METADATA, GroupId, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View,
+    Checksum, GROUP_METADATA, GroupId, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View,
 };
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use crate::vsr::io::Superblock;
 use crate::vsr::message::{Frame, Message};
 use crate::vsr::quorum::Quorums;
+use reported_logs::ReportedLogs;
 
 /// The writes for which an fsync has returned, even if the disk ignored it. Not public API.
 pub trait SyncedDisks {
     fn superblock(&self, replica: ReplicaId, group: GroupId) -> Option<Rc<Superblock>>;
 
-    /// Whether both WAL rings have an entry at `op`.
-    fn has_entry(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool;
+    /// The checksum of the entry at `op`, if both WAL rings have it.
+    fn synced_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum>;
 
     /// Whether a snapshot at `op` or later was fsynced, even if it is corrupt now.
     fn has_snapshot(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool;
@@ -34,6 +38,7 @@ pub trait SyncedDisks {
 /// A step that relies on stored state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
+    Acked(Op, Checksum),
     Voted,
     SentLog(View),
     ActedInView(View),
@@ -67,6 +72,9 @@ pub(super) struct Prerequisites {
     quorums: Quorums,
     replicas: Vec<History>,
     unchecked: Vec<(ReplicaId, Step)>,
+    pub(super) reported_logs: ReportedLogs,
+    /// The first wrong log that was sent in this tick.
+    wrong_log: Option<(ReplicaId, (Invariant, String))>,
 }
 
 impl Prerequisites {
@@ -75,6 +83,8 @@ impl Prerequisites {
             quorums: config.quorums,
             replicas: vec![History::default(); usize::from(config.replica_count)],
             unchecked: Vec::new(),
+            reported_logs: ReportedLogs::default(),
+            wrong_log: None,
         }
     }
 
@@ -84,12 +94,20 @@ impl Prerequisites {
         }
     }
 
-    pub(super) fn on_sent(&mut self, replica: ReplicaId, frame: &Frame) {
+    /// Called for an ack in a `persisted` group.
+    pub(super) fn on_durable_ack(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
+        self.unchecked.push((replica, Step::Acked(op, checksum)));
+    }
+
+    pub(super) fn on_sent(&mut self, replica: ReplicaId, frame: &Frame, committed: &CanonicalLog) {
         let (Some(history), Process::Replica(to)) =
             (self.replicas.get_mut(usize::from(replica.0)), frame.to)
         else {
             return;
         };
+        if let Some(wrong) = self.reported_logs.check(replica, frame, committed) {
+            self.wrong_log.get_or_insert((replica, wrong));
+        }
         let step = match frame.message {
             Message::Prepare { .. }
             | Message::PrepareOk { .. }
@@ -171,16 +189,20 @@ impl Prerequisites {
         (disks, damaged): (Option<&dyn SyncedDisks>, &DamagedOps),
         report: &mut Report,
     ) {
-        let steps = std::mem::take(&mut self.unchecked);
+        let wrong_log = self.wrong_log.take();
         let Some(disks) = disks.filter(|_| report.causes.is_empty()) else {
-            return;
+            return self.unchecked.clear();
         };
-        for (replica, step) in steps {
+        if let Some((replica, (invariant, reason))) = wrong_log {
+            report_false_claim(replica, (invariant, &reason), report);
+        }
+        for &(replica, step) in &self.unchecked {
             let member = &members[usize::from(replica.0)];
-            if !self.is_allowed(step, member, disks) {
+            if !self.is_allowed(step, member, (disks, damaged)) {
                 report_false_claim(replica, (step.invariant(), &step.describe()), report);
             }
         }
+        self.unchecked.clear();
         for member in members {
             if let Some(missing) = self.check_rebuilt_disk(member, disks, damaged) {
                 let reason = format!("marked its disk as rebuilt before it had fsynced {missing}");
@@ -189,17 +211,27 @@ impl Prerequisites {
         }
     }
 
-    fn is_allowed(&self, step: Step, member: &MemberView, disks: &dyn SyncedDisks) -> bool {
+    fn is_allowed(
+        &self,
+        step: Step,
+        member: &MemberView,
+        (disks, damaged): (&dyn SyncedDisks, &DamagedOps),
+    ) -> bool {
         let (replica, group) = (member.replica, member.group);
-        let own = disks.superblock(replica, group);
+        let own = || disks.superblock(replica, group);
         match step {
-            Step::Voted => own.is_some_and(|it| !it.rebuilding),
-            Step::SentLog(view) => own.is_some_and(|it| it.view >= view),
-            Step::ActedInView(view) => own.is_some_and(|it| it.log_view >= view),
-            Step::Probed(incarnation) => own.is_some_and(|it| it.incarnation >= incarnation),
-            Step::ReportedCommit(op) => own.is_some_and(|it| it.commit_max >= op),
+            Step::Acked(op, checksum) => {
+                disks.synced_checksum(replica, group, op) == Some(checksum)
+                    || damaged.contains(replica, op)
+                    || own().is_some_and(|it| it.checkpoint.op() >= op)
+            }
+            Step::Voted => own().is_some_and(|it| !it.rebuilding),
+            Step::SentLog(view) => own().is_some_and(|it| it.view >= view),
+            Step::ActedInView(view) => own().is_some_and(|it| it.log_view >= view),
+            Step::Probed(incarnation) => own().is_some_and(|it| it.incarnation >= incarnation),
+            Step::ReportedCommit(op) => own().is_some_and(|it| it.commit_max >= op),
             Step::AnsweredRebuild(peer, incarnation) => {
-                own.is_some_and(|it| it.lives[usize::from(peer.0)] >= incarnation)
+                own().is_some_and(|it| it.lives[usize::from(peer.0)] >= incarnation)
             }
             Step::UsedSnapshot(op) => disks.has_snapshot(replica, group, op),
             Step::OpenedGroup => {
@@ -217,7 +249,9 @@ impl Prerequisites {
                 // The rest could otherwise start a later view with a vote from before the wipe.
                 self.replicas.len() - confirmed < usize::from(self.quorums.view_change)
             }
-            Step::StartedView(view) => own.is_some_and(|it| self.knows_rebuilds_before(view, &it)),
+            Step::StartedView(view) => {
+                own().is_some_and(|it| self.knows_rebuilds_before(view, &it))
+            }
             Step::ResumedNacks(head) => {
                 !member.up || !member.trusted || member.held >= head.min(member.head)
             }
@@ -241,8 +275,9 @@ impl Prerequisites {
         }
         history.owed = None;
         let mut ops = (superblock.checkpoint.op().0 + 1..=owed.0).map(Op);
-        let is_missing =
-            |&op: &Op| !disks.has_entry(replica, group, op) && !damaged.contains(replica, op);
+        let is_missing = |&op: &Op| {
+            disks.synced_checksum(replica, group, op).is_none() && !damaged.contains(replica, op)
+        };
         if let Some(op) = ops.find(is_missing) {
             return Some(format!("op {op}, which was committed before the wipe"));
         }
@@ -264,6 +299,7 @@ impl Step {
     fn invariant(self) -> Invariant {
         match self {
             Self::UsedSnapshot(_) | Self::ReportedCommit(_) => Invariant::StorageConsistency,
+            Self::Acked(..) => Invariant::DurableAcks,
             Self::ResumedNacks(_) => Invariant::SafeTruncation,
             Self::Voted
             | Self::SentLog(_)
@@ -279,6 +315,7 @@ impl Step {
     /// Says that the step came too early.
     fn describe(self) -> String {
         match self {
+            Self::Acked(op, _) => format!("acked op {op} before it had fsynced it"),
             Self::Voted => {
                 "sent a StartViewChange before it had fsynced the end of its rebuild".into()
             }

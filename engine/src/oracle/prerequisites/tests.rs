@@ -1,10 +1,12 @@
 //! Each step is a violation on a disk that lacks its prerequisite, and passes on one that has it.
 
 use super::*;
-use crate::oracle::testing::{FakeCluster, GROUP, do_view_change};
+use crate::oracle::testing::{FakeCluster, GROUP, chain, do_view_change, fork};
 use crate::trace::EventKind;
 use crate::vsr::Replica;
 use crate::vsr::ReplicaConfig;
+use crate::vsr::events::protocol::AckDurability;
+use crate::vsr::message::{Header, StartView, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 
 const NEW: Incarnation = Incarnation(1);
@@ -136,6 +138,71 @@ fn rebuilt_replicas_and_new_primaries_must_know_of_earlier_rebuilds() {
             world.logs.superblocks[1].lives[0] = Incarnation(is_met.into());
         });
     }
+}
+
+fn ack(world: &mut FakeCluster, header: &Header) {
+    let acked = ProtocolEvent::Acked {
+        op: header.op,
+        checksum: header.checksum,
+        to: ReplicaId(0),
+        backing: AckDurability::Disk,
+    };
+    world.protocol_event(1, acked);
+}
+
+#[test]
+fn ack_needs_that_entry_in_the_wal() {
+    let entry = &chain(1)[0];
+    assert_required("R1 acked op 1 before", |world, is_met| {
+        world
+            .logs
+            .put(1, &if is_met { entry.clone() } else { fork(entry) });
+        ack(world, entry);
+    });
+}
+
+#[test]
+fn acked_and_committed_op_is_not_nacked() {
+    for nack in [&[Vote::Present][..], &[Vote::Present, Vote::Nack]] {
+        assert_required("R1 nacked committed op 2", |world, is_met| {
+            world.execute_everywhere(2);
+            ack(world, &chain(2)[1]);
+            world.logs.superblocks[1].view = View(1);
+            let votes = if is_met {
+                &[Vote::Present, Vote::Abstain]
+            } else {
+                nack
+            };
+            world.send(1, 1, Message::DoViewChange(do_view_change(0, votes, false)));
+        });
+    }
+}
+
+#[test]
+fn reported_log_has_only_the_entries_of_its_view() {
+    let start_view_1 = |world: &mut FakeCluster| {
+        world.start_view(1, &chain(1), 0);
+        world.logs.superblocks[0].view = View(2);
+        world.logs.superblocks[0].log_view = View(1);
+    };
+    assert_required("an entry of view 1 at op 1", |world, is_met| {
+        start_view_1(world);
+        let vote = do_view_change(1, &[Vote::Present], !is_met);
+        world.send(0, 2, Message::DoViewChange(vote));
+    });
+    assert_required("an entry of view 0 at op 2", |world, is_met| {
+        start_view_1(world);
+        let start = StartView {
+            commit_max: Op(0),
+            suffix: chain(if is_met { 1 } else { 2 })
+                .into_iter()
+                .map(Rc::new)
+                .collect(),
+            answers: NEW,
+            checkpoint: Op(0),
+        };
+        world.send(0, 1, Message::StartView(Rc::new(start)));
+    });
 }
 
 #[test]

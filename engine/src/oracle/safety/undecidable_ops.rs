@@ -73,28 +73,37 @@ impl Voter<'_> {
 
     /// Whether any of this replica's DoViewChange messages counts as a nack of `op`.
     fn nacks(&self, op: Op, checksum: Option<Checksum>, canonical: View) -> bool {
-        self.votes.iter().any(|vote| {
-            let entry = vote.log().iter().find(|entry| entry.op == op);
-            if op <= vote.commit_max {
-                return false;
-            }
-            match entry.map(|entry| (entry.vote, entry.header.as_ref())) {
-                // A replica that may have lost ops acked from memory cannot nack.
-                _ if !vote.trusted => false,
-                Some((Vote::Nack, _)) => true,
-                // An older log with another entry here never had the chosen one, even if damaged.
-                Some((Vote::Present | Vote::Abstain, Some(header))) => {
-                    vote.log_view < canonical && Some(header.checksum) != checksum
-                }
-                Some((Vote::Present | Vote::Abstain, None)) => false,
-                // A replica with damage above its head lists every slot up to the last unreadable
-                // one, so it nacks the ops beyond that list.
-                None => {
-                    let last = vote.log().last().map(|entry| entry.op);
-                    vote.head < op && (!vote.uncertain || last > Some(vote.head))
-                }
-            }
-        })
+        let mut votes = self.votes.iter();
+        votes.any(|vote| counts_as_nack(vote, op, checksum, canonical))
+    }
+}
+
+/// Whether a DoViewChange nacks the entry with `checksum` at `op` of view `canonical`'s log.
+pub(in crate::oracle) fn counts_as_nack(
+    vote: &DoViewChange,
+    op: Op,
+    checksum: Option<Checksum>,
+    canonical: View,
+) -> bool {
+    if op <= vote.commit_max {
+        return false;
+    }
+    let entry = vote.log().iter().find(|entry| entry.op == op);
+    match entry.map(|entry| (entry.vote, entry.header.as_ref())) {
+        // A replica that may have lost ops acked from memory cannot nack.
+        _ if !vote.trusted => false,
+        Some((Vote::Nack, _)) => true,
+        // An older log with another entry here never had the chosen one, even if damaged.
+        Some((Vote::Present | Vote::Abstain, Some(header))) => {
+            vote.log_view < canonical && Some(header.checksum) != checksum
+        }
+        Some((Vote::Present | Vote::Abstain, None)) => false,
+        // A replica with damage above its head lists every slot up to the last unreadable
+        // one, so it nacks the ops beyond that list.
+        None => {
+            let last = vote.log().last().map(|entry| entry.op);
+            vote.head < op && (!vote.uncertain || last > Some(vote.head))
+        }
     }
 }
 

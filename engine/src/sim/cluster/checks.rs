@@ -265,9 +265,9 @@ impl SyncedDisks for Cluster {
             .superblock()
     }
 
-    fn has_entry(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
+    fn synced_checksum(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum> {
         let storage = self.storage(replica, group).through(Layer::Synced);
-        storage.durable_checksum(op).is_some()
+        storage.durable_checksum(op)
     }
 
     fn has_snapshot(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
