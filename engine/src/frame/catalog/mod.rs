@@ -190,9 +190,11 @@ fn when_checked(invariant: Invariant) -> &'static str {
         Invariant::MonotonicViews => {
             "When a replica sends a message, and after each tick in which its state changed."
         }
-        Invariant::OneLogPerView => "When a view starts or a replica becomes primary.",
+        Invariant::OneLogPerView => {
+            "When a view starts, a replica becomes primary, or a log is sent."
+        }
         Invariant::EqualState => "At every execution.",
-        Invariant::DurableAcks => "When a replica restarts.",
+        Invariant::DurableAcks => "At every ack in a persisted group, and when a replica restarts.",
         Invariant::Convergence => "During the quiesce phase only.",
         Invariant::RepairProgress => {
             "At every repair request, and periodically while a replica lags."
@@ -201,7 +203,9 @@ fn when_checked(invariant: Invariant) -> &'static str {
             "After each tick in which a replica's state or queues changed."
         }
         Invariant::Availability => "Periodically, while a healthy quorum exists.",
-        Invariant::SafeTruncation => "When a view starts, and when the quiesce phase stalls.",
+        Invariant::SafeTruncation => {
+            "At every nack, when a view starts, and when the quiesce phase stalls."
+        }
         Invariant::StorageConsistency => {
             "By a background scan of the logs, and in full after convergence."
         }
