@@ -67,9 +67,8 @@ impl Claims {
         report: &mut Report,
     ) {
         let replica = member.replica;
-        let covered = |it: &MemberView| it.checkpoint.max(it.restored);
-        if before.is_some_and(|it| it.up && member.up && covered(it) < covered(member))
-            && !logs.was_snapshot_written(replica, member.group, covered(member))
+        if before.is_some_and(|it| it.up && member.up && it.snapshot_op() < member.snapshot_op())
+            && !logs.was_snapshot_written(replica, member.group, member.snapshot_op())
         {
             let reason = "relies on a snapshot that it never wrote";
             report_false_claim(replica, (Invariant::StorageConsistency, reason), report);

@@ -90,6 +90,11 @@ pub struct MemberView {
 }
 
 impl MemberView {
+    /// The last op in a snapshot on its disk. State transfer loads a snapshot before the superblock references it.
+    pub(super) fn snapshot_op(&self) -> Op {
+        self.checkpoint.max(self.restored)
+    }
+
     /// Returns the state of a replica that is not running.
     #[must_use]
     pub fn down(replica: ReplicaId, group: GroupId) -> Self {

@@ -476,7 +476,7 @@ impl Durability {
         let Some(primary) = primary else {
             return;
         };
-        let floor = self.base.max(primary.checkpoint.next());
+        let floor = self.base.max(primary.snapshot_op().next());
         for op in (floor.0..=self.replied_max.0).map(Op) {
             let Some(copies) = self.get(op) else {
                 continue;

@@ -144,7 +144,7 @@ fn check_present(
     report: &mut Report,
 ) {
     let replica = member.replica;
-    if op <= member.checkpoint || op <= member.restored || faults.contains(replica, op) {
+    if op <= member.snapshot_op() || faults.contains(replica, op) {
         return;
     }
     // During state transfer, an entry being written may be neither in the log nor on disk.

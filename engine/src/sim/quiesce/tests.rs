@@ -1,12 +1,12 @@
 //! Verdicts of whole runs: false alarms, stalls and data loss.
 
-use crate::ids::{GROUP_PARTITION_0, Op};
+use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
 use crate::journal::Zone;
 use crate::oracle::Invariant;
 use crate::run::VerdictKind;
 use crate::testing::{
-    assert_converges, assert_verdict, rejection_reasons, simulate, simulate_and_quiesce,
-    simulate_to_convergence,
+    assert_converges, assert_verdict, inspect_replica, rejection_reasons, simulate,
+    simulate_and_quiesce, simulate_to_convergence,
 };
 
 #[test]
@@ -254,4 +254,22 @@ fn stall_of_several_groups_names_each() {
     for group in ["in the metadata group, R2", "; in topic partition 0, R0"] {
         assert!(explanation.contains(group), "{explanation}");
     }
+}
+
+#[test]
+fn primary_has_the_ops_of_a_snapshot_that_its_superblock_does_not_reference_yet() {
+    let url = "v=1&seed=310105220&loss=0.01&retry=6&heartbeat=15&heartbeat-wait=60&view-change-wait=60&vote-resend=7\
+        &vote-expiry=63&prepare-resend=4&abdicate=125&probe=13&repair-retry=13&repair-chunk=64&pipeline=5&slots=17&tear=1\
+        &retention=32&state-chunk=64&view-change-quorum=2&retry-to=all\
+        &act=31.write.c0.to0_61.fill.2_61.write.c0.to0_3691.filter.012to012.Commit_7291.heal_7291.fill.2.off_7291.settle";
+    let sim = simulate(url, 7_337);
+    assert_verdict(&sim, VerdictKind::Converged);
+    let snapshots = inspect_replica(&sim, ReplicaId(2), GROUP_PARTITION_0, |it| {
+        (
+            it.is_primary(),
+            it.checkpoint() < Op(22),
+            it.restored_checkpoint(),
+        )
+    });
+    assert_eq!(snapshots, (true, true, Op(105)));
 }
