@@ -68,7 +68,7 @@ pub(super) struct Group {
     repair_progress: RepairProgress,
     pub(super) availability: Availability,
     storage_consistency: StorageConsistency,
-    stable_primary: StablePrimary,
+    pub(super) stable_primary: StablePrimary,
     pub(super) stable_sessions: StableSessions,
 }
 

@@ -273,6 +273,12 @@ impl Oracles {
         }
     }
 
+    pub(crate) fn timeouts_changed(&mut self, tick: Tick) {
+        for group in &mut self.groups {
+            group.stable_primary.on_timing_changed(tick);
+        }
+    }
+
     /// Whether a periodic check is due at the end of `tick`, even if no replica changed. Periodic
     /// checks detect liveness timeouts, and are less frequent while the cluster is idle.
     #[must_use]

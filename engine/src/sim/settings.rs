@@ -11,6 +11,9 @@ use crate::sim::disk::faults::DiskFaultRates;
 pub(super) fn set(cluster: &mut Cluster, clients: &mut ClientPool, setting: Setting, value: u32) {
     if setting.is_timeout() {
         cluster.timeouts_changed = Some(cluster.tick);
+        if setting.read(&cluster.run) != value {
+            cluster.record_mut().oracles.timeouts_changed(cluster.tick);
+        }
     }
     setting.write(value, &mut cluster.run);
     apply(cluster, clients);

@@ -344,7 +344,15 @@ impl StablePrimary {
         }
     }
 
-    /// A change of settings disrupts every replica, and may prolong the votes that they hold.
+    /// A change of settings disrupts every replica, and may prolong the votes that they hold. A timer keeps its
+    /// timeout, so this also applies to a change that is undone before the next periodic check.
+    pub(in crate::oracle) fn on_timing_changed(&mut self, now: Tick) {
+        for replica in (0..self.replica_count).map(ReplicaId) {
+            self.disrupt(replica, now);
+        }
+        self.prolong_votes(now);
+    }
+
     fn update_timing(&mut self, timing: Timing, now: Tick) {
         self.harmless_delay = Deadlines::new(timing).harmless_delay();
         if self
@@ -352,10 +360,7 @@ impl StablePrimary {
             .replace(timing)
             .is_some_and(|before| before != timing)
         {
-            for replica in (0..self.replica_count).map(ReplicaId) {
-                self.disrupt(replica, now);
-            }
-            self.prolong_votes(now);
+            self.on_timing_changed(now);
         }
     }
 

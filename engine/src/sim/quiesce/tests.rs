@@ -35,6 +35,17 @@ fn running_timer_keeps_its_deadline_when_its_timeout_is_lowered() {
 }
 
 #[test]
+fn timeout_that_is_lowered_between_two_checks_may_end_a_view() {
+    let url = "v=1&seed=320187439&retry=25&heartbeat=7&heartbeat-wait=63&plane=lifecycle&durability=replicated\
+        &replication-quorum=3&view-change-quorum=1&regions=bbbac&client-regions=3&region-latency=4-1-2\
+        &view-change-wait=63&vote-resend=7&vote-expiry=63&prepare-resend=4&abdicate=125&probe=13&repair-retry=13\
+        &act=120.set.heartbeat-wait.8_121.set.heartbeat-wait.63";
+    let sim = simulate_to_convergence(url, 200);
+    let view = inspect_replica(&sim, ReplicaId(0), GROUP_PARTITION_0, |it| it.view().0);
+    assert_eq!(view, 1);
+}
+
+#[test]
 fn repair_does_not_wait_for_packets_from_before_a_delay_was_lifted() {
     for (on, off) in [
         ("delay.01to2.1000000", "heal"),
