@@ -145,3 +145,14 @@ fn peer_is_no_source_for_a_corrupt_snapshot_that_neither_can_recompute() {
     sim.advance_ticks(10);
     assert_converges(&mut sim);
 }
+
+/// R1 has op 3 only in its checkpoint, and says so 60 ticks later, when R2 is already asking R0, which is down.
+#[test]
+fn late_report_of_an_overwritten_op_starts_a_state_transfer() {
+    let url = "v=1&load=0&slots=16&pipeline=4&jitter=no&repair-retry=50&delay-mean=1\
+        &do=0.warm.1_a20.crash.2_a0.warm.9_a50.corrupt.1.op3.both_a0.crash.0_a0.delay.1to2.60_a0.restart.2";
+    let mut sim = simulate(url, 6_000);
+    assert!(commit_min(&sim, 1) > Op(8));
+    assert_eq!(commit_min(&sim, 2), commit_min(&sim, 1));
+    assert_converges(&mut sim);
+}

@@ -261,7 +261,10 @@ impl Replica {
             let op = through;
             return self.ignore(kind, Some(sender.replica), Ignored::Duplicate { op }, ctx);
         };
-        if request.to != sender.replica || request.from != from {
+        let is_lacking = self.log.held_through() < from && self.log.prepare(from).is_none();
+        let evicted = evicted.filter(|_| is_lacking);
+        // If the timeout is shorter than a round trip, every response arrives after the next peer was asked.
+        if request.from != from || request.to != sender.replica && evicted.is_none() {
             let op = through;
             return self.ignore(kind, Some(sender.replica), Ignored::StaleAck { op }, ctx);
         }
@@ -270,10 +273,7 @@ impl Replica {
         request.is_answered = true;
         self.repair.trailing_ticks = trailing_ticks;
         self.timers.start(Timer::RepairRetry, trailing_ticks);
-        if let Some(checkpoint) = evicted
-            && self.log.held_through() < from
-            && self.log.prepare(from).is_none()
-        {
+        if let Some(checkpoint) = evicted {
             let by = sender.replica;
             return self.on_op_overwritten(by, from, checkpoint, ctx);
         }
