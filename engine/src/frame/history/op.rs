@@ -254,7 +254,7 @@ impl OpHistory {
                 head, unproven: 0, ..
             } if head < ours && holder.entry.is_some() => {
                 self.holders[index].entry = None;
-                let text = format!("restarted with its log ending at op {head}");
+                let text = format!("restarted with a log that ends at op {head}");
                 self.add(event, by, (&text, None, ""), Weight::Major);
             }
             ProtocolEvent::State(SnapshotEvent::TransferFinished { op, executed })
@@ -564,7 +564,10 @@ impl OpHistory {
         let mut line = step.line.clone();
         if !step.replicas.is_empty() {
             let replicas: Vec<ReplicaId> = step.replicas.iter().collect();
-            line.text = format!("{} {}", list(&replicas), line.text);
+            line.text = match line.text.strip_prefix("was ") {
+                Some(rest) if replicas.len() > 1 => format!("{} were {rest}", list(&replicas)),
+                _ => format!("{} {}", list(&replicas), line.text),
+            };
         }
         if let Some(entry) = step.entry {
             line.text += &format!(" op {}", self.op);

@@ -381,3 +381,10 @@ fn a_write_without_an_fsync_is_marked_at_its_own_step() {
         assert!(!text(&history).contains("R1 fsynced"), "{}", text(&history));
     }
 }
+
+#[test]
+fn a_step_of_several_replicas_is_in_the_plural() {
+    let link = "v=1&load=0&do=0.warm.1_a0.hang.1_a0.hang.2_a0.write.c0_a40.kill.1_a0.kill.2";
+    let history = follow(link, 3, 300);
+    assert_in_order(&history, &["R1 and R2 were killed"]);
+}
