@@ -186,8 +186,8 @@ impl Replica {
         self.timers.set_now(ctx.now_ticks);
         match input {
             Input::Tick => {
-                while let Some(timer) = self.timers.take_due() {
-                    self.on_timer(timer, ctx);
+                while let Some((timer, ticks)) = self.timers.take_due_with_length() {
+                    self.on_timer(timer, ticks, ctx);
                 }
             }
             Input::Frame(frame) => self.on_frame(frame, ctx),
@@ -202,15 +202,15 @@ impl Replica {
         self.assert_invariants(ctx);
     }
 
-    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<'_>) {
+    fn on_timer(&mut self, timer: Timer, ticks: u32, ctx: &mut Context<'_>) {
         match timer {
             Timer::Heartbeat => self.on_heartbeat_due(ctx),
-            Timer::HeartbeatWait => self.on_heartbeat_timeout(ctx),
-            Timer::ViewChangeWait => self.on_view_change_timeout(ctx),
+            Timer::HeartbeatWait => self.on_heartbeat_timeout(ticks, ctx),
+            Timer::ViewChangeWait => self.on_view_change_timeout(ticks, ctx),
             Timer::StartViewChangeResend => self.send_start_view_change(ctx),
             Timer::DoViewChangeResend => self.on_do_view_change_resend_due(ctx),
             Timer::PrepareResend => self.on_prepare_resend_due(ctx),
-            Timer::Abdicate => self.on_abdicate_due(ctx),
+            Timer::Abdicate => self.on_abdicate_due(ticks, ctx),
             Timer::Probe => self.on_probe_due(ctx),
             Timer::RepairRetry => self.on_repair_retry_due(ctx),
             Timer::StateRetry => self.on_state_retry_due(ctx),

@@ -106,6 +106,11 @@ impl Timers {
 
     /// Stops and returns the next expired timer. Once none is left, recomputes `next_due`.
     pub fn take_due(&mut self) -> Option<Timer> {
+        self.take_due_with_length().map(|(timer, _)| timer)
+    }
+
+    /// Also returns the ticks that the timer was started with. Its setting may have changed since.
+    pub(super) fn take_due_with_length(&mut self) -> Option<(Timer, u32)> {
         if self.now < self.next_due {
             return None;
         }
@@ -114,7 +119,7 @@ impl Timers {
                 && running.due <= self.now
             {
                 self.running[timer as usize] = None;
-                return Some(timer);
+                return Some((timer, running.length));
             }
         }
         self.next_due = self

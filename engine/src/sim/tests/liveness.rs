@@ -1,10 +1,16 @@
 //! Whole runs in which the liveness checks must scale with timeouts, latency and loss.
 
+use std::mem::discriminant;
+
 use crate::frame::diagnose;
 use crate::ids::GROUP_PARTITION_0;
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
-use crate::testing::{assert_verdict, simulate, simulate_and_quiesce, simulate_to_convergence};
+use crate::testing::{
+    assert_verdict, recorded_protocol_events, simulate, simulate_and_quiesce,
+    simulate_to_convergence,
+};
+use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
 
 fn violated(url: &str, ticks: u32) -> Vec<Invariant> {
     let violations = simulate(url, ticks).violations();
@@ -170,5 +176,33 @@ fn a_single_replica_keeps_its_view_however_long_its_disk_takes() {
         let sim = crate::testing::simulate(&url, 3_000);
         assert_eq!(sim.violations(), [], "{case}");
         assert_eq!(sim.totals().view_changes, 0, "{case}");
+    }
+}
+
+#[test]
+fn a_vote_quotes_the_timeout_that_its_timer_was_started_with() {
+    for (case, expected) in [
+        (
+            "heartbeat-wait=100&act=100.crash.0_130.set.heartbeat-wait.400",
+            LeaveCause::PrimarySilent { ticks: 100 },
+        ),
+        (
+            "heartbeat-wait=100&view-change-wait=80&act=100.crash.0_100.crash.1_230.set.view-change-wait.400",
+            LeaveCause::ViewChangeTooLong { ticks: 80 },
+        ),
+        (
+            "delay-min=100&delay-mean=100&heartbeat-wait=400&act=600.set.abdicate.190_650.set.abdicate.1000",
+            LeaveCause::NothingCommits { ticks: 190 },
+        ),
+    ] {
+        let url = format!("v=1&seed=1&heartbeat=10&view-change-quorum=1&{case}");
+        let events = recorded_protocol_events(&simulate(&url, 900));
+        let first = events.iter().find_map(|it| match it.note {
+            ProtocolEvent::LeaveVoted { cause, .. } => {
+                (discriminant(&cause) == discriminant(&expected)).then_some(cause)
+            }
+            _ => None,
+        });
+        assert_eq!(first, Some(expected), "{case}");
     }
 }

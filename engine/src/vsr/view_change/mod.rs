@@ -35,11 +35,10 @@ const WAIT_DOUBLINGS_MAX: u32 = 4;
 impl Replica {
     // Voting to leave a view.
 
-    pub(super) fn on_heartbeat_timeout(&mut self, ctx: &mut Context<'_>) {
+    pub(super) fn on_heartbeat_timeout(&mut self, ticks: u32, ctx: &mut Context<'_>) {
         if !self.is_normal_backup() {
             return;
         }
-        let ticks = self.knobs.heartbeat_wait_ticks;
         self.vote_to_leave(LeaveCause::PrimarySilent { ticks }, ctx);
         if self.mutation_applies(Mutation::NoProbeOnPrimaryTimeout, ctx) {
             return;
@@ -49,9 +48,8 @@ impl Replica {
             .start_if_stopped(Timer::Probe, self.knobs.probe_ticks);
     }
 
-    pub(super) fn on_view_change_timeout(&mut self, ctx: &mut Context<'_>) {
+    pub(super) fn on_view_change_timeout(&mut self, ticks: u32, ctx: &mut Context<'_>) {
         if self.status() == Status::ViewChange {
-            let ticks = self.view_change_timeout();
             self.vote_to_leave(LeaveCause::ViewChangeTooLong { ticks }, ctx);
         }
     }
