@@ -185,6 +185,8 @@ pub(in crate::oracle) struct FakeFaults {
     pub(in crate::oracle) timing: Timing,
     pub(in crate::oracle) unhealthy: Vec<ReplicaId>,
     pub(in crate::oracle) blocked: Vec<(Process, Process)>,
+    /// Processes whose packets take this mean delay instead of the network's.
+    pub(in crate::oracle) delayed: Vec<(Process, u32)>,
     pub(in crate::oracle) stall: Option<String>,
 }
 
@@ -208,6 +210,7 @@ impl Default for FakeFaults {
             },
             unhealthy: Vec::new(),
             blocked: Vec::new(),
+            delayed: Vec::new(),
             stall: None,
         }
     }
@@ -225,6 +228,12 @@ impl ActiveFaults for FakeFaults {
 
     fn is_free(&self, from: Process, to: Process) -> bool {
         !self.blocked.contains(&(from, to))
+    }
+
+    fn link_delay(&self, from: Process, to: Process) -> Option<u32> {
+        let delayed = self.delayed.iter().find(|it| it.0 == from);
+        let delay = delayed.map_or(self.timing.delay_mean_ticks, |it| it.1);
+        self.is_free(from, to).then_some(delay)
     }
 
     fn proven_stall(&self, _: GroupId, _: &[ReplicaId]) -> Option<String> {

@@ -54,6 +54,8 @@ struct Wait {
     timing: Timing,
     /// The peer that can help, and the longest mean delay to it so far.
     source: (ReplicaId, u32),
+    /// The longest [`rebuild_delay`] so far.
+    rebuild_delay: u32,
     /// The packets between the replica and that peer since the last progress.
     losses: Losses,
     /// Whether a request may have timed out, after which the replica asks another peer.
@@ -218,14 +220,13 @@ impl RepairProgress {
                 continue;
             }
             let previous = state.wait.as_ref().map(|it| it.source.0);
-            let source = match member.status {
-                Status::Rebuilding if !can_rebuild(member, members, self.rebuild_quorum, view) => {
-                    None
-                }
-                _ => find_repair_source(member, members, previous, canonical, view),
+            let source = find_repair_source(member, members, previous, canonical, view);
+            let rebuild_delay = match member.status {
+                Status::Rebuilding => rebuild_delay(member, members, self.rebuild_quorum, view),
+                _ => Some(0),
             };
-            match source {
-                Some(source) => state.check_progress(member, source, members, view, report),
+            match source.zip(rebuild_delay) {
+                Some(help) => state.check_progress(member, help, members, view, report),
                 None => {
                     state.wait = None;
                     report.suspended(Invariant::RepairProgress, Reason::NoSource);
@@ -257,7 +258,7 @@ impl RepairState {
     fn check_progress(
         &mut self,
         member: &MemberView,
-        (source, delay): (ReplicaId, u32),
+        ((source, delay), rebuild_delay): ((ReplicaId, u32), u32),
         members: &[MemberView],
         view: &ClusterView,
         report: &mut Report,
@@ -271,6 +272,7 @@ impl RepairState {
             log_view,
             timing,
             source: (source, delay),
+            rebuild_delay,
             losses: Losses::default(),
             has_timed_out: false,
             since: None,
@@ -282,6 +284,7 @@ impl RepairState {
             wait.since = None;
         }
         wait.source = (source, delay.max(wait.source.1));
+        wait.rebuild_delay = rebuild_delay.max(wait.rebuild_delay);
         // After timeouts, the replica may be fetching a different snapshot from each peer.
         let peers = if wait.has_timed_out { replicas - 1 } else { 0 };
         if wait.snapshots.len() > TRANSFER_ATTEMPTS_MAX + peers {
@@ -298,7 +301,8 @@ impl RepairState {
         let (deadlines, wasted) = (wait.deadlines(), wait.losses.wasted_attempts());
         let mut deadline = deadlines.repair(u8::try_from(replicas).unwrap_or(u8::MAX), wasted);
         if member.status == Status::Rebuilding {
-            deadline += deadlines.rebuild(wasted);
+            let slowest = wait.rebuild_delay.max(wait.source.1);
+            deadline += deadlines.with_delay(slowest).rebuild(wasted);
         }
         let waited = view.tick.0 - since.0;
         if waited > deadline && !std::mem::replace(&mut self.reported_timeout, true) {
@@ -399,24 +403,29 @@ fn delay_to(peer: &MemberView, member: &MemberView, view: &ClusterView) -> Optio
     is_able.then(|| two_way_delay(view.weather, ends))?
 }
 
-/// Whether a wiped replica reaches the primary of a view that it may join, and `quorum` replicas of
-/// that view in all.
-fn can_rebuild(
+/// The least mean delay within which a wiped replica reaches the primary of a view that it may join, and `quorum`
+/// replicas of that view in all. `None` if it does not reach them.
+fn rebuild_delay(
     member: &MemberView,
     members: &[MemberView],
     quorum: u8,
     view: &ClusterView,
-) -> bool {
-    let peers = || {
-        members
-            .iter()
-            .filter(|it| delay_to(it, member, view).is_some())
+) -> Option<u32> {
+    let is_primary = |it: &&MemberView| {
+        it.view.0 as usize % members.len() == usize::from(it.replica.0) && it.view >= member.view
     };
-    peers().any(|primary| {
-        primary.view.0 as usize % members.len() == usize::from(primary.replica.0)
-            && primary.view >= member.view
-            && peers().filter(|it| it.view == primary.view).count() >= usize::from(quorum)
-    })
+    let delay_with = |primary: &MemberView| {
+        let peers = members.iter().filter(|it| it.view == primary.view);
+        let mut delays: Vec<u32> = peers.filter_map(|it| delay_to(it, member, view)).collect();
+        delays.sort_unstable();
+        let last_needed = *delays.get(usize::from(quorum).saturating_sub(1))?;
+        Some(last_needed.max(delay_to(primary, member, view)?))
+    };
+    members
+        .iter()
+        .filter(is_primary)
+        .filter_map(delay_with)
+        .min()
 }
 
 /// Whether `member` and the replicas that it reaches hold the ops from `peer`'s state to `member`'s checkpoint.

@@ -206,3 +206,12 @@ fn a_vote_quotes_the_timeout_that_its_timer_was_started_with() {
         assert_eq!(first, Some(expected), "{case}");
     }
 }
+
+#[test]
+fn a_rebuild_may_wait_for_a_slow_backup_whose_response_it_needs() {
+    let url = "v=1&load=0.01&capacity=256&heartbeat=14&heartbeat-wait=63&view-change-wait=32&probe=26\
+        &repair-retry=13&act=100.delay.2to1.1500_110.crash.1_120.wipe.1_130.restart.1";
+    let sim = simulate(url, 2_500);
+    assert_eq!(sim.violations(), []);
+    assert_eq!(sim.totals().rebuilds, 2);
+}

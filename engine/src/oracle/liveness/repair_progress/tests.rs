@@ -384,3 +384,21 @@ fn a_rebuild_must_progress_while_a_primary_and_enough_backups_respond() {
         assert_eq!(world.violation_count(Invariant::RepairProgress), violations);
     }
 }
+
+#[test]
+fn only_the_peers_that_a_rebuild_needs_extend_its_deadline() {
+    // Three of the four peers must respond.
+    for (slow, violations) in [(vec![4], 1), (vec![3, 4], 0)] {
+        let mut world = FakeCluster::new(5);
+        world.oracles.disk_wiped(ReplicaId(1));
+        world.members[1].status = Status::Rebuilding;
+        let slow = slow
+            .into_iter()
+            .map(|it| (Process::Replica(ReplicaId(it)), 500));
+        world.active_faults.delayed = slow.collect();
+        wait(&mut world, 6_000);
+        assert_eq!(world.violation_count(Invariant::RepairProgress), violations);
+        wait(&mut world, 4_000);
+        assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
+    }
+}
