@@ -1,7 +1,7 @@
 //! End-to-end tests of determinism, stop conditions, actions and verdicts.
 
 use super::*;
-use crate::ids::{GROUP_PARTITION_0, Tick};
+use crate::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
 use crate::oracle::Invariant;
 use crate::testing::{
     act_and_run, assert_converges, assert_verdict, hashes, rejection_reasons, simulate,
@@ -29,19 +29,25 @@ fn unexpected_stall_gives_stuck_verdict() {
 
 #[test]
 fn quiesce_deadline_allows_for_slowest_timeout() {
+    // After a power cut, the replicas use up their probe attempts before they change views.
+    let power_cut = "act=2500.crash.0_2500.crash.1_2500.crash.2";
+    let heavy = "faults=heavy&partitions=2&plane=mixed&tear=0.5&rot=0.002";
     for (seed, slow) in [
         (2, "retry=20000"),
-        (2, "view-change-wait=5"),
+        (2, &format!("view-change-wait=5&{power_cut}")),
         (1, "prepare-resend=100000"),
-        (
-            3,
-            "probe-attempts=1000&faults=heavy&partitions=2&plane=mixed&tear=0.5&rot=0.002",
-        ),
+        (3, &format!("probe-attempts=1000&{heavy}&{power_cut}")),
     ] {
         let url = format!(
             "v=1&seed={seed}&clients=4&load=0.3&crash=0.003&restart=0.03&crash-primary=yes&{slow}"
         );
-        simulate_to_convergence(&url, 2_500);
+        let sim = simulate_to_convergence(&url, 2_500);
+        let ticks = sim.now().0 - 2_500;
+        let view_changes = 100 * u64::from(sim.run().knobs.view_change_wait_ticks);
+        assert!(
+            ticks > view_changes,
+            "{slow}: {ticks} ticks would fit in the view changes"
+        );
     }
 }
 
@@ -187,10 +193,19 @@ fn clock_skew_defaults_to_zero_and_survives_restart() {
 fn quiesce_converges_when_backups_cannot_hear_primary() {
     // For some seeds the primary, R0, is not among the replicas that quiesce heals. In the first
     // run only R2 cannot hear R0, so R1 keeps following it. In the second, neither backup can.
-    for seed in 0..12 {
-        let url = |muted| format!("v=1&seed={seed}&load=0&act=50.mute.{muted}_100.write.c0");
-        simulate_to_convergence(&url("0-2"), 300);
-        simulate_to_convergence(&url("0-12"), 300);
+    for (muted, is_deposed) in [("0-2", false), ("0-12", true)] {
+        let mut unhealed_primaries = 0;
+        for seed in 0..12 {
+            let url = format!("v=1&seed={seed}&load=0&act=50.mute.{muted}_100.write.c0");
+            let sim = simulate_to_convergence(&url, 300);
+            assert_eq!(sim.totals().replies, 1, "{url}");
+            let core = &sim.simulator().quiesce_state().unwrap().core;
+            if !core.contains(&ReplicaId(0)) {
+                unhealed_primaries += 1;
+                assert_eq!(sim.totals().view_changes > 0, is_deposed, "{url}");
+            }
+        }
+        assert!(unhealed_primaries > 0, "some run's core excludes R0");
     }
 }
 

@@ -43,13 +43,24 @@ fn cluster_converges_while_partitions_are_created_and_deleted() {
 
 #[test]
 fn mixed_metadata_and_partition_workload_converges_under_heavy_faults() {
+    let (mut events, mut torn_writes) = (Vec::new(), 0);
     for seed in 0..6 {
         let url = format!(
             "v=1&seed={seed}&clients=3&plane=mixed&faults=heavy&load=0.5&crash=0.005&restart=0.02\
              &crash-primary=yes&tear=0.5"
         );
-        simulate_to_convergence(&url, 4_000);
+        let sim = simulate_to_convergence(&url, 4_000);
+        let totals = sim.totals();
+        assert!(totals.crashes > 0 && totals.view_changes > 0, "{totals:?}");
+        assert!(
+            totals.metadata_ops_compared > 0 && totals.messages_compared > 0,
+            "{totals:?}"
+        );
+        torn_writes += totals.torn_writes;
+        events.extend(hosting_events(&sim).into_iter().map(|(_, _, event)| event));
     }
+    assert!(events.contains(&HostEvent::Created) && events.contains(&HostEvent::Removed));
+    assert!(torn_writes > 0);
 }
 
 #[test]

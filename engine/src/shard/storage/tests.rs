@@ -118,7 +118,15 @@ fn failed_fsync_during_boot_restarts_the_boot() {
 fn quiesce_phase_restarts_replicas_stopped_by_a_failed_fsync() {
     for seed in 1..=10 {
         let script = "300.fail-sync.0_300.fail-sync.1_300.fail-sync.2_310.settle";
-        simulate_to_convergence(&format!("v=1&seed={seed}&load=1&act={script}"), 320);
+        let sim = simulate_to_convergence(&format!("v=1&seed={seed}&load=1&act={script}"), 320);
+        assert!(sim.totals().failed_syncs > 0, "{seed}");
+        // Without the quiesce phase, a stopped replica would stay down for 100 ticks.
+        let is_restart = |kind: &EventKind| matches!(kind, EventKind::Restarted { .. });
+        assert_eq!(
+            first_event_tick(&sim, Tick(300), is_restart),
+            Some(Tick(310)),
+            "{seed}"
+        );
     }
 }
 

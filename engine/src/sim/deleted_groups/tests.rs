@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, ReplicaId};
 use crate::journal::{self, Zone};
 use crate::run::Simulation;
-use crate::testing::{act_and_run, assert_converges, hosting_events, simulation_from_url};
+use crate::testing::{
+    act_and_run, assert_converges, hosting_events, simulate_to_convergence, simulation_from_url,
+};
 use crate::vsr::events::host::HostEvent;
 
 /// Metadata ops between two checkpoints of the default cluster.
@@ -245,13 +247,19 @@ fn corrupt_metadata_snapshot_does_not_recreate_a_freed_group() {
     assert_converges(&mut sim);
 }
 
+/// The deletion commits while two acknowledged writes are only in memory. After the power cut, the revived group
+/// starts a view without them, because the metadata group cannot replay the deletion yet.
 #[test]
 fn a_deleted_replicated_group_that_a_power_cut_revives_may_lack_its_unsynced_ops() {
-    let link = "v=1&seed=11000139&replicas=4&clients=8&delay-mean=1&retry=34&heartbeat=100&heartbeat-wait=210\
-        &view-change-wait=100&vote-resend=56&prepare-resend=32&probe=104&repair-retry=200&repair-chunk=1&pipeline=2\
-        &plane=uniform&regions=c&region-latency=1&act=31.cut.0-123_31.write.c0.to0_401.join.0-123_401.mute.1-023\
-        _401.write.c1.to1_726.join.1-023_726.mute.2-013_946.cut.3-012_1104.join.3-012_1104.cut.0-123_1366.slow.1.150\
-        _1366.slow.2.300_1366.slow.3.300_1776.join.0-123_1777.slow.2.1_1777.slow.3.1_1777.crash.0_1777.crash.1\
-        _1777.slow.1.1_1777.crash.2_1777.crash.3_1778.restart.1_1778.restart.2_1779.restart.0_1780.restart.3";
-    crate::testing::simulate_to_convergence(link, 2_400);
+    let url = "v=1&load=0&clients=2&durability=replicated&do=0.warm.1_a0.write.c1.meta\
+        _a100.hold.12to0.PrepareOk.meta_a0.delete.c1_a100.slow.0.1000_a0.slow.1.1000_a0.slow.2.1000\
+        _a0.write.c0_when-replied-c0-2.write.c0_when-replied-c0-3.release.12to0\
+        _a200.crash.0_a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1\
+        _a0.filter.012to012.DoViewChange.meta_a1.restart.0_a0.restart.1_a0.restart.2_a1500.heal";
+    let sim = simulate_to_convergence(url, 3_000);
+    for replica in (0..3).map(ReplicaId) {
+        let removals = count_host_events(&sim, replica, HostEvent::Removed);
+        assert_eq!(removals, 2, "R{replica}: before and after the power cut");
+    }
+    assert_eq!(sim.totals().acked_ops_lost, 2);
 }

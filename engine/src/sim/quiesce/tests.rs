@@ -1,13 +1,19 @@
 //! Verdicts of whole runs: false alarms, stalls and data loss.
 
-use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
+use std::collections::BTreeSet;
+
+use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId, Tick};
 use crate::journal::Zone;
 use crate::oracle::Invariant;
-use crate::run::VerdictKind;
+use crate::run::{Simulation, VerdictKind};
 use crate::testing::{
-    assert_converges, assert_verdict, inspect_replica, rejection_reasons, simulate,
-    simulate_and_quiesce, simulate_to_convergence,
+    act_and_run, assert_converges, assert_verdict, count_protocol_events, filter_map_events,
+    inspect_replica, recorded_protocol_events, rejection_reasons, simulate, simulate_and_quiesce,
+    simulate_to_convergence, simulation_from_url,
 };
+use crate::trace::EventKind;
+use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use crate::vsr::timeout::Timer;
 
 #[test]
 fn link_capacity_may_change_during_a_run() {
@@ -28,10 +34,13 @@ fn link_capacity_may_change_during_a_run() {
 
 #[test]
 fn running_timer_keeps_its_deadline_when_its_timeout_is_lowered() {
-    simulate_to_convergence(
-        "v=1&heartbeat-wait=9000&view-change-wait=60&abdicate=100&act=100.crash.0_200.set.heartbeat-wait.120",
+    // With this seed, quiesce leaves R0 down, so only the backups' old timers can end its view.
+    let sim = simulate_to_convergence(
+        "v=1&seed=5&heartbeat-wait=12000&view-change-wait=60&abdicate=100&act=100.crash.0_200.set.heartbeat-wait.120",
         4_000,
     );
+    assert!(!sim.is_up(ReplicaId(0)));
+    assert!(sim.now() > Tick(12_000), "converged at tick {}", sim.now());
 }
 
 #[test]
@@ -51,20 +60,48 @@ fn repair_does_not_wait_for_packets_from_before_a_delay_was_lifted() {
         ("delay.01to2.1000000", "heal"),
         ("set.delay-mean.9000", "set.delay-mean.3"),
     ] {
-        simulate_to_convergence(
-            &format!("v=1&repair-retry=10&act=1.crash.2_300.restart.2_301.{on}_2000.{off}"),
-            3_500,
-        );
+        // R2's repair requests are held until the delay is set, so that the responses fill both links to R2.
+        let mut sim = simulation_from_url(&format!(
+            "v=1&load=0&repair-retry=10&capacity=8&do=1.crash.2_a0.warm.20_a0.restart.2\
+             _a0.hold.2to01.RequestPrepares_when-r2-head-21.expect-r2-normal_a50.{on}_a0.release.2to01"
+        ));
+        assert!(sim.run_until(2_000, |sim| sim.story_done() == 7), "{on}");
+        sim.advance_ticks(300);
+        for peer in [ReplicaId(0), ReplicaId(1)] {
+            let responses = count_protocol_events(&sim, |by, event| {
+                by == peer && matches!(event, ProtocolEvent::RepairServed { .. })
+            });
+            assert!(responses > 0, "{on}: R{peer}");
+        }
+        let executed = |sim: &Simulation| sim.replica(ReplicaId(2)).unwrap().commit_min;
+        assert!(executed(&sim) < Op(21), "{on}");
+        act_and_run(&mut sim, off, 200);
+        assert_eq!(executed(&sim), Op(21), "{on}");
+        assert_converges(&mut sim);
     }
 }
 
 #[test]
 fn cluster_tolerates_one_disk_ignoring_fsync_across_wal_wraps() {
     for seed in 1..=4 {
-        simulate_to_convergence(
-            &format!("v=1&seed={seed}&clients=3&act=100.lie.1_2500.crash.1_2600.restart.1"),
-            3_000,
+        let url = format!("v=1&seed={seed}&clients=3&act=100.lie.1_2500.crash.1_2600.restart.1");
+        let mut sim = simulate(&url, 2_499);
+        let head = sim.replica(ReplicaId(1)).unwrap().head;
+        sim.advance_ticks(501);
+        let slots = u64::from(sim.run().knobs.journal_slots);
+        let boots = filter_map_events(&sim, |event| match event.kind {
+            EventKind::Noted {
+                replica: ReplicaId(1),
+                group: GROUP_PARTITION_0,
+                note: ProtocolEvent::Booted { head, .. },
+            } if event.tick >= Tick(2_600) => Some(head),
+            _ => None,
+        });
+        assert!(
+            boots[0].0 + 2 * slots < head.0,
+            "{seed}: R1 had op {head}, and booted with {boots:?}"
         );
+        assert_converges(&mut sim);
     }
 }
 
@@ -188,20 +225,41 @@ fn delayed_vote_may_depose_a_healthy_primary() {
 
 #[test]
 fn liveness_deadline_allows_for_synchronized_retries_on_a_short_pipeline() {
-    simulate_to_convergence(
+    let sim = simulate_to_convergence(
         "v=1&clients=8&pipeline=1&load=1&delay-mean=1&retry=3000&view-change-wait=60",
         100,
     );
+    // Apart from queueing, the deadline allows for eight retries.
+    let retries = sim.now().0 / 3_000;
+    assert!(retries > 8, "converged after {retries} retries");
 }
 
 #[test]
 fn short_retry_timeout_does_not_livelock_state_transfer() {
-    simulate_to_convergence(
+    let sim = simulate_to_convergence(
         "v=1&seed=2109703&clients=6&retry=50&heartbeat=13&heartbeat-wait=125&vote-resend=13&prepare-resend=7\
          &abdicate=250&probe=25&act=37.create.c5_297.profile.heavy_297.set.partition.0_516.fill.2\
          _517.set.repair-retry.1_576.create.c3_629.crash.0_1245.crash.2_1246.corrupt-snapshot.2",
         1_366,
     );
+    let mut fetched = BTreeSet::new();
+    let mut timeouts = 0;
+    for event in recorded_protocol_events(&sim) {
+        match event.note {
+            ProtocolEvent::State(SnapshotEvent::TransferPinned { op, .. }) => {
+                fetched.insert(op);
+            }
+            ProtocolEvent::TimerFired {
+                timer: Timer::StateRetry,
+            } => timeouts += 1,
+            _ => {}
+        }
+    }
+    assert!(
+        timeouts > 0 && fetched.len() > 1,
+        "{timeouts} timeouts, snapshots {fetched:?}"
+    );
+    assert_eq!(sim.totals().transfers, 1);
 }
 
 #[test]
@@ -256,6 +314,12 @@ fn the_deadline_excludes_the_time_in_which_the_core_needed_an_unhealed_replica()
     assert_eq!(simulation.violations(), []);
     let quiesce = simulation.simulator().quiesce_state().unwrap();
     assert_eq!(quiesce.outcome, Some(super::Outcome::Converged));
+    assert_eq!(quiesce.core, [ReplicaId(0), ReplicaId(1)]);
+    let first_deadline = Tick(1_660 + quiesce.allowed_ticks);
+    assert!(
+        quiesce.deadline > first_deadline,
+        "the deadline never moved"
+    );
 }
 
 #[test]

@@ -174,6 +174,7 @@ fn a_run_whose_quorum_never_formed_ends_with_a_write() {
     let mut fuzzed = FuzzRun::begin(run, options, Recorder::default()).unwrap();
     while !fuzzed.advance() {}
     assert_verdict(fuzzed.simulation(), VerdictKind::Converged);
+    assert_eq!(fuzzed.simulation().totals().replies, 1);
 }
 
 #[test]

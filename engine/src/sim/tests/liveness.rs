@@ -1,5 +1,6 @@
 //! Whole runs in which the liveness checks must scale with timeouts, latency and loss.
 
+use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 use crate::frame::diagnose;
@@ -7,10 +8,12 @@ use crate::ids::GROUP_PARTITION_0;
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::testing::{
-    assert_verdict, recorded_protocol_events, simulate, simulate_and_quiesce,
+    assert_verdict, filter_map_events, recorded_protocol_events, simulate, simulate_and_quiesce,
     simulate_to_convergence,
 };
-use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
+use crate::trace::EventKind;
+use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent};
 
 fn violated(url: &str, ticks: u32) -> Vec<Invariant> {
     let violations = simulate(url, ticks).violations();
@@ -149,7 +152,34 @@ fn a_suspension_is_current_only_while_its_reason_applies() {
 fn votes_buffered_for_a_new_group_are_a_reason_to_leave_its_view() {
     let url = "v=1&seed=80011341&faults=swarm-4&plane=lifecycle&ack-quorum-ratio=1&durability=replicated\
         &replication-quorum=2&act=1095.write.c0.queued_1095.heal_1095.fill.1.off_1095.settle";
-    assert_eq!(crate::testing::simulate(url, 1_238).violations(), []);
+    let sim = simulate(url, 1_238);
+    assert_eq!(sim.violations(), []);
+    let mut created = BTreeSet::new();
+    let left_at_once = sim.events().any(|event| {
+        let EventKind::Noted {
+            replica,
+            group,
+            note,
+        } = event.kind
+        else {
+            return false;
+        };
+        let key = (event.tick, replica, group);
+        if matches!(note, ProtocolEvent::Hosting(HostEvent::Created)) {
+            created.insert(key);
+        }
+        matches!(
+            note,
+            ProtocolEvent::ViewEntered {
+                cause: EnterCause::Votes { .. },
+                ..
+            }
+        ) && created.contains(&key)
+    });
+    assert!(
+        left_at_once,
+        "no replica left a group's view in the tick that created it"
+    );
 }
 
 /// Views 2 to 8 fail because only R1, which is down, has op 9 intact. The next two views succeed.
@@ -161,7 +191,17 @@ fn views_that_an_expected_stall_caused_are_no_burst() {
         &retry-to=all&act=31.mute.0-123_31.write.c0.to0_352.join.0-123_364.cut.01-23_364.write.c3.to1_495.join.01-23\
         _495.crash.1_495.crash.0_497.misdirect.0.op10.op9_498.restart.0_2671.restart.1_2671.load.1000000\
         _2671.write.c0.to0_3131.load.0_3131.slow.1.4_3144.kill.1_3145.slow.1.1_3145.restart.1";
-    assert_eq!(crate::testing::simulate(url, 3_200).violations(), []);
+    let sim = simulate(url, 3_200);
+    assert_eq!(sim.violations(), []);
+    let started = filter_map_events(&sim, |event| match event.kind {
+        EventKind::Noted {
+            group: GROUP_PARTITION_0,
+            note: ProtocolEvent::ViewStarted { view, .. },
+            ..
+        } => Some(view.0),
+        _ => None,
+    });
+    assert_eq!(started, [1, 9, 10]);
 }
 
 #[test]

@@ -5,12 +5,13 @@ use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Action, Verb};
 use crate::testing::{
-    assert_converges, assert_verdict, count_protocol_events, hashes, hosting_events,
-    inspect_replica, rejection_reasons, simulate, simulate_and_quiesce, simulate_to_convergence,
-    simulation_from_url,
+    assert_converges, assert_reached, assert_verdict, count_protocol_events, hashes,
+    hosting_events, inspect_replica, rejection_reasons, simulate, simulate_and_quiesce,
+    simulate_to_convergence, simulation_from_url,
 };
 use crate::vsr::Replica;
 use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Status;
 
@@ -311,18 +312,26 @@ fn runs_with_wipes_are_deterministic() {
 #[test]
 fn replicated_durability_survives_a_wipe_and_a_primary_restart() {
     let url = "v=1&durability=replicated&act=500.crash.2_500.wipe.2_510.crash.0_550.restart.0_550.restart.2";
-    let sim = crate::testing::simulate_to_convergence(url, 3_000);
+    let sim = simulate_to_convergence(url, 3_000);
+    let totals = sim.totals();
+    assert_eq!((totals.crashes, totals.wipes, totals.rebuilds), (2, 1, 2));
     assert_eq!(sim.simulator().loss_report(), None);
 }
 
-/// R4 rebuilds from the log of view 0, and then fetches a snapshot in which view 1 has replaced op 8.
+/// R4 rebuilds from the log of view 0, whose ops 24 and 25 are uncommitted. View 1 replaces both. Before R4 learns
+/// of that view, it fetches the snapshot of the new op 24, to which its op 25 does not chain.
 #[test]
 fn a_snapshot_from_a_later_view_replaces_the_log_of_a_rebuild() {
-    let url = "v=1&seed=80015369&replicas=5&clients=4&delay-mean=1&load=0&heartbeat=7&heartbeat-wait=20&pipeline=4&slots=16\
-        &act=24.write.c0.to0_54.crash.4_54.write.c0.to0_55.wipe.4_56.restart.4_130.kill.4_131.restart.4_262.write.c0.to0\
-        _271.crash.4_271.filter.0to123.Prepare-RepairPrepare_271.slow.0.300_271.write.c0.to0_272.wipe.4_273.restart.4\
-        _275.write.c1.to0_341.cut.0-123_371.slow.0.1_381.join.04-123_381.hold.0123to4.StartView_700.heal";
-    crate::testing::simulate_to_convergence(url, 800);
+    let url = "v=1&replicas=5&clients=2&load=0&retry=100&pipeline=4&slots=16\
+        &do=0.warm.10_a0.write.c0_when-commit-23.crash.4_a0.wipe.4\
+        _a20.filter.0to123.Prepare-RepairPrepare_a0.write.c0_a0.write.c1\
+        _a0.filter.4to0123.RequestStateTransfer_when-r0-disk-25.restart.4\
+        _when-r4-head-25.cut.0-1234_a0.filter.123to4.StartView\
+        _when-r1-commit-25.expect-same-log-123_a100.filter.4to123.none\
+        _when-r4-commit-24.heal_a0.expect-same-log-01234";
+    let sim = simulate_to_convergence(url, 2_000);
+    assert_reached(&sim, Mark::StaleLogDropped);
+    assert_eq!(rebuild_count(&sim), 2);
 }
 
 #[test]

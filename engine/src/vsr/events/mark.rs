@@ -64,6 +64,8 @@ marks! {
     LogSkipped "transfer.log-skipped"
     /// After repeated timeouts, a chunk arrived of a snapshot that another transfer must follow.
     OlderSnapshot "transfer.older-snapshot"
+    /// A fetched snapshot from a later view contradicted the log above it, which was dropped.
+    StaleLogDropped "transfer.stale-log-dropped"
     /// Repair served an entry that the log had skipped over for a state transfer.
     SkippedEntryServed "repair.skipped-entry-served"
 }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use crate::ids::Op;
 use crate::vsr::entry::{Operation, Prepare};
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Effect;
 use crate::vsr::message::{Message, Rejection};
@@ -46,6 +47,7 @@ impl Replica {
         }
         // Any peer may serve a snapshot, so it can be from a view that replaced this view's uncommitted ops.
         if self.restored_checkpoint == self.commit_max && !self.is_primary() {
+            self.marks.hit(Mark::StaleLogDropped);
             let dropped = self.log.install(&[], self.commit_max);
             return self.emit_dropped_entries(dropped, ctx);
         }
