@@ -187,7 +187,7 @@ fn generated_test_matches_checked_in_copy() {
     let link = "v=1&seed=211&replicas=5&clients=2&faults=heavy&crash=0.01&restart=0.05&load=0.1\
                 &act=100.crash.0_700.cut.1-2_800.restart.0_1400.heal";
     let output = run_cli(&format!("test --link {link}&at=3000 --property I4"));
-    let kept = include_str!("../../../engine/tests/printed_by_workload_fuzz.rs");
+    let kept = include_str!("../../../engine/tests/library/printed_by_workload_fuzz.rs");
     assert_eq!(stdout(&output), kept, "{}", stderr(&output));
 }
 

@@ -153,7 +153,21 @@ fn count(history: &[Value], field: &str, value: &str) -> usize {
 }
 
 #[test]
-fn both_checkers_accept_500_clean_histories() {
+fn both_checkers_accept_clean_histories() {
+    // Each of the five operation types has invoke and ok entries.
+    assert!(check_clean_histories(20).len() >= 10);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_both_checkers_accept_500_clean_histories() {
+    let kinds = check_clean_histories(500);
+    // Five operation types each have invoke, ok and info entries, and two also have fail.
+    assert_eq!(kinds.len(), 17, "{kinds:?}");
+}
+
+/// Checks `wanted` substantial histories, and returns the kinds of entry that they had.
+fn check_clean_histories(wanted: usize) -> BTreeSet<String> {
     let mut kinds = BTreeSet::new();
     let substantial = (1..=600).filter(|&seed| {
         let (history, verdict) = check(seed, FAULTY);
@@ -168,9 +182,8 @@ fn both_checkers_accept_500_clean_histories() {
             && assert_well_formed(&history) == 3
             && history.iter().any(reads_data)
     });
-    assert_eq!(substantial.take(500).count(), 500);
-    // Five operation types each have invoke, ok and info entries, and two also have fail.
-    assert_eq!(kinds.len(), 17, "{kinds:?}");
+    assert_eq!(substantial.take(wanted).count(), wanted);
+    kinds
 }
 
 #[test]

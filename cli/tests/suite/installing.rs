@@ -1,10 +1,14 @@
-//! Installs the fuzzer from a git URL, and follows the tutorial in a fresh clone. Both compile the
-//! engine again, so `cargo xtask test` leaves them to its `install` step.
+//! Installs the fuzzer from a git URL, and follows the tutorial in a fresh clone. Only the soak
+//! goes as far as compiling the engine again.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
+use std::sync::Mutex;
 
 use crate::harness::{report_value, stderr, stdout};
+
+/// Held while a test builds in [`shared_target`], from which the other may remove files.
+static COMPILING: Mutex<()> = Mutex::new(());
 
 /// Runs a command that must succeed, and returns its stdout without trailing whitespace.
 fn run(command: &mut Command) -> String {
@@ -35,6 +39,11 @@ fn snapshot(workspace: &Path, repository: &Path) {
     git(&["update-ref", "HEAD", &commit]);
 }
 
+/// The install and the tutorial share their compiled dependencies.
+fn shared_target() -> PathBuf {
+    Path::new(env!("CARGO_TARGET_TMPDIR")).join("target")
+}
+
 /// Removes cargo's fingerprints. Cargo assumes that git sources never change, and would otherwise
 /// install the previous snapshot's build.
 fn forget_last_build(target: &Path) {
@@ -50,7 +59,7 @@ fn forget_last_build(target: &Path) {
 }
 
 /// Builds a `cargo install` command. The build is unoptimized, since the binary runs only briefly.
-fn install(from: &[&str], folder: &Path, target: &Path) -> Command {
+fn install(from: &[&str], folder: &Path) -> Command {
     let mut command = Command::new(env!("CARGO"));
     command.arg("install").args(from);
     command
@@ -60,17 +69,41 @@ fn install(from: &[&str], folder: &Path, target: &Path) -> Command {
         command.args(["--config", &format!("profile.{profile}.opt-level=0")]);
         command.args(["--config", &format!("profile.{profile}.debug=false")]);
     }
-    command.env("CARGO_TARGET_DIR", target).current_dir(folder);
+    command
+        .env("CARGO_TARGET_DIR", shared_target())
+        .current_dir(folder);
     command
 }
 
+/// Returns the git URL of a snapshot in `folder`, which cargo has fetched and found the CLI in. The
+/// real install can then run offline, instead of waiting minutes for a network timeout.
+fn fetch_snapshot(folder: &Path) -> String {
+    let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
+    let repository = folder.join("repository");
+    std::fs::create_dir_all(folder).unwrap();
+    snapshot(workspace, &repository);
+    let address = format!("file://{}", repository.display());
+    let refusal = |what: &[&str]| {
+        let mut command = install(&["--git", &address], folder);
+        stderr(&command.args(what).output().unwrap())
+    };
+    // Asking for something missing makes cargo stop before it compiles.
+    assert!(refusal(&["no-such-package"]).contains("could not find `no-such-package`"));
+    let listed = refusal(&["cli", "--offline", "--bin=none"]);
+    assert!(listed.contains("workload-fuzz"), "{listed}");
+    address
+}
+
 #[test]
-fn binary_installed_from_git_works_outside_a_checkout() {
-    let package = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let workspace = package.parent().unwrap();
+fn cargo_finds_the_binary_at_a_git_url() {
+    fetch_snapshot(&Path::new(env!("CARGO_TARGET_TMPDIR")).join("fetched"));
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_binary_installed_from_git_works_outside_a_checkout() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("installed");
-    let [repository, target, empty] =
-        ["repository", "target", "empty"].map(|name| folder.join(name));
+    let empty = folder.join("empty");
     std::fs::create_dir_all(&empty).unwrap();
     let fuzz = |arguments: &str| -> Output {
         let mut command = Command::new(folder.join("bin/workload-fuzz"));
@@ -80,15 +113,11 @@ fn binary_installed_from_git_works_outside_a_checkout() {
         command.output().unwrap()
     };
 
-    snapshot(workspace, &repository);
-    forget_last_build(&target);
-    let address = format!("file://{}", repository.display());
-    let from_git = |package| install(&["--git", &address, package], &folder, &target);
-    // Asking for a missing package makes cargo fetch only the repository. The real install can then
-    // run offline, instead of waiting minutes for a network timeout.
-    let refused = from_git("no-such-package").output().unwrap();
-    assert!(stderr(&refused).contains("could not find `no-such-package`"));
-    run(from_git("cli").arg("--offline"));
+    let address = fetch_snapshot(&folder);
+    let compiling = COMPILING.lock();
+    forget_last_build(&shared_target());
+    run(install(&["--git", &address, "cli"], &folder).arg("--offline"));
+    drop(compiling);
     let first = stdout(&fuzz("--seed 3 --ticks 300"));
     assert_eq!(report_value(&first, "verdict"), "converged", "{first}");
     let again = stdout(&fuzz(&format!(
@@ -105,12 +134,30 @@ fn binary_installed_from_git_works_outside_a_checkout() {
     );
 }
 
-/// Runs each `sh` block of the tutorial, and looks for the lines of each `text` block in its output.
+#[cfg(unix)]
+const TUTORIAL: &str = include_str!("../../../docs/tutorial.md");
+
 #[cfg(unix)]
 #[test]
-fn tutorial_commands_print_what_it_shows() {
+fn tutorial_commands_print_what_it_shows_until_one_compiles() {
+    let (before, _) = TUTORIAL.split_once("```sh\nworkload-fuzz test").unwrap();
+    assert!(follow("tutorial-start", before) >= 4);
+}
+
+#[cfg(unix)]
+#[test]
+#[ignore = "soak"]
+fn soak_tutorial_commands_print_what_it_shows() {
+    let _compiling = COMPILING.lock();
+    assert!(follow("tutorial", TUTORIAL) >= 6);
+}
+
+/// Runs each `sh` block of `tutorial` in a fresh clone, and looks for the lines of each `text` block
+/// in its output. Returns the number of lines compared.
+#[cfg(unix)]
+fn follow(folder: &str, tutorial: &str) -> usize {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("tutorial");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(folder);
     let [repository, checkout] = ["repository", "checkout"].map(|name| folder.join(name));
     let _ = std::fs::remove_dir_all(&checkout);
     std::fs::create_dir_all(&folder).unwrap();
@@ -123,7 +170,6 @@ fn tutorial_commands_print_what_it_shows() {
         .unwrap();
     let path = format!("{}:{}", installed.display(), std::env::var("PATH").unwrap());
 
-    let tutorial = include_str!("../../../docs/tutorial.md");
     let (mut printed, mut compared) = (String::new(), 0);
     for block in tutorial.split("```").skip(1).step_by(2) {
         let (language, text) = block.split_once('\n').unwrap();
@@ -134,13 +180,13 @@ fn tutorial_commands_print_what_it_shows() {
             }
             continue;
         }
-        // The `release-cli` step of `cargo xtask test` runs this command, which takes minutes.
+        // The `release-cli` step of the soak runs this command, which takes minutes.
         let script = text.replace("cargo install --path cli\n", "");
         let mut shell = Command::new("sh");
         shell.args(["-c", &script]).current_dir(&checkout);
         shell
             .env("PATH", &path)
-            .env("CARGO_TARGET_DIR", folder.join("target"));
+            .env("CARGO_TARGET_DIR", shared_target());
         shell.envs([
             ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"),
             ("CARGO_PROFILE_DEV_DEBUG", "false"),
@@ -148,8 +194,5 @@ fn tutorial_commands_print_what_it_shows() {
         let output = shell.output().unwrap();
         printed = stdout(&output) + &stderr(&output);
     }
-    assert!(
-        compared >= 6,
-        "only {compared} lines of output were compared"
-    );
+    compared
 }

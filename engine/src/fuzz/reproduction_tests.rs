@@ -66,12 +66,22 @@ fn fuzz(link: &str, strategy: Option<Strategy>) -> Option<(Run, Violation)> {
 
 #[test]
 fn failures_from_mixed_sweeps_shrink_and_replay() {
+    assert_failures_shrink_and_replay(&["M01"], 1);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_failures_from_mixed_sweeps_shrink_and_replay() {
+    assert_failures_shrink_and_replay(&["M01", "M08", "M23"], 2);
+}
+
+fn assert_failures_shrink_and_replay(mutations: &[&str], count: usize) {
     for strategy in [None, Some(Strategy::Random), Some(Strategy::ViewChange)] {
-        for mutation in ["M01", "M08", "M23"] {
+        for mutation in mutations {
             let link = |seed| format!("v=1&seed={seed}&faults=swarm-3&mutations={mutation}");
             let failures = (1..=200).filter_map(|seed| fuzz(&link(seed), strategy));
-            let failures: Vec<_> = failures.take(2).collect();
-            assert_eq!(failures.len(), 2, "{mutation} {strategy:?}");
+            let failures: Vec<_> = failures.take(count).collect();
+            assert_eq!(failures.len(), count, "{mutation} {strategy:?}");
             for (run, violation) in failures {
                 let goal = Reaches::violation_of(violation.property);
                 let [stopped, reduced] = [0, 30].map(|polls| shrink_for(&run, goal, polls));

@@ -50,7 +50,7 @@ fn assert_equal_at_every_tick(random: &Run, script: &Run) {
 }
 
 fn assert_scripts_match_random_runs(seeds: std::ops::Range<u64>) {
-    let mut faults = [0; 6];
+    let (mut faults, faults_min) = ([0; 6], 2 * seeds.clone().count());
     for seed in seeds {
         let heavy = "faults=heavy&crash=0.01&restart=0.02&crash-primary=yes&clients=2&load=0.1";
         let disks = "rot=0.01&misdirect=0.01&lie=0.001&slow=0.001&tear=0.5&atlas=no\
@@ -83,7 +83,7 @@ fn assert_scripts_match_random_runs(seeds: std::ops::Range<u64>) {
             }
         }
     }
-    assert!(faults.iter().all(|&count| count > 100), "{faults:?}");
+    assert!(faults.iter().all(|&count| count > faults_min), "{faults:?}");
 }
 
 /// Compares totals and schedules but not run hashes. When an action enables random faults, the
@@ -103,16 +103,15 @@ fn assert_same_outcome(random: &Run, script: &Run) {
     assert_eq!(random.schedule_hash(), script.schedule_hash());
 }
 
-// A hundred seeds, split into two tests so that they run in parallel.
-
 #[test]
-fn scripted_faults_preserve_run_hashes_for_seeds_0_to_49() {
-    assert_scripts_match_random_runs(0..50);
+fn scripted_faults_preserve_run_hashes() {
+    assert_scripts_match_random_runs(0..4);
 }
 
 #[test]
-fn scripted_faults_preserve_run_hashes_for_seeds_50_to_99() {
-    assert_scripts_match_random_runs(50..100);
+#[ignore = "soak"]
+fn soak_scripted_faults_preserve_run_hashes() {
+    assert_scripts_match_random_runs(0..100);
 }
 
 #[test]

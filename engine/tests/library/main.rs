@@ -4,11 +4,15 @@
 #![allow(deprecated, reason = "frozen programs use the names of their release")]
 #![allow(clippy::unwrap_used, reason = "a panic shows where a test failed")]
 
+mod link_museum;
 mod printed_at_74866c6;
 mod printed_at_990ed43c;
 mod printed_at_ad4e525;
 mod printed_at_ec2b105;
+mod printed_by_workload_fuzz;
 mod program_at_74866c6;
 mod program_at_990ed43c;
+mod quiet_ticks;
 mod released_paths;
 mod simulation;
+mod violations_in_words;

@@ -134,9 +134,19 @@ fn every_damage(layout: &Layout, files: &BTreeMap<PathBuf, Vec<u8>>) -> Vec<Dama
     all
 }
 
-/// CI tries every 11th damage. `VSR_EVERY_DAMAGE=1` tries them all.
 #[test]
 fn a_damaged_replica_repairs_itself_or_says_why_it_cannot() {
+    try_damage(11);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_a_damaged_replica_repairs_itself_or_says_why_it_cannot() {
+    try_damage(1);
+}
+
+/// Tries one kind of damage in every `stride`.
+fn try_damage(stride: usize) {
     let mut nodes = Nodes::started();
     // Enough for two checkpoints, and for the WAL to wrap around.
     (0..14).for_each(|index| drop(nodes.client(&format!("write message {index}"))));
@@ -146,7 +156,6 @@ fn a_damaged_replica_repairs_itself_or_says_why_it_cannot() {
     let (root, mut files) = (nodes.path("r2"), BTreeMap::new());
     let layout = Store::open(&root).unwrap().layout;
     read_tree(&root, &mut files);
-    let stride = std::env::var_os("VSR_EVERY_DAMAGE").map_or(11, |_| 1);
     let sampled = every_damage(&layout, &files).into_iter().step_by(stride);
     let fatal = [
         Damage::Flip(root.join("identity"), 5),

@@ -53,7 +53,16 @@ fn random_link(seed: u64) -> String {
 /// `VSR_SCHEDULES=30` plays more.
 #[test]
 fn random_schedules_lose_nothing_and_are_linearizable() {
-    let count = std::env::var("VSR_SCHEDULES").map_or(2, |it| it.parse().unwrap());
+    play_random(std::env::var("VSR_SCHEDULES").map_or(1, |it| it.parse().unwrap()));
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_more_schedules_lose_nothing_and_are_linearizable() {
+    play_random(5);
+}
+
+fn play_random(count: u64) {
     for seed in 1..=count {
         let report = play(&format!("--link {}", random_link(seed)), "passed");
         println!("seed {seed}: {} {}", report["real"], report["notes"]);

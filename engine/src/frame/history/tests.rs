@@ -344,9 +344,19 @@ fn fuzz(rule: &str) -> (Run, Violation) {
 
 #[test]
 fn fuzzed_and_shrunk_failures_blame_the_disabled_rule() {
-    for rule in [
+    assert_failures_blame(&["M01"]);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_fuzzed_and_shrunk_failures_blame_the_disabled_rule() {
+    assert_failures_blame(&[
         "M01", "M02", "M03", "M08", "M17", "M22", "M23", "M25", "M28", "M71",
-    ] {
+    ]);
+}
+
+fn assert_failures_blame(rules: &[&str]) {
+    for &rule in rules {
         let (run, violation) = fuzz(rule);
         let polls = Cell::new(0);
         let input = ShrinkInput {

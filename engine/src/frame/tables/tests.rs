@@ -217,11 +217,20 @@ fn assert_agrees(sim: &Simulation, primary: ReplicaId, view: View, head: Op, url
 
 #[test]
 fn the_table_agrees_with_the_log_that_each_swarm_view_starts_with() {
+    assert_swarm_views_agree(100);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_the_table_agrees_with_the_log_that_each_swarm_view_starts_with() {
+    assert_swarm_views_agree(1_000);
+}
+
+fn assert_swarm_views_agree(wanted: u32) {
     const MUTATIONS: [&str; 8] = ["", "M06", "M08", "", "M03", "M07", "M02", "M09-M11"];
-    let wanted = 1_000;
     let (mut checked, mut mutated, mut changed) = (0, 0, 0);
     for (seed, mutations) in (1..).zip(MUTATIONS.iter().cycle()) {
-        if checked >= wanted && changed >= 10 {
+        if checked >= wanted && changed >= wanted / 100 {
             break;
         }
         assert!(

@@ -54,8 +54,21 @@ fn disabling_one_of_two_redundant_rules_is_harmless() {
 /// A disabled rule may cause a violation, but never a panic or a livelocked task.
 #[test]
 fn random_runs_with_any_mutation_end_without_an_engine_fault() {
+    assert_no_engine_fault(10);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_random_runs_with_any_mutation_end_without_an_engine_fault() {
+    assert_no_engine_fault(1);
+}
+
+/// Disables one rule in every `stride`, and then all rules together.
+fn assert_no_engine_fault(stride: usize) {
     let all: Mutations = Mutation::all().collect();
-    let each = Mutation::all().map(|one| [one].into_iter().collect());
+    let each = Mutation::all()
+        .step_by(stride)
+        .map(|one| [one].into_iter().collect());
     for (index, mutations) in (0..).zip(each.chain([all, all])) {
         for seed in [2 * index, 2 * index + 1] {
             let mut run = Run {

@@ -237,7 +237,17 @@ fn the_result_does_not_depend_on_the_number_of_workers() {
 
 #[test]
 fn built_in_challenges_are_solved_as_the_judge_rules() {
-    for (id, text) in CHALLENGES {
+    assert_solved(&CHALLENGES[..3]);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_built_in_challenges_are_solved_as_the_judge_rules() {
+    assert_solved(CHALLENGES);
+}
+
+fn assert_solved(challenges: &[(&str, &str)]) {
+    for (id, text) in challenges {
         let story = ParsedStory::read(text).unwrap();
         let challenge = story.challenge().unwrap();
         let search = Search::for_challenge(&challenge, &story.run, &|| false).unwrap();

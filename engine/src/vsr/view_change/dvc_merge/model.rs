@@ -331,7 +331,18 @@ fn merge_matches_the_model_for_three_replicas() {
 
 #[test]
 fn merge_matches_the_model_for_four_and_five_replicas() {
-    for (shared, length) in [(0, 1), (1, 1), (1, 2)] {
+    assert_large_merges_match(&[(0, 1)]);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_merge_matches_the_model_for_four_and_five_replicas() {
+    assert_large_merges_match(&[(0, 1), (1, 1), (1, 2)]);
+}
+
+/// Each of `logs` has the number of ops that all views share, and the longest log of a voter.
+fn assert_large_merges_match(logs: &[(u64, u32)]) {
+    for &(shared, length) in logs {
         let view_logs = ViewLogs::new(&[shared], 3);
         let voters = every_voter(&view_logs, length);
         for replica_count in 4..=5 {

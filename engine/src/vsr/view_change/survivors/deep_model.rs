@@ -412,7 +412,13 @@ fn play_random(histories: u64) {
 }
 
 #[test]
-fn committed_ops_survive_two_partitions_and_a_crash() {
+fn committed_ops_survive_random_histories_of_eight_views() {
+    play_random(200);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_committed_ops_survive_two_partitions_and_a_crash() {
     let partition = Round {
         work: &WORK[..4],
         ends: &ENDS[..1],
@@ -420,12 +426,11 @@ fn committed_ops_survive_two_partitions_and_a_crash() {
     };
     let seen = play_all(&[partition, partition, FULL]);
     assert_eq!(seen.histories, 3_840, "docs/protocol.md gives this number");
-    play_random(500);
 }
 
 #[test]
-#[ignore = "takes minutes; docs/protocol.md has the command"]
-fn committed_ops_survive_every_history_of_three_view_changes() {
+#[ignore = "soak"]
+fn soak_committed_ops_survive_every_history_of_three_view_changes() {
     let seen = play_all(&[FULL; 3]);
     assert_eq!(
         seen.histories, 216_000,

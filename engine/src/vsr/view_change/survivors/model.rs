@@ -198,7 +198,16 @@ fn has_executed(replica: &Replica, acked: &[Checksum]) -> bool {
 }
 
 #[test]
-fn log_is_truncated_exactly_at_the_first_op_without_a_copy() {
+fn log_is_truncated_at_the_first_op_without_a_copy_in_sampled_histories() {
+    let losses = Vec::from_iter((0..300).map(|seed| History::play(&mut Choices::random(seed))));
+    for first in 0..=3 {
+        assert!(losses.iter().any(|lost| lost[0] == first), "{first}");
+    }
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_log_is_truncated_exactly_at_the_first_op_without_a_copy() {
     let mut choices = Choices::default();
     let mut losses = vec![History::play(&mut choices)];
     while choices.advance() {

@@ -6,8 +6,6 @@
 //! Fixtures named `eN-*` were made by the build of epoch N and hold that build's hashes.
 //! `web/test/museum.test.mjs` replays them on that build.
 
-#![expect(clippy::unwrap_used, reason = "a panic shows where a test failed")]
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::fs;
@@ -181,7 +179,7 @@ fn epoch_1_fixtures_vary_every_url_key() {
 }
 
 /// Prints a new fixture. On the build that made the link, run `LINK='v=1…' cargo test -p engine
-/// --test link_museum -- --ignored --nocapture`.
+/// --test library print_fixture -- --ignored --nocapture`.
 #[test]
 #[ignore = "a tool for adding a fixture"]
 fn print_fixture() {

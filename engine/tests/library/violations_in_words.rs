@@ -1,7 +1,5 @@
 //! Every violation that a story or mutation can cause has a plain-language description. To print
-//! them, run `cargo test -p engine --test violations_in_words -- --nocapture`.
-
-#![expect(clippy::unwrap_used, reason = "a panic shows where a test failed")]
+//! them, run `cargo test -p engine --test library violations_in_words -- --nocapture`.
 
 use engine::frame::{ViolationFrame, violations};
 use engine::fuzz::MUTANTS;
