@@ -4,6 +4,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sized } from "../test/soak.mjs";
 import { COLOURS, isClean, NAMES, PANELS } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
@@ -22,18 +23,15 @@ const DISKS =
 const VIOLATED = "v=1&story=a1&mutations=M06&at=1640";
 const GROUPS = `v=1&seed=7&partitions=8&${QUICK}&at=204`;
 
-for (const [form, viewport] of /** @type {const} */ ([
-  ["wide", { width: 1440, height: 900 }],
-  ["narrow", { width: 390, height: 844 }],
-])) {
+for (const [form, viewport] of [["wide", { width: 1440, height: 900 }], ...sized([], [["narrow", { width: 390, height: 844 }]])]) {
   test(`axe finds nothing serious in damaged disks, a violation and many groups, on the ${form} page`, async () => {
     const person = await Person.calm(site, { viewport });
     await person.open(GROUPS);
     await isClean(person, "many groups", { part: "main" });
-    await person.open(VIOLATED);
+    await person.visit(VIOLATED);
     await person.tab("Invariants");
     await isClean(person, "a violation", { part: "main" });
-    await person.open(DISKS);
+    await person.visit(DISKS);
     await person.page.keyboard.press("2");
     await person.tab("Inspector");
     await person.button("Show WAL and superblock").click();
@@ -48,7 +46,7 @@ for (const [form, viewport] of /** @type {const} */ ([
 test("axe finds no weak colour in them on the dark page", async () => {
   const person = await Person.calm(site, { viewport: { width: 1440, height: 900 }, colorScheme: "dark" });
   for (const [state, link] of Object.entries({ "many groups": GROUPS, "a violation": VIOLATED, "damaged disks": DISKS })) {
-    await person.open(link);
+    await person.visit(link);
     await person.tab("Invariants");
     await isClean(person, state, { rules: COLOURS });
   }

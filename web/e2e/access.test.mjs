@@ -4,6 +4,7 @@
  */
 
 import { after, before, test } from "node:test";
+import { sized } from "../test/soak.mjs";
 import { COLOURS, isClean, PANELS } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
@@ -22,7 +23,7 @@ test("axe finds nothing serious on the wide page", async () => {
   const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
   await person.open("");
   await isClean(person, "the opening");
-  await person.open(TROUBLE);
+  await person.visit(TROUBLE);
   await isClean(person, "in trouble");
   await person.page.keyboard.press("2");
   await person.page.getByRole("region", { name: "Replica 1", exact: true }).waitFor();
@@ -55,7 +56,7 @@ test("axe finds nothing serious on the narrow page", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   await person.open("");
   await isClean(person, "the opening");
-  await person.open(TROUBLE);
+  await person.visit(TROUBLE);
   await person.page.keyboard.press("2");
   await person.tab("Inspector");
   await person.page.getByRole("region", { name: "Replica 1", exact: true }).waitFor();
@@ -69,10 +70,7 @@ test("axe finds nothing serious on the narrow page", async () => {
   await person.close();
 });
 
-for (const viewport of [
-  { width: 1440, height: 900 },
-  { width: 390, height: 844 },
-]) {
+for (const viewport of [{ width: 1440, height: 900 }, ...sized([], [{ width: 390, height: 844 }])]) {
   test(`axe finds no weak colour on the dark page, ${viewport.width} px wide`, async () => {
     const person = await Person.calm(site, { viewport, colorScheme: "dark" });
     await person.open(TROUBLE);

@@ -18,7 +18,7 @@ const POWER_LOSS =
   "_when-replied-c0-4.crash.0_a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1_a10.restart.0_a0.restart.1_a0.restart.2";
 
 test("a lost acknowledged op is shown under the cluster and named in the Invariants tab", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`${POWER_LOSS}&at=2000`);
   assert.match(await person.page.locator("vsr-narration .line").innerText(), /1 acknowledged op lost/);
   await person.button("Data lost").click();
@@ -27,7 +27,7 @@ test("a lost acknowledged op is shown under the cluster and named in the Invaria
 });
 
 test("a run that is rewound to before its violation does not say that the invariants hold", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&story=spin&mutations=M72&at=100");
   await person.button("1 invariant violated").waitFor();
   await person.page.keyboard.press("Home");

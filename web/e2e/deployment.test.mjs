@@ -9,7 +9,7 @@ const site = await openSite();
 after(() => site.close());
 
 test("the Run tab starts a run with regions and unsafe quorums, and the stage marks both", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&replicas=4");
   await person.tab("Settings");
   const form = person.page.getByRole("form", { name: "New run" });

@@ -120,7 +120,7 @@ test("kill, a power cut after it, a hung disk and partial writeback work by touc
 });
 
 test("a second cut, or a side added in the builder, makes three sides", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`${FIVE}&act=200.cut.0-1234`);
   const [a, b] = [await centreOf(person.replica(1)), await centreOf(person.replica(2))];
   const x = (a.x + b.x) / 2;
@@ -135,7 +135,7 @@ test("a second cut, or a side added in the builder, makes three sides", async ()
 });
 
 test("a tool accepts only valid targets, ends with its run, and passes axe", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`${FIVE}&act=200.crash.4`);
   await person.button("Crash").click();
   assert.equal(await person.replica(4).isDisabled(), true);
@@ -157,7 +157,7 @@ test("a tool accepts only valid targets, ends with its run, and passes axe", asy
 });
 
 test("after a failover the narration says how long requests waited", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&act=301.crash.0&at=1200");
   await person.page.getByText(/^R0 is down\. First commit in view 1: R1 committed op \d+; requests resumed after [4-7](\.\d+)?\ss\.$/).waitFor();
   await person.close();

@@ -21,7 +21,7 @@ const RUNNING = `v=1&seed=7&${QUICK}&at=204`;
 const SLOW = "v=1&seed=7&load=0&delay-min=20&delay-mean=20&act=1.warm.1_300.write.c0&at=344";
 
 test("the primary crashes by a click, the next one leads, and the dead one rejoins", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.replica(0, "primary, view 0").click();
   assert.equal(await person.acts(person.button("Crash replica 0")), "205.crash.0");
@@ -35,7 +35,7 @@ test("the primary crashes by a click, the next one leads, and the dead one rejoi
 });
 
 test("0 cut from 1 and 2: the others go on without it, and after Heal it follows them", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.replica(0, "primary, view 0").click();
   assert.equal(await person.acts(person.button("Isolate R0")), "205.cut.0-12");
@@ -50,7 +50,7 @@ test("0 cut from 1 and 2: the others go on without it, and after Heal it follows
 });
 
 test("a link cut one way: its other direction still carries packets", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.link(0, 1).click();
   assert.equal(await person.acts(person.button("Cut R0 → R1")), "205.mute.0-1");
@@ -63,7 +63,7 @@ test("a link cut one way: its other direction still carries packets", async () =
 });
 
 test("a cluster that cannot commit says why, whichever way one came there", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const why = person.page.getByText("Why is nothing committing?");
   await person.open(`v=1&seed=7&${QUICK}&act=205.cut.0-12_230.cut.1-2&at=420`);
   await why.waitFor();
@@ -80,7 +80,7 @@ test("a cluster that cannot commit says why, whichever way one came there", asyn
 });
 
 test("what a replica sends, or hears, is cut by one button each", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.replica(2, "backup").click();
   assert.equal(await person.acts(person.button("Cut outbound links of R2")), "205.mute.2-01");
@@ -93,7 +93,7 @@ test("what a replica sends, or hears, is cut by one button each", async () => {
 });
 
 test("behind a clog packets wait, with their count on the link, and then come all at once", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.button("Clog").click();
   await person.page.getByRole("checkbox", { name: "One-way" }).check();
@@ -117,7 +117,7 @@ test("behind a clog packets wait, with their count on the link, and then come al
 });
 
 test("each act has its button, and its button its act", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   const { page } = person;
 

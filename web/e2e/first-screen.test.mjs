@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sized } from "../test/soak.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
@@ -53,10 +54,9 @@ function census() {
   return { controls, words: texts.flatMap((text) => text.split(/\s+/)).filter((word) => /[\p{L}\p{N}]/u.test(word)) };
 }
 
-for (const [name, crashesFromMs] of [
-  ["watches", Number.POSITIVE_INFINITY],
-  ["crashes the primary", 15_000],
-]) {
+const SAMPLE_MS = sized(500, 100);
+
+for (const [name, crashesFromMs] of [["crashes the primary", 15_000], ...sized([], [["watches", Number.POSITIVE_INFINITY]])]) {
   test(`for 30 s, a visitor who ${name} sees at most ${CONTROLS_MAX} controls and ${WORDS_MAX} words at once`, async (context) => {
     const person = await Person.clocked(site, LAPTOP);
     const { page } = person;
@@ -65,8 +65,8 @@ for (const [name, crashesFromMs] of [
     const primary = page.getByRole("button", { name: /^Replica \d, primary/ });
     let hasCrashed = false;
     const most = { controls: [], words: [] };
-    for (let ms = 0; ms < 30_000; ms += 100) {
-      await page.clock.runFor(100);
+    for (let ms = 0; ms < 30_000; ms += SAMPLE_MS) {
+      await page.clock.runFor(SAMPLE_MS);
       if (!hasCrashed && ms >= crashesFromMs && (await primary.count()) > 0) {
         hasCrashed = true;
         await person.button("Crash").click();
@@ -94,7 +94,7 @@ test("at every size, the first screen has the fault tools, the seed and Share, a
     [360, 640],
     [844, 390],
     [667, 375],
-  ]) {
+  ].filter((_, index) => index % sized(2, 1) === 0)) {
     await page.setViewportSize({ width, height });
     await person.open("");
     const buttons = ["Crash", "Partition", "Clog", "Heal", "Invariants hold", "Stories", "Share", "Explore"].map((name) => person.button(name));

@@ -26,7 +26,7 @@ function groupTab(person, name) {
 }
 
 test("each group has a tab, and the shown one its log, while the run stays the same", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(TWO);
   await person.explore();
@@ -48,7 +48,7 @@ test("each group has a tab, and the shown one its log, while the run stays the s
 });
 
 test("the shown group stays shown in the past and back, and its hashes too", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(TWO);
   await person.explore();
@@ -67,7 +67,7 @@ test("the shown group stays shown in the past and back, and its hashes too", asy
 });
 
 test("what is done to a log is done to that of the shown group", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(`v=1&seed=7&partitions=2&${QUICK.replace("load=0.2", "load=0")}&at=204`);
   assert.equal(await person.write(), "205.write.c0");
@@ -86,7 +86,7 @@ test("what is done to a log is done to that of the shown group", async () => {
 });
 
 test("the log of events is that of the shown group, and of all on demand", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(TWO);
   const others = person.log.getByText(/^(partition 1|metadata): $/);
   assert.equal(await others.count(), 0);
@@ -96,22 +96,29 @@ test("the log of events is that of the shown group, and of all on demand", async
   await person.close();
 });
 
-test("a run starts with as many partitions as are asked for", async () => {
-  const person = await Person.calm(site);
+test("a run starts with the partitions, shards, durability and logins that are chosen", async () => {
+  const person = await Person.shared(site);
+  const { page } = person;
   await person.open(TWO);
   await person.tab("Settings");
+  await page.getByText("it survives a power loss on all replicas").waitFor();
   const { link } = await person.place();
-  const field = person.page.getByRole("spinbutton", { name: /^Topic partitions/ });
+  await page.getByRole("combobox", { name: "Durability" }).selectOption("replicated");
+  await page.getByRole("checkbox", { name: "Clients log in" }).click();
+  await page.getByRole("spinbutton", { name: /^Shards/ }).fill("2");
+  const field = page.getByRole("spinbutton", { name: /^Topic partitions/ });
   await field.fill("3");
   await field.press("Enter");
   await person.elsewhere(link);
-  assert.ok((await person.place()).link.includes("&partitions=3&"));
+  const started = (await person.place()).link;
+  for (const setting of ["partitions=3", "shards=2", "durability=replicated", "shell=1"]) assert.ok(started.includes(`&${setting}&`), started);
   await groupTab(person, "partition 2").waitFor();
+  await page.getByText("it is lost if a quorum crashes at once").waitFor();
   await person.close();
 });
 
 test("the fields of a run that swarm drew have what it drew", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&seed=7&faults=swarm&plane=metadata&at=2000");
   await person.tab("Faults");
@@ -123,48 +130,8 @@ test("the fields of a run that swarm drew have what it drew", async () => {
   await person.close();
 });
 
-test("a run starts with as many shards as are asked for", async () => {
-  const person = await Person.calm(site);
-  await person.open(TWO);
-  await person.tab("Settings");
-  const { link } = await person.place();
-  const field = person.page.getByRole("spinbutton", { name: /^Shards/ });
-  await field.fill("2");
-  await field.press("Enter");
-  await person.elsewhere(link);
-  assert.ok((await person.place()).link.includes("&shards=2&"));
-  await person.close();
-});
-
-test("a run starts with the durability that is chosen, and says what it promises", async () => {
-  const person = await Person.calm(site);
-  const { page } = person;
-  await person.open(TWO);
-  await person.tab("Settings");
-  await page.getByText("it survives a power loss on all replicas").waitFor();
-  const { link } = await person.place();
-  await page.getByRole("combobox", { name: "Durability" }).selectOption("replicated");
-  await person.button("Start").click();
-  await person.elsewhere(link);
-  assert.ok((await person.place()).link.includes("&durability=replicated&"));
-  await page.getByText("it is lost if a quorum crashes at once").waitFor();
-  await person.close();
-});
-
-test("a run starts with clients that log in where that is ticked", async () => {
-  const person = await Person.calm(site);
-  await person.open(TWO);
-  await person.tab("Settings");
-  const { link } = await person.place();
-  await person.page.getByRole("checkbox", { name: "Clients log in" }).click();
-  await person.button("Start").click();
-  await person.elsewhere(link);
-  assert.ok((await person.place()).link.includes("&shell=1&"));
-  await person.close();
-});
-
 test("clients ask of the plane that is chosen, at the start and on the way", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(TWO);
   await person.tab("Settings");

@@ -7,10 +7,13 @@
 
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { chromium } from "playwright-core";
 import { dist, serve } from "../tools/server.mjs";
+
+/** `import` would first scan the whole bundle for its exports, which costs each test file half a second. @type {typeof import("playwright-core")} */
+const { chromium } = createRequire(import.meta.url)("playwright-core");
 
 /** Where pictures for a person's eye go; git ignores it. */
 export const pictures = fileURLToPath(new URL("./pictures/", import.meta.url));
@@ -61,12 +64,22 @@ const testFlags = [
  */
 export async function openSite(options) {
   if (!existsSync(join(dist, "index.html"))) {
-    throw new Error("the page is not built: run `cargo xtask test build` first");
+    throw new Error("the page is not built: run `cargo xtask test site` first");
   }
   const server = await serve(options);
   // Chromium refuses to start its sandbox as root.
   const chromiumSandbox = process.getuid?.() !== 0;
-  const browser = await chromium.launch({ executablePath: findChromium(), args: [...quietFlags, ...(isTest ? testFlags : [])], chromiumSandbox });
+  const launch = () => chromium.launch({ executablePath: findChromium(), args: [...quietFlags, ...(isTest ? testFlags : [])], chromiumSandbox });
+  // The only retry in the tests: a browser that failed to start has run nothing of the page.
+  const browser = await launch()
+    .catch((error) => {
+      console.warn(`starting the browser again after: ${error.message}`);
+      return launch();
+    })
+    .catch(async (error) => {
+      await server.close();
+      throw error;
+    });
   browser.on("context", (context) => context.on("page", ignoreLiveRegion));
   return {
     url: server.url,

@@ -54,7 +54,7 @@ function focusedName(person) {
 }
 
 test("crash, restart, cut and heal by the page's keys", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   assert.equal(await actsBy(person, "1", "c"), "205.crash.0");
   await person.replica(0, "crashed").waitFor();
@@ -67,7 +67,7 @@ test("crash, restart, cut and heal by the page's keys", async () => {
 });
 
 test("crash, cut, clog and heal by Tab and Enter", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   await tabTo(person, /^Replica 0, primary/);
   await person.page.keyboard.press("Enter");
@@ -94,7 +94,7 @@ test("crash, cut, clog and heal by Tab and Enter", async () => {
 });
 
 test("an armed tool takes the focus to its targets and gives it back", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`${RUNNING}&replicas=5`);
   const { keyboard } = person.page;
   await tabTo(person, /^Crash$/);
@@ -115,7 +115,7 @@ test("an armed tool takes the focus to its targets and gives it back", async () 
 });
 
 test("play, step, scrub, go back and return to live", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   const replay = await replayer();
   const live = await person.place();
@@ -167,7 +167,7 @@ test("play, step, scrub, go back and return to live", async () => {
 });
 
 test("the log is one stop for Tab, and arrows go through its rows", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   await tabTo(person, /^Event log$/);
   const tickOf = async () => Number.parseInt(await focusedName(person), 10);
@@ -226,7 +226,7 @@ test("share by keyboard, and Escape gives the focus back", async () => {
 });
 
 test("keys never take a letter from a field or Space from a button, and can be switched off", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.page.keyboard.press("1");
   await person.tab("Settings");

@@ -4,6 +4,7 @@
  * change a run in a way that a person cannot.
  */
 
+import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { glueUrl } from "../tools/glue.mjs";
 import { dist } from "../tools/server.mjs";
@@ -23,8 +24,13 @@ export const QUICK =
 
 /** @typedef {import("playwright-core").Locator} Locator */
 
+/** The shared page of each site, while no test is using it. @type {WeakMap<object, Person>} */
+const idle = new WeakMap();
+
 /** One visit to the page, in a browser context of its own. */
 export class Person {
+  #isShared = false;
+
   /**
    * @param {import("./harness.mjs").WatchedPage} watched
    * @param {string} url
@@ -45,6 +51,24 @@ export class Person {
    */
   static async calm(site, options = {}) {
     return new Person(await site.open({ reducedMotion: "reduce", ...options }), site.url);
+  }
+
+  /**
+   * The same, on the page that the last such test of the file closed, where `open` saves the page load. Panels, filters, branches
+   * and the speed are as that test left them, so use it only if the result does not depend on those. A failed test's page is not reused.
+   * @param {import("./harness.mjs").Site} site
+   */
+  static async shared(site) {
+    const person = idle.get(site) ?? (await Person.calm(site));
+    idle.delete(site);
+    person.#isShared = true;
+    person.close = async () => {
+      await person.page.keyboard.press("Escape");
+      assert.deepEqual(person.complaints, [], "the page complained");
+      await idle.get(site)?.page.context().close();
+      idle.set(site, person);
+    };
+    return person;
   }
 
   /**
@@ -87,10 +111,31 @@ export class Person {
    * Opens a link and waits until the page stands where the link says.
    * @param {string} fragment without `#`
    * @param {string} query
+   * @returns {Promise<void>}
    */
   async open(fragment, query = "") {
-    if (this.page.url() !== "about:blank") await this.page.goto("about:blank");
+    if (this.page.url() !== "about:blank") {
+      if (this.#isShared && fragment !== "" && query === "") return this.visit(fragment);
+      await this.page.goto("about:blank");
+    }
     await this.page.goto(`${this.url}${query}${fragment === "" ? "" : `#${fragment}`}`);
+    await this.stands();
+  }
+
+  /**
+   * Opens a run by changing the fragment, at a fifth of the cost of a page load.
+   * @param {string} fragment without `#`
+   */
+  async visit(fragment) {
+    if (this.page.url() === "about:blank") return this.open(fragment);
+    await this.page.evaluate(async (next) => {
+      const changed = new Promise((resolve) => addEventListener("hashchange", resolve, { once: true }));
+      // Clear the query, which would keep the last run's view and group.
+      history.replaceState(null, "", location.pathname + location.hash);
+      // The page ignores a fragment that has not changed.
+      location.assign(location.hash === `#${next}` ? `#${next}&` : `#${next}`);
+      await changed;
+    }, fragment);
     await this.stands();
   }
 

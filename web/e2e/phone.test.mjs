@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { PATHS } from "../pure/story/library.js";
+import { sized } from "../test/soak.mjs";
 import { dist } from "../tools/server.mjs";
 import { builtInStories } from "../tools/story-files.mjs";
 import { openSite } from "./harness.mjs";
@@ -22,17 +23,6 @@ before(async () => {
 after(async () => {
   await person?.close().finally(() => site.close());
 });
-
-async function open(link) {
-  const before = (await person.place()).link;
-  await page.evaluate((next) => {
-    // Clear the query, which would keep the last story's view and group.
-    history.replaceState(null, "", location.pathname + location.hash);
-    location.assign(`#${next}`);
-  }, link);
-  await person.elsewhere(before);
-  await person.stands();
-}
 
 /** Holds still before lifting, because a tap that follows a fling would only stop the scrolling. */
 async function swipe(x, y, dx, dy) {
@@ -62,12 +52,12 @@ async function assertSwipesChangeNothing(target, share = 0.5) {
 const card = () => page.getByRole("article", { name: "Story" });
 
 test("a vertical swipe changes no run, wherever it starts", async () => {
-  await open("v=1&story=a5&at=40");
+  await person.visit("v=1&story=a5&at=40");
   const stage = page.locator("vsr-stage");
   for (const target of [stage, person.replica(1), person.timeline, page.locator("vsr-matrix"), card(), person.button("Crash")])
     await assertSwipesChangeNothing(target);
 
-  await open("v=1&seed=7&replicas=5&at=300");
+  await person.visit("v=1&seed=7&replicas=5&at=300");
   await assertSwipesChangeNothing(person.speed, 0.9);
   const { x, y, width, height } = await stage.boundingBox();
   await swipe(x + 20, y + height / 2, width - 40, 0);
@@ -100,7 +90,7 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
 });
 
 test("arming a tool moves no replica", async () => {
-  await open("v=1&story=a9&at=40");
+  await person.visit("v=1&story=a9&at=40");
   const places = () => page.locator("vsr-stage .node").evaluateAll((nodes) => nodes.map((node) => node.getBoundingClientRect().toJSON()));
   const before = await places();
   assert.ok(before.length >= 5, `${before.length} nodes on the stage of five replicas`);
@@ -131,9 +121,9 @@ function inspect() {
 
 test("every card of the beginner path shows the cluster, the logs and its text at once, and its buttons keep their place", async () => {
   const stories = await builtInStories(dist);
-  for (const story of PATHS[0].ids) {
+  for (const story of PATHS[0].ids.slice(0, sized(2, undefined))) {
     const told = stories.find(({ name }) => name === story);
-    await open(`v=1&story=${story}`);
+    await person.visit(`v=1&story=${story}`);
     const onward = card().getByRole("button", { name: /^(Next|Show me|Skip ahead)$/ });
     await onward.waitFor();
     const { places } = await page.evaluate(inspect);
@@ -175,26 +165,26 @@ async function assertOnScreen(target) {
 }
 
 test("what a card refers to is on its screen: a read's result, the group, timestamps, long notes and the executor", async () => {
-  await open("v=1&story=kill9");
+  await person.visit("v=1&story=kill9");
   await goTo("An acknowledged write is lost");
   const read = page.getByTestId("read-back");
   await assertOnScreen(read);
   assert.match(await read.innerText(), /: “first”$/);
 
-  await open("v=1&story=a17");
+  await person.visit("v=1&story=a17");
   await goTo("The metadata primary goes silent");
   await assertOnScreen(page.getByRole("tab", { name: /^topic partition 1/, selected: true }).locator("small"));
 
-  await open("v=1&story=a44");
+  await person.visit("v=1&story=a44");
   await goTo("A primary with a correct clock");
   await assertOnScreen(person.matrix.getByText("+1 h"));
   assert.deepEqual((await person.matrix.locator(".step").allInnerTexts()).slice(-3), ["+1 µs", "+1 µs", "+1 h"]);
 
-  await open("v=1&story=halves");
+  await person.visit("v=1&story=halves");
   await goTo("The power fails");
   await assertOnScreen(page.locator("vsr-disks .notes p").last());
 
-  await open("v=1&story=tick");
+  await person.visit("v=1&story=tick");
   await person.button("Next poll").waitFor();
   // A share URL with a tick and no view opens in the Cluster view, whatever its story.
   await person.open("v=1&story=tick&at=61");
@@ -202,7 +192,7 @@ test("what a card refers to is on its screen: a read's result, the group, timest
 });
 
 test("a challenge's card leaves the whole cluster in view, and no card covers the Fuzz view", async () => {
-  await open("v=1&challenge=disruptive-backup");
+  await person.visit("v=1&challenge=disruptive-backup");
   const before = await person.replica(0).boundingBox();
   await person.button("Show hint").tap();
   await page.getByText("Hint 1.").waitFor();
@@ -213,7 +203,7 @@ test("a challenge's card leaves the whole cluster in view, and no card covers th
 
 test("the Legend button covers none of nine replicas on a small phone", async () => {
   await page.setViewportSize({ width: 360, height: 640 });
-  await open("v=1&seed=3&replicas=9&at=300");
+  await person.visit("v=1&seed=3&replicas=9&at=300");
   await person.view("Cluster");
   await person.replica(8).waitFor();
   const legend = await person.button("Legend").boundingBox();
@@ -227,14 +217,14 @@ test("the Legend button covers none of nine replicas on a small phone", async ()
     assert.ok(Math.min(across, down) < 8, `R${id}`);
   }
   await page.setViewportSize(PHONE);
-  await open("v=1&seed=5&replicas=9&clients=5&at=300");
+  await person.visit("v=1&seed=5&replicas=9&clients=5&at=300");
   await person.button("Legend").waitFor({ state: "hidden" });
 });
 
 test("on a low screen, a story's table is whole, and the fault tools stay", async () => {
   await page.setViewportSize({ width: 360, height: 640 });
   if (await page.getByRole("tablist", { name: "Views" }).isVisible()) await person.button("Explore").tap();
-  await open("v=1&story=a1");
+  await person.visit("v=1&story=a1");
   await goTo("R2's shorter log wins");
   await assertOnScreen(page.locator("vsr-view-change .notes p").last());
   await assertOnScreen(page.locator("vsr-fault-tools"));

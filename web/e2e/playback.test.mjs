@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { isSoak } from "../test/soak.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK, replayer } from "./person.mjs";
 
@@ -40,6 +41,7 @@ test("at the default speed, each phase of a failover can be read, and all take u
   await person.open("");
   await page.clock.runFor(3000);
   await watchFailover(person);
+  if (!isSoak) return person.close();
 
   await person.open("");
   await page.clock.runFor(3000);

@@ -46,7 +46,7 @@ function inkOn(page) {
 }
 
 test("pointing at a cell of the matrix lights its packets and its events, on the stage too", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(SLOW);
   await person.tab("Inspector");
@@ -71,7 +71,7 @@ test("pointing at a cell of the matrix lights its packets and its events, on the
 });
 
 test("the keyboard walks the matrix and lights what it stands on", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(SLOW);
   await person.tab("Inspector");
@@ -92,7 +92,7 @@ test("the keyboard walks the matrix and lights what it stands on", async () => {
 });
 
 test("a story tells its steps in words, and so do the rows it makes", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&story=a1&at=650");
   await person.tab("Settings");
@@ -123,7 +123,7 @@ test("on a phone, fault chips that do not fit can be scrolled to", async () => {
 });
 
 test("the legend opens on request, from the stage and from Help", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
   await person.explore();
   const legend = person.page.getByRole("list", { name: "Legend" });

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sized } from "../test/soak.mjs";
 import { isClean } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
@@ -44,7 +45,7 @@ function storyState(page) {
   return page.locator("vsr-presenter").evaluate((/** @type {any} */ { state: { caption, isPlaying } }) => ({ step: caption.step, ...caption.told, isPlaying }));
 }
 
-for (const [story, viewport] of STORIES) {
+for (const [story, viewport] of sized(STORIES.slice(1), STORIES)) {
   test(`Page Down alone presents ${story}, and every card fits ${viewport.width} × ${viewport.height}`, async () => {
     const person = await Person.hasty(site, { reducedMotion: "no-preference", viewport });
     const { page } = person;

@@ -8,16 +8,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseArgs } from "node:util";
+import { sized } from "../test/soak.mjs";
 import { dist } from "../tools/server.mjs";
 import { builtInStories } from "../tools/story-files.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 import { RandomInput } from "./random-input.mjs";
 
-const STEPS = 150;
 const HANG_MS = 45_000;
 const { values } = parseArgs({ options: { minutes: { type: "string", default: "0" }, seed: { type: "string" } } });
 const [minutes, firstSeed] = [Number(values.minutes), Number(values.seed ?? 1)];
+const STEPS = minutes > 0 || values.seed !== undefined ? 150 : sized(30, 150);
 assert.ok(minutes >= 0 && Number.isInteger(firstSeed), "--minutes and --seed take numbers");
 
 test("random input breaks nothing, and the final URL verifies", async (context) => {
@@ -25,7 +26,7 @@ test("random input breaks nothing, and the final URL verifies", async (context) 
   context.after(() => site.close());
   const stories = (await builtInStories(dist)).map((/** @type {{ link: string }} */ { link }) => link);
   const deadline = Date.now() + minutes * 60_000;
-  const lastSeed = values.seed === undefined ? 2 : firstSeed;
+  const lastSeed = values.seed === undefined ? sized(1, 2) : firstSeed;
   let seed = firstSeed;
   for (; seed <= lastSeed || Date.now() < deadline; seed += 1) await runSeed(site, seed, stories);
   context.diagnostic(`seeds ${firstSeed} to ${seed - 1}, ${STEPS} inputs each`);

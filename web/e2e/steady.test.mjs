@@ -5,6 +5,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sized } from "../test/soak.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
@@ -90,7 +91,7 @@ test("a phone says that a link is verified, as a wide page does", async () => {
 });
 
 test("nothing lies on the cells that prove a violation, and it is told in one line", async () => {
-  for (const viewport of [PHONE, { width: 1280, height: 720 }, { width: 1440, height: 900 }]) {
+  for (const viewport of [PHONE, { width: 1280, height: 720 }, { width: 1440, height: 900 }].slice(0, sized(1, undefined))) {
     const person = await Person.calm(site, { viewport });
     const { page } = person;
     await person.open(`${LOSES}&at=560`);
@@ -207,7 +208,7 @@ test("in a short window the cluster, narration and playback are visible and do n
     { width: 844, height: 390 },
     { width: 720, height: 420 },
     { width: 640, height: 360 },
-  ]) {
+  ].slice(sized(-1, 0))) {
     const person = await Person.calm(site, { viewport });
     for (const link of ["", `v=1&seed=7&${QUICK}&act=205.cut.0-12_230.cut.1-2&at=420`, `${LOSES}&at=600`]) {
       await person.open(link);
@@ -242,7 +243,7 @@ test("header and toolbar controls are whole and apart at every width", async () 
   const controls = page.locator("vsr-header, .toolbar").locator("button:visible, a:visible, input:visible, select:visible");
   for (const [height, isExploring] of [[390, false], [900, false], [390, true], [900, true]]) {
     if (isExploring) await person.explore();
-    for (const width of [320, 360, 390, 570, 600, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440]) {
+    for (const width of sized([320, 760, 1120], [320, 360, 390, 570, 600, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440])) {
       await page.setViewportSize({ width, height });
       await page.evaluate(() => new Promise(requestAnimationFrame));
       const boxes = await controls.evaluateAll((all) => all.map((each) => ({ ...each.getBoundingClientRect().toJSON(), name: each.textContent?.trim() })));

@@ -5,6 +5,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sized } from "../test/soak.mjs";
 import { openSite } from "./harness.mjs";
 import { engine, Person, QUICK, replayer } from "./person.mjs";
 
@@ -52,7 +53,7 @@ async function scrub(person, part) {
 }
 
 test("one request, step by step: Request, Prepare, PrepareOk, Reply", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&seed=7&load=0&act=1.warm.1&at=102");
   await person.tab("Events");
   await person.listEvents("replication", "packets");
@@ -84,7 +85,7 @@ test("one request, step by step: Request, Prepare, PrepareOk, Reply", async () =
 });
 
 test("a step back undoes a step on, event by event", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&at=150`);
   /** @type {string[]} */
   const there = [];
@@ -106,7 +107,7 @@ test("a step back undoes a step on, event by event", async () => {
 });
 
 test("a step back stops at every event, also at those that nothing is sent after", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&seed=7&load=0&act=1.warm.1_101.write.c0&at=104");
   /** @type {string[]} */
   const there = [];
@@ -143,7 +144,7 @@ test("a row of the log leads to just after its event", async () => {
 });
 
 test("scrubbing back and forth lands on the same hash at the same tick", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(LONG);
   const end = await isAsReplayed(person);
   /** @type {Map<number, string>} */
@@ -153,7 +154,7 @@ test("scrubbing back and forth lands on the same hash at the same tick", async (
     assert.equal(seen.get(tick) ?? hash, hash, `the hash at tick ${tick} is another than before`);
     seen.set(tick, hash);
   };
-  for (const part of [0.5, 0.1, 0.9, 0.5, 0.33, 0.1, 0.9]) {
+  for (const part of sized([0.5, 0.1, 0.5], [0.5, 0.1, 0.9, 0.5, 0.33, 0.1, 0.9])) {
     await scrub(person, part);
     await look();
   }
@@ -175,7 +176,7 @@ test("scrubbing back and forth lands on the same hash at the same tick", async (
 });
 
 test("where the hand stops that scrubs, the tables stop, too", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(LONG);
   const box = await person.timeline.boundingBox();
   assert.ok(box);
@@ -183,7 +184,7 @@ test("where the hand stops that scrubs, the tables stop, too", async () => {
   const y = box.y + box.height / 2;
   await mouse.move(box.x + box.width * 0.9, y);
   await mouse.down();
-  await mouse.move(box.x + box.width * 0.2, y, { steps: 30 });
+  await mouse.move(box.x + box.width * 0.2, y, { steps: sized(10, 30) });
   await mouse.up();
   await mouse.move(0, 0);
   await person.stands();
@@ -198,7 +199,7 @@ test("where the hand stops that scrubs, the tables stop, too", async () => {
 });
 
 test("the timeline of an opened link is painted with every view that led", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&act=300.crash.0_500.restart.0_600.crash.1&at=900`);
   const labels = await person.timeline.getByText(/^view \d+$/).allInnerTexts();
   assert.deepEqual(labels, ["view 0", "view 1", "view 2"]);
@@ -212,7 +213,7 @@ test("the timeline of an opened link is painted with every view that led", async
 });
 
 test("acting in the past starts a branch, and the old future keeps its hash", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&act=300.crash.0&at=500`);
   const old = await isAsReplayed(person);
   await scrub(person, 0.4);
@@ -243,7 +244,7 @@ test("acting in the past starts a branch, and the old future keeps its hash", as
 });
 
 test("undo goes back to before the act, redo forwards again", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&at=200`);
   await person.replica(0).click();
   await person.acts(person.button("Crash replica 0"));
@@ -286,7 +287,7 @@ test("images of the memory, restored in any order, say the same as when they wer
 });
 
 test("from every checkpoint, going on and acting gives what a fresh replay gives", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(LONG.replace("at=3000", "at=20000"));
   const end = await isAsReplayed(person);
   const all = await person.checkpoints();
@@ -299,7 +300,7 @@ test("from every checkpoint, going on and acting gives what a fresh replay gives
   const gaps = all.map((checkpoint, index) => [checkpoint, all[index + 1] ?? end.tick]).filter(([from, to]) => to - from >= 5 * ticksPerPixel);
   assert.ok(gaps.length >= 3, `${gaps.length} wide gaps between the checkpoints at ${all}`);
   // Each one costs three replays from the start.
-  for (const [checkpoint, next] of gaps.filter((_, index) => index % Math.ceil(gaps.length / 8) === 0)) {
+  for (const [checkpoint, next] of gaps.filter((_, index) => index % Math.ceil(gaps.length / sized(1, 8)) === 0)) {
     await scrub(person, (checkpoint + (next - checkpoint) * 0.5) / end.tick);
     const { tick } = await isAsReplayed(person);
     assert.ok(tick >= checkpoint && tick < next, `tick ${tick} is between ${checkpoint} and ${next}`);
@@ -369,7 +370,7 @@ test("a way that would take hours can be ended, and the tick reached is kept", a
 });
 
 test("who scrolls up the log reads on where it began, and what was in sight stays there", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&seed=211&clients=8&load=1&at=3000");
   /** @returns {Promise<number>} the tick of the highest row in sight */
   const highest = () =>
@@ -418,7 +419,7 @@ test("a phone keeps fewer checkpoints than a desktop", async () => {
 });
 
 test("text cannot be selected while the timeline is dragged, and can again afterwards", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&at=100");
   const selection = () => page.evaluate(() => getComputedStyle(document.documentElement).userSelect);

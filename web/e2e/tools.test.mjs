@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sized } from "../test/soak.mjs";
 import { isClean } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
@@ -32,8 +33,8 @@ const SIZES = [
   { width: 390, height: 844 },
 ];
 
-for (const viewport of SIZES) {
-  test(`charts, messages, estimates, fuzzing and comparisons by mouse, finger and keys at ${viewport.width} by ${viewport.height}`, async () => {
+for (const viewport of sized(SIZES.slice(-1), SIZES)) {
+  test(`charts, messages, estimates, fuzzing and comparisons by ${sized("", "mouse, ")}finger and keys at ${viewport.width} by ${viewport.height}`, async () => {
     const person = await Person.calm(site, { viewport, hasTouch: true });
     const { page } = person;
     await person.open("v=1&seed=7&clients=2&load=0.2&at=300&act=200.crash.1");
@@ -43,7 +44,7 @@ for (const viewport of SIZES) {
     await person.acts(person.button("Crash replica 0"));
     await person.seconds(1);
     await person.explore();
-    for (const [way, press] of Object.entries(WAYS)) {
+    for (const [way, press] of Object.entries(WAYS).slice(sized(1, 0))) {
       const see = (/** @type {Locator} */ found) => found.describe(`${found}, by ${way}`).waitFor();
       const view = async (/** @type {string} */ name) => {
         const tabs = page.getByRole("tablist", { name: "Views" });
@@ -69,7 +70,7 @@ for (const viewport of SIZES) {
       await press(estimate.getByRole("button", { name: "Estimate" }));
       await press(estimate.getByRole("button", { name: "Stop" }));
       await see(estimate.getByText("The estimate is incomplete."));
-      if (way === "mouse") await isClean(person, `Fuzz at ${viewport.width}`, { part: ".scene" });
+      if (way === "finger") await isClean(person, `Fuzz at ${viewport.width}`, { part: ".scene" });
 
       const hunt = page.getByRole("region", { name: "Fuzz seeds" });
       await press(hunt.getByRole("button", { name: "Fuzz" }));

@@ -16,7 +16,7 @@ before(async () => {
 after(() => site?.close());
 
 test("in the opening every press writes, and what waits is shown until a client is free", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("");
   await person.seconds(1);
   const { acts: before } = await person.place();
@@ -37,7 +37,7 @@ test("in the opening every press writes, and what waits is shown until a client 
 });
 
 test("with several clients, the visitor chooses which one sends", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&clients=3&at=110");
   await person.page.getByRole("combobox", { name: "Send from" }).selectOption("2");
   assert.equal(await person.acts(person.button("Send")), "111.send.c2.hello");
@@ -46,7 +46,7 @@ test("with several clients, the visitor chooses which one sends", async () => {
 });
 
 test("a press that is refused says why once, and leaves nothing in the link", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&act=205.cut.0-1&at=210`);
   const before = await person.place();
   await person.link(0, 1, ": ").focus();

@@ -5,11 +5,11 @@
 
 import assert from "node:assert/strict";
 import { readFile, readdir } from "node:fs/promises";
-import { existsSync } from "node:fs";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { glueUrl } from "../tools/glue.mjs";
 import { dist } from "../tools/server.mjs";
+import { epochTest } from "./soak.mjs";
 
 const museum = fileURLToPath(new URL("../../engine/tests/links/", import.meta.url));
 
@@ -44,9 +44,7 @@ test("the museum has links of released builds", () => {
 });
 
 for (const [epoch, links] of museums) {
-  const isThere = existsSync(`${dist}v/${epoch}`);
-  const skip = isThere ? false : `dist/v/${epoch} is not there: \`cargo xtask dist\` makes it`;
-  test(`links of epoch ${epoch} are verified in their own build`, { skip }, async () => {
+  epochTest([Number(epoch)], `links of epoch ${epoch} are verified in their own build`, async () => {
     const glue = await engineOf(epoch);
     /** @type {string[]} */
     const differ = [];

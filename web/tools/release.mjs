@@ -25,10 +25,10 @@ const UNIX = 3;
 /**
  * @param {string} site
  * @param {string} output
+ * @param {(string | number)[]} epochs the earlier epochs that the site must have
  * @returns {string} the path of a zip that holds the folder `vsr/`
  */
-export function packSite(site, output) {
-  const epochs = readFileSync(join(web, "../engine/epochs.txt"), "utf8").match(/^\d+/gm) ?? [];
+export function packSite(site, output, epochs = readFileSync(join(web, "../engine/epochs.txt"), "utf8").match(/^\d+/gm) ?? []) {
   const missing = ["index.html", ...epochs.map((epoch) => `v/${epoch}/index.html`)].find((page) => !existsSync(join(site, page)));
   if (missing) throw new Error(`${join(site, missing)} is missing. Run \`cargo xtask dist\` in a clone with the whole git history.`);
   const paths = readdirSync(site, { recursive: true, encoding: "utf8" }).filter((path) => !path.startsWith(".") && statSync(join(site, path)).isFile());

@@ -16,7 +16,7 @@ after(() => site?.close());
 const QUIET = "v=1&seed=7&load=0&heartbeat=6&heartbeat-wait=18&probe=20&repair-retry=20&slots=32&do=1.warm.6&at=204";
 
 test("each verb of a disk has its button, and its button its act", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(QUIET);
   await person.replica(1, "backup").click();
   await person.button("Disk…").click();
@@ -55,7 +55,7 @@ test("each verb of a disk has its button, and its button its act", async () => {
 });
 
 test("damage goes to the group on show, and other faults to the whole disk", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&seed=7&plane=metadata&load=0.5&delay-mean=1&at=900");
   await person.page.getByRole("tab", { name: /^metadata/ }).click();
   await person.tab("Faults");
@@ -67,7 +67,7 @@ test("damage goes to the group on show, and other faults to the whole disk", asy
 });
 
 test("a replica whose sync failed says why it stops, and is back by itself", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(QUIET.replace("load=0", "load=0.2"));
   await person.replica(1, "backup").click();
@@ -80,7 +80,7 @@ test("a replica whose sync failed says why it stops, and is back by itself", asy
 });
 
 test("an act that finds nothing to do says why at once", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(QUIET);
   await person.replica(1, "backup").click();
   await person.button("Disk…").click();
@@ -92,7 +92,7 @@ test("an act that finds nothing to do says why at once", async () => {
 });
 
 test("a damaged op is cracked in matrix, journal and stage until it is repaired", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(QUIET.replace("&at=204", "&act=200.corrupt.1.op5.prepare&at=204"));
   const damaged = page.getByRole("row", { name: /replica 1/ }).getByRole("cell", { name: "op 5 of view 0, committed, damaged on disk" });
@@ -115,7 +115,7 @@ test("a damaged op is cracked in matrix, journal and stage until it is repaired"
 });
 
 test("rates of disks are settings of the script, and say what follows from them", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(QUIET);
   await person.tab("Settings");
@@ -148,7 +148,7 @@ test("rates of disks are settings of the script, and say what follows from them"
 });
 
 test("swarm draws everything and prints every value", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(QUIET);
   await person.tab("Settings");
@@ -167,7 +167,7 @@ test("swarm draws everything and prints every value", async () => {
 });
 
 test("swarm chosen in a running run is an act", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open(QUIET);
   await person.tab("Faults");
   assert.equal(await person.acts(person.page.getByRole("group", { name: "Fault profile" }).getByRole("button", { name: "swarm" })), "205.profile.swarm");
@@ -176,7 +176,7 @@ test("swarm chosen in a running run is an act", async () => {
 });
 
 test("the knobs of the protocol are acts, with a sentence each", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
   await person.tab("Settings");

@@ -5,6 +5,7 @@ import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { isSoak } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { pictures, takesScreenshots } from "../harness.mjs";
 import { openHost } from "../host-page.mjs";
@@ -124,6 +125,7 @@ test("the story path opens in the Executor view, which follows the cards", async
 test("the running task and the waits are shown with 1 and 4 shards, on a desktop, a phone and in an embed", async () => {
   for (const [shards, story] of Object.entries({ 1: "tick", 4: "hop" })) {
     for (const [name, options] of Object.entries({ desktop: {}, phone: PHONE })) {
+      if (!isSoak && (shards === "1") !== (name === "desktop")) continue;
       const person = await open(`v=1&story=${story}&at=61`, "&poll=62.2", options);
       await see(person, "running");
       await see(person, "waiting for fsync");

@@ -30,7 +30,7 @@ async function hunt(person, seeds, first = 1) {
 }
 
 test("every strategy is the default, and its failure opens as a violated run", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&seed=5&mutations=M25&at=10", "?view=fuzz");
   const panel = await hunt(person, 3);
   await panel.getByText("workload-fuzz sweep --all --seeds 1..=3 --mutations M25").waitFor();
@@ -148,7 +148,7 @@ test("a run that loses a write shrinks, and its estimate leads to the decisive a
 });
 
 test("charts have axes that seek, and the slowest request leads to its messages", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&seed=211&replicas=5&faults=heavy&at=2400");
   await person.view("Charts");
@@ -171,7 +171,7 @@ test("charts have axes that seek, and the slowest request leads to its messages"
 });
 
 test("two branches are compared on one time axis, with their first difference described and marked in the log", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&seed=7&clients=2&load=0.1&at=600");
   await page.keyboard.press("Shift+ArrowLeft");

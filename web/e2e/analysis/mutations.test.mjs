@@ -21,7 +21,7 @@ function rules(person) {
 }
 
 test("rules are taken out one by one, several at once, and each says what it is for", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
   await person.tab("Rules");
@@ -44,7 +44,7 @@ test("rules are taken out one by one, several at once, and each says what it is 
 });
 
 test("a violation stops the run, stands in red wherever it belongs, and the run goes on past it", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(`${LOSES}&at=560`);
   assert.equal(await page.locator("vsr-timeline .bad").count(), 0);
@@ -96,7 +96,7 @@ test("Break it names the lost write by its op, and every rule that it disables",
 });
 
 test("the same schedule with the rule in force violates nothing", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&story=a3&at=900");
   assert.equal(await person.page.locator("vsr-timeline .bad").count(), 0);
   assert.equal(await person.page.getByRole("button", { name: /involved in a violation/ }).count(), 0);
@@ -104,7 +104,7 @@ test("the same schedule with the rule in force violates nothing", async () => {
 });
 
 test("a clock is set by hand, ahead and behind, and says how far it is off", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
   await person.replica(2, "backup").click();

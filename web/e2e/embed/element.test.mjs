@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
+import { sized } from "../../test/soak.mjs";
 import { frameOf, openHost, pressPlay, replica, STORY } from "../host-page.mjs";
 
 const host = await openHost();
@@ -110,9 +111,9 @@ test("it plays in a cross-origin isolated page and in a sandbox, given the heade
 test("a hidden embed reports the tick at which it stopped", async () => {
   const { page, embed, close } = await host.post('<vsr-playground id="v" seed="7" speed="1"></vsr-playground>');
   await pressPlay(embed);
-  await page.waitForFunction("v.status?.tick > 400");
+  await page.waitForFunction("v.status?.tick > 100");
   const shownTick = () => embed.locator("vsr-app").evaluate((app) => app.tick);
-  for (let round = 0; round < 3; round += 1) {
+  for (let round = 0; round < sized(1, 3); round += 1) {
     await page.evaluate('v.style.opacity = "0"');
     let tick;
     for (let tries = 0; tick !== (await shownTick()); tries += 1) {

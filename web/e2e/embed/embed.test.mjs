@@ -5,6 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { gzipSync } from "node:zlib";
+import { sized } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { frameOf, openHost } from "../host-page.mjs";
 
@@ -302,7 +303,7 @@ test("every piece of code in the manual does what it says", async () => {
   }
 });
 
-for (const width of [1440, 820, 390]) {
+for (const width of sized([390], [1440, 820, 390])) {
   test(`the sample post is driven by buttons and by scrolling, ${width} px wide`, async () => {
     const { page, picture, close } = await site.open({ viewport: { width, height: 900 } });
     const inBoth = async (/** @type {string} */ moment) => {

@@ -1,24 +1,20 @@
 /** Embeds made by earlier releases keep playing, in the real archived builds under `dist/v/`. */
 
 import assert from "node:assert/strict";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { packStory } from "../../pure/story/url.js";
-import { dist } from "../../tools/server.mjs";
+import { epochTest, NEWEST_EPOCH } from "../../test/soak.mjs";
 import { CHALLENGE, openHost, pressPlay, replica } from "../host-page.mjs";
 
 const host = await openHost();
 after(() => host.close());
 
-const needs = (/** @type {number} */ epoch) => ({
-  skip: !existsSync(`${dist}v/${epoch}/index.html`) && `the build of epoch ${epoch} is not in dist/v/${epoch}`,
-});
-
 /** Copied from the Share dialog of that commit. @type {{ name: string, html: string }[]} */
 const snippets = JSON.parse(readFileSync(new URL("../data/embeds-ec2b105.json", import.meta.url), "utf8"));
 
 for (const { name, html } of snippets) {
-  test(`a snippet from ec2b105 plays: ${name}`, needs(2), async () => {
+  epochTest(html.includes("epoch=2") ? [2] : [], `a snippet from ec2b105 plays: ${name}`, async () => {
     const { page, embed, close } = await host.post(html);
     const send = (/** @type {object} */ command) =>
       page.evaluate((fields) => frames[0]?.postMessage({ app: "vsr-playground", version: 1, ...fields }, "*"), command);
@@ -44,7 +40,7 @@ const epoch3 = Object.fromEntries(
 );
 const ARCHIVE_3 = 'iframe[src*="/v/3/"]';
 
-test("a run from 74866c6 plays in its archived build, with its hash", needs(3), async () => {
+epochTest([3], "a run from 74866c6 plays in its archived build, with its hash", async () => {
   const { page, embed, close } = await host.post(epoch3["free run"]);
   await page.evaluate('addEventListener("message", ({ data }) => (window["last_" + data.type] = data))');
   await embed.getByRole("img", { name: /crashed/ }).waitFor();
@@ -60,7 +56,7 @@ for (const [name, text] of [
   ["own story", "C0 sends a request."],
   ["challenge", "0 of 1"],
 ]) {
-  test(`a snippet from 74866c6 shows its cards: ${name}`, needs(3), async () => {
+  epochTest([3], `a snippet from 74866c6 shows its cards: ${name}`, async () => {
     const { embed, close } = await host.post(epoch3[name]);
     await pressPlay(embed);
     await embed.frameLocator(ARCHIVE_3).getByText(text).first().waitFor();
@@ -76,20 +72,22 @@ test("a snippet from 74866c6 without its epoch plays on the current engine", asy
   await close();
 });
 
-test("an embed of epoch 2 obeys the element, and can move on to a current run", needs(2), async () => {
-  const { page, embed, close } = await host.post('<vsr-playground id="v" link="v=1&seed=7&epoch=2"></vsr-playground>');
-  await page.evaluate('v.seek(300); v.act("crash.0")');
-  await page.waitForFunction('v.state.includes("act=301.crash.0&at=301&epoch=2")');
-  await replica(embed.frameLocator('iframe[src*="/v/2/"]'), 0, "crashed").waitFor();
-  await page.evaluate("v.reset()");
-  await page.waitForFunction('v.status.tick === 0 && !v.state.includes("act=")');
-  await page.evaluate('v.load("v=1&replicas=5")');
-  await replica(embed, 4).waitFor();
-  assert.equal(await embed.locator("iframe").count(), 0);
-  await close();
-});
+for (const epoch of [2, NEWEST_EPOCH]) {
+  epochTest([epoch], `an embed of epoch ${epoch} obeys the element, and can move on to a current run`, async () => {
+    const { page, embed, close } = await host.post(`<vsr-playground id="v" link="v=1&seed=7&epoch=${epoch}"></vsr-playground>`);
+    await page.evaluate('v.seek(300); v.act("crash.0")');
+    await page.waitForFunction(`v.state.includes("act=301.crash.0&at=301&epoch=${epoch}")`);
+    await replica(embed.frameLocator(`iframe[src*="/v/${epoch}/"]`), 0, "crashed").waitFor();
+    await page.evaluate("v.reset()");
+    await page.waitForFunction('v.status.tick === 0 && !v.state.includes("act=")');
+    await page.evaluate('v.load("v=1&replicas=5")');
+    await replica(embed, 4).waitFor();
+    assert.equal(await embed.locator("iframe").count(), 0);
+    await close();
+  });
+}
 
-test("an embed of epoch 1 plays on the current engine and links to the exact replay", needs(1), async () => {
+epochTest([1], "an embed of epoch 1 plays on the current engine and links to the exact replay", async () => {
   const { page, context, embed, close } = await host.post('<vsr-playground id="v" link="v=1&seed=7&epoch=1"></vsr-playground>');
   await pressPlay(embed);
   await page.waitForFunction("v.status?.tick > 0");
@@ -100,7 +98,7 @@ test("an embed of epoch 1 plays on the current engine and links to the exact rep
   await close();
 });
 
-test("a challenge in an archived build waits too", needs(3), async () => {
+epochTest([3], "a challenge in an archived build waits too", async () => {
   const { page, embed, close } = await host.post(
     `<vsr-playground id="v" link="v=1&load=0&do=0.warm.1&epoch=3&text=${await packStory(CHALLENGE)}"></vsr-playground>`,
   );

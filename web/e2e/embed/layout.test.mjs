@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
+import { sized } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { buttonsInView, frameOf, openEmbedTab, openHost, pressPlay, replica } from "../host-page.mjs";
 
@@ -115,7 +116,7 @@ test("a card's buttons are in view in Share's iframe on a phone, and in one that
     await author.page.locator("vsr-card article").waitFor();
     const code = await (await openEmbedTab(author.page))();
     assert.match(code, /height="560"/);
-    for (const height of [560, 420, 260]) {
+    for (const height of sized(run.startsWith("story") ? [260] : [560], [560, 420, 260])) {
       const { embed, close } = await host.post(code.replace('height="560"', `height="${height}"`), PHONE);
       await pressPlay(embed);
       await buttonsInView(embed);
@@ -134,8 +135,8 @@ test("a card's buttons are in view in Share's iframe on a phone, and in one that
   await author.close();
 });
 
-test("every card of every built-in story fits at 360 px", async () => {
-  const stories = Object.keys(JSON.parse(await readFile(`${dist}stills.json`, "utf8")));
+test(`every card of ${sized("three built-in stories", "every built-in story")} fits at 360 px`, async () => {
+  const stories = sized(["a3", "kill9", "raft"], Object.keys(JSON.parse(await readFile(`${dist}stills.json`, "utf8"))));
   const { page, close } = await host.post('<vsr-playground id="v" seed="7"></vsr-playground>', PHONE);
   const frame = page.frames()[1] ?? assert.fail("no frame");
   assert.equal(await page.evaluate("v.offsetWidth"), 360);
@@ -154,7 +155,7 @@ test("every card of every built-in story fits at 360 px", async () => {
       cards += 1;
     }
   }
-  assert.ok(cards > 200, `${cards} cards`);
+  assert.ok(cards > sized(10, 200), `${cards} cards`);
   await close();
 });
 

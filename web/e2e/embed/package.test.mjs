@@ -1,8 +1,7 @@
 /**
  * The npm package and the recipes, run with the commands and files that the documentation gives.
  *
- * `cargo xtask test hosting` puts Hugo and mdBook on PATH. `VSR_BUILD_FROM_GIT=1` makes the install from git compile the site instead
- * of reusing `dist/`.
+ * `cargo xtask test hosting` puts Hugo and mdBook on PATH.
  */
 
 import assert from "node:assert/strict";
@@ -16,6 +15,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { build } from "esbuild";
 import { codeFor } from "../../pure/share/snippets.js";
+import { isSoak, soakTest } from "../../test/soak.mjs";
 import { NOTICES, notices } from "../../tools/notices.mjs";
 import { dist } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
@@ -166,14 +166,17 @@ test("the third-party notices match the dependencies", async () => {
   assert.ok((await readFile(NOTICES, "utf8")) === notices(), "run `node web/tools/notices.mjs`");
 });
 
-test("the package installs from a git URL", { skip: !existsSync(join(repository, ".git")) && "this is not a git checkout" }, async () => {
+const needsGit = { skip: !existsSync(join(repository, ".git")) && "this is not a git checkout" };
+
+// The soak installs it as users do, which compiles the site. The short case packs `dist/` instead.
+test(`the package installs from a git URL${isSoak ? ", and builds the site" : ", given a built site"}`, needsGit, async () => {
   const folder = await newProject({ "index.html": '<!doctype html><script src="vsr/embed.js"></script><vsr-playground seed="7"></vsr-playground>' });
-  await sh(INSTALL_FROM_GIT.replace("REPOSITORY_URL", repositoryUrl.href), folder, process.env.VSR_BUILD_FROM_GIT ? {} : { VSR_SITE: dist });
+  await sh(INSTALL_FROM_GIT.replace("REPOSITORY_URL", repositoryUrl.href), folder, { VSR_SITE: isSoak ? "" : dist });
   await sh("npx vsr-playground copy vsr", folder);
   await crashReplicaIn(folder);
 });
 
-test("VitePress renders on the server, and plays a fenced story", async () => {
+soakTest("VitePress renders on the server, and plays a fenced story", async () => {
   const story = `<script setup>\nimport "vsr-playground";\n</script>\n\n${FENCED_STORY}`;
   const folder = await followRecipe("VitePress", { "story.md": story }, { vitepress: "1.6.4" });
   await sh("npx vitepress build", folder);
@@ -195,7 +198,7 @@ test("React compiles under strict TypeScript and passes its props", async () => 
   await crashReplicaIn(join(folder, "public"), assertLoadIsSettingAndMethod);
 });
 
-test("reveal.js keeps its layout and its keys, and a hidden slide pauses", async () => {
+soakTest("reveal.js keeps its layout and its keys, and a hidden slide pauses", async () => {
   await crashReplicaIn(await followRecipe("reveal.js", {}, { "reveal.js": "6.0.2" }), async (page) => {
     assert.equal(await page.evaluate("v.offsetHeight"), 520, "the height that it has before it loads");
     await page.keyboard.press("ArrowRight");
@@ -234,23 +237,23 @@ async function checkMkDocs(packages, settings = "") {
 }
 
 // The default theme loads its highlighter from another host, which tests must not contact.
-test("MkDocs plays the author's story, in every documented form", needsPython, () => checkMkDocs(MKDOCS, "theme: { name: mkdocs, highlightjs: false }\n"));
+soakTest("MkDocs plays the author's story, in every documented form", needsPython, () => checkMkDocs(MKDOCS, "theme: { name: mkdocs, highlightjs: false }\n"));
 
-test("Material for MkDocs plays the author's story, in every documented form", needsPython, () =>
+soakTest("Material for MkDocs plays the author's story, in every documented form", needsPython, () =>
   checkMkDocs(
     `${MKDOCS} mkdocs-material==9.8.3`,
     "theme: { name: material, font: false, features: [content.code.copy] }\nmarkdown_extensions: [pymdownx.superfences]\n",
   ),
 );
 
-test("Sphinx plays embeds and a wrapped story", needsPython, async () => {
+soakTest("Sphinx plays embeds and a wrapped story", needsPython, async () => {
   const raw = `<vsr-playground at="64"><pre>\n${STORY}\n</pre></vsr-playground>`.replace(/^(?=.)/gm, "   ");
   const [folder, bin] = await Promise.all([followRecipe("Sphinx", { "story.rst": `:orphan:\n\n.. raw:: html\n\n${raw}\n` }), pipInstall("sphinx==9.0.4")]);
   await sh(`"${bin}/sphinx-build" --fail-on-warning . _build`, folder);
   await crashReplicaIn(join(folder, "_build"), (page, url) => assertStoryPlays(page, `${url}story.html`));
 });
 
-test("Eleventy plays embeds and a fenced story, and builds even if it takes the manual for templates", async () => {
+soakTest("Eleventy plays embeds and a fenced story, and builds even if it takes the manual for templates", async () => {
   const folder = await followRecipe("Eleventy", { "story.md": `<script src="/vsr/embed.js"></script>\n\n${FENCED_STORY}` }, { "@11ty/eleventy": "3.1.8" });
   await sh("npx @11ty/eleventy", folder);
   await crashReplicaIn(join(folder, "_site"), (page, url) => assertStoryPlays(page, `${url}story/`));
@@ -258,7 +261,7 @@ test("Eleventy plays embeds and a fenced story, and builds even if it takes the 
   await sh("npx @11ty/eleventy --dryrun", folder);
 });
 
-test("Astro plays embeds, and stories in MDX", async () => {
+soakTest("Astro plays embeds, and stories in MDX", async () => {
   const script = '<script src="/vsr/embed.js"></script>\n\n';
   const files = {
     "astro.config.mjs": 'import mdx from "@astrojs/mdx"; export default { integrations: [mdx()] };',
@@ -281,7 +284,7 @@ test("Astro plays embeds, and stories in MDX", async () => {
   });
 });
 
-test("mdBook plays embeds and a fenced story", needs("mdbook"), async () => {
+soakTest("mdBook plays embeds and a fenced story", needs("mdbook"), async () => {
   const folder = await followRecipe("mdBook", {
     "book.toml": "",
     "src/SUMMARY.md": "- [One](chapter.md)\n- [Two](story.md)\n",
@@ -291,7 +294,7 @@ test("mdBook plays embeds and a fenced story", needs("mdbook"), async () => {
   await crashReplicaIn(join(folder, "book"), (page, url) => assertStoryPlays(page, `${url}story.html`));
 });
 
-test("Hugo plays embeds, and keeps a caption from Share as typed", needs("hugo"), async () => {
+soakTest("Hugo plays embeds, and keeps a caption from Share as typed", needs("hugo"), async () => {
   const caption = 'A "quote", &amp; `code` >}} and C:\\';
   const [shortcode = "", call] = codeFor("hugo", {
     address: `/vsr/embed.html?${new URLSearchParams({ caption })}#v=1&seed=7`,

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sized } from "../../test/soak.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
@@ -35,7 +36,7 @@ test("every link that is put into the address opens, also when the page is about
   const person = await Person.hasty(site, { reducedMotion: "no-preference" });
   await person.open(`v=1&seed=1&${QUICK}`);
   await person.write();
-  for (let seed = 2; seed <= 13; seed += 1) {
+  for (let seed = 2; seed <= sized(4, 13); seed += 1) {
     // The address is changed and the tab is busy until the page's next writing is due: that comes first then.
     await person.page.evaluate((hash) => {
       location.hash = hash;
@@ -99,7 +100,7 @@ test("the memory of runs that were left comes back", async () => {
   const before = await held();
   // The run, the copy that runs ahead of it, and the xz decoder.
   assert.ok(before.length >= 1 && before.length <= 3, `${before.length} memories`);
-  for (let seed = 2; seed <= 41; seed += 1) await goTo(person, `v=1&seed=${seed}&at=300`);
+  for (let seed = 2; seed <= sized(9, 41); seed += 1) await goTo(person, `v=1&seed=${seed}&at=300`);
   const after = await held();
   assert.ok(after.length <= 3, `${after.length} memories, ${Math.round(after.reduce((sum, bytes) => sum + bytes, 0) / 2 ** 20)} MiB`);
   await person.close();

@@ -8,6 +8,7 @@ import { stillOf } from "../../pure/share/still.js";
 import { packStory } from "../../pure/story/url.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
+import { isSoak, sized, soakTest } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { engine, Person, QUICK } from "../person.mjs";
@@ -98,7 +99,8 @@ test("from the bare page, three presses save a looping GIF of the crash and the 
   await person.close();
 });
 
-test("a range gives the same GIF under CPU throttling", async () => {
+// `storyboard.test.mjs` has the short case.
+soakTest("a range gives the same GIF under CPU throttling", async () => {
   const person = await Person.calm(site);
   await person.open(CRASHED);
   await openClip(person);
@@ -167,15 +169,17 @@ test("on a phone, a bad or long range is rejected before an encoder loads, and a
     ["300", "200", /must end after it starts/],
     ["70000", "70100", /must start by tick \d+/],
     ["tick 0", " 50,000", /too long: a clip plays for at most 5 minutes/],
-  ]) {
+  ].slice(...sized([1, -1], []))) {
     await setRange(person, from, to);
     await page.getByText(message).waitFor();
     await person.button("Save as GIF").tap({ force: true });
   }
   assert.deepEqual(encoders, []);
-  await isClean(person, "a range that is too long");
+  await isClean(person, "a bad range");
 
-  await person.button(/^End at tick \d+$/).tap();
+  // Finding where a range gets too long takes seconds. `storyboard.test.mjs` has that case too.
+  if (isSoak) await person.button(/^End at tick \d+$/).tap();
+  else await setRange(person, "0", "1000");
   await person.button("Save as GIF").tap();
   await page.locator('progress:not([value="0"])').waitFor();
   await person.button("Cancel").press("Enter");
@@ -189,7 +193,7 @@ test("on a phone, a bad or long range is rejected before an encoder loads, and a
 });
 
 test("markup and emoji in a whole story stay text", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   const text = '</text><img src=x onerror="alert(1)"> &amp; 💥';
   const story = `# A ](title) 🎉\n\nThe hook.\n\n## The crash\n\n    4.crash.0\n\n\`${text}\`\n`;

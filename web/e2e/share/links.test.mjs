@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sized } from "../../test/soak.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK, replayer } from "../person.mjs";
 
@@ -79,7 +80,7 @@ const BROKEN = [
   ["another form", "v=2&seed=1", /v: 2; expected v=1/],
   ["a mistyped key", "v=1&sede=5", /sede: unknown URL key; expected seed/],
   ["no link at all", "hello", /hello/],
-];
+].slice(0, sized(1, undefined));
 
 test("each broken link has its own message, beside a default cluster that works", async () => {
   const person = await Person.calm(site);

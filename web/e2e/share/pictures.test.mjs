@@ -3,16 +3,10 @@
  * in `web/e2e/pictures/`, for every combination of layout and theme.
  */
 
-import { after, before, test } from "node:test";
+import { test } from "node:test";
+import { isSoak } from "../../test/soak.mjs";
 import { openSite, takesScreenshots } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
-
-/** @type {import("../harness.mjs").Site} */
-let site;
-before(async () => {
-  site = await openSite();
-});
-after(() => site?.close());
 
 const RUN = `v=1&seed=7&${QUICK}`;
 const TROUBLE = `${RUN}&clients=2&act=205.cut.0-12_230.clog.1to2.0_236.delay.2toc0.20&at=262`;
@@ -27,9 +21,11 @@ for (const [form, viewport] of /** @type {const} */ ([
   ["narrow", { width: 390, height: 844 }],
 ])) {
   for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
-    // Two tours visit every state in both layouts and both themes.
-    if (!takesScreenshots && (form === "wide") !== (colorScheme === "light")) continue;
-    test(`tour of the ${form} ${colorScheme} page`, async () => {
+    // Two tours visit every state in both layouts and both themes. Other tests cover each state.
+    if (!takesScreenshots && !(isSoak && (form === "wide") === (colorScheme === "light"))) continue;
+    test(`tour of the ${form} ${colorScheme} page`, async (context) => {
+      const site = await openSite();
+      context.after(site.close);
       const person = await Person.calm(site, { viewport, colorScheme });
       const { page } = person;
       const picture = (/** @type {string} */ name) => person.loaded().then(() => person.picture(`${form}-${colorScheme}-${name}`));

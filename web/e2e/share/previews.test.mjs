@@ -83,7 +83,7 @@ test("a preview page opens its run, and Share uses it until the run is changed",
   assert.equal(page.url(), url.replace("story/a5.html", ""));
 
   for (const changed of ["story=a5&seed=8", "story=a5&mutations=M01", "story=a5&act=5.crash.2&at=10", "challenge=failover&act=60.crash.0&at=70", "seed=211"]) {
-    await person.open(`v=1&${changed}`);
+    await person.visit(`v=1&${changed}`);
     assert.equal(new URL(await share(person)).pathname, "/vsr/", changed);
   }
   await person.close();

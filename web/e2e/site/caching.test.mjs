@@ -24,11 +24,13 @@ after(() => site?.close());
 async function visit(context, fault) {
   /** @type {string[]} */
   const requests = [];
+  let wrongResponses = 0;
   const count = (/** @type {string} */ file) => requests.filter((each) => each === file).length;
   const server = createServer(async (request, response) => {
     const file = new URL(request.url ?? "", "http://host").pathname.slice(1) || "index.html";
     requests.push(file);
     const status = fault(file, count(file));
+    if (status) wrongResponses += 1;
     const type = Object.entries(TYPES).find(([ending]) => file.endsWith(`.${ending}`))?.[1] ?? "application/octet-stream";
     response.writeHead(status ?? 200, { "Content-Type": type, "Cache-Control": file === "index.html" ? "no-cache" : "max-age=31536000, immutable" });
     response.end(status ? "<html>Deploying</html>" : await readFile(dist + file).catch(() => ""));
@@ -40,7 +42,11 @@ async function visit(context, fault) {
     server.close().closeAllConnections();
   });
   await page.goto(`http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (server.address()).port}/#v=1&story=a5`);
-  return { page, count, runs: () => page.getByRole("heading", { name: "Split brain" }).waitFor() };
+  const runs = async () => {
+    await page.getByRole("heading", { name: "Split brain" }).waitFor();
+    assert.ok(wrongResponses > 0, "the page never requested the faulty file");
+  };
+  return { page, count, runs };
 }
 
 test("one wrong response for the engine or a story is replaced in the cache", async (context) => {
@@ -59,8 +65,9 @@ test("without the .xz file the page uses the .wasm file", async (context) => {
 });
 
 test("a wrong response for the engine's glue is bypassed", async (context) => {
-  const { runs } = await visit(context, (file, nth) => (file === "sim-glue.js" && nth === 1 ? 200 : undefined));
+  const { count, runs } = await visit(context, (file, nth) => (file === "sim-glue.js" && nth === 1 ? 200 : undefined));
   await runs();
+  assert.equal(count("sim-glue.js"), 2);
 });
 
 test("after a wrong response for the page's bundle, a reload works", async (context) => {

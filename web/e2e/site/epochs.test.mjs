@@ -2,19 +2,21 @@
 
 import assert from "node:assert/strict";
 import { mkdir, readFile, rm, symlink } from "node:fs/promises";
-import { existsSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { after, before, test } from "node:test";
+import { epochTest, NEWEST_EPOCH, sized } from "../../test/soak.mjs";
 import { epochsOnDemand } from "../../tools/epochs.mjs";
 import { glueUrl } from "../../tools/glue.mjs";
 import { dist } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
-const EPOCH = (await readFile(new URL("../../../engine/epochs.txt", import.meta.url), "utf8")).trim().split("\n").length + 1;
-const EARLIER = join(dist, "v/1");
-const needsEarlier = { skip: existsSync(join(EARLIER, "index.html")) ? false : "the build of epoch 1 is not in dist/v/1" };
+const EPOCH = NEWEST_EPOCH + 1;
+/** The epoch of the tests that hold for any. The soak takes the one that differs most from the current page. */
+const OLD = sized(NEWEST_EPOCH, 1);
+const EARLIER = join(dist, `v/${OLD}`);
 
 /** @type {import("../harness.mjs").Site} */
 let site;
@@ -36,7 +38,7 @@ async function siteThatMakes(name, make) {
   return openSite({ root, bring: epochsOnDemand(root, (epoch) => make(join(root, "v", epoch))) });
 }
 
-/** @returns {Promise<string>} a link as the build of epoch 1 writes it */
+/** @returns {Promise<string>} a link as the earlier build writes it */
 async function earlierLink() {
   const glue = await import(glueUrl(EARLIER));
   glue.initSync({ module: await readFile(join(EARLIER, "sim-wasm_bg.wasm")) });
@@ -61,9 +63,9 @@ async function addressSays(person, pattern) {
   await person.page.waitForFunction((source) => new RegExp(source).test(location.hash), pattern.source);
 }
 
-test("a link of an earlier epoch is verified by its own build, which the address follows", needsEarlier, async () => {
+epochTest([OLD], "a link of an earlier epoch is verified by its own build, which the address follows", async () => {
   const link = await earlierLink();
-  assert.match(link, /epoch=1/);
+  assert.ok(link.includes(`&epoch=${OLD}&`), link);
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#${link}`);
   const frame = frameOf(person);
@@ -74,7 +76,7 @@ test("a link of an earlier epoch is verified by its own build, which the address
 
   await frame.getByRole("button", { name: /^Replica 0, crashed/ }).click();
   await frame.getByRole("button", { name: "Restart replica 0", exact: true }).click();
-  await addressSays(person, /221\.restart\.0.*epoch=1/);
+  await addressSays(person, new RegExp(`221\\.restart\\.0.*epoch=${OLD}`));
   const copied = await fragment(person);
   const friend = await Person.calm(site);
   await friend.page.goto(`${site.url}#${copied}`);
@@ -84,19 +86,17 @@ test("a link of an earlier epoch is verified by its own build, which the address
   await person.page.getByRole("link", { name: "Open in the current build" }).click();
   await person.stands();
   assert.equal(await person.page.locator("iframe").count(), 0);
-  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221&epoch=${EPOCH}`));
+  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221(\\.1)?&epoch=${EPOCH}`));
   await person.page.goBack();
   await frame.getByText("verified", { exact: true }).waitFor();
   assert.equal(await fragment(person), copied);
   await person.page.goForward();
   await person.stands();
-  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221&epoch=${EPOCH}`));
+  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221(\\.1)?&epoch=${EPOCH}`));
   await person.close();
 });
 
-const needsEpoch3 = { skip: existsSync(join(dist, "v/3/index.html")) ? false : "the build of epoch 3 is not in dist/v/3" };
-
-test("a solution URL from 74866c6 is judged by that build, and by the current one", needsEpoch3, async () => {
+epochTest([3], "a solution URL from 74866c6 is judged by that build, and by the current one", async () => {
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#v=1&seed=211&delay-mean=1&load=0&retry=100&do=0.warm.1&epoch=3&act=53.crash.0&at=564&challenge=failover`);
   const card = 'article[aria-label="Challenge"]';
@@ -108,7 +108,7 @@ test("a solution URL from 74866c6 is judged by that build, and by the current on
   await person.close();
 });
 
-test("a story URL from 74866c6 can be edited in that build, and in the current one", needsEpoch3, async () => {
+epochTest([3], "a story URL from 74866c6 can be edited in that build, and in the current one", async () => {
   const snippets = JSON.parse(await readFile(new URL("../data/embeds-74866c6.json", import.meta.url), "utf8"));
   const link = /#([^"]*)/.exec(snippets.find(({ name }) => name === "own story").html)[1].replaceAll("&amp;", "&");
   const person = await Person.calm(site, { viewport: { width: 1280, height: 1200 } });
@@ -125,9 +125,7 @@ test("a story URL from 74866c6 can be edited in that build, and in the current o
   await person.close();
 });
 
-const needsEpoch4 = { skip: existsSync(join(dist, "v/4/index.html")) ? false : "the build of epoch 4 is not in dist/v/4" };
-
-test("an experiment URL from 990ed43c runs in that build, and in the current one", needsEpoch4, async () => {
+epochTest([4], "an experiment URL from 990ed43c runs in that build, and in the current one", async () => {
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}?view=experiment&vary=replicas%3D3%2C5&seeds=2&ticks=300#v=1&seed=7&epoch=4`);
   await frameOf(person).getByText("Finished: 4 runs").waitFor();
@@ -138,7 +136,7 @@ test("an experiment URL from 990ed43c runs in that build, and in the current one
   await person.close();
 });
 
-test("the line above an earlier build takes its theme", needsEarlier, async () => {
+epochTest([OLD], "the line above an earlier build takes its theme", async () => {
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#${await earlierLink()}`);
   const frame = frameOf(person);
@@ -150,7 +148,7 @@ test("the line above an earlier build takes its theme", needsEarlier, async () =
   await person.close();
 });
 
-test("a link of today opened inside an earlier build comes back to today's page", needsEarlier, async () => {
+epochTest([1], "a link of today opened inside an earlier build comes back to today's page", async () => {
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#${await earlierLink()}`);
   const frame = frameOf(person);
@@ -184,7 +182,7 @@ test("where the earlier build cannot be had, today's plays the run, and says so 
   await bare.close();
 });
 
-test("while the site is still making the earlier build it says so, and the run opens when it is there", needsEarlier, async () => {
+epochTest([OLD], "while the site is still making the earlier build it says so, and the run opens when it is there", async () => {
   /** @type {() => void} */
   let finish = () => {};
   const slow = await siteThatMakes("slow", async (place) => {
@@ -193,7 +191,7 @@ test("while the site is still making the earlier build it says so, and the run o
   });
   const person = await Person.calm(slow);
   await person.page.goto(`${slow.url}#${await earlierLink()}`);
-  await person.page.getByText("The page of epoch 1 is being built, which takes a few minutes the first time.").waitFor();
+  await person.page.getByText(`The page of epoch ${OLD} is being built, which takes a few minutes the first time.`).waitFor();
   assert.equal(await person.page.getByRole("link", { name: "Open in the current build" }).count(), 1);
   finish();
   await frameOf(person).getByText("verified", { exact: true }).waitFor();

@@ -8,6 +8,7 @@ import { after, before, test } from "node:test";
 import { MOVED } from "../../manual/moved.js";
 import { termUrl } from "../../pure/manual.js";
 import { GLOSSARY } from "../../pure/glossary.js";
+import { sized } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
@@ -83,7 +84,7 @@ test("each protocol phase has an embed that plays", async () => {
   await page.goto(`${base}docs/protocol.html`);
   const embeds = await page.locator("vsr-playground").all();
   assert.equal(embeds.length, 9);
-  for (const embed of embeds) {
+  for (const embed of sized(await page.locator("vsr-playground[table^=view-change], vsr-playground[table^=disk]").all(), embeds)) {
     await embed.scrollIntoViewIfNeeded();
     await embed.frameLocator("iframe").getByRole("button", { name: /^Play/ }).click();
     await page.waitForFunction((element) => element.status?.tick > 0, await embed.elementHandle());

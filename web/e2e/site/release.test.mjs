@@ -7,16 +7,15 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { BUILT_EPOCHS, epochTest, sized } from "../../test/soak.mjs";
 import { packCli, packNpm, packSite } from "../../tools/release.mjs";
 import { dist, serve } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
 import { buttonsInView, openEmbedTab, pressPlay, replica } from "../host-page.mjs";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
-const CLI = process.env.WORKLOAD_FUZZ ?? resolve(ROOT, process.env.CARGO_TARGET_DIR ?? "target", "release/workload-fuzz");
+const CLI = process.env.WORKLOAD_FUZZ ?? resolve(ROOT, process.env.CARGO_TARGET_DIR ?? "target", sized("ci", "release"), "workload-fuzz");
 const hosting = readFileSync(join(ROOT, "docs/hosting.md"), "utf8");
-const epochs = readFileSync(join(ROOT, "engine/epochs.txt"), "utf8").match(/^\d+/gm) ?? [];
-const needsEpochs = { skip: !epochs.every((epoch) => existsSync(join(dist, `v/${epoch}/index.html`))) && "dist/v lacks an earlier epoch" };
 const scratch = mkdtempSync(join(tmpdir(), "vsr-release-"));
 after(() => rmSync(scratch, { recursive: true }));
 
@@ -28,8 +27,8 @@ function unpack(archive) {
   execFileSync(process.execPath, [join(ROOT, "web/node_modules/7z-wasm/cli.js"), "x", "-y", basename(archive)], { cwd: scratch });
 }
 
-test("the site's zip", needsEpochs, async (context) => {
-  const zip = packSite(dist, scratch);
+epochTest(BUILT_EPOCHS, "the site's zip", async (context) => {
+  const zip = packSite(dist, scratch, sized(BUILT_EPOCHS, undefined));
   assert.ok(hosting.includes(`\`${basename(zip)}\``));
   unpack(zip);
   mkdirSync(join(scratch, "blog"));
@@ -62,7 +61,7 @@ test("the site's zip", needsEpochs, async (context) => {
 
   await context.test("a URL of each earlier epoch opens in its own build", async () => {
     const { page, close } = await host.open({ reducedMotion: "reduce" });
-    for (const epoch of epochs) {
+    for (const epoch of BUILT_EPOCHS) {
       await page.goto("about:blank");
       await page.goto(`${url}#v=1&seed=7&act=101.crash.0&at=120&epoch=${epoch}`);
       await replica(page.frameLocator(`iframe[src*="/vsr/v/${epoch}/"]`), 0, "crashed").waitFor();

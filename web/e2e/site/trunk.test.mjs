@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, test } from "node:test";
 import { promisify } from "node:util";
+import { isSoak, soakTest } from "../../test/soak.mjs";
 import { dist, serve } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
 
@@ -22,7 +23,7 @@ after(() => rm(scratch, { recursive: true }));
 async function outputFolder() {
   const folder = await mkdtemp(join(scratch, "site-"));
   // Trunk rejects NO_COLOR=1, the usual value.
-  return { folder, env: { ...process.env, NO_COLOR: "true", TRUNK_BUILD_DIST: folder, VSR_QUICK_EPOCHS: "1" } };
+  return { folder, env: { ...process.env, NO_COLOR: "true", TRUNK_BUILD_DIST: folder } };
 }
 
 async function verifyGoldenUrl(page, url) {
@@ -34,15 +35,29 @@ async function verifyGoldenUrl(page, url) {
     .waitFor();
 }
 
-test("`trunk build --release` builds the whole site, and a golden URL verifies on it", async (t) => {
-  const { folder, env } = await outputFolder();
-  await promisify(execFile)(trunk, ["build", "--release"], { cwd: root, env });
-  const list = async (site) => (await readdir(site, { recursive: true })).sort();
+async function assertSameAsDist(folder, isCompared) {
+  const list = async (site) => (await readdir(site, { recursive: true })).filter(isCompared).sort();
   assert.deepEqual(await list(folder), await list(dist));
   // Equal pages prove equal builds, since they name their scripts and the engine by content hash.
   for (const file of ["index.html", "embed.html", "embed.js"]) {
     assert.equal(await readFile(join(folder, file), "utf8"), await readFile(join(dist, file), "utf8"), file);
   }
+}
+
+if (!isSoak) {
+  test("the hook in Trunk.toml builds the site into Trunk's staging folder", async () => {
+    const [, command, args] = /^command = "(.*)"\ncommand_arguments = (.*)/m.exec(await readFile(join(root, "Trunk.toml"), "utf8"));
+    const { folder, env } = await outputFolder();
+    const hookEnv = { ...env, TRUNK_STAGING_DIR: folder, TRUNK_PROFILE: "release", VSR_NO_EPOCHS: "1" };
+    await promisify(execFile)(command, JSON.parse(args), { cwd: root, env: hookEnv });
+    await assertSameAsDist(folder, (path) => !/^v($|\W)/.test(path));
+  });
+}
+
+soakTest("`trunk build --release` builds the whole site, and a golden URL verifies on it", async (t) => {
+  const { folder, env } = await outputFolder();
+  await promisify(execFile)(trunk, ["build", "--release"], { cwd: root, env });
+  await assertSameAsDist(folder, () => true);
   const site = await openSite({ root: folder });
   t.after(site.close);
   const { page, close } = await site.open();
@@ -50,7 +65,7 @@ test("`trunk build --release` builds the whole site, and a golden URL verifies o
   await close();
 });
 
-test("`trunk serve` serves a site on which a golden URL verifies", async (t) => {
+soakTest("`trunk serve` serves a site on which a golden URL verifies", async (t) => {
   const { env } = await outputFolder();
   // Below the ephemeral range, so that no other test takes the port while Trunk builds.
   const free = await serve({ port: 18080 });

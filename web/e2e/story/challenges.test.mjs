@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
+import { sized } from "../../test/soak.mjs";
 import { isClean, PANELS } from "../axe.mjs";
 import { openHost, pressPlay, replica } from "../host-page.mjs";
 import { Person } from "../person.mjs";
@@ -61,19 +62,19 @@ async function copySolution(person) {
   return new URL(await person.page.evaluate(() => navigator.clipboard.readText())).hash.slice(1);
 }
 
-test("every built-in challenge is solved in order, starting from the header", async () => {
+test(`${sized("the first three", "all")} built-in challenges are solved in order, starting from the header`, async () => {
   const person = await Person.calm(host.site);
   await person.open("");
   await press(person, "Stories");
   await person.button(/Trigger a failover/).click();
-  for (const [id, steps] of Object.entries(SOLUTIONS)) {
+  for (const [id, steps] of Object.entries(SOLUTIONS).slice(0, sized(3, undefined))) {
     if (id !== "failover") await press(person, "Next challenge");
     await shows(person, /^0 of \d/);
     assert.ok((await person.place()).link.endsWith(`&challenge=${id}`));
     await press(person, steps);
     await skipToSolution(person);
   }
-  await person.button("More challenges").waitFor();
+  await person.button(sized("Next challenge", "More challenges")).waitFor();
   await person.close();
 });
 

@@ -6,12 +6,13 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { after, before, test } from "node:test";
+import { sized } from "../../test/soak.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 import { chooseFile, dropFile, editor, pressAuthoring, shownText, text } from "./editor-controls.mjs";
 
 const SEEDS = Number(process.env.VSR_EDITOR_SEEDS ?? 1);
-const ROUNDS = SEEDS > 1 ? 4 : 2;
+const ROUNDS = SEEDS > 1 ? 4 : sized(1, 2);
 
 let site;
 before(async () => {

@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { sendAction } from "../../pure/data.js";
 import { splitStory } from "../../pure/story/url.js";
 import { violatedProperties } from "../../pure/violations.js";
+import { sized } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { engine, Person, QUICK } from "../person.mjs";
@@ -78,12 +79,12 @@ test("a generated story reproduces its run", async () => {
   await person.open("v=1&at=1");
   for (const [keys, caption] of /** @type {[string, RegExp][]} */ ([
     ["seed=3&faults=swarm&at=900", /with no actions/],
+    [`act=${many}&at=1000`, /with 300 actions/],
     ["faults=heavy&mutations=M01&act=100.cut.0-12_110.send.c0.hello_120.restart.1&at=1500", /M01 disabled/],
     ["story=a3&act=90.end-story_90.crash.1&at=200.1", /- \[x\] R1.*## Crash R1/s],
     ["clients=2&do=0.warm.3_a5.crash.0&act=20.cut.2-01_90.pick.1.2&at=400", /## Partition R2/],
-    [`act=${many}&at=1000`, /with 300 actions/],
     [`load=0&act=50.${sendAction(0, message)}&at=100`, /is acknowledged/],
-  ])) {
+  ]).slice(sized(-3, 0))) {
     const tick = Number(/at=(\d+)/.exec(keys)?.[1]);
     await person.page.goto(`${person.url}#v=1&${keys}`);
     await person.at(tick);

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { sized } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 import { openSite } from "../harness.mjs";
@@ -133,7 +134,7 @@ test("after the crash the answer follows a reload, a share URL, a rewind and an 
 });
 
 test("two crashes, a restart, a partition and a crashed backup each get their own answer", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await toTheQuestion(person);
   await crash(person, 0);
   await crash(person, 1);
@@ -156,7 +157,7 @@ test("two crashes, a restart, a partition and a crashed backup each get their ow
 });
 
 test("a visitor who acts before the question gets an answer too", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("");
   await crash(person, 0);
   await isAt(person, "There is no write to lose");
@@ -166,7 +167,7 @@ test("a visitor who acts before the question gets an answer too", async () => {
 });
 
 test("a URL shows the answer of its run: lost to wipes, lost to ignored fsyncs, and survived in the earlier opening", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const onAll = (/** @type {string} */ action) => [0, 1, 2].map((id) => `${action}.${id}`).join("_");
   await person.open(`v=1&story=survive&act=${onAll("30.crash")}_${onAll("31.wipe")}&at=40`);
   await isAnswered(person, "It is lost", "did not outlive 3 disk wipes.");
@@ -221,15 +222,17 @@ async function isTrue(person, glue, name) {
   return true;
 }
 
-test("no card is untrue while somebody does nothing for five minutes", async () => {
+const WATCHED_SECONDS = sized(60, 300);
+
+test(`no card is untrue while somebody does nothing for ${WATCHED_SECONDS} s`, async () => {
   const person = await timed("v=1&story=opening");
   const glue = await engine("idle");
   let cards = 0;
-  for (let seconds = 0; seconds < 300; seconds += 2) {
+  for (let seconds = 0; seconds < WATCHED_SECONDS; seconds += 2) {
     await person.page.clock.runFor(2000);
     cards += Number(await isTrue(person, glue, "opening"));
   }
-  assert.ok(cards > 20, `a card stood in ${cards} of 150 looks`);
+  assert.ok(cards > sized(3, 20), `a card stood in ${cards} looks`);
   await person.close();
 });
 
@@ -239,7 +242,7 @@ test("no card is untrue while somebody presses whatever there is", async () => {
   const { page } = person;
   let random = 7;
   let cards = 0;
-  for (let seconds = 0; seconds < 300; seconds += 3) {
+  for (let seconds = 0; seconds < sized(45, 300); seconds += 3) {
     random = (random * 48_271) % 2_147_483_647;
     // Every other press is one of the card's own: the story is found again, and left again.
     const anywhere = "vsr-transport button:visible, vsr-actions button:visible, vsr-stage [role=button]:visible";
@@ -254,6 +257,6 @@ test("no card is untrue while somebody presses whatever there is", async () => {
     await person.stands();
     cards += Number(await isTrue(person, glue, "a5"));
   }
-  assert.ok(cards > 5, `a card stood in ${cards} of 100 looks`);
+  assert.ok(cards > sized(0, 5), `a card stood in ${cards} looks`);
   await person.close();
 });

@@ -164,7 +164,7 @@ test("a real bug is narrated past its violation, card by card, and leads back to
 });
 
 test("a card can show another group, and the beginner path has an ending", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&story=a17&at=1271");
   await person.page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.open("v=1&story=a25&at=1027");
@@ -219,7 +219,7 @@ test("a story with an invalid line names it, plays the rest, and executes none o
 });
 
 test("a story is opened by pasting its text", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&load=0");
   const { link } = await person.place();
   const paste = (/** @type {string} */ text) =>
@@ -236,7 +236,7 @@ test("a story is opened by pasting its text", async () => {
 });
 
 test("the Disk mode draws a header apart from its prepare, and keeps recovery's decision until the quiz is answered", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&story=a26&at=119");
   await cardOf(person).getByRole("button", { name: "Show me" }).waitFor();

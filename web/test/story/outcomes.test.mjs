@@ -11,13 +11,14 @@ import { fillOutcome } from "../../pure/story/outcomes.js";
 import { countWords } from "../../pure/story/playback.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
+import { sized } from "../soak.mjs";
 
 const glue = await import(`data:text/javascript;base64,${await readFile(`${dist}sim-wasm.js`, "base64")}`);
 glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
 
 const stories = await builtInStories(dist);
 const storyOf = (id) => stories.find(({ name }) => name === id);
-const READERS = Number(process.env.VSR_READERS ?? 200);
+const READERS = Number(process.env.VSR_READERS ?? sized(40, 200));
 const FIRST = Number(process.env.VSR_FIRST_READER ?? 1);
 /** The story's title and the buttons take the rest of a card's 40 words. */
 const WORDS_MAX = 26;

@@ -2,14 +2,15 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { sized } from "../soak.mjs";
 import { rawNames, shownAt } from "./claims.mjs";
 import { EXPLAINED_MIN, open, Tally } from "./runs.mjs";
 
 test("nothing that the page says about generated runs is false", async () => {
   const tally = new Tally();
-  await tally.checkSeeds(1, 150);
+  await tally.checkSeeds(1, sized(30, 300));
   assert.deepEqual(tally.failures, []);
-  assert.ok(tally.stalls >= 40 && tally.explained >= EXPLAINED_MIN * tally.stalls, `${tally.explained} of ${tally.stalls}`);
+  assert.ok(tally.stalls >= sized(8, 80) && tally.explained >= EXPLAINED_MIN * tally.stalls, `${tally.explained} of ${tally.stalls}`);
   for (const claim of [
     "“can commit” commits",
     "“no quorum” does not commit",
@@ -18,7 +19,7 @@ test("nothing that the page says about generated runs is false", async () => {
     "undoing the named causes ends the stall",
     "undoing every span leaves no fault",
   ]) {
-    assert.ok(tally.checked[claim] >= 10, `${claim}: checked ${tally.checked[claim]} times`);
+    assert.ok(tally.checked[claim] >= sized(1, 20), `${claim}: checked ${tally.checked[claim]} times`);
   }
 });
 

@@ -1,0 +1,27 @@
+/** Marks the work that only `cargo xtask soak` does. The soak runs each test file that imports this module, with `VSR_SOAK=1`. */
+
+import { existsSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { dist } from "../tools/server.mjs";
+
+export const isSoak = Boolean(process.env.VSR_SOAK);
+
+/** The size of a sweep: `full` in the soak, and otherwise `short`. */
+export const sized = (short, full) => (isSoak ? full : short);
+
+/** Like `test`, but only in the soak. */
+export const soakTest = sized(() => {}, test);
+
+const released = readFileSync(new URL("../../engine/epochs.txt", import.meta.url), "utf8")
+  .match(/^\d+/gm)
+  .map(Number);
+export const NEWEST_EPOCH = released.at(-1);
+/** The earlier epochs that this tier builds into `dist/v/`. */
+export const BUILT_EPOCHS = sized([NEWEST_EPOCH], released);
+
+/** A test that needs the archived builds of these epochs. */
+export function epochTest(epochs, name, body) {
+  if (!epochs.every((epoch) => BUILT_EPOCHS.includes(epoch))) return;
+  const missing = epochs.find((epoch) => !existsSync(`${dist}v/${epoch}/index.html`));
+  test(name, { skip: missing !== undefined && `dist/v/${missing} is not built` }, body);
+}
