@@ -30,7 +30,10 @@ jobs:
       - name: Check that the tag names this version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./web/package.json").version')"
       - if: runner.os == 'Linux'
+        # This runs the soak first.
         run: cargo xtask release
+        env:
+          VSR_CHROMIUM: /usr/bin/google-chrome
       - if: runner.os != 'Linux'
         run: cargo xtask release --cli-only
       - uses: actions/upload-artifact@v5

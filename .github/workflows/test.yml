@@ -1,4 +1,4 @@
-# Runs the product and packaging tests on pull requests, and on main before the site is published.
+# Runs every test but the soak on pull requests, and on main before the site is published.
 name: test
 
 on:
@@ -11,7 +11,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
         with:
@@ -23,7 +23,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/vsr-playground
-          # Separate from the cache in pages.yml, which holds release builds of the earlier epochs.
+          # Separate from the cache of the other workflows, which holds release builds of the earlier epochs.
           key: vsr-playground-test-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
       - run: bash .ci/run
         env:

@@ -26,10 +26,16 @@ pub(crate) fn check(project: &Project) -> Result<Tally, Failure> {
     Ok(tally)
 }
 
+/// Checks the last release, which had to keep the API of those before it.
+pub(crate) fn check_newest(project: &Project) -> Result<Tally, Failure> {
+    let [.., newest] = RELEASES;
+    check_release(project, newest)
+}
+
 fn check_release(project: &Project, release: &str) -> Result<Tally, Failure> {
     let Some(commit) = program::resolve_commit(project, release) else {
-        println!("skipped: the API check needs commit {release}: run `git fetch --unshallow`");
-        return Ok(Tally::ONE_SKIPPED);
+        let reason = "the commit is missing: run `git fetch --unshallow`";
+        return Ok(Tally::skip(&format!("the API of {release}"), reason));
     };
     let is_complete = |folder: &Path| RUSTDOC_FILES.iter().all(|it| folder.join(it).is_file());
     let rustdoc = cache::folder("api", &commit, is_complete, |source| {

@@ -9,11 +9,12 @@ use crate::files::{self, io_failure};
 use crate::process::{self, stdout_of};
 use crate::program;
 use crate::project::Project;
+use crate::setup::bindgen;
 use crate::site::EPOCHS;
+use crate::tally::Tally;
 use crate::trunk;
 use std::env;
 use std::fs;
-use std::iter;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -26,7 +27,7 @@ struct Epoch {
 
 /// How an earlier engine version is compiled. Both builds give the same hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Build {
+enum Build {
     /// With its original release settings.
     Release,
     /// With little optimisation, for tests. A cached release build is used instead if there is one.
@@ -72,15 +73,34 @@ fn released_epochs(project: &Project) -> Result<Vec<Epoch>, Failure> {
 }
 
 /// Copies the sites of all earlier engine versions to `dist/v/`, skipping any missing commits.
-pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result<(), Failure> {
-    for epoch in released_epochs(project)? {
-        match publish(project, &epoch, dist, kind) {
-            Ok(()) => {}
-            Err(Missing::History(sentence)) => eprintln!("skipped: {sentence}"),
+pub(crate) fn publish_all(project: &Project, dist: &Path) -> Result<Tally, Failure> {
+    publish_each(project, &released_epochs(project)?, dist, Build::Release)
+}
+
+/// Copies a quick build of the newest earlier engine version to `dist/v/`, for tests.
+pub(crate) fn publish_newest(project: &Project) -> Result<Tally, Failure> {
+    let newest = Vec::from_iter(released_epochs(project)?.pop());
+    publish_each(project, &newest, &project.dist(), Build::Quick)
+}
+
+fn publish_each(
+    project: &Project,
+    epochs: &[Epoch],
+    dist: &Path,
+    kind: Build,
+) -> Result<Tally, Failure> {
+    let mut tally = Tally::default();
+    for epoch in epochs {
+        tally += match publish(project, epoch, dist, kind) {
+            Ok(()) => Tally::ONE_PASSED,
+            Err(Missing::History(sentence)) => {
+                eprintln!("skipped: {sentence}");
+                Tally::skip(&format!("epoch {}", epoch.number), "its commit is missing")
+            }
             Err(Missing::Broken(failure)) => return Err(failure),
-        }
+        };
     }
-    Ok(())
+    Ok(tally)
 }
 
 /// Puts the build of epoch `number` under `dist/v/`.
@@ -138,8 +158,6 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
     command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
     if kind == Build::Quick {
         command.envs(QUICK_PROFILE);
-        // Share compiled dependencies. Workspace crates are still rebuilt: their files are new.
-        command.env("CARGO_TARGET_DIR", project.scratch().join("epochs"));
     }
     // Use that commit's rust-toolchain.toml.
     command.env_remove("RUSTUP_TOOLCHAIN");
@@ -149,12 +167,19 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
             command.env_remove(name);
         }
     }
-    if let Some(trunk) = trunk::prebuilt(project) {
-        let inherited = env::var_os("PATH").unwrap_or_default();
-        let paths = iter::once(trunk).chain(env::split_paths(&inherited));
-        if let Ok(paths) = env::join_paths(paths) {
-            command.env("PATH", paths);
-        }
+    // That commit's xtask takes its tools from PATH if their versions fit, or else compiles them.
+    let bindgen = bindgen::find_or_install(project)?;
+    let folders = [
+        bindgen
+            .parent()
+            .filter(|it| it.is_dir())
+            .map(Path::to_owned),
+        (number == 1).then(|| trunk::prebuilt(project)).flatten(),
+    ];
+    let inherited = env::var_os("PATH").unwrap_or_default();
+    let paths = folders.into_iter().flatten();
+    if let Ok(paths) = env::join_paths(paths.chain(env::split_paths(&inherited))) {
+        command.env("PATH", paths);
     }
     let log = project.scratch().join(format!("epoch-{number}.log"));
     process::run_logged(

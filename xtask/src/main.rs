@@ -42,7 +42,7 @@ struct Command {
     run: fn(&Project, Arguments) -> Result<(), Failure>,
 }
 
-const COMMANDS: [Command; 10] = [
+const COMMANDS: [Command; 11] = [
     Command {
         name: "serve",
         summary: "install missing tools, build the page, serve it and print its URL",
@@ -51,9 +51,15 @@ const COMMANDS: [Command; 10] = [
     },
     Command {
         name: "test",
-        summary: "install missing tools, then run every check and every test",
+        summary: "install missing tools, then run the quick tests, or the named steps",
         help: test::HELP,
         run: test::run,
+    },
+    Command {
+        name: "soak",
+        summary: "run the slow tests: sweeps, exhaustive models, site generators and earlier epochs",
+        help: test::soak::HELP,
+        run: test::soak::run,
     },
     Command {
         name: "golden",

@@ -32,7 +32,7 @@ pub(crate) fn stdout_of(command: &mut Command) -> Option<String> {
     output.status.success().then(|| text.trim().to_owned())
 }
 
-/// Runs `command`, printing each line of its stdout and passing it to `each`.
+/// Runs `command`, passing each line of its stdout to `each`.
 pub(crate) fn run_reading(
     what: &str,
     command: &mut Command,
@@ -46,7 +46,6 @@ pub(crate) fn run_reading(
         for line in BufReader::new(stdout).lines() {
             let line =
                 line.map_err(|error| Failure::work(format!("{what}: unreadable output: {error}")))?;
-            println!("{line}");
             each(&line);
         }
     }

@@ -8,21 +8,26 @@ use crate::process;
 use crate::program;
 use crate::project::Project;
 use crate::setup::{self, Needs};
+use crate::test::soak;
 
 pub(crate) const HELP: &str = "\
 cargo xtask release [--address URL] [--cli-only]
 
 Builds the site and the CLI, and writes three files to target/downloads/: the site as a zip with
 its earlier epochs, the npm tarball, and this machine's CLI with shell completions. It needs the
-whole git history, and uploads nothing.
+whole git history, and uploads nothing. It first runs `cargo xtask soak`, unless that has passed on
+this commit.
 
   --address URL  the URL where the site will be hosted; link previews need it for their image
-  --cli-only     leave out the site and the npm tarball, which are the same on every machine";
+  --cli-only     add another machine's CLI to a release: no site, npm tarball or soak";
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let address = dist::address(&mut arguments)?;
     let has_site = !arguments.flag("--cli-only");
     arguments.finish()?;
+    if has_site {
+        soak::require(project)?;
+    }
     let tools = setup::prepare(project, Needs::PAGE)?;
     if has_site {
         dist::build(project, &tools, address.as_deref())?;

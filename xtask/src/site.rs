@@ -5,11 +5,13 @@ use crate::failure::Failure;
 use crate::files;
 use crate::process;
 use crate::project::{Project, WASM_TARGET};
-use crate::setup::ToolPaths;
+use crate::setup::{ToolPaths, bindgen};
 use std::env;
 use std::io::{BufRead, BufReader};
+use std::panic;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Stdio};
+use std::process::{Child, Command, Stdio};
+use std::thread;
 
 /// The folder in `dist/` for the sites of earlier engine epochs, one subfolder per epoch.
 pub(crate) const EPOCHS: &str = "v";
@@ -64,10 +66,16 @@ pub(crate) fn build_into(
     stage: &Path,
 ) -> Result<(), Failure> {
     eprintln!("building the page ...");
-    let built = compile(project, profile)?;
+    // Most of the engine's build uses one core, which leaves another for wasm-bindgen's.
+    let (built, program) = thread::scope(|scope| {
+        let program = scope.spawn(|| bindgen::find_or_install(project));
+        (compile(project, profile), program.join())
+    });
+    let built = built?;
+    let program = program.unwrap_or_else(|cause| panic::resume_unwind(cause))?;
     for name in MODULES {
         let module = built.join(name.replace('-', "_")).with_extension("wasm");
-        let mut bindgen = tools.wasm_bindgen(project);
+        let mut bindgen = Command::new(&program);
         bindgen.args(["--target=web", "--no-typescript", "--out-name", name]);
         if profile == Profile::Release && name != "sim-wasm" {
             // Only the engine keeps its name section here: wasm-opt needs it to sort by name.

@@ -32,7 +32,8 @@ pub(crate) fn compare(
     command.arg(&tool).arg(path).args(flags);
     let mut tally = None;
     let outcome = run_reading(&tool, &mut command, |line| {
-        tally = Tally::parse_table_line(line).or(tally);
+        println!("{line}");
+        tally = Tally::parse_table_line(line).or(tally.take());
     });
     match tally {
         None => outcome.and(Err(Failure::work(format!("{tool} gave no verdict")))),

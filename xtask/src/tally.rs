@@ -1,23 +1,20 @@
-//! Pass and fail counts, parsed from the output of test runners.
+//! Test results, parsed from the output of test runners.
 
 use std::fmt;
 use std::ops::AddAssign;
 
-/// How many tests or checks passed and failed.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+const SKIPPED: &str = "skipped: ";
+
+/// How many tests or checks passed and failed, and which were skipped.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Tally {
     pub(crate) passed: u32,
     pub(crate) failed: u32,
-    pub(crate) skipped: u32,
-    /// Failed at first, and passed when retried.
-    pub(crate) flaky: u32,
+    /// Each is `NAME (REASON)`.
+    pub(crate) skipped: Vec<String>,
 }
 
 impl Tally {
-    pub(crate) const ONE_SKIPPED: Self = Self {
-        skipped: 1,
-        ..Self::new(0, 0)
-    };
     pub(crate) const ONE_PASSED: Self = Self::new(1, 0);
     pub(crate) const ONE_FAILED: Self = Self::new(0, 1);
 
@@ -25,20 +22,14 @@ impl Tally {
         Self {
             passed,
             failed,
-            skipped: 0,
-            flaky: 0,
+            skipped: Vec::new(),
         }
     }
 
-    /// Returns the tally after the failed tests were retried, with `retry` as their result.
-    pub(crate) fn after_retry(self, retry: Self) -> Self {
+    pub(crate) fn skip(name: &str, reason: &str) -> Self {
         Self {
-            passed: self
-                .passed
-                .saturating_sub(retry.failed.saturating_sub(self.failed)),
-            failed: retry.failed,
-            skipped: self.skipped,
-            flaky: self.failed.saturating_sub(retry.failed),
+            skipped: vec![format!("{name} ({reason})")],
+            ..Self::default()
         }
     }
 
@@ -46,41 +37,52 @@ impl Tally {
     pub(crate) fn parse_summary(output: &str) -> Option<Self> {
         let mut lines = output.lines().rev();
         let counts = lines.next()?.replace(',', ";");
-        let flaky = lines.next().and_then(|line| line.split_once(" flaky ("));
+        let mut skipped = (0..count_before(&counts, "skipped")?)
+            .map(|_| Some(lines.next()?.strip_prefix(SKIPPED)?.to_owned()))
+            .collect::<Option<Vec<_>>>()?;
+        skipped.reverse();
         Some(Self {
-            passed: count_before(&counts, " passed")?,
-            failed: count_before(&counts, " failed")?,
-            skipped: count_before(&counts, " skipped")?,
-            flaky: flaky.map_or(Some(0), |(count, _)| count.parse().ok())?,
+            passed: count_before(&counts, "passed")?,
+            failed: count_before(&counts, "failed")?,
+            skipped,
         })
     }
 
-    /// Reads a line of `cargo test`: `test result: ok. 3 passed; 0 failed; ...`.
+    /// Parses a line of `cargo test`: `test result: ok. 3 passed; 0 failed; ...`, or
+    /// `test NAME ... ignored, REASON`.
     pub(crate) fn parse_cargo_line(line: &str) -> Option<Self> {
-        let counts = line
-            .trim()
-            .strip_prefix("test result: ")?
-            .split_once(". ")?
-            .1;
-        Some(Self {
-            passed: count_before(counts, " passed")?,
-            failed: count_before(counts, " failed")?,
-            skipped: count_before(counts, " ignored")?,
-            flaky: 0,
-        })
+        let line = line.trim().strip_prefix("test ")?;
+        if let Some((name, reason)) = line.split_once(" ... ignored") {
+            return Some(Self::skip(
+                name,
+                reason.strip_prefix(", ").unwrap_or("ignored"),
+            ));
+        }
+        let (_, counts) = line.strip_prefix("result: ")?.split_once(". ")?;
+        Some(Self::new(
+            count_before(counts, "passed")?,
+            count_before(counts, "failed")?,
+        ))
     }
 
-    /// Parses a TAP summary line of Node's test runner: `# pass 3`, `# fail 0` or `# cancelled 0`.
+    /// Parses a TAP line of Node's test runner: `# pass 3`, `# fail 0`, `# cancelled 0` or
+    /// `ok 1 - NAME # SKIP REASON`.
     pub(crate) fn parse_node_line(line: &str) -> Option<Self> {
+        let result = line.trim_start().trim_start_matches("not ");
+        if let Some((_, test)) = result
+            .strip_prefix("ok ")
+            .and_then(|it| it.split_once(" - "))
+        {
+            // Node escapes `#` in names, so this is a directive: a skip, or a test that may fail.
+            let (name, directive) = test.split_once(" # ")?;
+            let (_, reason) = directive.split_once(' ').unwrap_or_default();
+            return Some(Self::skip(name, reason));
+        }
         let (word, count) = line.strip_prefix("# ")?.split_once(' ')?;
         let count = count.trim().parse().ok()?;
         match word {
             "pass" => Some(Self::new(count, 0)),
             "fail" | "cancelled" => Some(Self::new(0, count)),
-            "skipped" | "todo" => Some(Self {
-                skipped: count,
-                ..Self::default()
-            }),
             _ => None,
         }
     }
@@ -97,22 +99,16 @@ impl AddAssign for Tally {
     fn add_assign(&mut self, other: Self) {
         self.passed += other.passed;
         self.failed += other.failed;
-        self.skipped += other.skipped;
-        self.flaky += other.flaky;
+        self.skipped.extend(other.skipped);
     }
 }
 
 impl fmt::Display for Tally {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            passed,
-            failed,
-            skipped,
-            flaky,
-        } = self;
-        if *flaky > 0 {
-            writeln!(out, "{flaky} flaky (failed, then passed when retried)")?;
+        for skip in &self.skipped {
+            writeln!(out, "{SKIPPED}{skip}")?;
         }
+        let (passed, failed, skipped) = (self.passed, self.failed, self.skipped.len());
         write!(out, "{passed} passed, {failed} failed, {skipped} skipped")
     }
 }
@@ -122,13 +118,9 @@ fn first_number(text: &str) -> Option<u32> {
 }
 
 fn count_before(counts: &str, word: &str) -> Option<u32> {
-    counts.split(';').find_map(|part| {
-        part.trim()
-            .strip_suffix(word.trim_start())?
-            .trim()
-            .parse()
-            .ok()
-    })
+    counts
+        .split(';')
+        .find_map(|part| part.trim().strip_suffix(word)?.trim().parse().ok())
 }
 
 #[cfg(test)]
@@ -136,29 +128,17 @@ mod tests {
     use super::Tally;
 
     #[test]
-    fn parses_cargo_test_result_line() {
+    fn parses_cargo_test_lines() {
         let line = "test result: FAILED. 12 passed; 3 failed; 1 ignored; 0 measured; 0 filtered out; finished in 0.01s";
-        assert_eq!(
-            Tally::parse_cargo_line(line),
-            Some(Tally {
-                passed: 12,
-                failed: 3,
-                skipped: 1,
-                flaky: 0
-            })
-        );
+        assert_eq!(Tally::parse_cargo_line(line), Some(Tally::new(12, 3)));
         assert_eq!(Tally::parse_cargo_line("test tidy::a ... ok"), None);
-    }
-
-    #[test]
-    fn skipped_and_retried_tests_do_not_count_as_passed() {
-        let mut tally = Tally::new(9, 2);
-        tally += Tally::parse_node_line("# skipped 2").expect("a count");
-        assert_eq!(tally.to_string(), "9 passed, 2 failed, 2 skipped");
-        assert_eq!(
-            tally.after_retry(Tally::new(4, 1)).to_string(),
-            "1 flaky (failed, then passed when retried)\n9 passed, 1 failed, 2 skipped"
-        );
+        for (line, reason) in [
+            ("test tidy::a ... ignored, too slow", "too slow"),
+            ("test tidy::a ... ignored", "ignored"),
+        ] {
+            let expected = Tally::skip("tidy::a", reason);
+            assert_eq!(Tally::parse_cargo_line(line), Some(expected));
+        }
     }
 
     #[test]
@@ -172,26 +152,34 @@ mod tests {
     }
 
     #[test]
-    fn parses_node_tap_summary_lines() {
+    fn parses_node_tap_lines() {
         assert_eq!(Tally::parse_node_line("# pass 7"), Some(Tally::new(7, 0)));
         assert_eq!(Tally::parse_node_line("# fail 2"), Some(Tally::new(0, 2)));
-        assert_eq!(Tally::parse_node_line("# duration_ms 7.5"), None);
-        assert_eq!(Tally::parse_node_line("# Subtest: pass 7"), None);
+        for line in [
+            "# duration_ms 7.5",
+            "# Subtest: pass 7",
+            "ok 1 - it \\# works",
+        ] {
+            assert_eq!(Tally::parse_node_line(line), None);
+        }
+        for line in [
+            "ok 3 - a - b # SKIP no perl",
+            "    ok 1 - a - b # SKIP no perl",
+        ] {
+            let expected = Tally::skip("a - b", "no perl");
+            assert_eq!(Tally::parse_node_line(line), Some(expected));
+        }
     }
 
     #[test]
     fn a_displayed_tally_is_parsed_back() {
-        for flaky in [0, 4] {
-            let tally = Tally {
-                skipped: 3,
-                flaky,
-                ..Tally::new(1, 2)
-            };
-            assert_eq!(
-                Tally::parse_summary(&format!("output\n{tally}")),
-                Some(tally)
-            );
+        let mut tally = Tally::new(1, 2);
+        for name in ["first", "second"] {
+            let output = format!("skipped: other output\n{tally}");
+            assert_eq!(Tally::parse_summary(&output).as_ref(), Some(&tally));
+            tally += Tally::skip(name, "no browser");
         }
+        assert_eq!(Tally::parse_summary(&tally.to_string()), Some(tally));
         assert_eq!(Tally::parse_summary("Killed"), None);
     }
 }

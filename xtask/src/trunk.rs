@@ -24,7 +24,6 @@ const TRUNK: Tool<'static> = Tool {
     package: "trunk",
     program: "trunk",
     version: "0.21.14",
-    install_flags: &["--locked"],
 };
 
 pub(crate) fn hook(project: &Project, arguments: Arguments) -> Result<(), Failure> {
@@ -37,10 +36,11 @@ pub(crate) fn hook(project: &Project, arguments: Arguments) -> Result<(), Failur
         return site::build_into(project, &tools, Profile::Debug, &stage);
     }
     site::build_into(project, &tools, Profile::Release, &stage)?;
-    // The test of this hook reuses the builds that `cargo xtask test` made.
-    let kind =
-        env::var_os("VSR_QUICK_EPOCHS").map_or(epochs::Build::Release, |_| epochs::Build::Quick);
-    epochs::publish_all(project, &stage, kind)
+    // Set by the short test of this hook, which has no time to build the earlier epochs.
+    if env::var_os("VSR_NO_EPOCHS").is_some() {
+        return Ok(());
+    }
+    epochs::publish_all(project, &stage).map(drop)
 }
 
 /// Returns the folder of a prebuilt Trunk from conda-forge, if a conda client is available.

@@ -12,7 +12,6 @@ const MDBOOK: Tool<'static> = Tool {
     package: "mdbook",
     program: "mdbook",
     version: "0.5.2",
-    install_flags: &["--locked"],
 };
 
 /// Returns the folders of the programs that are not on PATH. Without a conda client, mdBook is

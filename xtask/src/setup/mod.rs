@@ -24,8 +24,8 @@ use std::time::{Duration, Instant};
 /// The prerequisites of a command, apart from the Rust toolchain.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Needs {
-    /// wasm-bindgen and the wasm target: to build the page.
-    pub(crate) page_tools: bool,
+    /// The wasm target: to build the page.
+    pub(crate) wasm_target: bool,
     /// The npm packages: to bundle the page and to run its tests.
     pub(crate) npm: bool,
     pub(crate) browser: bool,
@@ -35,7 +35,7 @@ pub(crate) struct Needs {
 
 impl Needs {
     pub(crate) const PAGE: Self = Self {
-        page_tools: true,
+        wasm_target: true,
         npm: true,
         browser: false,
         site_tools: false,
@@ -47,7 +47,7 @@ impl Needs {
 
     pub(crate) fn union(self, other: Self) -> Self {
         Self {
-            page_tools: self.page_tools || other.page_tools,
+            wasm_target: self.wasm_target || other.wasm_target,
             npm: self.npm || other.npm,
             browser: self.browser || other.browser,
             site_tools: self.site_tools || other.site_tools,
@@ -58,7 +58,6 @@ impl Needs {
 /// Paths of the tools that were found or installed.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ToolPaths {
-    wasm_bindgen: Option<PathBuf>,
     chromium: Option<PathBuf>,
     trunk: Option<PathBuf>,
     /// Folders to add to PATH.
@@ -66,14 +65,6 @@ pub(crate) struct ToolPaths {
 }
 
 impl ToolPaths {
-    /// Returns a command for the wasm-bindgen CLI whose version matches `Cargo.lock`.
-    pub(crate) fn wasm_bindgen(&self, project: &Project) -> Command {
-        let found = self.wasm_bindgen.as_deref();
-        let mut command = Command::new(found.unwrap_or(Path::new(bindgen::PROGRAM)));
-        command.current_dir(project.root());
-        command
-    }
-
     /// Returns a `node` command whose environment has the paths of Chromium and the site tools.
     pub(crate) fn node(&self, project: &Project) -> Command {
         let mut command = Command::new("node");
@@ -101,9 +92,9 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Fail
     let mut tools = ToolPaths::default();
     let mut failures = Vec::new();
     thread::scope(|scope| {
-        let page = needs.page_tools;
-        let target = page.then(|| scope.spawn(|| install_wasm_target(project)));
-        let wasm_bindgen = page.then(|| scope.spawn(|| bindgen::find_or_install(project)));
+        let target = needs
+            .wasm_target
+            .then(|| scope.spawn(|| install_wasm_target(project)));
         let packages = needs.npm.then(|| scope.spawn(|| npm::install(project)));
         let browser = needs
             .browser
@@ -117,7 +108,6 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Fail
             tools.generators = generators::install(project);
         }
         join_job(target, &mut failures);
-        tools.wasm_bindgen = join_job(wasm_bindgen, &mut failures);
         join_job(packages, &mut failures);
         tools.chromium = join_job(browser, &mut failures);
     });

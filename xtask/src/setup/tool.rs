@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// A tool runs for seconds, so its compile time matters more than its speed.
-const FAST_PROFILE: [(&str, &str); 5] = [
+pub(super) const FAST_PROFILE: [(&str, &str); 5] = [
     ("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "1"),
     ("CARGO_PROFILE_RELEASE_DEBUG", "false"),
     ("CARGO_PROFILE_RELEASE_LTO", "off"),
@@ -23,13 +23,12 @@ pub(crate) struct Tool<'a> {
     pub(crate) package: &'a str,
     pub(crate) program: &'a str,
     pub(crate) version: &'a str,
-    pub(crate) install_flags: &'a [&'a str],
 }
 
 impl Tool<'_> {
     /// Returns the program on PATH, if it has the pinned version.
     pub(crate) fn on_path(&self) -> Option<PathBuf> {
-        Some(PathBuf::from(self.program)).filter(|program| self.has_version(program))
+        Some(PathBuf::from(self.program)).filter(|program| has_version(program, self.version))
     }
 
     /// Returns the program in the cache folder, compiling it on first use.
@@ -40,7 +39,7 @@ impl Tool<'_> {
         let home = cache::folder(
             "tools",
             &format!("{}-{}", self.package, self.version),
-            |home| self.has_version(&home.join(&program)),
+            |home| has_version(&home.join(&program), self.version),
             |scratch| self.compile(project, scratch),
         )?;
         Ok(home.join(program))
@@ -56,16 +55,16 @@ impl Tool<'_> {
         let mut command = cargo::isolated(scratch);
         command.args(["install", self.package, "--bin", program]);
         command.args(["--no-default-features", "--version", &format!("={version}")]);
-        command.args(self.install_flags).arg("--root").arg(&home);
+        command.args(["--locked", "--root"]).arg(&home);
         command.envs(FAST_PROFILE);
         command.env("CARGO_TARGET_DIR", scratch.join("target"));
         let log = project.scratch().join(format!("{program}.log"));
         run_logged(&format!("building {program} {version}"), &mut command, &log)?;
         Ok(home)
     }
+}
 
-    fn has_version(&self, program: &Path) -> bool {
-        stdout_of(Command::new(program).arg("--version"))
-            .is_some_and(|output| output.split_whitespace().nth(1) == Some(self.version))
-    }
+pub(super) fn has_version(program: &Path, version: &str) -> bool {
+    stdout_of(Command::new(program).arg("--version"))
+        .is_some_and(|output| output.split_whitespace().nth(1) == Some(version))
 }

@@ -1,8 +1,10 @@
 //! `test`: runs every check and test in parallel, and ends with a report even if some fail.
 
+mod native_tests;
 mod node_tests;
 mod report;
 mod schedule;
+pub(crate) mod soak;
 mod steps;
 
 use crate::arguments::Arguments;
@@ -19,42 +21,45 @@ use std::time::{Duration, Instant};
 use steps::{Outcome, SETUP, STEPS, Step};
 
 pub(crate) const HELP: &str = "\
-cargo xtask test [STEP...]
+cargo xtask test [STEP...] [--strict]
 
-Installs missing tools (as root, also Chromium through apt), and runs the named steps or groups.
+Installs missing tools (as root, also Chromium through apt), and runs the named steps or tiers.
 
-`product`, the default:
+`quick`, the default:
 
-  format   cargo fmt --check              native   cargo test
-  tidy     layering and conventions       script   JavaScript tests in Node
-  lints    clippy, warnings denied        stories  each with its rules enabled and disabled
-  docs     cargo doc, warnings denied     golden   golden hashes on every platform
-  types    tsc over the JSDoc types       browser  the page in Chromium
-  weblint  Biome's lints and formatting   cli      build the CLI into target/ci/
-  site     build the site into dist/
+  format   cargo fmt --check              site      build the site into dist/
+  tidy     layering and conventions       cli       build the CLI into target/ci/
+  types    tsc over the JSDoc types       golden    golden hashes on every platform
+  engine   the engine's unit tests        journeys  what most visitors do, in Chromium
 
-`packaging`, which also runs site:
+`ci`, which .ci/run runs, adds:
 
-  release-cli     build the optimised CLI, and install it into target/
-  release-golden  its golden hashes
-  counts          its instruction counts against the recorded ones
-  epochs          build the sites of earlier epochs
-  api             the public Rust API against earlier releases
-  install         the CLI from a git URL, and the tutorial in a fresh clone
-  hosting         release files, the npm package, site generators, Trunk and earlier epochs
+  lints    clippy, warnings denied        programs  the CLI, vsr-node, xtask and the library
+  weblint  Biome's lints and formatting   script    JavaScript tests in Node
+  docs     cargo doc, warnings denied     stories   each with its rules enabled and disabled
+  page          the other tests of the page, in Chromium
+  newest-api    the public Rust API against the last release
+  newest-epoch  build the site of the last release
+  package       release files, the npm package, and URLs of that epoch
 
-`build` means site, cli and epochs. script, stories, golden, browser and hosting test what was last
-built, so add build after a change.
+`cargo xtask soak --help` lists the third tier, and `all` runs all three.
 
-Steps run in parallel, and each prints its output when it ends. A failure stops only the steps that
-need its result. The last line is `N passed, N failed, N skipped`. Only a browser timeout is retried:
-it is listed, and counted as flaky if the test then passes.";
+Groups: `native` is engine and programs, `browser` is journeys and page, and `build` is site, cli
+and epochs. `packaging` is site, release-cli, release-golden, counts, epochs, api, install and
+hosting. `product` is `ci` without newest-api, newest-epoch and package.
+
+Steps that use the site test what was last built, so add `site` after a change. Steps run in
+parallel, and each prints its output when it ends. A failure stops only the steps that need its
+result. No test is retried. The last line is `N passed, N failed, N skipped`.
+
+  --strict  fail if a test is skipped that .ci/allowed-skips does not list";
 
 /// Runs one step on behalf of a parent process, which captures its output.
 const CHILD_FLAG: &str = "--child";
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let is_child = arguments.flag(CHILD_FLAG);
+    let is_strict = arguments.flag("--strict");
     let names = arguments.positionals();
     let steps = select_steps(&names, &arguments)?;
     arguments.finish()?;
@@ -62,9 +67,19 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
         println!("{}", tally_or_failure(run_in_process(steps[0], project)));
         return Ok(());
     }
+    run_and_report(&steps, project, is_strict)
+}
+
+fn run_and_report(
+    steps: &[&'static Step],
+    project: &Project,
+    is_strict: bool,
+) -> Result<(), Failure> {
+    let commit = soak::clean_commit(project);
     let started = Instant::now();
-    let entries = run_all(&steps, project, started);
-    report::print(&entries, started.elapsed())
+    let entries = run_all(steps, project, started);
+    soak::record(project, commit, &entries)?;
+    report::print(&entries, started.elapsed(), is_strict)
 }
 
 fn select_steps(names: &[String], arguments: &Arguments) -> Result<Vec<&'static Step>, Failure> {
@@ -74,7 +89,7 @@ fn select_steps(names: &[String], arguments: &Arguments) -> Result<Vec<&'static 
         }
     }
     let is_chosen = |step: &&Step| match names {
-        [] => step.is_selected_by("product"),
+        [] => step.is_selected_by("quick"),
         _ => names.iter().any(|name| step.is_selected_by(name)),
     };
     Ok(STEPS.iter().filter(is_chosen).collect())
@@ -116,7 +131,9 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
         |(step, _), (other, _)| step.runs_alone || step.depends_on(other),
         |(step, result)| {
             let start = started.elapsed();
-            let tally = *result.get_or_init(|| tally_or_failure(run_step(step)));
+            let tally = result
+                .get_or_init(|| tally_or_failure(run_step(step)))
+                .clone();
             let took = started.elapsed() - start;
             Entry {
                 step,
@@ -173,39 +190,50 @@ mod tests {
         let steps = select_steps(&names, &arguments).expect("all are steps");
         assert_eq!(
             steps.iter().map(|step| step.name).collect::<Vec<_>>(),
-            ["format", "site", "epochs", "cli", "browser"]
+            ["format", "site", "epochs", "cli", "journeys", "page"]
         );
         assert!(select_steps(&["brwoser".to_owned()], &arguments).is_err());
     }
 
+    fn selected(names: &str) -> Vec<&'static str> {
+        let names: Vec<String> = names.split_whitespace().map(str::to_owned).collect();
+        let steps = select_steps(&names, &Arguments::new("test", Vec::new()));
+        Vec::from_iter(steps.expect("all are steps").iter().map(|step| step.name))
+    }
+
     #[test]
-    fn the_default_leaves_out_packaging_and_ci_runs_every_step() {
-        let selected = |names: &str| {
-            let names: Vec<String> = names.split_whitespace().map(str::to_owned).collect();
-            let steps = select_steps(&names, &Arguments::new("test", Vec::new()));
-            steps
-                .expect("all are steps")
-                .iter()
-                .map(|step| step.name)
-                .collect::<Vec<_>>()
-        };
-        assert_eq!(
-            selected("packaging"),
-            [
-                "release-cli",
-                "site",
-                "epochs",
-                "api",
-                "install",
-                "release-golden",
-                "counts",
-                "hosting"
-            ]
-        );
-        assert_eq!(selected("").len(), STEPS.len() - 7);
-        let (_, names) = include_str!("../../../.ci/run")
+    fn ci_includes_the_default_and_with_the_soak_runs_every_step() {
+        let (_, arguments) = include_str!("../../../.ci/run")
             .split_once("exec cargo xtask test")
             .expect("a command");
-        assert_eq!(selected(names).len(), STEPS.len());
+        let names = arguments.trim().strip_suffix("--strict").expect("strict");
+        assert!(selected("").iter().all(|it| selected(names).contains(it)));
+        assert_eq!(selected(&format!("{names} soak")).len(), STEPS.len());
+        assert_eq!(selected("all").len(), STEPS.len());
+    }
+
+    #[test]
+    fn the_help_of_its_tier_lists_each_step() {
+        for step in &STEPS {
+            let help = match step.tier {
+                steps::Tier::Soak => soak::HELP,
+                _ => HELP,
+            };
+            assert!(
+                help.contains(&format!("  {}  ", step.name)),
+                "{}",
+                step.name
+            );
+        }
+    }
+
+    #[test]
+    fn released_step_names_still_select_steps() {
+        let names = "product packaging build format tidy native lints release-cli site types \
+            weblint docs epochs api cli install script golden stories release-golden counts \
+            browser hosting";
+        for name in names.split(' ') {
+            assert!(!selected(name).is_empty());
+        }
     }
 }

@@ -1,7 +1,7 @@
-//! Runs JavaScript test files in parallel, slowest first, which Node's own runner cannot do. A
-//! file is retried alone only if all its failures are browser timeouts, which load can cause.
+//! Runs JavaScript test files in parallel, slowest first, which Node's own runner cannot do.
 
 use super::schedule;
+use super::steps::Outcome;
 use crate::failure::Failure;
 use crate::files;
 use crate::process::{format_duration, run_captured};
@@ -11,6 +11,7 @@ use crate::tally::Tally;
 use std::cmp::Reverse;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 /// Fails a hung test. It applies to a whole file, so it must suit the slowest machine.
@@ -27,7 +28,16 @@ const SLOW: [&str; 7] = [
     "truth/truth.test.mjs",
 ];
 
-/// The files of the `hosting` step, slowest first. They need earlier epochs or third-party tools.
+/// The browser tests of `cargo xtask test`: what most visitors do.
+const JOURNEYS: [&str; 5] = [
+    "web/e2e/faults.test.mjs",
+    "web/e2e/fault-tools.test.mjs",
+    "web/e2e/share/links.test.mjs",
+    "web/e2e/story/library.test.mjs",
+    "web/e2e/smoke.test.mjs",
+];
+
+/// The files that need earlier epochs or third-party tools.
 const HOSTING: [&str; 6] = [
     "web/e2e/embed/package.test.mjs",
     "web/e2e/site/release.test.mjs",
@@ -37,88 +47,72 @@ const HOSTING: [&str; 6] = [
     "web/test/museum.test.mjs",
 ];
 
-/// Runs every `*.test.mjs` below `folder`, except those of the `hosting` step.
-pub(crate) fn run_folder(
-    project: &Project,
-    tools: &ToolPaths,
-    folder: &str,
-    workers: usize,
-) -> Result<Tally, Failure> {
-    let mut files = test_files(&project.root().join(folder))?;
-    files.retain(|file| !HOSTING.iter().any(|name| file.ends_with(name)));
-    if files.is_empty() {
-        return Err(Failure::work(format!("no test is in {folder}")));
+/// The environment variable that `web/test/soak.mjs` reads.
+const SOAK_VARIABLE: &str = "VSR_SOAK";
+
+/// Every test file belongs to exactly one suite.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Suite {
+    /// Tests in Node, without a browser.
+    Script,
+    Journeys,
+    /// The other browser tests.
+    Page,
+    Hosting,
+}
+
+impl Suite {
+    fn of(file: &Path) -> Self {
+        let is_in = |names: &[&str]| names.iter().any(|name| file.ends_with(name));
+        if is_in(&HOSTING) {
+            Self::Hosting
+        } else if is_in(&JOURNEYS) {
+            Self::Journeys
+        } else if file.starts_with("web/test") {
+            Self::Script
+        } else {
+            Self::Page
+        }
     }
+}
+
+/// Runs the files of `suites`.
+pub(super) fn run(project: &Project, tools: &ToolPaths, suites: &[Suite]) -> Outcome {
+    run_files(project, tools, suites, false)
+}
+
+/// Runs the files of `suites` that do more in the soak, which are those that import its module.
+pub(super) fn soak(project: &Project, tools: &ToolPaths, suites: &[Suite]) -> Outcome {
+    run_files(project, tools, suites, true)
+}
+
+fn run_files(project: &Project, tools: &ToolPaths, suites: &[Suite], is_soak: bool) -> Outcome {
+    let source = |file: &Path| fs::read_to_string(project.root().join(file)).unwrap_or_default();
+    let mut files = test_files(project, Path::new("web/e2e"))?;
+    files.extend(test_files(project, Path::new("web/test"))?);
+    files.retain(|file| suites.contains(&Suite::of(file)));
+    files.retain(|file| !is_soak || source(file).contains("/soak.mjs\";"));
     files.sort_by_cached_key(|file| {
         let is_slow = SLOW.iter().any(|name| file.ends_with(name));
-        Reverse((is_slow, fs::metadata(file).map_or(0, |found| found.len())))
+        Reverse((is_slow, source(file).len()))
     });
-    run_files(project, tools, &files, workers)
-}
-
-pub(crate) fn run_hosting(
-    project: &Project,
-    tools: &ToolPaths,
-    workers: usize,
-) -> Result<Tally, Failure> {
-    let mut files = Vec::from(HOSTING.map(|name| project.root().join(name)));
-    // A renamed file is not lost: `run_folder` finds it.
-    files.retain(|file| file.exists());
-    run_files(project, tools, &files, workers)
-}
-
-fn run_files(
-    project: &Project,
-    tools: &ToolPaths,
-    files: &[PathBuf],
-    workers: usize,
-) -> Result<Tally, Failure> {
-    let run = |file: &PathBuf| super::tally_or_failure(run_file(project, tools, file));
-    let tallies = schedule::run(files, workers, |_, _| false, run);
-    let (mut total, mut retried) = (Tally::default(), Vec::new());
-    for (file, mut tally) in files.iter().zip(tallies) {
-        let tap = fs::read_to_string(output_path(project, file, "tap")).unwrap_or_default();
-        let timeouts = browser_timeouts(&tap);
-        // Node also counts the parent of a failed subtest as failed.
-        let parents = tap.matches("failureType: 'subtestsFailed'").count();
-        if !timeouts.is_empty() && timeouts.len() + parents == tally.failed as usize {
-            println!("\nretrying {} alone", file.display());
-            tally = tally.after_retry(run(file));
-            retried.extend(
-                timeouts
-                    .iter()
-                    .map(|test| format!("{}: {test}", file.display())),
-            );
-        }
+    // A browser test spends part of its time waiting for frames.
+    let workers = (schedule::cores() + usize::from(suites != [Suite::Script])).min(8);
+    let run = |file: &PathBuf| {
+        let mut command = tools.node(project);
+        command.env(SOAK_VARIABLE, if is_soak { "1" } else { "" });
+        super::tally_or_failure(run_file(project, command, file))
+    };
+    let mut total = Tally::default();
+    for tally in schedule::run(&files, workers, |_, _| false, run) {
         total += tally;
-    }
-    for test in retried {
-        println!("retried after a browser timeout: {test}");
     }
     check_tally(Ok(()), total)
 }
 
-/// Returns the tests in a TAP report that failed with Playwright's `TimeoutError`.
-fn browser_timeouts(tap: &str) -> Vec<&str> {
-    let failures = tap.split("not ok ").skip(1);
-    failures
-        .filter(|failure| {
-            failure.contains("  name: 'TimeoutError'\n") && failure.contains("ms exceeded")
-        })
-        .filter_map(|failure| Some(failure.lines().next()?.split_once(" - ")?.1))
-        .collect()
-}
-
-fn output_path(project: &Project, file: &Path, extension: &str) -> PathBuf {
-    let name = file.strip_prefix(project.root()).unwrap_or(file);
-    project.scratch().join(name).with_extension(extension)
-}
-
-fn run_file(project: &Project, tools: &ToolPaths, file: &Path) -> Result<Tally, Failure> {
-    let name = file.strip_prefix(project.root()).unwrap_or(file);
-    let [log, tap] = ["log", "tap"].map(|kind| output_path(project, file, kind));
+fn run_file(project: &Project, mut command: Command, file: &Path) -> Outcome {
+    let [log, tap] = ["log", "tap"].map(|kind| project.scratch().join(file).with_extension(kind));
     files::remove(&tap)?;
-    let mut command = tools.node(project);
     // The spec report is printed, and the TAP report is counted. With `--test`, Node would run the
     // file in a child process, and wait without limit for any server that the file left running.
     command.args([
@@ -127,7 +121,7 @@ fn run_file(project: &Project, tools: &ToolPaths, file: &Path) -> Result<Tally, 
         "--test-reporter=tap",
     ]);
     command.arg(format!("--test-reporter-destination={}", tap.display()));
-    let (what, started) = (name.display().to_string(), Instant::now());
+    let (what, started) = (file.display().to_string(), Instant::now());
     let (output, status) = run_captured(&what, command.arg(file), &log, TIME_LIMIT)?;
     // If the file passed, omit Node's closing totals.
     let results = output.rsplit_once("ℹ tests ").filter(|_| status.is_ok());
@@ -138,37 +132,33 @@ fn run_file(project: &Project, tools: &ToolPaths, file: &Path) -> Result<Tally, 
         tally += Tally::parse_node_line(line).unwrap_or_default();
     }
     // A file that skips all its tests is not a failure.
-    status.map_or_else(|failure| check_tally(Err(failure), tally), |()| Ok(tally))
+    if status.is_ok() {
+        return Ok(tally);
+    }
+    check_tally(status, tally)
 }
 
 /// Fails if the runner failed without counting a failed test, or ran no test at all.
 pub(crate) fn check_tally(outcome: Result<(), Failure>, tally: Tally) -> Result<Tally, Failure> {
     match outcome {
         Err(failure) if tally.failed == 0 => Err(failure),
-        Ok(()) if tally.passed + tally.failed + tally.flaky == 0 => {
-            Err(Failure::work("no test ran"))
-        }
+        Ok(()) if tally.passed + tally.failed == 0 => Err(Failure::work("no test ran")),
         Ok(()) | Err(_) => Ok(tally),
     }
 }
 
-fn test_files(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let unreadable =
-        |error: std::io::Error| Failure::work(format!("cannot read {}: {error}", folder.display()));
-    if !folder.is_dir() {
-        return Ok(Vec::new());
-    }
-    let mut files = Vec::new();
-    for entry in fs::read_dir(folder).map_err(unreadable)? {
-        let path = entry.map_err(unreadable)?.path();
-        if path.is_dir() {
-            files.extend(test_files(&path)?);
-        } else if path.to_string_lossy().ends_with(".test.mjs") {
-            files.push(path);
+/// Returns the test files below `folder`. Paths are relative to the repository.
+fn test_files(project: &Project, folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+    let mut found = Vec::new();
+    for name in files::names(&project.root().join(folder))? {
+        let path = folder.join(&name);
+        if project.root().join(&path).is_dir() {
+            found.extend(test_files(project, &path)?);
+        } else if name.ends_with(".test.mjs") {
+            found.push(path);
         }
     }
-    files.sort();
-    Ok(files)
+    Ok(found)
 }
 
 #[cfg(test)]
@@ -176,24 +166,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_browser_timeout_is_retried() {
-        let failure = |test: &str, error: &str, name: &str| {
-            format!("\nnot ok 1 - {test}\n  ---\n  error: '{error}'\n  name: '{name}'\n  ...")
-        };
-        let tap = [
-            failure(
-                "slow page",
-                "locator.click: Timeout 20000ms exceeded.",
-                "TimeoutError",
-            ),
-            failure("wrong text", "Timeout 20000ms exceeded.", "AssertionError"),
-            failure(
-                "slow fetch",
-                "The operation was aborted due to timeout",
-                "TimeoutError",
-            ),
-        ];
-        assert_eq!(browser_timeouts(&tap.concat()), ["slow page"]);
+    fn every_listed_file_exists() {
+        let project = Project::locate().expect("cargo runs the test");
+        let files = test_files(&project, Path::new("web/e2e")).expect("readable");
+        let files = [
+            files,
+            test_files(&project, Path::new("web/test")).expect("readable"),
+        ]
+        .concat();
+        for name in [&SLOW[..], &JOURNEYS, &HOSTING].concat() {
+            assert!(files.iter().any(|file| file.ends_with(name)), "{name}");
+        }
     }
 
     #[test]

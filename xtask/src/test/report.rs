@@ -1,4 +1,4 @@
-//! The summary of a test run: the duration of each step, and the counts by kind of test.
+//! The summary of a test run: the duration and the counts of each step, and the skipped tests.
 
 use super::steps::Step;
 use crate::failure::Failure;
@@ -15,35 +15,30 @@ pub(super) struct Entry {
     pub(super) took: Duration,
 }
 
-/// Prints the summary, and fails if a step did.
-pub(super) fn print(entries: &[Entry], elapsed: Duration) -> Result<(), Failure> {
+/// The tests that `--strict` may skip: a name per line, with `#` before a comment.
+const ALLOWED_SKIPS: &str = include_str!("../../../.ci/allowed-skips");
+
+/// Prints the summary, and fails if a step did. If `is_strict`, so does a skip that is not allowed.
+pub(super) fn print(entries: &[Entry], elapsed: Duration, is_strict: bool) -> Result<(), Failure> {
     println!(
-        "\n== report\n{:<10} {:>12} {:>12}",
+        "\n== report\n{:<14} {:>12} {:>12}   passed   failed  skipped",
         "step", "start", "duration"
     );
-    for entry in entries {
-        let mark = if entry.tally.failed == 0 {
-            ""
-        } else {
-            "  FAILED"
-        };
-        let (start, took) = (format_duration(entry.start), format_duration(entry.took));
-        println!("{:<10} {start:>12} {took:>12}{mark}", entry.step.name);
+    for Entry {
+        step,
+        tally,
+        start,
+        took,
+    } in entries
+    {
+        let (start, took) = (format_duration(*start), format_duration(*took));
+        let (passed, failed, skipped) = (tally.passed, tally.failed, tally.skipped.len());
+        let mark = if failed == 0 { "" } else { "  FAILED" };
+        let name = step.name;
+        println!("{name:<14} {start:>12} {took:>12} {passed:>8} {failed:>8} {skipped:>8}{mark}");
     }
-    println!("{:<23} {:>12}", "total", format_duration(elapsed));
-    println!("\n{:<18}   passed   failed  skipped    flaky", "");
-    let mut total = Tally::default();
-    for (kind, tally) in by_kind(entries) {
-        let Tally {
-            passed,
-            failed,
-            skipped,
-            flaky,
-        } = tally;
-        println!("{kind:<18} {passed:>8} {failed:>8} {skipped:>8} {flaky:>8}");
-        total += tally;
-    }
-    println!();
+    println!("{:<27} {:>12}\n", "total", format_duration(elapsed));
+    let total = total(entries, is_strict);
     println!("{total}");
     if total.failed == 0 {
         return Ok(());
@@ -53,18 +48,32 @@ pub(super) fn print(entries: &[Entry], elapsed: Duration) -> Result<(), Failure>
         .filter(|entry| entry.tally.failed > 0)
         .map(|entry| entry.step.name)
         .collect();
-    Err(Failure::work(format!("failed: {}", failed.join(", "))))
+    Err(Failure::work(match failed[..] {
+        [] => "a test was skipped that .ci/allowed-skips does not list".to_owned(),
+        _ => format!("failed: {}", failed.join(", ")),
+    }))
 }
 
-fn by_kind(entries: &[Entry]) -> Vec<(&'static str, Tally)> {
-    let mut kinds: Vec<(&'static str, Tally)> = Vec::new();
+/// Adds up the steps. If `is_strict`, a skip that is not allowed also counts as a failure.
+pub(super) fn total(entries: &[Entry], is_strict: bool) -> Tally {
+    let mut total = Tally::default();
     for entry in entries {
-        match kinds.iter_mut().find(|(kind, _)| *kind == entry.step.kind) {
-            Some((_, tally)) => *tally += entry.tally,
-            None => kinds.push((entry.step.kind, entry.tally)),
+        total += entry.tally.clone();
+    }
+    for skip in &mut total.skipped {
+        if is_strict && !is_allowed(skip) {
+            *skip += ", which .ci/allowed-skips does not list";
+            total.failed += 1;
         }
     }
-    kinds
+    total
+}
+
+fn is_allowed(skip: &str) -> bool {
+    ALLOWED_SKIPS
+        .lines()
+        .filter(|name| !name.is_empty() && !name.starts_with('#'))
+        .any(|name| skip.starts_with(&format!("{name} (")))
 }
 
 #[cfg(test)]
@@ -83,17 +92,17 @@ mod tests {
     }
 
     #[test]
-    fn counts_are_kept_by_kind() {
-        let entries = [
-            entry("format", Tally::ONE_PASSED),
-            entry("native", Tally::new(9, 0)),
-            entry("lints", Tally::ONE_FAILED),
-        ];
-        let expected = [
-            ("checks", Tally::new(1, 1)),
-            ("native tests", Tally::new(9, 0)),
-        ];
-        assert_eq!(by_kind(&entries), expected);
+    fn a_strict_run_fails_on_a_skip_that_is_not_listed() {
+        let report = |name, is_strict| {
+            let entries = [entry("format", Tally::skip(name, "a reason"))];
+            print(&entries, Duration::ZERO, is_strict)
+        };
+        let listed = ALLOWED_SKIPS.lines().last().expect("a name");
+        assert_eq!(report(listed, true), Ok(()));
+        assert_eq!(report("epoch 4", false), Ok(()));
+        for unlisted in ["epoch 4", &format!("{listed} too"), ""] {
+            assert!(report(unlisted, true).is_err(), "{unlisted}");
+        }
     }
 
     #[test]
@@ -102,7 +111,7 @@ mod tests {
             entry("format", Tally::ONE_PASSED),
             entry("lints", Tally::ONE_FAILED),
         ];
-        let failure = print(&entries, Duration::ZERO).expect_err("lints failed");
+        let failure = print(&entries, Duration::ZERO, false).expect_err("lints failed");
         assert_eq!(failure.to_string(), "failed: lints");
     }
 }

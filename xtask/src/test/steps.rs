@@ -1,14 +1,14 @@
 //! The steps of `test`: what each needs, how it runs and how its results are counted.
 
-use super::node_tests::{self, check_tally};
-use super::schedule::cores;
+use super::native_tests::{self, PROFILE, build_cli};
+use super::node_tests::{self, Suite};
 use crate::api;
 use crate::cargo;
 use crate::counts;
 use crate::epochs;
 use crate::failure::Failure;
 use crate::files;
-use crate::process::{run, run_reading, stdout_of};
+use crate::process::{run, stdout_of};
 use crate::program;
 use crate::project::Project;
 use crate::setup::{Needs, ToolPaths};
@@ -16,16 +16,24 @@ use crate::site::{self, Profile};
 use crate::table;
 use crate::tally::Tally;
 use crate::tidy;
-use std::path::PathBuf;
+use Tier::{Ci, Quick, Soak};
 use std::process::Command;
 
 /// A step's test counts, or the error that kept it from running.
 pub(crate) type Outcome = Result<Tally, Failure>;
 
+/// Which command runs a step. `ci` includes `quick`, and the soak only the builds that it needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Tier {
+    Quick,
+    Ci,
+    Soak,
+}
+
 pub(crate) struct Step {
     pub(crate) name: &'static str,
-    /// The row of the report that its counts are added to.
-    pub(crate) kind: &'static str,
+    /// The first tier that runs it.
+    pub(crate) tier: Tier,
     pub(crate) needs: Needs,
     /// The steps that must succeed first, because this step uses their output.
     inputs: &'static [&'static str],
@@ -38,10 +46,14 @@ impl Step {
     /// Whether `name` is this step or a group that includes it.
     pub(crate) fn is_selected_by(&self, name: &str) -> bool {
         match name {
-            "build" => BUILD.contains(&self.name),
-            "product" => !PACKAGING.contains(&self.name),
-            "packaging" => PACKAGING.contains(&self.name) || self.name == "site",
-            _ => name == self.name,
+            "quick" => self.tier == Quick,
+            "ci" => self.tier != Soak,
+            "soak" => self.tier == Soak || ["site", "cli"].contains(&self.name),
+            "all" => true,
+            _ => match GROUPS.iter().find(|(group, _)| *group == name) {
+                Some((_, members)) => members.split(' ').any(|it| self.is_selected_by(it)),
+                None => name == self.name,
+            },
         }
     }
 
@@ -61,10 +73,8 @@ impl Step {
     }
 }
 
-const PROFILE: &str = "--profile=ci";
-
 const NOTHING: Needs = Needs {
-    page_tools: false,
+    wasm_target: false,
     npm: false,
     browser: false,
     site_tools: false,
@@ -83,69 +93,109 @@ const HOSTING: Needs = Needs {
 };
 
 /// A pseudo-step that installs the tools of all chosen steps at once.
-pub(crate) const SETUP: Step = step("set-up", "checks", NOTHING, |_, _| Ok(Tally::default()));
+pub(crate) const SETUP: Step = step("set-up", Quick, NOTHING, |_, _| Ok(Tally::default()));
 
-const BUILD: &[&str] = &["site", "cli", "epochs"];
-const PACKAGING: &[&str] = &[
-    "release-cli",
-    "epochs",
-    "api",
-    "install",
-    "release-golden",
-    "counts",
-    "hosting",
+/// Names for several steps, other than the tiers.
+const GROUPS: [(&str, &str); 5] = [
+    ("native", "engine programs"),
+    ("browser", "journeys page"),
+    ("build", "site cli epochs"),
+    (
+        "product",
+        "quick lints weblint docs native script stories browser",
+    ),
+    (
+        "packaging",
+        "site release-cli release-golden counts epochs api install hosting",
+    ),
 ];
 
-/// The CLI tests that `install` runs, and `native` therefore skips.
-const INSTALL_TESTS: &str = "installing::";
+const BUILT: &[&str] = &["site", "cli"];
 
 /// All steps by priority: quick checks, then long builds, then short steps that fill the gaps.
-/// `lints` and `docs` take the same cargo lock, as do `native` and `cli`, so they are kept apart.
-pub(crate) const STEPS: [Step; 20] = [
-    step("format", "checks", NOTHING, format),
-    step("tidy", "checks", NOTHING, tidy_rules),
-    step("native", "native tests", NOTHING, native_tests),
-    step("lints", "checks", NOTHING, lints),
-    step("release-cli", "checks", NOTHING, install_cli),
-    step("site", "checks", Needs::PAGE, build_site),
-    step("types", "checks", NPM, check_types),
-    step("weblint", "checks", NPM, web_lints),
-    step("docs", "checks", NOTHING, docs),
-    step("epochs", "checks", Needs::PAGE, build_epochs),
-    step("api", "checks", NOTHING, |project, _| api::check(project)),
-    step("cli", "checks", NOTHING, |project, _| {
+/// Steps that take the same cargo lock are kept apart, or wait for each other.
+pub(crate) const STEPS: [Step; 28] = [
+    step("format", Quick, NOTHING, format),
+    step("tidy", Quick, NOTHING, tidy_rules),
+    step("engine", Quick, NOTHING, native_tests::engine),
+    step("lints", Ci, NOTHING, lints),
+    step("release-cli", Soak, NOTHING, install_cli),
+    step("site", Quick, Needs::PAGE, build_site),
+    step("types", Quick, NPM, check_types),
+    step("weblint", Ci, NPM, web_lints),
+    step("epochs", Soak, Needs::PAGE, |project, _| {
+        epochs::publish_all(project, &project.dist())
+    }),
+    // After `epochs`, it reuses that step's build.
+    step("newest-epoch", Ci, Needs::PAGE, |project, _| {
+        epochs::publish_newest(project)
+    })
+    .with_inputs(&["epochs"]),
+    step("newest-api", Ci, NOTHING, |project, _| {
+        api::check_newest(project)
+    }),
+    // Both write the same probes, so one waits for the other.
+    step("api", Soak, NOTHING, |project, _| api::check(project)).with_inputs(&["newest-api"]),
+    step("docs", Ci, NOTHING, docs),
+    step("cli", Quick, NOTHING, |project, _| {
         build_cli(project).map(|_| Tally::ONE_PASSED)
     }),
-    step("install", "native tests", NOTHING, install_tests),
-    step("script", "JavaScript tests", NPM, node_unit_tests).with_inputs(&["site", "cli"]),
-    step("golden", "golden runs", BROWSER, golden_table).with_inputs(&["site", "cli"]),
-    step("stories", "stories", NPM, story_table).with_inputs(&["site", "cli"]),
+    step("programs", Ci, NOTHING, native_tests::programs),
+    step("install", Soak, NOTHING, native_tests::install),
+    step("native-sweeps", Soak, NOTHING, native_tests::soak),
+    step("script", Ci, NPM, |project, tools| {
+        node_tests::run(project, tools, &[Suite::Script])
+    })
+    .with_inputs(BUILT),
+    step("golden", Quick, BROWSER, golden_table).with_inputs(BUILT),
+    step("stories", Ci, NPM, story_table).with_inputs(BUILT),
     // Both golden steps write the same file, so one waits for the other.
-    step(
-        "release-golden",
-        "golden runs",
-        BROWSER,
-        release_golden_table,
-    )
-    .with_inputs(&["site", "release-cli", "golden"]),
-    step("counts", "checks", NOTHING, count_instructions).with_inputs(&["release-cli"]),
-    step("browser", "browser tests", BROWSER, browser_tests)
-        .with_inputs(&["site", "cli"])
-        .exclusive(),
-    step("hosting", "browser tests", HOSTING, hosting_tests)
-        .with_inputs(&["site", "epochs", "release-cli"])
-        .exclusive(),
+    step("release-golden", Soak, BROWSER, release_golden_table).with_inputs(&[
+        "site",
+        "release-cli",
+        "golden",
+    ]),
+    step("counts", Soak, NOTHING, count_instructions).with_inputs(&["release-cli"]),
+    step("script-sweeps", Soak, NPM, |project, tools| {
+        node_tests::soak(project, tools, &[Suite::Script])
+    })
+    .with_inputs(&["site", "cli", "script"]),
+    step("journeys", Quick, BROWSER, |project, tools| {
+        node_tests::run(project, tools, &[Suite::Journeys])
+    })
+    .with_inputs(BUILT)
+    .exclusive(),
+    step("page", Ci, BROWSER, |project, tools| {
+        node_tests::run(project, tools, &[Suite::Page])
+    })
+    .with_inputs(BUILT)
+    .exclusive(),
+    step("package", Ci, BROWSER, |project, tools| {
+        node_tests::run(project, tools, &[Suite::Hosting])
+    })
+    .with_inputs(&["site", "cli", "newest-epoch"])
+    .exclusive(),
+    step("page-sweeps", Soak, BROWSER, |project, tools| {
+        node_tests::soak(project, tools, &[Suite::Journeys, Suite::Page])
+    })
+    .with_inputs(BUILT)
+    .exclusive(),
+    step("hosting", Soak, HOSTING, |project, tools| {
+        node_tests::soak(project, tools, &[Suite::Hosting])
+    })
+    .with_inputs(&["site", "epochs", "release-cli"])
+    .exclusive(),
 ];
 
 const fn step(
     name: &'static str,
-    kind: &'static str,
+    tier: Tier,
     needs: Needs,
     run: fn(&Project, &ToolPaths) -> Outcome,
 ) -> Step {
     Step {
         name,
-        kind,
+        tier,
         needs,
         inputs: &[],
         runs_alone: false,
@@ -220,46 +270,8 @@ fn web_lints(project: &Project, _: &ToolPaths) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn native_tests(project: &Project, _: &ToolPaths) -> Outcome {
-    cargo_test(project, &["--", "--skip", INSTALL_TESTS])
-}
-
-fn install_tests(project: &Project, _: &ToolPaths) -> Outcome {
-    cargo_test(project, &["--test", "suite", INSTALL_TESTS])
-}
-
-/// Every step selects the same packages, so that they share one build of the engine.
-fn testing(project: &Project) -> Command {
-    let mut command = cargo::in_workspace(project);
-    command.args(["test", PROFILE, "--quiet", "--workspace", "--target-dir"]);
-    command.arg(project.target());
-    command
-}
-
-/// Builds the CLI as the native tests do, and returns its path.
-fn build_cli(project: &Project) -> Result<PathBuf, Failure> {
-    let arguments = ["--no-run", "--test", "suite"];
-    run("building the CLI", testing(project).args(arguments))?;
-    Ok(program::path_in(&project.target().join("ci")))
-}
-
-fn cargo_test(project: &Project, filter: &[&str]) -> Outcome {
-    let mut command = testing(project);
-    command.arg("--no-fail-fast").args(filter);
-    let mut tally = Tally::default();
-    let outcome = run_reading("cargo test", &mut command, |line| {
-        tally += Tally::parse_cargo_line(line).unwrap_or_default();
-    });
-    check_tally(outcome, tally)
-}
-
 fn build_site(project: &Project, tools: &ToolPaths) -> Outcome {
     site::build(project, tools, Profile::Release)?;
-    Ok(Tally::ONE_PASSED)
-}
-
-fn build_epochs(project: &Project, _: &ToolPaths) -> Outcome {
-    epochs::publish_all(project, &project.dist(), epochs::Build::Quick)?;
     Ok(Tally::ONE_PASSED)
 }
 
@@ -294,23 +306,6 @@ fn install_cli(project: &Project, _: &ToolPaths) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn node_unit_tests(project: &Project, tools: &ToolPaths) -> Outcome {
-    node_tests::run_folder(project, tools, "web/test", cores())
-}
-
-fn browser_tests(project: &Project, tools: &ToolPaths) -> Outcome {
-    node_tests::run_folder(project, tools, "web/e2e", browsers())
-}
-
-fn hosting_tests(project: &Project, tools: &ToolPaths) -> Outcome {
-    node_tests::run_hosting(project, tools, browsers())
-}
-
-/// One more than the cores, because a browser test spends part of its time waiting for frames.
-fn browsers() -> usize {
-    (cores() + 1).min(8)
-}
-
 fn story_table(project: &Project, tools: &ToolPaths) -> Outcome {
     table::compare(project, tools, &build_cli(project)?, "story", &[])
 }
@@ -330,10 +325,7 @@ fn count_instructions(project: &Project, _: &ToolPaths) -> Outcome {
         Some(counted) => counts::report(project, &counted)?
             .iter()
             .for_each(|line| println!("{line}")),
-        None => {
-            println!("skipped: counting instructions needs valgrind");
-            return Ok(Tally::ONE_SKIPPED);
-        }
+        None => return Ok(Tally::skip("counts", "valgrind is not installed")),
     }
     Ok(Tally::ONE_PASSED)
 }

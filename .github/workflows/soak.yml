@@ -1,0 +1,30 @@
+# Runs the slow tests every night.
+name: soak
+
+on:
+  schedule: [{ cron: "0 1 * * *" }]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  soak:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          # Earlier epochs are built from their own commits.
+          fetch-depth: 0
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+      - uses: actions/cache@v5
+        with:
+          path: ~/.cache/vsr-playground
+          key: vsr-playground-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
+      - run: cargo xtask soak
+        env:
+          # Ubuntu's AppArmor policy allows the sandbox of the packaged Chrome only.
+          VSR_CHROMIUM: /usr/bin/google-chrome

@@ -1,0 +1,85 @@
+//! `soak`: the slowest tier of tests, and the record of the commit on which it last passed.
+
+use super::report::{self, Entry};
+use super::steps::{STEPS, Step};
+use crate::arguments::Arguments;
+use crate::failure::Failure;
+use crate::files::{self, io_failure};
+use crate::process::stdout_of;
+use crate::project::Project;
+use std::fs;
+use std::path::PathBuf;
+use std::process::Command;
+
+pub(crate) const HELP: &str = "\
+cargo xtask soak
+
+Runs the tests that are too slow for .ci/run. It fails if a test is skipped that .ci/allowed-skips
+does not list. `cargo xtask test STEP` runs one step.
+
+  native-sweeps   the exhaustive models, and the sweeps of the engine, the CLI and vsr-node
+  script-sweeps   the truth test and the other sweeps in Node
+  page-sweeps     random input, every story in an embed, and every screen size and input device
+  release-cli     build the optimised CLI, and install it into target/
+  release-golden  its golden hashes
+  counts          its instruction counts against the recorded ones
+  install         compile the CLI from a git URL, and follow the whole tutorial in a fresh clone
+  api             the public Rust API against every release
+  epochs          build the sites of all earlier epochs
+  hosting         those sites, the site generators, Trunk, and the npm package built from a git URL";
+
+pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure> {
+    arguments.finish()?;
+    super::run_and_report(&steps(), project, true)
+}
+
+/// Runs the soak, unless it has already passed on this commit and no file has changed.
+pub(crate) fn require(project: &Project) -> Result<(), Failure> {
+    let passed = fs::read_to_string(record_path(project)).ok();
+    if passed.is_some() && passed == clean_commit(project) {
+        return Ok(());
+    }
+    eprintln!("the soak has not passed on these sources: running `cargo xtask soak` first");
+    super::run_and_report(&steps(), project, true)
+}
+
+fn steps() -> Vec<&'static Step> {
+    Vec::from_iter(STEPS.iter().filter(|step| step.is_selected_by("soak")))
+}
+
+/// Returns the checked-out commit, unless a file differs from it.
+pub(super) fn clean_commit(project: &Project) -> Option<String> {
+    let git = |arguments: [&str; 2]| {
+        stdout_of(
+            Command::new("git")
+                .args(arguments)
+                .current_dir(project.root()),
+        )
+    };
+    git(["status", "--porcelain"]).filter(String::is_empty)?;
+    git(["rev-parse", "HEAD"])
+}
+
+/// Records the result of a run that started on `commit`, if it included the whole soak.
+pub(super) fn record(
+    project: &Project,
+    commit: Option<String>,
+    entries: &[Entry],
+) -> Result<(), Failure> {
+    let ran = |step: &&Step| entries.iter().any(|entry| entry.step.name == step.name);
+    if !steps().iter().all(ran) {
+        return Ok(());
+    }
+    let path = record_path(project);
+    files::remove(&path)?;
+    match commit.filter(|it| clean_commit(project).as_ref() == Some(it)) {
+        Some(commit) if report::total(entries, true).failed == 0 => {
+            fs::write(&path, commit).map_err(|error| io_failure("write", &path, &error))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn record_path(project: &Project) -> PathBuf {
+    project.scratch().join("soak-passed")
+}
