@@ -37,7 +37,12 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     let is_check = arguments.flag("--check");
     arguments.finish()?;
 
-    let tools = setup::prepare(project, Needs::PAGE)?;
+    // The build installs the npm packages while the engine compiles.
+    let needs = Needs {
+        npm: false,
+        ..Needs::PAGE
+    };
+    let tools = setup::prepare(project, needs)?;
     let watch = is_watching.then(|| Watch::start(project));
     site::build(project, &tools, profile)?;
     let server = Server::start(project, &tools, port)?;

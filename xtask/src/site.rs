@@ -5,7 +5,7 @@ use crate::failure::Failure;
 use crate::files;
 use crate::process;
 use crate::project::{Project, WASM_TARGET};
-use crate::setup::{ToolPaths, bindgen};
+use crate::setup::{ToolPaths, bindgen, npm};
 use std::env;
 use std::io::{BufRead, BufReader};
 use std::panic;
@@ -21,6 +21,8 @@ const STAGE: &str = ".stage";
 
 /// The crates that become wasm modules. They are built together, so the engine compiles once.
 const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
+
+const JOBS_MIN: usize = 6;
 
 /// Code generation flags for the release wasm; docs/performance.md has the measurements. A cargo
 /// profile cannot hold them, and a user's `RUSTFLAGS` would override them in `.cargo/config.toml`.
@@ -66,9 +68,12 @@ pub(crate) fn build_into(
     stage: &Path,
 ) -> Result<(), Failure> {
     eprintln!("building the page ...");
-    // Most of the engine's build uses one core, which leaves another for wasm-bindgen's.
+    // Most of the engine's build uses one core, which leaves another for installing the tools.
     let (built, program) = thread::scope(|scope| {
-        let program = scope.spawn(|| bindgen::find_or_install(project));
+        let program = scope.spawn(|| {
+            npm::install(project)?;
+            bindgen::find_or_install(project)
+        });
         (compile(project, profile), program.join())
     });
     let built = built?;
@@ -123,6 +128,11 @@ fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
     };
     let mut command = cargo::in_workspace(project);
     command.args(["build", "--locked"]);
+    // With only two jobs, cargo starts the engine last, and its single thread then runs alone.
+    let jobs = thread::available_parallelism().map_or(JOBS_MIN, |cores| cores.get().max(JOBS_MIN));
+    if env::var_os("CARGO_BUILD_JOBS").is_none() {
+        command.arg(format!("--jobs={jobs}"));
+    }
     command.args(MODULES.map(|name| format!("--package={name}")));
     command.args(["--target", WASM_TARGET, "--profile", name]);
     command.arg("--target-dir").arg(project.target());

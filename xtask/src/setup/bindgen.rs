@@ -30,6 +30,8 @@ pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf, Failure> {
     let home = cache::folder("tools", &name, is_good, |scratch| {
         let mut command = cargo::isolated(project.root());
         command.args(["build", "--locked", "--release", "--package", PACKAGE]);
+        // One job leaves most of the machine to the engine, whose build takes longer.
+        command.arg("--jobs=1");
         command.envs(FAST_PROFILE).env("CARGO_TARGET_DIR", scratch);
         let what = format!("building {PROGRAM} {version} into your cache folder");
         run_logged(&what, &mut command, &project.scratch().join("bindgen.log"))?;

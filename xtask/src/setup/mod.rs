@@ -86,7 +86,7 @@ impl ToolPaths {
 /// Installs the missing prerequisites in parallel, and prints the time taken if it was noticeable.
 pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Failure> {
     let started = Instant::now();
-    if needs.npm {
+    if needs.npm || needs.wasm_target {
         require_node()?;
     }
     let mut tools = ToolPaths::default();
