@@ -3,8 +3,8 @@
  */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { sized } from "../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../test/soak.mjs";
 import { COLOURS, isClean, NAMES, PANELS } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
@@ -24,7 +24,7 @@ const VIOLATED = "v=1&story=a1&mutations=M06&at=1640";
 const GROUPS = `v=1&seed=7&partitions=8&${QUICK}&at=204`;
 
 for (const [form, viewport] of [["wide", { width: 1440, height: 900 }], ...sized([], [["narrow", { width: 390, height: 844 }]])]) {
-  test(`axe finds nothing serious in damaged disks, a violation and many groups, on the ${form} page`, async () => {
+  sweep(`axe finds nothing serious in damaged disks, a violation and many groups, on the ${form} page`, async () => {
     const person = await Person.calm(site, { viewport });
     await person.open(GROUPS);
     await isClean(person, "many groups", { part: "main" });

@@ -3,8 +3,8 @@
  * excuse a rule.
  */
 
-import { after, before, test } from "node:test";
-import { sized } from "../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../test/soak.mjs";
 import { COLOURS, isClean, PANELS } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
@@ -71,7 +71,7 @@ test("axe finds nothing serious on the narrow page", async () => {
 });
 
 for (const viewport of [{ width: 1440, height: 900 }, ...sized([], [{ width: 390, height: 844 }])]) {
-  test(`axe finds no weak colour on the dark page, ${viewport.width} px wide`, async () => {
+  sweep(`axe finds no weak colour on the dark page, ${viewport.width} px wide`, async () => {
     const person = await Person.calm(site, { viewport, colorScheme: "dark" });
     await person.open(TROUBLE);
     await isClean(person, "in trouble", { rules: COLOURS });

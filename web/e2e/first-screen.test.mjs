@@ -1,8 +1,8 @@
 /** The first screen stays small, and everything that it leaves out is one press away. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { sized } from "../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../test/soak.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
@@ -57,7 +57,7 @@ function census() {
 const SAMPLE_MS = sized(500, 100);
 
 for (const [name, crashesFromMs] of [["crashes the primary", 15_000], ...sized([], [["watches", Number.POSITIVE_INFINITY]])]) {
-  test(`for 30 s, a visitor who ${name} sees at most ${CONTROLS_MAX} controls and ${WORDS_MAX} words at once`, async (context) => {
+  sweep(`for 30 s, a visitor who ${name} sees at most ${CONTROLS_MAX} controls and ${WORDS_MAX} words at once`, async (context) => {
     const person = await Person.clocked(site, LAPTOP);
     const { page } = person;
     await page.addInitScript(recordCanvasText);
@@ -85,7 +85,7 @@ for (const [name, crashesFromMs] of [["crashes the primary", 15_000], ...sized([
   });
 }
 
-test("at every size, the first screen has the fault tools, the seed and Share, and the card is an early tab stop", async () => {
+sweep("at every size, the first screen has the fault tools, the seed and Share, and the card is an early tab stop", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   for (const [width, height] of [

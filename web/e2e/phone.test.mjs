@@ -1,9 +1,9 @@
 /** A phone, by real touch input: swipes only scroll, a story fits one screen, and nothing moves under the finger. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { PATHS } from "../pure/story/library.js";
-import { sized } from "../test/soak.mjs";
+import { sized, sweep, test } from "../test/soak.mjs";
 import { dist } from "../tools/server.mjs";
 import { builtInStories } from "../tools/story-files.mjs";
 import { openSite } from "./harness.mjs";
@@ -119,7 +119,7 @@ function inspect() {
   return { faults, places: [x, y, stage.getBoundingClientRect().height] };
 }
 
-test("every card of the beginner path shows the cluster, the logs and its text at once, and its buttons keep their place", async () => {
+sweep("every card of the beginner path shows the cluster, the logs and its text at once, and its buttons keep their place", async () => {
   const stories = await builtInStories(dist);
   for (const story of PATHS[0].ids.slice(0, sized(2, undefined))) {
     const told = stories.find(({ name }) => name === story);

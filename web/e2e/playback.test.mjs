@@ -1,8 +1,8 @@
 /** The automatic speed on a virtual clock, Run until, and actions that share a tick. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { isSoak } from "../test/soak.mjs";
+import { after, before } from "node:test";
+import { isSoak, sweep, test } from "../test/soak.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK, replayer } from "./person.mjs";
 
@@ -35,7 +35,7 @@ async function watchFailover(person) {
   assert.ok(labels.indexOf("First commit") + 15 < 200, `it is over within 20 s: ${labels}`);
 }
 
-test("at the default speed, each phase of a failover can be read, and all take under 20 s", async () => {
+sweep("at the default speed, each phase of a failover can be read, and all take under 20 s", async () => {
   const person = await Person.clocked(site, { viewport: { width: 1100, height: 720 } });
   const { page } = person;
   await person.open("");

@@ -1,8 +1,8 @@
 /** Presenter mode, driven by keys alone. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { sized } from "../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../test/soak.mjs";
 import { isClean } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
@@ -46,7 +46,7 @@ function storyState(page) {
 }
 
 for (const [story, viewport] of sized(STORIES.slice(1), STORIES)) {
-  test(`Page Down alone presents ${story}, and every card fits ${viewport.width} × ${viewport.height}`, async () => {
+  sweep(`Page Down alone presents ${story}, and every card fits ${viewport.width} × ${viewport.height}`, async () => {
     const person = await Person.hasty(site, { reducedMotion: "no-preference", viewport });
     const { page } = person;
     await person.open(`v=1&story=${story}`, "?present=1");

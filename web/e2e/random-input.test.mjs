@@ -6,9 +6,8 @@
  */
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { parseArgs } from "node:util";
-import { sized } from "../test/soak.mjs";
+import { sized, sweep } from "../test/soak.mjs";
 import { dist } from "../tools/server.mjs";
 import { builtInStories } from "../tools/story-files.mjs";
 import { openSite } from "./harness.mjs";
@@ -21,7 +20,7 @@ const [minutes, firstSeed] = [Number(values.minutes), Number(values.seed ?? 1)];
 const STEPS = minutes > 0 || values.seed !== undefined ? 150 : sized(30, 150);
 assert.ok(minutes >= 0 && Number.isInteger(firstSeed), "--minutes and --seed take numbers");
 
-test("random input breaks nothing, and the final URL verifies", async (context) => {
+sweep("random input breaks nothing, and the final URL verifies", async (context) => {
   const site = await openSite();
   context.after(() => site.close());
   const stories = (await builtInStories(dist)).map((/** @type {{ link: string }} */ { link }) => link);

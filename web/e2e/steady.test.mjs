@@ -4,8 +4,8 @@
  */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { sized } from "../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../test/soak.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
@@ -90,7 +90,7 @@ test("a phone says that a link is verified, as a wide page does", async () => {
   }
 });
 
-test("nothing lies on the cells that prove a violation, and it is told in one line", async () => {
+sweep("nothing lies on the cells that prove a violation, and it is told in one line", async () => {
   for (const viewport of [PHONE, { width: 1280, height: 720 }, { width: 1440, height: 900 }].slice(0, sized(1, undefined))) {
     const person = await Person.calm(site, { viewport });
     const { page } = person;
@@ -203,7 +203,7 @@ test("a long narration is shown whole, in a box as high as a short one's", async
   await person.close();
 });
 
-test("in a short window the cluster, narration and playback are visible and do not overlap", async () => {
+sweep("in a short window the cluster, narration and playback are visible and do not overlap", async () => {
   for (const viewport of [
     { width: 844, height: 390 },
     { width: 720, height: 420 },
@@ -235,7 +235,7 @@ test("at 400% zoom the page scrolls vertically to every control", async () => {
   await person.close();
 });
 
-test("header and toolbar controls are whole and apart at every width", async () => {
+sweep("header and toolbar controls are whole and apart at every width", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open("v=1&story=opening&at=24");

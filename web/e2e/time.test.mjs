@@ -4,8 +4,8 @@
  */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { sized } from "../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../test/soak.mjs";
 import { openSite } from "./harness.mjs";
 import { engine, Person, QUICK, replayer } from "./person.mjs";
 
@@ -143,7 +143,7 @@ test("a row of the log leads to just after its event", async () => {
   await person.close();
 });
 
-test("scrubbing back and forth lands on the same hash at the same tick", async () => {
+sweep("scrubbing back and forth lands on the same hash at the same tick", async () => {
   const person = await Person.shared(site);
   await person.open(LONG);
   const end = await isAsReplayed(person);
@@ -175,7 +175,7 @@ test("scrubbing back and forth lands on the same hash at the same tick", async (
   await person.close();
 });
 
-test("where the hand stops that scrubs, the tables stop, too", async () => {
+sweep("where the hand stops that scrubs, the tables stop, too", async () => {
   const person = await Person.shared(site);
   await person.open(LONG);
   const box = await person.timeline.boundingBox();
@@ -286,7 +286,7 @@ test("images of the memory, restored in any order, say the same as when they wer
   }
 });
 
-test("from every checkpoint, going on and acting gives what a fresh replay gives", async () => {
+sweep("from every checkpoint, going on and acting gives what a fresh replay gives", async () => {
   const person = await Person.shared(site);
   await person.open(LONG.replace("at=3000", "at=20000"));
   const end = await isAsReplayed(person);

@@ -1,8 +1,8 @@
 /** The analysis views work by mouse, touch and keyboard at every screen size that has them. Their results are tested elsewhere. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { sized } from "../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep } from "../test/soak.mjs";
 import { isClean } from "./axe.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
@@ -34,51 +34,54 @@ const SIZES = [
 ];
 
 for (const viewport of sized(SIZES.slice(-1), SIZES)) {
-  test(`charts, messages, estimates, fuzzing and comparisons by ${sized("", "mouse, ")}finger and keys at ${viewport.width} by ${viewport.height}`, async () => {
-    const person = await Person.calm(site, { viewport, hasTouch: true });
-    const { page } = person;
-    await person.open("v=1&seed=7&clients=2&load=0.2&at=300&act=200.crash.1");
-    await page.keyboard.press("Shift+ArrowLeft");
-    await person.at(200);
-    await page.keyboard.press("1");
-    await person.acts(person.button("Crash replica 0"));
-    await person.seconds(1);
-    await person.explore();
-    for (const [way, press] of Object.entries(WAYS).slice(sized(1, 0))) {
-      const see = (/** @type {Locator} */ found) => found.describe(`${found}, by ${way}`).waitFor();
-      const view = async (/** @type {string} */ name) => {
-        const tabs = page.getByRole("tablist", { name: "Views" });
-        if (way !== "keys") return press(tabs.getByRole("tab", { name }));
-        const selected = tabs.getByRole("tab", { selected: true });
-        for (let left = await tabs.getByRole("tab").count(); left > 0 && (await selected.innerText()) !== name; left -= 1) await selected.press("ArrowRight");
-      };
-      await view("Charts");
-      await see(page.getByRole("group", { name: "Charts" }));
-      await view("Messages");
-      await see(page.getByRole("group", { name: "Messages over time" }));
-      await view("Cluster");
-      await see(person.replica(0));
+  sweep(
+    `charts, messages, estimates, fuzzing and comparisons by ${sized("", "mouse, ")}finger and keys at ${viewport.width} by ${viewport.height}`,
+    async () => {
+      const person = await Person.calm(site, { viewport, hasTouch: true });
+      const { page } = person;
+      await person.open("v=1&seed=7&clients=2&load=0.2&at=300&act=200.crash.1");
+      await page.keyboard.press("Shift+ArrowLeft");
+      await person.at(200);
+      await page.keyboard.press("1");
+      await person.acts(person.button("Crash replica 0"));
+      await person.seconds(1);
+      await person.explore();
+      for (const [way, press] of Object.entries(WAYS).slice(sized(1, 0))) {
+        const see = (/** @type {Locator} */ found) => found.describe(`${found}, by ${way}`).waitFor();
+        const view = async (/** @type {string} */ name) => {
+          const tabs = page.getByRole("tablist", { name: "Views" });
+          if (way !== "keys") return press(tabs.getByRole("tab", { name }));
+          const selected = tabs.getByRole("tab", { selected: true });
+          for (let left = await tabs.getByRole("tab").count(); left > 0 && (await selected.innerText()) !== name; left -= 1) await selected.press("ArrowRight");
+        };
+        await view("Charts");
+        await see(page.getByRole("group", { name: "Charts" }));
+        await view("Messages");
+        await see(page.getByRole("group", { name: "Messages over time" }));
+        await view("Cluster");
+        await see(person.replica(0));
 
-      await press(page.getByRole("button", { name: /^Side by side with branch \d+/ }));
-      await see(person.button("Close the side-by-side view"));
-      await press(person.button("Close the side-by-side view"));
-      await person.button("Close the side-by-side view").waitFor({ state: "detached" });
-      await page.keyboard.press("Escape");
+        await press(page.getByRole("button", { name: /^Side by side with branch \d+/ }));
+        await see(person.button("Close the side-by-side view"));
+        await press(person.button("Close the side-by-side view"));
+        await person.button("Close the side-by-side view").waitFor({ state: "detached" });
+        await page.keyboard.press("Escape");
 
-      await view("Fuzz");
-      const estimate = page.getByRole("region", { name: "Failure probability" });
-      await press(estimate.getByRole("button", { name: "Estimate" }));
-      await press(estimate.getByRole("button", { name: "Stop" }));
-      await see(estimate.getByText("The estimate is incomplete."));
-      if (way === "finger") await isClean(person, `Fuzz at ${viewport.width}`, { part: ".scene" });
+        await view("Fuzz");
+        const estimate = page.getByRole("region", { name: "Failure probability" });
+        await press(estimate.getByRole("button", { name: "Estimate" }));
+        await press(estimate.getByRole("button", { name: "Stop" }));
+        await see(estimate.getByText("The estimate is incomplete."));
+        if (way === "finger") await isClean(person, `Fuzz at ${viewport.width}`, { part: ".scene" });
 
-      const hunt = page.getByRole("region", { name: "Fuzz seeds" });
-      await press(hunt.getByRole("button", { name: "Fuzz" }));
-      await press(hunt.getByRole("button", { name: "Stop" }));
-      await see(hunt.getByRole("button", { name: "Fuzz" }));
-      await view("Cluster");
-      await press(person.button("Close the estimate"));
-    }
-    await person.close();
-  });
+        const hunt = page.getByRole("region", { name: "Fuzz seeds" });
+        await press(hunt.getByRole("button", { name: "Fuzz" }));
+        await press(hunt.getByRole("button", { name: "Stop" }));
+        await see(hunt.getByRole("button", { name: "Fuzz" }));
+        await view("Cluster");
+        await press(person.button("Close the estimate"));
+      }
+      await person.close();
+    },
+  );
 }

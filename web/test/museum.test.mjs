@@ -5,11 +5,10 @@
 
 import assert from "node:assert/strict";
 import { readFile, readdir } from "node:fs/promises";
-import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { glueUrl } from "../tools/glue.mjs";
 import { dist } from "../tools/server.mjs";
-import { epochTest } from "./soak.mjs";
+import { epochTest, test } from "./soak.mjs";
 
 const museum = fileURLToPath(new URL("../../engine/tests/links/", import.meta.url));
 

@@ -1,7 +1,7 @@
 /** Marks the work that only `cargo xtask soak` does. The soak runs each test file that imports this module, with `VSR_SOAK=1`. */
 
 import { existsSync, readFileSync } from "node:fs";
-import { test } from "node:test";
+import { test as sweep } from "node:test";
 import { dist } from "../tools/server.mjs";
 
 export const isSoak = Boolean(process.env.VSR_SOAK);
@@ -9,8 +9,12 @@ export const isSoak = Boolean(process.env.VSR_SOAK);
 /** The size of a sweep: `full` in the soak, and otherwise `short`. */
 export const sized = (short, full) => (isSoak ? full : short);
 
-/** Like `test`, but only in the soak. */
-export const soakTest = sized(() => {}, test);
+/** Defines a test that runs in both tiers, and so may use `sized`. */
+export { sweep };
+/** Defines a test that the soak does not repeat. */
+export const test = sized(sweep, () => {});
+/** Defines a test that only the soak runs. */
+export const soakTest = sized(() => {}, sweep);
 
 const released = readFileSync(new URL("../../engine/epochs.txt", import.meta.url), "utf8")
   .match(/^\d+/gm)
@@ -23,5 +27,5 @@ export const BUILT_EPOCHS = sized([NEWEST_EPOCH], released);
 export function epochTest(epochs, name, body) {
   if (!epochs.every((epoch) => BUILT_EPOCHS.includes(epoch))) return;
   const missing = epochs.find((epoch) => !existsSync(`${dist}v/${epoch}/index.html`));
-  test(name, { skip: missing !== undefined && `dist/v/${missing} is not built` }, body);
+  sweep(name, { skip: missing !== undefined && `dist/v/${missing} is not built` }, body);
 }

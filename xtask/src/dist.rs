@@ -61,7 +61,7 @@ pub(crate) fn build(
     if let Some(address) = address {
         set_preview_address(&project.dist(), address)?;
     }
-    epochs::publish_all(project, &project.dist()).map(drop)
+    epochs::publish_all(project, &project.dist(), epochs::Build::Release).map(drop)
 }
 
 fn read(page: &Path) -> Result<String, Failure> {

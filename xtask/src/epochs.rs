@@ -27,7 +27,7 @@ struct Epoch {
 
 /// How an earlier engine version is compiled. Both builds give the same hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Build {
+pub(crate) enum Build {
     /// With its original release settings.
     Release,
     /// With little optimisation, for tests. A cached release build is used instead if there is one.
@@ -73,8 +73,8 @@ fn released_epochs(project: &Project) -> Result<Vec<Epoch>, Failure> {
 }
 
 /// Copies the sites of all earlier engine versions to `dist/v/`, skipping any missing commits.
-pub(crate) fn publish_all(project: &Project, dist: &Path) -> Result<Tally, Failure> {
-    publish_each(project, &released_epochs(project)?, dist, Build::Release)
+pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result<Tally, Failure> {
+    publish_each(project, &released_epochs(project)?, dist, kind)
 }
 
 /// Copies a quick build of the newest earlier engine version to `dist/v/`, for tests.
@@ -158,6 +158,8 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
     command.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
     if kind == Build::Quick {
         command.envs(QUICK_PROFILE);
+        // Share compiled dependencies. Workspace crates are still rebuilt: their files are new.
+        command.env("CARGO_TARGET_DIR", project.scratch().join("epochs"));
     }
     // Use that commit's rust-toolchain.toml.
     command.env_remove("RUSTUP_TOOLCHAIN");

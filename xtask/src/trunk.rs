@@ -36,11 +36,13 @@ pub(crate) fn hook(project: &Project, arguments: Arguments) -> Result<(), Failur
         return site::build_into(project, &tools, Profile::Debug, &stage);
     }
     site::build_into(project, &tools, Profile::Release, &stage)?;
-    // Set by the short test of this hook, which has no time to build the earlier epochs.
-    if env::var_os("VSR_NO_EPOCHS").is_some() {
-        return Ok(());
-    }
-    epochs::publish_all(project, &stage).map(drop)
+    // The tests of this hook have no time for release builds of the earlier epochs.
+    let kind = match env::var("VSR_TEST_EPOCHS").as_deref() {
+        Ok("none") => return Ok(()),
+        Ok("quick") => epochs::Build::Quick,
+        _ => epochs::Build::Release,
+    };
+    epochs::publish_all(project, &stage, kind).map(drop)
 }
 
 /// Returns the folder of a prebuilt Trunk from conda-forge, if a conda client is available.

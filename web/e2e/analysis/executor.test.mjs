@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import { fileURLToPath } from "node:url";
-import { isSoak } from "../../test/soak.mjs";
+import { isSoak, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { pictures, takesScreenshots } from "../harness.mjs";
 import { openHost } from "../host-page.mjs";
@@ -122,7 +122,7 @@ test("the story path opens in the Executor view, which follows the cards", async
   await person.close();
 });
 
-test("the running task and the waits are shown with 1 and 4 shards, on a desktop, a phone and in an embed", async () => {
+sweep("the running task and the waits are shown with 1 and 4 shards, on a desktop, a phone and in an embed", async () => {
   for (const [shards, story] of Object.entries({ 1: "tick", 4: "hop" })) {
     for (const [name, options] of Object.entries({ desktop: {}, phone: PHONE })) {
       if (!isSoak && (shards === "1") !== (name === "desktop")) continue;

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { after, test } from "node:test";
-import { sized } from "../../test/soak.mjs";
+import { after } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { frameOf, openHost, pressPlay, replica, STORY } from "../host-page.mjs";
 
 const host = await openHost();
@@ -108,7 +108,7 @@ test("it plays in a cross-origin isolated page and in a sandbox, given the heade
   await close();
 });
 
-test("a hidden embed reports the tick at which it stopped", async () => {
+sweep("a hidden embed reports the tick at which it stopped", async () => {
   const { page, embed, close } = await host.post('<vsr-playground id="v" seed="7" speed="1"></vsr-playground>');
   await pressPlay(embed);
   await page.waitForFunction("v.status?.tick > 100");

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import { gzipSync } from "node:zlib";
-import { sized } from "../../test/soak.mjs";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { frameOf, openHost } from "../host-page.mjs";
 
@@ -304,7 +304,7 @@ test("every piece of code in the manual does what it says", async () => {
 });
 
 for (const width of sized([390], [1440, 820, 390])) {
-  test(`the sample post is driven by buttons and by scrolling, ${width} px wide`, async () => {
+  sweep(`the sample post is driven by buttons and by scrolling, ${width} px wide`, async () => {
     const { page, picture, close } = await site.open({ viewport: { width, height: 900 } });
     const inBoth = async (/** @type {string} */ moment) => {
       for (const colorScheme of /** @type {const} */ (["light", "dark"])) {

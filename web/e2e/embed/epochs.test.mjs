@@ -2,9 +2,9 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import { packStory } from "../../pure/story/url.js";
-import { epochTest, NEWEST_EPOCH } from "../../test/soak.mjs";
+import { epochTest, NEWEST_EPOCH, test } from "../../test/soak.mjs";
 import { CHALLENGE, openHost, pressPlay, replica } from "../host-page.mjs";
 
 const host = await openHost();

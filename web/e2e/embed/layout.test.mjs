@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { after, test } from "node:test";
-import { sized } from "../../test/soak.mjs";
+import { after } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { buttonsInView, frameOf, openEmbedTab, openHost, pressPlay, replica } from "../host-page.mjs";
 
@@ -108,7 +108,7 @@ test("the views chosen in Share appear in the poster and in the running embed", 
   await close();
 });
 
-test("a card's buttons are in view in Share's iframe on a phone, and in one that is too short", async () => {
+sweep("a card's buttons are in view in Share's iframe on a phone, and in one that is too short", async () => {
   const author = await host.site.open({ reducedMotion: "reduce" });
   for (const run of ["story=kill9", "challenge=lost-write"]) {
     await author.page.goto("about:blank");
@@ -135,7 +135,7 @@ test("a card's buttons are in view in Share's iframe on a phone, and in one that
   await author.close();
 });
 
-test(`every card of ${sized("three built-in stories", "every built-in story")} fits at 360 px`, async () => {
+sweep(`every card of ${sized("three built-in stories", "every built-in story")} fits at 360 px`, async () => {
   const stories = sized(["a3", "kill9", "raft"], Object.keys(JSON.parse(await readFile(`${dist}stills.json`, "utf8"))));
   const { page, close } = await host.post('<vsr-playground id="v" seed="7"></vsr-playground>', PHONE);
   const frame = page.frames()[1] ?? assert.fail("no frame");

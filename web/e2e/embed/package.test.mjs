@@ -10,12 +10,12 @@ import { existsSync } from "node:fs";
 import { appendFile, cp, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { after, before, test } from "node:test";
-import { fileURLToPath } from "node:url";
+import { after, before } from "node:test";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { build } from "esbuild";
 import { codeFor } from "../../pure/share/snippets.js";
-import { isSoak, soakTest } from "../../test/soak.mjs";
+import { isSoak, soakTest, sweep, test } from "../../test/soak.mjs";
 import { NOTICES, notices } from "../../tools/notices.mjs";
 import { dist } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
@@ -143,7 +143,7 @@ async function assertStoryPlays(page, url) {
   await frameOf(page).getByRole("button", { name: "Two of three" }).waitFor();
 }
 
-test("plain HTML: the package has its licences, imports without a DOM, and has DOM types", async () => {
+sweep("plain HTML: the package has its licences, imports without a DOM, and has DOM types", async () => {
   const script = /```js\n(.*?)```/s.exec(embedding)?.[1]?.replace('playground");', 'playground")!;');
   const folder = await followRecipe("Plain HTML", { "script.ts": `import "vsr-playground";\n${script}` });
   for (const file of ["LICENSE", "README.md", "THIRD-PARTY-NOTICES.txt"]) assert.ok(existsSync(join(folder, "node_modules/vsr-playground", file)), file);
@@ -169,9 +169,11 @@ test("the third-party notices match the dependencies", async () => {
 const needsGit = { skip: !existsSync(join(repository, ".git")) && "this is not a git checkout" };
 
 // The soak installs it as users do, which compiles the site. The short case packs `dist/` instead.
-test(`the package installs from a git URL${isSoak ? ", and builds the site" : ", given a built site"}`, needsGit, async () => {
+sweep(`the package installs from a git URL${isSoak ? ", and builds the site" : ", given a built site"}`, needsGit, async () => {
   const folder = await newProject({ "index.html": '<!doctype html><script src="vsr/embed.js"></script><vsr-playground seed="7"></vsr-playground>' });
-  await sh(INSTALL_FROM_GIT.replace("REPOSITORY_URL", repositoryUrl.href), folder, { VSR_SITE: isSoak ? "" : dist });
+  // Without history, it does not build the earlier epochs again.
+  await sh(`git clone --quiet --depth 1 "${repositoryUrl.href}" shallow`, scratch);
+  await sh(INSTALL_FROM_GIT.replace("REPOSITORY_URL", pathToFileURL(join(scratch, "shallow")).href), folder, { VSR_SITE: isSoak ? "" : dist });
   await sh("npx vsr-playground copy vsr", folder);
   await crashReplicaIn(folder);
 });

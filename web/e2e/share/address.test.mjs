@@ -1,8 +1,8 @@
 /** Opening many URLs in one tab without a reload: browser history works, and the memory of closed runs is freed. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { sized } from "../../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
@@ -32,7 +32,7 @@ async function goTo(person, link) {
   }, seed);
 }
 
-test("every link that is put into the address opens, also when the page is about to write there", async () => {
+sweep("every link that is put into the address opens, also when the page is about to write there", async () => {
   const person = await Person.hasty(site, { reducedMotion: "no-preference" });
   await person.open(`v=1&seed=1&${QUICK}`);
   await person.write();
@@ -80,7 +80,7 @@ test("the address carries a run once something was done in it, and steps back le
   await person.close();
 });
 
-test("the memory of runs that were left comes back", async () => {
+sweep("the memory of runs that were left comes back", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=1&at=300");
   const devtools = await person.page.context().newCDPSession(person.page);

@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { detailedPictureOf } from "../../pure/share/picture.js";
 import { stillOf } from "../../pure/share/still.js";
 import { packStory } from "../../pure/story/url.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
-import { isSoak, sized, soakTest } from "../../test/soak.mjs";
+import { isSoak, sized, soakTest, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { engine, Person, QUICK } from "../person.mjs";
@@ -154,7 +154,7 @@ test("a video is MP4 where H.264 can be encoded, else WebM, and a failed encoder
   await person.close();
 });
 
-test("on a phone, a bad or long range is rejected before an encoder loads, and a save can be cancelled", async () => {
+sweep("on a phone, a bad or long range is rejected before an encoder loads, and a save can be cancelled", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true, colorScheme: "dark" });
   const { page } = person;
   const [encoders, downloads] = [[], []];

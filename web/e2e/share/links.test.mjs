@@ -1,8 +1,8 @@
 /** Share URLs open and verify elsewhere. An invalid URL shows its error beside a working cluster. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { sized } from "../../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK, replayer } from "../person.mjs";
 
@@ -82,7 +82,7 @@ const BROKEN = [
   ["no link at all", "hello", /hello/],
 ].slice(0, sized(1, undefined));
 
-test("each broken link has its own message, beside a default cluster that works", async () => {
+sweep("each broken link has its own message, beside a default cluster that works", async () => {
   const person = await Person.calm(site);
   /** @type {Set<string>} */
   const messages = new Set();

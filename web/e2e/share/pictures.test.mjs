@@ -3,8 +3,7 @@
  * in `web/e2e/pictures/`, for every combination of layout and theme.
  */
 
-import { test } from "node:test";
-import { isSoak } from "../../test/soak.mjs";
+import { isSoak, sweep } from "../../test/soak.mjs";
 import { openSite, takesScreenshots } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
@@ -23,7 +22,7 @@ for (const [form, viewport] of /** @type {const} */ ([
   for (const colorScheme of /** @type {const} */ (["light", "dark"])) {
     // Two tours visit every state in both layouts and both themes. Other tests cover each state.
     if (!takesScreenshots && !(isSoak && (form === "wide") === (colorScheme === "light"))) continue;
-    test(`tour of the ${form} ${colorScheme} page`, async (context) => {
+    sweep(`tour of the ${form} ${colorScheme} page`, async (context) => {
       const site = await openSite();
       context.after(site.close);
       const person = await Person.calm(site, { viewport, colorScheme });

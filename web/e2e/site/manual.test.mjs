@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import { mkdtemp, readdir, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { MOVED } from "../../manual/moved.js";
 import { termUrl } from "../../pure/manual.js";
 import { GLOSSARY } from "../../pure/glossary.js";
-import { sized } from "../../test/soak.mjs";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
@@ -79,7 +79,7 @@ test("navigation, search and redirects work by touch", async () => {
   await close();
 });
 
-test("each protocol phase has an embed that plays", async () => {
+sweep("each protocol phase has an embed that plays", async () => {
   const { page, close } = await site.open();
   await page.goto(`${base}docs/protocol.html`);
   const embeds = await page.locator("vsr-playground").all();

@@ -5,9 +5,9 @@ import { execFileSync, execSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import { fileURLToPath } from "node:url";
-import { BUILT_EPOCHS, epochTest, sized } from "../../test/soak.mjs";
+import { BUILT_EPOCHS, epochTest, sized, sweep, test } from "../../test/soak.mjs";
 import { packCli, packNpm, packSite } from "../../tools/release.mjs";
 import { dist, serve } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
@@ -93,7 +93,7 @@ test("the npm tarball has the site and its command", () => {
   for (const file of ["copied/story/a1.png", "copied/embed.js", "package/LICENSE", "package/README.md"]) assert.ok(existsSync(join(scratch, file)), file);
 });
 
-test("the CLI's zip has the program, its licences and shell completions", () => {
+sweep("the CLI's zip has the program, its licences and shell completions", () => {
   const zip = packCli(CLI, scratch);
   unpack(zip);
   const folder = zip.replace(/\.zip$/, "");

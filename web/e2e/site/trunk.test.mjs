@@ -7,9 +7,9 @@ import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import { promisify } from "node:util";
-import { isSoak, soakTest } from "../../test/soak.mjs";
+import { soakTest, test } from "../../test/soak.mjs";
 import { dist, serve } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
 
@@ -23,7 +23,7 @@ after(() => rm(scratch, { recursive: true }));
 async function outputFolder() {
   const folder = await mkdtemp(join(scratch, "site-"));
   // Trunk rejects NO_COLOR=1, the usual value.
-  return { folder, env: { ...process.env, NO_COLOR: "true", TRUNK_BUILD_DIST: folder } };
+  return { folder, env: { ...process.env, NO_COLOR: "true", TRUNK_BUILD_DIST: folder, VSR_TEST_EPOCHS: "quick" } };
 }
 
 async function verifyGoldenUrl(page, url) {
@@ -44,15 +44,13 @@ async function assertSameAsDist(folder, isCompared) {
   }
 }
 
-if (!isSoak) {
-  test("the hook in Trunk.toml builds the site into Trunk's staging folder", async () => {
-    const [, command, args] = /^command = "(.*)"\ncommand_arguments = (.*)/m.exec(await readFile(join(root, "Trunk.toml"), "utf8"));
-    const { folder, env } = await outputFolder();
-    const hookEnv = { ...env, TRUNK_STAGING_DIR: folder, TRUNK_PROFILE: "release", VSR_NO_EPOCHS: "1" };
-    await promisify(execFile)(command, JSON.parse(args), { cwd: root, env: hookEnv });
-    await assertSameAsDist(folder, (path) => !/^v($|\W)/.test(path));
-  });
-}
+test("the hook in Trunk.toml builds the site into Trunk's staging folder", async () => {
+  const [, command, args] = /^command = "(.*)"\ncommand_arguments = (.*)/m.exec(await readFile(join(root, "Trunk.toml"), "utf8"));
+  const { folder, env } = await outputFolder();
+  const hookEnv = { ...env, TRUNK_STAGING_DIR: folder, TRUNK_PROFILE: "release", VSR_TEST_EPOCHS: "none" };
+  await promisify(execFile)(command, JSON.parse(args), { cwd: root, env: hookEnv });
+  await assertSameAsDist(folder, (path) => !/^v($|\W)/.test(path));
+});
 
 soakTest("`trunk build --release` builds the whole site, and a golden URL verifies on it", async (t) => {
   const { folder, env } = await outputFolder();

@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { after, before, test } from "node:test";
-import { sized } from "../../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean, PANELS } from "../axe.mjs";
 import { openHost, pressPlay, replica } from "../host-page.mjs";
 import { Person } from "../person.mjs";
@@ -62,7 +62,7 @@ async function copySolution(person) {
   return new URL(await person.page.evaluate(() => navigator.clipboard.readText())).hash.slice(1);
 }
 
-test(`${sized("the first three", "all")} built-in challenges are solved in order, starting from the header`, async () => {
+sweep(`${sized("the first three", "all")} built-in challenges are solved in order, starting from the header`, async () => {
   const person = await Person.calm(host.site);
   await person.open("");
   await press(person, "Stories");

@@ -5,8 +5,8 @@
 
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { after, before, test } from "node:test";
-import { sized } from "../../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep } from "../../test/soak.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 import { chooseFile, dropFile, editor, pressAuthoring, shownText, text } from "./editor-controls.mjs";
@@ -37,7 +37,7 @@ async function recoverAll(person) {
 }
 
 for (let seed = 1; seed <= SEEDS; seed += 1) {
-  test(`random editing loses no story, seed ${seed}`, async () => {
+  sweep(`random editing loses no story, seed ${seed}`, async () => {
     let draws = 0;
     const below = (count) => createHash("sha256").update(`${seed} ${draws++}`).digest().readUInt32LE() % count;
     const story = () => `# Story ${draws}\n\n## Card\n\n    ${10 + below(90)}.crash.${below(3)}\n\nCaption number ${draws}.\n`;

@@ -1,11 +1,11 @@
 /** Making a story from a run, and editing it. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
 import { sendAction } from "../../pure/data.js";
 import { splitStory } from "../../pure/story/url.js";
 import { violatedProperties } from "../../pure/violations.js";
-import { sized } from "../../test/soak.mjs";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { engine, Person, QUICK } from "../person.mjs";
@@ -64,7 +64,7 @@ test("partition, send, heal, make a story, edit a caption, and play its embed on
   await post.close();
 });
 
-test("a generated story reproduces its run", async () => {
+sweep("a generated story reproduces its run", async () => {
   const { Playground } = await engine("editor");
   const outcome = (/** @type {string} */ link, /** @type {number} */ ticks) => {
     const run = new Playground(link);

@@ -1,8 +1,8 @@
 /** The opening story: it asks whether a write survives, and answers from what the visitor did. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
-import { sized } from "../../test/soak.mjs";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 import { openSite } from "../harness.mjs";
@@ -224,7 +224,7 @@ async function isTrue(person, glue, name) {
 
 const WATCHED_SECONDS = sized(60, 300);
 
-test(`no card is untrue while somebody does nothing for ${WATCHED_SECONDS} s`, async () => {
+sweep(`no card is untrue while somebody does nothing for ${WATCHED_SECONDS} s`, async () => {
   const person = await timed("v=1&story=opening");
   const glue = await engine("idle");
   let cards = 0;
@@ -236,7 +236,7 @@ test(`no card is untrue while somebody does nothing for ${WATCHED_SECONDS} s`, a
   await person.close();
 });
 
-test("no card is untrue while somebody presses whatever there is", async () => {
+sweep("no card is untrue while somebody presses whatever there is", async () => {
   const person = await timed("v=1&story=a5");
   const glue = await engine("busy");
   const { page } = person;

@@ -5,13 +5,12 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { test } from "node:test";
 import { OPENING_ID } from "../../pure/story/library.js";
 import { fillOutcome } from "../../pure/story/outcomes.js";
 import { countWords } from "../../pure/story/playback.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
-import { sized } from "../soak.mjs";
+import { sized, sweep, test } from "../soak.mjs";
 
 const glue = await import(`data:text/javascript;base64,${await readFile(`${dist}sim-wasm.js`, "base64")}`);
 glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
@@ -123,7 +122,7 @@ function checkFuture(run, title) {
   else assert.ok((texts?.length ?? 0) < data.writes.length, `the read returned ${texts}`);
 }
 
-test("every answer of the opening is true, whatever the reader does", (context) => {
+sweep("every answer of the opening is true, whatever the reader does", (context) => {
   const { link, questions } = storyOf(OPENING_ID);
   const seen = new Map();
   for (let reader = FIRST; reader < FIRST + READERS; reader += 1) {

@@ -1,12 +1,11 @@
 /** A short run of the checks in `runs.mjs`, and regression tests for false statements by the page. */
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
-import { sized } from "../soak.mjs";
+import { sized, sweep, test } from "../soak.mjs";
 import { rawNames, shownAt } from "./claims.mjs";
 import { EXPLAINED_MIN, open, Tally } from "./runs.mjs";
 
-test("nothing that the page says about generated runs is false", async () => {
+sweep("nothing that the page says about generated runs is false", async () => {
   const tally = new Tally();
   await tally.checkSeeds(1, sized(30, 300));
   assert.deepEqual(tally.failures, []);

@@ -124,7 +124,7 @@ pub(crate) const STEPS: [Step; 28] = [
     step("types", Quick, NPM, check_types),
     step("weblint", Ci, NPM, web_lints),
     step("epochs", Soak, Needs::PAGE, |project, _| {
-        epochs::publish_all(project, &project.dist())
+        epochs::publish_all(project, &project.dist(), epochs::Build::Quick)
     }),
     // After `epochs`, it reuses that step's build.
     step("newest-epoch", Ci, Needs::PAGE, |project, _| {
