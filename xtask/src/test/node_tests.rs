@@ -16,6 +16,8 @@ use std::time::{Duration, Instant};
 
 /// Fails a hung test. It applies to a whole file, so it must suit the slowest machine.
 const TIME_LIMIT: Duration = Duration::from_mins(20);
+/// In the soak, one file also compiles the site.
+const SOAK_TIME_LIMIT: Duration = Duration::from_mins(45);
 
 /// Test files to start first, because they take much longer than their size suggests.
 const SLOW: [&str; 7] = [
@@ -98,10 +100,11 @@ fn run_files(project: &Project, tools: &ToolPaths, suites: &[Suite], is_soak: bo
     });
     // A browser test spends part of its time waiting for frames.
     let workers = (schedule::cores() + usize::from(suites != [Suite::Script])).min(8);
+    let limit = if is_soak { SOAK_TIME_LIMIT } else { TIME_LIMIT };
     let run = |file: &PathBuf| {
         let mut command = tools.node(project);
         command.env(SOAK_VARIABLE, if is_soak { "1" } else { "" });
-        super::tally_or_failure(run_file(project, command, file))
+        super::tally_or_failure(run_file(project, command, file, limit))
     };
     let mut total = Tally::default();
     for tally in schedule::run(&files, workers, |_, _| false, run) {
@@ -110,7 +113,7 @@ fn run_files(project: &Project, tools: &ToolPaths, suites: &[Suite], is_soak: bo
     check_tally(Ok(()), total)
 }
 
-fn run_file(project: &Project, mut command: Command, file: &Path) -> Outcome {
+fn run_file(project: &Project, mut command: Command, file: &Path, limit: Duration) -> Outcome {
     let [log, tap] = ["log", "tap"].map(|kind| project.scratch().join(file).with_extension(kind));
     files::remove(&tap)?;
     // The spec report is printed, and the TAP report is counted. With `--test`, Node would run the
@@ -122,7 +125,7 @@ fn run_file(project: &Project, mut command: Command, file: &Path) -> Outcome {
     ]);
     command.arg(format!("--test-reporter-destination={}", tap.display()));
     let (what, started) = (file.display().to_string(), Instant::now());
-    let (output, status) = run_captured(&what, command.arg(file), &log, TIME_LIMIT)?;
+    let (output, status) = run_captured(&what, command.arg(file), &log, limit)?;
     // If the file passed, omit Node's closing totals.
     let results = output.rsplit_once("ℹ tests ").filter(|_| status.is_ok());
     let shown = results.map_or(output.as_str(), |(results, _)| results);
