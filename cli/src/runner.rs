@@ -29,6 +29,8 @@ pub(crate) struct Outcome {
     pub(crate) checks: Vec<(&'static str, u64)>,
     /// For how long, and why, each liveness check was suspended.
     pub(crate) suspensions: Vec<Suspension>,
+    /// The longest outage in which availability could not be judged, as a sentence.
+    pub(crate) unjudged_wait: Option<String>,
     /// The clients' outages. A sweep does not track them.
     pub(crate) outages: Vec<Wait>,
     /// Client requests by type and outcome.
@@ -229,6 +231,7 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
             .map(|check| (check.id, check.compared))
             .collect(),
         suspensions: sim.suspensions(),
+        unjudged_wait: sim.unjudged_wait(),
         outages: sim.outages(),
         coverage: Coverage::from_engine(&sim.coverage()),
         decisions: None,

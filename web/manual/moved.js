@@ -19,6 +19,7 @@ export const MOVED = {
   "determinism.html#browsers": "adding.html#a-view-or-a-side-panel",
   "determinism.html#tests": "testing.html#writing-tests-that-can-fail",
   "adding.html#a-verb": "adding.html#a-verb-or-a-fault",
+  "adding.html#a-protocol-event-or-a-rare-branch": "adding.html#a-protocol-event-a-message-or-a-rare-branch",
   "experiments.html#within-noise": "experiments.html#verdicts",
   "sweeps.html#sweeps": "sweeps.html#sweep-flags",
   "disks.html#counters": "sweeps.html#output",
@@ -26,6 +27,9 @@ export const MOVED = {
   "sweeps.html#in-the-browser": "sweeps.html",
   "stories.html#extending-the-library": "adding.html#a-story",
   "challenges.html#adding-a-built-in-challenge": "adding.html#a-challenge",
+  "protocol.html#9-topic-durability": "replicated.html",
+  "protocol.html#the-longest-surviving-prefix": "replicated.html#the-longest-surviving-prefix",
+  "protocol.html#wiped-replicas-in-a-replicated-group": "replicated.html#wiped-replicas",
 };
 
 /**

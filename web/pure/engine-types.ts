@@ -403,7 +403,7 @@ export type DiskView = {
   snapshots: Array<SnapshotSlotView>,
 };
 
-/** Decides which failures an acknowledged op of a topic survives (protocol section 9). */
+/** Decides which failures an acknowledged op of a topic survives (`docs/replicated.md`). */
 export type Durability = "persisted"
   | "replicated";
 
@@ -1076,7 +1076,9 @@ export type MutationId = "M01"
   | "M73"
   | "M74"
   | "M75"
-  | "M76";
+  | "M76"
+  | "M77"
+  | "M78";
 
 /** A protocol rule that can be disabled, and its state in a run. */
 export type MutationState = {

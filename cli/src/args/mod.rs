@@ -14,7 +14,7 @@ use clap::{Args, Parser, Subcommand};
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::fuzz::Strategy;
-use engine::fuzz::rotation::{STRATEGIES, SweepStrategy};
+use engine::fuzz::rotation::SweepStrategy;
 use engine::scenario::{Run, seed_from_text};
 
 use analysis::{
@@ -235,8 +235,8 @@ fn strategies() -> impl TypedValueParser<Value = Strategy> {
 }
 
 fn sweep_strategies() -> impl TypedValueParser<Value = &'static SweepStrategy> {
-    PossibleValuesParser::new(STRATEGIES.iter().map(|it| it.name)).try_map(|name| {
-        let mut all = STRATEGIES.iter();
+    PossibleValuesParser::new(SweepStrategy::all().map(|it| it.name)).try_map(|name| {
+        let mut all = SweepStrategy::all();
         all.find(|it| it.name == name).ok_or("unknown strategy")
     })
 }

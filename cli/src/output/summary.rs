@@ -114,6 +114,14 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
         VerdictKind::Excused => format!("{name} (expected stall): {}", outcome.explanation),
         _ => format!("{name}: {}", outcome.explanation),
     };
+    let is_brief = matches!(
+        outcome.verdict,
+        VerdictKind::Converged | VerdictKind::Running
+    );
+    let verdict = match outcome.unjudged_wait.as_ref().filter(|_| is_brief) {
+        Some(wait) => format!("{verdict}. {wait}"),
+        None => verdict,
+    };
     let stall = outcome.stall.iter().map(|stall| {
         let faults = stall.faults.iter().map(|fault| row("fault", fault));
         row("stall", &stall.text) + &faults.collect::<String>()

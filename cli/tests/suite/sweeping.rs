@@ -226,6 +226,18 @@ const EARLIER: &[(u32, &str, &str, u64)] = &[
         "--ticks 600 --actions recovery --replication-quorum 2 --regions 2",
         0,
     ),
+    (
+        5,
+        include_str!("museum/epoch-5-swarm.jsonl"),
+        "--ticks 1000 --faults swarm --replicas 3 --mutations M23",
+        1,
+    ),
+    (
+        5,
+        include_str!("museum/epoch-5-all.jsonl"),
+        "--ticks 600 --all",
+        0,
+    ),
 ];
 
 #[test]

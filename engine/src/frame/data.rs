@@ -128,7 +128,7 @@ pub(super) fn entry_label(prepare: &Prepare) -> EntryLabel {
             Operation::Machine => Action::from_body(&prepare.body).map_or("invalid", kind),
         },
         client: header.client,
-        request: header.request,
+        request: header.request_number(),
         text: pinned_text(&prepare.body).map(str::to_owned),
     }
 }

@@ -2,7 +2,7 @@
 //! earlier actions, a smaller cluster. The shrinker tests which of them still fail.
 
 use crate::ids::Tick;
-use crate::scenario::{Cluster, Run, Setting, Story, TimedAction, Workload};
+use crate::scenario::{Cluster, PacketName, Run, Setting, Story, TimedAction, Verb, Workload};
 
 /// Returns candidates with the chosen settings reset to their defaults: first all at once, then one
 /// at a time.
@@ -64,6 +64,46 @@ pub(super) fn shorter_gaps(
         }
     }
     candidates
+}
+
+/// Returns the actions `kept`, of `all`, with their packets renumbered. A duplicate takes a number on its link, so
+/// without it the packets that are sent later have lower ones.
+pub(super) fn renumber_packets(all: &[TimedAction], kept: &[TimedAction]) -> Vec<TimedAction> {
+    let is_removed_dup =
+        |it: &&TimedAction| matches!(it.action.verb, Verb::Dup(_)) && !kept.contains(it);
+    let removed = Vec::from_iter(all.iter().filter(is_removed_dup));
+    let mut renumbered = kept.to_vec();
+    for act in renumbered.iter_mut().filter(|_| !removed.is_empty()) {
+        let Some(name) = packet_of(&mut act.action.verb) else {
+            continue;
+        };
+        let named = |it: &TimedAction| packet_of(&mut { it.action.verb }).copied();
+        // A packet is first named soon after it is sent.
+        let sent = all
+            .iter()
+            .find(|it| named(it) == Some(*name))
+            .map(|it| it.tick);
+        let is_earlier = |it: &&&TimedAction| {
+            let is_on_link = |dup: PacketName| {
+                (dup.from, dup.to) == (name.from, name.to) && dup.number < name.number
+            };
+            Some(it.tick) < sent && named(it).is_some_and(is_on_link)
+        };
+        name.number = name
+            .number
+            .saturating_sub(removed.iter().filter(is_earlier).count() as u64)
+            .max(1);
+    }
+    renumbered
+}
+
+fn packet_of(verb: &mut Verb) -> Option<&mut PacketName> {
+    match verb {
+        Verb::Drop(name) | Verb::Dup(name) | Verb::Deliver(name) | Verb::DelayPacket(name, _) => {
+            Some(name)
+        }
+        _ => None,
+    }
 }
 
 /// Moves the action at `index`, and all later ones, `ticks` earlier.
@@ -136,6 +176,21 @@ pub(super) fn lower_load(run: &Run) -> Vec<Run> {
 mod tests {
     use super::*;
     use crate::scenario::decode;
+
+    #[test]
+    fn removing_a_duplicate_lowers_the_numbers_of_later_packets_on_its_link() {
+        let acts = |text: &str| {
+            crate::scenario::decode(&format!("v=1&act={text}"))
+                .unwrap()
+                .acts
+        };
+        let all = acts(
+            "5.dup.0to1.3_5.delay-packet.0to1.4.900_9.delay-packet.0to1.8.900_9.drop.0to2.8_20.dup.0to1.4",
+        );
+        let expected =
+            acts("5.delay-packet.0to1.4.900_9.delay-packet.0to1.7.900_9.drop.0to2.8_20.dup.0to1.4");
+        assert_eq!(renumber_packets(&all, &all[1..]), expected);
+    }
 
     #[test]
     fn fewer_shards_are_tried_from_one_up() {

@@ -182,7 +182,7 @@ pub const MUTANTS: &[Mutant] = &[
     mutant(
         Mutation::ViewChangeOnOneVote,
         "a31",
-        &[Invariant::Availability],
+        &[Invariant::StablePrimary],
     ),
     mutant(Mutation::NeverAbdicates, "a32", &[Invariant::Availability]),
     mutant(
@@ -356,6 +356,16 @@ pub const MUTANTS: &[Mutant] = &[
             &[Invariant::RepairProgress],
         )
     },
+    mutant(
+        Mutation::AcceptOtherHistory,
+        "lost-history",
+        &[Invariant::Durability, Invariant::Agreement],
+    ),
+    mutant(
+        Mutation::WithholdReportedBody,
+        "last-copy",
+        &[Invariant::Convergence],
+    ),
 ];
 
 /// The result of running a story with and without its mutation.

@@ -370,7 +370,7 @@ impl Shrinker<'_> {
         let run = self.best.run.clone();
         delta_debug(run.acts.clone(), 0, |actions| {
             let candidate = Run {
-                acts: actions.to_vec(),
+                acts: candidates::renumber_packets(&run.acts, actions),
                 ..run.clone()
             };
             let accepted = self.accept(candidate);

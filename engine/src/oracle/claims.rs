@@ -2,27 +2,18 @@
 //! This module verifies such claims, so that a buggy replica cannot use one to avoid a check.
 
 use super::invariant::Invariant;
-use super::liveness::active_faults::{CHECK_INTERVAL, Connectivity, LazyConnectivity};
-use super::liveness::deadlines::{Losses, Transit};
+use super::liveness::active_faults::Connectivity;
 use super::view::{ClusterView, Logs, MemberView};
 use super::violation::Report;
-use crate::ids::{Op, Process, REPLICAS_MAX, ReplicaId, Tick};
+use crate::ids::{Op, REPLICAS_MAX, ReplicaId, Tick};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
+/// The least time for which a claim may be outdated. It covers the retries of a write on a disk that was full.
+const GRACE_TICKS: u64 = 400;
+
 /// The invariant that a replica's false report would suspend, and why the report is false.
 type Objection = (Invariant, &'static str);
-
-/// A period in which a replica has misreported its state.
-#[derive(Debug)]
-struct FalseClaim {
-    /// `Tick(u64::MAX)` after the violation.
-    since: Tick,
-    primary: ReplicaId,
-    late_after: u64,
-    /// The packets between the replica and its primary.
-    losses: Losses,
-}
 
 #[derive(Debug, Default)]
 pub(super) struct Claims {
@@ -32,7 +23,8 @@ pub(super) struct Claims {
     pub(super) lost_disk: ReplicaSet,
     /// For a wiped replica, the last op that was executed before the wipe.
     owed: [Op; REPLICAS_MAX as usize],
-    false_claims: [Option<FalseClaim>; REPLICAS_MAX as usize],
+    /// Since when each replica has misreported its state, or `Tick(u64::MAX)` after the violation.
+    false_since: [Option<Tick>; REPLICAS_MAX as usize],
 }
 
 impl Claims {
@@ -43,19 +35,6 @@ impl Claims {
     /// Called when faults have destroyed the ops above `head`, so that no rebuild can restore them.
     pub(super) fn truncate_above(&mut self, head: Op) {
         self.owed = self.owed.map(|op| op.min(head));
-    }
-
-    pub(super) fn on_packet(&mut self, packet: &Transit) {
-        let (Process::Replica(from), Process::Replica(to)) = (packet.from, packet.to) else {
-            return;
-        };
-        for (replica, peer) in [(from, to), (to, from)] {
-            if let Some(claim) = &mut self.false_claims[usize::from(replica.0)]
-                && claim.primary == peer
-            {
-                claim.losses.record(packet, claim.late_after);
-            }
-        }
     }
 
     /// Checks a new checkpoint or loaded snapshot (I1, I10, I11, I18), and the end of a rebuild (I7).
@@ -81,35 +60,31 @@ impl Claims {
     }
 
     /// Checks the reasons that replicas give for waiting. News takes time to arrive, so a reason may be outdated
-    /// for a few timeouts.
+    /// for as long as the liveness bound.
     pub(super) fn check_periodically(
         &mut self,
         members: &[MemberView],
-        (view, connectivity): (&ClusterView, &LazyConnectivity),
+        (view, connectivity): (&ClusterView, &Connectivity),
         report: &mut Report,
     ) {
-        if !view.tick.0.is_multiple_of(CHECK_INTERVAL) {
-            return;
-        }
-        let connectivity = connectivity.get();
-        let deadlines = connectivity.deadlines();
+        let now = view.tick;
         for member in members {
             let objection = self.find_false_claim(member, members, view.logs, connectivity);
-            let claim = &mut self.false_claims[usize::from(member.replica.0)];
+            let since = &mut self.false_since[usize::from(member.replica.0)];
             let Some(objection) = objection else {
-                *claim = None;
+                *since = None;
                 continue;
             };
-            let claim = claim.get_or_insert_with(|| FalseClaim {
-                since: view.tick,
-                primary: member.replica,
-                late_after: deadlines.late_after(),
-                losses: Losses::default(),
-            });
-            claim.primary = members[member.view.0 as usize % members.len()].replica;
-            let waited = view.tick.0.saturating_sub(claim.since.0);
-            if waited > deadlines.claim(claim.losses.wasted_attempts()) {
-                claim.since = Tick(u64::MAX);
+            let since = since.get_or_insert(now);
+            let waited = now
+                .0
+                .saturating_sub(connectivity.frozen_since(now).max(*since).0);
+            if waited
+                > connectivity
+                    .bound(member.view_change_wait, 0)
+                    .max(GRACE_TICKS)
+            {
+                *since = Tick(u64::MAX);
                 report_false_claim(member.replica, objection, report);
             }
         }
@@ -189,7 +164,7 @@ mod tests {
         let timers = world.members[1].timers;
         world.members[1].timers = timers.with(Timer::Probe).with(Timer::StateRetry);
         change(&mut world.members[1]);
-        (0..3_000).for_each(|_| world.tick());
+        (0..3_500).for_each(|_| world.tick());
         world.violations().iter().map(|it| it.property).collect()
     }
 
@@ -206,7 +181,8 @@ mod tests {
         for (change, invariant) in cases {
             let mut world = FakeCluster::new(3);
             world.logs.is_disk_unused = true;
-            assert_eq!(violations_after(world, change), [invariant]);
+            // A false rebuild makes no progress either.
+            assert_eq!(violations_after(world, change).last(), Some(&invariant));
         }
     }
 

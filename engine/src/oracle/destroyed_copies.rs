@@ -11,8 +11,8 @@ use crate::vsr::ReplicaSet;
 struct Destroyed {
     /// The replicas that have lost a copy to a fault.
     on: ReplicaSet,
-    /// Whether a fault destroyed the last copy.
-    is_gone: bool,
+    /// The replicas that still have one.
+    left: ReplicaSet,
 }
 
 #[derive(Debug)]
@@ -30,16 +30,26 @@ impl DestroyedCopies {
         }
     }
 
-    pub(super) fn record(&mut self, replica: ReplicaId, entry: (Op, Checksum), was_last: bool) {
+    pub(super) fn record(&mut self, replica: ReplicaId, entry: (Op, Checksum), left: ReplicaSet) {
         let destroyed = self.entries.entry(entry).or_default();
         destroyed.on = destroyed.on.with(replica);
-        destroyed.is_gone = was_last;
+        destroyed.left = left;
     }
 
     /// Records that a replica has the entry. A delayed message can restore a destroyed one.
-    pub(super) fn on_copy(&mut self, op: Op, checksum: Checksum) {
+    pub(super) fn on_copy(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
         if let Some(destroyed) = self.entries.get_mut(&(op, checksum)) {
-            destroyed.is_gone = false;
+            destroyed.left.insert(replica);
+        }
+    }
+
+    /// Records that a replica has written an entry of a view that a later one had already replaced. It cannot know that
+    /// the copy which it overwrites was restored and committed since.
+    pub(super) fn on_obsolete_write(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
+        for (&(at, other), destroyed) in self.entries.iter_mut() {
+            if at == op && other != checksum {
+                destroyed.left = destroyed.left.without(ReplicaSet::one(replica));
+            }
         }
     }
 
@@ -47,7 +57,7 @@ impl DestroyedCopies {
     /// that was committed with fewer is the protocol's fault.
     pub(super) fn is_gone(&self, op: Op, checksum: Checksum) -> bool {
         let destroyed = self.entries.get(&(op, checksum));
-        destroyed.is_some_and(|it| it.is_gone && it.on.len() >= self.replication)
+        destroyed.is_some_and(|it| it.left.is_empty() && it.on.len() >= self.replication)
     }
 
     /// Whether a log may lack the committed entry at `op`, because that entry or an earlier one is gone. At an op

@@ -6,7 +6,8 @@ use super::canonical_log::CanonicalLog;
 use super::claims::Claims;
 use super::destroyed_copies::DestroyedCopies;
 use super::faults::DamagedOps;
-use super::liveness::active_faults::LazyConnectivity;
+use super::invariant::Invariant;
+use super::liveness::active_faults::{CHECK_INTERVAL, LazyConnectivity};
 use super::liveness::availability::Availability;
 use super::liveness::convergence;
 use super::liveness::deadlines::Transit;
@@ -14,6 +15,7 @@ use super::liveness::no_lost_wakeup::NoLostWakeup;
 use super::liveness::repair_progress::RepairProgress;
 use super::liveness::stable_primary::StablePrimary;
 use super::liveness::stable_sessions::StableSessions;
+use super::liveness::suspension::Reason;
 use super::prerequisites::Prerequisites;
 use super::safety::agreement::{self, Agreement};
 use super::safety::assertions;
@@ -24,6 +26,7 @@ use super::safety::durable_acks::DurableAcks;
 use super::safety::equal_state;
 use super::safety::exactly_once::ExactlyOnce;
 use super::safety::hash_chain;
+use super::safety::loaded_snapshots;
 use super::safety::no_gaps::NoGaps;
 use super::safety::one_log_per_view::OneLogPerView;
 use super::safety::storage_consistency::StorageConsistency;
@@ -32,7 +35,6 @@ use super::safety::view_monotonicity::MonotonicViews;
 use super::view::{ClusterConfig, ClusterView, MemberView};
 use super::violation::Report;
 use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
-use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
 use crate::vsr::message::{Frame, Header, Message, MessageKind, Operation, Prepare, Reply};
@@ -128,8 +130,6 @@ impl Group {
             }
             (Message::RepairPrepare { prepare }, Process::Replica(to)) => {
                 self.repair_progress.on_body_served(to, prepare.header.op);
-                self.availability
-                    .on_body_served(to, prepare.header.op, report.tick);
             }
             (
                 Message::StateChunk {
@@ -138,7 +138,6 @@ impl Group {
                 Process::Replica(to),
             ) => {
                 self.repair_progress.on_chunk_served(to, *snapshot, *index);
-                self.availability.on_chunk_served(to, *index, report.tick);
             }
             _ => {}
         }
@@ -146,31 +145,11 @@ impl Group {
 
     /// Called when a packet is delivered or dropped.
     pub(super) fn on_packet(&mut self, packet: &Transit, frame: &Frame, now: Tick) {
-        self.count_packet(packet, now);
         if let Process::Replica(to) = packet.to {
             let receiver = self.seen.get(usize::from(to.0)).and_then(Option::as_ref);
             let executed = receiver.map_or(Op(0), |it| it.commit_min);
             self.stable_primary.on_packet(packet, frame, executed, now);
         }
-    }
-
-    /// Called when a full channel between the shards of `to` dropped a delivered message.
-    pub(super) fn on_overflow(&mut self, from: Option<ReplicaId>, to: ReplicaId, now: Tick) {
-        let packet = Transit {
-            from: from.map_or(Process::Client(ClientId(0)), Process::Replica),
-            to: Process::Replica(to),
-            ticks: 0,
-            fate: PacketOutcome::InboxFull,
-            is_duplicate: false,
-        };
-        self.count_packet(&packet, now);
-        self.stable_primary.disrupt(to, now);
-    }
-
-    fn count_packet(&mut self, packet: &Transit, now: Tick) {
-        self.availability.on_packet(packet, now);
-        self.repair_progress.on_packet(packet);
-        self.claims.on_packet(packet);
     }
 
     pub(super) fn on_reply(
@@ -181,7 +160,7 @@ impl Group {
         report: &mut Report,
     ) {
         self.durability.on_reply(client, reply, view, report);
-        self.availability.on_reply(client, report.tick);
+        self.availability.on_reply(client);
         self.stable_sessions.on_reply(client, reply);
     }
 
@@ -204,7 +183,6 @@ impl Group {
         self.durable_acks.on_down_or_booting(replica);
         self.monotonic_commits.on_down_or_booting(replica);
         self.repair_progress.on_down_or_booting(replica);
-        self.availability.on_down_or_booting(replica);
         self.stable_primary.on_down_or_booting(replica, now);
     }
 
@@ -315,7 +293,6 @@ impl Group {
                 if *primary {
                     self.one_log_per_view.check_primary(replica, *view, report);
                     self.stable_primary.on_primary_active(*view, report.tick);
-                    self.availability.on_primary_active();
                 }
             }
             ProtocolEvent::ViewEntered { from, view, .. } => {
@@ -324,7 +301,6 @@ impl Group {
                 if self.views.len() == 1 {
                     self.durable_acks.on_do_view_change(*view);
                 }
-                self.availability.on_view_entered(*view, report.tick);
                 self.stable_primary.on_view_entered(replica, *from, *view);
             }
             ProtocolEvent::LeaveVoted { view, cause } => {
@@ -352,6 +328,7 @@ impl Group {
             }
             ProtocolEvent::MessageIgnored { .. }
             | ProtocolEvent::RequestDropped { .. }
+            | ProtocolEvent::RequestQueued { .. }
             | ProtocolEvent::RequestRejected { .. }
             | ProtocolEvent::ReplyRepeated { .. }
             | ProtocolEvent::AckCounted { .. }
@@ -381,7 +358,14 @@ impl Group {
 
     pub(super) fn record_copy(&mut self, replica: ReplicaId, op: Op, checksum: Checksum) {
         self.durability.record_copy(replica, op, checksum);
-        self.destroyed_copies.on_copy(op, checksum);
+        if self.is_replicated {
+            self.destroyed_copies.on_copy(replica, op, checksum);
+            let member = self.seen[usize::from(replica.0)].as_ref();
+            if member.is_some_and(|it| self.durability.is_late(it.log_view)) {
+                self.destroyed_copies
+                    .on_obsolete_write(replica, op, checksum);
+            }
+        }
     }
 
     /// Releases the ops that a new view's log lacks, if faults made their loss unavoidable. Otherwise I3 and I4
@@ -394,8 +378,12 @@ impl Group {
                 .is_some_and(|old| old != it.checksum)
         });
         let lost = replaced.map_or(head.next(), |header| header.op);
-        if self.destroyed_copies.permits_loss_from(lost, executed) && !self.durability.is_late(view)
-        {
+        // Ignored fsyncs can also lose an op that a running replica has executed. Nothing undoes that.
+        let mut running = self.seen.iter().flatten().filter(|it| it.up);
+        let is_permitted = self.destroyed_copies.permits_loss_from(lost, executed)
+            || self.durability.may_end_at(lost.previous())
+                && running.all(|it| it.commit_min < lost);
+        if is_permitted && !self.durability.is_late(view) {
             self.truncate_above(view, lost.previous());
         }
     }
@@ -428,7 +416,8 @@ impl Group {
             return;
         }
         // A destroyed entry may be replaced below the headers that StartView lists, so check here.
-        self.destroyed_copies.on_copy(header.op, header.checksum);
+        self.destroyed_copies
+            .on_copy(replica, header.op, header.checksum);
         if let Some(old) = self.canonical_log.checksum(header.op)
             && self.destroyed_copies.is_gone(header.op, old)
         {
@@ -441,7 +430,7 @@ impl Group {
             self.canonical_log.append(header, digest, replica);
             if effect && header.operation == Operation::Register {
                 self.stable_sessions
-                    .on_session_opened(header.client, header.op);
+                    .on_session_opened(header.client, header.op.max(header.session.next()));
             }
             let (view, entry) = (self.view_of(replica), (header.op, header.checksum));
             self.monotonic_commits
@@ -486,18 +475,27 @@ impl Group {
             self.stable_primary
                 .on_state_changed(&previous, member, view.tick);
             *seen = Some(*member);
+            if member.up && (!previous.up || previous.restored != member.restored) {
+                let known = (&self.canonical_log, &self.durability);
+                loaded_snapshots::check(member, known, view.logs, report);
+            }
             checkpoint_moved |= before.map(|(checkpoint, _)| checkpoint) != Some(member.checkpoint);
             let executed = before.map(|(_, commit_min)| commit_min) != Some(member.commit_min);
             self.on_state_changed(member, executed, view, report);
         }
-        self.repair_progress
-            .check_periodically(members, &self.canonical_log, view, report);
-        let cluster = (view, connectivity);
-        self.claims.check_periodically(members, cluster, report);
-        self.availability
-            .check_periodically(members, cluster, report);
+        if view.tick.0.is_multiple_of(CHECK_INTERVAL) {
+            let (cluster, repair) = ((view, connectivity.get()), &mut self.repair_progress);
+            repair.check_periodically(members, &self.canonical_log, cluster, report);
+            self.claims.check_periodically(members, cluster, report);
+            let progress = (self.canonical_log.range().1, &*repair);
+            self.availability
+                .check_periodically(members, cluster, progress, report);
+            if self.stable_sessions.is_livelocked() && self.availability.is_waiting() {
+                report.suspended(Invariant::Availability, Reason::Evictions);
+            }
+        }
         self.stable_primary
-            .check_periodically(members, cluster, report);
+            .check_periodically(members, (view, connectivity), report);
         if checkpoint_moved {
             self.compact(members);
         }

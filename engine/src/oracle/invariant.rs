@@ -79,7 +79,7 @@ invariants! {
     I15 BoundedQueues "Bounded queues"
         "Links, inboxes, pipelines and session tables stay within their limits.";
     I16 Availability "Availability"
-        "A healthy quorum replies to its clients within a time limit.";
+        "A healthy quorum replies to every client within a time limit.";
     I17 SafeTruncation "Safe truncation"
         "A view change never truncates an op that may have been committed, and stalls only when it cannot \
          decide.";

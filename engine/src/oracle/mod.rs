@@ -68,7 +68,9 @@ use explain::request_owners::RequestOwners;
 use group::Group;
 use liveness::active_faults::{self, LazyConnectivity};
 use liveness::deadlines::Transit;
-use violation::Report;
+use liveness::suspension::Reason;
+use liveness::window::Window;
+use violation::{Report, format_seconds};
 
 // Names of earlier releases.
 #[doc(hidden)]
@@ -128,9 +130,9 @@ pub struct Oracles {
     lost_disks: ReplicaSet,
     /// The group, view and surviving head, if the latest event was a permitted loss of executed ops.
     rolled_back: Option<(GroupId, View, Op)>,
-    /// The receiver, group and sending replica of each message that a full channel between shards is
-    /// said to have dropped in this tick.
-    claimed_overflows: Vec<(ReplicaId, GroupId, Option<ReplicaId>)>,
+    /// The receiver and group of each message that a full channel between shards is said to have dropped in this tick.
+    claimed_overflows: Vec<(ReplicaId, GroupId)>,
+    window: Window,
     violation_log: ViolationLog,
 }
 
@@ -152,6 +154,7 @@ impl Oracles {
             lost_disks: ReplicaSet::NONE,
             rolled_back: None,
             claimed_overflows: Vec::new(),
+            window: Window::default(),
             violation_log: ViolationLog::default(),
         }
     }
@@ -188,8 +191,8 @@ impl Oracles {
             EventKind::Noted {
                 replica,
                 group,
-                note: ProtocolEvent::Hosting(HostEvent::Overflow { from, .. }),
-            } => self.claimed_overflows.push((*replica, *group, *from)),
+                note: ProtocolEvent::Hosting(HostEvent::Overflow { .. }),
+            } => self.claimed_overflows.push((*replica, *group)),
             EventKind::Noted {
                 replica,
                 group,
@@ -218,13 +221,14 @@ impl Oracles {
             EventKind::Crashed { replica, .. }
             | EventKind::Stopped { replica, .. }
             | EventKind::Restarted { replica, .. } => {
+                self.window.restart(event.tick, Reason::FaultsChanging);
                 for group in &mut self.groups {
                     group.on_down_or_booting(*replica, event.tick);
                 }
             }
+            EventKind::Acted(act) => self.window.on_action(act.action.verb, event.tick),
             EventKind::Sent { .. }
             | EventKind::Ended { .. }
-            | EventKind::Acted(_)
             | EventKind::Skipped(_)
             | EventKind::Violated(_) => {}
         }
@@ -246,6 +250,7 @@ impl Oracles {
                 fate,
                 is_duplicate,
             };
+            self.window.on_packet(&packet, now);
             self.groups[index].on_packet(&packet, frame, now);
         }
     }
@@ -274,6 +279,7 @@ impl Oracles {
     }
 
     pub(crate) fn timeouts_changed(&mut self, tick: Tick) {
+        self.window.restart(tick, Reason::FaultsChanging);
         for group in &mut self.groups {
             group.stable_primary.on_timing_changed(tick);
         }
@@ -307,7 +313,8 @@ impl Oracles {
         self.claimed_overflows.clear();
         let scanned = self.ticks_checked % view.moved.len().max(1);
         let is_periodic_check = view.tick.0.is_multiple_of(active_faults::CHECK_INTERVAL);
-        let connectivity = LazyConnectivity::new(view.weather, self.config.replica_count);
+        let connectivity =
+            LazyConnectivity::new(view.weather, self.config.replica_count, self.window);
         let lost_disks = self.lost_disks;
         if is_periodic_check {
             self.violation_log
@@ -400,15 +407,15 @@ impl Oracles {
         group.record_copy(replica, entry.0, entry.1);
     }
 
-    /// Records that a fault destroyed a replica's copy of an entry in a `replicated` group.
+    /// Records that a fault destroyed a replica's copy of an entry in a `replicated` group, and who still has one.
     pub(crate) fn record_destroyed_copy(
         &mut self,
         (replica, group): (ReplicaId, GroupId),
         entry: (Op, Checksum),
-        was_last: bool,
+        left: ReplicaSet,
     ) {
         let (group, _) = self.group_and_report(Tick(0), group);
-        group.destroyed_copies.record(replica, entry, was_last);
+        group.destroyed_copies.record(replica, entry, left);
     }
 
     /// Returns the group that has just lost executed ops to faults that it need not survive, with
@@ -420,9 +427,10 @@ impl Oracles {
     /// Records that a channel between a replica's shards was full in this tick. Only then may a
     /// message that the replica dropped count as lost.
     pub(crate) fn record_full_channel(&mut self, replica: ReplicaId, now: Tick) {
-        for &(to, group, from) in &self.claimed_overflows {
+        for &(to, group) in &self.claimed_overflows {
             if let Some(index) = self.find_group(group).ok().filter(|_| to == replica) {
-                self.groups[index].on_overflow(from, to, now);
+                self.groups[index].stable_primary.disrupt(to, now);
+                self.window.restart(now, Reason::PacketLoss);
             }
         }
     }
@@ -632,6 +640,31 @@ impl Oracles {
     pub fn has_permitted_loss(&self, group: GroupId) -> bool {
         let known = self.groups.iter().find(|known| known.id == group);
         known.is_some_and(|known| known.durability.has_permitted_loss())
+    }
+
+    /// Whether ignored fsyncs have left a group's replicas with different histories.
+    pub(crate) fn has_forked(&self, group: GroupId) -> bool {
+        self.find_group(group)
+            .is_ok_and(|index| self.groups[index].durability.has_forked)
+    }
+
+    /// Describes the longest wait that I16 would have had to judge, but could not.
+    pub(crate) fn unjudged_wait(&self) -> Option<String> {
+        let (ticks, client, reason) = self.violation_log.unjudged_wait?;
+        let (waited, reason) = (format_seconds(ticks), reason.text());
+        Some(format!(
+            "C{client} waited at least {waited} for a reply, but availability (I16) was not judged: {reason}"
+        ))
+    }
+
+    /// Describes the eviction livelock, if there was one.
+    pub(crate) fn eviction_livelock(&self) -> Option<String> {
+        let (evictions, client) = self.violation_log.eviction_livelock?;
+        let sessions = self.config.bounds.sessions;
+        Some(format!(
+            "eviction livelock: sessions={sessions} is too few, so the clients kept evicting each other. C{client} lost \
+             {evictions} sessions in a row without a reply to a request"
+        ))
     }
 
     /// Returns the highest op that any replica of the group has executed.

@@ -156,6 +156,10 @@ impl SyncedDisks for FakeLogs {
     fn has_snapshot(&self, _: ReplicaId, _: GroupId, _: Op) -> bool {
         !self.is_disk_unused
     }
+
+    fn snapshot_header(&self, _: ReplicaId, _: GroupId, _: Op) -> Option<Rc<Header>> {
+        None
+    }
 }
 
 impl Logs for FakeLogs {

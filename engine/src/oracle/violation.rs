@@ -8,7 +8,7 @@ use super::explain::causes::Causes;
 use super::explain::request_owners::RequestOwners;
 use super::invariant::{INVARIANT_COUNT, Invariant};
 use super::liveness::suspension::{Reason, SuspensionLog};
-use crate::ids::{GroupId, Op, TICK_MICROS, Tick};
+use crate::ids::{ClientId, GroupId, Op, TICK_MICROS, Tick};
 use crate::trace::ViolationSummary;
 use crate::vsr::ReplicaSet;
 
@@ -69,6 +69,10 @@ pub struct ViolationLog {
     pub(super) suspensions: SuspensionLog,
     /// Whether a violation reported the loss of an op other than a session registration.
     pub(super) has_lost_request: bool,
+    /// The longest wait that outlasted I16's bound without being judged: its ticks, its client and the reason.
+    pub(super) unjudged_wait: Option<(u64, ClientId, Reason)>,
+    /// The most sessions that one client lost to evictions in a row, if that is a livelock, and the client.
+    pub(super) eviction_livelock: Option<(u32, ClientId)>,
 }
 
 impl ViolationLog {
@@ -131,6 +135,18 @@ impl Report<'_> {
     pub(super) fn suspended(&mut self, invariant: Invariant, reason: Reason) {
         let suspensions = &mut self.violation_log.suspensions;
         suspensions.record(invariant, reason, self.tick);
+    }
+
+    pub(super) fn unjudged_wait(&mut self, client: ClientId, ticks: u64, reason: Reason) {
+        let longest = &mut self.violation_log.unjudged_wait;
+        if longest.is_none_or(|it| it.0 < ticks) {
+            *longest = Some((ticks, client, reason));
+        }
+    }
+
+    pub(super) fn eviction_livelock(&mut self, client: ClientId, evictions: u32) {
+        let worst = &mut self.violation_log.eviction_livelock;
+        *worst = Some((evictions, client)).max(*worst);
     }
 
     /// Records a violation. `text` is the precise description, and `summary` builds the

@@ -104,6 +104,13 @@ impl Simulation {
         self.record().oracles.suspensions()
     }
 
+    /// Describes the longest outage that availability (I16) could not be judged in. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn unjudged_wait(&self) -> Option<String> {
+        self.record().oracles.unjudged_wait()
+    }
+
     /// Whether the simulator itself has failed with a livelock. Time then no longer advances.
     #[must_use]
     pub fn has_failed(&self) -> bool {
@@ -152,6 +159,7 @@ impl Simulation {
             Some(text),
             quiesce.and_then(Quiesce::stall_report),
             self.simulator.loss_report(),
+            self.unjudged_wait(),
         ];
         let mut notes: Vec<String> = notes.into_iter().flatten().collect();
         notes.retain(|it| !it.is_empty());
@@ -185,6 +193,9 @@ impl Simulation {
                 actions.len()
             );
             return verdict(VerdictKind::StoryStuck, text);
+        }
+        if let Some(text) = self.record().oracles.eviction_livelock() {
+            return verdict(VerdictKind::Excused, text);
         }
         if let Some(text) = self.missing_coverage(true) {
             return verdict(VerdictKind::Vacuous, text);

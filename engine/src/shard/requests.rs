@@ -31,10 +31,12 @@ pub(super) fn route_request<B: MessageBus>(bus: &B, group: &GroupHandle<B>, fram
 fn reply_from_memory(group: &mut Group, request: &Request) -> Option<Frame> {
     let replica = &group.replica;
     let has_session = match replica.sessions().classify(request, replica.commit_min()) {
+        // The core would put a request of a session that it does not know yet into the log.
         Verdict::New
+        | Verdict::Ahead
         | Verdict::Duplicate(_)
         | Verdict::Rejected(Rejection::RequestTooOld | Rejection::NumberReused) => true,
-        Verdict::Ahead | Verdict::Rejected(_) => false,
+        Verdict::Rejected(_) => false,
     };
     if !has_session || !replica.accepts_requests() {
         return None;

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick};
 use crate::machine::Machine;
+use crate::oracle::{ActiveFaults, Deadlines};
 use crate::scenario::{
     self, Action, ClientFacts, GroupName, ObservedCluster, ReplicaFacts, Run, Story, TimedAction,
     Verb,
@@ -125,6 +126,11 @@ impl Simulator {
         entry: (Op, Checksum),
     ) -> bool {
         self.cluster.storage(replica, group).has_write(entry)
+    }
+
+    /// The longest time without progress that the liveness checkers allow, before any backoff.
+    pub(crate) fn liveness_bound(&self) -> u64 {
+        Deadlines::new(self.cluster.pace()).progress(self.cluster.run.cluster.replicas, 0)
     }
 
     /// Whether a replica's WAL has a readable prepare that its redundant header does not match.

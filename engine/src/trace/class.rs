@@ -56,6 +56,7 @@ fn class_of_protocol_event(event: &ProtocolEvent) -> EventClass {
         | ProtocolEvent::Hosting(_)
         | ProtocolEvent::SuperblockDurable { .. } => EventClass::Decision,
         ProtocolEvent::RequestDropped { .. }
+        | ProtocolEvent::RequestQueued { .. }
         | ProtocolEvent::RequestRejected { .. }
         | ProtocolEvent::ReplyRepeated { .. }
         | ProtocolEvent::SessionOpened { .. }

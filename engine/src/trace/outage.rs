@@ -2,7 +2,7 @@
 //! CLI all use this definition.
 //!
 //! A client *waits* for a group from its first unanswered request until its next reply. Retries and
-//! replaced sessions do not end a wait. An *outage* is a wait that is longer than [`threshold_ticks`].
+//! replaced sessions do not end a wait, unless the client then has nothing more to send. An *outage* is a wait that is longer than [`threshold_ticks`].
 
 use serde::Serialize;
 
@@ -66,8 +66,9 @@ pub(crate) fn threshold_ticks(values: &Values) -> u32 {
 #[derive(Debug)]
 pub(crate) struct OutageTracker {
     pub(crate) threshold_ticks: u32,
-    /// The unanswered waits, oldest first. Their `ticks` are not kept up to date.
-    pub(crate) open: Vec<Wait>,
+    /// The waits that have not ended, oldest first. One that a new session has answered goes on if its client sends
+    /// another request soon. The `ticks` of the others are not kept up to date.
+    open: Vec<Wait>,
     /// The outages that have ended, in that order.
     ended: Vec<Wait>,
 }
@@ -112,29 +113,54 @@ impl OutageTracker {
         now: Tick,
     ) -> Option<Wait> {
         let mut open = self.open.iter();
-        let Some(index) = open.position(|it| (it.client, it.group) == (client, group)) else {
-            if !is_reply {
-                self.open.push(Wait {
-                    client,
-                    group,
-                    from: now,
-                    ticks: 0,
-                    is_answered: false,
-                    is_registration,
-                });
-            }
-            return None;
+        let mut index = open.position(|it| (it.client, it.group) == (client, group));
+        let was_idle = |it: &Wait| {
+            it.is_answered && now.0 > it.from.0 + it.ticks + u64::from(self.threshold_ticks)
         };
-        // A new session is no answer to the request that lost the old one.
-        if !is_reply || is_registration && !self.open[index].is_registration {
-            return None;
+        let mut ended = index
+            .take_if(|at| was_idle(&self.open[*at]))
+            .map(|at| self.open.remove(at));
+        match index {
+            None if is_reply => {}
+            None => self.open.push(Wait {
+                client,
+                group,
+                from: now,
+                ticks: 0,
+                is_answered: false,
+                is_registration,
+            }),
+            Some(at) => {
+                let wait = &mut self.open[at];
+                (wait.ticks, wait.is_answered) = (now.0 - wait.from.0, is_reply);
+                // A new session is no answer to the request that lost the old one.
+                if is_reply && (wait.is_registration || !is_registration) {
+                    ended = Some(self.open.remove(at));
+                }
+            }
         }
-        let mut wait = self.open.remove(index);
-        (wait.ticks, wait.is_answered) = (now.0 - wait.from.0, true);
-        if wait.ticks > self.threshold_ticks.into() {
-            self.ended.push(wait);
-        }
-        Some(wait)
+        self.ended
+            .extend(ended.filter(|it| it.ticks > self.threshold_ticks.into()));
+        ended
+    }
+
+    /// The waits that have not ended, with their lengths at `now`.
+    pub(crate) fn open_waits(&self, now: Tick) -> impl Iterator<Item = Wait> {
+        self.open.iter().map(move |&wait| match wait.is_answered {
+            true => wait,
+            false => Wait {
+                ticks: now.0 - wait.from.0,
+                ..wait
+            },
+        })
+    }
+
+    /// When the oldest unanswered wait began.
+    pub(crate) fn waiting_since(&self) -> Option<Tick> {
+        self.open
+            .iter()
+            .find(|it| !it.is_answered)
+            .map(|it| it.from)
     }
 
     /// Forgets the waits for deleted groups, which clients give up.
@@ -145,12 +171,10 @@ impl OutageTracker {
     /// The outages that have ended, in that order, and then those that continue at `now`.
     pub(crate) fn outages(&self, now: Tick) -> Vec<Wait> {
         let mut outages = self.ended.clone();
-        for &wait in &self.open {
-            let ticks = now.0 - wait.from.0;
-            if ticks > self.threshold_ticks.into() {
-                outages.push(Wait { ticks, ..wait });
-            }
-        }
+        outages.extend(
+            self.open_waits(now)
+                .filter(|it| it.ticks > self.threshold_ticks.into()),
+        );
         outages
     }
 }

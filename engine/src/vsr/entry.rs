@@ -14,7 +14,7 @@ use crate::ids::{Checksum, ClientId, GroupId, Op, RequestNumber, View};
 pub enum Operation {
     /// The placeholder at op 0. It is never sent.
     Root = 0,
-    /// Opens a client session, whose number is the op of this entry (protocol section 8).
+    /// Opens a client session (protocol section 8).
     Register = 1,
     /// A state machine command, encoded in the body.
     Machine = 2,
@@ -38,7 +38,8 @@ pub struct Header {
     pub client: ClientId,
     /// The client's session number. A registration has its previous session, or zero for its first.
     pub session: Op,
-    /// The request number within the session, or zero for a registration.
+    /// The request number within the session. A registration has zero, unless the log has lost the client's previous
+    /// session. It then has the number of the session to open.
     pub request: RequestNumber,
     pub operation: Operation,
     pub body_checksum: Checksum,
@@ -75,6 +76,14 @@ impl Header {
                 .iter()
                 .fold(0x5653_5248, |hash, &word| mix(hash, word)),
         )
+    }
+
+    /// The number that the client gave the request: zero for a registration.
+    pub(crate) fn request_number(&self) -> RequestNumber {
+        match self.operation {
+            Operation::Machine => self.request,
+            Operation::Root | Operation::Register => RequestNumber(0),
+        }
     }
 
     /// Returns the header of op 0, which is the same on every replica.

@@ -107,10 +107,10 @@ pub struct DoViewChange {
     pub entries: Vec<DvcEntry>,
     /// Whether corruption may hide entries above `head`.
     pub uncertain: bool,
-    /// Whether the sender's nacks count. False if it may have lost acked ops (protocol section 9).
+    /// Whether the sender's nacks count. False if it may have lost acked ops (`docs/replicated.md`).
     pub trusted: bool,
     /// The sender's disk was wiped and is not rebuilt yet. It counts towards "every replica has
-    /// reported", but never towards a quorum (protocol section 9).
+    /// reported", but never towards a quorum (`docs/replicated.md`).
     pub rebuilding: bool,
     /// The newest checkpoint whose snapshot the sender has.
     pub checkpoint: Op,
@@ -120,7 +120,7 @@ pub struct DoViewChange {
     pub inventory: Option<Inventory>,
 }
 
-/// The state and bodies that a replica has, even outside its log (protocol section 9).
+/// The state and bodies that a replica has, even outside its log (`docs/replicated.md`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "encoding", derive(serde::Serialize, serde::Deserialize))]
 pub struct Inventory {

@@ -3,12 +3,39 @@
 //!
 //! A [`Replica`] is a synchronous state machine that takes an [`Input`] and emits [`Effect`]s. It performs no
 //! I/O, reads no clock and spawns no task.
+//!
+//! # Reading order
+//!
+//! First the paper's protocol, by its sections:
+//!
+//! | The paper | Start at |
+//! |---|---|
+//! | 4.1 Normal operation | `normal/`: `on_request`, `prepare`, `on_prepare`, `on_prepare_ok`, `advance_commit`, `execute` |
+//! | 4.2 View changes | `view_change/`: `vote_to_leave`, `send_do_view_change`, `merge`, `announce_view`, `adopt_view` |
+//! | 4.3 Recovery | `recovery/`: `boot`, `probe_all`, `on_request_start_view` |
+//! | 4.5 Client recovery | `sessions/` |
+//! | 5.1 Checkpoints | `sync/checkpoint.rs` |
+//! | 5.2 State transfer | `sync/repair.rs` for entries, `sync/state_transfer.rs` for snapshots |
+//!
+//! Then the refinements. Each can be read by itself, and `docs/protocol.md` gives its reason:
+//!
+//! | For | Read |
+//! |---|---|
+//! | Late messages | `gate.rs` |
+//! | Disks | `superblock.rs`, `normal/acks.rs` |
+//! | Corruption | `view_change/dvc_merge/`, `recovery/earlier_acks.rs` |
+//! | Overload | `normal/queue.rs` |
+//! | One-way partitions | `normal/abdication.rs`, `normal/forwarding.rs`, relaying in `view_change/start_view.rs` |
+//! | A next primary that lags | `view_change/forfeit.rs` |
+//! | Wiped disks | `recovery/rebuilding/`, `normal/stable_commit.rs` |
+//! | Acks from memory | `replicated/` |
 
 mod compat;
 
 mod config;
 pub mod entry;
 pub mod events;
+mod gate;
 mod in_force;
 pub mod io;
 pub mod kind;
@@ -24,6 +51,7 @@ pub mod quorum;
 mod recovery;
 mod replica;
 mod replica_set;
+mod replicated;
 pub mod sessions;
 mod status;
 pub mod superblock;

@@ -339,6 +339,14 @@ mutations! {
         "A restarted replica executes the ops that its disk shows to be committed."
         "It boots with only its checkpoint's state, and executes nothing until it has verified a view's whole log."
         ["I13"];
+    AcceptOtherHistory 77 "M77"
+        "In a replicated group, replicas exchange entries and snapshots only within one view."
+        "A replica accepts them from older views, whose ops may since have been lost."
+        ["I1", "I4", "I13", "I12", "I16"];
+    WithholdReportedBody 78 "M78"
+        "A replica serves every entry that its DoViewChange lists, even one that its log has dropped."
+        "The replica serves only the entries of its log."
+        ["I12", "I16"];
 }
 
 impl Mutation {
@@ -520,7 +528,10 @@ mod tests {
 
     #[test]
     fn protocol_docs_mention_every_mutation() {
-        let page = include_str!("../../../docs/protocol.md");
+        let page = concat!(
+            include_str!("../../../docs/protocol.md"),
+            include_str!("../../../docs/replicated.md")
+        );
         for mutation in Mutation::all() {
             assert!(page.contains(mutation.name()), "{}", mutation.name());
         }

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, REPLICAS_MAX, ReplicaId};
-use crate::vsr::message::DoViewChange;
+use crate::vsr::message::{DoViewChange, Request};
 use crate::vsr::normal::abdication::{CatchUpProgress, PrimaryVote};
 use crate::vsr::normal::acks::PendingAcks;
 use crate::vsr::normal::stable_commit::CommitReports;
@@ -48,6 +48,8 @@ pub(super) struct Phase {
     pub(super) acks: VecDeque<ReplicaSet>,
     pub(super) resend_attempts: u32,
     pub(super) commit_reports: CommitReports,
+    /// On the primary, the requests that wait for room in the pipeline or the WAL, oldest first.
+    pub(super) queued_requests: VecDeque<Rc<Request>>,
 }
 
 impl Phase {

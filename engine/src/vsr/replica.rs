@@ -28,6 +28,7 @@ use crate::vsr::quorum::Quorums;
 use crate::vsr::recovery::earlier_acks::EarlierAcks;
 use crate::vsr::recovery::rebuilding::Rebuild;
 use crate::vsr::replica_set::ReplicaSet;
+use crate::vsr::replicated::lineage::Lineage;
 use crate::vsr::sessions::Sessions;
 use crate::vsr::status::Status;
 use crate::vsr::superblock::{Checkpoint, Superblock};
@@ -36,7 +37,6 @@ use crate::vsr::sync::repair::Repair;
 use crate::vsr::sync::state_server::StateServer;
 use crate::vsr::sync::state_transfer::Transfer;
 use crate::vsr::timeout::{Timer, Timers};
-use crate::vsr::view_change::lineage::Lineage;
 
 /// The environment in which a replica handles an input: clocks, state machine and effect buffer.
 pub struct Context<'a> {
@@ -197,6 +197,9 @@ impl Replica {
             Input::SnapshotSynced { op, checksum } => self.on_snapshot_synced(op, checksum, ctx),
         }
         self.send_ready_acks(ctx);
+        while self.dequeue_request(ctx) {
+            self.send_ready_acks(ctx);
+        }
         self.trust_nacks_if_caught_up(ctx);
         self.stabilize_commit(ctx);
         self.assert_invariants(ctx);
@@ -217,7 +220,7 @@ impl Replica {
         }
     }
 
-    /// Dispatches a message, unless it is for another group or cluster configuration.
+    /// Dispatches a message, unless it is stale, or for another group or cluster configuration.
     fn on_frame(&mut self, frame: Frame, ctx: &mut Context<'_>) {
         let kind = frame.message.kind();
         let from = match self.validate_sender(&frame, ctx) {
@@ -238,6 +241,9 @@ impl Replica {
             view: frame.view,
             incarnation: frame.incarnation,
         };
+        if !self.passes_gate(sender, &frame.message, ctx) {
+            return;
+        }
         match frame.message {
             Message::Prepare {
                 prepare,
@@ -283,25 +289,22 @@ impl Replica {
                 self.on_request_rebuild(sender, Some(nonce), ctx)
             }
             Message::ClaimAnswer {
-                nonce,
                 granted,
-                answers,
                 leads,
                 lives,
+                ..
             } => {
-                let claim = Some((nonce, granted));
-                self.on_rebuild_answer(sender, (answers, leads), claim, &lives, ctx);
+                self.on_rebuild_answer(sender, (leads, granted), &lives, ctx);
             }
-            Message::RebuildAnswer {
-                answers,
-                leads,
-                lives,
-            } => self.on_rebuild_answer(sender, (answers, leads), None, &lives, ctx),
+            Message::RebuildAnswer { leads, lives, .. } => {
+                self.on_rebuild_answer(sender, (leads, false), &lives, ctx);
+            }
+            // The gate admits none of these from a replica.
             Message::Request(_)
             | Message::Reply(_)
             | Message::Eviction { .. }
             | Message::Login(_)
-            | Message::LoginReply { .. } => self.ignore(kind, Some(from), Ignored::Foreign, ctx),
+            | Message::LoginReply { .. } => {}
         }
     }
 
@@ -582,7 +585,7 @@ impl Replica {
     }
 
     /// Whether this replica's nacks count in a view change. They do not after a restart that may
-    /// have lost ops acked from memory (protocol section 9).
+    /// have lost ops acked from memory (`docs/replicated.md`).
     #[must_use]
     pub fn is_trusted(&self) -> bool {
         self.earlier_acks.nacks_count()

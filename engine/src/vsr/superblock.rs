@@ -36,7 +36,7 @@ pub struct Superblock {
     /// After a rebuild, the last op whose commit may have been stable before the wipe.
     pub rebuilt: Option<Op>,
     /// The headers of ops `commit_max..=head` in the log of `log_view`. In a `replicated` group, the last header
-    /// of each recent view that ends below them comes first (protocol section 9).
+    /// of each recent view that ends below them comes first (`docs/replicated.md`).
     pub suffix: Rc<[Rc<Header>]>,
 }
 
@@ -89,7 +89,7 @@ impl Checkpoint {
     }
 }
 
-/// Decides which failures an acknowledged op of a topic survives (protocol section 9).
+/// Decides which failures an acknowledged op of a topic survives (`docs/replicated.md`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "encoding", derive(serde::Deserialize))]
 #[cfg_attr(test, derive(ts_rs::TS))]

@@ -156,15 +156,17 @@ fn unsynced_data_lost_in_a_full_crash_is_not_a_violation() {
         each("2000.crash.R"),
         each("2020.restart.R"),
     ];
-    let mut excused = 0;
+    let mut lost = 0;
     for seed in 1..=6 {
         let link = format!(
             "v=1&seed={seed}&clients=4&load=1&plane=mixed&ack-quorum-ratio=0&act={}",
             actions.join("_")
         );
-        excused += run_and_check_histories(&link).totals().histories_excused;
+        let totals = run_and_check_histories(&link).totals();
+        assert_eq!(totals.histories_excused, 0);
+        lost += totals.acked_ops_lost;
     }
-    assert!(excused > 0, "no seed lost data, so the test is vacuous");
+    assert!(lost > 0, "no seed lost data, so the test is vacuous");
 }
 
 #[test]

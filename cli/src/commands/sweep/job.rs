@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use engine::Totals;
 use engine::digest::{checksum_bytes, mix};
 use engine::error::InputError;
-use engine::fuzz::rotation::{Plan, STRATEGIES, SweepStrategy};
+use engine::fuzz::rotation::{Plan, SweepStrategy};
 use engine::fuzz::{FuzzOptions, FuzzRun, Strategy};
 use engine::oracle::Suspension;
 use engine::run::VerdictKind;
@@ -127,7 +127,7 @@ fn suspended_ticks(suspensions: &[Suspension]) -> BTreeMap<String, u64> {
 pub(super) fn rotation_fingerprint() -> Result<u64, InputError> {
     let names = (0..256).map(|seed| SweepStrategy::for_seed(seed).name.to_owned());
     let mut texts: Vec<String> = names.collect();
-    for (seed, strategy) in (0..).zip(&STRATEGIES) {
+    for (seed, strategy) in (0..).zip(SweepStrategy::all()) {
         let (plan, phases) = engine::command::RunFlags::default().to_plan(strategy, seed)?;
         texts.extend(
             Job::of_plan(plan, phases)

@@ -84,7 +84,7 @@ pub(crate) struct HeaderVersions {
     pub(crate) epoch_2: Header,
     /// In epoch 3, it meant `swarm-3`.
     pub(crate) epoch_3: Header,
-    /// In epoch 4, it meant `swarm-4`.
+    /// In epochs 4 and 5, it meant `swarm-4`.
     pub(crate) epoch_4: Header,
 }
 
@@ -305,7 +305,7 @@ impl Contents {
             1 => &headers.epoch_1,
             2 => &headers.epoch_2,
             3 => &headers.epoch_3,
-            4 => &headers.epoch_4,
+            4 | 5 => &headers.epoch_4,
             _ => &headers.current,
         };
         let of_that_build = Header {

@@ -25,8 +25,8 @@ const RULE_TOPICS: &[(&str, &str)] = &[
         "Crash recovery and storage",
         "M13 M18 M30 M31 M32 M51 M55 M56 M60 M75 M76",
     ),
-    ("Log repair", "M27 M38 M40 M64"),
-    ("Checkpoints and state transfer", "M24 M29 M42 M54"),
+    ("Log repair", "M27 M38 M40 M64 M78"),
+    ("Checkpoints and state transfer", "M24 M29 M42 M54 M77"),
     ("Shards and cluster configuration", "M45 M47 M49 M72 M73"),
 ];
 
@@ -171,9 +171,10 @@ fn kind(invariant: Invariant) -> &'static str {
 fn when_checked(invariant: Invariant) -> &'static str {
     match invariant {
         Invariant::Assertions => "Whenever a replica reaches an assertion.",
-        Invariant::Agreement | Invariant::NoGaps => {
-            "At every execution, and by a background scan of the logs."
+        Invariant::Agreement => {
+            "At every execution, when a snapshot is loaded, and by a background scan of the logs."
         }
+        Invariant::NoGaps => "At every execution, and by a background scan of the logs.",
         Invariant::HashChain => "When an op is first executed.",
         Invariant::ExactlyOnce => {
             "When an op is first executed, a session is evicted or a request is rejected."
@@ -182,7 +183,7 @@ fn when_checked(invariant: Invariant) -> &'static str {
             "When a view starts, and after each tick in which a replica's state changed."
         }
         Invariant::Durability => {
-            "When a view starts, when a client gets a reply, and in every group at the end of a run, even one that stalled."
+            "When a view starts, when a client gets a reply, when a snapshot is loaded, and in every group at the end of a run, even one that stalled."
         }
         Invariant::Linearizability => {
             "At every reply. The CLI and the fuzzer also search the client history after a run."
@@ -197,12 +198,14 @@ fn when_checked(invariant: Invariant) -> &'static str {
         Invariant::DurableAcks => "At every ack in a persisted group, and when a replica restarts.",
         Invariant::Convergence => "During the quiesce phase only.",
         Invariant::RepairProgress => {
-            "At every repair request, and periodically while a replica lags."
+            "At every repair request, and periodically while a replica lags and the faults are frozen."
         }
         Invariant::NoLostWakeup | Invariant::BoundedQueues => {
             "After each tick in which a replica's state or queues changed."
         }
-        Invariant::Availability => "Periodically, while a healthy quorum exists.",
+        Invariant::Availability => {
+            "Periodically, for each waiting client, while a healthy quorum exists and the faults are frozen."
+        }
         Invariant::SafeTruncation => {
             "At every nack, when a view starts, and when the quiesce phase stalls."
         }

@@ -21,7 +21,7 @@ const MERGING: Section = ("protocol", "5. Choosing the new view's log");
 const RECOVERY: Section = ("protocol", "6. Crash recovery");
 const REPAIR: Section = ("protocol", "7. Repair, checkpoints and state transfer");
 const SESSIONS: Section = ("protocol", "8. Client sessions");
-const DURABILITY: Section = ("protocol", "9. Topic durability");
+const DURABILITY: Section = ("replicated", "Acks from memory");
 const TIMEOUTS: Section = ("protocol", "10. Timeouts and limits");
 const VERBS: Section = ("scripts", "Verbs");
 const SIMULATED: Section = ("not-simulated", "Simulated");
@@ -61,7 +61,9 @@ macro_rules! references {
 
 references! { of_decision, DECISIONS, &E {
     E::RequestDropped { .. } => NORMAL NORMAL "fn on_request("
-        "Only a primary with room in its pipeline and WAL prepares a request. The client retries.";
+        "Only the primary of a started view prepares a request, and only once. The client retries.";
+    E::RequestQueued { .. } => NORMAL QUEUE "Event::RequestQueued"
+        "A request waits its turn while the primary's pipeline or WAL is full.";
     E::RequestRejected { .. } => SESSIONS NORMAL "Event::RequestRejected"
         "A request needs an open session and a new request number.";
     E::ReplyRepeated { .. } => SESSIONS NORMAL "Event::ReplyRepeated" [ExecuteDuplicates];
@@ -81,7 +83,7 @@ references! { of_decision, DECISIONS, &E {
     E::Executed { .. } => NORMAL COMMIT "Event::Executed" [ExecutePastGaps];
     E::Proven { .. } => MERGING COMMIT "Event::Proven" [ExecuteUnproven];
     E::SessionOpened { .. } => SESSIONS COMMIT "Event::SessionOpened"
-        "The op of a client's registration is its session number.";
+        "A client's session numbers rise. Each is normally the op of its registration.";
     E::SessionEvicted { .. } => SESSIONS COMMIT "Event::SessionEvicted"
         "A full session table evicts the session with the oldest last op.";
     E::Abdicated { .. } => NORMAL ABDICATION "Event::Abdicated" [NeverAbdicates];
@@ -110,7 +112,7 @@ references! { of_decision, DECISIONS, &E {
     E::Probed { .. } => RECOVERY RECOVERY "Event::Probed"
         "A replica that has restarted, or does not hear from its primary, asks for the current view.";
     E::ProbeAnswered { .. } => RECOVERY RECOVERY "Event::ProbeAnswered" [IgnoreStartViewHeaders];
-    E::TrustRegained { .. } => DURABILITY RECOVERY "Event::TrustRegained" [NackAfterLosingMemory];
+    E::TrustRegained { .. } => DURABILITY REPLICATED "Event::TrustRegained" [NackAfterLosingMemory];
     E::RebuildBegan { .. } => RECOVERY TRANSITIONS "Event::RebuildBegan" [SkipRebuildAfterWipe];
     E::RebuildAimed { .. } => RECOVERY REBUILDING "Event::RebuildAimed" [SkipRebuildAfterWipe];
     E::Rebuilt { .. } => RECOVERY TRANSITIONS "Event::Rebuilt" [SkipRebuildAfterWipe];
@@ -214,17 +216,22 @@ mutation_sites! {
     IDENTITY: SkipClusterSizeCheck;
     MERGE: TruncateOnOneNack ">= nack_quorum", LongestLogWins, LastEntryWins, NackAboveUncertainHead,
         TruncateUndecidedOp;
-    NORMAL: CommitWithoutQuorum, CountDuplicateAcks, CountStaleAcks, AcceptOldViewPrepare, AckBeforeSync,
+    NORMAL: CommitWithoutQuorum, CountDuplicateAcks, CountStaleAcks, AckBeforeSync,
         ExecuteDuplicates, ReplyBeforeCommit, ServeLocalReads, SkipRepairChecksum, DiscardEntriesBelowHead,
-        UnboundedPipeline, ParentUnchecked, NoPrepareRetransmit, NonMonotonicTimestamps, AcceptRequestsEarly,
-        RejectRequestNumberGaps, NoHeartbeatForwarding;
+        ParentUnchecked, NoPrepareRetransmit, NonMonotonicTimestamps, AcceptRequestsEarly,
+        RejectRequestNumberGaps;
+    FORWARDING: NoHeartbeatForwarding;
+    GATE: AcceptOldViewPrepare, AdoptOlderView;
+    INVENTORY: WithholdReportedBody;
+    QUEUE: UnboundedPipeline;
+    REPLICATED: AcceptOtherHistory;
     PUMP: NoInboxWakeup, BorrowAcrossAwait;
     REBUILDING: CountPreWipeVotes;
     RECOVERY: ExecuteNothingAtBoot,
         TruncateOnNewerView, NewerViewIgnored, TruncateAtGap, NackAfterLosingMemory;
     REPAIR: RepairFromExecuted, NoCorruptSlotRewrite, ServeOnlyExecutedOps;
     REPLICA: SkipLogViewPersist, VotesNeverExpire, RecoveringNeverVotes;
-    START_VIEW: AcceptStaleStartView, AdoptOlderView, IgnoreStartViewHeaders;
+    START_VIEW: AcceptStaleStartView, IgnoreStartViewHeaders;
     STATE_SERVER: UnpinnedSnapshot;
     TRANSITIONS: SkipRebuildAfterWipe;
     VIEW_CHANGE: SmallViewQuorum, SkipLogMerge, NackCorruptSlot, SendDoViewChangeBeforeSync, NeverWithdrawVote,

@@ -71,6 +71,11 @@ source_files! {
     ACKS "vsr/normal/acks.rs";
     COMMIT "vsr/normal/commit.rs";
     NORMAL "vsr/normal/mod.rs";
+    FORWARDING "vsr/normal/forwarding.rs";
+    QUEUE "vsr/normal/queue.rs";
+    GATE "vsr/gate.rs";
+    REPLICATED "vsr/replicated/mod.rs";
+    INVENTORY "vsr/replicated/inventory.rs";
     IDENTITY "vsr/recovery/identity.rs";
     RECOVERY "vsr/recovery/mod.rs";
     STABLE_COMMIT "vsr/normal/stable_commit.rs";

@@ -287,7 +287,7 @@ impl OpHistory {
         let Some(header) = header else {
             return self.quote(sim, event, Weight::Major);
         };
-        let (client, what) = (header.client, request(header.request));
+        let (client, what) = (header.client, request(header.request_number()));
         let mut is_first = self.entries.len() == 1;
         let mut duplicate = String::new();
         for earlier in events.range(..place) {
@@ -601,5 +601,5 @@ fn carries_request(frame: &Frame, header: &Header) -> bool {
         return false;
     };
     (frame.group, sent.client, sent.session) == (header.group, header.client, header.session)
-        && (sent.request, sent.body_checksum) == (header.request, header.body_checksum)
+        && (sent.request, sent.body_checksum) == (header.request_number(), header.body_checksum)
 }

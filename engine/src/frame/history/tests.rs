@@ -208,8 +208,9 @@ fn the_mark_is_on_the_hit_that_mattered() {
 #[test]
 fn a_fault_outside_the_model_is_blamed_instead_of_an_unrelated_rule() {
     for rules in ["", "&mutations=M30"] {
-        let script = "1.warm.1_100.lie.0_100.lie.1_100.cut.2-01_101.write.c0.to0_200.crash.0_200.crash.1_\
-                      201.restart.0_201.restart.1_202.heal_1500.write.c0";
+        // R0 keeps running with the op that view 1 loses.
+        let script = "1.warm.1_100.lie.1_100.cut.2-01_101.write.c0.to0_200.crash.1_200.cut.0-1_200.join.1-2_\
+                      201.restart.1_1500.write.c0_1800.heal";
         let run = decode(&format!("v=1&load=0{rules}&act={script}&at=2000")).unwrap();
         let mut sim = simulation_from_run(run.clone());
         sim.advance_ticks(2_000);

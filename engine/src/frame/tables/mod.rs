@@ -83,7 +83,7 @@ fn table_entry(record: &Record, header: &Header) -> TableEntry {
         view: header.view,
         checksum: header.checksum,
         client: header.client,
-        request: header.request,
+        request: header.request_number(),
         text,
     }
 }

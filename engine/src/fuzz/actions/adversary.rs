@@ -5,10 +5,14 @@ use super::arguments::draw_action;
 use super::fault_mix::{COMMITS_AND_VIEWS, ENTRIES, Fault, FaultMix, Step, VOTES};
 use super::sampler::Sampler;
 use crate::digest::checksum_words;
-use crate::ids::{GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, ReplicaId, View};
+use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::process_set::ProcessSet;
-use crate::scenario::{Action, GroupName, Links, ObservedCluster, Run, Verb, WalPart};
+use crate::scenario::{
+    Action, GroupName, Links, MILLION, ObservedCluster, Run, Setting, Verb, WalPart,
+};
 use crate::sim::Simulator;
+use crate::vsr::Replica;
+use crate::vsr::io::Status;
 use crate::vsr::kind::{KindSet, MessageKind};
 
 /// Time for the clients to register before the first fault.
@@ -18,8 +22,11 @@ const SHORT_DELAY_TICKS: u64 = 6;
 const LONG_DELAY_TICKS: u64 = 30;
 /// Time for a reconnected replica to learn of the current view.
 const SETTLE_TICKS: u64 = 20;
-/// A round that awaits [`Step::Deadline`] lasts this many times longer than others may.
-const DEADLINE_ROUNDS: u64 = 20;
+/// A round that awaits [`Step::Deadline`] lasts this many times the liveness bound.
+const DEADLINE_BOUNDS: u64 = 3;
+
+/// Enough writes for the checkpoint interval of a small WAL.
+const WRITES_MAX: usize = 24;
 
 /// What the adversary plays.
 pub(super) enum Rounds {
@@ -48,6 +55,10 @@ pub(super) struct Adversary {
     scheduled: Vec<(u64, Verb)>,
     /// Actions that undo faults, each with the round in which it is due.
     undos: Vec<(u32, Verb)>,
+    /// The rounds that [`Fault::Prolong`] adds to the faults of this one.
+    extra_rounds: u32,
+    /// The last tick in which a round began, or a client or a replica was kept waiting.
+    last_wait: u64,
 }
 
 impl Adversary {
@@ -68,6 +79,8 @@ impl Adversary {
             awaited: None,
             scheduled: Vec::new(),
             undos: Vec::new(),
+            extra_rounds: 0,
+            last_wait: 0,
         }
     }
 
@@ -91,6 +104,14 @@ impl Adversary {
                     });
             }
         }
+        if matches!(self.awaited, Some((Step::Deadline, _))) && now.is_multiple_of(SETTLE_TICKS) {
+            let timeout = u64::from(simulator.current_settings().knobs.heartbeat_wait_ticks);
+            if self.has_waits(simulator) {
+                self.last_wait = now;
+            } else if now > self.last_wait + 2 * timeout {
+                self.round_ends = now;
+            }
+        }
         if now >= self.round_ends && self.scheduled.is_empty() {
             let mix = match &mut self.rounds {
                 Rounds::Repeated(mix) => mix.clone(),
@@ -112,7 +133,7 @@ impl Adversary {
     fn begin_round(&mut self, mix: FaultMix, simulator: &Simulator, sampler: &mut Sampler) {
         let now = simulator.tick().0;
         self.round += 1;
-        self.round_began = now;
+        (self.round_began, self.last_wait, self.extra_rounds) = (now, now, 0);
         let undos = self.undos.extract_if(.., |(round, _)| *round <= self.round);
         self.scheduled.extend(undos.map(|(_, verb)| (now, verb)));
         let primary = replica_in_highest_view(simulator, self.group)
@@ -137,9 +158,27 @@ impl Adversary {
         let knobs = &simulator.current_settings().knobs;
         let ticks = u64::from(knobs.heartbeat_wait_ticks + 2 * knobs.view_change_wait_ticks);
         self.round_ends = match self.awaited {
-            Some((Step::Deadline, _)) => now + DEADLINE_ROUNDS * ticks,
+            Some((Step::Deadline, _)) => now + DEADLINE_BOUNDS * simulator.liveness_bound(),
             _ => now + ticks,
         };
+    }
+
+    /// Whether a request is overdue, or a replica is not in normal status with its whole log.
+    fn has_waits(&self, simulator: &Simulator) -> bool {
+        let sent = simulator
+            .clients()
+            .iter()
+            .filter_map(|it| it.connection(self.group)?.first_sent_at());
+        let mut groups =
+            (0..self.replicas).filter_map(|it| simulator.group(ReplicaId(it), self.group));
+        sent.min()
+            .is_some_and(|it| it.0 + SETTLE_TICKS < simulator.tick().0)
+            || groups.any(|it| {
+                let replica = &it.borrow().replica;
+                replica.status() != Status::Normal
+                    || replica.lacks_bodies()
+                    || replica.needs_snapshot()
+            })
     }
 
     /// Schedules a write by an idle client after each delay.
@@ -157,16 +196,18 @@ impl Adversary {
         let (newest, view) = replica_in_highest_view(simulator, self.group);
         let primary = view.primary(count);
         let other = any_replica(count, sampler);
+        let bystanders = || {
+            (0..count)
+                .map(ReplicaId)
+                .filter(move |it| ![primary, target].contains(it))
+        };
         match fault {
             Fault::IsolatePrimary => self.isolate(primary, sampler),
             Fault::IsolateAny => self.isolate(other, sampler),
             Fault::IsolateTarget => self.cut(links_from(&[target], count), 1),
             Fault::Drop(kinds) => self.filter(all_links(count), kinds, 1),
             Fault::Lag => {
-                let backups = (0..count)
-                    .map(ReplicaId)
-                    .filter(|it| ![primary, target].contains(it));
-                let backup = sampler.pick(backups).unwrap_or(other);
+                let backup = sampler.pick(bystanders()).unwrap_or(other);
                 self.filter(links_to(backup, count), ENTRIES, sampler.uniform(1..=2));
             }
             Fault::Uninformed => self.filter(links_to(target, count), COMMITS_AND_VIEWS, 1),
@@ -226,10 +267,7 @@ impl Adversary {
                 self.filter(links_to(target, count), &[MessageKind::RepairPrepare], 1)
             }
             Fault::Hole => {
-                let backups = (0..count)
-                    .map(ReplicaId)
-                    .filter(|it| ![primary, target].contains(it));
-                let links = links_to(sampler.pick(backups).unwrap_or(other), count);
+                let links = links_to(sampler.pick(bystanders()).unwrap_or(other), count);
                 let executed = simulator
                     .world()
                     .record
@@ -428,6 +466,63 @@ impl Adversary {
                 self.release_and_hold(0, links_from(&[self.target], count), VOTES);
                 self.filter(all_links(count), &[MessageKind::Commit], 1);
             }
+            Fault::Prolong(rounds) => self.extra_rounds = rounds,
+            Fault::TargetLast => self.target = ReplicaId((primary.0 + count - 1) % count),
+            Fault::CutPrimary => self.cut(links_from(&[primary], count), 1),
+            Fault::HideLog => {
+                let (from, to) = (all_links(count).from, links_from(&[target], count).to);
+                self.filter(Links { from, to }, &[MessageKind::StartView], 1);
+            }
+            Fault::HangBackups => {
+                for replica in bystanders() {
+                    self.schedule(0, Verb::Hang(replica, true));
+                    self.undo_after(1, Verb::Hang(replica, false));
+                }
+            }
+            Fault::WipePrimary => {
+                // Once the power cut has torn the others' writes, the fault atlas would forbid the wipe.
+                self.schedule(0, Verb::Crash(primary));
+                self.schedule(0, Verb::Wipe(primary));
+                self.restart_others(&[]);
+            }
+            Fault::FullLoad => {
+                self.schedule(0, Verb::Load(MILLION));
+                self.undo_after(1, Verb::Load(0));
+            }
+            Fault::WriteToCheckpoint => {
+                let interval = simulator.current_settings().knobs.checkpoint_interval();
+                for _ in (self.head(primary, simulator) % interval..interval).take(WRITES_MAX) {
+                    self.schedule(0, Verb::Enqueue(ClientId(0)));
+                }
+            }
+            Fault::DestroyHead => {
+                let op = Op(self.head(newest, simulator));
+                let has_op = |it| {
+                    simulator
+                        .wal_prepares(it, self.group)
+                        .iter()
+                        .any(|it| it.header.op == op)
+                };
+                let holders = (0..count)
+                    .map(ReplicaId)
+                    .filter(|&it| it != target && has_op(it));
+                self.restart_others(&Vec::from_iter(
+                    holders.map(|it| Verb::Corrupt(it, op, WalPart::Prepare)),
+                ));
+            }
+            Fault::DamageSource => {
+                let op = Op(self.head(target, simulator) + 1);
+                for replica in bystanders() {
+                    self.schedule(0, Verb::Corrupt(replica, op, WalPart::Prepare));
+                }
+            }
+            Fault::NoLoss => {
+                let rate = Setting::Loss.read(simulator.current_settings());
+                if rate > 0 {
+                    self.schedule(0, Verb::Set(Setting::Loss, 0));
+                    self.undo_after(1, Verb::Set(Setting::Loss, rate));
+                }
+            }
         }
     }
 
@@ -436,6 +531,19 @@ impl Adversary {
         let verbs = [Verb::Kill, Verb::PartialWriteback, Verb::Crash];
         for verb in &verbs[sampler.one_of([2..3, 2..3, 0..1, 0..3])] {
             self.schedule(0, verb(replica));
+        }
+    }
+
+    /// Cuts the power of all but the target, and restarts them after the damage.
+    fn restart_others(&mut self, damage: &[Verb]) {
+        let target = self.target;
+        for replica in (0..self.replicas).map(ReplicaId).filter(|&it| it != target) {
+            self.schedule(0, Verb::Crash(replica));
+            self.schedule(0, Verb::Hang(replica, false));
+            self.schedule(2, Verb::Restart(replica));
+        }
+        for &verb in damage {
+            self.schedule(1, verb);
         }
     }
 
@@ -520,7 +628,8 @@ impl Adversary {
     }
 
     fn undo_after(&mut self, rounds: u32, verb: Verb) {
-        self.undos.push((self.round + rounds, verb));
+        self.undos
+            .push((self.round + rounds + self.extra_rounds, verb));
     }
 
     /// Returns a counter that changes whenever the given protocol step happens.
@@ -538,18 +647,8 @@ impl Adversary {
             Step::ShortDelay => simulator.tick().0 / SHORT_DELAY_TICKS,
             Step::LongDelay => simulator.tick().0 / LONG_DELAY_TICKS,
             Step::Timeout | Step::Deadline => 0,
-            Step::Recovering => state.map_or(0, |it| {
-                checksum_words(&[
-                    it.status() as u64,
-                    it.view().0.into(),
-                    it.log_view().0.into(),
-                    it.durable().sequence,
-                    it.has_rebuild_log().into(),
-                    it.needs_snapshot().into(),
-                    it.is_trusted().into(),
-                ])
-                .0
-            }),
+            Step::Recovering => state.map_or(0, recovery_state),
+            Step::LogAdopted => state.map_or(0, |it| it.log_view().0.into()),
             Step::Checkpoint => state.map_or(0, |it| it.checkpoint().0),
             Step::DiskWrite => on_disk().fold(0, |all, it| all ^ it.header.checksum.0),
             Step::HeadOnDisk => {
@@ -559,6 +658,20 @@ impl Adversary {
             Step::Overwrite => simulator.has_mismatched_slot(target, group).into(),
         }
     }
+}
+
+/// A digest that changes with a replica's status, view, superblock, rebuild or need of a snapshot.
+pub(super) fn recovery_state(replica: &Replica) -> u64 {
+    let words = [
+        replica.status() as u64,
+        replica.view().0.into(),
+        replica.log_view().0.into(),
+        replica.durable().sequence,
+        replica.has_rebuild_log().into(),
+        replica.needs_snapshot().into(),
+        replica.is_trusted().into(),
+    ];
+    checksum_words(&words).0
 }
 
 fn any_replica(count: u8, sampler: &mut Sampler) -> ReplicaId {

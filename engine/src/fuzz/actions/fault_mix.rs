@@ -107,6 +107,28 @@ pub(super) enum Fault {
     StaleAcks,
     /// Restart the target with its newest entry in the wrong slot, so that the replaced one is back.
     MisdirectHead,
+    /// Make the remaining faults of this round last this many rounds longer.
+    Prolong(u32),
+    /// Make the target the replica whose turn as primary comes last.
+    TargetLast,
+    /// Partition the primary alone.
+    CutPrimary,
+    /// Drop the StartViews to all but the target.
+    HideLog,
+    /// Hang the disks of the backups other than the target.
+    HangBackups,
+    /// Restart every replica but the target, and the primary on an empty disk.
+    WipePrimary,
+    /// Restart every replica but the target, with the last op of the newest log corrupt where it was written.
+    DestroyHead,
+    /// Corrupt the first op that the target lacks on the disks of the other backups, which keep running.
+    DamageSource,
+    /// Like [`Self::Load`], always at the full rate.
+    FullLoad,
+    /// Write until the primary's log ends at the op of a checkpoint.
+    WriteToCheckpoint,
+    /// End random packet loss for this round.
+    NoLoss,
 }
 
 /// The protocol step that ends a round of fault injection.
@@ -120,10 +142,12 @@ pub(super) enum Step {
     LongDelay,
     /// The round lasts as long as a view change may.
     Timeout,
-    /// Enough ticks pass for the deadlines of the liveness invariants to expire.
+    /// The faults stay frozen until nothing waits, or for a few times the bound of the liveness invariants.
     Deadline,
     /// The target changes its status, its view, its superblock or the phase of its rebuild.
     Recovering,
+    /// The target installs the log of another view.
+    LogAdopted,
     /// The target takes a checkpoint, or installs one.
     Checkpoint,
     /// An entry reaches the target's disk.

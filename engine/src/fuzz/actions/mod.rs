@@ -6,6 +6,7 @@
 mod adversary;
 mod arguments;
 mod fault_mix;
+mod late;
 mod random;
 mod recovery;
 mod sampler;
@@ -21,6 +22,7 @@ use crate::run::Simulation;
 use crate::scenario::{Action, LINK_BYTES_MAX, Plane, Run, Verb};
 use adversary::{Adversary, Rounds};
 pub(super) use arguments::{Aim, draw_aimed_action};
+use late::LateMessages;
 use random::RandomActions;
 pub(super) use random::undo;
 pub(super) use sampler::Sampler;
@@ -98,6 +100,8 @@ pub(crate) struct Pacing {
     pub(crate) ends_idle: bool,
     /// Whether the adversary aims at the metadata group if the workload does.
     pub(crate) aims_at_metadata: bool,
+    /// Whether single messages are kept in flight and delivered much later.
+    pub(crate) has_late_messages: bool,
 }
 
 enum Generator {
@@ -109,6 +113,7 @@ enum Generator {
 /// Drives the fault phase of one run.
 pub(super) struct ActionFuzzer {
     generator: Generator,
+    late: Option<LateMessages>,
     sampler: Sampler,
     pacing: Pacing,
     ticks: u32,
@@ -139,12 +144,15 @@ impl ActionFuzzer {
                 adversary(Rounds::Repeated(mix), &mut sampler)
             }
             Source::Staged(staged) => {
-                let mixes = staged.draw_rounds(&mut sampler);
+                let mixes = staged.draw_rounds(run, &mut sampler);
                 adversary(Rounds::Staged(mixes.into_iter()), &mut sampler)
             }
         };
         Self {
             generator,
+            late: pacing
+                .has_late_messages
+                .then(|| LateMessages::new(&mut sampler)),
             sampler,
             pacing,
             ticks,
@@ -169,6 +177,9 @@ impl ActionFuzzer {
             let Some(mut actions) = actions else {
                 return false;
             };
+            if let Some(late) = &mut self.late {
+                actions.extend(late.next(simulator, sampler));
+            }
             let has_load = simulator.current_settings().workload.load_per_million > 0;
             if self.pacing.ends_idle && percent_done >= IDLE_FROM_PERCENT && has_load {
                 actions.push(Action::of(Verb::Load(0)));

@@ -1,23 +1,14 @@
 //! The strategies that play a cycle of different rounds: set up a state, then hit each step that
 //! follows from it. Faults drawn independently for every round would rarely come in that order.
 
-use super::fault_mix::Fault::{
-    self, BareQuorum, Blackout, CrashPrimary, CutLink, Damage, DamageTarget, Deafen, Depose,
-    DiskSpike, Drop, FullDisk, Hole, HungDisk, IsolateAny, IsolatePrimary, IsolateTarget, Kill,
-    KillMany, Lag, Late, LateAcks, LateVotes, Load, LoneVote, LosePrimary, Misconfigure,
-    MisdirectHead, NoRepair, Outage, Reboot, SlowDisk, SlowDisks, SlowLinks, SlowPrimary,
-    StaleAcks, StaleStartView, Starve, StopTarget, TargetBackup, TargetPrimary, TargetSuccessor,
-    Uninformed, Unreplicated, Wipe, WipeTarget, Withhold,
-};
-use super::fault_mix::Step::{
-    self, Checkpoint, Deadline, DiskWrite, HeadOnDisk, LongDelay, Overwrite, Recovering, Reply,
-    ShortDelay, Timeout, ViewEntered, ViewStarted,
-};
+use super::fault_mix::Fault::{self, *};
+use super::fault_mix::Step::{self, *};
 use super::fault_mix::{ENTRIES, FaultMix, VOTES};
 use super::sampler::Sampler;
+use crate::scenario::Run;
 use crate::vsr::kind::MessageKind::{
     Commit, DoViewChange, Prepare, PrepareOk, RebuildAnswer, Reply as ClientReply, RequestRebuild,
-    RequestStartView, StartView, StateChunk,
+    RequestStartView, RequestStateTransfer, StartView, StateChunk,
 };
 
 #[derive(Clone, Copy, Debug)]
@@ -28,8 +19,10 @@ pub(in crate::fuzz) enum Staged {
     Reboot,
     /// Successive primaries prepare different entries for one op. Then the copies of the winner are lost.
     CompetingLogs,
-    /// Few faults, which outlast the deadlines of the liveness invariants.
+    /// Bursts of faults, each followed by a window in which they are frozen and the liveness invariants are judged.
     Outage,
+    /// Moves the cluster on by view changes, checkpoints, wipes and data loss, for the messages that are kept meanwhile.
+    LateMessages,
 }
 
 /// A round's faults with their chances, the steps that may end it, and its chance of writes.
@@ -55,6 +48,7 @@ const WIPE: &[Round] = &[
             (Unreplicated, 60),
             (SlowPrimary, 25),
             (Withhold, 60),
+            (FullDisk, 15),
             (LateVotes, 10),
             (Late(&[RebuildAnswer]), 10),
             (Late(&[StartView]), 10),
@@ -94,6 +88,8 @@ const INTERRUPT_REBUILD: Round = (
         (Load, 15),
         (Late(&[RebuildAnswer, StartView]), 10),
         (HungDisk, 20),
+        (FullDisk, 10),
+        (WipeTarget, 10),
     ],
     TARGET_STEPS,
     50,
@@ -313,6 +309,135 @@ const HIDE_VIEW: &[Round] = &[
     (&[(LosePrimary, 100)], &[ViewStarted], 0),
 ];
 
+/// Only the primary's disk gets the newest ops, and a checkpoint of them that it offers to the target. That disk is then
+/// wiped while the others lose their memory, and the target still needs a snapshot in the view that follows.
+const LOSE_HISTORY: &[Round] = &[
+    (
+        &[
+            (TargetBackup, 100),
+            (FullLoad, 100),
+            (Prolong(2), 100),
+            (IsolateTarget, 100),
+        ],
+        &[LongDelay],
+        0,
+    ),
+    (&[(FullLoad, 100)], &[LongDelay], 0),
+    (
+        &[(FullLoad, 100), (Prolong(3), 100), (HangBackups, 100)],
+        &[LongDelay],
+        0,
+    ),
+    (&[(Drop(&[StateChunk]), 90)], &[LongDelay], 0),
+    (&[(Drop(&[StateChunk]), 90)], &[LongDelay, ShortDelay], 0),
+    (
+        &[
+            (WipePrimary, 100),
+            (StopTarget, 20),
+            (Drop(&[RequestStateTransfer]), 80),
+        ],
+        &[ViewStarted],
+        0,
+    ),
+    AFTER_LOSS,
+    AFTER_LOSS,
+    AFTER_LOSS,
+];
+
+const AFTER_LOSS: Round = (
+    &[
+        (Drop(&[RequestStateTransfer]), 80),
+        (Load, 15),
+        (StopTarget, 10),
+        (CrashPrimary, 10),
+    ],
+    &[LongDelay, LongDelay, Reply],
+    70,
+);
+
+/// The target fetches an entry that the next view truncates and the one after restores. Its copy, which its log has
+/// dropped, is then the last.
+const RESTORE_ENTRY: &[Round] = &[
+    (&[(TargetLast, 100)], &[Reply], 100),
+    (
+        &[
+            (WipeTarget, 70),
+            (Unreplicated, 100),
+            (Prolong(3), 100),
+            (Withhold, 100),
+        ],
+        &[HeadOnDisk],
+        100,
+    ),
+    (&[(CutPrimary, 100), (HideLog, 100)], &[LogAdopted], 0),
+    (
+        &[(CutPrimary, 100), (Drop(ENTRIES), 80), (IsolateTarget, 50)],
+        &[ViewStarted],
+        20,
+    ),
+    (&[(DestroyHead, 100)], &[ViewStarted], 20),
+    AWAIT_VIEW,
+];
+
+const FROZEN: Round = (&[(NoLoss, 100)], &[Deadline], 60);
+
+/// Windows of frozen faults, each after what makes the cluster need one of its ways to make progress.
+const WINDOWS: [&[Round]; 5] = [
+    &[
+        (&[(TargetBackup, 70), (Reboot, 20)], &[LongDelay], 50),
+        FROZEN,
+    ],
+    // A retransmission.
+    &[
+        (
+            &[(Drop(&[Prepare]), 60), (Drop(&[PrepareOk]), 40)],
+            &[ShortDelay, LongDelay],
+            100,
+        ),
+        FROZEN,
+    ],
+    // An abdication.
+    &[(
+        &[(TargetPrimary, 100), (NoLoss, 100), (Deafen, 100)],
+        &[Deadline],
+        100,
+    )],
+    // Repair from a backup whose disk has lost the entry.
+    &[
+        (&[(TargetBackup, 100), (IsolateTarget, 100)], &[Reply], 100),
+        (&[(IsolateTarget, 100)], &[LongDelay], 50),
+        (
+            &[(NoLoss, 100), (DamageSource, 100), (CutLink, 100)],
+            &[Deadline],
+            0,
+        ),
+    ],
+    // The old primary's ack of an op that it alone knows to be committed, and has in a checkpoint.
+    &[
+        (
+            &[
+                (TargetPrimary, 100),
+                (WriteToCheckpoint, 100),
+                (Drop(&[Commit]), 100),
+            ],
+            &[Checkpoint],
+            0,
+        ),
+        (
+            &[(Drop(&[PrepareOk, Commit]), 100), (CutPrimary, 100)],
+            &[ViewStarted],
+            0,
+        ),
+        (&[(NoLoss, 100), (BareQuorum, 100)], &[Deadline], 100),
+    ],
+];
+
+/// A view must start although its timeout is too short without the backoff.
+const BACK_OFF: &[Round] = &[(&[(NoLoss, 100), (LosePrimary, 100)], &[Deadline], 100)];
+
+/// Checkpoints overtake the target's state transfer.
+const OUTRUN_TRANSFER: Round = (&[(FullLoad, 100)], &[LongDelay], 0);
+
 const LASTING: [Fault; 14] = [
     IsolatePrimary,
     IsolateAny,
@@ -364,15 +489,16 @@ const NOISE: [Fault; 28] = [
 
 impl Staged {
     /// Draws the rounds of a whole run.
-    pub(super) fn draw_rounds(self, sampler: &mut Sampler) -> Vec<FaultMix> {
+    pub(super) fn draw_rounds(self, run: &Run, sampler: &mut Sampler) -> Vec<FaultMix> {
         let share = sampler.one_of([0, 0, 5, 15]);
         let noise: Vec<_> = sampler.subset(NOISE.map(|fault| (fault, 20)), share);
         let mut mixes = Vec::new();
         for _ in 0..sampler.one_of([1, 1, 2, 4]) {
-            for (faults, steps, write_percent) in self.draw_cycle(sampler) {
+            for (faults, steps, write_percent) in self.draw_cycle(run, sampler) {
                 let mut faults = [faults, &noise].concat();
                 if matches!(steps, [Deadline]) {
-                    let lasting = (0..sampler.uniform(0..=2)).map(|_| sampler.one_of(LASTING));
+                    let lasting =
+                        (0..sampler.one_of([0, 0, 0, 1, 2])).map(|_| sampler.one_of(LASTING));
                     faults.extend(lasting.map(|fault| (fault, 100)));
                 }
                 mixes.push(FaultMix {
@@ -385,11 +511,12 @@ impl Staged {
         mixes
     }
 
-    fn draw_cycle(self, sampler: &mut Sampler) -> Vec<Round> {
+    fn draw_cycle(self, run: &Run, sampler: &mut Sampler) -> Vec<Round> {
         let repeats = sampler.uniform(2..=5) as usize;
         match self {
-            Self::Rebuild => match sampler.uniform(0..=7) {
+            Self::Rebuild => match sampler.uniform(0..=8) {
                 0 => FORGET_VOTE.to_vec(),
+                8 => RESTORE_ENTRY.to_vec(),
                 7 => [
                     OUTDATE_START_VIEW,
                     &WIPE[1..],
@@ -424,10 +551,25 @@ impl Staged {
                 5 => INTERRUPT_OVERWRITE.to_vec(),
                 _ => [&[COMPETE; 5][..repeats], LOSE_WINNER].concat(),
             },
-            Self::Outage => vec![
-                (&[(TargetBackup, 70), (Reboot, 20)], &[LongDelay], 50),
-                (&[], &[Deadline], 50),
-            ],
+            Self::Outage if run.knobs.view_change_wait_ticks < run.knobs.heartbeat_ticks => {
+                BACK_OFF.to_vec()
+            }
+            Self::Outage if run.knobs.state_chunk_bytes < 64 => {
+                [&[FALL_BEHIND; 3][..], &[OUTRUN_TRANSFER; 10], &[FROZEN]].concat()
+            }
+            Self::Outage if sampler.percent(80) => sampler.one_of(WINDOWS).to_vec(),
+            Self::Outage => {
+                let mut burst = Self::LateMessages.draw_cycle(run, sampler);
+                burst.truncate(sampler.uniform(2..=8) as usize);
+                [&burst[..], &[FROZEN]].concat()
+            }
+            Self::LateMessages => match sampler.uniform(0..=9) {
+                0..=4 => LOSE_HISTORY.to_vec(),
+                5 => RESTORE_ENTRY.to_vec(),
+                _ => sampler
+                    .one_of([Self::Rebuild, Self::Reboot, Self::CompetingLogs])
+                    .draw_cycle(run, sampler),
+            },
         }
     }
 }

@@ -122,13 +122,14 @@ impl Meter {
 
     /// Whether a client is waiting for the end of a failover.
     fn is_failing_over(&self) -> bool {
-        self.fault.as_ref().is_some_and(|it| !it.is_survived) && !self.tracker.open.is_empty()
+        self.fault.as_ref().is_some_and(|it| !it.is_survived)
+            && self.tracker.waiting_since().is_some()
     }
 
     /// Whether the run must go on, to see how a failover or a measured wait ends.
     pub(super) fn is_waiting(&self) -> bool {
-        let oldest = self.tracker.open.first();
-        self.is_failing_over() || oldest.is_some_and(|it| it.from.0 <= self.length)
+        let oldest = self.tracker.waiting_since();
+        self.is_failing_over() || oldest.is_some_and(|it| it.0 <= self.length)
     }
 
     pub(super) fn observe(&mut self, event: &Event) {
@@ -316,15 +317,9 @@ impl Meter {
     }
 
     pub(super) fn finish(mut self, sim: &Simulation) -> Measurement {
-        for &wait in self
-            .tracker
-            .open
-            .iter()
-            .filter(|it| it.from.0 <= self.length)
-        {
-            let ticks = sim.now().0 - wait.from.0;
-            self.waits.push(Wait { ticks, ..wait });
-        }
+        let open = self.tracker.open_waits(sim.now());
+        self.waits
+            .extend(open.filter(|it| it.from.0 <= self.length));
         clients::measure(&mut self.waits, self.length, &mut self.result);
         if self.is_waiting()
             && let Some(fault) = self.fault.take()

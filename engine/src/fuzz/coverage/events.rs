@@ -38,11 +38,11 @@ decisions! {
     "request.prepared" => E::Prepared { .. },
     "request.reply-repeated" => E::ReplyRepeated { .. },
     "request-dropped.not-primary" => E::RequestDropped { reason: RequestDropped::NotPrimary { .. }, .. },
+    "request-queued.pipeline-full" => E::RequestQueued { reason: RequestDropped::PipelineFull { .. }, .. },
+    "request-queued.wal-full" => E::RequestQueued { .. },
     "request-dropped.pipeline-full" => E::RequestDropped { reason: RequestDropped::PipelineFull { .. }, .. },
     "request-dropped.wal-full" => E::RequestDropped { reason: RequestDropped::JournalFull { .. }, .. },
     "request-dropped.in-flight" => E::RequestDropped { reason: RequestDropped::InFlight { .. }, .. },
-    "request-dropped.session-ahead" => E::RequestDropped { reason: RequestDropped::SessionAhead, .. },
-    "request-dropped.pipeline-halved" => E::RequestDropped { reason: RequestDropped::PipelineHalved { .. }, .. },
     "request-rejected.no-session" => E::RequestRejected { rejection: Rejection::NoSession, .. },
     "request-rejected.session-too-old" => E::RequestRejected { rejection: Rejection::SessionTooOld, .. },
     "request-rejected.request-too-old" => E::RequestRejected { rejection: Rejection::RequestTooOld, .. },
@@ -181,6 +181,8 @@ decisions! {
     E::RuleBroken { .. },
     E::RequestDropped { reason: RequestDropped::NumberMissing, .. },
     E::Acked { backing: AckDurability::Writing | AckDurability::Gap | AckDurability::OtherLog, .. },
+    // Only earlier releases emit these.
+    E::RequestDropped { reason: RequestDropped::SessionAhead | RequestDropped::PipelineHalved { .. }, .. },
     // These timers emit the event of their effect instead.
     E::TimerFired {
         timer: Timer::HeartbeatWait | Timer::ViewChangeWait | Timer::StartViewChangeResend

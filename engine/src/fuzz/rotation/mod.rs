@@ -16,6 +16,9 @@ use super::FuzzOptions;
 use super::actions::{Pacing, Sampler, Source, Staged, Strategy};
 use crate::scenario::Run;
 
+/// The share of the other strategies' runs that get late messages too.
+const LATE_MESSAGES_PERCENT: u32 = 15;
+
 /// One way to look for bugs: initial settings, and a source of faults.
 #[derive(Debug)]
 pub struct SweepStrategy {
@@ -30,6 +33,7 @@ pub struct SweepStrategy {
     source: Source,
 }
 
+/// The first nine strategies. [`SweepStrategy::all`] lists every one.
 pub static STRATEGIES: [SweepStrategy; 9] = [
     SweepStrategy {
         name: "swarm",
@@ -97,7 +101,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "outage",
-        weight: 7,
+        weight: 14,
         ticks: 20_000,
         packets: 12_000,
         configure: settings::outage,
@@ -105,26 +109,48 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
 ];
 
+static LATE_MESSAGES: SweepStrategy = SweepStrategy {
+    name: "late-messages",
+    weight: 12,
+    ticks: 5_000,
+    packets: 5_000,
+    configure: settings::late_messages,
+    source: Source::Staged(Staged::LateMessages),
+};
+
 impl SweepStrategy {
+    /// Every strategy of `sweep --all`.
+    pub fn all() -> impl Iterator<Item = &'static Self> {
+        STRATEGIES.iter().chain([&LATE_MESSAGES])
+    }
+
     /// The strategy that a seed belongs to.
     #[must_use]
     pub fn for_seed(seed: u64) -> &'static Self {
-        let weights = STRATEGIES.each_ref().map(|it| it.weight);
-        &STRATEGIES[Sampler::for_strategy(seed).weighted(&weights)]
+        let all = Vec::from_iter(Self::all());
+        let weights = Vec::from_iter(all.iter().map(|it| it.weight));
+        all[Sampler::for_strategy(seed).weighted(&weights)]
     }
 
     /// Draws a seed's run. If the number of replicas is given, the quorums are drawn to fit it.
     #[must_use]
     pub fn plan(&'static self, seed: u64, replicas: Option<u8>) -> Plan {
         let sampler = &mut Sampler::for_plan(seed);
-        let pacing = Pacing {
+        let mut pacing = Pacing {
             packets_max: Some(self.packets * sampler.one_of([1, 1, 2, 8]) / 2),
             ends_idle: sampler.percent(50),
             aims_at_metadata: true,
+            has_late_messages: false,
         };
         let heals = sampler.percent(50);
         let mut run = (self.configure)(seed);
         settings::vary(&mut run, replicas, sampler);
+        pacing.has_late_messages = match self.source {
+            Source::Staged(Staged::LateMessages) => true,
+            // Each delivery would end the window in which the faults are frozen.
+            Source::Staged(Staged::Outage) => false,
+            _ => sampler.percent(LATE_MESSAGES_PERCENT),
+        };
         Plan {
             strategy: self,
             run,

@@ -74,16 +74,39 @@ pub(super) fn competing_logs(seed: u64) -> Run {
     run
 }
 
-/// A steady, light load, and timeouts that leave the liveness invariants no excuse.
+/// Mostly a group that can lose ops, with snapshots of few chunks.
+pub(super) fn late_messages(seed: u64) -> Run {
+    let mut run = staged(seed);
+    run.knobs.state_chunk_bytes = 4_096;
+    run.workload.durability = Durability::Replicated;
+    run
+}
+
+/// Little load or none, so that nothing but the protocol's own timers ends a wait.
 pub(super) fn outage(seed: u64) -> Run {
     let mut run = staged(seed);
     let sampler = &mut Sampler::for_settings(seed);
     run.cluster.clients = sampler.one_of([1, 2, 3]);
-    run.workload.load_per_million = sampler.one_of([2_000, 20_000, 50_000]);
-    run.workload.retry_ticks = 50;
+    run.workload.load_per_million = sampler.one_of([0, 0, 0, 20_000]);
+    run.workload.retry_ticks = 30;
     run.knobs.heartbeat_ticks = 15;
     run.knobs.heartbeat_wait_ticks = 60;
+    // A quick abdication would hide a primary that stops committing on a healthy network.
+    run.knobs.abdicate_ticks = sampler.one_of([125, 500, 500]);
     run.knobs.view_change_wait_ticks = 60;
+    match sampler.uniform(0..=9) {
+        // A view starts only after the timeout has backed off.
+        0 => (run.knobs.view_change_wait_ticks, run.knobs.abdicate_ticks) = (3, 125),
+        // A state transfer takes longer than a checkpoint interval.
+        1 => {
+            (
+                run.knobs.state_chunk_bytes,
+                run.knobs.repair_chunk_max,
+                run.cluster.clients,
+            ) = (16, 2, 3)
+        }
+        _ => {}
+    }
     run
 }
 

@@ -26,7 +26,7 @@ fn fuzzed(flags: &RunFlags, strategy: &'static SweepStrategy, seed: u64) -> (Pla
 
 #[test]
 fn every_strategy_draws_every_configuration_with_safe_quorums() {
-    for strategy in &STRATEGIES {
+    for strategy in SweepStrategy::all() {
         let runs = Vec::from_iter((0..1_500).map(|seed| strategy.plan(seed, None).run));
         for run in &runs {
             assert_eq!(decode(&encode(run)).as_ref(), Ok(run));
@@ -76,7 +76,7 @@ fn drawn_settings_give_way_to_flags() {
 
 #[test]
 fn the_url_replays_without_the_fuzzer() {
-    for strategy in &STRATEGIES {
+    for strategy in SweepStrategy::all() {
         for seed in 1..=2 {
             let (_, run) = fuzzed(&RunFlags::default(), strategy, seed);
             let run = run.simulation();
@@ -112,8 +112,9 @@ fn each_staged_strategy_finds_a_bug_of_its_kind() {
         ("reboot", "M74"),
         ("competing-logs", "M06"),
         ("outage", "M37"),
+        ("late-messages", "M78"),
     ] {
-        let strategy = STRATEGIES.iter().find(|it| it.name == name).unwrap();
+        let strategy = SweepStrategy::all().find(|it| it.name == name).unwrap();
         let verdict =
             |flags: &RunFlags, seed| fuzzed(flags, strategy, seed).1.simulation().verdict().kind;
         let mutated = flags(&[(Flag::Mutations, mutation)]);

@@ -3,7 +3,9 @@
 use std::cell::OnceCell;
 
 use super::deadlines::{Deadlines, ShortTimeout};
-use crate::ids::{GroupId, Process, REPLICAS_MAX, ReplicaId};
+use super::suspension::Reason;
+use super::window::Window;
+use crate::ids::{GroupId, Process, REPLICAS_MAX, ReplicaId, Tick};
 use crate::vsr::ReplicaSet;
 
 /// The run's timeouts and network conditions, from which liveness deadlines are derived.
@@ -86,6 +88,8 @@ pub trait ActiveFaults {
 #[derive(Debug)]
 pub(in crate::oracle) struct Connectivity {
     pub(in crate::oracle) timing: Timing,
+    replica_count: u8,
+    window: Window,
     pub(in crate::oracle) healthy: ReplicaSet,
     /// For each replica, those that it can exchange messages with in time, including itself.
     connected: [ReplicaSet; REPLICAS_MAX as usize],
@@ -96,10 +100,12 @@ pub(in crate::oracle) struct Connectivity {
 }
 
 impl Connectivity {
-    fn compute(faults: &dyn ActiveFaults, replica_count: u8) -> Self {
+    fn compute(faults: &dyn ActiveFaults, replica_count: u8, window: Window) -> Self {
         let replicas = (0..replica_count).map(ReplicaId);
         let mut this = Self {
             timing: faults.pace(),
+            replica_count,
+            window,
             healthy: replicas.clone().filter(|&it| faults.is_hale(it)).collect(),
             connected: [ReplicaSet::NONE; REPLICAS_MAX as usize],
             delay: 0,
@@ -135,6 +141,28 @@ impl Connectivity {
     pub(in crate::oracle) fn deadlines(&self) -> Deadlines {
         Deadlines::new(self.timing).with_delay(self.delay)
     }
+
+    /// Since when the faults have been frozen and no packet has been lost. Random loss leaves no such window.
+    pub(in crate::oracle) fn frozen_since(&self, now: Tick) -> Tick {
+        if self.timing.lossy {
+            now
+        } else {
+            self.window.began
+        }
+    }
+
+    /// What last kept the faults from counting as frozen, if that was after `tick`.
+    pub(in crate::oracle) fn disturbance_after(&self, tick: Tick) -> Option<Reason> {
+        let recent = self.window.cause.filter(|_| self.window.began > tick);
+        self.timing.lossy.then_some(Reason::PacketLoss).or(recent)
+    }
+
+    /// The longest time without progress. A packet on a slow link outside the healthy replicas, such as the
+    /// heartbeat of a primary that has abdicated, can put off the end of a wait for as long as it is in flight.
+    pub(in crate::oracle) fn bound(&self, backoff: u32, client_delay: u32) -> u64 {
+        let deadlines = self.deadlines().with_delay(self.delay.max(client_delay));
+        deadlines.progress(self.replica_count, backoff) + 2 * self.window.longest_flight
+    }
 }
 
 /// The mean delay of the slower direction, if two processes can exchange messages.
@@ -153,20 +181,26 @@ pub(in crate::oracle) fn two_way_delay(
 pub(in crate::oracle) struct LazyConnectivity<'a> {
     faults: &'a dyn ActiveFaults,
     replica_count: u8,
+    window: Window,
     cached: OnceCell<Connectivity>,
 }
 
 impl<'a> LazyConnectivity<'a> {
-    pub(in crate::oracle) fn new(faults: &'a dyn ActiveFaults, replica_count: u8) -> Self {
+    pub(in crate::oracle) fn new(
+        faults: &'a dyn ActiveFaults,
+        replica_count: u8,
+        window: Window,
+    ) -> Self {
         Self {
             faults,
             replica_count,
+            window,
             cached: OnceCell::new(),
         }
     }
 
     pub(in crate::oracle) fn get(&self) -> &Connectivity {
-        let compute = || Connectivity::compute(self.faults, self.replica_count);
+        let compute = || Connectivity::compute(self.faults, self.replica_count, self.window);
         self.cached.get_or_init(compute)
     }
 }

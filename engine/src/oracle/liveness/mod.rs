@@ -10,3 +10,4 @@ pub(super) mod stable_primary;
 pub(super) mod stable_sessions;
 pub(super) mod stall;
 pub(super) mod suspension;
+pub(super) mod window;

@@ -4,27 +4,25 @@
 //! request. A few repeats are allowed because responses from several peers cross, and the count resets when
 //! the replica drops the entry, installs another log or restarts.
 //!
-//! Second, while a replica lacks a committed body that a reachable peer has, it makes progress within a
-//! deadline: its first gap moves, or it is sent a body or snapshot chunk that it was not sent before. That is
-//! read from its log and the network, not from its events. This applies only within the view's log, and not while a
-//! restarted replica looks for the primary. The peer must be normal and hold the entry in memory and intact
-//! on disk. Any lasting fault on either replica or the links between them restarts the deadline, and latency
-//! and loss extend it. A wiped replica must make progress too, while it reaches a primary and enough backups.
+//! Second, while a replica lacks a committed body that a reachable peer has, it makes progress within one bound: its
+//! first gap moves, or it is sent a body or snapshot chunk that it was not sent before. That is read from its log and
+//! the network, not from its events. This applies only within the view's log, and not while a restarted replica looks
+//! for the primary. The peer must be in normal status.
 //!
-//! Third, a state transfer that is superseded by newer checkpoints completes within a few attempts. The same
-//! exceptions apply. Any crash or restart resets the count, because a crashed source loses the snapshots that
-//! it had pinned.
+//! Exception: the faults must be frozen, and both replicas healthy and connected. A wiped replica must also reach a
+//! primary and enough backups.
+//!
+//! Third, a state transfer that is superseded by newer checkpoints completes within a few attempts, and one for each
+//! peer. Any crash or restart resets the count, because a crashed source loses the snapshots that it had pinned.
 
-use super::active_faults::{CHECK_INTERVAL, Timing, two_way_delay};
-use super::deadlines::{Deadlines, Losses, Transit};
+use super::active_faults::{CHECK_INTERVAL, Connectivity};
 use super::suspension::Reason;
 use crate::collections::VecSet;
-use crate::ids::{Checksum, Op, Process, ReplicaId, Tick, View};
+use crate::ids::{Checksum, Op, ReplicaId, Tick, View};
 use crate::oracle::canonical_log::CanonicalLog;
 use crate::oracle::invariant::Invariant;
-use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
+use crate::oracle::view::{ClusterConfig, ClusterView, Logs, MemberView};
 use crate::oracle::violation::{Report, format_seconds};
-use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
@@ -41,31 +39,25 @@ struct RepairState {
     requested_op: Option<Op>,
     /// How many times that op's body has arrived since it was first requested.
     times_received: u32,
-    wait: Option<Wait>,
     reported_repeat: bool,
-    reported_timeout: bool,
-}
-
-/// A period in which a replica is missing the same entry of the same log.
-#[derive(Debug)]
-struct Wait {
+    /// Its first gap at the last check. The sets below hold what it has been sent since that moved.
     hole: Op,
-    log_view: View,
-    timing: Timing,
-    /// The peer that can help, and the longest mean delay to it so far.
-    source: (ReplicaId, u32),
-    /// The longest [`rebuild_delay`] so far.
-    rebuild_delay: u32,
-    /// The packets between the replica and that peer since the last progress.
-    losses: Losses,
-    /// Whether a request may have timed out, after which the replica asks another peer.
-    has_timed_out: bool,
-    /// When the replica last made progress, or `None` if it has since the last check.
-    since: Option<Tick>,
-    /// What the replica has been sent in this period.
     bodies: VecSet<Op>,
     chunks: VecSet<(Checksum, u32)>,
+    /// How many bodies and chunks have ever been new to those sets.
+    news: u64,
+    wait: Option<Wait>,
+}
+
+/// A period in which a replica is missing the same entry of the same log, and one peer can help it.
+#[derive(Debug)]
+struct Wait {
+    log_view: View,
+    source: ReplicaId,
+    /// When the replica last made progress, and its count of news then.
+    since: (Tick, u64),
     snapshots: VecSet<Checksum>,
+    is_reported: bool,
 }
 
 /// Checks that a lagging replica catches up when a reachable peer can help (I13).
@@ -88,10 +80,6 @@ impl RepairProgress {
 
     fn state_of(&mut self, replica: ReplicaId) -> Option<&mut RepairState> {
         self.replicas.get_mut(usize::from(replica.0))
-    }
-
-    fn wait_of(&mut self, replica: ReplicaId) -> Option<&mut Wait> {
-        self.state_of(replica)?.wait.as_mut()
     }
 
     /// Checks that a replica does not keep requesting op `from` after its body has arrived.
@@ -141,10 +129,8 @@ impl RepairProgress {
     }
 
     pub(in crate::oracle) fn on_body_served(&mut self, to: ReplicaId, op: Op) {
-        if let Some(wait) = self.wait_of(to)
-            && wait.bodies.insert(op)
-        {
-            wait.since = None;
+        if let Some(state) = self.state_of(to).filter(|it| it.wait.is_some()) {
+            state.news += u64::from(state.bodies.insert(op));
         }
     }
 
@@ -154,23 +140,21 @@ impl RepairProgress {
         snapshot: Checksum,
         index: u32,
     ) {
-        if let Some(wait) = self.wait_of(to)
-            && wait.chunks.insert((snapshot, index))
+        if let Some(state) = self.state_of(to)
+            && state.chunks.insert((snapshot, index))
         {
-            wait.snapshots.insert(snapshot);
-            wait.since = None;
+            state.news += 1;
+            if let Some(wait) = &mut state.wait {
+                wait.snapshots.insert(snapshot);
+            }
         }
     }
 
-    pub(in crate::oracle) fn on_packet(&mut self, packet: &Transit) {
-        let (Process::Replica(from), Process::Replica(to)) = (packet.from, packet.to) else {
-            return;
-        };
-        for replica in [from, to] {
-            if let Some(wait) = self.wait_of(replica) {
-                wait.record(packet);
-            }
-        }
+    /// A counter that rises whenever a lagging replica is sent something new.
+    pub(in crate::oracle) fn news_for(&self, replica: ReplicaId) -> u64 {
+        self.replicas
+            .get(usize::from(replica.0))
+            .map_or(0, |it| it.news)
     }
 
     /// Called when a replica goes down or boots, which also loses the snapshots that it was serving.
@@ -203,30 +187,35 @@ impl RepairProgress {
         self.replicas.iter().any(|state| state.wait.is_some())
     }
 
-    /// Every `CHECK_INTERVAL` ticks, checks the lagging replicas against their repair deadline.
+    /// Checks the lagging replicas against the bound.
     pub(in crate::oracle) fn check_periodically(
         &mut self,
         members: &[MemberView],
         canonical: &CanonicalLog,
-        view: &ClusterView,
+        (view, connectivity): (&ClusterView, &Connectivity),
         report: &mut Report,
     ) {
-        if !view.tick.0.is_multiple_of(CHECK_INTERVAL) {
-            return;
-        }
         for (member, state) in members.iter().zip(&mut self.replicas) {
+            let hole = first_hole(member);
+            if std::mem::replace(&mut state.hole, hole) != hole {
+                state.bodies.clear();
+                state.chunks.clear();
+                state.wait = None;
+            }
             if !needs_repair(member, canonical) {
                 state.wait = None;
                 continue;
             }
-            let previous = state.wait.as_ref().map(|it| it.source.0);
-            let source = find_repair_source(member, members, previous, canonical, view);
-            let rebuild_delay = match member.status {
-                Status::Rebuilding => rebuild_delay(member, members, self.rebuild_quorum, view),
-                _ => Some(0),
-            };
-            match source.zip(rebuild_delay) {
-                Some(help) => state.check_progress(member, help, members, view, report),
+            let peers = helpful_peers(member, members, connectivity);
+            let previous = state.wait.as_ref().map(|it| it.source);
+            let source =
+                find_repair_source((member, peers), members, previous, canonical, view.logs);
+            let may_rebuild = member.status != Status::Rebuilding
+                || can_confirm_a_view((member, peers), members, self.rebuild_quorum);
+            match source.filter(|_| may_rebuild) {
+                Some(source) => {
+                    state.check_progress((member, source), members, connectivity, report)
+                }
                 None => {
                     state.wait = None;
                     report.suspended(Invariant::RepairProgress, Reason::NoSource);
@@ -236,108 +225,73 @@ impl RepairProgress {
     }
 }
 
-impl Wait {
-    fn deadlines(&self) -> Deadlines {
-        Deadlines::new(self.timing).with_delay(self.source.1)
-    }
-
-    fn record(&mut self, packet: &Transit) {
-        let source = Process::Replica(self.source.0);
-        // A rebuild also needs the responses of other peers, whose random losses matter as much.
-        let is_random = matches!(packet.fate, PacketOutcome::Lost | PacketOutcome::Evicted);
-        self.has_timed_out |= packet.failed(u64::from(self.timing.repair_retry_ticks) / 2);
-        if packet.from == source || packet.to == source {
-            self.losses.record(packet, self.deadlines().late_after());
-        } else if is_random || packet.fate == PacketOutcome::Delivered {
-            self.losses.record(packet, u64::MAX);
-        }
-    }
-}
-
 impl RepairState {
     fn check_progress(
         &mut self,
-        member: &MemberView,
-        ((source, delay), rebuild_delay): ((ReplicaId, u32), u32),
+        (member, source): (&MemberView, ReplicaId),
         members: &[MemberView],
-        view: &ClusterView,
+        connectivity: &Connectivity,
         report: &mut Report,
     ) {
-        let replicas = members.len();
-        let (hole, log_view, timing) = (first_hole(member), member.log_view, view.weather.pace());
-        self.wait
-            .take_if(|it| (it.hole, it.log_view, it.timing) != (hole, log_view, timing));
+        let (now, hole, log_view) = (report.tick, self.hole, member.log_view);
+        self.wait.take_if(|it| it.log_view != log_view);
         let wait = self.wait.get_or_insert_with(|| Wait {
-            hole,
             log_view,
-            timing,
-            source: (source, delay),
-            rebuild_delay,
-            losses: Losses::default(),
-            has_timed_out: false,
-            since: None,
-            bodies: VecSet::new(),
-            chunks: VecSet::new(),
+            source,
+            since: (now, self.news),
             snapshots: VecSet::new(),
+            is_reported: false,
         });
-        if wait.source.0 != source {
-            wait.since = None;
+        if (wait.source, wait.since.1) != (source, self.news) {
+            (wait.source, wait.since, wait.is_reported) = (source, (now, self.news), false);
         }
-        wait.source = (source, delay.max(wait.source.1));
-        wait.rebuild_delay = rebuild_delay.max(wait.rebuild_delay);
-        // After timeouts, the replica may be fetching a different snapshot from each peer.
-        let peers = if wait.has_timed_out { replicas - 1 } else { 0 };
-        if wait.snapshots.len() > TRANSFER_ATTEMPTS_MAX + peers {
+        if wait.snapshots.len() >= TRANSFER_ATTEMPTS_MAX + members.len() {
             report_transfer_livelock(member.replica, wait.snapshots.len(), report);
             wait.snapshots.clear();
         }
-        let Some(since) = wait.since else {
-            wait.since = Some(view.tick);
-            wait.losses = Losses::default();
-            self.reported_timeout = false;
+        if wait.since.0 == now {
             return;
-        };
+        }
+        if let Some(reason) =
+            connectivity.disturbance_after(Tick(now.0.saturating_sub(CHECK_INTERVAL)))
+        {
+            return report.suspended(Invariant::RepairProgress, reason);
+        }
         report.count_check(Invariant::RepairProgress);
-        let (deadlines, wasted) = (wait.deadlines(), wait.losses.wasted_attempts());
-        let mut deadline = deadlines.repair(u8::try_from(replicas).unwrap_or(u8::MAX), wasted);
-        if member.status == Status::Rebuilding {
-            let slowest = wait.rebuild_delay.max(wait.source.1);
-            deadline += deadlines.with_delay(slowest).rebuild(wasted);
+        let waited = now.0 - wait.since.0.max(connectivity.frozen_since(now)).0;
+        if waited <= connectivity.bound(0, 0) || std::mem::replace(&mut wait.is_reported, true) {
+            return;
         }
-        let waited = view.tick.0 - since.0;
-        if waited > deadline && !std::mem::replace(&mut self.reported_timeout, true) {
-            let replica = member.replica;
-            let is_older = members[usize::from(source.0)].checkpoint < member.checkpoint;
-            let help = if member.needs_state && is_older {
-                format!(
-                    "it could recompute its own from R{source}'s older snapshot and the ops within reach"
-                )
-            } else {
-                format!("R{source} has it and is reachable")
-            };
-            report.violated(
-                Invariant::RepairProgress,
-                Some(hole),
-                ReplicaSet::one(replica),
-                format!(
-                    "R{replica} has been missing {} for {waited} ticks with no repair progress, although {help}",
-                    describe_missing(member, hole)
-                ),
-                |owners| {
-                    let what = if member.needs_state {
-                        "a snapshot".to_string()
-                    } else if !member.fetchable {
-                        describe_missing(member, hole)
-                    } else {
-                        owners.describe_op(hole)
-                    };
-                    let waited = format_seconds(waited);
-                    format!(
-                        "R{replica} has been missing {what} for {waited}, although {help}"
-                    )
-                },
-            );
-        }
+        let replica = member.replica;
+        let is_older = members[usize::from(source.0)].checkpoint < member.checkpoint;
+        let help = if member.needs_state && is_older {
+            format!(
+                "it could recompute its own from R{source}'s older snapshot and the ops within reach"
+            )
+        } else {
+            format!("R{source} has it and is reachable")
+        };
+        let missing = describe_missing(member, hole);
+        let text = format!(
+            "R{replica} has been missing {missing} for {waited} ticks with no repair progress, although {help}"
+        );
+        report.violated(
+            Invariant::RepairProgress,
+            Some(hole),
+            ReplicaSet::one(replica),
+            text,
+            |owners| {
+                let what = if member.needs_state {
+                    "a snapshot".to_string()
+                } else if !member.fetchable {
+                    missing
+                } else {
+                    owners.describe_op(hole)
+                };
+                let waited = format_seconds(waited);
+                format!("R{replica} has been missing {what} for {waited}, although {help}")
+            },
+        );
     }
 }
 
@@ -390,97 +344,86 @@ fn needs_repair(member: &MemberView, canonical: &CanonicalLog) -> bool {
     member.up && is_lagging && !waits_for_disk
 }
 
-/// The mean delay to a peer that is healthy, connected and in normal status.
-fn delay_to(peer: &MemberView, member: &MemberView, view: &ClusterView) -> Option<u32> {
-    let is_able = peer.replica != member.replica
-        && peer.up
-        && peer.status == Status::Normal
-        && view.weather.is_hale(peer.replica);
-    let ends = (
-        Process::Replica(member.replica),
-        Process::Replica(peer.replica),
-    );
-    is_able.then(|| two_way_delay(view.weather, ends))?
+/// The healthy peers in normal status that a healthy replica is connected to.
+fn helpful_peers(
+    member: &MemberView,
+    members: &[MemberView],
+    connectivity: &Connectivity,
+) -> ReplicaSet {
+    if !connectivity.healthy.contains(member.replica) {
+        return ReplicaSet::NONE;
+    }
+    let is_normal =
+        |it: &&MemberView| it.replica != member.replica && it.up && it.status == Status::Normal;
+    let normal: ReplicaSet = members
+        .iter()
+        .filter(is_normal)
+        .map(|it| it.replica)
+        .collect();
+    let connected = connectivity.connected_to(member.replica);
+    normal
+        .intersection(connectivity.healthy)
+        .intersection(connected)
 }
 
-/// The least mean delay within which a wiped replica reaches the primary of a view that it may join, and `quorum`
-/// replicas of that view in all. `None` if it does not reach them.
-fn rebuild_delay(
-    member: &MemberView,
+fn is_primary(member: &MemberView, members: &[MemberView]) -> bool {
+    member.view.0 as usize % members.len() == usize::from(member.replica.0)
+}
+
+/// Whether a wiped replica's peers include the primary of a view that it may join, and `quorum` replicas of that view.
+fn can_confirm_a_view(
+    (member, peers): (&MemberView, ReplicaSet),
     members: &[MemberView],
     quorum: u8,
-    view: &ClusterView,
-) -> Option<u32> {
-    let is_primary = |it: &&MemberView| {
-        it.view.0 as usize % members.len() == usize::from(it.replica.0) && it.view >= member.view
-    };
-    let delay_with = |primary: &MemberView| {
-        let peers = members.iter().filter(|it| it.view == primary.view);
-        let mut delays: Vec<u32> = peers.filter_map(|it| delay_to(it, member, view)).collect();
-        delays.sort_unstable();
-        let last_needed = *delays.get(usize::from(quorum).saturating_sub(1))?;
-        Some(last_needed.max(delay_to(primary, member, view)?))
-    };
-    members
-        .iter()
-        .filter(is_primary)
-        .filter_map(delay_with)
-        .min()
-}
-
-/// Whether `member` and the replicas that it reaches hold the ops from `peer`'s state to `member`'s checkpoint.
-/// If not, that state cannot replace a corrupt snapshot of the checkpoint.
-fn can_restore_checkpoint(
-    member: &MemberView,
-    peer: &MemberView,
-    members: &[MemberView],
-    view: &ClusterView,
 ) -> bool {
-    let is_reachable =
-        |it: &&MemberView| it.replica == member.replica || delay_to(it, member, view).is_some();
-    let holds = |it: &MemberView, op| {
-        let stored = view.logs.stored_checksum(it.replica, it.group, op);
-        stored.is_some() || view.logs.checksum_at(it.replica, it.group, op).is_some()
-    };
-    let mut between = (peer.commit_min.0 + 1..=member.checkpoint.0).map(Op);
-    between.all(|op| members.iter().filter(is_reachable).any(|it| holds(it, op)))
+    let peers = || members.iter().filter(|it| peers.contains(it.replica));
+    let mut primaries = peers().filter(|it| is_primary(it, members) && it.view >= member.view);
+    primaries
+        .any(|primary| peers().filter(|it| it.view == primary.view).count() >= usize::from(quorum))
 }
 
-/// Returns a healthy, connected peer with the committed op that `member` lacks, or a snapshot that
-/// covers it, and the mean delay to that peer. Prefers the `previous` one.
+/// Returns a peer with the committed op that `member` lacks, or a snapshot that covers it. Prefers the `previous` one.
 fn find_repair_source(
-    member: &MemberView,
+    (member, peers): (&MemberView, ReplicaSet),
     members: &[MemberView],
     previous: Option<ReplicaId>,
     canonical: &CanonicalLog,
-    view: &ClusterView,
-) -> Option<(ReplicaId, u32)> {
-    if !view.weather.is_hale(member.replica) {
-        return None;
-    }
-    let (hole, logs) = (first_hole(member), view.logs);
+    logs: &dyn Logs,
+) -> Option<ReplicaId> {
+    let (hole, group) = (first_hole(member), member.group);
     let committed = canonical.checksum(hole);
-    let can_serve = |peer: &MemberView| {
-        let (replica, group) = (peer.replica, peer.group);
+    // An older snapshot replaces a corrupt one only together with the ops between them.
+    let is_within_reach = |op| {
+        let holds = |it| {
+            logs.stored_checksum(it, group, op)
+                .or(logs.checksum_at(it, group, op))
+                .is_some()
+        };
+        peers.with(member.replica).iter().any(holds)
+    };
+    let can_serve = |peer: &&MemberView| {
         if member.needs_state {
-            peer.checkpoint >= hole
-                && peer.commit_min >= peer.checkpoint
+            let mut between = (peer.commit_min.0 + 1..=member.checkpoint.0).map(Op);
+            (hole..=peer.commit_min).contains(&peer.checkpoint)
                 && peer.head >= member.head
-                && can_restore_checkpoint(member, peer, members, view)
+                && between.all(is_within_reach)
         } else if member.fetchable {
+            // A peer rewrites a corrupt slot from memory, unless its log has skipped ahead to await a snapshot.
+            let is_stored =
+                !peer.needs_state || logs.durable_checksum(peer.replica, group, hole) == committed;
             committed.is_some()
-                && logs.checksum_at(replica, group, hole) == committed
-                && logs.durable_checksum(replica, group, hole) == committed
+                && logs.checksum_at(peer.replica, group, hole) == committed
+                && is_stored
         } else {
             // A wiped replica that knows of nothing to fetch needs a primary's log.
-            peer.view.0 as usize % members.len() == usize::from(replica.0)
+            is_primary(peer, members)
         }
     };
     let previous = members.iter().filter(|it| Some(it.replica) == previous);
-    previous.chain(members).find_map(|peer| {
-        let delay = delay_to(peer, member, view)?;
-        can_serve(peer).then_some((peer.replica, delay))
-    })
+    let mut candidates = previous
+        .chain(members)
+        .filter(|it| peers.contains(it.replica));
+    candidates.find(can_serve).map(|it| it.replica)
 }
 
 #[cfg(test)]

@@ -44,8 +44,8 @@ struct Voter {
     reason: Option<Tick>,
     /// When its last reason ended. Votes sent later have none.
     reason_ended: Tick,
-    /// When the last vote that it sent with a reason expires.
-    vote_expires: Tick,
+    /// When the last vote that it sent with a reason was delivered.
+    vote_delivered: Option<Tick>,
     /// Since when it and the primary have been healthy, and have got each other's packets in time.
     clean_since: Option<Tick>,
     /// The view that it last voted to leave, and its stated reason.
@@ -62,6 +62,8 @@ pub(in crate::oracle) struct StablePrimary {
     timing: Option<Timing>,
     harmless_delay: u64,
     voters: Vec<Voter>,
+    /// When each replica last stopped handling messages, by a pause or a crash.
+    away_since: Vec<Tick>,
     /// A replication quorum with long clean links to the primary, or nobody.
     settled: ReplicaSet,
     /// The highest view that any replica has entered.
@@ -85,6 +87,7 @@ impl StablePrimary {
             timing: None,
             harmless_delay: u64::MAX,
             voters: vec![Voter::default(); usize::from(config.replica_count)],
+            away_since: vec![Tick(0); usize::from(config.replica_count)],
             settled: ReplicaSet::NONE,
             newest: View(0),
             active: Some((View(0), ReplicaId(0))),
@@ -102,9 +105,11 @@ impl StablePrimary {
         self.active.is_some_and(|(_, primary)| primary == replica)
     }
 
-    fn vote_expiry(&self, delivered: Tick) -> Tick {
+    fn has_valid_vote(&self, voter: &Voter, now: Tick) -> bool {
         let ticks = self.timing.map_or(0, |it| it.vote_expiry_ticks);
-        Tick(delivered.0 + u64::from(ticks) + 1)
+        voter
+            .vote_delivered
+            .is_some_and(|at| now.0 <= at.0 + u64::from(ticks))
     }
 
     /// Called when the primary of `view` reaches normal status. It was silent while repairing its
@@ -119,7 +124,7 @@ impl StablePrimary {
         self.settled = ReplicaSet::NONE;
         let voter = Voter {
             reason: Some(now),
-            vote_expires: self.vote_expiry(now),
+            vote_delivered: Some(now),
             ..Voter::default()
         };
         self.voters.fill(voter);
@@ -233,15 +238,14 @@ impl StablePrimary {
         packet: &Transit,
         now: Tick,
     ) {
-        let expires = self.vote_expiry(now);
         let voter = self.voter(from);
         // A duplicate may be a copy of any earlier vote.
-        let repeats_a_valid_vote = packet.is_duplicate && voter.vote_expires > Tick(0);
+        let repeats_a_valid_vote = packet.is_duplicate && voter.vote_delivered.is_some();
         let is_after_reason = voter.reason.is_none() && now.0 - packet.ticks > voter.reason_ended.0;
         if is_after_reason && !repeats_a_valid_vote {
             return;
         }
-        voter.vote_expires = expires;
+        voter.vote_delivered = Some(now);
         // A backup joins a primary that keeps voting.
         if self.is_primary(from) {
             self.voter(to).reason = Some(now);
@@ -269,7 +273,7 @@ impl StablePrimary {
     }
 
     /// Called when a replica's state changes. After a pause, or once it has created the group, it
-    /// counts the votes that were delivered to it earlier.
+    /// counts the votes that were delivered meanwhile.
     pub(in crate::oracle) fn on_state_changed(
         &mut self,
         before: &MemberView,
@@ -287,19 +291,17 @@ impl StablePrimary {
         }
         // A new group skips recovery, and those votes may start a view change in the same tick.
         let is_in_view = matches!(member.status, Status::Normal | Status::ViewChange);
+        let away_since = &mut self.away_since[usize::from(member.replica.0)];
         if has_resumed || !before.up && member.up && is_in_view {
-            self.prolong_votes(now);
-        }
-    }
-
-    fn prolong_votes(&mut self, now: Tick) {
-        let expires = self.vote_expiry(now);
-        for voter in self
-            .voters
-            .iter_mut()
-            .filter(|it| it.vote_expires > Tick(0))
-        {
-            voter.vote_expires = expires;
+            for voter in self
+                .voters
+                .iter_mut()
+                .filter(|it| it.vote_delivered >= Some(*away_since))
+            {
+                voter.vote_delivered = Some(now);
+            }
+        } else if before.up && !before.paused && (member.paused || !member.up) {
+            *away_since = now;
         }
     }
 
@@ -344,13 +346,12 @@ impl StablePrimary {
         }
     }
 
-    /// A change of settings disrupts every replica, and may prolong the votes that they hold. A timer keeps its
+    /// A change of settings disrupts every replica. A timer keeps its
     /// timeout, so this also applies to a change that is undone before the next periodic check.
     pub(in crate::oracle) fn on_timing_changed(&mut self, now: Tick) {
         for replica in (0..self.replica_count).map(ReplicaId) {
             self.disrupt(replica, now);
         }
-        self.prolong_votes(now);
     }
 
     fn update_timing(&mut self, timing: Timing, now: Tick) {
@@ -440,7 +441,7 @@ impl StablePrimary {
     fn loyal_replicas(&self, now: Tick) -> (ReplicaSet, Tick) {
         let (mut loyal, mut since) = (ReplicaSet::NONE, Tick(0));
         for (replica, voter) in (0..).map(ReplicaId).zip(&self.voters) {
-            if voter.reason.is_none() && voter.vote_expires <= now {
+            if voter.reason.is_none() && !self.has_valid_vote(voter, now) {
                 loyal.insert(replica);
                 since = since.max(voter.clean_since.unwrap_or(now).min(voter.reason_ended));
             }

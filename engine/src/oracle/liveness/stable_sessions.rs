@@ -2,7 +2,10 @@
 //! again and again gets such replies in time, yet none of its requests ever succeeds.
 //!
 //! A client registers only when it has no session, so its own session is replaced only if the cluster
-//! mistakes a repeated registration for a new one. Eviction from a full session table does not count.
+//! mistakes a repeated registration for a new one. That is a violation.
+//!
+//! With more busy clients than the session table holds, they evict each other before their requests arrive. The settings
+//! cause that livelock, so it is an expected stall.
 
 use crate::ids::{CLIENTS_MAX, ClientId, Op, RequestNumber};
 use crate::oracle::invariant::Invariant;
@@ -13,6 +16,8 @@ use crate::vsr::message::Reply;
 /// The number of replaced sessions in a row that is a violation. A delayed registration from before
 /// a lost session explains one or two.
 const REPLACED_MAX: u32 = 4;
+/// The number of evictions in a row that is a livelock.
+const EVICTIONS_MAX: u32 = 32;
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Client {
@@ -24,6 +29,8 @@ struct Client {
     evicted: Op,
     /// The sessions lost to a later registration since the last answer to a request.
     replaced: u32,
+    /// Likewise, those lost to an eviction.
+    evictions: u32,
 }
 
 #[derive(Debug, Default)]
@@ -34,6 +41,10 @@ pub(in crate::oracle) struct StableSessions {
 impl StableSessions {
     fn client(&mut self, id: ClientId) -> &mut Client {
         &mut self.clients[usize::from(id.0)]
+    }
+
+    pub(in crate::oracle) fn is_livelocked(&self) -> bool {
+        self.clients.iter().any(|it| it.evictions >= EVICTIONS_MAX)
     }
 
     pub(in crate::oracle) fn on_session_opened(&mut self, id: ClientId, session: Op) {
@@ -50,13 +61,20 @@ impl StableSessions {
         if reply.request == RequestNumber(0) {
             client.session = reply.session;
         } else {
-            client.replaced = 0;
+            (client.replaced, client.evictions) = (0, 0);
         }
     }
 
     pub(in crate::oracle) fn on_session_lost(&mut self, id: ClientId, report: &mut Report) {
         let client = self.client(id);
-        if client.evicted >= client.session || client.opened <= client.session {
+        if client.evicted >= client.session {
+            client.evictions += 1;
+            if client.evictions >= EVICTIONS_MAX {
+                report.eviction_livelock(id, client.evictions);
+            }
+            return;
+        }
+        if client.opened <= client.session {
             return;
         }
         client.replaced += 1;

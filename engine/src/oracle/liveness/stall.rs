@@ -50,7 +50,7 @@ pub struct DurableSlot {
 pub struct DurableState {
     pub replica: ReplicaId,
     /// Whether the replica still has every op that it acked. False after a restart if acks are sent
-    /// before writes are durable (protocol section 9).
+    /// before writes are durable (`docs/replicated.md`).
     pub trusted: bool,
     /// The last view whose log the replica installed.
     pub log_view: View,

@@ -32,6 +32,9 @@ pub(in crate::oracle) enum Reason {
     NoSource,
     NoPrimary,
     ValidVotes,
+    FaultsChanging,
+    PacketLoss,
+    Evictions,
 }
 
 impl Reason {
@@ -44,10 +47,13 @@ impl Reason {
             Self::NoSource => "no-source",
             Self::NoPrimary => "no-primary",
             Self::ValidVotes => "valid-votes",
+            Self::FaultsChanging => "faults-changing",
+            Self::PacketLoss => "packet-loss",
+            Self::Evictions => "evictions",
         }
     }
 
-    fn text(self) -> String {
+    pub(in crate::oracle) fn text(self) -> String {
         let text = match self {
             Self::Timeouts(timeout) => return timeout.to_string(),
             Self::NoQuorum => "too few replicas were healthy and connected",
@@ -56,6 +62,11 @@ impl Reason {
             Self::NoSource => "a lagging replica was unhealthy, or no reachable peer could help it",
             Self::NoPrimary => "there was no healthy primary",
             Self::ValidVotes => "a quorum may have had a reason to vote for a view change",
+            Self::FaultsChanging => "the faults were changing",
+            Self::PacketLoss => "packets were being lost",
+            Self::Evictions => {
+                "the session table was too small, so clients kept evicting each other"
+            }
         };
         text.into()
     }

@@ -20,7 +20,7 @@ use crate::ids::{
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use crate::vsr::io::Superblock;
-use crate::vsr::message::{Frame, Message};
+use crate::vsr::message::{Frame, Header, Message};
 use crate::vsr::quorum::Quorums;
 use reported_logs::ReportedLogs;
 
@@ -33,6 +33,9 @@ pub trait SyncedDisks {
 
     /// Whether a snapshot at `op` or later was fsynced, even if it is corrupt now.
     fn has_snapshot(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool;
+
+    /// The last header of the snapshot at `op`, if one was written.
+    fn snapshot_header(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Rc<Header>>;
 }
 
 /// A step that relies on stored state.

@@ -147,6 +147,8 @@ pub(in crate::oracle) struct Durability {
     compacted_replies: u64,
     /// The view and head of each permitted data loss. Replies for lost ops may still be in flight.
     truncations: Vec<(View, Op)>,
+    /// Whether a view has lost ops to ignored fsyncs that a running replica had executed, so that no history holds.
+    pub(in crate::oracle) has_forked: bool,
 }
 
 impl Durability {
@@ -161,6 +163,7 @@ impl Durability {
             destroyed: Loss::default(),
             compacted_replies: 0,
             truncations: Vec::new(),
+            has_forked: false,
         }
     }
 
@@ -266,6 +269,22 @@ impl Durability {
         self.truncations.push((view, head));
     }
 
+    /// Returns the first acknowledged op that a snapshot lacks, given that its last entry is not in the committed log.
+    pub(in crate::oracle) fn first_replaced_by(&self, last: &Header) -> Option<(Op, Checksum)> {
+        let mut truncations = self.truncations.iter();
+        let fork = truncations.find(|&&(view, head)| last.view < view && head < last.op);
+        let first = fork.map_or(last.op, |(_, head)| head.next());
+        let acknowledged = |op| {
+            Some((
+                op,
+                self.replied_checksum(op)
+                    .filter(|_| self.must_survive(op))?,
+            ))
+        };
+        let mut ops = (first.0..=last.op.0).map(Op).filter_map(acknowledged);
+        ops.find(|&(_, checksum)| checksum != last.checksum)
+    }
+
     /// Returns the checksum of the entry at `op`, if a client has its reply.
     pub(in crate::oracle) fn replied_checksum(&self, op: Op) -> Option<Checksum> {
         let copies = self.get(op).filter(|copies| copies.is_replied());
@@ -361,6 +380,7 @@ impl Durability {
         };
         let is_late = self.is_late(view);
         if !is_late && self.may_end_at(head) {
+            self.has_forked = true;
             self.drop_above(head);
         }
         let floor = commit_max.max(self.base).max(Op(1));

@@ -17,7 +17,7 @@ use crate::vsr::message::{Header, Operation};
 /// A client's newest session.
 #[derive(Clone, Copy, Debug, Default)]
 struct Session {
-    /// The op that registered the session, or zero if the client never had one.
+    /// The session number, or zero if the client never had one.
     epoch: Op,
     /// The highest request number that took effect.
     request: RequestNumber,
@@ -74,7 +74,7 @@ impl ExactlyOnce {
             Operation::Root => return,
             Operation::Register => {
                 *session = Session {
-                    epoch: header.op,
+                    epoch: header.op.max(header.session.next()),
                     ..Session::default()
                 };
                 return;

@@ -10,6 +10,7 @@ pub(super) mod equal_state;
 pub(super) mod exactly_once;
 pub(super) mod hash_chain;
 pub(super) mod linearizability;
+pub(super) mod loaded_snapshots;
 pub(super) mod no_gaps;
 pub(super) mod one_log_per_view;
 pub(super) mod storage_consistency;

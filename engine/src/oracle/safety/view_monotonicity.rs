@@ -11,7 +11,7 @@
 //!
 //! A wiped replica must send no binding message until it is rebuilt, since only that makes it safe to void
 //! its old votes. It may send an untrusted DoViewChange marked `rebuilding`, which is no vote, and is then
-//! held to that view like any other replica (protocol section 9).
+//! held to that view like any other replica (`docs/replicated.md`).
 
 use crate::ids::{GroupId, Incarnation, ReplicaId, View};
 use crate::oracle::invariant::Invariant;

@@ -111,8 +111,6 @@ pub struct Connection {
     /// The newest session so far. A registration asks for a newer one, and a stale reply must not
     /// revive an older one.
     newest_session: Op,
-    /// The highest session number and request number that this client has ever used.
-    highest: (Op, RequestNumber),
     request: RequestNumber,
     in_flight: Option<InFlight>,
     /// The highest view seen in a reply.
@@ -140,7 +138,6 @@ impl Connection {
             retries_to_all: false,
             session: None,
             newest_session: Op(0),
-            highest: (Op(0), RequestNumber(0)),
             request: RequestNumber(0),
             in_flight: None,
             view: View(0),
@@ -227,7 +224,6 @@ impl Connection {
             self.target = replica;
         }
         self.request = RequestNumber(self.request.0 + 1);
-        self.highest.1 = self.highest.1.max(self.request);
         self.start_request(now, session, Operation::Machine, body, out);
         Ok(())
     }
@@ -265,9 +261,7 @@ impl Connection {
         }
         let is_expected = match self.state() {
             ConnectionState::Registering => {
-                let replaces_lost = *reply.result == self.newest_session.0.to_le_bytes();
-                reply.request == RequestNumber(0)
-                    && (reply.session > self.newest_session || replaces_lost)
+                reply.request == RequestNumber(0) && reply.session > self.newest_session
             }
             ConnectionState::Waiting => self.is_in_flight(reply.session, reply.request),
             ConnectionState::Idle | ConnectionState::Registered => false,
@@ -287,12 +281,6 @@ impl Connection {
         if in_flight.request.operation == Operation::Register {
             self.session = Some(reply.session);
             self.newest_session = reply.session;
-            // After data loss a session number can repeat. If the request numbers did too, a late
-            // reply from the lost session would acknowledge a request that never executed.
-            if reply.session <= self.highest.0 {
-                self.request = self.highest.1;
-            }
-            self.highest.0 = self.highest.0.max(reply.session);
         }
         out.push(ConnectionEffect::Event(EventKind::Replied {
             client: self.id,
@@ -455,7 +443,7 @@ impl Connection {
         self.group
     }
 
-    /// Returns the session id (the op that registered it), or zero without a session.
+    /// Returns the session number, or zero without a session.
     #[must_use]
     pub fn session(&self) -> Op {
         self.session.unwrap_or_default()

@@ -10,6 +10,7 @@ use crate::shard::{Group, GroupHandle};
 use crate::sim::disk::page_cache::Layer;
 use crate::sim::world::SimBus;
 use crate::vsr::ReplicaSet;
+use crate::vsr::entry::Header;
 use crate::vsr::io::Superblock;
 
 impl Cluster {
@@ -274,6 +275,11 @@ impl SyncedDisks for Cluster {
         self.storage(replica, group)
             .through(Layer::Synced)
             .was_snapshot_written(op)
+    }
+
+    fn snapshot_header(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Rc<Header>> {
+        let storage = self.storage(replica, group).through(Layer::Cached);
+        storage.written_snapshots().find(|last| last.op == op)
     }
 }
 

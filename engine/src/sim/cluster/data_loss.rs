@@ -82,11 +82,13 @@ impl Cluster {
             if had.entries.is_empty() {
                 continue;
             }
-            let state = self.storages(had.group).map(Storage::state_op).max();
+            let states = Vec::from_iter(self.storages(had.group).map(|it| (it, it.state_op())));
             for entry in had.entries {
-                let survives = Some(entry.0) <= state
-                    || self.storages(had.group).any(|it| it.has_entry(entry));
-                oracles.record_destroyed_copy((replica, had.group), entry, !survives);
+                let left = states
+                    .iter()
+                    .filter(|(it, state)| entry.0 <= *state || it.has_entry(entry));
+                let left = left.map(|(it, _)| it.replica).collect();
+                oracles.record_destroyed_copy((replica, had.group), entry, left);
             }
         }
     }
@@ -97,6 +99,7 @@ impl Cluster {
         let copies = self.copies_on(replica);
         self.disk(replica).wipe();
         self.report_destroyed_copies(replica, copies);
+        self.node_mut(replica).was_wiped = true;
         for durable in self.node_mut(replica).durable.values_mut() {
             *durable = durable.after_wipe();
         }

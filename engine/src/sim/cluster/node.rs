@@ -27,6 +27,7 @@ pub struct Node {
     pub incarnation: Incarnation,
     /// Whether the replica last went down by a kill, so that its page cache survived.
     pub(crate) was_killed: bool,
+    pub(crate) was_wiped: bool,
     /// The failed region that keeps the replica down, until it is restarted.
     pub(crate) failed_region: Option<Region>,
     pub(in crate::sim) durable: VecMap<GroupId, DurableState>,
@@ -68,6 +69,7 @@ impl Node {
             starts_again: None,
             incarnation: Incarnation(0),
             was_killed: false,
+            was_wiped: false,
             failed_region: None,
             durable: VecMap::new(),
             mesh: new_mesh(run),

@@ -10,7 +10,7 @@ use crate::oracle::{DurableSlot, DurableState, Slot};
 use crate::sim::disk::Disk;
 use crate::sim::disk::page_cache::Layer;
 use crate::vsr::io::{SNAPSHOT_AREAS, Superblock};
-use crate::vsr::message::Prepare;
+use crate::vsr::message::{Header, Prepare};
 
 /// The data that one replica stores for one consensus group. It shows only durable blocks, unless
 /// it is viewed [`through`](Self::through) the page cache.
@@ -132,15 +132,16 @@ impl Storage<'_> {
 
     /// Whether a snapshot at `op` or later was written, even if it is corrupt now.
     pub(super) fn was_snapshot_written(self, op: Op) -> bool {
-        (0..SNAPSHOT_AREAS).any(|area| {
+        self.written_snapshots().any(|last| last.op >= op)
+    }
+
+    /// The last header of each snapshot that was written, even if it is corrupt now.
+    pub(super) fn written_snapshots(self) -> impl Iterator<Item = Rc<Header>> {
+        (0..SNAPSHOT_AREAS).filter_map(move |area| {
             let address = journal::address(self.group, Zone::Snapshots, area);
-            let block = self
-                .read(address)
-                .block()
-                .or_else(|| self.disk.original_content(address));
-            block
-                .and_then(Block::snapshot)
-                .is_some_and(|it| it.op() >= op)
+            let block = self.read(address).block();
+            let block = block.or_else(|| self.disk.original_content(address))?;
+            Some(Rc::clone(&block.snapshot()?.header))
         })
     }
 

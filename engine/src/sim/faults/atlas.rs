@@ -122,7 +122,9 @@ fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
             // A wipe also takes away this replica's nack of an op that only others have written.
             let written = cluster.storages(group).flat_map(written_ops);
             let mut ops = ops.map(|prepare| prepare.header.op).chain(written);
-            !cluster.storages(group).any(Storage::is_rebuilding)
+            !cluster
+                .storages(group)
+                .any(|it| it.replica != replica && it.is_rebuilding())
                 && !is_snapshot_needed(cluster, replica, group)
                 && ops.all(|op| is_within_budget(cluster, replica, group, op))
         })
@@ -167,13 +169,9 @@ fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId) -> bool {
 
 /// Whether a wiped replica can be rebuilt only from this primary, because a view change needs every vote.
 fn is_irreplaceable(cluster: &Cluster, replica: ReplicaId) -> bool {
-    let was_wiped = |other: ReplicaId| {
-        let metadata = cluster.storage(other, GROUP_METADATA).superblock();
-        metadata.is_none_or(|it| it.rebuilding || it.rebuilt.is_some())
-    };
     let rebuilds_a_peer = |&group: &GroupId| {
         let mut peers = cluster.storages(group).filter(|it| it.replica != replica);
-        peers.any(|it| it.is_rebuilding() && was_wiped(it.replica))
+        peers.any(|it| it.is_rebuilding() && cluster.node(it.replica).was_wiped)
             && durable_view(cluster, group).primary(cluster.run.cluster.replicas) == replica
     };
     needs_every_vote(cluster) && cluster.groups.iter().any(rebuilds_a_peer)

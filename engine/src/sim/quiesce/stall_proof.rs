@@ -7,6 +7,7 @@ use crate::oracle::{
 };
 use crate::scenario::GroupName;
 use crate::sim::cluster::Cluster;
+use crate::sim::cluster::storage::Storage;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
@@ -74,9 +75,11 @@ pub(super) fn prove_group(
         prove_missing_body(&disks)
     } else {
         match prove_view_change_stall(&disks, count, cluster.quorums()) {
-            // Wiped replicas report their logs too, so a complete cluster can always merge.
+            // Wiped replicas report and serve their entries too, so a complete cluster can always merge.
             Some(Stall::TooFewTrusted { .. }) if core.len() == usize::from(count) => {
-                prove_missing_body(&disks)
+                prove_missing_body(&Vec::from_iter(
+                    storages().filter_map(Storage::durable_state),
+                ))
             }
             stall => stall,
         }

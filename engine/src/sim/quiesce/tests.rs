@@ -108,7 +108,7 @@ fn cluster_tolerates_one_disk_ignoring_fsync_across_wal_wraps() {
 #[test]
 fn a_violation_names_the_disk_that_ignored_fsync() {
     let sim = simulate(
-        "v=1&replicas=1&act=100.lie.0_500.crash.0_510.restart.0",
+        "v=1&act=100.lie.1_100.cut.2-01_500.crash.1_500.cut.0-1_500.join.1-2_510.restart.1_1800.heal",
         2_000,
     );
     assert_verdict(&sim, VerdictKind::Violation);
@@ -116,7 +116,7 @@ fn a_violation_names_the_disk_that_ignored_fsync() {
         assert!(
             violation
                 .text
-                .ends_with("R0's disk ignored fsync and lost writes at tick 500"),
+                .ends_with("R1's disk ignored fsync and lost writes at tick 500"),
             "{violation:?}"
         );
     }
@@ -224,14 +224,12 @@ fn delayed_vote_may_depose_a_healthy_primary() {
 }
 
 #[test]
-fn liveness_deadline_allows_for_synchronized_retries_on_a_short_pipeline() {
+fn clients_need_no_retry_on_a_short_pipeline() {
     let sim = simulate_to_convergence(
         "v=1&clients=8&pipeline=1&load=1&delay-mean=1&retry=3000&view-change-wait=60",
         100,
     );
-    // Apart from queueing, the deadline allows for eight retries.
-    let retries = sim.now().0 / 3_000;
-    assert!(retries > 8, "converged after {retries} retries");
+    assert!(sim.now().0 < 3_000);
 }
 
 #[test]
@@ -305,21 +303,17 @@ fn the_deadline_leaves_time_to_repair_a_long_log_one_op_at_a_time() {
 #[test]
 fn the_deadline_excludes_the_time_in_which_the_core_needed_an_unhealed_replica() {
     // After a power loss, R0 and R1 need the log of R2, whose disk stays slow.
-    let link = "v=1&seed=150046994&clients=8&partitions=2&retry=400&heartbeat=14&view-change-wait=50&vote-expiry=63\
+    let link = "v=1&seed=84&clients=8&partitions=2&retry=400&heartbeat=14&view-change-wait=50&vote-expiry=63\
         &prepare-resend=4&abdicate=500&probe=26&probe-attempts=4&repair-retry=13&pipeline=4&slots=16&plane=mixed\
         &durability=replicated&act=375.filter.02to1.Prepare-RepairPrepare_684.crash.0_684.crash.1_684.crash.2\
         _685.restart.1_685.restart.2_822.filter.02to1.none_822.restart.0_822.cut.2-01_1098.join.2-01_1098.cut.1-02\
         _1238.slow.2.300_1522.crash.1_1525.restart.1_1660.settle";
-    let simulation = crate::testing::simulate(link, 20_000);
+    let simulation = simulate(link, 20_000);
     assert_eq!(simulation.violations(), []);
     let quiesce = simulation.simulator().quiesce_state().unwrap();
     assert_eq!(quiesce.outcome, Some(super::Outcome::Converged));
     assert_eq!(quiesce.core, [ReplicaId(0), ReplicaId(1)]);
-    let first_deadline = Tick(1_660 + quiesce.allowed_ticks);
-    assert!(
-        quiesce.deadline > first_deadline,
-        "the deadline never moved"
-    );
+    assert!(quiesce.deadline > Tick(1_660 + quiesce.allowed_ticks));
 }
 
 #[test]

@@ -26,7 +26,7 @@ const TRIAL_TICKS: u64 = 5_000;
 /// How long a healed core may take to converge.
 pub(super) fn convergence_ticks(cluster: &Cluster) -> u64 {
     if unusable_timeouts(cluster).is_some() {
-        return TRIAL_TICKS + queueing_ticks(cluster).min(BOUND_TICKS_MAX);
+        return TRIAL_TICKS;
     }
     let delays = cluster.replica_ids().map(|replica| {
         let disk = cluster.disk(replica);
@@ -60,14 +60,7 @@ fn convergence_bound(cluster: &Cluster, repair_requests: u64) -> u64 {
     let round_trip = Deadlines::new(cluster.pace()).round_trip();
     let messages = (ROUND_TRIPS_PER_REPLICA * replicas + ROUND_TRIPS_PER_REPAIR * repair_requests)
         * round_trip;
-    views.max(slowest * ATTEMPTS_PER_REPLICA * (replicas + 1) + queueing_ticks(cluster) + messages)
-}
-
-/// Clients that retry in lockstep arrive together, and the primary admits a pipeline per round.
-fn queueing_ticks(cluster: &Cluster) -> u64 {
-    let run = &cluster.run;
-    let rounds = u64::from(run.cluster.clients).div_ceil(u64::from(run.knobs.pipeline_max));
-    rounds.saturating_sub(1) * u64::from(run.cluster.replicas) * u64::from(run.workload.retry_ticks)
+    views.max(slowest * ATTEMPTS_PER_REPLICA * (replicas + 1) + messages)
 }
 
 /// Returns a timeout that is too short for the farthest two replicas. Distant clients do not matter.

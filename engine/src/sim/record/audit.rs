@@ -3,6 +3,7 @@
 use super::Record;
 use crate::ids::Op;
 use crate::oracle::{Invariant, SearchResult, Violation};
+use crate::scenario::Verb;
 use crate::trace::EventKind;
 use crate::vsr::ReplicaSet;
 use crate::workload::{AuditInvariant, Auditors, Histories};
@@ -11,6 +12,12 @@ impl Record {
     pub(super) fn audit_event(&mut self, kind: &EventKind) {
         if let Some((group, view, head)) = self.oracles.take_rollback() {
             self.auditors.on_permitted_loss(group, view, head);
+            if let Some(histories) = &mut self.histories {
+                histories.on_permitted_loss(group, view, head);
+            }
+        }
+        if matches!(kind, EventKind::Acted(act) if matches!(act.action.verb, Verb::Lie(_, true))) {
+            self.auditors.on_fsync_ignored();
         }
         let Some(group) = kind.group().filter(|_| Auditors::is_relevant(kind)) else {
             return;
@@ -49,7 +56,7 @@ impl Record {
 
     pub(super) fn check_histories(&mut self, mut histories: Histories) {
         for group in histories.groups() {
-            if self.oracles.has_permitted_loss(group) && histories.discard(group) {
+            if self.oracles.has_forked(group) && histories.discard(group) {
                 self.counters.histories_excused += 1;
             }
         }

@@ -30,18 +30,43 @@ fn suspensions(sim: &Simulation, invariant: Invariant) -> Vec<&'static str> {
 }
 
 #[test]
-fn an_outage_is_found_despite_short_timeouts_latency_and_loss() {
+fn an_outage_is_found_despite_short_timeouts_and_latency() {
     for settings in [
         "heartbeat-wait=100&act=",
-        "loss=0.1&act=",
         "regions=3&region-latency=60&act=",
         "act=1.delay.1to2.80_",
-        "clog=0.002&clog-mean=10&act=",
     ] {
         let url = format!("v=1&{settings}200.mute.12-0");
         assert_eq!(violated(&url, 30_000), [], "{url}");
         let found = violated(&format!("{url}&mutations=M37"), 30_000);
         assert_eq!(found, [Invariant::Availability], "{url}");
+    }
+}
+
+#[test]
+fn an_outage_is_found_within_a_default_run_or_the_verdict_says_that_it_was_not_judged() {
+    let url = "v=1&mutations=M37&act=200.mute.12-0_9999.heal";
+    assert_eq!(violated(url, 4_000), [Invariant::Availability]);
+    let verdict = simulate_and_quiesce(&format!("{url}&loss=0.05"), 10_000)
+        .verdict()
+        .text;
+    let expected =
+        "seconds for a reply, but availability (I16) was not judged: packets were being lost";
+    assert!(
+        verdict.contains("C0 waited at least ") && verdict.ends_with(expected),
+        "{verdict}"
+    );
+}
+
+#[test]
+fn a_pause_does_not_revive_a_vote_that_had_expired() {
+    let url = "v=1&mutations=M20&act=100.filter.0to1.Commit-Prepare_700.heal_3000.filter.0to2.Commit-Prepare";
+    for pause in ["", "_3400.pause.2_3401.resume.2"] {
+        assert_eq!(
+            violated(&format!("{url}{pause}"), 4_500),
+            [Invariant::StablePrimary],
+            "{pause}"
+        );
     }
 }
 
@@ -121,7 +146,9 @@ fn timeouts_are_not_blamed_for_a_distant_client_or_one_slow_link() {
 
 #[test]
 fn suspensions_are_reported_with_their_reason_and_length() {
-    assert_eq!(simulate("v=1&loss=0.05", 3_000).suspensions(), []);
+    assert_eq!(simulate("v=1", 3_000).suspensions(), []);
+    let sim = simulate("v=1&loss=0.05", 3_000);
+    assert_eq!(suspensions(&sim, Invariant::Availability), ["packet-loss"]);
     let sim = simulate("v=1&load=1&act=100.crash.1_100.crash.2", 900);
     assert_eq!(suspensions(&sim, Invariant::Availability), ["no-quorum"]);
     assert!((784..=816).contains(&sim.suspensions()[0].ticks));

@@ -2,7 +2,9 @@
 
 mod configuration;
 mod deployment;
+mod fairness;
 mod liveness;
+mod lost_history;
 mod page_cache;
 mod registration;
 mod repair;

@@ -1,11 +1,8 @@
 //! A repeated registration returns the same session (protocol section 8).
 
 use crate::ids::{ClientId, Op, RequestNumber};
-use crate::run::{Simulation, VerdictKind};
-use crate::testing::{
-    assert_verdict, count_protocol_events, filter_map_events, recorded_protocol_events, simulate,
-    simulate_to_convergence,
-};
+use crate::run::Simulation;
+use crate::testing::{count_protocol_events, filter_map_events, simulate_to_convergence};
 use crate::trace::EventKind;
 use crate::vsr::entry::Operation;
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
@@ -80,40 +77,11 @@ fn late_registration_changes_nothing_after_state_transfer_and_a_view_change() {
 /// A power cut loses ops 3 to 5, and with them C1's session 5. Op 3 of the next view rejects C1's request, and op 4
 /// registers C1 again.
 #[test]
-fn a_client_accepts_a_lower_session_number_after_data_loss() {
+fn session_numbers_rise_even_after_data_loss() {
     let url = "v=1&load=0&clients=2&durability=replicated&do=0.hold.c1to012.Request_when-session-c0.write.c0\
         _a50.hang.0_a0.hang.1_a0.hang.2_a0.write.c0_when-replied-c0-2.write.c0_when-replied-c0-3.release.c1to012\
         _when-session-c1.crash.0_a0.crash.1_a0.crash.2_a0.hang.0.off_a0.hang.1.off_a0.hang.2.off\
         _a1.restart.0_a0.restart.1_a0.restart.2_when-primary.write.c1";
     let sim = simulate_to_convergence(url, 3_000);
-    assert_eq!(accepted_sessions(&sim, ClientId(1)), [Op(5), Op(4)]);
-}
-
-/// A power cut loses C2's session 6. Op 5 of the next view rejects its request, and op 6 registers C2 again
-/// before that rejection is sent.
-#[test]
-fn a_request_of_a_lost_session_may_be_rejected_after_its_number_is_reused() {
-    let url = "v=1&seed=110059909&replicas=1&clients=4&faults=light&crash=0.5&restart=1&crash-primary=yes&min-survivors=0&load=1&retry=60\
-        &heartbeat=14&heartbeat-wait=40&view-change-wait=50&vote-resend=14&vote-expiry=126&prepare-resend=8&abdicate=250&probe=26\
-        &repair-retry=26&repair-chunk=1&pipeline=6&slots=24&rot=0.01&slow=0.02&state-chunk=4096&wipe=0.002&durability=replicated\
-        &crash-stability=20&restart-stability=150&regions=3&act=1500.settle";
-    let sim = simulate(url, 7_000);
-    assert_verdict(&sim, VerdictKind::Converged);
-    assert_eq!(accepted_sessions(&sim, ClientId(2)), [Op(6), Op(6)]);
-    let executed: Vec<_> = recorded_protocol_events(&sim)
-        .into_iter()
-        .filter_map(|event| match event.note {
-            ProtocolEvent::Executed {
-                prepare, effect, ..
-            } if prepare.header.client == ClientId(2) => {
-                Some((event.tick, prepare.header.op, effect))
-            }
-            _ => None,
-        })
-        .collect();
-    let is_overtaken = executed.windows(2).any(|pair| {
-        let tick = pair[0].0;
-        pair == [(tick, Op(5), false), (tick, Op(6), true)]
-    });
-    assert!(is_overtaken, "{executed:?}");
+    assert_eq!(accepted_sessions(&sim, ClientId(1)), [Op(5), Op(6)]);
 }

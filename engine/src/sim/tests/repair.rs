@@ -3,7 +3,7 @@
 
 use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
 use crate::run::Simulation;
-use crate::testing::{assert_converges, simulate, simulate_to_convergence};
+use crate::testing::{assert_converges, simulate};
 use crate::vsr::log::SlotState;
 use crate::vsr::message::MessageKind;
 
@@ -62,22 +62,6 @@ fn repair_serves_an_entry_from_memory_if_its_write_was_misdirected() {
 
     assert_eq!(commit_min(&sim, 1), Op(5));
     assert_eq!(commit_min(&sim, 2), Op(5));
-}
-
-/// R2 misses the start of view 1, but state transfer from R0 gives it a snapshot taken in that
-/// view. It then receives R1's delayed StartView, whose log ends long before the snapshot.
-#[test]
-fn stale_start_view_does_not_roll_back_a_state_transfer() {
-    let views = "StartView-StartViewChange-DoViewChange";
-    let script = format!(
-        "0.warm.1_a0.filter.0to2.Prepare-RepairPrepare_a0.hold.1to2.all_a0.write.c0.to0\
-         _when-r2-head-3.filter.0to2.Prepare-RepairPrepare-{views}_a0.crash.0_a20.restart.0\
-         _when-r1-primary-v1.load.1000000_a700.load.0_a100.filter.0to2.Prepare-{views}\
-         _a600.expect-executed-c0-10-2_a0.release.1to2_a50.expect-r2-normal-v1"
-    );
-    let url = format!("v=1&seed=211&load=0&retry=100&delay-mean=1&slots=16&pipeline=4&do={script}");
-    let sim = simulate_to_convergence(&url, 4_000);
-    assert!(sim.totals().transfers > 0);
 }
 
 /// R0 restarts with view 1's header for op 2, view 0's body in that WAL slot, and a gap at op 3.

@@ -5,15 +5,15 @@ use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Action, Verb};
 use crate::testing::{
-    assert_converges, assert_reached, assert_verdict, count_protocol_events, hashes,
-    hosting_events, inspect_replica, rejection_reasons, simulate, simulate_and_quiesce,
-    simulate_to_convergence, simulation_from_url,
+    assert_converges, assert_verdict, count_protocol_events, hashes, hosting_events,
+    inspect_replica, rejection_reasons, simulate, simulate_and_quiesce, simulate_to_convergence,
+    simulation_from_url,
 };
 use crate::vsr::Replica;
 use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::mark::Mark;
-use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
 use crate::vsr::io::Status;
+use crate::vsr::kind::MessageKind;
 
 /// Returns the replica of every event that created a new, empty group.
 fn group_initializers(sim: &Simulation) -> Vec<ReplicaId> {
@@ -319,19 +319,34 @@ fn replicated_durability_survives_a_wipe_and_a_primary_restart() {
 }
 
 /// R4 rebuilds from the log of view 0, whose ops 24 and 25 are uncommitted. View 1 replaces both. Before R4 learns
-/// of that view, it fetches the snapshot of the new op 24, to which its op 25 does not chain.
+/// of that view, it is offered the snapshot of the new op 24. Neither its own op 25 nor the StartView that is still
+/// in flight would fit that.
 #[test]
-fn a_snapshot_from_a_later_view_replaces_the_log_of_a_rebuild() {
-    let url = "v=1&replicas=5&clients=2&load=0&retry=100&pipeline=4&slots=16\
-        &do=0.warm.10_a0.write.c0_when-commit-23.crash.4_a0.wipe.4\
-        _a20.filter.0to123.Prepare-RepairPrepare_a0.write.c0_a0.write.c1\
-        _a0.filter.4to0123.RequestStateTransfer_when-r0-disk-25.restart.4\
-        _when-r4-head-25.cut.0-1234_a0.filter.123to4.StartView\
-        _when-r1-commit-25.expect-same-log-123_a100.filter.4to123.none\
-        _when-r4-commit-24.heal_a0.expect-same-log-01234";
-    let sim = simulate_to_convergence(url, 2_000);
-    assert_reached(&sim, Mark::StaleLogDropped);
-    assert_eq!(rebuild_count(&sim), 2);
+fn a_rebuild_refuses_a_snapshot_from_a_later_view() {
+    for (seed, fault) in [(211, "filter"), (6, "hold"), (7, "hold"), (9, "hold")] {
+        let url = format!(
+            "v=1&seed={seed}&replicas=5&clients=2&load=0&retry=100&pipeline=4&slots=16\
+            &do=0.warm.10_a0.write.c0_when-commit-23.crash.4_a0.wipe.4\
+            _a20.filter.0to123.Prepare-RepairPrepare_a0.write.c0_a0.write.c1\
+            _a0.filter.4to0123.RequestStateTransfer_when-r0-disk-25.restart.4\
+            _when-r4-head-25.cut.0-1234_a0.{fault}.123to4.StartView\
+            _when-r1-commit-25.expect-same-log-123_a100.filter.4to123.none\
+            _a300.heal_a0.expect-same-log-01234"
+        );
+        let sim = simulate_to_convergence(&url, 2_500);
+        let refusals = count_protocol_events(&sim, |_, event| {
+            matches!(
+                event,
+                ProtocolEvent::MessageIgnored {
+                    kind: MessageKind::StateTransferTarget,
+                    reason: Ignored::NewerView { .. },
+                    ..
+                }
+            )
+        });
+        assert!(refusals > 0, "{url}");
+        assert_eq!(rebuild_count(&sim), 2);
+    }
 }
 
 #[test]

@@ -81,7 +81,7 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
         ),
         Message::Commit { commit_max } => format!("Commit up to op {commit_max} (heartbeat)"),
         Message::CommitSynced { synced, stable } => {
-            format!("Commit up to op {synced} (fsynced; stable up to op {stable})")
+            format!("CommitSynced up to op {synced} (stable up to op {stable})")
         }
         Message::StartViewChange => format!("StartViewChange to leave view {view}"),
         Message::DoViewChange(vote) => format!(
@@ -122,9 +122,8 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
             target.op(),
             count(u64::from(target.len()), "chunk")
         ),
-        Message::RequestRebuild | Message::ClaimIncarnation { .. } => {
-            "RequestRebuild after a disk wipe".to_string()
-        }
+        Message::RequestRebuild => "RequestRebuild after a disk wipe".to_string(),
+        Message::ClaimIncarnation { .. } => "ClaimIncarnation after a disk wipe".to_string(),
         Message::ClaimAnswer {
             answers,
             leads: true,
@@ -132,13 +131,17 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
             ..
         } => {
             format!(
-                "RebuildAnswer from the primary of view {view}: incarnation {answers} may be taken"
+                "ClaimAnswer from the primary of view {view}: incarnation {answers} may be taken"
             )
         }
         Message::RebuildAnswer { answers, leads, .. }
         | Message::ClaimAnswer { answers, leads, .. } => {
             let who = if *leads { ", as its primary" } else { "" };
-            format!("RebuildAnswer for incarnation {answers} from view {view}{who}")
+            let name = match frame.message {
+                Message::ClaimAnswer { .. } => "ClaimAnswer",
+                _ => "RebuildAnswer",
+            };
+            format!("{name} for incarnation {answers} from view {view}{who}")
         }
         Message::Login(login) => format!(
             "Login #{} {}",

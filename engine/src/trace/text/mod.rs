@@ -459,6 +459,7 @@ fn set_protocol_event_fields(row: &mut Row, note: &ProtocolEvent) {
             (None, None, None)
         }
         ProtocolEvent::RequestDropped { client, .. }
+        | ProtocolEvent::RequestQueued { client, .. }
         | ProtocolEvent::RequestRejected { client, .. } => (None, None, Some(*client)),
         ProtocolEvent::LoginJudged(outcome) => (None, None, Some(outcome.login.client)),
         ProtocolEvent::ReplyRepeated { op, client, .. }

@@ -33,6 +33,17 @@ pub(in crate::trace) fn describe(
             labels::request(*request),
             drop_reason(reason)
         ),
+        ProtocolEvent::RequestQueued {
+            client,
+            request,
+            ahead,
+            reason,
+        } => format!(
+            "queued {} from C{client} in place {}: {}",
+            labels::request(*request),
+            ahead + 1,
+            drop_reason(reason)
+        ),
         ProtocolEvent::RequestRejected {
             client,
             request,

@@ -75,6 +75,8 @@ pub fn rule_summary(mutation: Mutation) -> &'static str {
         Mutation::ReportOnlyExecutedOps => "send unexecuted ops in DoViewChange",
         Mutation::AckFromPageCache => "fsync every WAL append",
         Mutation::TrustPageCacheAtBoot => "fsync at boot before trusting the disk",
+        Mutation::AcceptOtherHistory => "refuse data from another history",
+        Mutation::WithholdReportedBody => "serve every entry that it reported",
         Mutation::ExecuteNothingAtBoot => "execute committed ops at boot",
         Mutation::NoHeartbeatForwarding => "forward heartbeats to a deposed primary",
     }

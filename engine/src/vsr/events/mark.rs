@@ -50,8 +50,6 @@ marks! {
     /// A probe was scheduled at the slower rate, because no peer has been heard for long.
     ProbeBackoff "probe.backoff"
     StartViewRelayed "start-view.relayed"
-    /// A delayed or relayed StartView of a new view ended below the commit point.
-    StartViewBelowCommit "start-view.below-commit"
     OwnLogLonger "start-view.own-log-longer"
     /// A backup kept its own longer log, which has an older view's entry that it must not ack.
     LeftoverEntry "start-view.leftover-entry"
@@ -64,10 +62,10 @@ marks! {
     LogSkipped "transfer.log-skipped"
     /// After repeated timeouts, a chunk arrived of a snapshot that another transfer must follow.
     OlderSnapshot "transfer.older-snapshot"
-    /// A fetched snapshot from a later view contradicted the log above it, which was dropped.
-    StaleLogDropped "transfer.stale-log-dropped"
     /// Repair served an entry that the log had skipped over for a state transfer.
     SkippedEntryServed "repair.skipped-entry-served"
+    /// Repair served an entry that the log had dropped, because a DoViewChange listed it.
+    ReportedEntryServed "repair.reported-entry-served"
 }
 
 const _: () = assert!(Mark::NAMES.len() <= u64::BITS as usize);

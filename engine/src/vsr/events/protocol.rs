@@ -193,7 +193,7 @@ pub enum ProtocolEvent {
         /// The number of recovered entries that the hash chain has not verified yet.
         unproven: u32,
     },
-    /// A client registered. `session` is the op of its registration.
+    /// A client registered, and got this session number.
     SessionOpened { client: ClientId, session: Op },
     /// A session was evicted because the session table was full.
     SessionEvicted { client: ClientId, session: Op },
@@ -247,4 +247,14 @@ pub enum ProtocolEvent {
     LoginJudged(Rc<LoginOutcome>),
     /// A restarted replica that lost unsynced ops has a complete log again, so its nacks count.
     TrustRegained { head: Op },
+    /// The primary queued a client request, or a retry found it queued.
+    #[non_exhaustive]
+    RequestQueued {
+        client: ClientId,
+        request: RequestNumber,
+        /// The number of requests before it in the queue.
+        ahead: u32,
+        /// What has no room for it.
+        reason: RequestDropped,
+    },
 }

@@ -94,7 +94,7 @@ pub enum Ignored {
     RebuildUnsure { have: u8, need: u8 },
 }
 
-/// Why a replica dropped a client request, which the client may retry.
+/// Why a replica dropped a client request, which the client may retry, or queued it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "because", rename_all = "kebab-case")]
 pub enum RequestDropped {
@@ -110,11 +110,11 @@ pub enum RequestDropped {
     JournalFull { slots: u32 },
     /// The same request is already prepared at `op` and is waiting for a quorum.
     InFlight { op: Op },
-    /// The primary has not yet executed the registration of the request's session.
+    /// The primary has not yet executed the registration of the request's session. No longer emitted.
     SessionAhead,
     /// The request number skips ahead. Such a request is dropped only with a rule disabled.
     NumberMissing,
-    /// The pipeline is halved, so that `peer` can catch up by state transfer, and it is full.
+    /// The pipeline is halved, so that `peer` can catch up by state transfer, and it is full. No longer emitted.
     PipelineHalved {
         /// The number of prepares that are waiting for a quorum.
         waiting: u32,
@@ -150,7 +150,7 @@ pub enum MergeOutcome {
     /// The new view's log ends at `head`.
     Chosen { head: Op, commit_max: Op },
     /// In a `replicated` group, too many senders have restarted and may have lost acked ops, and
-    /// some replicas have not reported yet (protocol section 9).
+    /// some replicas have not reported yet (`docs/replicated.md`).
     AwaitingTrust {
         /// The number of senders that remember all their acks.
         trusted: u8,

@@ -19,7 +19,6 @@ use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::status::Status;
-use crate::vsr::superblock::Durability;
 
 /// The ops of the view's log that this replica has not acked yet.
 #[derive(Debug, Default)]
@@ -60,12 +59,6 @@ impl Replica {
         }
         ctx.emit(ProtocolEvent::Journaled { op, checksum });
         self.rebuild_step(ctx);
-    }
-
-    /// Whether acks do not wait for fsync: `replicated` durability (protocol section 9).
-    #[must_use]
-    pub fn acks_from_memory(&self) -> bool {
-        self.durable.durability == Durability::Replicated
     }
 
     /// Whether this replica's status forbids it to ack.

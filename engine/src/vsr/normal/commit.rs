@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use crate::ids::Op;
 use crate::vsr::entry::{Operation, Prepare};
-use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Effect;
 use crate::vsr::message::{Message, Rejection};
@@ -14,16 +13,6 @@ use crate::vsr::replica::{Context, Replica};
 use crate::vsr::status::Status;
 
 impl Replica {
-    /// The commit number to report in a DoViewChange. With acks from memory it is capped at the
-    /// head, because every copy of the later ops may have been lost.
-    pub(in crate::vsr) fn reported_commit(&self) -> Op {
-        if self.acks_from_memory() {
-            self.commit_max.min(self.log.head())
-        } else {
-            self.commit_max
-        }
-    }
-
     /// Extends the verified part of the hash chain downwards, and drops any entry that contradicts
     /// it.
     pub(in crate::vsr) fn verify_hash_chain(&mut self, ctx: &mut Context<'_>) {
@@ -42,20 +31,10 @@ impl Replica {
                 self.write_prepare(&prepare, ctx);
             }
         }
-        if self.log.links_to(self.commit_min) {
-            return;
+        if !self.log.links_to(self.commit_min) {
+            let rule = "a view's log must chain to the last executed op";
+            self.fail_assertion(rule, self.commit_min, ctx);
         }
-        // Any peer may serve a snapshot, so it can be from a view that replaced this view's uncommitted ops.
-        if self.restored_checkpoint == self.commit_max && !self.is_primary() {
-            self.marks.hit(Mark::StaleLogDropped);
-            let dropped = self.log.install(&[], self.commit_max);
-            return self.emit_dropped_entries(dropped, ctx);
-        }
-        self.fail_assertion(
-            "a view's log must chain to the last executed op",
-            self.commit_min,
-            ctx,
-        );
     }
 
     /// Executes every op that is committed, held and proven, in order. If that makes a state
@@ -138,11 +117,12 @@ impl Replica {
         if let Some((client, session)) = executed.evicted {
             ctx.emit(ProtocolEvent::SessionEvicted { client, session });
         }
-        if header.operation == Operation::Register && executed.effect {
-            ctx.emit(ProtocolEvent::SessionOpened {
-                client: header.client,
-                session: header.op,
-            });
+        if let Ok(reply) = &executed.answer
+            && header.operation == Operation::Register
+            && executed.effect
+        {
+            let (client, session) = (header.client, reply.session);
+            ctx.emit(ProtocolEvent::SessionOpened { client, session });
         }
         if !sends_reply {
             return;

@@ -3,6 +3,8 @@
 pub(super) mod abdication;
 pub(super) mod acks;
 pub(super) mod commit;
+mod forwarding;
+mod queue;
 pub(super) mod stable_commit;
 
 use std::rc::Rc;
@@ -21,7 +23,7 @@ use crate::vsr::normal::abdication::CatchUpProgress;
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
-use crate::vsr::sessions::Verdict;
+use crate::vsr::sessions::{Verdict, request_field};
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
 
@@ -44,22 +46,8 @@ impl Replica {
                 Self::drop_request(request, RequestDropped::NumberMissing, ctx);
             }
             Verdict::New if self.serve_local_read(request, ctx) => {}
-            Verdict::New => match self.reason_to_drop(request) {
-                None => self.prepare(request, ctx),
-                Some(RequestDropped::PipelineFull { .. })
-                    if self.log.head() < self.journal_limit()
-                        && self.mutation_applies(Mutation::UnboundedPipeline, ctx) =>
-                {
-                    self.prepare(request, ctx);
-                }
-                Some(reason) => {
-                    if matches!(reason, RequestDropped::JournalFull { .. }) {
-                        self.ensure_abdication_timer();
-                    }
-                    Self::drop_request(request, reason, ctx);
-                }
-            },
-            Verdict::Ahead => Self::drop_request(request, RequestDropped::SessionAhead, ctx),
+            // Only the log can tell whether an unknown session is still to be opened, or was lost with its op.
+            Verdict::New | Verdict::Ahead => self.prepare_or_queue(request, ctx),
             Verdict::Duplicate(reply) => self.resend_cached_reply(reply, ctx),
             Verdict::Rejected(rejection) => self.reject(request, rejection, ctx),
         }
@@ -110,12 +98,6 @@ impl Replica {
             {
                 Verdict::New
             }
-            // With acks from memory, the op that registered a session may have been lost along with
-            // all later ops. Committing the request proves the loss, and the request is then
-            // rejected. A primary that merely missed that op cannot commit.
-            Verdict::Ahead if self.acks_from_memory() && request.session > self.log.head() => {
-                Verdict::New
-            }
             verdict => verdict,
         }
     }
@@ -156,38 +138,6 @@ impl Replica {
                 rejection,
             },
         });
-    }
-
-    /// Returns why a new request cannot be prepared now, if there is a reason.
-    fn reason_to_drop(&self, request: &Request) -> Option<RequestDropped> {
-        // The scan includes committed but unexecuted ops, which may contain this request.
-        let pending = (self.commit_min.0 + 1..=self.log.head().0).map(Op);
-        let same = |header: &Rc<Header>| {
-            header.client == request.client
-                && header.session == request.session
-                && header.request == request.request
-        };
-        if let Some(op) = pending
-            .clone()
-            .find(|&op| self.log.header(op).is_some_and(same))
-        {
-            return Some(RequestDropped::InFlight { op });
-        }
-        let waiting = u32::try_from(pending.count()).unwrap_or(u32::MAX);
-        if waiting >= self.knobs.pipeline_max {
-            return Some(RequestDropped::PipelineFull { waiting });
-        }
-        if waiting >= self.knobs.pipeline_max.div_ceil(2)
-            && let Some(peer) = self.peer_in_transfer()
-        {
-            return Some(RequestDropped::PipelineHalved { waiting, peer });
-        }
-        if self.log.head() >= self.journal_limit() {
-            return Some(RequestDropped::JournalFull {
-                slots: self.knobs.journal_slots,
-            });
-        }
-        None
     }
 
     /// Assigns the next op to a request, writes it to the WAL and broadcasts it.
@@ -233,7 +183,7 @@ impl Replica {
             timestamp_micros,
             client: request.client,
             session: request.session,
-            request: request.request,
+            request: request_field(request, head.next()),
             operation: request.operation,
             body_checksum: request.body_checksum,
             checksum: Checksum(0),
@@ -275,16 +225,6 @@ impl Replica {
     ) {
         let kind = MessageKind::PrepareOk;
         let from = Some(sender.replica);
-        if sender.view < self.view && !self.mutations.contains(Mutation::CountStaleAcks) {
-            let reason = Ignored::OlderView {
-                view: sender.view,
-                ours: self.view,
-            };
-            return self.ignore(kind, from, reason, ctx);
-        }
-        if sender.view > self.view {
-            return self.request_newer_view(kind, sender, ctx);
-        }
         if !self.is_primary() || self.log_view != self.view {
             let primary = self.primary();
             return self.ignore(kind, from, Ignored::NotPrimary { primary }, ctx);
@@ -624,45 +564,10 @@ impl Replica {
         {
             self.learn_commit(commit_max, ctx);
             self.forward_heartbeat(ctx);
-        } else if sender.view < self.view {
-            self.peer_in_older_view = Some(sender.replica);
         }
     }
 
-    /// Forwards the primary's heartbeat to a peer that may still be in an older view, which makes that
-    /// peer request the new view. The primary may be unable to reach it, and without client
-    /// requests nothing else would tell it.
-    fn forward_heartbeat(&mut self, ctx: &mut Context<'_>) {
-        let Some(to) = self
-            .peer_in_older_view
-            .take()
-            .or_else(|| self.backup_to_remind())
-        else {
-            return;
-        };
-        if !self.is_durable() || self.mutation_applies(Mutation::NoHeartbeatForwarding, ctx) {
-            return;
-        }
-        let commit_max = self.commit_max;
-        self.send(to, Message::Commit { commit_max }, ctx);
-    }
-
-    /// Picks the next backup to forward a heartbeat to, once per heartbeat timeout. A backup that
-    /// follows an idle, deposed primary sends nothing, so its view is unknown.
-    fn backup_to_remind(&mut self) -> Option<ReplicaId> {
-        let (at, last) = self.last_reminder;
-        let due = at.max(self.normal_since) + u64::from(self.knobs.heartbeat_wait_ticks);
-        if self.view.0 == 0 || self.timers.now() < due {
-            return None;
-        }
-        let count = self.config.replica_count;
-        let mut peers = (1..=count).map(|step| ReplicaId((last.0 + step) % count));
-        let next = peers.find(|&peer| peer != self.config.replica && peer != self.primary())?;
-        self.last_reminder = (self.timers.now(), next);
-        Some(next)
-    }
-
-    /// Returns whether a message is from the primary of our view and we are in normal status.
+    /// Returns whether a message is from the primary of its view and we are in normal status.
     fn accept_from_primary(
         &mut self,
         kind: MessageKind,
@@ -670,23 +575,7 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) -> bool {
         let from = Some(sender.replica);
-        if sender.view < self.view {
-            let may_append = kind == MessageKind::Prepare && self.is_normal_backup();
-            if may_append && self.mutation_applies(Mutation::AcceptOldViewPrepare, ctx) {
-                return true;
-            }
-            let reason = Ignored::OlderView {
-                view: sender.view,
-                ours: self.view,
-            };
-            self.ignore(kind, from, reason, ctx);
-            return false;
-        }
-        if sender.view > self.view {
-            self.request_newer_view(kind, sender, ctx);
-            return false;
-        }
-        if sender.replica != self.primary() {
+        if sender.replica != sender.view.primary(self.config.replica_count) {
             self.ignore(kind, from, Ignored::NotFromPrimary, ctx);
             return false;
         }

@@ -9,6 +9,7 @@
 //! it, and every later one gets it from a DoViewChange, like a committed op. A rebuild uses one of those primaries.
 
 use crate::ids::{Op, REPLICAS_MAX};
+use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::replica::{Context, Replica, Sender};
@@ -105,6 +106,9 @@ impl Replica {
         let has_news = self.stable.known > stable;
         self.stable.known = self.stable.known.max(stable);
         if sender.view > self.view {
+            let (view, ours) = (sender.view, self.view);
+            let reason = Ignored::NewerView { view, ours };
+            self.ignore(MessageKind::Commit, Some(sender.replica), reason, ctx);
             return self.request_newer_view(MessageKind::Commit, sender, ctx);
         }
         if sender.view == self.view && self.status() == Status::Normal {

@@ -581,7 +581,7 @@ fn retry_gets_its_cached_reply_even_if_the_pipeline_is_full() {
     }
     let ninth = cluster.write(0, 0);
     let full = RequestDropped::PipelineFull { waiting: 8 };
-    assert_eq!(cluster.request_drop_reasons(), [full]);
+    assert_eq!(cluster.queued_requests(), [(0, 0, full)]);
     assert_eq!(cluster.reply_count(&ninth), 0);
     cluster.send_request(0, &first);
     assert_eq!(cluster.reply_count(&first), 2);
@@ -637,7 +637,7 @@ fn timestamps_increase_even_if_the_clock_does_not() {
 }
 
 #[test]
-fn primary_with_a_full_wal_drops_requests_until_it_checkpoints() {
+fn primary_with_a_full_wal_queues_requests_until_it_checkpoints() {
     let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
     cluster.warm_up(0);
     cluster.slow_disk(0);
@@ -648,14 +648,28 @@ fn primary_with_a_full_wal_drops_requests_until_it_checkpoints() {
     assert_eq!(cluster.replica(0).commit_min(), Op(6));
     let write = cluster.write(0, 0);
     assert_eq!(
-        cluster.request_drop_reasons(),
-        [RequestDropped::JournalFull { slots: 6 }]
+        cluster.queued_requests(),
+        [(0, 0, RequestDropped::JournalFull { slots: 6 })]
     );
     assert_eq!(cluster.reply_count(&write), 0);
     cluster.fast_disk(0);
-    cluster.send_request(0, &write);
-    cluster.run_until_idle();
     assert_eq!(cluster.reply_count(&write), 1);
+}
+
+#[test]
+fn queued_requests_are_prepared_in_order_and_a_retry_keeps_its_place() {
+    let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
+    for client in 0..5 {
+        cluster.open_session(0, client);
+    }
+    let writes = [0, 1, 4, 2, 3].map(|client| cluster.write(0, client));
+    cluster.send_request(0, &writes[2]);
+    let places = Vec::from_iter(cluster.queued_requests().iter().map(|it| (it.0, it.1)));
+    assert_eq!(places, [(4, 0), (2, 1), (3, 2), (4, 0)]);
+    cluster.run_until_idle();
+    let ops = [0, 1, 4, 2, 3].map(|client| cluster.last_reply(client).unwrap().op.0);
+    assert_eq!(ops, [6, 7, 8, 9, 10]);
+    assert_eq!(cluster.replica(0).log().head(), Op(10));
 }
 
 #[test]

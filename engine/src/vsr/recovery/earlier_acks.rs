@@ -1,5 +1,5 @@
 //! What a restarted replica knows about the ops that it acked before the restart. This decides which
-//! of its nacks a view change may count (protocol sections 6 and 9).
+//! of its nacks a view change may count (protocol section 6, and `docs/replicated.md`).
 
 /// Whether the log still covers every op that an earlier incarnation of this replica acked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

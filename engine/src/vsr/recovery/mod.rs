@@ -218,21 +218,6 @@ impl Replica {
         (self.log.head().0 + 1..op.0).all(is_damaged)
     }
 
-    /// Makes a restarted replica's nacks count again once it holds the complete log of a started
-    /// view, as confirmed by the primary. Its earlier incarnation can only have acked ops in that
-    /// log, or in an older log that this one supersedes.
-    pub(super) fn trust_nacks_if_caught_up(&mut self, ctx: &mut Context<'_>) {
-        if self.earlier_acks == EarlierAcks::Refetching
-            && self.status() == Status::Normal
-            && !self.needs_snapshot()
-            && self.log.held_through() >= self.log.head()
-        {
-            self.earlier_acks = EarlierAcks::Covered;
-            let head = self.log.head();
-            ctx.emit(ProtocolEvent::TrustRegained { head });
-        }
-    }
-
     // Sending probes.
 
     pub(super) fn begin_probing(&mut self, ctx: &mut Context<'_>) {
@@ -309,18 +294,13 @@ impl Replica {
         }
     }
 
-    /// Ignores a newer view's message and asks its sender for that view, once per probe interval.
+    /// Asks the sender of a message from a newer view for that view, once per probe interval.
     pub(super) fn request_newer_view(
         &mut self,
         kind: MessageKind,
         sender: Sender,
         ctx: &mut Context<'_>,
     ) {
-        let reason = Ignored::NewerView {
-            view: sender.view,
-            ours: self.view,
-        };
-        self.ignore(kind, Some(sender.replica), reason, ctx);
         if self.mutation_applies(Mutation::NewerViewIgnored, ctx) {
             return;
         }

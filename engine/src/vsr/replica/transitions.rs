@@ -99,7 +99,7 @@ impl Replica {
             }
         }
         self.status = Status::ViewChange;
-        self.reset_for_view(view);
+        self.reset_for_view(view, ctx);
         self.timers
             .start(Timer::ViewChangeWait, self.view_change_timeout());
         self.timers
@@ -154,7 +154,7 @@ impl Replica {
             self.normal_since = self.timers.now();
         }
         self.status = Status::Normal;
-        self.reset_for_view(view);
+        self.reset_for_view(view, ctx);
         self.reset_heartbeat_timeout();
     }
 
@@ -180,7 +180,8 @@ impl Replica {
     }
 
     /// Sets the view, stops the timers of the previous phase and clears its state.
-    pub(in crate::vsr) fn reset_for_view(&mut self, view: View) {
+    pub(in crate::vsr) fn reset_for_view(&mut self, view: View, ctx: &mut Context<'_>) {
+        self.leave_history_for(view, ctx);
         self.view = view;
         for timer in [
             Timer::Heartbeat,

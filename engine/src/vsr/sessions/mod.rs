@@ -18,7 +18,7 @@ pub const REPLIES_KEPT: usize = 5;
 
 #[derive(Debug)]
 struct Session {
-    /// The session number: the op of the registration.
+    /// The session number. It is at least the op of the registration, and above any that the client has had.
     epoch: Op,
     /// The opaque body of the registration. With logins enabled, it holds the user's id.
     owner: Rc<[u8]>,
@@ -39,7 +39,7 @@ pub enum Verdict {
     Duplicate(Rc<Reply>),
     /// The request is permanently rejected.
     Rejected(Rejection),
-    /// This replica has not yet executed the registration of the request's session.
+    /// This replica has not executed the registration of the request's session, which may also be lost.
     Ahead,
 }
 
@@ -62,6 +62,24 @@ pub struct Sessions {
     digest: u64,
 }
 
+/// Returns [`Header::request`] for a request that is prepared as `op`.
+///
+/// A client's session numbers must rise, or a repeated registration could not be told from a new one. The op of a
+/// registration does, unless data loss has shortened the log. The header then carries the next number, so that an entry
+/// which an earlier release prepared still opens the session that it did then.
+pub(super) fn request_field(request: &Request, op: Op) -> RequestNumber {
+    match request.operation {
+        Operation::Register if op <= request.session => RequestNumber(request.session.0 + 1),
+        Operation::Root | Operation::Register => RequestNumber(0),
+        Operation::Machine => request.request,
+    }
+}
+
+/// The number of the session that a registration opens.
+fn opened_by(registration: &Header) -> Op {
+    registration.op.max(Op(registration.request.0))
+}
+
 impl Sessions {
     #[must_use]
     pub fn new(sessions_max: u32) -> Self {
@@ -79,19 +97,14 @@ impl Sessions {
         if request.operation == Operation::Register {
             return Verdict::New;
         }
-        // The registration may still be uncommitted in the log of a view that has just started.
-        if request.session > executed {
-            return Verdict::Ahead;
-        }
-        let Some(session) = self.sessions.get(&request.client) else {
-            return Verdict::Rejected(Rejection::NoSession);
+        let session = match self.sessions.get(&request.client) {
+            Some(open) if open.epoch == request.session => open,
+            Some(open) if open.epoch > request.session => {
+                return Verdict::Rejected(Rejection::SessionTooOld);
+            }
+            _ if request.session > executed => return Verdict::Ahead,
+            _ => return Verdict::Rejected(Rejection::NoSession),
         };
-        if request.session < session.epoch {
-            return Verdict::Rejected(Rejection::SessionTooOld);
-        }
-        if request.session > session.epoch {
-            return Verdict::Rejected(Rejection::NoSession);
-        }
         if request.request > session.latest_request {
             return Verdict::New;
         }
@@ -160,16 +173,14 @@ impl Sessions {
         let open = self.sessions.get(&header.client).map(|it| it.epoch);
         let newer = open.filter(|&epoch| epoch > header.session);
         let evicted = newer.is_none().then(|| self.open(prepare)).flatten();
-        // The log has lost the previous session, so the new one has no higher number to show that it is new.
-        let lost = (header.op <= header.session).then(|| header.session.0.to_le_bytes());
         Executed {
             answer: Ok(Rc::new(Reply {
                 client: header.client,
-                session: newer.unwrap_or(header.op),
+                session: newer.unwrap_or(opened_by(header)),
                 request: RequestNumber(0),
                 op: header.op,
                 checksum: header.checksum,
-                result: lost.iter().flatten().copied().collect(),
+                result: Rc::from([]),
             })),
             effect: newer.is_none(),
             evicted,
@@ -184,12 +195,12 @@ impl Sessions {
         let evicted = (is_full && !is_known)
             .then(|| self.evict_oldest())
             .flatten();
-        let epoch = prepare.header.op;
+        let epoch = opened_by(&prepare.header);
         let session = Session {
             epoch,
             owner: Rc::clone(&prepare.body),
             latest_request: RequestNumber(0),
-            last_op: epoch,
+            last_op: prepare.header.op,
             replies: VecDeque::new(),
         };
         self.sessions.insert(client, session);

@@ -278,3 +278,11 @@ fn reply_carries_the_op_session_request_number_and_result() {
     assert_eq!(reply.request, RequestNumber(4));
     assert_eq!(checksum_bytes(&reply.result), checksum_bytes(b"echo"));
 }
+
+/// Epoch 5 wrote no session number into a registration, and its logs must replay as they did.
+#[test]
+fn a_registration_without_a_session_number_opens_the_session_of_its_op() {
+    let mut table = Table::new(4);
+    assert_eq!(table.register_after(0, Op(21)), Op(1));
+    assert!(table.execute(0, Op(1), 1, "write").effect);
+}

@@ -311,7 +311,14 @@ impl Replica {
         let last = Op(from.0.saturating_add(chunk - 1)).min(to);
         let mut entries: Vec<_> = (from.0..=last.0)
             .map(Op)
-            .filter_map(|op| Some((op, self.log.on_disk(op)?)))
+            .filter_map(|op| {
+                Some((
+                    op,
+                    self.log
+                        .on_disk(op)
+                        .or_else(|| self.reported_body(op, ctx))?,
+                ))
+            })
             .collect();
         // The requester would reject a truncated entry for ever. Leaving it out directs it to the snapshot.
         let is_wal_only = |op| self.log.prepare(op).is_none();
@@ -321,8 +328,9 @@ impl Replica {
             let chained = self.log.chained_from(&snapshot.header, from);
             entries.retain(|&(op, _)| op >= chained || !is_wal_only(op));
         }
-        let is_skipped =
-            |&(op, _): &(Op, _)| op > self.log.floor() && self.log.prepare(op).is_none();
+        let is_skipped = |&(op, _): &(Op, _)| {
+            op > self.log.floor() && is_wal_only(op) && self.log.on_disk(op).is_some()
+        };
         self.marks
             .hit_if(entries.iter().any(is_skipped), Mark::SkippedEntryServed);
         let executed = entries.partition_point(|&(op, _)| op <= self.commit_min);

@@ -14,7 +14,7 @@ use crate::vsr::normal::abdication::CatchUp;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::sync::snapshot::Snapshot;
 
-/// Retry intervals of silence from a receiver, after which the primary stops throttling for it.
+/// Retry intervals of silence from a receiver, after which its transfer counts as over.
 const SILENT_RETRIES: u32 = 4;
 
 /// The state transfers that this replica is serving, indexed by receiver.

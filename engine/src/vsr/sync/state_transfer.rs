@@ -103,6 +103,19 @@ impl Transfer {
         !self.downloads.is_empty()
     }
 
+    pub(in crate::vsr) fn has_offers(&self) -> bool {
+        self.offers.iter().any(Option::is_some)
+    }
+
+    pub(in crate::vsr) fn end_offers(&mut self) {
+        self.offers = Default::default();
+    }
+
+    /// Stops waiting for a snapshot newer than `checkpoint`.
+    pub(in crate::vsr) fn want_at_most(&mut self, checkpoint: Op) {
+        self.wanted = self.wanted.min(checkpoint);
+    }
+
     /// The download with the most chunks.
     fn furthest_download(&self) -> Option<&Download> {
         self.downloads.iter().max_by_key(|download| download.have)
@@ -273,7 +286,9 @@ impl Replica {
             self.start_download(offer, ctx);
         }
         let mut downloads = self.transfer.downloads.iter();
-        if let Some(download) = downloads.find(|it| it.is_complete() && it.target.op() >= wanted) {
+        if let Some(download) =
+            downloads.find(|it| it.is_complete() && self.transfer.is_offered(it.target.checksum))
+        {
             let chunks: Vec<_> = download.chunks.iter().flatten().cloned().collect();
             if let Some(snapshot) = download.target.assemble(&chunks) {
                 return self.write_snapshot(Rc::new(snapshot), ctx);
@@ -350,7 +365,7 @@ impl Replica {
         };
         let source = ReplicaId(self.transfer.source);
         self.send(source, request(count), ctx);
-        // The primary halves its pipeline and postpones abdication even if it is not the source.
+        // The primary postpones abdication even if it is not the source.
         if source != self.primary() && !self.is_primary() {
             self.send(self.primary(), request(0), ctx);
         }
@@ -464,20 +479,10 @@ impl Replica {
         }
     }
 
-    /// Stops waiting for a snapshot newer than `checkpoint`, which may no longer exist.
-    pub(in crate::vsr) fn cancel_transfer_beyond(&mut self, checkpoint: Op, ctx: &mut Context<'_>) {
-        self.transfer.wanted = self.transfer.wanted.min(checkpoint);
-        let downloads = self.transfer.downloads.iter().map(|it| &it.target);
-        let mut known = downloads.chain(self.transfer.offers.iter().flatten());
-        if known.any(|snapshot| snapshot.op() > checkpoint) {
-            self.abandon_transfer(TransferEnd::TargetGone, ctx);
-        }
-    }
-
     /// Discards the offers and the chunks received so far.
     pub(in crate::vsr) fn abandon_transfer(&mut self, because: TransferEnd, ctx: &mut Context<'_>) {
         self.pause_transfer();
-        self.transfer.offers = Default::default();
+        self.transfer.end_offers();
         for download in std::mem::take(&mut self.transfer.downloads) {
             let op = download.target.op();
             ctx.emit_snapshot_event(SnapshotEvent::TransferAbandoned { op, because });

@@ -39,6 +39,22 @@ impl Cluster {
             .collect()
     }
 
+    /// Returns the client of each request that was queued, with its place and the reason.
+    pub(crate) fn queued_requests(&self) -> Vec<(u8, u32, RequestDropped)> {
+        let events = self.events.iter();
+        events
+            .filter_map(|(_, note)| match note {
+                ProtocolEvent::RequestQueued {
+                    client,
+                    ahead,
+                    reason,
+                    ..
+                } => Some((client.0, *ahead, *reason)),
+                _ => None,
+            })
+            .collect()
+    }
+
     pub(crate) fn rejections(&self) -> Vec<Rejection> {
         let events = self.events.iter();
         events

@@ -239,6 +239,13 @@ impl Cluster {
         self.knobs = knobs;
     }
 
+    /// Disables rules on the running replicas.
+    pub(crate) fn set_mutations(&mut self, mutations: crate::vsr::mutation::Mutations) {
+        for replica in self.nodes.iter_mut().filter_map(|it| it.replica.as_mut()) {
+            replica.set_mutations(mutations);
+        }
+    }
+
     pub(crate) fn replica_count(&self) -> u8 {
         u8::try_from(self.nodes.len()).unwrap()
     }

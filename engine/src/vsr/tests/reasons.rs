@@ -76,14 +76,7 @@ fn ignore_reason_name(reason: Ignored) -> &'static str {
     }
 }
 
-const DROPPED: [&str; 6] = [
-    "not-primary",
-    "pipeline-full",
-    "journal-full",
-    "in-flight",
-    "session-ahead",
-    "pipeline-halved",
-];
+const DROPPED: [&str; 4] = ["not-primary", "pipeline-full", "journal-full", "in-flight"];
 
 fn drop_reason_name(reason: RequestDropped) -> &'static str {
     match reason {
@@ -91,8 +84,9 @@ fn drop_reason_name(reason: RequestDropped) -> &'static str {
         RequestDropped::PipelineFull { .. } => DROPPED[1],
         RequestDropped::JournalFull { .. } => DROPPED[2],
         RequestDropped::InFlight { .. } => DROPPED[3],
-        RequestDropped::SessionAhead => DROPPED[4],
-        RequestDropped::PipelineHalved { .. } => DROPPED[5],
+        RequestDropped::SessionAhead | RequestDropped::PipelineHalved { .. } => {
+            "only in earlier releases"
+        }
         RequestDropped::NumberMissing => "only with a mutation",
     }
 }
@@ -372,20 +366,17 @@ fn every_reason_to_drop_a_request_is_triggered() {
     let mut cluster = Cluster::with_knobs(3, SMALL_WAL);
     cluster.warm_up(0);
     cluster.send_request(1, &request(0, Op(1), 1, "to a backup"));
-    cluster.send_request(0, &request(0, Op(9), 1, "of a session to come"));
     cluster.isolate(0);
     let first = cluster.write(0, 0);
     cluster.send_request(0, &first);
+    // A full pipeline or WAL drops only a request that its client's next one has overtaken.
+    let overtake = |cluster: &mut Cluster| {
+        let older = cluster.write(0, 0);
+        cluster.write(0, 0);
+        cluster.send_request(0, &older);
+    };
     cluster.write(0, 0);
-    cluster.write(0, 0);
-    cluster.heal();
-    cluster.run(100);
-    let wanted = Op(1);
-    let pinned = None;
-    cluster.inject(2, 0, 0, Message::RequestStateTransfer { wanted, pinned });
-    cluster.isolate(0);
-    cluster.write(0, 0);
-    cluster.write(0, 0);
+    overtake(&mut cluster);
     cluster.heal();
     cluster.run(500);
     cluster.slow_disk(0);
@@ -393,6 +384,7 @@ fn every_reason_to_drop_a_request_is_triggered() {
         cluster.write(0, 0);
         cluster.run_until_idle();
     }
+    overtake(&mut cluster);
     let seen: BTreeSet<&str> = cluster
         .request_drop_reasons()
         .into_iter()

@@ -1,4 +1,4 @@
-//! Tests of `replicated` groups, which ack ops before they are fsynced (protocol section 9). The
+//! Tests of `replicated` groups, which ack ops before they are fsynced (`docs/replicated.md`). The
 //! log merge is checked on every small history: an op acked by a quorum is never dropped silently.
 
 use std::rc::Rc;

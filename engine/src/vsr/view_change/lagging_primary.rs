@@ -24,7 +24,8 @@ impl Replica {
         self.phase
             .primary_lag
             .take_if(|lag| commit_max >= lag.executed);
-        if commit_max < self.commit_min && self.has_executed_op_from(self.view) {
+        let last_executed = self.log.header(self.commit_min);
+        if commit_max < self.commit_min && last_executed.is_some_and(|it| it.view >= self.view) {
             self.phase.primary_lag.get_or_insert(PrimaryLag {
                 since_tick: now,
                 executed: self.commit_min,

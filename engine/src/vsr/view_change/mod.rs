@@ -4,9 +4,7 @@
 pub mod dvc_merge;
 pub(super) mod forfeit;
 pub(super) mod lagging_primary;
-pub(super) mod lineage;
 pub(super) mod start_view;
-mod survivors;
 
 use std::rc::Rc;
 
@@ -24,10 +22,10 @@ use crate::vsr::phase::{OwnVote, ViewChangeStage};
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
+use crate::vsr::replicated::lineage::Lineage;
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
 use crate::vsr::view_change::dvc_merge::Merge;
-use crate::vsr::view_change::lineage::Lineage;
 
 /// The view-change timeout doubles at most this many times, to 16×.
 const WAIT_DOUBLINGS_MAX: u32 = 4;
@@ -196,15 +194,6 @@ impl Replica {
                 Ignored::RecoveringNotPulled,
                 ctx,
             );
-            return false;
-        }
-        if sender.view < self.view {
-            let reason = Ignored::OlderView {
-                view: sender.view,
-                ours: self.view,
-            };
-            self.ignore(kind, Some(sender.replica), reason, ctx);
-            self.peer_in_older_view = Some(sender.replica);
             return false;
         }
         if sender.view > self.view {
@@ -501,12 +490,7 @@ impl Replica {
         self.earlier_acks.confirm();
         self.min_incarnations = self.merged_min_incarnations();
         self.timers.stop(Timer::DoViewChangeResend);
-        let checkpoints = self
-            .phase
-            .do_view_changes
-            .iter()
-            .flatten()
-            .map(|(_, dvc)| dvc.checkpoint);
+        let checkpoints = senders.iter().map(|dvc| dvc.checkpoint);
         let checkpoint = checkpoints.max().unwrap_or_default();
         self.lineage = Lineage::canonical(senders).continued(self.view, &merge.suffix);
         self.install_log(&merge.suffix, (head, commit_max), checkpoint, ctx);
@@ -527,8 +511,8 @@ impl Replica {
     ) {
         // A long-delayed StartView can repeat the view whose log we already have.
         let is_new_log = self.log_view != self.view;
-        if is_new_log && self.acks_from_memory() {
-            self.forget_revocable_commits(checkpoint, ctx);
+        if is_new_log {
+            self.begin_history(checkpoint);
         }
         if is_new_log && self.mutations.contains(Mutation::ReportOnlyExecutedOps) {
             self.commit_max = self.commit_max.min(head);

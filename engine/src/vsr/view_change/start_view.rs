@@ -25,9 +25,9 @@ use crate::vsr::mutation::Mutation;
 use crate::vsr::normal::acks::PendingAcks;
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
+use crate::vsr::replicated::lineage::Lineage;
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
-use crate::vsr::view_change::lineage::Lineage;
 
 impl Replica {
     pub(in crate::vsr) fn on_start_view(
@@ -62,52 +62,19 @@ impl Replica {
         }
     }
 
+    /// A replica adopts any view's log that has passed the gate, unless it already has a longer log of that view.
     fn reason_to_reject_start_view(&self, sender: Sender, start: &StartView) -> Option<Ignored> {
-        let ours = self.view;
-        if sender.view < ours && !self.mutations.contains(Mutation::AdoptOlderView) {
-            let view = sender.view;
-            return Some(Ignored::OlderView { view, ours });
-        }
-        let primary = sender.view.primary(self.config.replica_count);
-        if primary == self.config.replica {
+        if sender.view.primary(self.config.replica_count) == self.config.replica {
             return Some(Ignored::NotFromPrimary);
         }
-        let nothing_new = |ours| {
-            let head = start.head();
-            Ignored::NothingNew { head, ours }
-        };
-        // A StartView for a new view can end below our commit point in two cases: a lagging backup
-        // relayed it, or it was delayed so long that state transfer has since given us later ops.
-        let is_new = self.log_view < sender.view;
-        let may_be_outdated = sender.replica != primary || self.has_executed_op_from(sender.view);
-        if is_new && may_be_outdated && start.head() < self.irrevocable_commit() {
-            self.marks.hit(Mark::StartViewBelowCommit);
-            return Some(nothing_new(self.irrevocable_commit()));
-        }
-        match self.status() {
-            Status::Recovering | Status::RecoveringHead => {
-                // A StartView for an earlier incarnation may omit ops that were acked since.
-                let (answers, ours) = (start.answers, self.incarnation);
-                let is_stale = answers.0 > 0 && !self.covers_all_acked(sender.view, start);
-                is_stale.then_some(Ignored::OtherIncarnation { answers, ours })
-            }
-            Status::Normal if sender.view == ours => {
-                let head = self.log.head();
-                (start.head() <= head).then(|| nothing_new(head))
-            }
-            Status::Normal | Status::ViewChange | Status::Rebuilding => None,
-        }
-    }
-
-    /// Whether the last executed op was prepared in `view` or a later view.
-    pub(in crate::vsr) fn has_executed_op_from(&self, view: View) -> bool {
-        let last = self.log.header(self.commit_min);
-        last.is_some_and(|header| header.view >= view)
+        let (head, ours) = (start.head(), self.log.head());
+        let has_joined = self.status() == Status::Normal && sender.view == self.view;
+        (has_joined && head <= ours).then_some(Ignored::NothingNew { head, ours })
     }
 
     /// Whether a StartView, together with our own log, covers every op that an earlier incarnation
     /// acked in that view. This is trivially true if our log is from an older view.
-    fn covers_all_acked(&self, view: View, start: &StartView) -> bool {
+    pub(in crate::vsr) fn covers_all_acked(&self, view: View, start: &StartView) -> bool {
         self.covers_earlier_acks(view, start)
             || self.mutations.contains(Mutation::AcceptStaleStartView)
     }
@@ -144,7 +111,7 @@ impl Replica {
         let was_in_view = self.status() == Status::Normal && self.view == view;
         let own_log_is_longer = self.log_view == view && start.head() < head_before;
         if self.is_rebuilding() {
-            self.reset_for_view(view);
+            self.reset_for_view(view, ctx);
         } else {
             self.transition_to_normal_from_start_view(view, ctx);
         }

@@ -22,11 +22,12 @@ use crate::vsr::mutation::Mutation;
 use crate::workload::model::metadata::MetadataModel;
 use crate::workload::model::partition::PartitionModel;
 use crate::workload::model::reference::{Expected, ReferenceModel};
-use crate::workload::model::sessions::{RequestStatus, Sessions};
+use crate::workload::model::sessions::{RequestStatus, Sessions, session_opened_by};
 use crate::workload::ops::PartitionSummary;
 use crate::workload::outcome::{Coverage, Outcome};
 pub(crate) use rejections::Refusal;
-use rollback::{Losses, UndoLog};
+pub(super) use rollback::Losses;
+use rollback::UndoLog;
 
 /// The most findings buffered at once. One bug often makes every later reply wrong.
 const FINDINGS_MAX: usize = 64;
@@ -117,7 +118,7 @@ struct Registrations {
 struct Registration {
     op: Op,
     checksum: Checksum,
-    /// The session that it returns: its own op, unless it is a repeat.
+    /// The session that it returns: the one that it opens, unless it is a repeat.
     session: Op,
 }
 
@@ -288,9 +289,11 @@ impl Auditor {
         }
         // Mirror the replica even if it was wrong, so that one bug is reported once.
         if effect {
-            self.sessions.register(client, op);
+            self.sessions.register(header);
         }
-        let session = existing.filter(|_| !effect).unwrap_or(op);
+        let session = existing
+            .filter(|_| !effect)
+            .unwrap_or(session_opened_by(header));
         let registers = self.registrations.entry(client).or_default();
         if registers.recent.len() == REGISTERS_MAX {
             registers.recent.remove(0);
@@ -461,9 +464,10 @@ impl Auditor {
         };
         let is_known = known.is_some_and(|known| known.recent.contains(&claimed));
         let may_be_older = known.is_some_and(|known| {
-            known.is_truncated && known.recent.first().is_some_and(|it| reply.op < it.op)
+            let oldest = known.recent.first().filter(|_| known.is_truncated);
+            oldest.is_some_and(|it| reply.op < it.op && reply.session <= it.session)
         });
-        if reply.session > reply.op || !(is_known || may_be_older) {
+        if !is_known && !may_be_older {
             let text = format!(
                 "C{client} got session {} from op {}, which did not return it",
                 reply.session, reply.op

@@ -48,6 +48,8 @@ pub struct Auditors {
     removed_coverage: Coverage,
     replies_checked: u64,
     unaudited_events: u64,
+    /// Whether a disk has ignored fsync, so that any group may lose ops.
+    may_lose_any: bool,
 }
 
 impl Auditors {
@@ -63,6 +65,7 @@ impl Auditors {
             removed_coverage: Coverage::default(),
             replies_checked: 0,
             unaudited_events: 0,
+            may_lose_any: false,
         }
     }
 
@@ -144,6 +147,14 @@ impl Auditors {
         Refusal::from_event(event).is_some() && self.get(group).is_some_and(|it| !it.is_out_of_sync)
     }
 
+    /// Prepares every topic partition's auditor for a loss.
+    pub(crate) fn on_fsync_ignored(&mut self) {
+        self.may_lose_any = true;
+        for (_, auditor) in self.groups.iter_mut() {
+            auditor.enable_rollback();
+        }
+    }
+
     /// Undoes the executed ops above `head`, which `view` has lost in a way that I4 permits.
     pub(crate) fn on_permitted_loss(&mut self, group: GroupId, view: View, head: Op) {
         if let Some(auditor) = self.groups.get_mut(&group) {
@@ -215,7 +226,7 @@ impl Auditors {
             ..
         } = self.options;
         let mut auditor = Auditor::for_partition(sessions_max, retention);
-        if self.is_replicated(group) {
+        if self.may_lose_any || self.is_replicated(group) {
             auditor.enable_rollback();
         }
         self.groups.insert(group, auditor);

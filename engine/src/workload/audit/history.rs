@@ -3,16 +3,21 @@
 //! A request without a reply has an unknown outcome, but cannot take effect once its client has a newer
 //! session (protocol section 8).
 //!
+//! A permitted loss removes the operations that it took from the log, so what remains is the history that survived and
+//! continued. A lost write that is executed again, from a late copy of its request, returns with an unknown outcome.
+//!
 //! To bound memory, a history ends at a fixed number of operations. Requests still pending then count as
 //! unknown, since unrecorded operations may have been ordered before them.
 
 use std::rc::Rc;
 
+use super::auditor::Losses;
 use crate::collections::VecMap;
-use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, RequestNumber};
+use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, RequestNumber, View};
 use crate::machine;
 use crate::oracle::{Operation, SearchResult, search};
 use crate::trace::{Event, EventKind};
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Message, Reply};
 use crate::workload::model::sequential::PartitionModel;
 
@@ -34,13 +39,18 @@ struct History {
     operations: Vec<RecordedOperation>,
     /// Indices of the operations that await a reply, by client, session and request number.
     pending: VecMap<(ClientId, Op, RequestNumber), usize>,
+    /// Likewise for the operations whose reply was for an op that has since been lost.
+    lost: VecMap<(ClientId, Op, RequestNumber), usize>,
+    losses: Losses,
     /// Set once an operation exceeds `HISTORY_MAX`. Nothing more is recorded.
     is_full: bool,
 }
 
 #[derive(Debug)]
 struct RecordedOperation {
-    client: ClientId,
+    /// The client, session and request number.
+    key: (ClientId, Op, RequestNumber),
+    is_lost: bool,
     invoked: u64,
     /// `None` until the request's first packet is sent, later in the same tick.
     body: Option<Rc<[u8]>>,
@@ -104,20 +114,31 @@ impl Histories {
                 group,
                 client,
                 reply,
-                ..
-            } if reply.request == RequestNumber(0) => {
-                self.history_mut(*group)
-                    .record_new_session(*client, reply.session, event.number);
-            }
-            EventKind::Replied {
-                group,
-                client,
-                reply,
+                view,
                 ..
             } => {
-                let key = (*client, reply.session, reply.request);
                 self.history_mut(*group)
-                    .record_reply(key, event.number, reply);
+                    .record_reply(*client, reply, (*view, event.number));
+            }
+            EventKind::Noted {
+                group,
+                note:
+                    ProtocolEvent::Executed {
+                        prepare,
+                        effect: true,
+                        ..
+                    },
+                ..
+            } => {
+                let header = &prepare.header;
+                if let Some(history) = self.groups.get_mut(group)
+                    && let Some(index) =
+                        history
+                            .lost
+                            .remove(&(header.client, header.session, header.request))
+                {
+                    history.operations[index].is_lost = false;
+                }
             }
             EventKind::Requested { .. }
             | EventKind::Ended { .. }
@@ -129,6 +150,19 @@ impl Histories {
             | EventKind::Restarted { .. }
             | EventKind::SessionLost { .. }
             | EventKind::Violated(_) => {}
+        }
+    }
+
+    /// Takes the operations above `head` out of a group's history, because `view` has lost them in a way that I4 permits.
+    pub(crate) fn on_permitted_loss(&mut self, group: GroupId, view: View, head: Op) {
+        let history = self.history_mut(group);
+        history.losses.record(view, head);
+        for index in 0..history.operations.len() {
+            // The session that had voided it may be lost too.
+            history.operations[index].void_from = None;
+            if history.operations[index].reply_op > head {
+                history.lose(index);
+            }
         }
     }
 
@@ -182,7 +216,8 @@ impl History {
         }
         self.pending.insert(key, self.operations.len());
         self.operations.push(RecordedOperation {
-            client: key.0,
+            key,
+            is_lost: false,
             invoked: number,
             body: None,
             answered: None,
@@ -198,22 +233,34 @@ impl History {
         }
     }
 
-    fn record_reply(&mut self, key: (ClientId, Op, RequestNumber), number: u64, reply: &Reply) {
+    fn record_reply(&mut self, client: ClientId, reply: &Reply, (view, number): (View, u64)) {
+        let is_lost = self.losses.has_op(view, reply.op);
         if self.is_full {
             return;
         }
-        if let Some(index) = self.pending.remove(&key) {
+        if reply.request == RequestNumber(0) && !is_lost {
+            self.record_new_session(client, reply.session, number);
+        }
+        // The request may have been executed again before this reply arrived, so its outcome is unknown.
+        if let Some(index) = self
+            .pending
+            .remove(&(client, reply.session, reply.request))
+            .filter(|_| !is_lost)
+        {
             let recorded = &mut self.operations[index];
             recorded.answered = Some((number, Rc::clone(&reply.result)));
             recorded.reply_op = reply.op;
         }
     }
 
+    fn lose(&mut self, index: usize) {
+        let recorded = &mut self.operations[index];
+        (recorded.is_lost, recorded.answered, recorded.reply_op) = (true, None, Op(0));
+        self.lost.insert(recorded.key, index);
+    }
+
     /// Records a new session, after which the client's older requests cannot take effect.
     fn record_new_session(&mut self, client: ClientId, session: Op, number: u64) {
-        if self.is_full {
-            return;
-        }
         let older = (client, Op(0), RequestNumber(0))..(client, session, RequestNumber(0));
         for (_, index) in self.pending.drain(older) {
             self.operations[index].void_from = Some(number);
@@ -222,11 +269,11 @@ impl History {
 
     /// The operations to check. Reads without a reply constrain nothing, and are omitted.
     fn operations(&self) -> Vec<Operation> {
-        let recorded = self.operations.iter();
+        let recorded = self.operations.iter().filter(|it| !it.is_lost);
         recorded
             .filter_map(|recorded| {
                 Some(Operation {
-                    client: recorded.client,
+                    client: recorded.key.0,
                     invoked: recorded.invoked,
                     body: Rc::clone(recorded.body.as_ref()?),
                     answered: recorded.answered.clone(),

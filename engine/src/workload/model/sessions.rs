@@ -36,6 +36,11 @@ pub(in crate::workload) enum RequestStatus {
     Duplicate,
 }
 
+/// A session's number is the op of its registration, unless that would not exceed the client's previous session.
+pub(in crate::workload) fn session_opened_by(registration: &Header) -> Op {
+    registration.op.max(registration.session.next())
+}
+
 impl Sessions {
     pub(in crate::workload) fn new(max: u32) -> Self {
         let (open, evicted) = (Vec::new(), VecMap::new());
@@ -50,7 +55,8 @@ impl Sessions {
     }
 
     /// Opens a session. If the table is full, evicts the session with the oldest last commit.
-    pub(in crate::workload) fn register(&mut self, client: ClientId, epoch: Op) {
+    pub(in crate::workload) fn register(&mut self, registration: &Header) {
+        let client = registration.client;
         self.open.retain(|session| session.client != client);
         let full = self.open.len() as u64 >= u64::from(self.max.max(1));
         let oldest = (0..self.open.len()).min_by_key(|&index| self.open[index].last_commit);
@@ -60,9 +66,9 @@ impl Sessions {
         }
         self.open.push(Session {
             client,
-            epoch,
+            epoch: session_opened_by(registration),
             highest: RequestNumber(0),
-            last_commit: epoch,
+            last_commit: registration.op,
             cached: Vec::new(),
         });
     }

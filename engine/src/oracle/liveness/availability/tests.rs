@@ -1,8 +1,8 @@
-//! Late replies, excessive view changes, and the exceptions to I16.
+//! Late replies, starved clients, endless view changes, and the exceptions to I16.
 
 use super::*;
 use crate::ids::{Checksum, Incarnation, Op, RequestNumber};
-use crate::oracle::liveness::active_faults::IDLE_CHECK_INTERVAL;
+use crate::oracle::liveness::active_faults::{IDLE_CHECK_INTERVAL, LazyConnectivity, Timing};
 use crate::oracle::testing::{FakeCluster, GROUP, chain};
 use crate::trace::EventKind;
 use crate::vsr::events::protocol::{EnterCause, ProtocolEvent};
@@ -35,6 +35,7 @@ fn enter_view(world: &mut FakeCluster, view: u32) {
             cause: EnterCause::Votes { have: 2, need: 2 },
         },
     );
+    world.members[1].view = View(view);
 }
 
 /// Blocks the link in one direction.
@@ -101,7 +102,7 @@ fn idle_cluster_and_timely_replies_pass() {
     wait(&mut world, LONG);
     for header in &chain(4) {
         send_request(&mut world);
-        wait(&mut world, 5_000);
+        wait(&mut world, 3_000);
         world.reply(header, 0);
     }
     assert_eq!(world.violation_count(Invariant::Availability), 0);
@@ -148,8 +149,8 @@ fn no_reply_is_required_under_exempt_conditions() {
         ("an expected stall", |world| {
             world.active_faults.stall = Some("op 2 may have been committed".to_owned());
         }),
-        ("a backed-off view change timeout", |world| {
-            world.members[1].view_change_wait = 8_000;
+        ("random packet loss", |world| {
+            world.active_faults.timing.lossy = true;
         }),
     ];
     for (name, exempt) in exemptions {
@@ -161,41 +162,47 @@ fn no_reply_is_required_under_exempt_conditions() {
     }
 }
 
-#[test]
-fn only_packets_that_were_lost_extend_the_reply_deadline() {
-    let mut world = FakeCluster::new(3);
-    world.active_faults.timing.lossy = true;
-    send_request(&mut world);
-    wait(&mut world, 10_000);
-    assert_eq!(world.violation_count(Invariant::Availability), 1);
-    let mut world = FakeCluster::new(3);
-    send_request(&mut world);
-    world.wait_with_loss(15_000);
-    assert_eq!(world.violation_count(Invariant::Availability), 0);
-    world.wait_with_loss(10_000);
-    assert_eq!(world.violation_count(Invariant::Availability), 1);
+fn violations(world: &FakeCluster) -> u64 {
+    world.violation_count(Invariant::Availability)
 }
 
 #[test]
-fn losing_a_spare_replica_does_not_restart_the_reply_deadline() {
-    let mut world = FakeCluster::new(3);
-    send_request(&mut world);
-    wait(&mut world, 5_000);
-    world.crash(2);
-    wait(&mut world, 5_000);
-    assert_eq!(world.violation_count(Invariant::Availability), 1);
-}
-
-#[test]
-fn restarts_between_two_checks_explain_view_changes() {
-    let mut world = FakeCluster::new(3);
-    for view in 1..=10 {
-        wait(&mut world, 20);
-        world.restart(0);
-        world.restart(1);
-        enter_view(&mut world, view);
+fn the_bound_runs_from_the_last_change_of_faults_or_lost_packet() {
+    let disturbances: [fn(&mut FakeCluster); 2] =
+        [|world| world.wait_with_loss(10), |world| world.restart(2)];
+    for disturb in disturbances {
+        let mut world = FakeCluster::new(3);
+        send_request(&mut world);
+        for _ in 0..4 {
+            wait(&mut world, 3_000);
+            disturb(&mut world);
+        }
+        assert_eq!(violations(&world), 0);
+        let wait_text = world.oracles.unjudged_wait().unwrap();
+        assert!(wait_text.starts_with("C0 waited at least 1"), "{wait_text}");
+        wait(&mut world, 3_200);
+        assert_eq!(violations(&world), 1);
     }
-    assert_eq!(world.violation_count(Invariant::Availability), 0);
+}
+
+#[test]
+fn serving_other_clients_is_no_excuse() {
+    let mut world = FakeCluster::new(3);
+    send_request(&mut world);
+    for header in &chain(500) {
+        wait(&mut world, 10);
+        world.execute(0, header, header.op.0);
+    }
+    let found = world
+        .violations()
+        .iter()
+        .find(|it| it.property == Invariant::Availability);
+    assert!(
+        found
+            .unwrap()
+            .text
+            .ends_with("while other clients were served")
+    );
 }
 
 #[test]
@@ -203,7 +210,7 @@ fn intermittent_faults_restart_the_reply_deadline() {
     let mut world = FakeCluster::new(3);
     send_request(&mut world);
     for _ in 0..10 {
-        wait(&mut world, 5_000);
+        wait(&mut world, 3_000);
         world.active_faults.unhealthy = vec![ReplicaId(0), ReplicaId(1)];
         wait(&mut world, 20);
         world.active_faults.unhealthy.clear();
@@ -215,7 +222,11 @@ fn intermittent_faults_restart_the_reply_deadline() {
 fn healthy_quorum_is_the_previous_one_or_else_the_largest() {
     let world = FakeCluster::new(5);
     let find = |availability: &Availability, world: &FakeCluster| {
-        let connectivity = LazyConnectivity::new(&world.active_faults, world.config.replica_count);
+        let connectivity = LazyConnectivity::new(
+            &world.active_faults,
+            world.config.replica_count,
+            Default::default(),
+        );
         let core = availability.find_healthy_quorum(&world.members, connectivity.get());
         core.iter().map(|replica| replica.0).collect::<Vec<_>>()
     };
@@ -230,35 +241,43 @@ fn healthy_quorum_is_the_previous_one_or_else_the_largest() {
     assert_eq!(find(&availability, &partitioned), [2, 3, 4]);
 }
 
+/// Enters a view every 500 ticks while a client waits, and returns the view in which I16 fails.
+fn first_failing_view(
+    world: &mut FakeCluster,
+    step: impl Fn(&mut FakeCluster, u32),
+) -> Option<u32> {
+    send_request(world);
+    (1..=40).find(|&view| {
+        wait(world, 450);
+        step(world, view);
+        enter_view(world, view);
+        wait(world, 50);
+        violations(world) > 0
+    })
+}
+
 #[test]
-fn frequent_view_changes_in_a_healthy_cluster_are_a_violation() {
+fn view_changes_count_as_progress_for_two_rounds() {
     let mut world = FakeCluster::new(3);
-    wait(&mut world, 100);
-    for view in 1..=7 {
-        enter_view(&mut world, view);
-        wait(&mut world, 500);
-    }
-    assert_eq!(world.violation_count(Invariant::Availability), 1);
+    assert_eq!(first_failing_view(&mut world, |_, _| {}), Some(8));
     let text = &world.violations().last().unwrap().text;
     assert!(
-        text.starts_with("7 views started within 3000 ticks, up to view 7"),
+        text.starts_with("no log advanced during 8 view changes in 3"),
         "{text}"
     );
 }
 
 #[test]
-fn expected_stall_does_not_count_towards_the_reply_deadline() {
-    // Some of these stalls end just before the deadline would expire.
-    for stall_ticks in (3_000..9_000).step_by(1_000) {
+fn timeouts_that_need_their_backoff_get_six_rounds() {
+    let slow: [fn(&mut Timing); 2] = [
+        |timing| timing.repair_retry_ticks = 501,
+        |timing| timing.heartbeat_ticks = 450,
+    ];
+    for slow in slow {
         let mut world = FakeCluster::new(3);
-        world.active_faults.stall = Some("op 2 may have been committed".to_owned());
-        send_request(&mut world);
-        wait(&mut world, stall_ticks);
-        world.active_faults.stall = None;
-        wait(&mut world, 2_000);
-        assert_eq!(world.violation_count(Invariant::Availability), 0);
-        wait(&mut world, LONG);
-        assert_eq!(world.violation_count(Invariant::Availability), 1);
+        slow(&mut world.active_faults.timing);
+        let view = first_failing_view(&mut world, |_, _| {}).unwrap();
+        assert!((20..30).contains(&view), "{view}");
     }
 }
 
@@ -266,96 +285,30 @@ fn expected_stall_does_not_count_towards_the_reply_deadline() {
 fn view_changes_during_an_expected_stall_are_allowed() {
     let mut world = FakeCluster::new(3);
     world.active_faults.stall = Some("op 2 may have been committed".to_owned());
-    wait(&mut world, 100);
-    for view in 1..=20 {
-        enter_view(&mut world, view);
-        wait(&mut world, 500);
-    }
-    assert_eq!(world.violation_count(Invariant::Availability), 0);
+    assert_eq!(first_failing_view(&mut world, |_, _| {}), None);
+    world.active_faults.stall = None;
+    wait(&mut world, 3_200);
+    assert!(violations(&world) > 0);
 }
 
 #[test]
-fn view_changes_are_not_counted_under_unworkable_timeouts() {
-    let slow: [fn(&mut Timing); 3] = [
-        |timing| timing.repair_retry_ticks = 3_000,
-        |timing| timing.probe_attempts_max = 200,
-        |timing| timing.heartbeat_ticks = 499,
-    ];
-    for slow in slow {
-        let mut world = FakeCluster::new(3);
-        slow(&mut world.active_faults.timing);
-        wait(&mut world, 100);
-        for view in 1..=20 {
-            enter_view(&mut world, view);
-            wait(&mut world, 500);
-        }
-        assert_eq!(world.violation_count(Invariant::Availability), 0);
-    }
+fn state_transfer_counts_as_progress_only_while_its_chunks_are_new() {
+    let mut world = FakeCluster::new(3);
+    assert_eq!(
+        first_failing_view(&mut world, |world, view| world.serve_chunk(1, view)),
+        None
+    );
+    let mut world = FakeCluster::new(3);
+    assert!(first_failing_view(&mut world, |world, view| world.serve_chunk(1, view % 3)).is_some());
 }
 
 #[test]
-fn view_changes_are_not_counted_under_packet_loss_or_partition() {
+fn backoff_extends_the_bound_up_to_its_limit() {
     let mut world = FakeCluster::new(3);
-    wait(&mut world, 100);
-    for view in 1..=20 {
-        enter_view(&mut world, view);
-        world.wait_with_loss(500);
-    }
-    assert_eq!(world.violation_count(Invariant::Availability), 0);
-    let mut world = FakeCluster::new(3);
-    block(&mut world, 0, 1);
-    block(&mut world, 1, 2);
-    block(&mut world, 2, 0);
-    wait(&mut world, 100);
-    for view in 1..=6 {
-        enter_view(&mut world, view);
-    }
-    world.active_faults.blocked.clear();
-    wait(&mut world, 100);
-    enter_view(&mut world, 7);
-    assert_eq!(world.violation_count(Invariant::Availability), 0);
-    // Infrequent view changes are allowed.
-    let mut world = FakeCluster::new(3);
-    wait(&mut world, 100);
-    for view in 1..=20 {
-        enter_view(&mut world, view);
-        wait(&mut world, 1_000);
-    }
-    assert_eq!(world.violation_count(Invariant::Availability), 0);
-}
-
-#[test]
-fn state_transfer_progress_extends_deadlines_only_if_commits_need_it() {
-    let violations = |fetching: &[usize], starts_over_at: u32| {
-        let mut world = FakeCluster::new(3);
-        for &replica in fetching {
-            world.members[replica].needs_state = true;
-        }
-        send_request(&mut world);
-        for step in 0..40 {
-            wait(&mut world, 500);
-            enter_view(&mut world, step + 1);
-            world.serve_chunk(u64::from(step / starts_over_at), step % starts_over_at);
-        }
-        world.violation_count(Invariant::Availability)
-    };
-    assert_eq!(violations(&[1, 2], 50), 0);
-    assert_eq!(violations(&[1], 50), 2);
-    assert_eq!(violations(&[1, 2], 3), 2);
-}
-
-#[test]
-fn deadline_keeps_the_longest_backoff_of_the_current_wait() {
-    let mut world = FakeCluster::new(3);
-    world.members[1].view_change_wait = 16 * 500;
+    world.members[1].view_change_wait = u32::MAX;
     send_request(&mut world);
-    wait(&mut world, LONG);
-    world.members[1].view_change_wait = 500;
-    wait(&mut world, 100);
-    assert_eq!(world.violation_count(Invariant::Availability), 0);
-    // The next wait gets no extra time.
-    world.reply(&chain(2)[1], 0);
-    send_request(&mut world);
-    wait(&mut world, LONG);
-    assert_eq!(world.violation_count(Invariant::Availability), 1);
+    wait(&mut world, 16_000);
+    assert_eq!(violations(&world), 0);
+    wait(&mut world, 200);
+    assert_eq!(violations(&world), 1);
 }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use super::*;
+use crate::ids::Process;
 use crate::oracle::testing::{FakeCluster, chain, fork};
 use crate::vsr::events::protocol::{Ignored, ProtocolEvent, SnapshotEvent};
 use crate::vsr::io::Timer;
@@ -271,7 +272,7 @@ fn reported_progress_and_repeated_responses_gain_no_time() {
 
 #[test]
 fn fetching_one_snapshot_after_another_is_a_livelock() {
-    for (snapshots, violations) in [(4, 0), (5, 1)] {
+    for (snapshots, violations) in [(6, 0), (7, 1)] {
         let mut world = cluster_needing_state_transfer();
         for snapshot in 0..snapshots {
             wait(&mut world, 100);
@@ -355,11 +356,12 @@ fn intermittent_faults_restart_the_repair_deadline() {
 }
 
 #[test]
-fn packet_loss_extends_the_repair_deadline() {
+fn repair_is_judged_only_once_packets_stop_being_lost() {
     let mut world = cluster_with_lagging_replica();
     world.wait_with_loss(10_000);
+    wait(&mut world, 3_000);
     assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
-    world.wait_with_loss(3_000);
+    wait(&mut world, 200);
     assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
 }
 
@@ -367,9 +369,19 @@ fn packet_loss_extends_the_repair_deadline() {
 fn latency_extends_the_repair_deadline() {
     let mut world = cluster_with_lagging_replica();
     world.active_faults.timing.delay_mean_ticks = 40;
-    wait(&mut world, 7_000);
+    wait(&mut world, 8_000);
     assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
     wait(&mut world, 500);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
+}
+
+#[test]
+fn a_peer_with_a_corrupt_slot_must_still_serve_the_entry_that_it_has_in_memory() {
+    let mut world = cluster_with_lagging_replica();
+    for peer in [0, 2] {
+        world.logs.override_disk_read(peer, Op(4), None);
+    }
+    wait(&mut world, 4_000);
     assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
 }
 
@@ -386,7 +398,7 @@ fn a_rebuild_must_progress_while_a_primary_and_enough_backups_respond() {
 }
 
 #[test]
-fn only_the_peers_that_a_rebuild_needs_extend_its_deadline() {
+fn only_the_peers_that_a_rebuild_needs_may_be_too_slow() {
     // Three of the four peers must respond.
     for (slow, violations) in [(vec![4], 1), (vec![3, 4], 0)] {
         let mut world = FakeCluster::new(5);
@@ -398,7 +410,5 @@ fn only_the_peers_that_a_rebuild_needs_extend_its_deadline() {
         world.active_faults.delayed = slow.collect();
         wait(&mut world, 6_000);
         assert_eq!(world.violation_count(Invariant::RepairProgress), violations);
-        wait(&mut world, 4_000);
-        assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
     }
 }

@@ -204,8 +204,9 @@ fn cluster_with_lost_copies(op: u64, replicas: &[u8], is_gone: bool) -> FakeClus
 fn destroy(world: &mut FakeCluster, header: &Header, replicas: &[u8], is_gone: bool) {
     for replica in replicas {
         let was_last = is_gone && Some(replica) == replicas.last();
+        let left = ReplicaSet::from_iter((!was_last).then_some(ReplicaId(2)));
         let (at, entry) = ((ReplicaId(*replica), GROUP), (header.op, header.checksum));
-        world.oracles.record_destroyed_copy(at, entry, was_last);
+        world.oracles.record_destroyed_copy(at, entry, left);
     }
 }
 

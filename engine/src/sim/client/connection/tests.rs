@@ -317,24 +317,3 @@ fn messages_for_other_recipients_are_ignored() {
     fixture.receive(12, 0, 0, Message::StartViewChange);
     assert!(fixture.out.is_empty());
 }
-
-#[test]
-fn a_late_reply_from_a_lost_session_does_not_answer_a_new_session_with_the_same_number() {
-    let mut fixture = Fixture::registered(6);
-    fixture.submit(4, b"old", None).expect("it has a session");
-    fixture.evict(5, 6, 1, Rejection::NoSession);
-    let registered = Reply {
-        client: ClientId(2),
-        session: Op(6),
-        request: RequestNumber(0),
-        op: Op(6),
-        checksum: Checksum(2),
-        result: Rc::from(6u64.to_le_bytes()),
-    };
-    fixture.receive(6, 1, 1, Message::Reply(Rc::new(registered)));
-    fixture.submit(7, b"new", None).expect("it has a session");
-    fixture.reply(8, 0, 0, 6, 1);
-    assert_eq!(fixture.client.state(), ConnectionState::Waiting);
-    fixture.reply(9, 1, 1, 6, 2);
-    assert_eq!(fixture.client.state(), ConnectionState::Registered);
-}

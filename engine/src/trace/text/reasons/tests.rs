@@ -101,6 +101,12 @@ fn describes_ignored_messages_and_rejected_requests() {
         request,
         reason,
     }));
+    list.push(ProtocolEvent::RequestQueued {
+        client,
+        request,
+        ahead: 2,
+        reason: RequestDropped::PipelineFull { waiting: 8 },
+    });
     let rejections = [
         Rejection::NoSession,
         Rejection::SessionTooOld,
@@ -146,6 +152,7 @@ fn describes_ignored_messages_and_rejected_requests() {
             Client | 1 dropped request #3 from C0: it is already prepared as op 7 and waiting for a quorum
             Client | 1 dropped request #3 from C0: the op that opened its session has not been executed yet
             Client | 1 dropped request #3 from C0: a request with a lower number has never been executed
+            Client | 1 queued request #3 from C0 in place 3: the pipeline is full, 8 ops are waiting for a quorum
             Client | 1 rejected request #3 from C0: the client has no session
             Client | 1 rejected request #3 from C0: the client has a newer session
             Client | 1 rejected request #3 from C0: the request is older than the cached replies

@@ -47,7 +47,7 @@ impl Replica {
         self.is_rebuilding() && !self.knows_own_incarnation()
     }
 
-    pub(super) fn knows_own_incarnation(&self) -> bool {
+    pub(in crate::vsr) fn knows_own_incarnation(&self) -> bool {
         self.min_incarnations[usize::from(self.config.replica.0)].0 > 0
     }
 

@@ -1,7 +1,6 @@
 //! Rebuilding after a disk wipe (protocol section 6). The replica has forgotten its acks and votes, so it
-//! must not ack or vote until peers have restored its log, and must not trust a single peer's view. In a
-//! `replicated` group it does report its log to a view change, without counting towards the quorum. Protocol
-//! section 9 has the safety argument for that, and `model.rs` checks it.
+//! must not ack or vote until peers have restored its log, and must not trust a single peer's view. `replicated/promise.rs`
+//! has its part in the view changes of a `replicated` group.
 //!
 //! # Why this is safe
 //!
@@ -31,12 +30,11 @@ use crate::ids::{Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
 use crate::vsr::config::ReplicaConfig;
 use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::events::reason::{EnterCause, Ignored, LeaveCause};
+use crate::vsr::events::reason::{Ignored, LeaveCause};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
 use crate::vsr::message::{DoViewChange, Message, MinIncarnations, StartView};
 use crate::vsr::mutation::{Mutation, Rules};
-use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::status::Status;
 use crate::vsr::superblock::{Durability, Superblock};
@@ -93,6 +91,10 @@ impl Rebuild {
 
     fn has_pending_requests(&self) -> bool {
         self.pending_requests.iter().any(|(it, _)| it.0 > 0)
+    }
+
+    pub(in crate::vsr) fn abandon(&mut self) {
+        (self.target, self.offer) = (None, None);
     }
 
     /// Ends the rebuild. The primary sent the target after the wipe, so it has every commit that was stable by then.
@@ -192,32 +194,28 @@ impl Replica {
         self.broadcast(&request, ctx);
     }
 
-    /// Handles a peer's response. `claim` has the nonce and the grant, if it responds to a claim.
+    /// Whether a response is addressed to this rebuild. A response to a claim has the claim's nonce.
+    pub(in crate::vsr) fn awaits_rebuild_answer(
+        &self,
+        answers: Incarnation,
+        nonce: Option<u64>,
+    ) -> bool {
+        let is_fresh = nonce.map_or(self.knows_own_incarnation(), |it| it == self.rebuild.nonce);
+        self.is_rebuilding() && answers == self.incarnation && is_fresh
+    }
+
+    /// Handles a peer's response, which may grant our claim.
     pub(in crate::vsr) fn on_rebuild_answer(
         &mut self,
         sender: Sender,
-        (answers, leads): (Incarnation, bool),
-        claim: Option<(u64, bool)>,
+        (leads, granted): (bool, bool),
         incarnations: &MinIncarnations,
         ctx: &mut Context<'_>,
     ) {
-        let is_fresh = match claim {
-            Some((nonce, _)) => nonce == self.rebuild.nonce,
-            None => self.knows_own_incarnation(),
-        };
-        if !self.is_rebuilding() || answers != self.incarnation || !is_fresh {
-            let reason = Ignored::RebuildUnasked;
-            return self.ignore(
-                MessageKind::RebuildAnswer,
-                Some(sender.replica),
-                reason,
-                ctx,
-            );
-        }
         // Our own entry stays as it is, because it says whether our claim was granted.
         let mut others = *incarnations;
         let recorded = std::mem::take(&mut others[usize::from(self.config.replica.0)]);
-        let is_granted = self.knows_own_incarnation() || claim.is_some_and(|(_, granted)| granted);
+        let is_granted = self.knows_own_incarnation() || granted;
         if let Some(answer) = self.rebuild.answers.get_mut(usize::from(sender.replica.0)) {
             *answer = Some(Answer {
                 incarnation: sender.incarnation,
@@ -233,7 +231,7 @@ impl Replica {
         self.adopt_offer_if_confirmed(ctx);
     }
 
-    /// Handles a StartView during a rebuild. Only the primary's reply to this incarnation counts.
+    /// Handles a StartView during a rebuild. Only the primary's counts.
     pub(in crate::vsr) fn on_start_view_rebuilding(
         &mut self,
         sender: Sender,
@@ -246,10 +244,6 @@ impl Replica {
         if sender.replica != primary || primary == self.config.replica {
             return self.ignore(kind, from, Ignored::NotFromPrimary, ctx);
         }
-        if start.answers != self.incarnation {
-            let (answers, ours) = (start.answers, self.incarnation);
-            return self.ignore(kind, from, Ignored::OtherIncarnation { answers, ours }, ctx);
-        }
         if let Some(reason) = self.reason_to_keep_target(sender.view, start) {
             return self.ignore(kind, from, reason, ctx);
         }
@@ -260,10 +254,6 @@ impl Replica {
     /// Returns why a StartView does not replace the rebuild's target. It does if it is from a newer
     /// view, or if its checkpoint is beyond our head and no state transfer would have to start over.
     fn reason_to_keep_target(&self, view: View, start: &StartView) -> Option<Ignored> {
-        let ours = self.view;
-        if view < ours {
-            return Some(Ignored::OlderView { view, ours });
-        }
         self.rebuild.target.as_ref()?;
         let (head, ours) = (start.checkpoint, self.log.head());
         let is_new = view != self.view || head > ours && !self.needs_snapshot();
@@ -352,44 +342,6 @@ impl Replica {
             && (first.0..=head.0).map(Op).all(is_on_disk)
     }
 
-    /// Whether a view change may be waiting for this wiped replica. After a peer loses acked ops,
-    /// the merge needs every replica's log, while the rebuild needs the merge to produce a primary.
-    pub(in crate::vsr) fn should_promise_view(&self, view: View, dvc: &DoViewChange) -> bool {
-        let would_lead = view.primary(self.config.replica_count) == self.config.replica;
-        let may_promise = self.is_rebuilding() && self.knows_own_incarnation();
-        may_promise && !dvc.trusted && view > self.view && !would_lead
-    }
-
-    /// Abandons any rebuild in an older view, and persists the sender's view. Our log is sent once that is
-    /// durable, so it cannot be outdated by anything that we fetch or ack later.
-    pub(in crate::vsr) fn promise_view(&mut self, sender: Sender, ctx: &mut Context<'_>) {
-        precondition!(
-            self,
-            ctx,
-            self.is_rebuilding() && sender.view > self.view,
-            "only a wiped replica may promise a view, and only a higher one"
-        );
-        ctx.emit(ProtocolEvent::ViewEntered {
-            from: self.view,
-            view: sender.view,
-            cause: EnterCause::Pulled {
-                by: sender.replica,
-                kind: MessageKind::DoViewChange,
-            },
-        });
-
-        self.rebuild.target = None;
-        self.rebuild.offer = None;
-        self.reset_for_view(sender.view);
-        self.timers.start(Timer::Probe, self.knobs.probe_ticks);
-        self.write_superblock(ctx);
-    }
-
-    /// Whether this wiped replica has promised a view whose log it has not adopted yet.
-    pub(in crate::vsr) fn has_promised_view(&self) -> bool {
-        self.is_rebuilding() && self.log_view < self.view
-    }
-
     // On the peers.
 
     /// Records a wiped peer's new incarnation, and responds once that is durable. The votes of its
@@ -408,10 +360,6 @@ impl Replica {
         let index = usize::from(sender.replica.0);
         let incarnation = sender.incarnation;
         let known = self.min_incarnations[index];
-        if incarnation < known && nonce.is_none() {
-            let (answers, ours) = (incarnation, known);
-            return self.ignore(kind, from, Ignored::OtherIncarnation { answers, ours }, ctx);
-        }
         self.rebuild.pending_requests[index] = (incarnation, nonce);
         if incarnation > known {
             if self.is_normal_primary() {

@@ -1,4 +1,4 @@
-//! Exhaustive model of a wiped replica in the view change of a `replicated` group (protocol section 9).
+//! Exhaustive model of a wiped replica in the view change of a `replicated` group (`docs/replicated.md`).
 //!
 //! Three replicas and one op. Any replica may be wiped once, and any number of restarts may lose the
 //! unsynced op. A message stays in the network for as long as anyone could act on it, which covers loss,
@@ -470,7 +470,7 @@ fn failure_of(design: Design) -> Failure {
 #[test]
 fn a_durable_promise_is_safe_and_never_deadlocks() {
     let states = Model::new(Design::DurablePromise, 1).explore().unwrap();
-    assert_eq!(states, 117_986, "docs/protocol.md gives this number");
+    assert_eq!(states, 117_986, "docs/replicated.md gives this number");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use crate::ids::{Checksum, Op, View};
 use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::events::reason::{EnterCause, RequestDropped, TransferCause, TransferEnd};
+use crate::vsr::events::reason::{EnterCause, TransferCause, TransferEnd};
 use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
@@ -612,7 +612,7 @@ fn repair_resumes_when_a_late_prepare_makes_state_transfer_unnecessary() {
 }
 
 #[test]
-fn primary_halves_its_pipeline_during_a_state_transfer() {
+fn primary_keeps_its_whole_pipeline_during_a_state_transfer() {
     let knobs = Knobs {
         pipeline_max: 4,
         journal_slots: 12,
@@ -629,11 +629,7 @@ fn primary_halves_its_pipeline_during_a_state_transfer() {
     for _ in 0..4 {
         cluster.write(0, 0);
     }
-    let halved = RequestDropped::PipelineHalved {
-        waiting: 2,
-        peer: crate::ids::ReplicaId(2),
-    };
-    assert_eq!(cluster.request_drop_reasons(), [halved; 2]);
+    assert_eq!(cluster.replica(0).log().head(), Op(5));
     assert_eq!(
         cluster.replica(0).peer_in_transfer(),
         Some(crate::ids::ReplicaId(2))
@@ -644,8 +640,6 @@ fn primary_halves_its_pipeline_during_a_state_transfer() {
         None,
         "R2 has timed out"
     );
-    cluster.write(0, 0);
-    assert_eq!(cluster.replica(0).log().head(), Op(4));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
-use crate::vsr::view_change::lineage::Lineage;
+use crate::vsr::replicated::lineage::Lineage;
 
 /// How a merge picks the log that the new view continues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -4,13 +4,13 @@ pub(crate) mod explain;
 
 use std::rc::Rc;
 
-use super::survivors::longest_surviving_prefix;
 use crate::ids::{Checksum, Op, View};
 use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::quorum::Quorums;
+use crate::vsr::replicated::survivors::longest_surviving_prefix;
 
 /// The merge's decision on one op above the commit point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -154,7 +154,7 @@ fn merge_by_nacks(
 /// Raises the reported commit number to the highest one recorded in the chosen headers, each of
 /// which refers to its own ancestors. A crash may have left every superblock with an older number,
 /// and the new primary would then have more uncommitted ops than its pipeline allows.
-pub(super) fn highest_known_commit(reported: Op, chosen: &[Rc<Header>]) -> Op {
+pub(in crate::vsr) fn highest_known_commit(reported: Op, chosen: &[Rc<Header>]) -> Op {
     let commits = chosen.iter().map(|header| header.commit);
     commits.fold(reported, Op::max)
 }

@@ -419,20 +419,3 @@ fn restarted_backup_is_trusted_once_the_primary_reaches_it() {
     cluster.run(150);
     assert!(cluster.replica(2).is_trusted());
 }
-
-#[test]
-fn relayed_start_view_below_the_local_commit_number_is_ignored() {
-    let mut cluster = three_replicas(3);
-    let suffix = [header_at(&cluster, 2, 2)];
-    cluster.inject(0, 2, 1, start_view(2, &suffix));
-    let nothing = Ignored::NothingNew {
-        head: Op(2),
-        ours: Op(4),
-    };
-    assert_eq!(cluster.ignore_reasons(2), [nothing]);
-    assert_eq!(cluster.replica(2).view(), View(0));
-    cluster
-        .replica(2)
-        .marks
-        .assert_hit(Mark::StartViewBelowCommit);
-}

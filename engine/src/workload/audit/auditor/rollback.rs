@@ -1,4 +1,4 @@
-//! Rolls a `replicated` group's reference model back after a loss that I4 permits, so that the audit
+//! Rolls a topic partition's reference model back after a loss that I4 permits, so that the audit
 //! continues against the log that survived.
 
 use std::collections::VecDeque;
@@ -9,7 +9,7 @@ use crate::ids::{ClientId, Op, View};
 use crate::vsr::message::{Operation, Prepare};
 use crate::workload::model::partition::PartitionModel;
 use crate::workload::model::reference::ReferenceModel;
-use crate::workload::model::sessions::Sessions;
+use crate::workload::model::sessions::{Sessions, session_opened_by};
 
 /// How many executed ops can be undone. Losing more ends the audit.
 const UNDO_OPS_MAX: usize = 1_024;
@@ -30,7 +30,7 @@ struct State {
 
 /// What permitted losses have taken from a group's log. Clients may still refer to it.
 #[derive(Debug, Default)]
-pub(super) struct Losses {
+pub(in crate::workload::audit) struct Losses {
     /// The view and surviving head of each loss.
     heads: Vec<(View, Op)>,
     sessions: Vec<(ClientId, Op)>,
@@ -41,8 +41,12 @@ impl Losses {
         self.heads.is_empty()
     }
 
+    pub(in crate::workload::audit) fn record(&mut self, view: View, head: Op) {
+        self.heads.push((view, head));
+    }
+
     /// Whether the entry that `view` had at `op` was lost.
-    pub(super) fn has_op(&self, view: View, op: Op) -> bool {
+    pub(in crate::workload::audit) fn has_op(&self, view: View, op: Op) -> bool {
         let mut heads = self.heads.iter();
         heads.any(|&(later, head)| view < later && op > head)
     }
@@ -56,7 +60,7 @@ impl State {
     fn execute(&mut self, (Prepare { header, body }, effect): &(Prepare, bool)) {
         self.executed = header.op;
         match header.operation {
-            Operation::Register if *effect => self.sessions.register(header.client, header.op),
+            Operation::Register if *effect => self.sessions.register(header),
             Operation::Machine if *effect => {
                 self.sessions.record_execution(header);
                 self.model.apply(body);
@@ -81,6 +85,9 @@ impl UndoLog {
 impl Auditor {
     /// Starts keeping what [`Self::roll_back`] needs.
     pub(in crate::workload) fn enable_rollback(&mut self) {
+        if self.undo_log.is_some() {
+            return;
+        }
         self.undo_log = self.model.partition().map(|model| UndoLog {
             base: State {
                 executed: self.executed,
@@ -98,14 +105,16 @@ impl Auditor {
             self.has_ended = true;
             return;
         };
-        self.losses.heads.push((view, head));
+        self.losses.record(view, head);
         let mut state = log.base.clone();
         log.entries.retain(|entry| {
             let header = &entry.0.header;
             if header.op <= head {
                 state.execute(entry);
             } else if header.operation == Operation::Register && entry.1 {
-                self.losses.sessions.push((header.client, header.op));
+                self.losses
+                    .sessions
+                    .push((header.client, session_opened_by(header)));
             }
             header.op <= head
         });

@@ -525,7 +525,7 @@ fn late_reply_to_an_old_registration_is_allowed() {
     }
     fixture.deliver_reply(&first);
     assert_eq!(fixture.take_violations(), []);
-    first.session = first.op.next();
+    first.session = Op(1_000);
     fixture.deliver_reply(&first);
     assert_eq!(fixture.take_violations(), [AuditInvariant::I6]);
 }

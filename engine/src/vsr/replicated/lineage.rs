@@ -1,4 +1,4 @@
-//! The lineage of a log: the view that prepared each of its ops (protocol section 9).
+//! The lineage of a log: the view that prepared each of its ops (`docs/replicated.md`).
 //!
 //! A view's primary assigns each op once, so a view and an op identify an entry. Views never decrease along a log,
 //! so the last header of each view is enough to say which entry the log has at any op. Unlike the hash chain, this
@@ -31,7 +31,7 @@ impl Lineage {
     }
 
     /// Returns the lineage of the logs with the highest `log_view`.
-    pub(super) fn canonical(senders: &[&DoViewChange]) -> Self {
+    pub(in crate::vsr) fn canonical(senders: &[&DoViewChange]) -> Self {
         let log_view = senders.iter().map(|dvc| dvc.log_view).max();
         let log_view = log_view.unwrap_or_default();
         let mut headers = Vec::new();
@@ -43,7 +43,7 @@ impl Lineage {
     }
 
     /// Returns the lineage of a log for `view` that follows this one up to `suffix`, and ends with it.
-    pub(super) fn continued(&self, view: View, suffix: &[Rc<Header>]) -> Self {
+    pub(in crate::vsr) fn continued(&self, view: View, suffix: &[Rc<Header>]) -> Self {
         let first = suffix.first().map_or(Op(0), |header| header.op);
         let below = self.ends.iter().filter(|end| end.op < first);
         Self::of(view, &Vec::from_iter(below.chain(suffix).cloned()))
@@ -56,7 +56,7 @@ impl Lineage {
     }
 
     /// Returns the header of this log's entry at `op`, if the sender holds its body.
-    pub(super) fn body<'a>(&self, dvc: &'a DoViewChange, op: Op) -> Option<&'a Rc<Header>> {
+    pub(in crate::vsr) fn body<'a>(&self, dvc: &'a DoViewChange, op: Op) -> Option<&'a Rc<Header>> {
         dvc.bodies().find(|it| it.op == op && self.contains(it))
     }
 }

@@ -1,4 +1,4 @@
-//! Exhaustive model of data loss in a `replicated` group (protocol section 9).
+//! Exhaustive model of data loss in a `replicated` group (`docs/replicated.md`).
 //!
 //! It runs three real replicas through every history of two rounds. In a round, two replicas ack ops
 //! from memory, each op reaches one disk or none, and replicas crash. A view change follows. The
@@ -218,5 +218,5 @@ fn soak_log_is_truncated_exactly_at_the_first_op_without_a_copy() {
             assert!(losses.contains(&vec![first, second]), "{first}, {second}");
         }
     }
-    assert_eq!(losses.len(), 15_360, "docs/protocol.md gives this number");
+    assert_eq!(losses.len(), 15_360, "docs/replicated.md gives this number");
 }

@@ -1,4 +1,4 @@
-//! Exhaustive model of several view changes in a row in a `replicated` group (protocol section 9).
+//! Exhaustive model of several view changes in a row in a `replicated` group (`docs/replicated.md`).
 //!
 //! Three real replicas go through one round per view. Each view starts without one backup, so its log can replace an
 //! entry of the view before it, or restore one that that view replaced. The model tracks the committed entries that
@@ -425,7 +425,10 @@ fn soak_committed_ops_survive_two_partitions_and_a_crash() {
         ..FULL
     };
     let seen = play_all(&[partition, partition, FULL]);
-    assert_eq!(seen.histories, 3_840, "docs/protocol.md gives this number");
+    assert_eq!(
+        seen.histories, 3_840,
+        "docs/replicated.md gives this number"
+    );
 }
 
 #[test]
@@ -434,7 +437,7 @@ fn soak_committed_ops_survive_every_history_of_three_view_changes() {
     let seen = play_all(&[FULL; 3]);
     assert_eq!(
         seen.histories, 216_000,
-        "docs/protocol.md gives this number"
+        "docs/replicated.md gives this number"
     );
     play_random(20_000);
 }

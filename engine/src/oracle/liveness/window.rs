@@ -1,0 +1,47 @@
+//! The window in which progress is demanded: since the faults last changed, and since a packet was last lost at
+//! random. Within one, the protocol has nothing left to outlast, so a single bound holds (TigerBeetle, *Simulation
+//! Testing For Liveness*). Lasting faults, such as a crashed replica or a partition, may stay.
+
+use super::deadlines::Transit;
+use super::suspension::Reason;
+use crate::ids::Tick;
+use crate::scenario::{Effect, Verb};
+use crate::trace::PacketOutcome;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::oracle) struct Window {
+    pub(in crate::oracle) began: Tick,
+    /// What ended the previous window.
+    pub(in crate::oracle) cause: Option<Reason>,
+    /// The longest time that a delivered packet has spent in flight within this window.
+    pub(in crate::oracle) longest_flight: u64,
+}
+
+impl Window {
+    pub(in crate::oracle) fn restart(&mut self, now: Tick, cause: Reason) {
+        (self.began, self.cause, self.longest_flight) = (now, Some(cause), 0);
+    }
+
+    pub(in crate::oracle) fn on_action(&mut self, verb: Verb, now: Tick) {
+        if !matches!(
+            verb.effect(),
+            Effect::Request | Effect::Directs | Effect::Asserts
+        ) {
+            self.restart(now, Reason::FaultsChanging);
+        }
+    }
+
+    pub(in crate::oracle) fn on_packet(&mut self, packet: &Transit, now: Tick) {
+        use PacketOutcome as P;
+        match packet.fate {
+            P::Delivered => {
+                let flight = packet.ticks.min(now.0.saturating_sub(self.began.0));
+                self.longest_flight = self.longest_flight.max(flight);
+            }
+            P::Lost | P::Evicted | P::Dropped | P::InboxFull => {
+                self.restart(now, Reason::PacketLoss)
+            }
+            P::Cut | P::Partitioned | P::Filtered | P::TargetDown => {}
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! The gate that every message from a replica passes before its handler sees it. The network may deliver any message
+//! at any later time, so a handler can rely on what this table says, and on nothing else about a message's age.
+//!
+//! | Message | Stale if it is |
+//! |---|---|
+//! | Prepare, PrepareOk, Commit | from another view |
+//! | StartViewChange, DoViewChange | from an older view |
+//! | StartView | from an older view, or addressed to an earlier incarnation that may have acked more since |
+//! | Repair messages, and requests for a snapshot or its chunks | from another [history](super::replicated) |
+//! | StateTransferTarget | from another history, or from a newer view |
+//! | RequestRebuild | from an incarnation that a later wipe has ended |
+//! | RebuildAnswer, ClaimAnswer | addressed to another incarnation or claim |
+//! | StateChunk | never: it counts only if a current offer lists its checksum |
+//! | RequestStartView, ClaimIncarnation, CommitSynced | never: they serve to find the view, or say what stays true |
+//!
+//! A snapshot from a newer view is refused so that no replica's state is ever ahead of its view. Every log that it
+//! adopts later then contains that state.
+//!
+//! A DoViewChange can also become stale after it has passed, when its sender turns out to have been wiped. The merge
+//! checks that each time it runs.
+
+use crate::vsr::events::reason::Ignored;
+use crate::vsr::kind::MessageKind;
+use crate::vsr::message::{Message, StartView};
+use crate::vsr::mutation::Mutation;
+use crate::vsr::replica::{Context, Replica, Sender};
+
+impl Replica {
+    /// Returns whether a message is current. A stale one that shows either side to be in an old view starts its
+    /// catching up.
+    pub(super) fn passes_gate(
+        &mut self,
+        sender: Sender,
+        message: &Message,
+        ctx: &mut Context<'_>,
+    ) -> bool {
+        use MessageKind::{
+            Commit, DoViewChange, RequestPrepares, RequestStateTransfer, StartViewChange,
+        };
+        let Some(reason) = self.staleness(sender, message, ctx) else {
+            return true;
+        };
+        let kind = message.kind();
+        self.ignore(kind, Some(sender.replica), reason, ctx);
+        match (reason, kind) {
+            (Ignored::NewerView { .. }, _) => self.request_newer_view(kind, sender, ctx),
+            // A replica repeats these for as long as it knows of no newer view.
+            (
+                Ignored::OlderView { .. },
+                Commit | StartViewChange | DoViewChange | RequestPrepares | RequestStateTransfer,
+            ) => self.peer_in_older_view = Some(sender.replica),
+            _ => {}
+        }
+        false
+    }
+
+    fn staleness(
+        &self,
+        sender: Sender,
+        message: &Message,
+        ctx: &mut Context<'_>,
+    ) -> Option<Ignored> {
+        let (view, ours) = (sender.view, self.view);
+        let older = (view < ours).then_some(Ignored::OlderView { view, ours });
+        let newer = (view > ours).then_some(Ignored::NewerView { view, ours });
+        let unless = |mutation| older.filter(|_| !self.mutations.contains(mutation));
+        match message {
+            Message::Prepare { .. } => newer.or(older.filter(|_| {
+                !(self.is_normal_backup()
+                    && self.mutation_applies(Mutation::AcceptOldViewPrepare, ctx))
+            })),
+            Message::PrepareOk { .. } => newer.or(unless(Mutation::CountStaleAcks)),
+            Message::Commit { .. } => newer.or(older),
+            Message::StartViewChange | Message::DoViewChange(_) => older,
+            Message::StartView(start) => unless(Mutation::AdoptOlderView)
+                .or_else(|| self.for_other_incarnation(sender, start)),
+            Message::RequestPrepares { .. }
+            | Message::RepairPrepare { .. }
+            | Message::RepairDone { .. }
+            | Message::RequestStateTransfer { .. }
+            | Message::RequestStateChunk { .. } => newer
+                .or(older)
+                .filter(|_| !self.shares_history_with(view, ctx)),
+            Message::StateTransferTarget(_) => {
+                newer.or_else(|| older.filter(|_| !self.shares_history_with(view, ctx)))
+            }
+            Message::RequestRebuild => {
+                let answers = sender.incarnation;
+                let ours = self.min_incarnations[usize::from(sender.replica.0)];
+                (answers < ours).then_some(Ignored::OtherIncarnation { answers, ours })
+            }
+            Message::RebuildAnswer { answers, .. } => {
+                (!self.awaits_rebuild_answer(*answers, None)).then_some(Ignored::RebuildUnasked)
+            }
+            Message::ClaimAnswer { answers, nonce, .. } => {
+                let is_awaited = self.awaits_rebuild_answer(*answers, Some(*nonce));
+                (!is_awaited).then_some(Ignored::RebuildUnasked)
+            }
+            Message::StateChunk { .. }
+            | Message::RequestStartView { .. }
+            | Message::ClaimIncarnation { .. }
+            | Message::CommitSynced { .. } => None,
+            Message::Request(_)
+            | Message::Reply(_)
+            | Message::Eviction { .. }
+            | Message::Login(_)
+            | Message::LoginReply { .. } => Some(Ignored::Foreign),
+        }
+    }
+
+    /// A StartView that was sent before a restart or a wipe may lack ops that the replica acked later.
+    fn for_other_incarnation(&self, sender: Sender, start: &StartView) -> Option<Ignored> {
+        let (answers, ours) = (start.answers, self.incarnation);
+        let is_stale = match self.is_rebuilding() {
+            true => answers != ours,
+            false => {
+                self.is_recovering() && answers.0 > 0 && !self.covers_all_acked(sender.view, start)
+            }
+        };
+        is_stale.then_some(Ignored::OtherIncarnation { answers, ours })
+    }
+}

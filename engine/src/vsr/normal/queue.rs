@@ -1,0 +1,95 @@
+//! The primary's queue of requests that wait for room in its pipeline or WAL (protocol section 3). They are prepared
+//! in the order of their arrival. A dropped request would cost its client a round of retries, while the clients that
+//! got a reply took the room again.
+//!
+//! A client has one request in flight, so the queue holds at most one per client.
+
+use std::rc::Rc;
+
+use crate::ids::Op;
+use crate::vsr::entry::Operation;
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::reason::RequestDropped;
+use crate::vsr::message::Request;
+use crate::vsr::mutation::Mutation;
+use crate::vsr::replica::{Context, Replica};
+
+/// Orders the requests of one client. A registration follows every request of the session that it names.
+fn sequence(request: &Request) -> impl Ord + use<> {
+    let is_registration = request.operation == Operation::Register;
+    (request.session, is_registration, request.request)
+}
+
+impl Replica {
+    pub(super) fn prepare_or_queue(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
+        if let Some(op) = self.pending_op_of(request) {
+            return Self::drop_request(request, RequestDropped::InFlight { op }, ctx);
+        }
+        match self.lack_of_room() {
+            None => self.prepare(request, ctx),
+            Some(RequestDropped::PipelineFull { .. })
+                if self.mutation_applies(Mutation::UnboundedPipeline, ctx) =>
+            {
+                self.prepare(request, ctx);
+            }
+            Some(reason) => self.enqueue(request, reason, ctx),
+        }
+    }
+
+    /// Returns the op of a request that is prepared but not yet executed.
+    fn pending_op_of(&self, request: &Request) -> Option<Op> {
+        let id = (request.client, request.session, request.request);
+        let mut pending = (self.commit_min.0 + 1..=self.log.head().0).map(Op);
+        pending.find(|&op| {
+            let header = self.log.header(op);
+            header.is_some_and(|it| (it.client, it.session, it.request_number()) == id)
+        })
+    }
+
+    fn lack_of_room(&self) -> Option<RequestDropped> {
+        let head = self.log.head();
+        if head >= self.journal_limit() {
+            let slots = self.knobs.journal_slots;
+            return Some(RequestDropped::JournalFull { slots });
+        }
+        let waiting = u32::try_from(head.0.saturating_sub(self.commit_min.0)).unwrap_or(u32::MAX);
+        (waiting >= self.knobs.pipeline_max).then_some(RequestDropped::PipelineFull { waiting })
+    }
+
+    /// A retry keeps its place, and a client's next request takes the place of one that it has given up.
+    fn enqueue(&mut self, request: &Rc<Request>, reason: RequestDropped, ctx: &mut Context<'_>) {
+        let queue = &mut self.phase.queued_requests;
+        let place = queue.iter().position(|it| it.client == request.client);
+        let ahead = u32::try_from(place.unwrap_or(queue.len())).unwrap_or(u32::MAX);
+        match place.map(|index| &mut queue[index]) {
+            None => queue.push_back(Rc::clone(request)),
+            Some(queued) if sequence(queued) <= sequence(request) => *queued = Rc::clone(request),
+            Some(_) => return Self::drop_request(request, reason, ctx),
+        }
+        ctx.emit(ProtocolEvent::RequestQueued {
+            client: request.client,
+            request: request.request,
+            ahead,
+            reason,
+        });
+    }
+
+    /// Handles the oldest queued request if there is room for it, and returns whether there was.
+    pub(in crate::vsr) fn dequeue_request(&mut self, ctx: &mut Context<'_>) -> bool {
+        if self.phase.queued_requests.is_empty() || !self.accepts_requests() || self.is_halted() {
+            return false;
+        }
+        if self.lack_of_room().is_some() {
+            // With a full WAL and no op in flight, nothing else would reveal a disk that cannot checkpoint.
+            if !self.has_abdicated() {
+                self.ensure_abdication_timer();
+            }
+            return false;
+        }
+        // Its session may have ended while it waited.
+        if let Some(request) = self.phase.queued_requests.pop_front() {
+            self.on_request(&request, ctx);
+        }
+        true
+    }
+}
