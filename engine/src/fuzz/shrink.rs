@@ -1,4 +1,4 @@
-//! Shrinks a failing run in three stages. First the run keeps its seed and random fault injection,
+//! Shrinks a failing run in three stages. First the run keeps its random fault injection,
 //! and individual faults are suppressed. The few that remain are then converted to script actions,
 //! which preserves the run hash. Finally the script is reduced until no action can be removed.
 //!
@@ -19,6 +19,12 @@ use crate::scenario::{Cursor, EPOCH, LINK_BYTES_MAX, Run, Setting, TimedAction, 
 
 /// Suppressing random faults stops once this few remain, and they become script actions.
 const FEW_FAULTS: usize = 12;
+
+/// With more random faults than this, suppressing any of them changes so much that few candidates still fail.
+const MANY_FAULTS: usize = 200;
+
+/// How many other seeds are tried for an earlier failure, each for at most a quarter of the run.
+const OTHER_SEEDS: u64 = 60;
 
 /// A candidate may meet the goal this many ticks later than the best run so far.
 const SLACK_TICKS: u64 = 500;
@@ -98,7 +104,14 @@ pub fn shrink_and_describe(
 ) -> Result<(Shrunk, Reproduction), ShrinkError> {
     let (shrunk, original_failure) = shrink_run(input, on_progress)?;
     let reproduction = Reproduction::of(&shrunk.run, input.goal, original_failure);
-    Ok((shrunk, reproduction.map_err(ShrinkError::Refused)?))
+    let mut reproduction = reproduction.map_err(ShrinkError::Refused)?;
+    if shrunk.run.seed != input.run.seed {
+        let seed = shrunk.run.seed;
+        let note =
+            format!("The shrunk run has seed {seed}, which failed sooner with the same settings.");
+        reproduction.notes.push(note);
+    }
+    Ok((shrunk, reproduction))
 }
 
 /// Returns the shrunk run, and the violation in the original one.
@@ -192,6 +205,7 @@ impl Shrinker<'_> {
     /// Runs all stages. Returns whether the random faults became actions with the same run hash.
     fn reduce(&mut self) -> bool {
         self.end_earlier();
+        self.try_other_seeds();
         let whole_script = self.reduce_until_scriptable();
         let fallback = whole_script.unwrap_or_else(|| self.best.clone());
         let unmasked = self.best.found;
@@ -253,16 +267,19 @@ impl Shrinker<'_> {
         stop: &dyn Fn() -> bool,
     ) -> Option<Witness> {
         self.runs += 1;
-        // The final checks run at the limit, so slack would make every candidate longer.
-        let slack = if self.best.caveats.needs_final_checks {
-            0
-        } else {
-            SLACK_TICKS
-        };
-        let limit = Limit::At(Tick(self.best.found.tick.0 + slack));
+        let limit = Limit::At(Tick(self.best.found.tick.0 + self.slack()));
         let attempt = simulate(&run, kept, self.goal, limit, stop).ok()?;
         self.was_stopped |= attempt.is_none();
         Witness::new(run, attempt?).filter(|it| it.caveats.is_subset_of(self.original_caveats))
+    }
+
+    /// The final checks run at the limit, so slack would then make every candidate longer.
+    fn slack(&self) -> u64 {
+        if self.best.caveats.needs_final_checks {
+            0
+        } else {
+            SLACK_TICKS
+        }
     }
 
     /// Makes a candidate the new best run if it reproduces the failure, and does not outgrow its URL.
@@ -280,6 +297,31 @@ impl Shrinker<'_> {
     }
 
     // Reducing the random faults.
+
+    /// Looks for a seed that fails sooner with the same settings. Short runs find one as quickly as long ones.
+    fn try_other_seeds(&mut self) {
+        // A condition, unlike a violation, survives the removal of most faults.
+        if self.goal.invariant().is_none() {
+            return;
+        }
+        let run = self.best.run.clone();
+        for step in 1..=OTHER_SEEDS {
+            if self.best.injected.len() <= MANY_FAULTS || self.was_stopped {
+                return;
+            }
+            self.report_progress("trying other seeds");
+            let before = self.best.clone();
+            self.best.found.tick.0 = (before.found.tick.0 / 4).saturating_sub(self.slack());
+            let seed = run.seed.wrapping_add(step);
+            let is_accepted = self.accept(Run {
+                seed,
+                ..run.clone()
+            });
+            if !is_accepted || self.best.injected.len() >= before.injected.len() {
+                self.best = before;
+            }
+        }
+    }
 
     /// Reduces the run with its random faults on, until all of them can be written as a script that
     /// fits in a URL and still fails. Returns that script.
