@@ -32,8 +32,8 @@ async function hunt(person, seeds, first = 1) {
 test("every strategy is the default, and its failure opens as a violated run", async () => {
   const person = await Person.shared(site);
   await person.open("v=1&seed=5&mutations=M25&at=10", "?view=fuzz");
-  const panel = await hunt(person, 3);
-  await panel.getByText("workload-fuzz sweep --all --seeds 1..=3 --mutations M25").waitFor();
+  const panel = await hunt(person, 5);
+  await panel.getByText("workload-fuzz sweep --all --seeds 1..=5 --mutations M25").waitFor();
   assert.equal(await panel.getByLabel("Fault ticks").count(), 0);
   await panel
     .getByRole("button", { name: /^Open seed/ })

@@ -140,6 +140,8 @@ epochTest([OLD], "the line above an earlier build takes its theme", async () => 
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#${await earlierLink()}`);
   const frame = frameOf(person);
+  // Since epoch 5, the button is among the tools that Explore adds.
+  if (OLD >= 5) await frame.getByRole("button", { name: "Explore", exact: true }).click();
   await frame.getByRole("button", { name: "Theme: system" }).click();
   await frame.getByRole("button", { name: "Theme: light" }).click();
   await person.page.waitForFunction(() => document.documentElement.dataset.theme === "dark");
