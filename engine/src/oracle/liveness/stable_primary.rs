@@ -72,6 +72,8 @@ pub(in crate::oracle) struct StablePrimary {
     active: Option<(View, ReplicaId)>,
     /// When the primary last committed an op or started its view.
     last_commit: Tick,
+    /// The shortest abdication timeout since then. A running timer keeps its timeout when the setting changes.
+    abdicate_ticks: u32,
     /// Whether a replica voted in this tick, so that its reason must be looked for now.
     has_new_vote: bool,
     /// A view change to check at the end of the tick.
@@ -92,6 +94,7 @@ impl StablePrimary {
             newest: View(0),
             active: Some((View(0), ReplicaId(0))),
             last_commit: Tick(0),
+            abdicate_ticks: u32::MAX,
             has_new_vote: false,
             pending_exit: None,
         }
@@ -119,8 +122,9 @@ impl StablePrimary {
         if view < self.newest || view == View(0) {
             return;
         }
-        (self.newest, self.last_commit) = (view, now);
-        self.active = Some((view, view.primary(self.replica_count)));
+        let primary = view.primary(self.replica_count);
+        (self.newest, self.active) = (view, Some((view, primary)));
+        self.on_commit(primary, now);
         self.settled = ReplicaSet::NONE;
         let voter = Voter {
             reason: Some(now),
@@ -143,6 +147,7 @@ impl StablePrimary {
     pub(in crate::oracle) fn on_commit(&mut self, replica: ReplicaId, now: Tick) {
         if self.is_primary(replica) {
             self.last_commit = now;
+            self.abdicate_ticks = self.timing.map_or(u32::MAX, |it| it.abdicate_ticks);
         }
     }
 
@@ -154,8 +159,7 @@ impl StablePrimary {
     }
 
     fn may_abdicate(&self, now: Tick) -> bool {
-        let timeout = self.timing.map_or(0, |it| it.abdicate_ticks);
-        self.settled.is_empty() && now.0 >= self.last_commit.0 + u64::from(timeout)
+        self.settled.is_empty() && now.0 >= self.last_commit.0 + u64::from(self.abdicate_ticks)
     }
 
     fn has_missed_heartbeats(&self, replica: ReplicaId, now: Tick) -> bool {
@@ -239,10 +243,13 @@ impl StablePrimary {
         now: Tick,
     ) {
         let voter = self.voter(from);
-        // A duplicate may be a copy of any earlier vote.
-        let repeats_a_valid_vote = packet.is_duplicate && voter.vote_delivered.is_some();
-        let is_after_reason = voter.reason.is_none() && now.0 - packet.ticks > voter.reason_ended.0;
-        if is_after_reason && !repeats_a_valid_vote {
+        // A duplicate may be a copy of any earlier vote, even of one that is still in flight.
+        let sent = if packet.is_duplicate {
+            1
+        } else {
+            now.0 - packet.ticks
+        };
+        if voter.reason.is_none() && sent > voter.reason_ended.0 {
             return;
         }
         voter.vote_delivered = Some(now);
@@ -356,6 +363,7 @@ impl StablePrimary {
 
     fn update_timing(&mut self, timing: Timing, now: Tick) {
         self.harmless_delay = Deadlines::new(timing).harmless_delay();
+        self.abdicate_ticks = self.abdicate_ticks.min(timing.abdicate_ticks);
         if self
             .timing
             .replace(timing)

@@ -282,3 +282,33 @@ fn a_rebuild_may_wait_for_a_slow_backup_whose_response_it_needs() {
     assert_eq!(sim.violations(), []);
     assert_eq!(sim.totals().rebuilds, 2);
 }
+
+/// Asserts that the run has a view change after `tick`, which I19 accepts.
+fn assert_primary_is_rightly_deposed(url: &str, tick: u32) {
+    use crate::vsr::message::Message;
+    let sim = simulate(url, tick + 20);
+    assert_eq!(sim.violations(), []);
+    let logs_sent = filter_map_events(&sim, |event| match &event.kind {
+        EventKind::Sent { frame, .. } if matches!(frame.message, Message::DoViewChange(_)) => {
+            Some(event.tick.0)
+        }
+        _ => None,
+    });
+    assert!(logs_sent.last() >= Some(&u64::from(tick)), "{logs_sent:?}");
+}
+
+#[test]
+fn copy_of_a_vote_counts_although_it_overtakes_the_original() {
+    let url = "v=1&seed=16014404&clients=8&heartbeat=7&heartbeat-wait=20&prepare-resend=4&plane=consumer\
+        &durability=replicated&act=22.delay.01to2.14_22.delay.2to01.14_43.delay.2to01.0_43.mute.0-1_51.dup.2to0.19";
+    assert_primary_is_rightly_deposed(url, 58);
+}
+
+#[test]
+fn primary_may_abdicate_by_the_timeout_with_which_its_timer_started() {
+    let url = "v=1&seed=16048888&replicas=5&clients=2&partitions=5&load=0.1&retry=2&heartbeat=13&heartbeat-wait=125\
+        &view-change-wait=125&vote-resend=13&vote-expiry=125&prepare-resend=7&abdicate=250&probe=25&repair-retry=25\
+        &pipeline=2&slots=24&retention=32&state-chunk=64&mesh=2&retry-to=all&act=297.crash.0_298.kill.4\
+        _1019.mute.2c0c1-01_1146.join.01234c1-c0_1304.set.abdicate.635_1501.heal_1501.restart.0";
+    assert_primary_is_rightly_deposed(url, 1_533);
+}
