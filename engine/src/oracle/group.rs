@@ -125,8 +125,14 @@ impl Group {
     ) {
         self.stable_primary
             .on_sent(frame, due.0.saturating_sub(report.tick.0));
-        self.monotonic_views
-            .on_sent(replica, &frame.message, frame.view, report);
+        // A redirect has the message type of a heartbeat, but is a reply to a client.
+        if !matches!(
+            (&frame.message, frame.to),
+            (Message::Pong { .. }, Process::Client(_))
+        ) {
+            self.monotonic_views
+                .on_sent(replica, &frame.message, frame.view, report);
+        }
         self.prerequisites
             .on_sent(replica, frame, &self.canonical_log);
         self.handovers

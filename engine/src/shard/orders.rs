@@ -66,8 +66,13 @@ impl Orders {
             } else {
                 self.wanted
             };
-            let wish = Wish { view, is_decided };
-            if group.group().borrow().replica.wish().view != view {
+            let wish = Wish {
+                view,
+                is_decided,
+                requested: self.wanted,
+            };
+            let known = group.group().borrow().replica.wish();
+            if (known.view, known.requested) != (view, self.wanted) {
                 has_stepped |= group.handle(Input::Wish { wish });
             }
             if self.step_downs != earlier.step_downs {

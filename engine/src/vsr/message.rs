@@ -312,6 +312,8 @@ pub enum Message {
     Pong {
         /// The `wanted` of the Ping, or zero.
         answers: View,
+        /// One bit for each machine that has recently answered the sender's own Pings.
+        ready: u16,
     },
 }
 
@@ -422,7 +424,7 @@ impl Message {
             Self::Ping { wanted, is_decided } => {
                 mix(mix(hash, wanted.0.into()), 1 + u64::from(*is_decided))
             }
-            Self::Pong { answers } => mix(mix(hash, answers.0.into()), 0),
+            Self::Pong { answers, ready } => mix(mix(hash, answers.0.into()), (*ready).into()),
             Self::StartViewChange | Self::RequestRebuild => hash,
             Self::RebuildAnswer {
                 answers,

@@ -223,7 +223,7 @@ impl Replica {
             Timer::Probe => self.on_probe_due(ctx),
             Timer::RepairRetry => self.on_repair_retry_due(ctx),
             Timer::StateRetry => self.on_state_retry_due(ctx),
-            Timer::Ping => self.send_pings(ctx),
+            Timer::Ping => self.on_ping_due(ctx),
         }
     }
 
@@ -307,7 +307,7 @@ impl Replica {
                 self.on_rebuild_answer(sender, (leads, false), &lives, ctx);
             }
             Message::Ping { wanted, is_decided } => self.on_ping(sender, wanted, is_decided, ctx),
-            Message::Pong { answers } => self.on_pong(sender, answers, ctx),
+            Message::Pong { answers, ready } => self.on_pong(sender, answers, ready, ctx),
             // The gate admits none of these from a replica.
             Message::Request(_)
             | Message::Reply(_)

@@ -4,7 +4,7 @@
 //! - I7: a primary whose log ends with a handover rebuilds no wiped replica.
 //! - I8: a configuration has one set of members, and only they vote and ack.
 //! - I11: a handover is acked from disk, and a vote in the next configuration needs a checkpoint at or after it.
-//! - I16: a primary does not hand over to machines that are down and have never responded to it.
+//! - I16: a primary does not hand over to machines that are down and have never responded.
 //!
 //! There are no exceptions, except that I11 does not count injected damage against a replica.
 
@@ -32,7 +32,7 @@ pub(in crate::oracle) struct Handovers {
     entries: Vec<Checksum>,
     /// For each replica, the view in which it prepared or started with a handover as its last op.
     sealed_in: [Option<View>; REPLICAS_MAX as usize],
-    /// For each replica, the machines that have ever sent it a Pong.
+    /// For each replica, the machines that a chain of Pongs has ever told it of.
     responded: [ReplicaSet; REPLICAS_MAX as usize],
     unchecked: Vec<(ReplicaId, Step)>,
     /// The replicas that were reported as voting without being members, since they would go on doing so.
@@ -84,9 +84,10 @@ impl Handovers {
         let view = frame.view;
         match frame.message {
             Message::Pong { .. } => {
-                self.responded
-                    .get_mut(usize::from(to.0))
-                    .map(|it| it.insert(replica));
+                let known = self.responded[usize::from(replica.0)].with(replica);
+                if let Some(theirs) = self.responded.get_mut(usize::from(to.0)) {
+                    *theirs = theirs.union(known);
+                }
             }
             Message::RebuildAnswer { leads: true, .. }
             | Message::ClaimAnswer { leads: true, .. }

@@ -5,7 +5,7 @@
 //!
 //! Exceptions:
 //!
-//! - StartViewChange, RequestStartView, repair messages and replies, such as a Pong, do not bind the sender to a view.
+//! - StartViewChange, RequestStartView, repair messages and replies do not bind the sender to a view.
 //! - A wipe, or an ignored fsync of the superblock, resets the bound.
 //! - A replica has nothing to rebuild in a group that was created at run time, and that it has never run.
 //!
@@ -116,7 +116,7 @@ impl MonotonicViews {
     ) {
         self.has_run.insert(replica);
         let kind = message.kind();
-        if !binds_to_view(kind) || matches!(message, Message::Pong { .. }) {
+        if !binds_to_view(kind) {
             return;
         }
         report.count_check(Invariant::MonotonicViews);

@@ -97,8 +97,17 @@ struct InFlight {
     needs_login: bool,
     /// How many attempts have timed out.
     timeouts: u32,
-    /// After a redirect, the tick until which it is resent quickly, because the new primary may not be ready yet.
-    eager_until: Tick,
+    redirected_at: Option<Tick>,
+}
+
+impl InFlight {
+    /// For one timeout after a redirect, a request is resent quickly, because the new primary may not be ready yet.
+    fn eager_until(&self, timeout_ticks: u32) -> Tick {
+        Tick(
+            self.redirected_at
+                .map_or(0, |it| it.0 + u64::from(timeout_ticks)),
+        )
+    }
 }
 
 /// A request to send as soon as the session is registered.
@@ -229,7 +238,12 @@ impl Connection {
         if self.state() == ConnectionState::Idle {
             self.register(now, out);
         } else if now >= self.next_due() {
-            let Some(in_flight) = self.in_flight.as_mut().filter(|it| now > it.eager_until) else {
+            let timeout = self.request_timeout_ticks;
+            let Some(in_flight) = self
+                .in_flight
+                .as_mut()
+                .filter(|it| now > it.eager_until(timeout))
+            else {
                 return self.send(now, false, out);
             };
             // The members may have changed, so after a round without a reply every machine gets a turn.
@@ -258,7 +272,7 @@ impl Connection {
         }
         self.update_target(from, view);
         if let Some(in_flight) = &mut self.in_flight {
-            in_flight.eager_until = Tick(now.0 + u64::from(self.request_timeout_ticks));
+            in_flight.redirected_at = Some(now);
             self.send(now, false, out);
         }
     }
@@ -446,7 +460,7 @@ impl Connection {
             is_broadcast: false,
             needs_login: false,
             timeouts: 0,
-            eager_until: Tick(0),
+            redirected_at: None,
         });
         self.send(now, false, out);
     }
@@ -495,7 +509,9 @@ impl Connection {
     pub(in crate::sim) fn next_due(&self) -> Tick {
         let timeout = u64::from(self.request_timeout_ticks.max(1));
         match (&self.in_flight, self.state()) {
-            (Some(in_flight), _) if in_flight.last_sent < in_flight.eager_until => {
+            (Some(in_flight), _)
+                if in_flight.last_sent < in_flight.eager_until(self.request_timeout_ticks) =>
+            {
                 Tick(in_flight.last_sent.0 + timeout.div_ceil(EAGER_RESENDS))
             }
             (Some(in_flight), _) => Tick(in_flight.last_sent.0.saturating_add(timeout)),

@@ -75,10 +75,12 @@ impl Cluster {
     }
 
     /// Tells every running replica what the operator wants. A handover to members that were asked for earlier may have
-    /// taken the configuration number.
+    /// taken the configuration number. A machine that is cut off still needs the request once the metadata group has it.
     pub(super) fn repeat_wish(&self) {
         if self.wanted_members.is_some() {
-            let view = self.wanted_view().unwrap_or_default();
+            let view = self
+                .wanted_view()
+                .unwrap_or(self.voters(GROUP_METADATA).view);
             for boot in self.nodes.iter().filter_map(|it| it.boot.as_ref()) {
                 boot.want_configuration(view);
             }

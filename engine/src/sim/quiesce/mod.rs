@@ -296,9 +296,18 @@ impl Quiesce {
         if let Err(reason) = check_converged(&cluster.view(), group, &core, &config) {
             return Some(reason);
         }
-        let wanted = cluster
-            .wanted_view()
-            .unwrap_or_else(|| cluster.configuration(GROUP_METADATA).view);
+        // The metadata group must reach the operator's configuration, and the others the one that it has converged in.
+        let wanted = match group {
+            _ if !cluster.has_membership() => voters.view,
+            GROUP_METADATA => cluster.wanted_view().unwrap_or(voters.view),
+            _ if self
+                .unconverged_in(cluster, clients, GROUP_METADATA)
+                .is_some() =>
+            {
+                voters.view
+            }
+            _ => cluster.voters(GROUP_METADATA).view,
+        };
         let has_entered = |&it: &ReplicaId| {
             cluster
                 .view()
@@ -322,12 +331,13 @@ fn can_heal_more(cluster: &Cluster, core: &[ReplicaId]) -> bool {
 }
 
 /// Draws a random set of replicas that is large enough to make progress, in every configuration that is needed. It
-/// includes the machines that a requested change adds.
+/// includes the machines that a requested change would add to any of them.
 fn draw_core(cluster: &Cluster) -> Vec<ReplicaId> {
     let mut rng = Rng::keyed(cluster.seeds.faults, Purpose::Pick, [cluster.tick.0, 0]);
-    let now = cluster.voters(GROUP_METADATA).members;
-    let mut core = cluster.wanted_members.unwrap_or(now).without(now);
+    let wanted = cluster.wanted_members.unwrap_or_default();
+    let mut core = ReplicaSet::NONE;
     for voters in cluster.needed_configurations() {
+        core = core.union(wanted.without(voters.members));
         let size = rng.between(voters.core_size().into(), voters.members.len().into());
         let mut drawn = Vec::from_iter(voters.members.iter());
         while u32::try_from(drawn.len()).unwrap_or(u32::MAX) > size {

@@ -13,7 +13,6 @@ use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 use crate::vsr::message::MessageKind;
-use crate::vsr::quorum::Quorums;
 
 /// Proves every group's stall, or returns the first group without a proof. The cause in the result
 /// is that of the first group.
@@ -69,10 +68,8 @@ pub(super) fn prove_group(
         return Ok(expected(StallCause::WrongClusterSize, &proof));
     }
     let metadata = stalls.iter().find(|(id, _)| *id == GROUP_METADATA);
-    let awaits_change = metadata.is_some() && cluster.needed_in(group).len() > 1;
-    if group != GROUP_METADATA && (awaits_change || storages().any(|it| it.superblock().is_none()))
-    {
-        // A stalled metadata group explains this stall, since it announces topic partitions and their members.
+    if group != GROUP_METADATA && storages().any(|it| it.superblock().is_none()) {
+        // A stalled metadata group explains this stall, since it announces topic partitions.
         let proof = metadata.map(|(id, reason)| prove_group(cluster, healed, *id, reason, stalls));
         let Some(Ok(ExpectedStall { cause, proof })) = proof else {
             return Err(reason);
@@ -114,7 +111,7 @@ pub(super) fn prove_group(
         );
         return Ok(expected(StallCause::TooFewVoters, &proof));
     }
-    match unreachable_primary(cluster, (core, healed), group, quorums) {
+    match unreachable_primary(cluster, healed, group, members) {
         Some(proof) => Ok(expected(StallCause::PrimaryUnreachable, &proof)),
         None => Err(reason),
     }
@@ -166,17 +163,19 @@ fn wrong_cluster_size(cluster: &Cluster, replica: ReplicaId) -> Option<String> {
         .then(|| format!("R{replica}'s disk was wiped and formatted for a cluster of {size}"))
 }
 
-/// A wiped replica must rebuild from the primary, the only replica that knows everything it acked, and only the primary
-/// can change the members. Returns a proof if it is running outside the core, is disconnected from a machine that needs
-/// it, and still reaches too many backups for a view change to start. `core` has the members among the `healed` machines.
+/// A wiped replica must rebuild from the primary, the only replica that knows everything it acked. Returns a proof if
+/// that primary is running outside the core, is disconnected from it, and still reaches too many backups for a view
+/// change to start.
 fn unreachable_primary(
     cluster: &Cluster,
-    (core, healed): (&[ReplicaId], &[ReplicaId]),
+    core: &[ReplicaId],
     group: GroupId,
-    quorums: Quorums,
+    all: Voters,
 ) -> Option<String> {
     let count = cluster.run.cluster.replicas;
-    let (wiped, voters) = split_wiped(cluster, core, group);
+    let (mut wiped, mut voters) = split_wiped(cluster, core, group);
+    voters.retain(|&it| all.members.contains(it));
+    wiped.retain(|&it| cluster.needed_machines().contains(it));
     let state = cluster.view();
     let members = voters.iter().filter_map(|&it| state.member(it, group));
     let primary = members.map(|it| it.view).max()?.primary(count);
@@ -190,28 +189,12 @@ fn unreachable_primary(
     };
     let cut_off = voters.len() - voters.iter().filter(hears_heartbeats).count();
     let is_outside = !core.contains(&primary) && cluster.node(primary).up;
-    let stays_primary = cut_off < usize::from(quorums.view_change);
+    let stays_primary = cut_off < usize::from(all.quorums.view_change);
     let is_disconnected = |&it: &ReplicaId| !hears(it, primary) || !hears(primary, it);
-    if !is_outside || !stays_primary {
-        return None;
-    }
-    let outside = format!("the primary R{primary}, which is outside the core,");
-    if let Some(wiped) = wiped.into_iter().find(is_disconnected) {
-        return Some(format!(
-            "only {outside} knows what R{wiped} acked before its disk was wiped, and they have no two-way connection"
-        ));
-    }
-    let awaited = cluster
-        .group(primary, group)?
-        .borrow()
-        .replica
-        .unready_machines();
-    let mut unreachable = healed.iter().copied().filter(is_disconnected);
-    let other = unreachable
-        .find(|&it| awaited.is_empty() || awaited.contains(it))
-        .filter(|_| cluster.needed_in(group).len() > 1)?;
-    Some(format!(
-        "only {outside} can change the members, and it has no two-way connection with R{other}"
+    let wiped = wiped.into_iter().find(is_disconnected)?;
+    (is_outside && stays_primary).then(|| format!(
+        "only the primary R{primary}, which is outside the core, knows what R{wiped} acked before its disk was wiped, \
+         and they have no two-way connection"
     ))
 }
 

@@ -109,6 +109,60 @@ fn a_later_request_replaces_one_that_waits_and_the_present_members_withdraw_it()
 }
 
 #[test]
+fn backups_report_a_new_member_that_the_primary_cannot_reach() {
+    play(
+        "replicas=4&members=012&load=0",
+        "0.warm.1_a0.cut.0-3_a0.members.013_a0.expect-reconfigured.1000",
+    );
+}
+
+#[test]
+fn an_idle_primary_that_hears_no_backup_makes_way_for_a_change() {
+    play(
+        "replicas=4&members=012&load=0",
+        "0.warm.1_a20.filter.123to0.all_a0.members.123_a0.expect-reconfigured.2000",
+    );
+}
+
+#[test]
+fn a_change_that_waits_for_a_dead_machine_does_not_depose_the_primary() {
+    play(
+        "replicas=4&members=012&load=0",
+        "0.warm.1_a0.crash.3_a0.members.013_a1000.expect-not-view-1.0.meta_a0.expect-not-sealed.0.meta",
+    );
+}
+
+#[test]
+fn a_redirected_client_moves_on_within_a_timeout_that_was_lowered() {
+    play(
+        "replicas=3&load=0",
+        "0.warm.1_a0.set.retry.20000_a0.step-down.0_a0.write.c0.to0_a0.cut.c0-1_a30.crash.1_a0.set.retry.30_a0.expect-reply.1000",
+    );
+}
+
+#[test]
+fn quiesce_heals_a_member_that_must_be_added_again_after_a_prepared_removal() {
+    for seed in 1..=6 {
+        play(
+            &format!("seed={seed}&replicas=5&load=0"),
+            "0.warm.1_a0.hold.1234to0.PrepareOk.meta_a0.members.0123_when-sealed.meta.crash.4_a0.members.01234",
+        );
+    }
+}
+
+#[test]
+fn only_the_primary_can_rebuild_a_wiped_machine_that_is_being_added() {
+    let stalls = (1..=8).filter(|seed| {
+        let sim = play(
+            &format!("seed={seed}&replicas=4&members=012&load=0"),
+            "0.warm.1_a0.cut.0-3_a0.crash.3_a0.wipe.3_a1.restart.3_a0.members.123",
+        );
+        sim.verdict().text.contains("knows what R3 acked")
+    });
+    assert!(stalls.count() > 0);
+}
+
+#[test]
 fn refusals_say_why() {
     let mut sim = simulation_from_url(
         "v=1&replicas=5&members=012&replication-quorum=2&view-change-quorum=2\

@@ -169,11 +169,14 @@ impl Replica {
     /// Responds to a peer in another configuration, once per probe interval, so that whichever is behind gets an offer.
     pub(super) fn tell_configuration(&mut self, sender: Sender, ctx: &mut Context<'_>) {
         let now = self.timers.now();
-        let quiet_until = &mut self.membership.quiet_until[usize::from(sender.replica.0)];
-        if now < *quiet_until {
+        let told = &mut self.membership.told;
+        if told
+            .unexpired(now, self.knobs.probe_ticks)
+            .contains(sender.replica)
+        {
             return;
         }
-        *quiet_until = now + u64::from(self.knobs.probe_ticks);
+        told.record(sender.replica, now);
         if sender.view < self.view {
             self.offer_configuration(sender.replica, ctx);
         } else {
@@ -184,7 +187,8 @@ impl Replica {
     /// A wiped machine stays silent, because it is not ready and must not enter.
     pub(super) fn send_pong(&self, to: ReplicaId, answers: View, ctx: &mut Context<'_>) {
         if !self.is_rebuilding() && !self.durable.rebuilding {
-            let (view, message) = (self.durable.view, Message::Pong { answers });
+            let ready = self.answered_recently(&self.membership.ready).bits();
+            let (view, message) = (self.durable.view, Message::Pong { answers, ready });
             ctx.effects.push(Effect::SendReplica { to, view, message });
         }
     }
@@ -206,8 +210,7 @@ impl Replica {
         clients: &[ClientId],
         ctx: &mut Context<'_>,
     ) {
-        self.membership.redirects_until =
-            self.timers.now() + u64::from(self.knobs.view_change_wait_ticks);
+        self.membership.left_at = Some(self.timers.now());
         for &client in clients {
             self.redirect(client, ctx);
         }
@@ -215,10 +218,13 @@ impl Replica {
 
     /// Tells a client of our view, if it has turned to a spare or to a replica that has just given up its role.
     pub(in crate::vsr) fn redirect(&self, to: ClientId, ctx: &mut Context<'_>) {
-        if (self.is_spare() || self.timers.now() < self.membership.redirects_until)
+        let is_recent =
+            |tick| self.timers.now() < tick + u64::from(self.knobs.view_change_wait_ticks);
+        if (self.is_spare() || self.membership.left_at.is_some_and(is_recent))
             && !self.is_rebuilding()
         {
-            let (view, message) = (self.view, Message::Pong { answers: View(0) });
+            let (answers, ready) = (View(0), 0);
+            let (view, message) = (self.view, Message::Pong { answers, ready });
             ctx.effects.push(Effect::SendClient { to, view, message });
         }
     }

@@ -19,6 +19,9 @@ pub struct Wish {
     pub(crate) view: View,
     /// Whether the metadata group already has the configuration. Otherwise the operator may still replace the wish.
     pub(crate) is_decided: bool,
+    /// What the operator has asked of the metadata group. The primary of a topic partition cannot act on that yet, but
+    /// it checks that it has a quorum: if it hears no peer, it would never learn of the decision.
+    pub(crate) requested: View,
 }
 
 impl Replica {
@@ -30,12 +33,23 @@ impl Replica {
         self.membership.wish.view.configuration() > self.view.configuration()
     }
 
-    pub(in crate::vsr) fn set_wish(&mut self, wish: Wish, ctx: &mut Context<'_>) {
+    /// Whether the members are about to change, or may be.
+    pub(super) fn expects_change(&self) -> bool {
+        self.has_wish()
+            || self.membership.wish.requested.configuration() > self.view.configuration()
+    }
+
+    pub(in crate::vsr) fn set_wish(&mut self, mut wish: Wish, ctx: &mut Context<'_>) {
         let known = self.membership.wish;
-        if wish != known && !(known.is_decided && wish.view < known.view) {
+        if known.is_decided && wish.view < known.view {
+            wish.view = known.view;
+        }
+        if wish != known {
             self.membership.wish = wish;
             self.membership.ready = LeaveVotes::default();
-            self.send_pings(ctx);
+            self.membership.reported_ready = LeaveVotes::default();
+            self.send_pings(self.is_normal_primary(), ctx);
+            self.watch_idle_stall(ctx);
         }
     }
 
@@ -65,22 +79,28 @@ impl Replica {
             && self.mutation_applies(Mutation::EnterBeforeCommit, ctx)
     }
 
+    /// Once a change has waited for a probe interval, every member pings the new members, in case the primary cannot reach one.
+    pub(in crate::vsr) fn on_ping_due(&mut self, ctx: &mut Context<'_>) {
+        self.send_pings(!self.is_spare(), ctx);
+    }
+
     /// Pings the machines that a change waits for, and repeats that for as long as one may.
-    pub(in crate::vsr) fn send_pings(&mut self, ctx: &mut Context<'_>) {
+    fn send_pings(&mut self, to_new_members: bool, ctx: &mut Context<'_>) {
         let Wish {
             view: wanted,
             is_decided,
+            ..
         } = self.membership.wish;
         let mut peers = self.membership.unconfirmed;
-        if peers.is_empty() && !self.has_wish() {
+        if peers.is_empty() && !self.expects_change() {
             return;
         }
         self.timers.start(Timer::Ping, self.knobs.probe_ticks);
         // The primary may be a machine that no longer hears from the metadata group.
-        if self.has_wish() && (is_decided || self.is_normal_primary()) {
+        if self.has_wish() && is_decided || self.expects_change() && self.is_normal_primary() {
             peers = peers.union(self.members());
         }
-        if self.has_wish() && self.is_normal_primary() {
+        if self.has_wish() && to_new_members {
             peers = peers.union(wanted.members(self.config.replica_count));
         }
         if !self.is_rebuilding() && self.durable.view == self.view {
@@ -100,6 +120,7 @@ impl Replica {
                 Wish {
                     view: wanted,
                     is_decided,
+                    ..self.membership.wish
                 },
                 ctx,
             );
@@ -108,20 +129,53 @@ impl Replica {
         self.on_configuration_reported(sender, ctx);
     }
 
-    pub(in crate::vsr) fn on_pong(&mut self, sender: Sender, answers: View, ctx: &mut Context<'_>) {
+    pub(in crate::vsr) fn on_pong(
+        &mut self,
+        sender: Sender,
+        answers: View,
+        ready: u16,
+        ctx: &mut Context<'_>,
+    ) {
         if answers == self.membership.wish.view {
-            self.membership
-                .ready
-                .record(sender.replica, self.timers.now());
+            let now = self.timers.now();
+            self.membership.ready.record(sender.replica, now);
+            for machine in ReplicaSet::from_bits(ready)
+                .intersection(self.machines())
+                .iter()
+            {
+                self.membership.reported_ready.record(machine, now);
+            }
         }
         self.on_configuration_reported(sender, ctx);
     }
 
-    /// The machines that have answered a Ping for the wish within the heartbeat timeout, and this one.
-    fn ready_machines(&self) -> ReplicaSet {
+    /// The answers to Pings for the wish that are no older than the heartbeat timeout.
+    pub(super) fn answered_recently(&self, answers: &LeaveVotes) -> ReplicaSet {
         let ticks = self.knobs.heartbeat_wait_ticks + self.knobs.probe_ticks;
-        let ready = self.membership.ready.unexpired(self.timers.now(), ticks);
-        ready.with(self.config.replica)
+        let recent = answers.unexpired(self.timers.now(), ticks);
+        if self.expects_change() {
+            recent
+        } else {
+            ReplicaSet::NONE
+        }
+    }
+
+    /// The machines that respond to this one, and itself.
+    fn reachable_machines(&self) -> ReplicaSet {
+        self.answered_recently(&self.membership.ready)
+            .with(self.config.replica)
+    }
+
+    /// The reachable machines, and those that respond to one of them.
+    fn ready_machines(&self) -> ReplicaSet {
+        self.answered_recently(&self.membership.reported_ready)
+            .union(self.reachable_machines())
+    }
+
+    /// The members that respond to this primary, if they are too few to commit the handover that it expects.
+    pub(in crate::vsr) fn too_few_for_handover(&self) -> Option<ReplicaSet> {
+        let members = self.expects_change().then(|| self.reachable_machines())?;
+        Some(members.intersection(self.members())).filter(|it| it.len() < self.quorums.replication)
     }
 
     /// On a primary with a wish, the machines whose silence delays the handover. Clients are served meanwhile.
@@ -129,7 +183,9 @@ impl Replica {
     /// The old members must be able to commit it, and the new ones to make progress. The operator also wants every
     /// machine that is added, but a topic partition must follow the metadata group even if one has died since.
     pub(crate) fn unready_machines(&self) -> ReplicaSet {
-        let Wish { view, is_decided } = self.membership.wish;
+        let Wish {
+            view, is_decided, ..
+        } = self.membership.wish;
         let (count, ready) = (self.config.replica_count, self.ready_machines());
         let (old, new) = (self.members(), view.members(count));
         let core = self
@@ -142,22 +198,21 @@ impl Replica {
         } else {
             new.without(old)
         };
-        let needs = [
-            (old, self.quorums.replication),
-            (new, core),
-            (added, added.len()),
-        ];
-        let unmet = needs
-            .into_iter()
-            .filter(|(of, need)| of.intersection(ready).len() < *need);
-        unmet.fold(ReplicaSet::NONE, |all, (of, _)| {
-            all.union(of.without(ready))
-        })
+        let mut unready = added.without(ready);
+        if new.intersection(ready).len() < core {
+            unready = new.without(ready);
+        }
+        let silent = self.too_few_for_handover().map(|it| old.without(it));
+        unready.union(silent.unwrap_or_default())
     }
 
     /// Prepares the handover, ahead of any queued request. It runs after every input.
     pub(in crate::vsr) fn hand_over_if_ready(&mut self, ctx: &mut Context<'_>) {
-        if !self.has_wish() || !self.accepts_requests() || self.is_halted() {
+        if !self.expects_change() || self.is_halted() {
+            return;
+        }
+        self.watch_idle_stall(ctx);
+        if !self.has_wish() || !self.accepts_requests() {
             return;
         }
         let has_handover = || {

@@ -42,16 +42,18 @@ pub(super) struct Membership {
     wish: Wish,
     /// When each machine last answered a Ping for the wish.
     ready: LeaveVotes,
+    /// When another machine last reported such an answer.
+    reported_ready: LeaveVotes,
     /// The members that have yet to report that they have entered our configuration.
     unconfirmed: ReplicaSet,
     /// The machines to offer our snapshot to, once it is durable.
     to_tell: ReplicaSet,
-    /// For each machine in another configuration, the tick before which it is not told of ours again.
-    quiet_until: [u64; REPLICAS_MAX as usize],
+    /// When each machine in another configuration was last told of ours.
+    told: LeaveVotes,
     /// The view in which each machine last offered a snapshot of a later configuration.
     offered_in: [View; REPLICAS_MAX as usize],
-    /// Until this tick, clients may still take this replica for the primary.
-    redirects_until: u64,
+    /// When this replica last ended a view without a fault. For a while, clients may still take it for the primary.
+    left_at: Option<u64>,
 }
 
 #[cfg(test)]

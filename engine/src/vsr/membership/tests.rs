@@ -44,6 +44,7 @@ pub(super) fn want(cluster: &mut Cluster, members: &[u8]) {
     let wish = Wish {
         view: View::pack(2, set(members).bits()),
         is_decided: false,
+        requested: View(0),
     };
     (0..MACHINES).for_each(|r| cluster.input(r, Input::Wish { wish }));
 }
@@ -120,7 +121,8 @@ fn a_spare_gets_no_message_and_redirects_clients() {
     cluster.run(100);
     assert!(cluster.sent.iter().all(|it| it.0 < 3 && it.1 < 3));
     cluster.write(3, 0);
-    let redirect = (3, ClientId(0), Message::Pong { answers: View(0) });
+    let (answers, ready) = (View(0), 0);
+    let redirect = (3, ClientId(0), Message::Pong { answers, ready });
     assert_eq!(cluster.client_messages.last(), Some(&redirect));
     cluster.inject(3, 1, View::pack(1, 0b111).0, Message::StartViewChange);
     assert_eq!(

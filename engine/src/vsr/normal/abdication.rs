@@ -65,11 +65,11 @@ impl Replica {
 
     /// Abdicates if the primary is stalled, because its heartbeats would otherwise prevent a view
     /// change. It is stalled if its ops get no quorum, if its WAL is full and the disk has no
-    /// space for a checkpoint, or if a wiped replica is waiting for its superblock write.
+    /// space for a checkpoint, or if it is [stalled while idle](Self::watch_idle_stall).
     /// If the timeout was raised while the timer ran, the primary waits for the new one.
     pub(in crate::vsr) fn on_abdicate_due(&mut self, ticks: u32, ctx: &mut Context<'_>) {
         if !self.is_normal_primary()
-            || (self.has_no_op_waiting() && !self.delays_a_rebuild())
+            || (self.has_no_op_waiting() && !self.is_stalled_while_idle())
             || self.mutation_applies(Mutation::NeverAbdicates, ctx)
         {
             return;
@@ -79,7 +79,7 @@ impl Replica {
         }
         ctx.emit(ProtocolEvent::Abdicated {
             view: self.view,
-            op: if self.has_no_op_waiting() {
+            op: if self.has_no_op_waiting() && self.delays_a_rebuild() {
                 Op(0)
             } else {
                 self.commit_max.next()
@@ -92,13 +92,17 @@ impl Replica {
         self.phase.acks.is_empty() && self.log.head() < self.journal_limit()
     }
 
-    /// Times a primary's response to a wiped replica. Only the primary can rebuild it, and in an idle group nothing
-    /// else would reveal a hung disk.
-    pub(in crate::vsr) fn watch_rebuild_requests(&mut self, ctx: &mut Context<'_>) {
+    fn is_stalled_while_idle(&self) -> bool {
+        self.delays_a_rebuild() || self.too_few_for_handover().is_some()
+    }
+
+    /// Times the work that only a primary can do, and that is not an op: rebuilding a wiped replica, and beginning a
+    /// change of members. In an idle group, nothing else would reveal a hung disk or a lost quorum.
+    pub(in crate::vsr) fn watch_idle_stall(&mut self, ctx: &mut Context<'_>) {
         if !self.is_normal_primary() {
             return;
         }
-        if self.delays_a_rebuild() {
+        if self.is_stalled_while_idle() {
             if !self.has_abdicated() {
                 self.ensure_abdication_timer();
             }
@@ -130,7 +134,8 @@ impl Replica {
         what: CatchUp,
         position: u64,
     ) {
-        let Some(&ackers) = self.phase.acks.front() else {
+        let ackers = self.phase.acks.front().copied();
+        let Some(ackers) = ackers.or_else(|| self.too_few_for_handover()) else {
             return;
         };
         let is_member = self.members().contains(backup);

@@ -97,13 +97,8 @@ fn backups_keep_their_primary_unless_its_heartbeats_are_held() {
             &format!("v=1&replicas=5&load=0&do=0.warm.1_{holds}_{wipe}"),
         );
         let core = [1, 2, 3, 4].map(ReplicaId);
-        let proof = unreachable_primary(
-            &simulator.cluster,
-            (&core, &core),
-            GROUP_PARTITION_0,
-            Quorums::of(5),
-        );
-        proof.is_some()
+        let (cluster, group) = (&simulator.cluster, GROUP_PARTITION_0);
+        unreachable_primary(cluster, &core, group, cluster.voters(group)).is_some()
     };
     assert!(is_stalled("StartView"));
     assert!(!is_stalled("Commit"), "the backups will change view");

@@ -436,7 +436,7 @@ impl Replica {
                 self.answer_probe(to, answers, ctx);
             }
         }
-        self.watch_rebuild_requests(ctx);
+        self.watch_idle_stall(ctx);
     }
 
     /// The oldest valid incarnation of each replica, from our record and the DoViewChanges.
