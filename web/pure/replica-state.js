@@ -78,7 +78,8 @@ export function roleInTruth(replica, { diagnosis, active_faults: faults, members
   const [role, standing] = [roleOf(replica), membership.roles[replica.id] ?? "member"];
   if (standing === "member" || !replica.up || replica.paused || role === "primary") return role;
   // With a rule disabled, a machine can serve in a configuration that the others have not agreed on.
-  if (configurationOf(replica.view) > membership.configuration && isMemberOf(replica.view, replica.id)) return role;
+  const ahead = configurationOf(replica.view) - membership.configuration;
+  if ((ahead > 0 || (ahead < 0 && diagnosis.may_miscount)) && isMemberOf(replica.view, replica.id)) return role;
   if (standing === "leaving") return membership.members.includes(replica.id) ? role : "removed";
   return standing;
 }

@@ -1,6 +1,6 @@
 /**
- * Reads the engine's view numbers. Once a run has spares or changes its members, a view is packed: bits 25–29 hold the configuration,
- * bits 16–24 the members and bits 0–15 the count. Packed views sort correctly, but must never be printed or taken modulo the replica count.
+ * Reads the engine's view numbers. Once a run has spares or changes its members, one number encodes the configuration (bits 25–29), its
+ * members (bits 16–24) and the view within it (bits 0–15). Such numbers sort correctly. Use these functions to print one or find its primary.
  */
 
 const MEMBERS_SHIFT = 16;

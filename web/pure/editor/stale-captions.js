@@ -43,7 +43,7 @@ const STATE_WORDING = [
   "(R#’s disk is|The disks of LIST are) [a-z -]+",
   "LIST cannot send to LIST",
   "(The links? from LIST to LIST (is|are)|Some links are) ((cut|clogged|delayed|filtered|holding messages)( or )?)+( both ways)?",
-  "No quorum: a (commit|view change) needs # of # replicas? and can get (none|only #)",
+  "No quorum: a (commit|view change) needs # of # (replica|member)s? and can get (none|only #)",
   "No replica knows of a running primary yet",
   "No replica has opened this topic partition: none knows yet that a quorum has fsynced the commit of op #, which created it in the metadata group",
   "LIST (is|are) in a view before view #",
@@ -64,6 +64,8 @@ const STATE_WORDING = [
   "A (reply|request) from [RC]# to [RC]# is in flight",
   "C# (got no reply from R# and is waiting to retry|is trying R#, but the primary is R#)",
   "R# (still has a quorum in view #|is the primary of view # and has a quorum)",
+  "Handover: LIST cannot vote in configuration # before storing its snapshot",
+  "(The change to LIST is waiting for (a primary|LIST to respond|R# to prepare the handover)|R# has # of the # acks? that the handover to LIST needs)( in .+)?",
   "# packets? (is|are) queued on clogged links",
 ];
 /**

@@ -6,6 +6,7 @@ import { codeOf, readStill, stillOf } from "../../pure/share/still.js";
 import { questionsFor } from "../../pure/stage/forecast.js";
 import { narrate } from "../../pure/stage/narration.js";
 import { quorumsBySide, splitOf, splitText } from "../../pure/stage/sides.js";
+import { isMemberOf } from "../../pure/views.js";
 import {
   COMMIT,
   eventsSince,
@@ -56,6 +57,9 @@ const RAW_NAMES = {
   filter: "filter",
   hold: "hold",
 };
+
+/** A spare has normal status too. @param {import("../../pure/types.js").Replica} replica */
+const isServing = ({ status, view, id }) => status === "normal" && isMemberOf(view, id);
 
 /** What a paused page shows. The partition labels take a round trip through a poster code. @param {Run} run @param {Copy} copy */
 export function shownAt(run, copy) {
@@ -158,7 +162,7 @@ function checkFacts({ frame, text }, judge) {
     if (sentence.startsWith("No replica knows"))
       judge(
         "no replica knows of a primary",
-        frame.replicas.every(({ up, paused, status }) => !up || paused || status !== "normal"),
+        frame.replicas.every((replica) => !replica.up || replica.paused || !isServing(replica)),
         sentence,
       );
     const wiped = /^(.*) (?:is|are) wiped/.exec(sentence)?.[1];
@@ -216,12 +220,12 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
         const ops = newCommits(replica);
         return ops.length > 0 && firstEvent(run, previous, COMMIT, (row) => row.replica === replica.id && ops.includes(row.op ?? 0)) !== null;
       });
-    const view = Math.max(...on(frame, undefined).map((replica) => (replica.status === "normal" ? replica.view : 0)));
+    const view = Math.max(...on(frame, undefined).map((replica) => (isServing(replica) ? replica.view : 0)));
     const hasLed = (/** @type {number} */ id, /** @type {Frame} */ since) =>
       !frame.replicas[id].primary && firstEvent(run, since, COMMIT, (row) => row.replica === id) !== null;
     /** @type {(later: Frame, previous: Frame) => boolean} */
     const elects = (later, previous) =>
-      on(later, split?.bridge).some((replica) => replica.view > view && (replica.status === "normal" || hasLed(replica.id, previous)));
+      on(later, split?.bridge).some((replica) => replica.view > view && (isServing(replica) || hasLed(replica.id, previous)));
     if (detail === "can commit")
       return [
         {

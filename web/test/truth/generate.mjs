@@ -76,8 +76,11 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
     maybe(0.2, pick(SETTINGS));
   }
   if (!story) maybe(0.2, "durability=replicated");
+  const changesMembers = !story && replicas > 2 && seed % 10 === 5;
+  const members = changesMembers ? replicas - below(3) : replicas;
+  if (members < replicas) keys.push(`members=${"012345678".slice(0, members)}`);
   if (!story) {
-    const [toCommit, toElect] = [1 + below(replicas), 1 + below(replicas)];
+    const [toCommit, toElect] = [1 + below(members), 1 + below(members)];
     // One quorum alone implies the smallest other that is safe. A pair may be unsafe.
     maybe(0.2, pick([`replication-quorum=${toCommit}`, `view-change-quorum=${toElect}`, `replication-quorum=${toCommit}&view-change-quorum=${toElect}`]));
     maybe(0.15, `regions=${pick([2, 3, "aab"])}&client-regions=${pick([1, 2, 3])}&region-latency=${pick([4, 4, "4-7-10", 40])}`);
@@ -197,8 +200,9 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
     acts.push(...removal.map((act) => `${1 + below(tick)}.${act}`).sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10)));
     if (random() < 0.5) acts.push(`${tick}.crash.0`);
   }
+  const change = () => [random() < 0.2 ? `step-down.${replica()}` : `members.${some(String).sort().join("")}`];
   for (let count = 1 + below(5); count > 0; count -= 1) {
-    for (const step of pick(moves)(replica())) {
+    for (const step of (changesMembers && random() < 0.4 ? change : pick(moves))(replica())) {
       if (typeof step === "number") tick += step;
       else if (!step.includes("PACKET")) acts.push(`${tick}.${step}`);
       else acts.push(`${tick}.${step.replace("PACKET", pick(await packetsAt(link(), tick - 1)) ?? "c0to0.1")}`);

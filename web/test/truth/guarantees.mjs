@@ -3,14 +3,14 @@
 import { statusLine } from "../../pure/stage/status-line.js";
 import { firstEvent, groupOf, holdFaults, isDisturbed, replan, watch } from "./future.mjs";
 
-/** The rules that shrink a quorum. */
-const SMALL_QUORUMS = ["M01", "M02"];
+/** The rules that shrink a quorum, unless it is one replica already. */
+const SMALL_QUORUMS = { M01: "replication", M02: "view_change" };
 const EVENTS_CHECKED = 1500;
 const NO_VIEW_TICKS = 3000;
 
 const idsIn = (text) => (text.match(/(?<=R)\d/g) ?? []).map(Number);
 const disabledRules = (frame) => frame.mutations.filter(({ on }) => on).map(({ id }) => id);
-const hasUnsafeQuorums = ({ quorums, replica_count: count }) => quorums.replication + quorums.view_change <= count;
+const hasUnsafeQuorums = ({ quorums, membership }) => quorums.replication + quorums.view_change <= membership.members.length;
 
 /** Whether a disabled rule, unsafe quorums or a fault outside the model has removed a guarantee. */
 export function isUnsafe(run) {
@@ -21,7 +21,7 @@ export function isUnsafe(run) {
 export function checkGuarantees({ frame, split, labels, text }, run, copy, judge) {
   const line = statusLine(frame)?.text ?? "";
   if (line.includes("always overlap")) {
-    judge("quorums that “always overlap” do", !hasUnsafeQuorums(frame) && !disabledRules(frame).some((id) => SMALL_QUORUMS.includes(id)));
+    judge("quorums that “always overlap” do", !hasUnsafeQuorums(frame) && !disabledRules(frame).some((id) => frame.quorums[SMALL_QUORUMS[id]] > 1));
   }
   const running = frame.replicas.filter(({ up }) => up).length;
   if (/has a quorum/.test(text)) judge("a quorum has its configured size", running >= frame.quorums.replication);
@@ -44,13 +44,15 @@ export function checkGuarantees({ frame, split, labels, text }, run, copy, judge
 function checkCommits(run, frame, judge) {
   const rows = run.events(Math.max(0, frame.next_event - EVENTS_CHECKED), EVENTS_CHECKED).filter(({ group }) => group === groupOf(frame));
   const ackers = new Map();
-  for (const { text, replica, kind, fate, from, to } of rows) {
+  for (const { text, replica, kind, fate, from, to, op } of rows) {
     if (text.startsWith("began a view change")) ackers.set(replica, new Set([replica]));
     if (kind === "PrepareOk" && fate === "delivered") ackers.get(Number(to))?.add(Number(from));
     const [, only, names] = /^committed op \d+: acked (only )?by (.*?)(?:;|, although)/.exec(text) ?? [];
     if (!names || !ackers.has(replica)) continue;
     const isCounted = idsIn(names).every((id) => ackers.get(replica).has(id));
-    judge("a commit names the acks that it counted", isCounted && Boolean(only) === idsIn(names).length < frame.quorums.replication, text);
+    // The frame has only the quorums of the present members.
+    const isMarked = op <= Math.max(0, ...frame.membership.handovers) || Boolean(only) === idsIn(names).length < frame.quorums.replication;
+    judge("a commit names the acks that it counted", isCounted && isMarked, text);
   }
 }
 

@@ -204,12 +204,20 @@ fn member(simulator: &Simulator, id: ReplicaId, group: GroupId, base: View) -> M
     let is_in_view = matches!(status, Status::Normal | Status::ViewChange);
     // A backup learns of a commit late, so the next op to ack follows its primary's commit.
     let primary = simulator.group(core.view().primary(run.cluster.replicas), group);
-    let committed = primary.map_or(Op(0), |it| it.borrow().replica.commit_max());
+    let committed = primary
+        .as_ref()
+        .map_or(Op(0), |it| it.borrow().replica.commit_max());
     let next = committed.max(core.commit_max()).next();
     let needs_checkpoint = next > core.ack_limit();
     let mutations = run.mutations;
     let acks_early = mutations.contains(Mutation::AckBeforeSync);
-    let skips_fsync = mutations.contains(Mutation::AckFromPageCache) || core.acks_from_memory();
+    // Even a `replicated` group acks a handover from disk.
+    let is_handover_next = primary.is_some_and(|it| {
+        let primary = &it.borrow().replica;
+        primary.is_sealed() && primary.log().head() == next
+    }) && !mutations.contains(Mutation::AckHandoverFromMemory);
+    let skips_fsync = mutations.contains(Mutation::AckFromPageCache)
+        || core.acks_from_memory() && !is_handover_next;
     let needs_fsync = !acks_early && !skips_fsync;
     let can_checkpoint = can_fsync && faults.allows(Ability::Allocate);
     let is_disk_blocked =

@@ -149,9 +149,6 @@ pub(super) fn diagnose_with(
     mut named: Vec<Span>,
 ) -> Diagnosis {
     let members = Members::new(simulator, group);
-    let needed = simulator.needed_to_commit(group);
-    let matters = |it| !matches!(it, Process::Replica(id) if !needed.contains(id));
-    named.retain(|it| matters(it.target.0) && matters(it.target.1));
     let wait = longest_wait(simulator, group);
     let waited_ticks = wait.map_or(0, |(_, since)| simulator.tick().0.saturating_sub(since.0));
     let serving = members.serving_primary();
@@ -161,6 +158,13 @@ pub(super) fn diagnose_with(
         true => waited_ticks > stall_threshold_ticks(simulator, group),
         false => waited_ticks > STALL_TICKS,
     };
+    // Once a stall ends, a pending change may go ahead, and need its machines at once.
+    let needed = match is_stalled {
+        true => simulator.needed_machines(),
+        false => simulator.needed_to_commit(group),
+    };
+    let matters = |it| !matches!(it, Process::Replica(id) if !needed.contains(id));
+    named.retain(|it| matters(it.target.0) && matters(it.target.1));
     let view = serving.map_or_else(|| members.newest_view(), |it| it.view);
     let primary = members.primary_of(view);
     let Finding {

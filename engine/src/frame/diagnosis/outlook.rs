@@ -7,6 +7,7 @@ use super::members::Members;
 use super::{Diagnosis, GroupPhase};
 use crate::frame::Prediction;
 use crate::ids::{GroupId, ReplicaId};
+use crate::scenario::fault::Ability;
 use crate::sim::Simulator;
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
@@ -47,6 +48,8 @@ pub(crate) struct Reach {
     /// By replica, as for [`Outlook::running`].
     components: Vec<ReplicaSet>,
     primaries: ReplicaSet,
+    /// The running machines, including those that are not members.
+    running: ReplicaSet,
     quorums: Quorums,
     /// The replication quorum with every rule enabled.
     configured: u8,
@@ -64,7 +67,7 @@ impl Reach {
         let near =
             |id| members.select(&|it| it.is_running && is_open(id, it.id) && is_open(it.id, id));
         let machines = (0..simulator.current_settings().cluster.replicas).map(ReplicaId);
-        let mut components = Vec::from_iter(machines.map(near));
+        let mut components = Vec::from_iter(machines.clone().map(near));
         for through in members.all.iter().map(|it| it.id) {
             let theirs = components[usize::from(through.0)];
             for ours in components.iter_mut().filter(|it| it.contains(through)) {
@@ -74,6 +77,9 @@ impl Reach {
         Self {
             components,
             primaries: members.select(&|it| it.leads && it.status == Some(Status::Normal)),
+            running: machines
+                .filter(|&it| members.can(it, Ability::Run))
+                .collect(),
             quorums: members.quorums,
             configured: members.configured,
             is_lossy: simulator.current_settings().faults.network.loss_per_million > 0,
@@ -115,7 +121,9 @@ impl Reach {
                 }
                 () if is_committing && is_electing => SideVerdict::Elects,
                 () if is_committing => SideVerdict::Commits,
-                () if is_short && (running == 0 || !may_miscount) => SideVerdict::TooFewToCommit,
+                () if is_short && (!self.running.contains(id) || !may_miscount) => {
+                    SideVerdict::TooFewToCommit
+                }
                 () if ahead.unreached.contains(id) => SideVerdict::Unreached,
                 () if ahead.electing.contains(id) => SideVerdict::Quorum,
                 () if quorum.contains(id) && !ahead.is_complete => SideVerdict::Quorum,
