@@ -24,7 +24,7 @@ const LIMITS = [
 ];
 
 /** The tools that are not a fault on one target. The engine lists the others. */
-const GENERAL_TOOLS = Object.entries({ partition: "Partition", heal: "Heal", send: "Send", read: "Read" });
+const GENERAL_TOOLS = Object.entries({ partition: "Partition", heal: "Heal", send: "Send", read: "Read", members: "Change members", "step-down": "Step down" });
 
 /** The form's values, which survive a switch to another view. @type {Record<string, string>} */
 const fields = { goal: "violation", condition: "", budget: "", seconds: "30" };

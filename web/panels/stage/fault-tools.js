@@ -6,6 +6,8 @@ import { figure, shared } from "../panel.js";
 import { controlStyles, FaultPanel, icon, placePopover, popoverStyles } from "./controls.js";
 
 const TOOLBAR = ["crash", "restart", "partition", "clog", "heal", "send", "read"];
+/** Hints for the tools that are only in a replica's menu. @type {Record<string, string>} */
+const MENU_HINTS = { members: "Select a replica to add, remove or replace it.", "step-down": "Select the primary to make it step down." };
 const MENU_WIDTH = 280;
 
 export class FaultTools extends FaultPanel {
@@ -45,6 +47,10 @@ export class FaultTools extends FaultPanel {
       small {
         display: block;
         color: var(--soft);
+      }
+      .bar > small {
+        align-self: center;
+        font-size: 14px;
       }
       @media (max-width: 560px), (820px < width < 1120px) {
         .bar {
@@ -123,6 +129,7 @@ export class FaultTools extends FaultPanel {
       if (id === "fail-region")
         return this.regionActions.map(({ label, hint, act }) => html`<button title=${hint} @click=${() => this.app.hand.act(act)}>${label}</button>`);
       if (id === "members" && !isEmbed) return html`<button @click=${() => store.showDialog("members")}>Change members…</button>`;
+      if (MENU_HINTS[id]) return html`<small>${MENU_HINTS[id]}</small>`;
       const tool = tools.describe(id === "one-way" ? "cut" : id);
       if (!tool) return nothing;
       const { name, label, hint } = tool;
