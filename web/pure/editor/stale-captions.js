@@ -44,7 +44,7 @@ const STATE_WORDING = [
   "LIST cannot send to LIST",
   "(The links? from LIST to LIST (is|are)|Some links are) ((cut|clogged|delayed|filtered|holding messages)( or )?)+( both ways)?",
   "No quorum: a (commit|view change) needs # of # (replica|member)s? and can get (none|only #)",
-  "No replica knows of a running primary yet",
+  "No (replica|member) knows of a running primary yet",
   "No replica has opened this topic partition: none knows yet that a quorum has fsynced the commit of op #, which created it in the metadata group",
   "LIST (is|are) in a view before view #",
   "Timeout: LIST (is|are) waiting for a heartbeat from R#",

@@ -8,6 +8,8 @@
 
 /** Shorter countdowns would be gone before they are read. */
 const COUNTDOWN_TICKS_MIN = 30;
+/** A lookahead that gave up early is still worth reporting if it got this far. */
+const REMEDY_TICKS_MIN = 1000;
 
 /** @param {number} ticks */
 const seconds = (ticks) => `${(Math.ceil(ticks / 10) / 10).toFixed(1)}\u00a0s`;
@@ -25,8 +27,8 @@ export function narrate(frame, { timeline, remedy } = {}) {
     if (isStalling) return { tone: "waiting", text: `${context}A request is waiting.${countdown(frame, timeline)}` };
     return { tone: "ok", text: context + text + queuedText(frame) };
   }
-  const isHealingFutile = diagnosis.is_stalled && remedy?.is_complete && !remedy.recovers;
-  const isPermanent = isHealingFutile && !timeline?.commits.some((at) => at > tick);
+  const isHealingFutile = diagnosis.is_stalled && remedy && !remedy.recovers && (remedy.is_complete || remedy.until - remedy.from >= REMEDY_TICKS_MIN);
+  const isPermanent = isHealingFutile && remedy.is_complete && !timeline?.commits.some((at) => at > tick);
   const outlook =
     (isHealingFutile ? ` Healing brings no commit within ${seconds(remedy.until - remedy.from)}.` : "") + (isPermanent ? "" : countdown(frame, timeline));
   const isStalled = phase === "no-quorum" || isPermanent || (phase === "normal" && diagnosis.is_stalled);

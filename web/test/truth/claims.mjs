@@ -159,10 +159,12 @@ function checkFacts({ frame, text }, judge) {
     const [, waiting = "", id] = /^Timeout: (.*) waiting for a heartbeat from R(\d)/.exec(sentence) ?? [];
     const isSending = id && frame.replicas[Number(id)].primary && !frame.replicas[Number(id)].paused && !frame.replicas[Number(id)].abdicated;
     if (id) judge("no heartbeat arrives", !isSending || ids(waiting).every((to) => raw.some((fault) => fault.endsWith(` ${id}to${to}`))), sentence);
-    if (sentence.startsWith("No replica knows"))
+    const unaware = /^No (replica|member) knows/.exec(sentence)?.[1];
+    const isMeant = (/** @type {number} */ id) => unaware === "replica" || frame.membership.members.includes(id);
+    if (unaware)
       judge(
         "no replica knows of a primary",
-        frame.replicas.every((replica) => !replica.up || replica.paused || !isServing(replica)),
+        frame.replicas.every((replica) => !replica.up || replica.paused || !isMeant(replica.id) || !isServing(replica)),
         sentence,
       );
     const wiped = /^(.*) (?:is|are) wiped/.exec(sentence)?.[1];
@@ -224,8 +226,7 @@ function checkQuorums({ frame, split, labels, text }, copy, judge) {
     const hasLed = (/** @type {number} */ id, /** @type {Frame} */ since) =>
       !frame.replicas[id].primary && firstEvent(run, since, COMMIT, (row) => row.replica === id) !== null;
     /** @type {(later: Frame, previous: Frame) => boolean} */
-    const elects = (later, previous) =>
-      on(later, split?.bridge).some((replica) => replica.view > view && (isServing(replica) || hasLed(replica.id, previous)));
+    const elects = (later, previous) => on(later, split?.bridge).some((replica) => replica.view > view && (isServing(replica) || hasLed(replica.id, previous)));
     if (detail === "can commit")
       return [
         {

@@ -102,6 +102,14 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
     65,
     /R0 still has a quorum/,
   ],
+  ["a handover that hung disks cannot ack", "story=m85&act=175.cut.0314-2", 180, /R1 and R2 are hung\.(?!.*has a quorum)/],
+  [
+    "a stall that healing does not end, in a cluster too busy to run far ahead",
+    "seed=8005156&replicas=6&clients=2&faults=swarm-4&view-change-quorum=6&retry-to=all&act=124.filter.3to5.Prepare.op2_149.crash.2_154.wipe.2_225.restart.2_362.crash.0_363.corrupt.0.op4.both_368.restart.0",
+    2554,
+    /Healing brings no commit within 1\d/,
+  ],
+  ["an old member that has missed the handover", "story=swap&act=133.crash.4_133.crash.3_133.crash.0", 140, /No member knows/],
   ["a story that acts later", "seed=211&story=a1", 633, /in 9\.[89] s/],
   ["a bridge that is primary", "replicas=5&act=100.cut.04-12_110.crash.0_120.crash.1", 2000, /R3/, ["has quorum", "has quorum"]],
   [

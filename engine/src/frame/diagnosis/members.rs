@@ -97,6 +97,14 @@ impl<'a> Members<'a> {
         selected.map(|it| it.id).collect()
     }
 
+    /// What to call one of them, so that a statement about all of them leaves out the spares.
+    pub(super) fn noun(&self) -> &'static str {
+        match self.all.len() < self.simulator.nodes().len() {
+            true => "member",
+            false => "replica",
+        }
+    }
+
     pub(super) fn primary_of(&self, view: View) -> &Member {
         let count = self.simulator.current_settings().cluster.replicas;
         let primary = self.all.iter().find(|it| it.id == view.primary(count));

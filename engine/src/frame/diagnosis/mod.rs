@@ -245,9 +245,7 @@ fn no_quorum(members: &Members, missing: &Missing) -> Finding {
         0 => "none".into(),
         _ => format!("only {have}"),
     };
-    let has_spares = count < members.simulator.nodes().len();
-    let noun = if has_spares { "member" } else { "replica" };
-    let all = crate::trace::labels::count(count as u64, noun);
+    let all = crate::trace::labels::count(count as u64, members.noun());
     let text = format!("No quorum: a {what} needs {need} of {all} and can get {have}.");
     Finding::waiting(GroupPhase::NoQuorum, WaitCause::NoQuorum, text)
 }

@@ -113,7 +113,7 @@ impl Members<'_> {
                      fsynced the commit of op {}, which created it in the metadata group.",
                     self.group.created_by()
                 ),
-                true => "No replica knows of a running primary yet. ".into(),
+                true => format!("No {} knows of a running primary yet.", self.noun()),
                 false => are(behind, &format!("in a view before view {view}")),
             };
             let text = text.trim_end().into();
