@@ -305,13 +305,15 @@ pub enum Message {
         wanted: View,
         /// Whether the metadata group already has that configuration, so that the receiver must want it too.
         is_decided: bool,
+        /// Changes whenever the sender restarts or its wish changes.
+        nonce: u64,
     },
     /// Reports the sender's durable view: to a peer that pinged or is in a later configuration, or to a client that
     /// should turn to that view's primary.
     #[non_exhaustive]
     Pong {
-        /// The `wanted` of the Ping, or zero.
-        answers: View,
+        /// The nonce of the Ping, or zero.
+        nonce: u64,
         /// One bit for each machine that has recently answered the sender's own Pings.
         ready: u16,
     },
@@ -421,10 +423,15 @@ impl Message {
             } => mix(mix(mix(hash, session.0), request.0), *rejection as u64),
             Self::Commit { commit_max } => mix(hash, commit_max.0),
             Self::CommitSynced { synced, stable } => mix(mix(hash, synced.0), stable.0),
-            Self::Ping { wanted, is_decided } => {
-                mix(mix(hash, wanted.0.into()), 1 + u64::from(*is_decided))
-            }
-            Self::Pong { answers, ready } => mix(mix(hash, answers.0.into()), (*ready).into()),
+            Self::Ping {
+                wanted,
+                is_decided,
+                nonce,
+            } => mix(
+                mix(mix(hash, wanted.0.into()), u64::from(*is_decided)),
+                *nonce,
+            ),
+            Self::Pong { nonce, ready } => mix(mix(hash, *nonce), (*ready).into()),
             Self::StartViewChange | Self::RequestRebuild => hash,
             Self::RebuildAnswer {
                 answers,

@@ -306,8 +306,12 @@ impl Replica {
             Message::RebuildAnswer { leads, lives, .. } => {
                 self.on_rebuild_answer(sender, (leads, false), &lives, ctx);
             }
-            Message::Ping { wanted, is_decided } => self.on_ping(sender, wanted, is_decided, ctx),
-            Message::Pong { answers, ready } => self.on_pong(sender, answers, ready, ctx),
+            Message::Ping {
+                wanted,
+                is_decided,
+                nonce,
+            } => self.on_ping(sender, wanted, is_decided, nonce, ctx),
+            Message::Pong { nonce, ready } => self.on_pong(sender, nonce, ready, ctx),
             // The gate admits none of these from a replica.
             Message::Request(_)
             | Message::Reply(_)

@@ -163,6 +163,15 @@ fn only_the_primary_can_rebuild_a_wiped_machine_that_is_being_added() {
 }
 
 #[test]
+fn a_delayed_answer_to_a_withdrawn_request_does_not_make_a_dead_machine_ready() {
+    play(
+        "replicas=4&members=012&load=0",
+        "0.warm.1_a0.hold.3to012.Commit_a0.members.013_a30.members.012_a1.crash.3_a1.members.013_a5.release.3to012\
+        _a100.expect-not-config-2.0.meta",
+    );
+}
+
+#[test]
 fn refusals_say_why() {
     let mut sim = simulation_from_url(
         "v=1&replicas=5&members=012&replication-quorum=2&view-change-quorum=2\

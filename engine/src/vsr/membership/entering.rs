@@ -180,15 +180,21 @@ impl Replica {
         if sender.view < self.view {
             self.offer_configuration(sender.replica, ctx);
         } else {
-            self.send_pong(sender.replica, View(0), ctx);
+            self.send_pong(sender.replica, 0, ReplicaSet::NONE, ctx);
         }
     }
 
     /// A wiped machine stays silent, because it is not ready and must not enter.
-    pub(super) fn send_pong(&self, to: ReplicaId, answers: View, ctx: &mut Context<'_>) {
+    pub(super) fn send_pong(
+        &self,
+        to: ReplicaId,
+        nonce: u64,
+        ready: ReplicaSet,
+        ctx: &mut Context<'_>,
+    ) {
         if !self.is_rebuilding() && !self.durable.rebuilding {
-            let ready = self.answered_recently(&self.membership.ready).bits();
-            let (view, message) = (self.durable.view, Message::Pong { answers, ready });
+            let ready = ready.bits();
+            let (view, message) = (self.durable.view, Message::Pong { nonce, ready });
             ctx.effects.push(Effect::SendReplica { to, view, message });
         }
     }
@@ -223,8 +229,7 @@ impl Replica {
         if (self.is_spare() || self.membership.left_at.is_some_and(is_recent))
             && !self.is_rebuilding()
         {
-            let (answers, ready) = (View(0), 0);
-            let (view, message) = (self.view, Message::Pong { answers, ready });
+            let (view, message) = (self.view, Message::Pong { nonce: 0, ready: 0 });
             ctx.effects.push(Effect::SendClient { to, view, message });
         }
     }

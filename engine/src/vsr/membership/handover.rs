@@ -1,7 +1,7 @@
 //! Ending a configuration: the wish for other members, the check that they are ready, and the handover op.
 
 use super::history;
-use crate::digest::checksum_bytes;
+use crate::digest::{checksum_bytes, mix};
 use crate::ids::{ClientId, Op, ReplicaId, RequestNumber, View};
 use crate::vsr::entry::Operation;
 use crate::vsr::message::{Message, Request};
@@ -34,7 +34,7 @@ impl Replica {
     }
 
     /// Whether the members are about to change, or may be.
-    pub(super) fn expects_change(&self) -> bool {
+    fn expects_change(&self) -> bool {
         self.has_wish()
             || self.membership.wish.requested.configuration() > self.view.configuration()
     }
@@ -46,6 +46,7 @@ impl Replica {
         }
         if wish != known {
             self.membership.wish = wish;
+            self.membership.wish_changes += 1;
             self.membership.ready = LeaveVotes::default();
             self.membership.reported_ready = LeaveVotes::default();
             self.send_pings(self.is_normal_primary(), ctx);
@@ -104,8 +105,26 @@ impl Replica {
             peers = peers.union(wanted.members(self.config.replica_count));
         }
         if !self.is_rebuilding() && self.durable.view == self.view {
-            self.send_to_each(peers, &Message::Ping { wanted, is_decided }, ctx);
+            let nonce = self.ping_nonce();
+            self.send_to_each(
+                peers,
+                &Message::Ping {
+                    wanted,
+                    is_decided,
+                    nonce,
+                },
+                ctx,
+            );
         }
+    }
+
+    /// Ties a Pong to the present wish. A machine that answered an earlier request for the same members may have been
+    /// switched off or wiped since.
+    fn ping_nonce(&self) -> u64 {
+        mix(
+            mix(1, self.incarnation.0.into()),
+            self.membership.wish_changes,
+        )
     }
 
     pub(in crate::vsr) fn on_ping(
@@ -113,6 +132,7 @@ impl Replica {
         sender: Sender,
         wanted: View,
         is_decided: bool,
+        nonce: u64,
         ctx: &mut Context<'_>,
     ) {
         if is_decided {
@@ -125,18 +145,22 @@ impl Replica {
                 ctx,
             );
         }
-        self.send_pong(sender.replica, wanted, ctx);
+        let ready = match self.has_wish() && self.membership.wish.view == wanted {
+            true => self.answered_recently(&self.membership.ready),
+            false => ReplicaSet::NONE,
+        };
+        self.send_pong(sender.replica, nonce, ready, ctx);
         self.on_configuration_reported(sender, ctx);
     }
 
     pub(in crate::vsr) fn on_pong(
         &mut self,
         sender: Sender,
-        answers: View,
+        nonce: u64,
         ready: u16,
         ctx: &mut Context<'_>,
     ) {
-        if answers == self.membership.wish.view {
+        if nonce == self.ping_nonce() {
             let now = self.timers.now();
             self.membership.ready.record(sender.replica, now);
             for machine in ReplicaSet::from_bits(ready)
@@ -150,14 +174,9 @@ impl Replica {
     }
 
     /// The answers to Pings for the wish that are no older than the heartbeat timeout.
-    pub(super) fn answered_recently(&self, answers: &LeaveVotes) -> ReplicaSet {
+    fn answered_recently(&self, answers: &LeaveVotes) -> ReplicaSet {
         let ticks = self.knobs.heartbeat_wait_ticks + self.knobs.probe_ticks;
-        let recent = answers.unexpired(self.timers.now(), ticks);
-        if self.expects_change() {
-            recent
-        } else {
-            ReplicaSet::NONE
-        }
+        answers.unexpired(self.timers.now(), ticks)
     }
 
     /// The machines that respond to this one, and itself.

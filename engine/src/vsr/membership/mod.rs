@@ -40,6 +40,7 @@ use crate::vsr::replica_set::ReplicaSet;
 #[derive(Debug, Default)]
 pub(super) struct Membership {
     wish: Wish,
+    wish_changes: u64,
     /// When each machine last answered a Ping for the wish.
     ready: LeaveVotes,
     /// When another machine last reported such an answer.

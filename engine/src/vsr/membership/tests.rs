@@ -121,8 +121,7 @@ fn a_spare_gets_no_message_and_redirects_clients() {
     cluster.run(100);
     assert!(cluster.sent.iter().all(|it| it.0 < 3 && it.1 < 3));
     cluster.write(3, 0);
-    let (answers, ready) = (View(0), 0);
-    let redirect = (3, ClientId(0), Message::Pong { answers, ready });
+    let redirect = (3, ClientId(0), Message::Pong { nonce: 0, ready: 0 });
     assert_eq!(cluster.client_messages.last(), Some(&redirect));
     cluster.inject(3, 1, View::pack(1, 0b111).0, Message::StartViewChange);
     assert_eq!(
