@@ -5,7 +5,8 @@
 //! only ever sees one fixed set of members.
 //!
 //! - `configuration`: the members and quorums of a view.
-//! - `handover`: the primary waits until the machines are ready, and prepares the handover.
+//! - `readiness`: the primary pings the machines until they are ready.
+//! - `handover`: it prepares the handover.
 //! - `entering`: a replica leaves its configuration, and brings other machines and clients along.
 //! - `gate`: which messages count between configurations, and from or to a spare.
 //! - `history`: the executed handovers, which are part of every snapshot.
@@ -27,6 +28,7 @@ mod entering;
 mod gate;
 mod handover;
 mod history;
+mod readiness;
 
 pub(super) use entering::is_beyond;
 pub use handover::Wish;
