@@ -3,6 +3,8 @@
 use crate::run::{Simulation, VerdictKind};
 use crate::testing::{assert_verdict, filter_map_events, simulation_from_url};
 use crate::trace::EventKind;
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::reason::Ignored;
 
 /// Plays a script to its end and quiesces. No acknowledged write may be lost, and the history must be linearizable.
 fn play(settings: &str, script: &str) -> Simulation {
@@ -169,6 +171,32 @@ fn a_delayed_answer_to_a_withdrawn_request_does_not_make_a_dead_machine_ready() 
         "0.warm.1_a0.hold.3to012.Commit_a0.members.013_a30.members.012_a1.crash.3_a1.members.013_a5.release.3to012\
         _a100.expect-not-config-2.0.meta",
     );
+}
+
+#[test]
+fn a_new_member_ignores_a_start_view_that_is_older_than_its_snapshot() {
+    let mut sim = simulation_from_url(
+        "v=1&seed=39026483&replicas=5&clients=7&delay-mean=1&load=0&retry=8&heartbeat=7&prepare-resend=4&probe=13\
+        &pipeline=4&slots=16&shards=4&retry-to=all&act=70.members.234_79.members.01234_90.write.c0.to4\
+        _94.delay.0124to3.72_94.write.c1.to4_140.cut.34-12_141.join.14-023_145.write.c1.to4_149.write.c0.to0\
+        _167.delay.0124to3.0_173.crash.4_174.restart.4",
+    );
+    sim.advance_ticks(210);
+    assert_eq!(sim.violations(), []);
+    let ignored = filter_map_events(&sim, |event| match event.kind {
+        EventKind::Noted {
+            note:
+                ProtocolEvent::MessageIgnored {
+                    reason: Ignored::NothingNew { head, ours },
+                    ..
+                },
+            ..
+        } => Some((event.tick.0, head.0, ours.0)),
+        _ => None,
+    });
+    assert!(ignored.contains(&(203, 14, 16)), "{ignored:?}");
+    sim.quiesce();
+    assert_verdict(&sim, VerdictKind::Converged);
 }
 
 #[test]

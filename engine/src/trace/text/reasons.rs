@@ -345,9 +345,7 @@ fn ignore_reason(reason: &Ignored) -> String {
         Ignored::Duplicate { op } => format!("op {op} is already in the log"),
         Ignored::StaleAck { op } => format!("op {op} is not waiting for that ack"),
         Ignored::NothingNew { head, ours } => {
-            format!(
-                "that view's log is already installed, and op {head} is not past the head, op {ours}"
-            )
+            format!("it ends at op {head}, and the local log of that view reaches op {ours}")
         }
         Ignored::OtherIncarnation {
             answers: Incarnation(0),

@@ -135,7 +135,7 @@ fn describes_ignored_messages_and_rejected_requests() {
             Decision | 1 ignored R0's StartView: a different entry is expected at op 9
             Decision | 1 ignored R0's StartView: op 9 is already in the log
             Decision | 1 ignored R0's StartView: op 9 is not waiting for that ack
-            Decision | 1 ignored R0's StartView: that view's log is already installed, and op 4 is not past the head, op 6
+            Decision | 1 ignored R0's StartView: it ends at op 4, and the local log of that view reaches op 6
             Decision | 1 ignored R0's StartView: it is not a reply to a probe from this incarnation (3)
             Decision | 1 ignored R0's StartView: it was meant for incarnation 2, and this is incarnation 3
             Decision | 1 ignored R0's StartView: a recovering replica cannot be pulled into a view change
