@@ -73,7 +73,7 @@ test("Search reaches a goal by changing the members", async () => {
   await person.open(`${SPARES}&at=100`, "?view=fuzz");
   const panel = person.page.getByRole("region", { name: "Search from here" });
   await panel.getByLabel("Goal").selectOption("");
-  await panel.getByLabel("Condition").fill("r3-member");
+  await panel.getByRole("textbox", { name: "Condition" }).fill("r3-member");
   await panel.getByText("Tools:").click();
   await panel.getByLabel("Change members").check();
   await panel.getByRole("button", { name: "Search" }).click();
