@@ -375,16 +375,19 @@ fn planned_ends_of_a_view_are_measured_like_a_crash_and_take_less() {
     let failover = |action: &str| {
         let link = format!("{QUICK}&load=1&replicas=5&members=012&act=100.{action}");
         let link = link.replacen("&load=0.1", "", 1);
-        let experiment = Experiment::new(&link, "clients=2", "1", "").unwrap();
-        experiment.measure(0).unwrap().failover.unwrap()
+        let experiment = Experiment::new(&link, "clients=2", "10", "").unwrap();
+        // One message that must be resent can double a run's time, so single runs overlap.
+        let mut total = 0;
+        for index in 0..10 {
+            let ticks = experiment.measure(index).unwrap().failover.unwrap();
+            assert!(0 < ticks && ticks != NEVER, "{action}");
+            total += ticks;
+        }
+        total
     };
     let crash = failover("crash.0");
-    assert!(crash != NEVER);
     for action in ["step-down.0", "members.013", "members.123"] {
         let ticks = failover(action);
-        assert!(
-            0 < ticks && ticks < crash,
-            "{action}: {ticks}, crash: {crash}"
-        );
+        assert!(ticks < crash, "{action}: {ticks}, crash: {crash}");
     }
 }
