@@ -16,7 +16,7 @@ use crate::vsr::view_change::lagging_primary::PrimaryLag;
 #[derive(Default)]
 pub(super) struct Phase {
     // Voting to leave the view.
-    pub(super) leave_votes: LeaveVotes,
+    pub(super) leave_votes: LastSeen,
     pub(super) own_vote: OwnVote,
     /// The incarnation in which the current primary last sent us a StartView, Prepare or heartbeat.
     pub(super) primary_incarnation: Incarnation,
@@ -91,18 +91,18 @@ impl ViewChangeStage {
     }
 }
 
-/// The StartViewChange votes for the current view, as the tick of each sender's latest vote.
+/// For each replica, the tick of its latest message of some kind, such as a vote.
 #[derive(Debug, Default)]
-pub(super) struct LeaveVotes {
-    voted_at: [Option<u64>; crate::ids::REPLICAS_MAX as usize],
+pub(super) struct LastSeen {
+    seen_at: [Option<u64>; crate::ids::REPLICAS_MAX as usize],
 }
 
-impl LeaveVotes {
-    /// Returns the senders whose vote has not expired.
+impl LastSeen {
+    /// Returns the replicas whose latest message is more recent than `expiry_ticks`.
     pub(super) fn unexpired(&self, now: u64, expiry_ticks: u32) -> ReplicaSet {
         let mut set = ReplicaSet::default();
-        for (replica, voted_at) in (0_u8..).map(ReplicaId).zip(self.voted_at) {
-            if voted_at.is_some_and(|voted_at| now < voted_at + u64::from(expiry_ticks)) {
+        for (replica, seen_at) in (0_u8..).map(ReplicaId).zip(self.seen_at) {
+            if seen_at.is_some_and(|seen_at| now < seen_at + u64::from(expiry_ticks)) {
                 set.insert(replica);
             }
         }
@@ -110,10 +110,10 @@ impl LeaveVotes {
     }
 
     pub(super) fn record(&mut self, from: ReplicaId, now: u64) {
-        self.voted_at[usize::from(from.0)] = Some(now);
+        self.seen_at[usize::from(from.0)] = Some(now);
     }
 
     pub(super) fn withdraw(&mut self, from: ReplicaId) {
-        self.voted_at[usize::from(from.0)] = None;
+        self.seen_at[usize::from(from.0)] = None;
     }
 }

@@ -6,7 +6,7 @@ use crate::ids::{ClientId, Op, ReplicaId, RequestNumber, View};
 use crate::vsr::entry::Operation;
 use crate::vsr::message::Request;
 use crate::vsr::mutation::Mutation;
-use crate::vsr::phase::LeaveVotes;
+use crate::vsr::phase::LastSeen;
 use crate::vsr::replica::{Context, Replica};
 
 /// A configuration that a group should change to. It has no effect once the group has reached that number, so it can be
@@ -45,8 +45,8 @@ impl Replica {
         if wish != known {
             self.membership.wish = wish;
             self.membership.wish_changes += 1;
-            self.membership.ready = LeaveVotes::default();
-            self.membership.reported_ready = LeaveVotes::default();
+            self.membership.ready = LastSeen::default();
+            self.membership.reported_ready = LastSeen::default();
             self.send_pings(self.is_normal_primary(), ctx);
             self.watch_idle_stall(ctx);
         }

@@ -35,7 +35,7 @@ pub use handover::Wish;
 pub(super) use history::Handovers;
 
 use crate::ids::{REPLICAS_MAX, View};
-use crate::vsr::phase::LeaveVotes;
+use crate::vsr::phase::LastSeen;
 use crate::vsr::replica_set::ReplicaSet;
 
 /// A replica's part in changes of members. None of it is durable.
@@ -44,15 +44,15 @@ pub(super) struct Membership {
     wish: Wish,
     wish_changes: u64,
     /// When each machine last answered a Ping for the wish.
-    ready: LeaveVotes,
+    ready: LastSeen,
     /// When another machine last reported such an answer.
-    reported_ready: LeaveVotes,
+    reported_ready: LastSeen,
     /// The members that have yet to report that they have entered our configuration.
     unconfirmed: ReplicaSet,
     /// The machines to offer our snapshot to, once it is durable.
     to_tell: ReplicaSet,
     /// When each machine in another configuration was last told of ours.
-    told: LeaveVotes,
+    told: LastSeen,
     /// The view in which each machine last offered a snapshot of a later configuration.
     offered_in: [View; REPLICAS_MAX as usize],
     /// When this replica last ended a view without a fault. For a while, clients may still take it for the primary.

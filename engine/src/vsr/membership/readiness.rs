@@ -4,7 +4,7 @@ use super::Wish;
 use crate::digest::mix;
 use crate::ids::View;
 use crate::vsr::message::Message;
-use crate::vsr::phase::LeaveVotes;
+use crate::vsr::phase::LastSeen;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::timeout::Timer;
@@ -104,7 +104,7 @@ impl Replica {
     }
 
     /// The answers to Pings for the wish that are no older than the heartbeat timeout.
-    fn answered_recently(&self, answers: &LeaveVotes) -> ReplicaSet {
+    fn answered_recently(&self, answers: &LastSeen) -> ReplicaSet {
         let ticks = self.knobs.heartbeat_wait_ticks + self.knobs.probe_ticks;
         answers.unexpired(self.timers.now(), ticks)
     }

@@ -18,7 +18,7 @@ use crate::ids::{Op, View};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::EnterCause;
 use crate::vsr::mutation::Mutation;
-use crate::vsr::phase::{LeaveVotes, OwnVote, Phase};
+use crate::vsr::phase::{LastSeen, OwnVote, Phase};
 use crate::vsr::recovery::earlier_acks::EarlierAcks;
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
@@ -149,7 +149,7 @@ impl Replica {
         self.status = Status::Normal;
         self.normal_since = self.timers.now();
         self.phase.own_vote = OwnVote::NotCast;
-        self.phase.leave_votes = LeaveVotes::default();
+        self.phase.leave_votes = LastSeen::default();
         self.timers.stop(Timer::ViewChangeWait);
         self.timers.stop(Timer::StartViewChangeResend);
         self.emit_became_normal(ctx);
