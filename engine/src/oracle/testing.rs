@@ -13,15 +13,30 @@ use crate::ids::{
     RequestNumber, Tick, View,
 };
 use crate::trace::{Event, EventKind, PacketOutcome};
-use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Status, Superblock, Timer};
 use crate::vsr::message::{
     DoViewChange, DvcEntry, Frame, Header, Message, Operation, Prepare, Reply, Vote,
 };
 use crate::vsr::quorum::Quorums;
+use crate::vsr::{Replica, ReplicaConfig, ReplicaSet};
 
 pub(super) const GROUP: GroupId = GROUP_PARTITION_0;
+
+/// A cluster whose disks the checkers can read.
+pub(super) fn formatted(replica_count: u8) -> FakeCluster {
+    let mut world = FakeCluster::new(replica_count);
+    let config = |replica| ReplicaConfig {
+        replica: ReplicaId(replica),
+        replica_count,
+        group: GROUP,
+    };
+    world.logs.superblocks = (0..replica_count)
+        .map(config)
+        .map(Replica::format)
+        .collect();
+    world
+}
 
 /// Returns the next header: a registration if `session` is zero, otherwise a state machine op.
 pub(super) fn next_header(before: Option<&Header>, session: u64, request: u64) -> Header {

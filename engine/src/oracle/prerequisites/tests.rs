@@ -1,29 +1,13 @@
 //! Each step is a violation on a disk that lacks its prerequisite, and passes on one that has it.
 
 use super::*;
-use crate::oracle::testing::{FakeCluster, GROUP, chain, do_view_change, fork};
+use crate::oracle::testing::{FakeCluster, chain, do_view_change, fork, formatted};
 use crate::trace::EventKind;
-use crate::vsr::Replica;
-use crate::vsr::ReplicaConfig;
 use crate::vsr::events::protocol::AckDurability;
 use crate::vsr::message::{Header, StartView, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 
 const NEW: Incarnation = Incarnation(1);
-
-fn formatted(replica_count: u8) -> FakeCluster {
-    let mut world = FakeCluster::new(replica_count);
-    let config = |replica| ReplicaConfig {
-        replica: ReplicaId(replica),
-        replica_count,
-        group: GROUP,
-    };
-    world.logs.superblocks = (0..replica_count)
-        .map(config)
-        .map(Replica::format)
-        .collect();
-    world
-}
 
 fn violations(mut world: FakeCluster) -> Vec<String> {
     world.tick();

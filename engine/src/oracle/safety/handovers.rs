@@ -4,7 +4,8 @@
 //! - I7: a primary whose log ends with a handover rebuilds no wiped replica.
 //! - I8: a configuration has one set of members, and only they vote and ack.
 //! - I11: a handover is acked from disk, and a vote in the next configuration needs a checkpoint at or after it.
-//! - I16: a primary does not hand over to machines that are down and have never responded.
+//! - I16: a primary does not hand over to machines that are down, and have never responded to it or to a peer that then
+//!   responded to it.
 //!
 //! There are no exceptions, except that I11 does not count injected damage against a replica.
 
@@ -32,8 +33,10 @@ pub(in crate::oracle) struct Handovers {
     entries: Vec<Checksum>,
     /// For each replica, the view in which it prepared or started with a handover as its last op.
     sealed_in: [Option<View>; REPLICAS_MAX as usize],
-    /// For each replica, the machines that a chain of Pongs has ever told it of.
+    /// For each replica, the machines that have ever sent it a Pong.
     responded: [ReplicaSet; REPLICAS_MAX as usize],
+    /// The same, and the machines that had sent one to those.
+    heard_of: [ReplicaSet; REPLICAS_MAX as usize],
     unchecked: Vec<(ReplicaId, Step)>,
     /// The replicas that were reported as voting without being members, since they would go on doing so.
     intruders: ReplicaSet,
@@ -85,8 +88,10 @@ impl Handovers {
         match frame.message {
             Message::Pong { .. } => {
                 let known = self.responded[usize::from(replica.0)].with(replica);
-                if let Some(theirs) = self.responded.get_mut(usize::from(to.0)) {
+                let to = usize::from(to.0);
+                if let Some(theirs) = self.heard_of.get_mut(to) {
                     *theirs = theirs.union(known);
+                    self.responded[to].insert(replica);
                 }
             }
             Message::RebuildAnswer { leads: true, .. }
@@ -210,7 +215,7 @@ impl Handovers {
                     let new = sizes.members(first);
                     let absent = new
                         .intersection(down)
-                        .without(self.responded[usize::from(replica.0)]);
+                        .without(self.heard_of[usize::from(replica.0)]);
                     if new.without(absent).len() >= sizes.quorums(first).for_core(new.len()) {
                         continue;
                     }
@@ -224,5 +229,37 @@ impl Handovers {
             };
             report_false_claim(replica, (invariant, &reason), report);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::oracle::testing::formatted;
+    use crate::vsr::events::protocol::ProtocolEvent;
+
+    /// Counts the violations when `primary` hands over to R0 alone, which is down, and whose Pong has gone round the ring.
+    fn violations_after_handover_by(primary: u8) -> u64 {
+        let mut world = formatted(4);
+        for replica in 0..3 {
+            world.send(replica, 0, Message::Pong { nonce: 1, ready: 0 });
+        }
+        world.crash(0);
+        let (op, checksum, first) = (Op(1), Checksum(1), View::pack(2, 0b1));
+        world.protocol_event(
+            primary,
+            ProtocolEvent::HandoverPrepared {
+                op,
+                checksum,
+                first,
+            },
+        );
+        world.tick();
+        world.violation_count(Invariant::Availability)
+    }
+
+    #[test]
+    fn readiness_may_be_relayed_once() {
+        assert_eq!([1, 2, 3].map(violations_after_handover_by), [0, 0, 1]);
     }
 }
