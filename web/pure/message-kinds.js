@@ -80,10 +80,12 @@ export function isAnswer(kind) {
 /**
  * @param {number} kind
  * @param {number} op -1 for none
+ * @param {string | null} to the receiver, such as `1` or `c0`
  * @returns {string} `Prepare 7`
  */
-export function packetText(kind, op) {
-  const name = KINDS[kind] ?? "message";
+export function packetText(kind, op, to) {
+  // A redirect shares its kind with heartbeats, which no client gets.
+  const name = classOf(kind) === "heartbeat" && to?.startsWith("c") ? "Redirect" : (KINDS[kind] ?? "message");
   return isAboutOp(kind) && op >= 0 ? `${name} ${op}` : name;
 }
 

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CLIENT_KINDS, classOf, KINDS, REPLICA_KINDS } from "../pure/message-kinds.js";
+import { CLIENT_KINDS, classOf, KINDS, packetText, REPLICA_KINDS } from "../pure/message-kinds.js";
 import { violatedProperties } from "../pure/violations.js";
 import { dist } from "../tools/server.mjs";
 import { storyParser } from "../tools/story-files.mjs";
@@ -16,6 +16,10 @@ test("every kind is said by clients, to them, or between replicas", () => {
   const { up, down } = CLIENT_KINDS;
   assert.deepEqual([...up, ...down, ...REPLICA_KINDS].sort(), [...KINDS].sort());
   for (const kind of [...up, ...down]) assert.equal(classOf(/** @type {readonly string[]} */ (KINDS).indexOf(kind)), "client");
+});
+
+test("a redirect is not labelled as a heartbeat", () => {
+  assert.deepEqual(["1", "c0"].map((to) => packetText(KINDS.indexOf("Commit"), -1, to)), ["Commit", "Redirect"]);
 });
 
 test("a property that broke again and again is told once, with its first violation and a count", () => {

@@ -344,7 +344,7 @@ export class Inspector extends Panel {
     const view = packet.from.startsWith("c") ? "" : `view ${viewText(packet.view)}`;
     const kind = KINDS[packet.kind] ?? "";
     return html`<section class=${hueOf(packet.view)}>
-        <h2>${packetText(packet.kind, packet.op)} ${view === "" ? nothing : html`<span class="tag">${view}</span>`}</h2>
+        <h2>${packetText(packet.kind, packet.op, packet.to)} ${view === "" ? nothing : html`<span class="tag">${view}</span>`}</h2>
         <dl class="num">
           <dt>from, to</dt>
           <dd>${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}, packet #${packet.number}</dd>

@@ -147,7 +147,13 @@ export function placeNames(placed, layout, taken, { isAlwaysNamed = () => false,
     const namesAll = isRoomy && classOf(kind) !== "heartbeat" && !packet.isStopped && names.length < NAMES_MAX;
     if (!isAlwaysNamed(packet) && (packet.isQueued || !(namesAll || names.every((other) => other.packet.kind !== kind)))) continue;
     const isLeftwards = placeOf(layout, to).x < placeOf(layout, from).x - layout.radius;
-    const name = placeLabel(isEntry ? KINDS[kind] : packetText(kind, packet.op), sprite, layout, taken, sideOf(packet) ?? (isEntry ? 2 : Number(isLeftwards)));
+    const name = placeLabel(
+      isEntry ? KINDS[kind] : packetText(kind, packet.op, to),
+      sprite,
+      layout,
+      taken,
+      sideOf(packet) ?? (isEntry ? 2 : Number(isLeftwards)),
+    );
     if (name) names.push({ packet, ...name });
   }
   return names;

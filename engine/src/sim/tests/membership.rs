@@ -303,3 +303,14 @@ mod reports {
         );
     }
 }
+
+#[test]
+fn a_redirect_is_described_as_one() {
+    let sim = play(
+        "load=0",
+        "0.warm.1_a0.step-down.0_a0.write.c0.to0_a0.expect-reply",
+    );
+    let rows = sim.record().recorder().rows(0, usize::MAX, 3);
+    let redirect = "sent to C0: Redirect to R1, the primary of view 1";
+    assert!(rows.iter().any(|row| row.text.contains(redirect)));
+}

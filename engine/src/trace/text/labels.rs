@@ -1,7 +1,7 @@
 //! Shared labels for processes, op ranges and messages.
 
 use super::login;
-use crate::ids::{GROUP_METADATA, GroupId, Op, REPLICAS_MAX, View};
+use crate::ids::{GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, View};
 use crate::machine::codec::Answer;
 use crate::scenario::MessageText;
 pub(crate) use crate::scenario::words::{count, list, numeral, process, request, ticks};
@@ -129,6 +129,10 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
             )
         }
         Message::Ping { .. } => format!("Ping from configuration {}", view.configuration()),
+        Message::Pong { .. } if matches!(frame.to, Process::Client(_)) => format!(
+            "Redirect to R{}, the primary of view {view}",
+            view.primary(frame.replica_count)
+        ),
         Message::Pong { .. } => format!("Pong from view {view}"),
         Message::StartViewChange => format!("StartViewChange to leave view {view}"),
         Message::DoViewChange(vote) => format!(
