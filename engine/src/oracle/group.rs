@@ -369,6 +369,7 @@ impl Group {
             | ProtocolEvent::ReplyRepeated { .. }
             | ProtocolEvent::AckCounted { .. }
             | ProtocolEvent::VoteWithdrawn { .. }
+            | ProtocolEvent::PrimaryStalled { .. }
             | ProtocolEvent::LeaveCounted { .. }
             | ProtocolEvent::Merged { .. }
             | ProtocolEvent::OpDecided { .. }

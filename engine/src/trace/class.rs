@@ -84,6 +84,7 @@ fn class_of_protocol_event(event: &ProtocolEvent) -> EventClass {
         | ProtocolEvent::EntryDropped { .. }
         | ProtocolEvent::Probed { .. }
         | ProtocolEvent::ProbeAnswered { .. }
+        | ProtocolEvent::PrimaryStalled { .. }
         | ProtocolEvent::Abdicated { .. }
         | ProtocolEvent::VoteVoid { .. }
         | ProtocolEvent::Forfeited { .. }

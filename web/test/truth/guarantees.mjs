@@ -40,13 +40,18 @@ export function checkGuarantees({ frame, split, labels, text }, run, copy, judge
   checkAccount(run.account(), frame, judge);
 }
 
-/** A backup that a commit names must have got an ack to the primary since that last changed its view. */
+/** A backup that a commit or an abdication names must have got an ack to the primary since that last changed its view. */
 function checkCommits(run, frame, judge) {
   const rows = run.events(Math.max(0, frame.next_event - EVENTS_CHECKED), EVENTS_CHECKED).filter(({ group }) => group === groupOf(frame));
   const ackers = new Map();
   for (const { text, replica, kind, fate, from, to, op } of rows) {
     if (text.startsWith("began a view change")) ackers.set(replica, new Set([replica]));
     if (kind === "PrepareOk" && fate === "delivered") ackers.get(Number(to))?.add(Number(from));
+    const [, short, quorum] = /^timed out waiting .*(?:acked by|count on) (.*), and the quorum is (\d)/.exec(text) ?? [];
+    if (short) {
+      const isHeard = text.includes("count on") || idsIn(short).every((id) => ackers.get(replica)?.has(id) ?? true);
+      judge("an abdication names too few acks", isHeard && idsIn(short).length < Number(quorum), text);
+    }
     const [, only, names] = /^committed op \d+: acked (only )?by (.*?)(?:;|, although)/.exec(text) ?? [];
     if (!names || !ackers.has(replica)) continue;
     const isCounted = idsIn(names).every((id) => ackers.get(replica).has(id));

@@ -91,6 +91,7 @@ references! { of_decision, DECISIONS, &E {
         "A client's session numbers rise. Each is normally the op of its registration.";
     E::SessionEvicted { .. } => SESSIONS COMMIT "Event::SessionEvicted"
         "A full session table evicts the session with the oldest last op.";
+    E::PrimaryStalled { .. } => NORMAL ABDICATION "Event::PrimaryStalled" [NeverAbdicates];
     E::Abdicated { .. } => NORMAL ABDICATION "Event::Abdicated" [NeverAbdicates];
     E::LeaveVoted { .. } => VOTING VIEW_CHANGE "Event::LeaveVoted" [ViewChangeOnOneVote];
     E::VoteWithdrawn { .. } => VOTING VIEW_CHANGE "Event::VoteWithdrawn" [NeverWithdrawVote];

@@ -95,7 +95,7 @@ impl Overview {
                 self.newest_view = self.newest_view.max(*view);
                 is_new || is_alone
             }
-            ProtocolEvent::Abdicated { .. } => true,
+            ProtocolEvent::PrimaryStalled { .. } | ProtocolEvent::Abdicated { .. } => true,
             ProtocolEvent::LeaveVoted { .. }
             | ProtocolEvent::State(SnapshotEvent::TransferStarted { .. }) => is_involved,
             ProtocolEvent::Booted { .. }

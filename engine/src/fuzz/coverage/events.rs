@@ -4,8 +4,8 @@
 use crate::vsr::events::host::{Allocation, HostEvent as H};
 use crate::vsr::events::protocol::ProtocolEvent as E;
 use crate::vsr::events::reason::{
-    AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, RequestDropped, TransferCause,
-    TransferEnd,
+    AbdicationCause, AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, RequestDropped,
+    TransferCause, TransferEnd,
 };
 use crate::vsr::events::snapshot::SnapshotEvent as S;
 use crate::vsr::kind::MessageKind::DoViewChange;
@@ -179,6 +179,10 @@ decisions! {
 
     "handover.prepared" => E::HandoverPrepared { .. },
     "handover.entered" => E::ConfigurationEntered { .. },
+    "primary.stalled-on-acks" => E::PrimaryStalled { cause: AbdicationCause::MissingAcks { .. }, .. },
+    "primary.stalled-on-full-wal" => E::PrimaryStalled { cause: AbdicationCause::FullWal, .. },
+    "primary.stalled-on-rebuild" => E::PrimaryStalled { cause: AbdicationCause::DelayedRebuild, .. },
+    "primary.stalled-on-handover" => E::PrimaryStalled { cause: AbdicationCause::TooFewForHandover { .. }, .. },
     "view-change.on-step-down" => E::ViewEntered { cause: EnterCause::StepDown, .. },
     "ignored.other-configuration" => E::MessageIgnored { reason: Ignored::OtherConfiguration { .. }, .. },
     "ignored.not-member" => E::MessageIgnored { reason: Ignored::NotMember { .. }, .. },

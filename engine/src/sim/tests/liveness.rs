@@ -301,6 +301,35 @@ fn copy_of_a_vote_counts_although_it_overtakes_the_original() {
 }
 
 #[test]
+fn an_abdication_names_what_the_primary_waited_for() {
+    for (settings, script, expected) in [
+        (
+            "replicas=5",
+            "mute.234-0_a0.write.c0",
+            "op 3 to commit: it was acked by R0 and R1, and the quorum is 3",
+        ),
+        ("replicas=3", "fill.0_a0.load.1000000", "a checkpoint"),
+        (
+            "replicas=3",
+            "hang.0_a0.crash.2_a0.wipe.2_a1.restart.2",
+            "its disk: it cannot answer a wiped replica",
+        ),
+        (
+            "replicas=4&members=012",
+            "mute.12-0_a0.members.013",
+            "change the members: it can count on R0, and the quorum is 2",
+        ),
+    ] {
+        let url = format!("v=1&load=0&abdicate=120&probe=10&{settings}&do=0.warm.1_a20.{script}");
+        let sim = simulate(&url, 1_000);
+        let rows = sim.record().recorder().rows(0, usize::MAX, 3);
+        let abdication = rows.iter().position(|it| it.text.starts_with("abdicated"));
+        let cause = &rows[abdication.expect(&url) - 1].text;
+        assert!(cause.contains(expected), "{url}: {cause}");
+    }
+}
+
+#[test]
 fn raising_the_abdication_timeout_applies_to_the_running_timer() {
     let abdication = |change: &str| {
         let url =

@@ -505,6 +505,7 @@ fn set_protocol_event_fields(row: &mut Row, note: &ProtocolEvent) {
         | ProtocolEvent::LeaveCounted { view, .. }
         | ProtocolEvent::ViewEntered { view, .. }
         | ProtocolEvent::Merged { view, .. }
+        | ProtocolEvent::PrimaryStalled { view, .. }
         | ProtocolEvent::Probed { view, .. } => (Some(*view), None, None),
         ProtocolEvent::ViewStarted { view, head, .. }
         | ProtocolEvent::BecameNormal { view, head, .. }

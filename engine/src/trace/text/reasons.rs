@@ -5,8 +5,10 @@ use super::host;
 use super::labels::{self, count, ops};
 use super::login;
 use crate::ids::{Incarnation, Op, ReplicaId, View};
+use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{
-    AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, ProtocolEvent, RequestDropped,
+    AbdicationCause, AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, ProtocolEvent,
+    RequestDropped,
 };
 use crate::vsr::io::Status;
 use crate::vsr::message::{Operation, Prepare, Vote};
@@ -186,12 +188,10 @@ pub(in crate::trace) fn describe(
         ProtocolEvent::EntryDropped { op, view, .. } => {
             format!("truncated op {op} from view {view}: that entry is not in the new log")
         }
-        ProtocolEvent::Abdicated { view, op } if op.0 == 0 => format!(
-            "abdicated in view {view} and stopped sending heartbeats: a wiped replica is waiting for its disk"
-        ),
-        ProtocolEvent::Abdicated { view, op } => format!(
-            "abdicated in view {view} and stopped sending heartbeats: op {op} is not committing"
-        ),
+        ProtocolEvent::PrimaryStalled { cause, .. } => abdication_cause(*cause),
+        ProtocolEvent::Abdicated { view, .. } => {
+            format!("abdicated in view {view} and stopped sending heartbeats")
+        }
         ProtocolEvent::Proven { from } => {
             format!("verified the hash chain from its head down to op {from}")
         }
@@ -483,6 +483,29 @@ fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {
         }
         LeaveCause::ProbesUnanswered { attempts } => {
             format!("no reply to {}", count(u64::from(attempts), "probe"))
+        }
+    }
+}
+
+fn abdication_cause(cause: AbdicationCause) -> String {
+    let short = |have: ReplicaSet, need: u8| match have.len() {
+        0 => format!("no replica, and the quorum is {need}"),
+        _ => format!("{have}, and the quorum is {need}"),
+    };
+    match cause {
+        AbdicationCause::MissingAcks { op, have, need } => {
+            let acks = short(have, need);
+            format!("timed out waiting for op {op} to commit: it was acked by {acks}")
+        }
+        AbdicationCause::FullWal => {
+            "timed out waiting for a checkpoint: its WAL has no room for another op".to_string()
+        }
+        AbdicationCause::DelayedRebuild => {
+            "timed out waiting for its disk: it cannot answer a wiped replica until its superblock is written".to_string()
+        }
+        AbdicationCause::TooFewForHandover { have, need } => {
+            let members = short(have, need);
+            format!("timed out waiting to change the members: it can count on {members}")
         }
     }
 }

@@ -6,8 +6,8 @@ use crate::ids::{Checksum, ClientId, Incarnation, Op, ReplicaId, RequestNumber, 
 use crate::vsr::entry::{Header, Prepare};
 use crate::vsr::events::host::HostEvent;
 pub use crate::vsr::events::reason::{
-    AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, RequestDropped, TransferCause,
-    TransferEnd,
+    AbdicationCause, AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, RequestDropped,
+    TransferCause, TransferEnd,
 };
 pub use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::kind::MessageKind;
@@ -174,7 +174,7 @@ pub enum ProtocolEvent {
     /// The primary stopped its heartbeats because it cannot commit.
     Abdicated {
         view: View,
-        /// The op that is waiting to commit, or zero if only a wiped replica is waiting.
+        /// The next op to commit, or zero if only a wiped replica or a change of members is waiting.
         op: Op,
     },
     /// A superblock with these values became durable.
@@ -279,4 +279,7 @@ pub enum ProtocolEvent {
         /// The last op of the replica's state.
         op: Op,
     },
+    /// The primary's abdication timeout expired. [`Self::Abdicated`] follows.
+    #[non_exhaustive]
+    PrimaryStalled { view: View, cause: AbdicationCause },
 }

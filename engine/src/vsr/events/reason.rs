@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::vsr::kind::MessageKind;
+use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::status::Status;
 
 // Names of earlier releases.
@@ -166,6 +167,20 @@ pub enum MergeOutcome {
     /// Every replica has reported, but too few remember all their acks. The surviving ops were
     /// chosen, and any acknowledged op above `head` is lost.
     ChosenAtRisk { head: Op, commit_max: Op },
+}
+
+/// What a primary has been waiting for when it abdicates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum AbdicationCause {
+    /// Its oldest uncommitted op has these acks.
+    MissingAcks { op: Op, have: ReplicaSet, need: u8 },
+    /// Its WAL is full until it writes a checkpoint.
+    FullWal,
+    /// It cannot answer a wiped replica until its superblock is written.
+    DelayedRebuild,
+    /// Only these members respond, which is too few to commit a handover.
+    TooFewForHandover { have: ReplicaSet, need: u8 },
 }
 
 /// Why a replica votes to leave its view.

@@ -3,7 +3,7 @@
 
 use crate::ids::{Op, REPLICAS_MAX, ReplicaId};
 use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::events::reason::LeaveCause;
+use crate::vsr::events::reason::{AbdicationCause, LeaveCause};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::phase::OwnVote;
 use crate::vsr::replica::{Context, Replica};
@@ -64,36 +64,42 @@ impl Replica {
     }
 
     /// Abdicates if the primary is stalled, because its heartbeats would otherwise prevent a view
-    /// change. It is stalled if its ops get no quorum, if its WAL is full and the disk has no
-    /// space for a checkpoint, or if it is [stalled while idle](Self::watch_idle_stall).
-    /// If the timeout was raised while the timer ran, the primary waits for the new one.
+    /// change. If the timeout was raised while the timer ran, the primary waits for the new one.
     pub(in crate::vsr) fn on_abdicate_due(&mut self, ticks: u32, ctx: &mut Context<'_>) {
-        if !self.is_normal_primary()
-            || (self.has_no_op_waiting() && !self.is_stalled_while_idle())
-            || self.mutation_applies(Mutation::NeverAbdicates, ctx)
-        {
+        if !self.is_normal_primary() {
+            return;
+        }
+        let Some(cause) = self.waiting_op().or_else(|| self.idle_stall()) else {
+            return;
+        };
+        if self.mutation_applies(Mutation::NeverAbdicates, ctx) {
             return;
         }
         if ticks < self.knobs.abdicate_ticks {
             return self.restart_abdication_timer();
         }
-        ctx.emit(ProtocolEvent::Abdicated {
-            view: self.view,
-            op: if self.has_no_op_waiting() && self.delays_a_rebuild() {
-                Op(0)
-            } else {
-                self.commit_max.next()
-            },
-        });
+        let view = self.view;
+        let op = self.waiting_op().map_or(Op(0), |_| self.commit_max.next());
+        ctx.emit(ProtocolEvent::PrimaryStalled { view, cause });
+        ctx.emit(ProtocolEvent::Abdicated { view, op });
         self.abdicate(LeaveCause::NothingCommits { ticks }, ctx);
     }
 
-    fn has_no_op_waiting(&self) -> bool {
-        self.phase.acks.is_empty() && self.log.head() < self.journal_limit()
+    /// What the next op waits for, if there is one or the WAL has no room for it.
+    fn waiting_op(&self) -> Option<AbdicationCause> {
+        let need = self.quorums.replication;
+        match self.acks().next() {
+            Some((op, have)) => Some(AbdicationCause::MissingAcks { op, have, need }),
+            None => (self.log.head() >= self.journal_limit()).then_some(AbdicationCause::FullWal),
+        }
     }
 
-    fn is_stalled_while_idle(&self) -> bool {
-        self.delays_a_rebuild() || self.too_few_for_handover().is_some()
+    fn idle_stall(&self) -> Option<AbdicationCause> {
+        if self.delays_a_rebuild() {
+            return Some(AbdicationCause::DelayedRebuild);
+        }
+        let (have, need) = (self.too_few_for_handover()?, self.quorums.replication);
+        Some(AbdicationCause::TooFewForHandover { have, need })
     }
 
     /// Times the work that only a primary can do, and that is not an op: rebuilding a wiped replica, and beginning a
@@ -102,11 +108,11 @@ impl Replica {
         if !self.is_normal_primary() {
             return;
         }
-        if self.is_stalled_while_idle() {
+        if self.idle_stall().is_some() {
             if !self.has_abdicated() {
                 self.ensure_abdication_timer();
             }
-        } else if self.has_no_op_waiting() {
+        } else if self.waiting_op().is_none() {
             self.timers.stop(Timer::Abdicate);
             self.end_abdication(ctx);
         }

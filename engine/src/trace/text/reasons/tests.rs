@@ -365,7 +365,7 @@ fn describes_view_change_events() {
             ViewChange | 1 became a backup of R1 in view 1: head op 7
             ViewChange | 1 adopted R1's log for view 1: head op 7, previously op 9
             ViewChange | 1 truncated op 7 from view 0: that entry is not in the new log
-            ViewChange | 1 abdicated in view 1 and stopped sending heartbeats: op 7 is not committing
+            ViewChange | 1 abdicated in view 1 and stopped sending heartbeats
         "#]],
     );
 }
