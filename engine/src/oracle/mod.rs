@@ -246,9 +246,13 @@ impl Oracles {
             }
             EventKind::Acted(act) => {
                 self.window.on_action(act.action.verb, event.tick);
-                if let Verb::StepDown(replica) = act.action.verb {
-                    for group in &mut self.groups {
-                        group.stable_primary.on_down_or_booting(replica, event.tick);
+                for group in &mut self.groups {
+                    match act.action.verb {
+                        Verb::StepDown(replica) => {
+                            group.stable_primary.on_down_or_booting(replica, event.tick);
+                        }
+                        Verb::Respawn(client) => group.stable_sessions.on_respawn(client),
+                        _ => {}
                     }
                 }
             }

@@ -131,6 +131,7 @@ fn each_staged_strategy_finds_a_bug_of_its_kind() {
         ("competing-logs", "M06"),
         ("outage", "M37"),
         ("late-messages", "M78"),
+        ("late-messages", "M79"),
     ] {
         assert_finds(name, mutation, 500);
     }

@@ -2,7 +2,8 @@
 //! again and again gets such replies in time, yet none of its requests ever succeeds.
 //!
 //! A client registers only when it has no session, so its own session is replaced only if the cluster
-//! mistakes a repeated registration for a new one. That is a violation.
+//! mistakes a repeated registration for a new one. That is a violation. It is judged for each process:
+//! a respawned client replaces its predecessors' sessions on purpose, and late replies may give it any of them.
 //!
 //! With more busy clients than the session table holds, they evict each other before their requests arrive. The settings
 //! cause that livelock, so it is an expected stall.
@@ -25,6 +26,8 @@ struct Client {
     session: Op,
     /// The newest session that was opened for it.
     opened: Op,
+    /// The newest session that was opened before its present process started.
+    inherited: Op,
     /// Its newest session that was evicted.
     evicted: Op,
     /// The sessions lost to a later registration since the last answer to a request.
@@ -51,6 +54,11 @@ impl StableSessions {
         self.client(id).opened = session;
     }
 
+    pub(in crate::oracle) fn on_respawn(&mut self, id: ClientId) {
+        let client = self.client(id);
+        (client.inherited, client.replaced) = (client.opened, 0);
+    }
+
     pub(in crate::oracle) fn on_evicted(&mut self, id: ClientId, session: Op) {
         let client = self.client(id);
         client.evicted = client.evicted.max(session);
@@ -74,7 +82,7 @@ impl StableSessions {
             }
             return;
         }
-        if client.opened <= client.session {
+        if client.opened <= client.session || client.session <= client.inherited {
             return;
         }
         client.replaced += 1;

@@ -390,3 +390,19 @@ fn a_late_rebuild_request_does_not_depose_the_rebuilt_primary() {
         224.dup.6to2.1_256.mute.6-5";
     assert_eq!(simulate(url, 400).violations(), []);
 }
+
+#[test]
+fn a_respawned_client_may_be_given_the_sessions_of_its_predecessors() {
+    let url = "v=1&seed=5028&replicas=5&clients=8&delay-mean=1&load=0&retry=3&heartbeat=7&heartbeat-wait=20&prepare-resend=4\
+        &probe=13&pipeline=4&slots=16&sessions=7&retry-to=all&act=9.dup.0toc0.1_9.delay-packet.0toc0.1.2000000_11.respawn.c0\
+        _11.write.c0.queued_12.delay-packet.2to0.6.2000000_24.dup.0toc0.3_24.delay-packet.0toc0.3.2000000_36.respawn.c0\
+        _57.delay-packet.0toc0.7.2000000_58.crash.3_61.dup.0toc0.1_73.load.1000000_99.respawn.c0_100.dup.0toc0.1\
+        _101.dup.0toc0.3_104.dup.0toc0.7_107.respawn.c0_107.write.c0.queued_108.dup.0toc0.1_109.dup.0toc0.3_111.dup.0toc0.7";
+    let sim = simulate(url, 200);
+    let losses = filter_map_events(&sim, |event| match event.kind {
+        EventKind::SessionLost { client, .. } => (client.0 == 0).then_some(()),
+        _ => None,
+    });
+    assert!(losses.len() >= 4, "{losses:?}");
+    assert_eq!(sim.violations(), []);
+}
