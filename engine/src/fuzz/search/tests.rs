@@ -138,6 +138,15 @@ fn only_the_chosen_tools_are_used_and_the_result_is_minimal() {
 }
 
 #[test]
+fn the_operators_tools_reach_their_goals() {
+    let link = format!("{QUIET}&replicas=4&members=012");
+    for (goal, tool) in [("new-view", "step-down"), ("config-2", "members")] {
+        let acts = find(&begin(&link, goal, Some(tool), None)).acts;
+        assert!(matches!(&acts[..], [act] if act.contains(tool)), "{acts:?}");
+    }
+}
+
+#[test]
 fn without_the_send_tool_a_lost_background_write_counts() {
     let found = find(&begin(
         "v=1&mutations=M01&at=100",
