@@ -1333,6 +1333,8 @@ export type Prediction = {
   unreached: ReplicaSet,
   /** Whether the remedy ended the stall. */
   recovers: boolean,
+  /** The op that a merge after the remedy could neither keep nor truncate, if no later merge has chosen a log. */
+  undecidable: Op | null,
   /** By replica. Only for the sides of a partition. */
   outlooks: Array<Outlook>,
 };

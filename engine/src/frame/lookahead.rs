@@ -14,6 +14,7 @@ use crate::scenario::fault::Ability;
 use crate::scenario::{Action, Verb};
 use crate::sim::record::progress::Progress;
 use crate::vsr::ReplicaSet;
+use crate::vsr::events::reason::MergeOutcome;
 
 /// How far the timeline of a group reaches if it keeps committing, and if it does not.
 const TIMELINE_TICKS: (u64, u64) = (400, 2_000);
@@ -65,6 +66,8 @@ pub struct Prediction {
     pub unreached: ReplicaSet,
     /// Whether the remedy ended the stall.
     pub recovers: bool,
+    /// The op that a merge after the remedy could neither keep nor truncate, if no later merge has chosen a log.
+    pub undecidable: Option<Op>,
     /// By replica. Only for the sides of a partition.
     pub(crate) outlooks: Vec<Outlook>,
 }
@@ -164,11 +167,7 @@ impl Lookahead {
             let is_answered = match self.question {
                 Question::Timeline => self.extend_timeline(sim, &before),
                 Question::Sides => self.probe_sides(sim, &before),
-                Question::Remedy => {
-                    let is_served = longest_wait(sim.simulator(), self.group).is_none();
-                    self.prediction.recovers = is_served || has_committed(&before, &progress);
-                    self.prediction.recovers
-                }
+                Question::Remedy => self.watch_remedy(sim, &before),
             };
             let is_complete = is_answered || sim.now() >= self.horizon;
             let is_lost = sim.has_failed() || sim.selected_group() != self.group;
@@ -206,6 +205,21 @@ impl Lookahead {
         ticks > 0
             && ticks.is_multiple_of(TIMELINE_TICKS.0)
             && diagnose(sim.simulator(), self.group).cause.is_none()
+    }
+
+    /// Returns whether the stall has ended.
+    fn watch_remedy(&mut self, sim: &Simulation, before: &Progress) -> bool {
+        let (found, now) = (&mut self.prediction, &self.progress);
+        match now.merge.filter(|_| now.merge != before.merge) {
+            Some((_, MergeOutcome::Undecidable { op })) => found.undecidable = Some(op),
+            Some((_, MergeOutcome::Chosen { .. } | MergeOutcome::ChosenAtRisk { .. })) => {
+                found.undecidable = None;
+            }
+            _ => {}
+        }
+        let is_served = longest_wait(sim.simulator(), self.group).is_none();
+        found.recovers = is_served || has_committed(before, now);
+        found.recovers
     }
 
     /// Keeps a write in flight, and notes who commits it. Returns whether a primary has committed

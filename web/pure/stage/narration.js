@@ -29,15 +29,23 @@ export function narrate(frame, { timeline, remedy } = {}) {
   }
   const isHealingFutile = diagnosis.is_stalled && remedy && !remedy.recovers && (remedy.is_complete || remedy.until - remedy.from >= REMEDY_TICKS_MIN);
   const isPermanent = isHealingFutile && remedy.is_complete && !timeline?.commits.some((at) => at > tick);
-  const outlook =
-    (isHealingFutile ? ` Healing brings no commit within ${seconds(remedy.until - remedy.from)}.` : "") + (isPermanent ? "" : countdown(frame, timeline));
+  const outlook = (isHealingFutile ? futileText(remedy, cause) : "") + (isPermanent ? "" : countdown(frame, timeline));
   const isStalled = phase === "no-quorum" || isPermanent || (phase === "normal" && diagnosis.is_stalled);
   return { tone: isStalled ? "stalled" : "waiting", text: context + text + outlook };
 }
 
+/** @param {Prediction} remedy @param {Frame["diagnosis"]["cause"]} cause */
+function futileText({ from, until, undecidable }, cause) {
+  const reason = undecidable === null || cause === "undecided-op" ? "" : `: no log has a copy of op ${undecidable}, which may have been committed`;
+  return ` Healing brings no commit within ${seconds(until - from)}${reason}.`;
+}
+
 /** @param {Frame} frame @param {Prediction | undefined} timeline */
-function countdown({ tick, step, diagnosis: { phase, view } }, timeline) {
+function countdown({ tick, step, replicas, diagnosis }, timeline) {
+  const { phase } = diagnosis;
   if (!timeline || phase === "no-quorum") return "";
+  // After a handover, the diagnosis is about a view that no replica may have entered yet.
+  const view = Math.min(diagnosis.view, Math.max(...replicas.map((replica) => replica.view)));
   // A prediction that began in the middle of a tick covers only the rest of that tick.
   const first = step > 0 && timeline.from === tick ? tick : tick + 1;
   const next = (/** @type {number[]} */ ticks) => (ticks.find((at) => at >= first) ?? Number.POSITIVE_INFINITY) - tick;

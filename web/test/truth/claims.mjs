@@ -342,6 +342,14 @@ function checkStall({ frame, tone, text }, run, copy, judge) {
     replan(ahead, [...holdFaults(frame), ...acts]);
     return watch(ahead, frame, { ticks }, (later, previous) => oldest(later) > since || hasCommitted(ahead, previous, later)) !== null;
   };
+  const lost = /no log has a copy of op (\d+)/.exec(text)?.[1];
+  if (lost) {
+    const ahead = copy();
+    replan(ahead, [...holdFaults(frame), ...undo]);
+    const isReported = (/** @type {Frame} */ _, /** @type {Frame} */ previous) =>
+      firstEvent(ahead, previous, new RegExp(`op ${lost} may have been committed, but every replica replied`)) !== null;
+    judge("an op that has no copy stops a merge", watch(ahead, frame, { ticks: EXPECT_TICKS }, isReported) !== null);
+  }
   const isEnded = !hopeless && ends(undo, undo.length > 0 ? EXPECT_TICKS : 2 * EXPECT_NONE_TICKS);
   if (hopeless) judge("healing does not help", !ends(healEverything(frame), Math.min(EXPECT_NONE_TICKS, Number(hopeless) * 50)));
   // Lost data or the settings can make a stall that no action ends.

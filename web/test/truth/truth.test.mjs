@@ -109,6 +109,13 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
     2554,
     /Healing brings no commit within 1\d/,
   ],
+  [
+    "a stall that hides an op without copies",
+    "story=rescue&act=38.corrupt.2.op2.both_48.corrupt.0.op2.both_53.crash.0_53.crash.2",
+    519,
+    /No quorum.* within 20\.0 s: no log has a copy of op 2,/,
+  ],
+  ["a handover that no member has entered yet", "story=swap&act=77.fill.0_93.hang.3_93.hang.0_93.hang.1_93.hang.2_93.hang.4", 77, /Handover: [^.]*\.$/],
   ["an old member that has missed the handover", "story=swap&act=133.crash.4_133.crash.3_133.crash.0", 140, /No member knows/],
   ["a story that acts later", "seed=211&story=a1", 633, /in 9\.[89] s/],
   ["a bridge that is primary", "replicas=5&act=100.cut.04-12_110.crash.0_120.crash.1", 2000, /R3/, ["has quorum", "has quorum"]],
