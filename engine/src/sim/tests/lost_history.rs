@@ -70,7 +70,7 @@ fn a_late_snapshot_of_lost_history_is_ignored() {
 }
 
 #[test]
-fn a_rebuilding_replica_serves_the_last_copy_even_after_a_second_wipe() {
+fn a_rebuilding_replica_serves_the_last_copy_even_after_a_second_wipe_or_corruption() {
     let url = "v=1&replicas=5&durability=replicated&load=0&do=0.warm.1_a20.crash.4_a0.wipe.4\
         _a0.filter.0to123.Prepare-RepairPrepare_a0.filter.0123to4.RepairPrepare.op1_a0.write.c0_a20.restart.4\
         _when-r4-disk-3.cut.0c0-1234_a0.filter.1to23.StartView_when-r4-view-1.cut.1-23_a0.join.0-23\
@@ -79,6 +79,7 @@ fn a_rebuilding_replica_serves_the_last_copy_even_after_a_second_wipe() {
     for url in [
         url.to_owned(),
         url.replace("_a0.wipe.4", "_a0.wipe.4_a0.wipe.4"),
+        url.replace("_a0.restart.2", "_a0.restart.2_a0.corrupt.4.op3.prepare"),
     ] {
         let sim = simulate_to_convergence(&url, 4_000);
         assert_reached(&sim, Mark::ReportedEntryServed);

@@ -295,11 +295,15 @@ impl Replica {
         checksum: Checksum,
         ctx: &mut Context<'_>,
     ) {
-        let held = self.log.prepare(op).map(Rc::clone);
-        let Some(prepare) = held.filter(|held| held.header.checksum == checksum) else {
+        let held = match self.log.prepare(op) {
+            Some(prepare) => Some(prepare).filter(|_| self.log.is_synced(op)),
+            // Every DoViewChange reports this body, so every merge may keep its op.
+            None => self.wal_bodies.get(&op).filter(|_| op > self.checkpoint()),
+        };
+        let Some(prepare) = held.filter(|it| it.header.checksum == checksum).cloned() else {
             return;
         };
-        if !self.log.is_synced(op) || self.mutation_applies(Mutation::NoCorruptSlotRewrite, ctx) {
+        if self.mutation_applies(Mutation::NoCorruptSlotRewrite, ctx) {
             return;
         }
         ctx.emit(ProtocolEvent::WrittenAgain { op });
