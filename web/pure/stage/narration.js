@@ -1,5 +1,7 @@
 /** The status line under the cluster: the engine's diagnosis, and a countdown to the next predicted event. */
 
+import { isMemberOf } from "../views.js";
+
 /**
  * @typedef {import("../types.js").Frame} Frame
  * @typedef {import("../types.js").Prediction} Prediction
@@ -44,8 +46,8 @@ function futileText({ from, until, undecidable }, cause) {
 function countdown({ tick, step, replicas, diagnosis }, timeline) {
   const { phase } = diagnosis;
   if (!timeline || phase === "no-quorum") return "";
-  // After a handover, the diagnosis is about a view that no replica may have entered yet.
-  const view = Math.min(diagnosis.view, Math.max(...replicas.map((replica) => replica.view)));
+  // After a handover, the diagnosis is about a view that no member may have entered yet.
+  const view = Math.min(diagnosis.view, Math.max(0, ...replicas.map(({ view, id }) => (isMemberOf(view, id) ? view : 0))));
   // A prediction that began in the middle of a tick covers only the rest of that tick.
   const first = step > 0 && timeline.from === tick ? tick : tick + 1;
   const next = (/** @type {number[]} */ ticks) => (ticks.find((at) => at >= first) ?? Number.POSITIVE_INFINITY) - tick;

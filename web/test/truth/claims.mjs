@@ -61,6 +61,9 @@ const RAW_NAMES = {
 /** A spare has normal status too. @param {import("../../pure/types.js").Replica} replica */
 const isServing = ({ status, view, id }) => status === "normal" && isMemberOf(view, id);
 
+/** A spare has a view, but takes no part in a view change. @param {import("../../pure/types.js").Replica} replica */
+const enteredView = ({ view, id }) => (isMemberOf(view, id) ? view : 0);
+
 /** What a paused page shows. The partition labels take a round trip through a poster code. @param {Run} run @param {Copy} copy */
 export function shownAt(run, copy) {
   const frame = withCacheFaults(run.frame());
@@ -193,7 +196,7 @@ function checkCountdown({ frame, text }, copy, judge) {
     const run = copy();
     if (due - TOLERANCE_TICKS > frame.tick + 1) run.advance_to(due - TOLERANCE_TICKS - 1, 0);
     const early = withCacheFaults(run.frame());
-    const hasView = early.replicas.some(({ view, up }) => up && view > Math.max(...frame.replicas.map((replica) => replica.view)));
+    const hasView = early.replicas.some((replica) => replica.up && enteredView(replica) > Math.max(...frame.replicas.map(enteredView)));
     const isEarly = pattern === COMMIT ? hasCommitted(run, frame, early) : words.includes("view") && hasView;
     run.advance_to(due + TOLERANCE_TICKS, 0);
     judge("a countdown is right within half a second", !isEarly && firstEvent(run, early, pattern) !== null, isEarly ? "earlier" : "later");

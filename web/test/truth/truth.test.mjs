@@ -116,6 +116,12 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
     /No quorum.* within 20\.0 s: no log has a copy of op 2,/,
   ],
   ["a handover that no member has entered yet", "story=swap&act=77.fill.0_93.hang.3_93.hang.0_93.hang.1_93.hang.2_93.hang.4", 77, /Handover: [^.]*\.$/],
+  [
+    "a handover that only a spare has entered",
+    "seed=11000055&clients=2&loss=0.1&partitions=2&durability=replicated&members=01&act=43.members.12_436.clog.c0to1.30_463.members.2",
+    600,
+    /view change begins in 1\.7/,
+  ],
   ["an old member that has missed the handover", "story=swap&act=133.crash.4_133.crash.3_133.crash.0", 140, /No member knows/],
   ["a story that acts later", "seed=211&story=a1", 633, /in 9\.[89] s/],
   ["a bridge that is primary", "replicas=5&act=100.cut.04-12_110.crash.0_120.crash.1", 2000, /R3/, ["has quorum", "has quorum"]],
