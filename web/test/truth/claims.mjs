@@ -298,6 +298,8 @@ function checkAcks({ frame, text }, copy, judge) {
     // Skip the check if requests may be blocked, or acks may take longer than the timeouts.
   } else if (![...rawFaults(frame), ...frame.active_faults.map(({ kind }) => kind)].some((fault) => /c\d|filter|^hold|delay|slow/.test(fault))) {
     const end = watch(run, frame, { ticks: EXPECT_TICKS, writes: true }, (later, previous) => isDisturbed(frame, later) || hasCommitted(run, previous, later));
+    // The operator may ask that later in the shown tick.
+    if (firstEvent(run, frame, /asked it to step down/) !== null) return;
     // A client whose session was lost with the log cannot write either, so that case passes.
     judge(
       "“has a quorum” commits",

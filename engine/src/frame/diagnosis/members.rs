@@ -11,7 +11,7 @@ use crate::sim::client::connection::Connection;
 use crate::sim::network::packet::Payload;
 use crate::sim::record::progress::Progress;
 use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
+use crate::vsr::io::{Status, Timer};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::quorum::Quorums;
@@ -38,6 +38,8 @@ pub(super) struct Member {
     pub(super) leads: bool,
     pub(super) has_abdicated: bool,
     pub(super) has_voted: bool,
+    /// The ticks until it stops waiting for a heartbeat.
+    pub(super) timeout_ticks: u64,
     pub(super) is_trusted: bool,
     pub(super) head: Op,
     /// The oldest op that waits for a quorum at this primary, and the replicas that have acked it.
@@ -154,6 +156,13 @@ impl<'a> Members<'a> {
         from == to || self.is_open(Process::Replica(from), Process::Replica(to), kind)
     }
 
+    /// Whether a clog, however brief, keeps the primary's heartbeats from a backup until it times out.
+    pub(super) fn times_out_in_clog(&self, backup: &Member, primary: ReplicaId) -> bool {
+        let link = (Process::Replica(primary), Process::Replica(backup.id));
+        let due = self.simulator.tick().0 + backup.timeout_ticks;
+        backup.id != primary && self.simulator.network().is_clogged(due, link)
+    }
+
     pub(super) fn is_open(&self, from: Process, to: Process, kind: MessageKind) -> bool {
         let (network, now) = (self.simulator.network(), self.simulator.tick().0);
         !network.blocks(now, (from, to), kind, self.group)
@@ -245,6 +254,9 @@ fn member(simulator: &Simulator, id: ReplicaId, group: GroupId, base: View) -> M
         leads: is_in_view && core.is_primary() && core.log_view() == core.view(),
         has_abdicated: core.has_abdicated(),
         has_voted: core.leave_votes(simulator.world().ticks()).contains(id),
+        timeout_ticks: (core.timers().iter(simulator.world().ticks()))
+            .find(|it| it.0 == Timer::HeartbeatWait)
+            .map_or(0, |it| it.1),
         is_trusted: core.is_trusted(),
         head,
         uncommitted: core.acks().next(),

@@ -36,6 +36,7 @@ impl Members<'_> {
                 && (can_repair || !it.has_gap)
                 && it.view == primary.view
                 && self.can_ack(it, primary)
+                && !self.times_out_in_clog(it, primary.id)
         })
     }
 
@@ -167,8 +168,9 @@ impl Members<'_> {
 
     /// The voters that can get another op from this primary, and whose disks let them ack it.
     fn ackers(&self, voters: ReplicaSet, primary: &Member) -> ReplicaSet {
-        let leader = self.primary_of(primary.view).id;
-        let next_op = match self.reaches(leader, primary.id, MessageKind::Commit) {
+        let leader = self.primary_of(primary.view);
+        let hears = leader.is_running && self.reaches(leader.id, primary.id, MessageKind::Commit);
+        let next_op = match hears {
             true => primary.next_op,
             false => primary.own_next_op,
         };

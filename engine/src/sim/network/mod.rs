@@ -609,6 +609,11 @@ impl<P: Payload> Network<P> {
             || link.types.held.contains(kind, group, None)
     }
 
+    /// Whether a clog that has already begun still lasts at `tick`.
+    pub(crate) fn is_clogged(&self, tick: u64, (from, to): (Process, Process)) -> bool {
+        self.links[link_index(from, to)].is_clogged(tick)
+    }
+
     /// Makes every clog that [`blocks`](Self::blocks) a link permanent, and ends the random holds.
     pub(crate) fn hold_faults(&mut self, now: u64) {
         self.end_holds();
