@@ -61,7 +61,7 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
     "a side whose primary may be deposed by chance",
     "seed=9007601&faults=heavy&load=0&heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&vote-expiry=60&prepare-resend=10&abdicate=120&probe=20&repair-retry=20&retry=30&act=211.crash.2_254.crash.1_277.restart.2_277.restart.1_290.cut.0-21",
     661,
-    /R1 is replicating to 1 of the 2/,
+    /R1 still has a quorum/,
   ],
   ["a hung disk that acks from memory", "durability=replicated&act=100.crash.2_110.hang.1", 150, /R1’s disk is hung\. R0 still has a quorum/],
   ["a lone voter beside a full disk", "act=100.cut.2-01_110.fill.1", 2500, /can get only 1/],

@@ -31,12 +31,15 @@ impl Members<'_> {
     pub(super) fn followers(&self, primary: &Member) -> ReplicaSet {
         // A repair may have to read the primary's disk.
         let can_repair = self.can(primary.id, Ability::Read);
+        // A brief clog only delays acks, unless enough backups time out in it for a view change.
+        let voters = self.select(&|it| it.is_running && self.times_out_in_clog(it, primary.id));
+        let is_deposed = voters.len() >= self.quorums.view_change;
         self.select(&|it| {
             it.status == Some(Status::Normal)
                 && (can_repair || !it.has_gap)
                 && it.view == primary.view
                 && self.can_ack(it, primary)
-                && !self.times_out_in_clog(it, primary.id)
+                && !(is_deposed && self.times_out_in_clog(it, primary.id))
         })
     }
 
