@@ -238,6 +238,18 @@ const EARLIER: &[(u32, &str, &str, u64)] = &[
         "--ticks 600 --all",
         0,
     ),
+    (
+        6,
+        include_str!("museum/epoch-6-swarm.jsonl"),
+        "--ticks 1000 --faults swarm --replicas 4 --members 012",
+        0,
+    ),
+    (
+        6,
+        include_str!("museum/epoch-6-all.jsonl"),
+        "--ticks 600 --all",
+        0,
+    ),
 ];
 
 #[test]
