@@ -18,8 +18,6 @@ pub(super) struct Phase {
     // Voting to leave the view.
     pub(super) leave_votes: LastSeen,
     pub(super) own_vote: OwnVote,
-    /// The incarnation in which the current primary last sent us a StartView, Prepare or heartbeat.
-    pub(super) primary_incarnation: Incarnation,
     pub(super) primary_lag: Option<PrimaryLag>,
     pub(super) primary_vote: Option<PrimaryVote>,
     /// The highest op in a Prepare from the current primary.
@@ -30,6 +28,8 @@ pub(super) struct Phase {
     /// The latest DoViewChange from each replica, with its sender's incarnation.
     pub(super) do_view_changes: Vec<Option<(Incarnation, Rc<DoViewChange>)>>,
     pub(super) stage: ViewChangeStage,
+    /// How often our DoViewChange was due again, which measures the wait for the remaining logs.
+    pub(super) log_resends: u32,
 
     // Probing for the current view.
     pub(super) probe_attempts: u32,
@@ -77,8 +77,8 @@ pub(super) enum ViewChangeStage {
     /// Collecting DoViewChange messages.
     #[default]
     Collecting,
-    /// Still collecting after a retransmission interval, so the silent replicas may be down.
-    CollectingOverdue,
+    /// A log could be chosen, but the remaining ones may nack an op that cannot be fetched.
+    AwaitingRest,
     /// The merged log is installed, and is being persisted.
     LogChosen,
     /// The log is durable, and StartView has been broadcast.

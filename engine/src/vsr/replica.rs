@@ -248,6 +248,7 @@ impl Replica {
             view: frame.view,
             incarnation: frame.incarnation,
         };
+        self.rebuild.observe(sender, &frame.message);
         if !self.passes_gate(sender, &frame.message, ctx) {
             return;
         }

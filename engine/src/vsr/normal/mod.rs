@@ -607,7 +607,6 @@ impl Replica {
             self.ignore(kind, from, reason, ctx);
             return false;
         }
-        self.phase.primary_incarnation = sender.incarnation;
         true
     }
 

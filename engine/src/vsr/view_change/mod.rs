@@ -214,15 +214,11 @@ impl Replica {
 
     // Collecting and merging DoViewChange messages.
 
-    /// Retransmits our DoViewChange. At the first timeout, a primary that was waiting for the
-    /// remaining logs merges without them.
+    /// Retransmits our DoViewChange. A primary that waits for the remaining logs may now have waited long enough.
     pub(super) fn on_do_view_change_resend_due(&mut self, ctx: &mut Context<'_>) {
         self.send_do_view_change(ctx);
-        if self.phase.stage != ViewChangeStage::Collecting {
-            return;
-        }
-        self.phase.stage = ViewChangeStage::CollectingOverdue;
-        if self.failed_views > 0 && self.is_primary() {
+        self.phase.log_resends = self.phase.log_resends.saturating_add(1);
+        if self.phase.stage == ViewChangeStage::AwaitingRest {
             self.merge(ctx);
         }
     }
@@ -400,7 +396,8 @@ impl Replica {
                 return self.report_merge(MergeResult::Conflict);
             }
         };
-        if let Some(outcome) = self.reason_to_await_all_logs(&merge, logs.len()) {
+        if let Some(outcome) = self.reason_to_await_all_logs(&merge, &senders) {
+            self.phase.stage = ViewChangeStage::AwaitingRest;
             let view = self.view;
             ctx.emit(ProtocolEvent::Merged { view, outcome });
             merge.outcome = outcome;
@@ -449,24 +446,41 @@ impl Replica {
         true
     }
 
-    /// Returns a reason to wait for the remaining logs, if earlier views failed and the merge keeps
-    /// an op whose body we lack. The op's only holder may be able to vote but not to send the body,
-    /// which would make every view fail in the same way. Waiting lets the other replicas nack the
-    /// op.
-    fn reason_to_await_all_logs(&self, merge: &Merge, logs: usize) -> Option<MergeOutcome> {
-        let has_all_logs = logs == usize::from(self.member_count());
-        let is_chosen = matches!(merge.outcome, MergeOutcome::Chosen { .. });
-        let is_overdue = self.phase.stage == ViewChangeStage::CollectingOverdue;
-        if !is_chosen || self.failed_views == 0 || is_overdue || has_all_logs {
+    /// Returns a reason to wait for the remaining logs: earlier views have failed, and those logs may nack an op that we
+    /// lack. Its only holder may be able to vote but not to send the body, which would make every view fail alike.
+    fn reason_to_await_all_logs(
+        &self,
+        merge: &Merge,
+        senders: &[&DoViewChange],
+    ) -> Option<MergeOutcome> {
+        if !matches!(merge.outcome, MergeOutcome::Chosen { .. }) {
             return None;
         }
-        let mut kept = merge.decisions.iter().filter(|decision| decision.kept);
-        let lacking = kept.find(|decision| self.log.prepare(decision.op).is_none())?;
-        Some(MergeOutcome::AwaitingRest {
-            op: lacking.op,
-            nacks: lacking.nacks,
-            need: self.quorums.nack,
+        let log_view = senders.iter().map(|it| it.log_view).max()?;
+        let remaining = self
+            .member_count()
+            .saturating_sub(u8::try_from(senders.len()).ok()?);
+        let need = self.quorums.nack;
+        merge.decisions.iter().find_map(|decision| {
+            let (op, nacks) = (decision.op, decision.nacks);
+            let header = merge.suffix.iter().find(|it| it.op == op)?;
+            let own = self.log.prepare(op).map(|it| it.header.checksum);
+            // `failed_views` misses the views that we joined as a backup, but whose primary never served.
+            let views_outlasted = log_view.count().saturating_sub(header.view.count());
+            let has_failed = views_outlasted > 0 || self.failed_views > 0;
+            let may_be_nacked = nacks < need && need <= nacks + remaining;
+            let has_time = self.phase.log_resends < self.resends_to_await(views_outlasted);
+            (own != Some(header.checksum) && has_failed && may_be_nacked && has_time)
+                .then_some(MergeOutcome::AwaitingRest { op, nacks, need })
         })
+    }
+
+    /// The wait doubles with each view that an op outlasts, since a replica may be slow rather than down. It leaves half
+    /// of the timeout for starting the view.
+    fn resends_to_await(&self, views_outlasted: u32) -> u32 {
+        let doublings = views_outlasted.saturating_sub(1);
+        let most = self.view_change_timeout() / 2 / self.knobs.vote_resend_ticks.max(1);
+        2_u32.saturating_pow(doublings).min(most.max(1))
     }
 
     /// Installs the merged log, if any, and persists it with `log_view` in one superblock write.

@@ -54,13 +54,7 @@ impl Replica {
             self.earlier_acks.confirm();
         }
         let Some(reason) = rejection else {
-            self.adopt_view(sender.view, start, ctx);
-            // A relay does not say which incarnation leads, so assume the newest that is known here.
-            self.phase.primary_incarnation = match sender.replica == self.primary() {
-                true => sender.incarnation,
-                false => self.min_incarnations[usize::from(self.primary().0)],
-            };
-            return;
+            return self.adopt_view(sender.view, start, ctx);
         };
         self.ignore(MessageKind::StartView, Some(sender.replica), reason, ctx);
         if is_useful {

@@ -512,3 +512,25 @@ fn a_new_primary_keeps_a_nacked_op_that_it_holds() {
     let simulation = crate::testing::simulate_to_convergence(link, 2_000);
     assert_eq!(simulation.totals().acked_ops_lost, 0);
 }
+
+/// The timeouts are equal, so a backup stays in each failed view for long enough to take it for a stable one.
+#[test]
+fn an_op_whose_only_holder_cannot_send_it_is_truncated() {
+    let settings = "replicas=5&load=0&delay-mean=1&retry=43&heartbeat=15&heartbeat-wait=60&view-change-wait=60\
+        &vote-resend=7&prepare-resend=4&abdicate=125&probe=13&repair-retry=13";
+    let script = "0.warm.1_a30.crash.4_a0.filter.0to123.Prepare-RepairPrepare_a0.write.c0";
+    // The last nack comes with the other logs, or after several resends.
+    for delay in [2, 16] {
+        for (seed, durability) in (1..=10).zip(["persisted", "replicated"].iter().cycle()) {
+            let link = format!(
+                "v=1&seed={seed}&{settings}&durability={durability}&do={script}_a0.delay.3to12.{delay}_a0.delay.2to3.{delay}"
+            );
+            let mut sim = crate::testing::simulation_from_url(&link);
+            assert!(
+                sim.run_until(2_000, |sim| sim.totals().replies == 2),
+                "{link}"
+            );
+            crate::testing::assert_converges(&mut sim);
+        }
+    }
+}

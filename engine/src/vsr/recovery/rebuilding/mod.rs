@@ -71,6 +71,8 @@ pub(in crate::vsr) struct Rebuild {
     nonce: u64,
     /// The request of each wiped peer that is waiting for our superblock write, or incarnation zero.
     pending_requests: [RebuildRequest; REPLICAS_MAX as usize],
+    /// The highest incarnation in which each peer has shown that it is not rebuilding.
+    seen_voting: MinIncarnations,
 }
 
 impl Rebuild {
@@ -87,6 +89,23 @@ impl Rebuild {
 
     pub(in crate::vsr) fn has_target(&self) -> bool {
         self.target.is_some()
+    }
+
+    /// Notes a message that no rebuilding replica sends. That stays true of its incarnation, however old the message is.
+    pub(in crate::vsr) fn observe(&mut self, sender: Sender, message: &Message) {
+        let is_voting = match message {
+            Message::DoViewChange(dvc) => !dvc.rebuilding,
+            Message::Prepare { .. }
+            | Message::PrepareOk { .. }
+            | Message::Commit { .. }
+            | Message::StartViewChange
+            | Message::StartView(_) => true,
+            _ => false,
+        };
+        if is_voting {
+            let seen = &mut self.seen_voting[usize::from(sender.replica.0)];
+            *seen = sender.incarnation.max(*seen);
+        }
     }
 
     fn has_pending_requests(&self) -> bool {
@@ -379,8 +398,11 @@ impl Replica {
             self.write_superblock(ctx);
         }
         self.answer_rebuild_requests(ctx);
-        // A delayed request may come from an incarnation that has since become primary.
-        if sender.replica == self.primary() && incarnation > self.phase.primary_incarnation {
+        // The request may have been delayed until its sender was rebuilt. A view that has started shows that much of
+        // any wipe that we knew of, even if we have heard of the view only through a relay.
+        let may_be_rebuilding = incarnation > self.rebuild.seen_voting[index]
+            && (incarnation > known || self.status() != Status::Normal);
+        if sender.replica == self.primary() && may_be_rebuilding {
             self.vote_to_leave(LeaveCause::PrimaryRestarted, ctx);
         }
     }
