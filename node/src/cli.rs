@@ -1,7 +1,6 @@
 //! The command line: arguments, the commands that only print, and exit codes.
 
 use std::io::{Read, Write, stdout};
-use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
@@ -16,11 +15,13 @@ use engine::{ReplicaId, Run, Setting, View};
 use serde_json::json;
 use tokio::signal::unix::{SignalKind, signal};
 
+use crate::address::Address;
 use crate::client::RemoteClient;
 use crate::cluster::{self, Plan};
 use crate::logging::log_last;
 use crate::members::ids_text;
 use crate::operator::Operator;
+use crate::status::MachineStatus;
 use crate::store::{Origin, Store, check_replaceable};
 use crate::{log, server, settings};
 
@@ -89,7 +90,8 @@ enum Command {
     },
     /// Change the members, and wait until the other machines can be switched off; or print the members
     ///
-    /// The change begins once the new members respond. Until then, ending this command withdraws the request.
+    /// The change begins once the new members respond. Until then, ending this command withdraws the request. The command
+    /// fails if a later one supersedes it.
     Members {
         /// The id of each member: 013
         #[arg(value_parser = parse_members)]
@@ -156,9 +158,9 @@ struct NewDirectory {
 
 #[derive(Args)]
 struct Addresses {
-    /// The port or HOST:PORT of every replica and spare, in the order of their ids: 7000,7001,7002
-    #[arg(long, required = true, value_delimiter = ',', value_parser = parse_address)]
-    addresses: Vec<SocketAddr>,
+    /// The port or HOST:PORT of every replica and spare, in the order of their ids: 7100,7101,7102
+    #[arg(long, required = true, value_delimiter = ',')]
+    addresses: Vec<Address>,
 }
 
 #[derive(Args)]
@@ -171,15 +173,6 @@ struct Target {
     /// How long to wait for a reply [default: 30s, or 1s for status]
     #[arg(long, value_parser = parse_duration)]
     timeout: Option<Duration>,
-}
-
-fn parse_address(text: &str) -> Result<SocketAddr> {
-    let text = text.trim();
-    if let Ok(port) = text.parse() {
-        return Ok((Ipv4Addr::LOCALHOST, port).into());
-    }
-    let found = text.to_socket_addrs().ok().and_then(|mut all| all.next());
-    found.context("expected a port or HOST:PORT, such as 7000 or 127.0.0.1:7000")
 }
 
 fn parse_members(text: &str) -> Result<ReplicaSet> {
@@ -200,7 +193,12 @@ pub fn main() -> ExitCode {
     let command = Cli::parse().command;
     let mut runtime = tokio::runtime::Builder::new_current_thread();
     let result = match runtime.enable_all().build() {
-        Ok(runtime) => tokio::task::LocalSet::new().block_on(&runtime, run(command)),
+        Ok(runtime) => {
+            let result = tokio::task::LocalSet::new().block_on(&runtime, run(command));
+            // A lookup of a name may still be running.
+            runtime.shutdown_background();
+            result
+        }
         Err(error) => Err(error.into()),
     };
     ExitCode::from(result.unwrap_or_else(|error| fail(&error, 1)))
@@ -287,7 +285,7 @@ fn create(new: &NewDirectory, origin: Origin) -> Result<u8> {
     };
     if origin == Origin::Replacement {
         // The members may have changed, so this assumes the most. `start` checks again.
-        check_replaceable(&run, View(0))?;
+        check_replaceable(&run, View(0), ReplicaId(new.replica))?;
     }
     let (directory, replica, cluster) =
         (new.directory.display(), ReplicaId(new.replica), new.cluster);
@@ -382,15 +380,19 @@ async fn read_into(lines: &mut Vec<u8>, mut from: u64, target: &Target) -> Resul
 
 async fn status(is_json: bool, target: &Target) -> Result<u8> {
     let limit = target.timeout.unwrap_or(Duration::from_secs(1));
-    let replicas = target.connect()?.status(limit).await?;
-    let replicas = Vec::from_iter(replicas.into_iter().map(|it| Some(it?.0)));
+    let mut client = target.connect()?;
+    let replicas = client.status(limit).await?;
+    client.wrong_addresses().map_or(Ok(()), Err)?;
     let (mut out, all) = (stdout(), replicas.iter().enumerate());
     let count = u8::try_from(replicas.len())?;
     if is_json {
-        let all = all.map(|(id, groups)| {
-            let groups = groups.as_ref();
+        let all = all.map(|(id, machine)| {
+            let (groups, unconfirmed) = machine
+                .as_ref()
+                .map(|it| (&it.groups, &it.unconfirmed))
+                .unzip();
             let groups = groups.map(|all| Vec::from_iter(all.iter().map(|it| it.to_json(count))));
-            json!({ "replica": id, "groups": groups })
+            json!({ "replica": id, "groups": groups, "unconfirmed": unconfirmed })
         });
         writeln!(out, "{}", json!(all.collect::<Vec<_>>()))?;
     } else {
@@ -398,17 +400,34 @@ async fn status(is_json: bool, target: &Target) -> Result<u8> {
             out,
             "replica  group  status            view     head   commit  checkpoint  configuration  members"
         )?;
-        for (id, groups) in all {
-            match groups.as_deref() {
+        for (id, machine) in all {
+            match machine.as_ref().map(|it| &it.groups[..]) {
                 None => writeln!(out, "R{id:<14} no reply")?,
                 Some([]) => writeln!(out, "R{id:<14} booting")?,
-                Some(groups) => groups.iter().try_for_each(|it| {
-                    writeln!(out, "R{id:<7} {it}  {}", ids_text(it.view.members(count)))
-                })?,
+                Some(groups) => groups
+                    .iter()
+                    .try_for_each(|it| writeln!(out, "R{id:<7} {}", it.to_row(count)))?,
+            }
+        }
+        for (id, machine) in replicas.iter().enumerate() {
+            if let Some(reason) = machine.as_ref().and_then(|it| refusal(it, count)) {
+                writeln!(out, "R{id} serves no clients until {reason}.")?;
             }
         }
     }
+    for (id, error) in &client.address_errors {
+        log(format_args!("warning: R{id} counts as down: {error}"));
+    }
     Ok(u8::from(replicas.iter().all(Option::is_none)))
+}
+
+/// What a machine waits for before it serves clients.
+fn refusal(machine: &MachineStatus, count: u8) -> Option<String> {
+    let missing = ReplicaSet::from_iter(machine.unconfirmed.iter().copied());
+    let needed = server::confirmations_needed(count);
+    (!missing.is_empty()).then(|| {
+        format!("{needed} machines have compared their settings; it has not heard of {missing}")
+    })
 }
 
 /// Finds the run in a URL, in a file or on standard input, as `workload-fuzz --link` does.

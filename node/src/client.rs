@@ -3,13 +3,16 @@
 //! A reply names only a client id, a session and a request number. Ids are leased from the replicas, but two
 //! processes can still have the same one, and even share a session. So each process numbers its requests from a
 //! random start, and a reply to another's request never matches its own.
+//!
+//! Anything may have taken over a removed machine's address. So an address without a machine of the cluster counts as
+//! down, and is an error only if no address has one.
 
 use std::cell::RefCell;
-use std::net::SocketAddr;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Result, anyhow, bail, ensure};
+use anyhow::{Error, Result, anyhow, bail, ensure};
 use engine::ids::{GROUP_PARTITION_0, Incarnation, RequestNumber, TICK_MICROS};
 use engine::scenario::decode;
 use engine::shard::encoding::{CLIENT_ID_MAX, Codec};
@@ -20,11 +23,12 @@ use engine::{ClientId, EventKind, GroupId, ReplicaId, Run, Tick, View};
 use tokio::sync::mpsc;
 use tokio::time::{timeout, timeout_at};
 
-use crate::net::{CLIENT_HEARTBEAT, Endpoint, Link, Socket};
+use crate::address::Address;
+use crate::net::{CLIENT_HEARTBEAT, CONNECT_TIMEOUT, Endpoint, Link, Socket};
 use crate::random;
 use crate::server::micros;
-use crate::status::{Counters, GroupStatus};
-use crate::wire::{self, Control, Record};
+use crate::status::MachineStatus;
+use crate::wire::{self, Control, Hello, Record};
 
 pub(crate) const TICK: Duration = Duration::from_micros(TICK_MICROS);
 
@@ -35,13 +39,17 @@ const INBOX_RECORDS_MAX: usize = 1_024;
 /// Leaves room to count on, below the highest number that a replica accepts.
 const FIRST_REQUEST_MAX: u64 = 1 << 61;
 
-type Received = Result<(ReplicaId, Record)>;
+type Received = (ReplicaId, Result<Record>);
 
 /// A client of the first topic partition.
 pub(crate) struct RemoteClient {
     codec: Codec,
     links: Vec<Link>,
     inbox: mpsc::Receiver<Received>,
+    /// What is wrong with each address that has no machine of this cluster.
+    pub address_errors: BTreeMap<ReplicaId, String>,
+    /// The last attempt, if it was meant for a machine that is not up. Every machine gets it, now or when it greets.
+    stray: Option<Frame>,
     /// What the client tells every replica when it connects, and then as its heartbeat.
     greeting: Rc<RefCell<Vec<u8>>>,
     last_greeted: Instant,
@@ -52,7 +60,7 @@ pub(crate) struct RemoteClient {
     /// Whether the current request has left this process.
     is_sent: bool,
     started: Instant,
-    /// The cluster's settings, once [`Self::status`] has seen a greeting.
+    /// The cluster's settings, once a machine has greeted.
     pub settings: Option<Run>,
 }
 
@@ -83,10 +91,10 @@ pub(crate) fn frame_from(
 }
 
 impl RemoteClient {
-    pub(crate) fn connect(cluster: u64, addresses: &[SocketAddr]) -> Result<Self> {
+    pub(crate) fn connect(cluster: u64, addresses: &[Address]) -> Result<Self> {
         let (codec, replica_count) = (wire::codec(cluster), u8::try_from(addresses.len())?);
         let ((sender, inbox), greeting) = (mpsc::channel(INBOX_RECORDS_MAX), Rc::default());
-        let dial = |(replica, &address)| {
+        let dial = |(replica, address)| {
             let endpoint = ClientEndpoint {
                 codec,
                 greeting: Rc::clone(&greeting),
@@ -98,8 +106,10 @@ impl RemoteClient {
         };
         Ok(Self {
             codec,
-            links: (0..).zip(addresses).map(dial).collect(),
+            links: (0..).zip(addresses.iter().cloned()).map(dial).collect(),
             inbox,
+            address_errors: BTreeMap::new(),
+            stray: None,
             greeting,
             last_greeted: Instant::now(),
             connection: None,
@@ -119,6 +129,8 @@ impl RemoteClient {
     pub(crate) async fn request(&mut self, body: Rc<[u8]>, limit: Duration) -> Result<Rc<Reply>> {
         self.is_sent = false;
         let result = timeout(limit, self.exchange(body)).await;
+        self.stray = None;
+        let result = result.or_else(|elapsed| self.wrong_addresses().map(Err).ok_or(elapsed));
         let outcome = match self.is_sent {
             true => "The outcome is unknown: the request may or may not take effect",
             false => "The request was not sent",
@@ -206,11 +218,22 @@ impl RemoteClient {
 
     fn send(&mut self, to: ReplicaId, group: GroupId, message: Message) {
         let count = u8::try_from(self.links.len()).unwrap_or(u8::MAX);
-        if let (Message::Request(request), Some(link)) =
-            (&message, self.links.get(usize::from(to.0)))
-        {
-            self.is_sent |= request.operation == Operation::Machine;
-            let frame = frame_from((request.client, to), count, group, message);
+        let Message::Request(request) = &message else {
+            return;
+        };
+        self.is_sent |= request.operation == Operation::Machine;
+        let frame = frame_from((request.client, to), count, group, message);
+        let is_stray = !self.links.get(usize::from(to.0)).is_some_and(Link::is_up);
+        for id in (0..count).map(ReplicaId).filter(|&id| is_stray || id == to) {
+            self.transmit(id, frame.clone());
+        }
+        self.stray = is_stray.then_some(frame);
+    }
+
+    fn transmit(&self, to: ReplicaId, mut frame: Frame) {
+        let link = &self.links[usize::from(to.0)];
+        if link.is_up() {
+            frame.to = to.into();
             link.socket.send(&self.codec.encode_frame(&frame));
         }
     }
@@ -224,7 +247,33 @@ impl RemoteClient {
         let heartbeat = self.last_greeted + CLIENT_HEARTBEAT;
         let deadline = deadline.map_or(heartbeat, |it| it.min(heartbeat));
         let received = timeout_at(deadline.into(), self.inbox.recv()).await;
-        received.ok().flatten().transpose()
+        match received.ok().flatten() {
+            Some((id, Ok(Record::Control(Control::Hello(hello))))) => self.on_hello(id, &hello)?,
+            Some((id, Ok(record))) => return Ok(Some((id, record))),
+            Some((id, Err(error))) => drop(self.address_errors.insert(id, error.to_string())),
+            None => {}
+        }
+        let has_tried_all = self.address_errors.len() == self.links.len()
+            || self.started.elapsed() >= CONNECT_TIMEOUT;
+        self.wrong_addresses()
+            .filter(|_| has_tried_all)
+            .map_or(Ok(None), Err)
+    }
+
+    fn on_hello(&mut self, id: ReplicaId, hello: &Hello) -> Result<()> {
+        ensure!(hello.replica == id, wire::misplaced(id, hello.replica));
+        self.address_errors.remove(&id);
+        self.settings = Some(decode(&hello.settings)?);
+        if let Some(frame) = &self.stray {
+            self.transmit(id, frame.clone());
+        }
+        Ok(())
+    }
+
+    /// Says what is wrong with the addresses, if none has led to the cluster.
+    pub(crate) fn wrong_addresses(&self) -> Option<Error> {
+        let errors = Vec::from_iter(self.address_errors.values().map(String::as_str));
+        (self.settings.is_none() && !errors.is_empty()).then(|| anyhow!(errors.join("; ")))
     }
 
     /// Sends an operator's order once. It is lost if the replica is down.
@@ -235,21 +284,15 @@ impl RemoteClient {
     }
 
     /// Returns each replica's status, or `None` if it does not reply within `limit`.
-    pub(crate) async fn status(
-        &mut self,
-        limit: Duration,
-    ) -> Result<Vec<Option<(Vec<GroupStatus>, Counters)>>> {
+    pub(crate) async fn status(&mut self, limit: Duration) -> Result<Vec<Option<MachineStatus>>> {
         self.greet(&Control::RequestStatus);
         let (began, mut replicas) = (Instant::now(), vec![None; self.links.len()]);
-        while began.elapsed() < limit && replicas.iter().any(Option::is_none) {
-            match self.receive(Some(began + limit)).await? {
-                Some((id, Record::Control(Control::Status(groups, counters)))) => {
-                    replicas[usize::from(id.0)] = Some((groups, counters));
-                }
-                Some((_, Record::Control(Control::Hello(hello)))) => {
-                    self.settings = Some(decode(&hello.settings)?);
-                }
-                _ => {}
+        while began.elapsed() < limit
+            && replicas.iter().flatten().count() + self.address_errors.len() < replicas.len()
+        {
+            let received = self.receive(Some(began + limit)).await?;
+            if let Some((id, Record::Control(Control::Status(status)))) = received {
+                replicas[usize::from(id.0)] = Some(status);
             }
         }
         Ok(replicas)
@@ -267,19 +310,17 @@ impl Endpoint for ClientEndpoint {
 
     fn on_record(&self, record: Record, _: &Socket) -> Result<()> {
         if let Record::Control(Control::Hello(hello)) = &record {
-            let (expected, found) = (self.replica, hello.replica);
-            ensure!(found == expected, wire::misplaced(expected, found));
             let count = decode(&hello.settings)?.cluster.replicas;
             ensure!(
                 count == self.replica_count,
                 "the cluster size is {count}; give --addresses one for each replica"
             );
         }
-        let _ = self.inbox.try_send(Ok((self.replica, record)));
+        let _ = self.inbox.try_send((self.replica, Ok(record)));
         Ok(())
     }
 
-    fn on_error(&self, error: anyhow::Error) {
-        let _ = self.inbox.try_send(Err(error));
+    fn on_error(&self, error: Error) {
+        let _ = self.inbox.try_send((self.replica, Err(error)));
     }
 }

@@ -5,6 +5,7 @@
 
 #![cfg(unix)]
 
+mod address;
 mod cli;
 mod client;
 pub mod cluster;

@@ -60,6 +60,24 @@ impl<'a> Survey<'a> {
         next.map_err(Error::msg)
     }
 
+    fn no_primary(self, group: GroupId) -> String {
+        if self.in_group(group).next().is_none() {
+            return "any machine to reply".to_owned();
+        }
+        let members = self.view(group).members(self.run.cluster.replicas);
+        format!("{members} to start a view of group {}", group_name(group))
+    }
+
+    /// Says why the members may be about to change without a further request.
+    pub(crate) fn undecided(self) -> Option<String> {
+        match self.primary(GROUP_METADATA) {
+            Some((_, it)) => it
+                .is_sealed
+                .then(|| "an earlier handover to commit".to_owned()),
+            None => Some(self.no_primary(GROUP_METADATA)),
+        }
+    }
+
     /// Says what keeps the other machines from being switched off, or returns `None` once nothing does.
     pub(crate) fn obstacle(self, wanted: ReplicaSet) -> Option<String> {
         let view = self.view(GROUP_METADATA);
@@ -67,8 +85,7 @@ impl<'a> Survey<'a> {
         formatted_groups(self.run.cluster.partitions).find_map(|group| {
             let name = group_name(group);
             let Some((_, primary)) = self.primary(group) else {
-                let members = self.view(group).members(self.run.cluster.replicas);
-                return Some(format!("{members} to start a view of group {name}"));
+                return Some(self.no_primary(group));
             };
             if !primary.waits_for.is_empty() {
                 let silent = ReplicaSet::from_iter(primary.waits_for.iter().copied());
@@ -80,7 +97,12 @@ impl<'a> Survey<'a> {
                 return Some(format!("group {name} to commit the handover"));
             }
             // A core also intersects the quorum of any later handover, which so cannot have committed.
-            let missing = wanted.without(self.entered(group, number));
+            // It must have the primary's log, or a later view could restore a handover that this one has dropped.
+            let followers = self
+                .in_group(group)
+                .filter(|(_, it)| it.view == primary.view && it.has_joined_view);
+            let followers = ReplicaSet::from_iter(followers.map(|(id, _)| id));
+            let missing = wanted.without(self.entered(group, number).intersection(followers));
             let is_core = wanted.without(missing).len() >= unstable::core_size(self.run, view);
             (!is_core).then(|| format!("{missing} to join group {name}"))
         })

@@ -18,6 +18,7 @@ use tokio::sync::Notify;
 use tokio::task::{JoinHandle, JoinSet, spawn_local};
 use tokio::time::{sleep, timeout};
 
+use crate::address::Address;
 use crate::wire::{self, Record};
 
 /// The limit for a client's record, and for the records that wait to be written to it.
@@ -31,7 +32,7 @@ const SILENCE_MAX: Duration = Duration::from_secs(10);
 const CROWDED_SILENCE_MAX: Duration = Duration::from_secs(3);
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const RECONNECT_DELAY: Duration = Duration::from_millis(20);
-/// A misconfigured peer stays so for a while, and each attempt logs an error.
+/// A misconfigured peer stays so for a while.
 const REFUSED_DELAY: Duration = Duration::from_secs(2);
 
 /// A handle to one connection.
@@ -42,6 +43,8 @@ struct SocketState {
     unsent: RefCell<Vec<u8>>,
     has_unsent: Notify,
     is_trusted: Cell<bool>,
+    /// Whether the present connection has delivered a valid record.
+    is_up: Cell<bool>,
     last_heard: Cell<Instant>,
     closed: Notify,
 }
@@ -58,6 +61,7 @@ impl Socket {
             unsent: RefCell::default(),
             has_unsent: Notify::new(),
             is_trusted: Cell::new(is_trusted),
+            is_up: Cell::new(false),
             last_heard: Cell::new(Instant::now()),
             closed: Notify::new(),
         }))
@@ -99,7 +103,8 @@ pub(crate) trait Endpoint: Clone + 'static {
     fn greeting(&self) -> Vec<u8>;
     /// An error closes the connection.
     fn on_record(&self, record: Record, socket: &Socket) -> Result<()>;
-    /// Reports a connection that was closed because of what the other side sent, or did not send.
+    /// Reports a name that does not resolve, or a connection that was closed because of what the other side sent, or
+    /// did not send. A link does not repeat an error.
     fn on_error(&self, error: anyhow::Error);
     /// Reports the end of an incoming connection, for whatever reason.
     fn on_close(&self, _: &Socket) {}
@@ -112,26 +117,52 @@ pub(crate) struct Link {
 }
 
 impl Link {
-    pub(crate) fn dial(address: SocketAddr, endpoint: impl Endpoint) -> Self {
+    pub(crate) fn dial(address: Address, endpoint: impl Endpoint) -> Self {
         let socket = Socket::new(true);
         let own = socket.clone();
         let task = spawn_local(async move {
+            let mut reported = None;
             loop {
-                let mut delay = RECONNECT_DELAY;
-                if let Ok(Ok(stream)) = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await
-                    // Dialling a free local port can connect the socket to itself, which would block the port.
-                    && stream.local_addr().is_ok_and(|local| local != address)
-                    && let Err(error) = exchange(stream, &endpoint, &own).await
-                {
-                    endpoint.on_error(anyhow!("closed the connection to {address}: {error}"));
-                    delay = REFUSED_DELAY;
+                let error = connect(&address, &endpoint, &own).await.err();
+                let text = error.as_ref().map(ToString::to_string);
+                let delay = if error.is_some() {
+                    REFUSED_DELAY
+                } else {
+                    RECONNECT_DELAY
+                };
+                if let Some(error) = error.filter(|_| text != reported) {
+                    endpoint.on_error(error);
                 }
+                reported = text;
+                own.0.is_up.set(false);
                 own.0.unsent.take();
                 sleep(delay).await;
             }
         });
         Self { socket, task }
     }
+
+    pub(crate) fn is_up(&self) -> bool {
+        self.socket.0.is_up.get()
+    }
+}
+
+/// Dials an address until it accepts a connection, and returns when that ends. It also returns after a while without
+/// one, so that the name is resolved again.
+async fn connect(address: &Address, endpoint: &impl Endpoint, socket: &Socket) -> Result<()> {
+    let (resolved, began) = (address.resolve().await?, Instant::now());
+    while began.elapsed() < CONNECT_TIMEOUT {
+        if let Ok(Ok(stream)) = timeout(CONNECT_TIMEOUT, TcpStream::connect(resolved)).await
+            // Dialling a free local port can connect the socket to itself, which would block the port.
+            && stream.local_addr().is_ok_and(|local| local != resolved)
+        {
+            let result = exchange(stream, endpoint, socket).await;
+            return result.map_err(|error| anyhow!("closed the connection to {address}: {error}"));
+        }
+        socket.0.unsent.take();
+        sleep(RECONNECT_DELAY).await;
+    }
+    Ok(())
 }
 
 impl Drop for Link {
@@ -209,6 +240,7 @@ async fn exchange(mut stream: TcpStream, endpoint: &impl Endpoint, socket: &Sock
             };
             socket.0.last_heard.set(Instant::now());
             endpoint.on_record(wire::decode(endpoint.codec(), header, &bytes)?, socket)?;
+            socket.0.is_up.set(true);
         }
     };
     let write = async {

@@ -1,18 +1,23 @@
 //! `vsr-node members` and `vsr-node step-down`: each gives an order, and polls the machines until it has taken effect.
+//!
+//! An earlier `members` command must never undo a later one. Each takes a [`Ticket`], and fails when it sees a higher one.
+//! A restarted machine has forgotten the tickets, so a command also asks for only one configuration number, and fails if
+//! other members get it.
 
 use std::io::{Write, stdout};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use engine::ids::{GROUP_METADATA, GROUP_PARTITION_0};
 use engine::vsr::ReplicaSet;
 use engine::{ReplicaId, Run, View};
 
 use crate::client::{RemoteClient, TICK};
-use crate::log;
 use crate::members::Survey;
+use crate::server::micros;
 use crate::status::{Statuses, group_name};
-use crate::wire::Control;
+use crate::wire::{Control, Ticket};
+use crate::{log, random};
 
 /// How long a poll waits for machines that may be down. A later reply counts in the next poll.
 const POLL_LIMIT: Duration = Duration::from_millis(200);
@@ -23,8 +28,13 @@ pub(crate) struct Operator {
     client: RemoteClient,
     run: Run,
     statuses: Statuses,
+    /// This command's ticket, once it has asked for members.
+    ticket: Ticket,
+    highest_ticket: Ticket,
     started: Instant,
     limit: Duration,
+    /// What it last said that it waits for.
+    logged: String,
 }
 
 impl Operator {
@@ -36,6 +46,9 @@ impl Operator {
             statuses: Statuses::new(),
             started: Instant::now(),
             limit,
+            ticket: Ticket::default(),
+            highest_ticket: Ticket::default(),
+            logged: String::new(),
         };
         loop {
             operator.poll().await?;
@@ -47,6 +60,13 @@ impl Operator {
             {
                 return Ok(operator);
             }
+            if let Some(error) = operator
+                .client
+                .wrong_addresses()
+                .filter(|_| waited >= limit)
+            {
+                return Err(error);
+            }
             ensure!(
                 waited < limit,
                 "no reply within {limit:?}; check --addresses, and that the replicas are running"
@@ -56,10 +76,16 @@ impl Operator {
 
     async fn poll(&mut self) -> Result<()> {
         tokio::time::sleep(TICK).await;
-        let replies = self.client.status(POLL_LIMIT).await?.into_iter();
-        self.statuses = replies.map(|it| it.unwrap_or_default().0).collect();
-        if let Some(run) = self.client.settings.take() {
-            self.run = run;
+        let replies = self.client.status(POLL_LIMIT).await?;
+        let tickets = replies.iter().flatten().map(|it| it.ticket);
+        self.highest_ticket = tickets.fold(self.highest_ticket, Ticket::max);
+        // A machine with a lower ticket may still act on an earlier request.
+        let current = replies
+            .into_iter()
+            .map(|it| it.filter(|it| it.ticket >= self.ticket));
+        self.statuses = current.map(|it| it.unwrap_or_default().groups).collect();
+        if let Some(run) = &self.client.settings {
+            self.run.clone_from(run);
         }
         Ok(())
     }
@@ -88,32 +114,29 @@ impl Operator {
 
     /// Asking for the present members is no error, so that the command can be repeated after a timeout.
     pub(crate) async fn change_members(&mut self, wanted: ReplicaSet) -> Result<()> {
-        let (before, mut logged) = (self.survey().members(), String::new());
-        loop {
-            // A restarted machine has forgotten the request, and another handover may have taken its number.
-            let survey = self.survey();
-            let request = survey.request_for(wanted);
-            let request = Control::WantConfiguration(request.context("cannot change the members")?);
-            (0..self.run.cluster.replicas)
-                .for_each(|id| self.client.order(ReplicaId(id), &request));
+        let request_for = |it: Survey| it.request_for(wanted).context("cannot change the members");
+        // An impossible request supersedes none.
+        request_for(self.survey())?;
+        let mut before = self.survey().members();
+        self.take_ticket()?;
+        // An earlier request may already have its handover, and so the next number.
+        self.ask_until(View(0), |survey| Ok(survey.undecided()))
+            .await?;
+        before = before.union(self.survey().members());
+        let (request, view) = (
+            request_for(self.survey())?,
+            self.survey().view(GROUP_METADATA),
+        );
+        self.ask_until(request, |survey| {
+            let (number, members) = (survey.view(GROUP_METADATA).configuration(), survey.members());
+            ensure!(
+                number <= view.configuration() || members == wanted,
+                "another request has superseded this one, and made {members} the members. Switch no machine off \
+                 because of this command"
+            );
             let joining = Some(survey.joining()).filter(|it| !it.is_empty());
-            let joining = joining.map(|it| format!("{it} to join"));
-            let Some(obstacle) = survey.obstacle(wanted).or(joining) else {
-                break;
-            };
-            if self.started.elapsed() >= self.limit {
-                bail!(
-                    "still waiting for {obstacle} after {:?}. The request is withdrawn, but a handover that has begun \
-                     goes on: switch no machine off, and repeat the command",
-                    self.limit
-                );
-            }
-            if self.started.elapsed() >= QUIET && obstacle != logged {
-                log(format_args!("Waiting for {obstacle}."));
-                logged = obstacle;
-            }
-            self.poll().await?;
-        }
+            Ok(survey.obstacle(wanted).or(joining.map(|it| format!("{it} to join"))))
+        }).await?;
         self.print_members()?;
         let removed = before.without(wanted);
         if !removed.is_empty() {
@@ -122,6 +145,46 @@ impl Operator {
             writeln!(stdout(), "Any spare can be switched off.")?;
         }
         Ok(())
+    }
+
+    /// The clock also orders this command after those that only unreachable machines remember. The random part breaks ties.
+    fn take_ticket(&mut self) -> Result<()> {
+        let now = micros(UNIX_EPOCH.elapsed().unwrap_or_default()).saturating_mul(1_000);
+        self.ticket = Ticket(
+            now.max(self.highest_ticket.0)
+                .saturating_add(1 + random()? % 1_000_000),
+        );
+        Ok(())
+    }
+
+    /// Repeats a request, which a restarted machine has forgotten, until there is no obstacle.
+    async fn ask_until(
+        &mut self,
+        request: View,
+        obstacle: impl Fn(Survey) -> Result<Option<String>>,
+    ) -> Result<()> {
+        let order = Control::WantConfiguration(request, self.ticket);
+        loop {
+            (0..self.run.cluster.replicas).for_each(|id| self.client.order(ReplicaId(id), &order));
+            self.poll().await?;
+            ensure!(
+                self.highest_ticket <= self.ticket,
+                "a later `vsr-node members` command has superseded this one. Switch off only the machines that it names"
+            );
+            let Some(obstacle) = obstacle(self.survey())? else {
+                return Ok(());
+            };
+            ensure!(
+                self.started.elapsed() < self.limit,
+                "still waiting for {obstacle} after {:?}. The request is withdrawn, but a handover that has begun goes \
+                 on: switch no machine off, and repeat the command",
+                self.limit
+            );
+            if self.started.elapsed() >= QUIET && obstacle != self.logged {
+                log(format_args!("Waiting for {obstacle}."));
+                self.logged = obstacle;
+            }
+        }
     }
 
     /// By default, the primary of the first topic partition steps down.

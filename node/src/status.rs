@@ -1,16 +1,28 @@
 //! What a replica reports about itself, to `vsr-node status` and to the harness.
 
-use std::fmt;
-
 use engine::ids::Checksum;
 use engine::shard::Group;
 use engine::sim::unstable;
+use engine::vsr::ReplicaSet;
 use engine::{GroupId, Op, ReplicaId, Status, View};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::members::ids_text;
+use crate::wire::Ticket;
+
 /// Each machine's status in each group. A machine that is down has none.
 pub(crate) type Statuses = Vec<Vec<GroupStatus>>;
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct MachineStatus {
+    pub groups: Vec<GroupStatus>,
+    pub counters: Counters,
+    /// The highest that it has seen since it started.
+    pub ticket: Ticket,
+    /// While too few machines have confirmed its settings for it to serve clients, those that have not.
+    pub unconfirmed: Vec<ReplicaId>,
+}
 
 /// A replica's state in one group.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -30,6 +42,8 @@ pub struct GroupStatus {
     pub is_joining: bool,
     /// Whether its configuration is durable, and it is not rebuilding.
     pub has_entered: bool,
+    /// Whether it has normal status, with the log of its view durably adopted.
+    pub has_joined_view: bool,
     /// Whether its log ends with a handover.
     pub is_sealed: bool,
     /// On a primary, the machines whose silence delays a change of members.
@@ -62,24 +76,32 @@ impl GroupStatus {
             is_joining: replica.is_joining(),
             has_entered: durable.view.configuration() == replica.view().configuration()
                 && !(replica.is_rebuilding() || durable.rebuilding),
+            has_joined_view: replica.status() == Status::Normal
+                && durable.log_view == replica.view(),
             is_sealed: replica.is_sealed(),
             waits_for: unstable::unready_machines(replica).iter().collect(),
         }
+    }
+
+    /// The number and members of its configuration. A wiped replica knows neither until it adopts a view.
+    fn configuration(&self, replica_count: u8) -> Option<(u8, ReplicaSet)> {
+        let is_blank =
+            self.status == Status::Rebuilding && (self.view, self.head) == (View(0), Op(0));
+        (!is_blank).then(|| (self.view.configuration(), self.view.members(replica_count)))
     }
 
     /// For `vsr-node status --json`, with the view unpacked.
     pub(crate) fn to_json(&self, replica_count: u8) -> Value {
         let mut value = json!(self);
         value["view"] = json!(self.view.count());
-        value["configuration"] = json!(self.view.configuration());
-        value["members"] = json!(self.view.members(replica_count));
+        let (number, members) = self.configuration(replica_count).unwrap_or_default();
+        value["configuration"] = json!(number);
+        value["members"] = json!(members);
         value
     }
-}
 
-/// A row of `vsr-node status`.
-impl fmt::Display for GroupStatus {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    /// For the table of `vsr-node status`.
+    pub(crate) fn to_row(&self, replica_count: u8) -> String {
         let status = json!(self.status);
         let status = match status.as_str().unwrap_or_default() {
             _ if self.is_primary => "primary",
@@ -89,11 +111,13 @@ impl fmt::Display for GroupStatus {
             other => other,
         };
         let (group, view) = (group_name(self.group), self.view.count());
-        let configuration = self.view.configuration();
+        let (configuration, members) = match self.configuration(replica_count) {
+            Some((number, members)) => (number.to_string(), ids_text(members)),
+            None => ("unknown".to_owned(), "unknown".to_owned()),
+        };
         let [head, commit, checkpoint] = [self.head.0, self.commit_min.0, self.checkpoint.0];
-        write!(
-            f,
-            "{group:<6} {status:<16} {view:>5} {head:>8} {commit:>8} {checkpoint:>11} {configuration:>14}"
+        format!(
+            "{group:<6} {status:<16} {view:>5} {head:>8} {commit:>8} {checkpoint:>11} {configuration:>14}  {members}"
         )
     }
 }

@@ -7,11 +7,11 @@ use engine::{ClientId, GroupId, ReplicaId, View};
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncRead, AsyncReadExt};
 
-use crate::status::{Counters, GroupStatus};
+use crate::status::MachineStatus;
 use crate::store::Members;
 
 /// Increases with any change to a frame or a [`Control`], or to what one means. It does not affect data directories.
-pub const WIRE_VERSION: u16 = 2;
+pub const WIRE_VERSION: u16 = 3;
 
 #[must_use]
 pub const fn codec(cluster: u64) -> Codec {
@@ -28,14 +28,18 @@ pub enum Control {
     /// The client may use this id until its connection closes.
     Lease(ClientId),
     RequestStatus,
-    Status(Vec<GroupStatus>, Counters),
+    Status(MachineStatus),
     /// Asks for a read of the replica's own state, which is not linearizable.
     RequestLocalRead(GroupId, Vec<u8>),
     LocalRead(Vec<u8>),
     /// Asks for a change of members, for as long as the connection lasts. View 0 withdraws the request.
-    WantConfiguration(View),
+    WantConfiguration(View, Ticket),
     StepDown,
 }
+
+/// Orders the commands that change the members. A machine obeys only the highest that it has seen.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Ticket(pub u64);
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Hello {

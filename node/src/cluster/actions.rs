@@ -11,7 +11,7 @@ use engine::sim::unstable;
 use engine::{Action, ClientId, GroupId, Op, ReplicaId, Run, Setting, Verb};
 
 use super::harness::Harness;
-use crate::wire::Control;
+use crate::wire::{Control, Ticket};
 
 const CRASH_NOTICE: &str =
     "A crash was played as kill -9: a process cannot cut the power, so unsynced writes survive.";
@@ -78,7 +78,7 @@ impl Harness {
                 .filter(|&id| !self.processes.is_paused(id))
             {
                 self.processes
-                    .send_control(id, &Control::WantConfiguration(view));
+                    .send_control(id, &Control::WantConfiguration(view, Ticket::default()));
             }
         }
     }

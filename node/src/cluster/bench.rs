@@ -103,6 +103,7 @@ async fn measure_writes(
     let addresses: Vec<_> = addresses.collect::<Result<_, _>>()?;
     let mut processes = Processes::start(run, vec![addresses.clone(); addresses.len()]).await?;
     processes.poll(run);
+    let addresses = Vec::from_iter(addresses.into_iter().map(Into::into));
     let connect = || RemoteClient::connect(processes.cluster, &addresses);
     fill(connect()?, run.workload.retention).await?;
     let before = totals(connect()?).await?;
@@ -140,7 +141,9 @@ async fn fill(mut client: RemoteClient, retention: u32) -> Result<()> {
 async fn totals(mut client: RemoteClient) -> Result<Counters> {
     let mut totals = Counters::default();
     for status in client.status(TIMEOUT).await? {
-        let (_, counters) = status.context("a replica did not report its status")?;
+        let counters = status
+            .context("a replica did not report its status")?
+            .counters;
         totals.bytes_written += counters.bytes_written;
         totals.state_transfers += counters.state_transfers;
     }

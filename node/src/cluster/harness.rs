@@ -22,6 +22,7 @@ use super::processes::Processes;
 use super::relay::{self, Relay};
 use super::simulated::{Simulated, Step};
 use crate::client::frame_from;
+use crate::log;
 use crate::members::Survey;
 use crate::server::micros;
 use crate::status::group_name;
@@ -29,6 +30,8 @@ use crate::wire::{Control, Record};
 
 /// How long a story's action waits for real clients to catch up with the simulated ones.
 const CATCH_UP_TICKS_MAX: u64 = 3_000;
+/// A wait of this length gets a line, since the forecast did not count on it.
+const QUIET_TICKS: u64 = 300;
 
 pub(super) struct Harness {
     /// The run, with the settings that are in effect now.
@@ -48,6 +51,8 @@ pub(super) struct Harness {
     steps: VecDeque<Step>,
     /// How many ticks later than in the simulator the remaining steps are due.
     lag: u64,
+    /// False once clients have failed to catch up. Every later step would wait for the same reply.
+    awaits_replies: bool,
     pub measured: Measurements,
     notes: Vec<String>,
 }
@@ -73,20 +78,31 @@ pub(crate) async fn play(plan: &Plan, simulated: &Simulated) -> Result<Real> {
     harness.processes.forget_statuses();
     let is_converged =
         |it: &mut Harness| it.survey(|survey| it.measured.is_converged(survey, &it.clients));
-    harness.measured.has_converged = harness.run_until(is_converged).await;
+    harness.measured.has_converged = harness
+        .run_until("the healed cluster to converge", is_converged)
+        .await;
     let has_diverged = harness.measured.has_converged && harness.has_diverged();
     if !harness.measured.has_converged {
         harness.describe_stall();
     }
     harness.measured.history.phase = Phase::FinalRead;
     let read = |it: &mut Harness| plan.partitions().all(|group| it.read_back(group));
-    harness.run_until(read).await;
+    harness.run_until("the final read", read).await;
     Ok(Real {
         measured: harness.measured,
         notes: harness.notes,
         has_diverged,
         directory: harness.processes.stop(),
     })
+}
+
+/// Returns whether a wait is within its limit, and tells the user about a long one.
+fn keeps_waiting(what: &str, ticks: u64, limit: u64) -> bool {
+    if ticks == QUIET_TICKS && ticks < limit {
+        let seconds = (limit * TICK_MICROS).div_ceil(1_000_000);
+        log(format_args!("Waiting up to {seconds} s for {what}."));
+    }
+    ticks < limit
 }
 
 impl Harness {
@@ -114,6 +130,7 @@ impl Harness {
             groups,
             steps: simulated.steps.iter().copied().collect(),
             lag: 0,
+            awaits_replies: true,
             measured: Measurements::default(),
             notes: Vec::new(),
             run,
@@ -136,8 +153,9 @@ impl Harness {
         }
     }
 
-    async fn run_until(&mut self, condition: impl Fn(&mut Self) -> bool) -> bool {
-        for _ in 0..self.timeout_ticks {
+    async fn run_until(&mut self, what: &str, condition: impl Fn(&mut Self) -> bool) -> bool {
+        let began = self.now;
+        while keeps_waiting(what, self.now.0 - began.0, self.timeout_ticks) {
             self.tick().await;
             if condition(self) {
                 return true;
@@ -206,7 +224,8 @@ impl Harness {
     }
 
     /// Without random load, a story's action also waits for the replies that preceded it in the simulator, so
-    /// that a slow machine plays the same story. It always waits for a condition about members.
+    /// that a slow machine plays the same story. It always waits for a condition about members, and the script ends if that
+    /// never holds: the next action may wipe a machine that is still needed.
     fn run_script(&mut self) {
         while let Some(&Step {
             action,
@@ -218,15 +237,25 @@ impl Harness {
         {
             let is_behind = self.measured.history.replies < replies
                 && !self.clients.iter().all(Client::is_idle);
-            if is_behind && self.run.workload.load_per_million == 0 && waited < CATCH_UP_TICKS_MAX {
+            if is_behind && self.awaits_replies && self.run.workload.load_per_million == 0 {
+                let what = format!("a reply that the simulated clients had before {action}");
+                if !keeps_waiting(&what, waited, CATCH_UP_TICKS_MAX) {
+                    self.note(format!("Gave up waiting for {what} at tick {}.", self.now));
+                    (self.awaits_replies, self.lag) = (false, self.lag + waited);
+                }
                 return;
             }
             let mut conditions = conditions.into_iter().flatten();
             if let Some(unmet) = conditions.find(|&it| !self.has_reached(it)) {
-                if waited < CATCH_UP_TICKS_MAX {
-                    return;
+                let what = format!("the condition {unmet}");
+                if !keeps_waiting(&what, waited, CATCH_UP_TICKS_MAX) {
+                    self.note(format!(
+                        "Gave up waiting for {what} at tick {}, and ended the script.",
+                        self.now
+                    ));
+                    self.steps.clear();
                 }
-                self.note(format!("Gave up waiting for {unmet} at tick {}.", self.now));
+                return;
             }
             self.lag += waited;
             self.steps.pop_front();

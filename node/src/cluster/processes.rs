@@ -291,7 +291,7 @@ impl Endpoint for HarnessEndpoint {
     fn on_record(&self, record: Record, _: &Socket) -> Result<()> {
         let seen = self.seen.upgrade().context("the replica was killed")?;
         match record {
-            Record::Control(Control::Status(groups, _)) => seen.borrow_mut().groups = groups,
+            Record::Control(Control::Status(it)) => seen.borrow_mut().groups = it.groups,
             other => seen.borrow_mut().records.push(other),
         }
         Ok(())

@@ -101,7 +101,11 @@ impl Simulated {
         let (count, seconds) = (plan.run.cluster.replicas, self.measured.duration);
         let processes = if count == 1 { "process" } else { "processes" };
         let seconds = seconds.div_ceil(1_000_000);
-        format!("Running {count} {processes} for about {seconds} s.")
+        let caveat = match plan.run.story.actions().is_empty() {
+            true => "",
+            false => ", or longer if the story takes another course",
+        };
+        format!("Running {count} {processes} for about {seconds} s{caveat}.")
     }
 }
 

@@ -2,7 +2,6 @@
 //! none of them.
 
 use std::collections::BTreeSet;
-use std::net::SocketAddr;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
@@ -14,6 +13,7 @@ use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
+use crate::address::Address;
 use crate::net::CONNECT_TIMEOUT;
 use crate::store::{Store, check_replaceable};
 use crate::wire::{self, Control, Record};
@@ -34,7 +34,7 @@ struct Peer {
 
 /// Waits until a majority, in which the directory itself counts, or else every peer has the same settings. It may be one
 /// of the machines or of the members, since spares may be switched off.
-pub(super) async fn from_peers(store: &mut Store, addresses: &[SocketAddr]) -> Result<()> {
+pub(super) async fn from_peers(store: &mut Store, addresses: &[Address]) -> Result<()> {
     let (replica, mut logged) = (store.identity.replica, BTreeSet::new());
     let mut log_once = |text: String| {
         if logged.insert(text.clone()) {
@@ -47,7 +47,7 @@ pub(super) async fn from_peers(store: &mut Store, addresses: &[SocketAddr]) -> R
     );
     let count = u8::try_from(addresses.len())?;
     let ((cluster, text), view) = loop {
-        let peers = (0..).map(ReplicaId).zip(addresses.iter().copied());
+        let peers = (0..).map(ReplicaId).zip(addresses.iter().cloned());
         let peers = peers.filter(|(id, _)| *id != replica);
         let asked: JoinSet<_> = peers.map(|(id, at)| ask(id, at, own.0)).collect();
         let mut found = Vec::new();
@@ -82,7 +82,7 @@ pub(super) async fn from_peers(store: &mut Store, addresses: &[SocketAddr]) -> R
         sleep(RETRY_DELAY).await;
     };
     let run: Run = decode(&text).context("the settings of this replica's peers")?;
-    check_replaceable(&run, view)?;
+    check_replaceable(&run, view, replica)?;
     if (cluster, text) == own {
         return Ok(());
     }
@@ -95,9 +95,9 @@ pub(super) async fn from_peers(store: &mut Store, addresses: &[SocketAddr]) -> R
 }
 
 /// Reads a peer's greeting and status. Returns `None` if it is down. A `cluster` of 0, the default, matches any.
-async fn ask(id: ReplicaId, address: SocketAddr, cluster: u64) -> Result<Option<Peer>> {
+async fn ask(id: ReplicaId, address: Address, cluster: u64) -> Result<Option<Peer>> {
     let greeting = async {
-        let Ok(mut stream) = TcpStream::connect(address).await else {
+        let Ok(mut stream) = TcpStream::connect(address.resolve().await?).await else {
             return Ok(None);
         };
         let Some((header, bytes)) = wire::read_record(&mut stream, HELLO_BYTES_MAX).await? else {
@@ -119,11 +119,15 @@ async fn ask(id: ReplicaId, address: SocketAddr, cluster: u64) -> Result<Option<
         let Some((header, bytes)) = wire::read_record(&mut stream, HELLO_BYTES_MAX).await? else {
             return Ok(None);
         };
-        let Record::Control(Control::Status(groups, _)) = wire::decode(codec, header, &bytes)?
-        else {
+        let Record::Control(Control::Status(status)) = wire::decode(codec, header, &bytes)? else {
             return Ok(None);
         };
-        let view = groups.iter().map(|it| it.view).max().unwrap_or_default();
+        let view = status
+            .groups
+            .iter()
+            .map(|it| it.view)
+            .max()
+            .unwrap_or_default();
         let settings = (cluster, hello.settings);
         Ok(Some(Peer { id, settings, view }))
     };

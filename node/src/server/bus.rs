@@ -116,8 +116,7 @@ impl MessageBus for Bus {
     }
 
     fn allocate(&self, range: Range<u64>) -> Result<(), DiskFull> {
-        self.0.disk.allocate(range);
-        Ok(())
+        self.0.disk.allocate(range)
     }
 
     fn write(&self, address: u64, block: Block) -> Self::Written {

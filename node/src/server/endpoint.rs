@@ -2,7 +2,6 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::SocketAddr;
 use std::rc::Rc;
 
 use anyhow::{Result, anyhow, bail, ensure};
@@ -16,11 +15,12 @@ use engine::{ClientId, ReplicaId, View};
 
 use super::bus::Bus;
 use super::leases::Leases;
+use crate::address::Address;
 use crate::net::{Endpoint, Link, Socket};
 use crate::settings;
-use crate::status::GroupStatus;
+use crate::status::{GroupStatus, MachineStatus};
 use crate::store::{BODY_BYTES_MAX, Identity};
-use crate::wire::{self, Control, Hello, Record};
+use crate::wire::{self, Control, Hello, Record, Ticket};
 
 #[derive(Clone)]
 pub(super) struct Server {
@@ -43,6 +43,19 @@ struct State {
     leases: Leases,
     /// The connection that asked for a change of members.
     operator: Option<Socket>,
+    /// It outlasts that connection, so that an earlier command stays superseded.
+    ticket: Ticket,
+}
+
+impl State {
+    fn serves_clients(&self) -> bool {
+        self.confirmed_by.len() >= self.confirmations_needed
+    }
+}
+
+/// A small replication quorum is safe only if the other machines use it too. Two majorities cannot disagree.
+pub(crate) fn confirmations_needed(replica_count: u8) -> usize {
+    usize::from(replica_count / 2 + 1)
 }
 
 impl Server {
@@ -58,14 +71,15 @@ impl Server {
             confirmed_by: identity.members.ids().chain([identity.replica]).collect(),
             confirmations_needed: match is_supervised {
                 true => 0,
-                false => usize::from(identity.run.cluster.replicas / 2 + 1),
+                false => confirmations_needed(identity.run.cluster.replicas),
             },
             incoming: BTreeMap::new(),
             leases: Leases::new(identity.replica, &identity.run),
             operator: None,
+            ticket: Ticket::default(),
         };
-        let (known, needed) = (state.confirmed_by.len(), state.confirmations_needed);
-        if known < needed {
+        if !state.serves_clients() {
+            let needed = state.confirmations_needed;
             bus.log(format_args!(
                 "R{} serves clients once {needed} machines, members or spares, have compared their settings",
                 identity.replica
@@ -83,10 +97,10 @@ impl Server {
         &self.bus.0.store.identity
     }
 
-    pub(super) fn dial_peers(&self, addresses: &[SocketAddr]) -> Vec<Link> {
-        let peers = (0..).map(ReplicaId).zip(addresses);
+    pub(super) fn dial_peers(&self, addresses: &[Address]) -> Vec<Link> {
+        let peers = (0..).map(ReplicaId).zip(addresses.iter().cloned());
         let peers = peers.filter(|(id, _)| *id != self.identity().replica);
-        let dial = |(id, &address): (ReplicaId, _)| {
+        let dial = |(id, address): (ReplicaId, _)| {
             let endpoint = Self {
                 peer: Some(id),
                 ..self.clone()
@@ -118,9 +132,7 @@ impl Server {
             ensure!(socket.is_trusted(), "a message of R{id} before its hello");
         } else {
             self.route(frame.from, socket);
-            // A small replication quorum is safe only if the others use it too. Two majorities cannot disagree.
-            let state = self.state.borrow();
-            if state.confirmed_by.len() < state.confirmations_needed {
+            if !self.state.borrow().serves_clients() {
                 return Ok(());
             }
         }
@@ -195,8 +207,14 @@ impl Server {
         }
     }
 
-    /// Ignores a configuration that cannot follow this replica's. The operator repeats it, and the primary is never behind.
-    fn on_want_configuration(&self, wanted: View, socket: &Socket) {
+    /// A configuration that cannot follow this replica's counts as a withdrawal. The operator repeats its request, and the
+    /// primary is never behind.
+    fn on_want_configuration(&self, wanted: View, ticket: Ticket, socket: &Socket) {
+        let state = &mut *self.state.borrow_mut();
+        if ticket < state.ticket {
+            return;
+        }
+        (state.operator, state.ticket) = (Some(socket.clone()), ticket);
         let (run, host) = (&self.identity().run, &self.boot.host);
         let count = run.cluster.replicas;
         let view = host.with_group(GROUP_METADATA, |it| it.group().borrow().replica.view());
@@ -206,9 +224,21 @@ impl Server {
                 .next_configuration(view, members, count)
                 .ok()
         };
-        if wanted == View(0) || view.and_then(next) == Some(wanted) {
-            self.state.borrow_mut().operator = Some(socket.clone());
-            self.boot.want_configuration(wanted);
+        let next = view.and_then(next).filter(|&it| it == wanted);
+        self.boot.want_configuration(next.unwrap_or(View(0)));
+    }
+
+    fn status(&self) -> MachineStatus {
+        let (state, groups) = (self.state.borrow(), self.boot.host.all().into_iter());
+        let machines = (0..self.identity().run.cluster.replicas).map(ReplicaId);
+        let is_awaited = |id: &_| !state.serves_clients() && !state.confirmed_by.contains(id);
+        MachineStatus {
+            groups: groups
+                .map(|it| GroupStatus::of(&it.group().borrow()))
+                .collect(),
+            counters: self.bus.counters(),
+            ticket: state.ticket,
+            unconfirmed: machines.filter(is_awaited).collect(),
         }
     }
 
@@ -218,17 +248,15 @@ impl Server {
         match control {
             Control::Hello(hello) => self.on_hello(&hello, socket)?,
             Control::Client(id) => self.on_client(id, socket),
-            Control::RequestStatus => {
-                let groups = host.all().into_iter();
-                let groups = groups.map(|it| GroupStatus::of(&it.group().borrow()));
-                reply(Control::Status(groups.collect(), self.bus.counters()));
-            }
+            Control::RequestStatus => reply(Control::Status(self.status())),
             Control::RequestLocalRead(group, body) => {
                 let result = host.with_group(group, |it| it.group().borrow().machine.read(&body));
                 let result = result.flatten().unwrap_or_default();
                 reply(Control::LocalRead(result.to_vec()));
             }
-            Control::WantConfiguration(view) => self.on_want_configuration(view, socket),
+            Control::WantConfiguration(view, ticket) => {
+                self.on_want_configuration(view, ticket, socket)
+            }
             Control::StepDown => self.boot.step_down(),
             Control::Lease(_) | Control::Status(..) | Control::LocalRead(_) => {
                 bail!("a reply to no request")

@@ -25,16 +25,18 @@ use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 use tokio::task::spawn_local;
 
+use crate::address::Address;
 use crate::store::{Disk, Identity, Store};
 use crate::{logging, net, random, settings};
 pub(crate) use bus::micros;
 use bus::{Bus, Environment};
 use endpoint::Server;
+pub(crate) use endpoint::confirmations_needed;
 
 pub(crate) struct Options {
     pub directory: PathBuf,
     /// The address of every replica, by id.
-    pub addresses: Vec<SocketAddr>,
+    pub addresses: Vec<Address>,
     pub allows_remote: bool,
     pub is_verbose: bool,
     /// Whether the harness started this process, and sends it settings on standard input.
@@ -96,7 +98,7 @@ pub(crate) async fn run(options: Options) -> Result<()> {
     Ok(serving.await?)
 }
 
-fn check_size(addresses: &[SocketAddr], run: &Run) -> Result<()> {
+fn check_size(addresses: &[Address], run: &Run) -> Result<()> {
     let (given, count) = (addresses.len(), run.cluster.replicas);
     ensure!(
         given == usize::from(count),
@@ -112,7 +114,7 @@ async fn listen(options: &Options, store: &Store) -> Result<TcpListener> {
     if !(store.is_blank() && is_possible_size) {
         check_size(addresses, &store.identity.run)?;
     }
-    let address = addresses[index];
+    let address = addresses[index].resolve().await?;
     ensure!(
         address.ip().is_loopback() || options.allows_remote,
         "{address} is not a loopback address. vsr-node has no TLS and no authentication, so anyone who can \

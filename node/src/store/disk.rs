@@ -11,7 +11,7 @@ use std::sync::{Arc, mpsc};
 use anyhow::{Context, Result, bail};
 use engine::GroupId;
 use engine::journal::{self, Block, Sector};
-use engine::shard::bus::{ReadFailed, SyncFailed};
+use engine::shard::bus::{DiskFull, ReadFailed, SyncFailed};
 use engine::shard::encoding::HEADER_BYTES;
 use tokio::sync::oneshot;
 
@@ -28,6 +28,7 @@ pub struct Disk {
     bytes_written: Cell<u64>,
     jobs: mpsc::Sender<Job>,
     has_failed: Arc<AtomicBool>,
+    is_full: Arc<AtomicBool>,
 }
 
 impl Disk {
@@ -63,6 +64,7 @@ impl Disk {
             }
         }
         let ((jobs, queue), has_failed) = (mpsc::channel(), Arc::clone(&files.has_failed));
+        let is_full = Arc::clone(&files.is_full);
         std::thread::spawn(move || files.run(&queue));
         Ok(Self {
             layout,
@@ -71,6 +73,7 @@ impl Disk {
             bytes_written: Cell::new(0),
             jobs,
             has_failed,
+            is_full,
         })
     }
 
@@ -81,11 +84,18 @@ impl Disk {
 
     /// Creates the files of the group that `range` lies in, with room for its WAL. A snapshot's size is not known
     /// yet, so [`Self::write`] waits for its space instead.
-    pub fn allocate(&self, range: Range<u64>) {
+    ///
+    /// A replica probes its disk by writing a superblock and allocating the whole group again. That fails if there was no
+    /// room for snapshots at the time of the write.
+    pub fn allocate(&self, range: Range<u64>) -> Result<(), DiskFull> {
         let group = journal::group(range.start);
         if self.groups.borrow_mut().insert(group) {
             self.submit(move |files| files.create_group(group));
+        } else if range == journal::group_range(group) && self.is_full.load(Ordering::SeqCst) {
+            self.submit(Files::check_space);
+            return Err(DiskFull);
         }
+        Ok(())
     }
 
     /// Starts a write. One to a WAL slot has its space already, and is complete once it is queued. A block with its own
@@ -95,6 +105,9 @@ impl Disk {
         let record = Arc::new(codec.encode_block(address, &Sector::Block(block)));
         self.written.borrow_mut().insert(address);
         self.bytes_written.update(|it| it + record.len() as u64);
+        if journal::is_superblock(address) && journal::block_index(address) == 0 {
+            self.submit(Files::check_space);
+        }
         let jobs = self.jobs.clone();
         let attempt = move || {
             let ((done, fits), record) = (oneshot::channel(), Arc::clone(&record));

@@ -36,6 +36,8 @@ pub(super) struct Files {
     /// Dropping one reports a failed fsync.
     pub syncs: Vec<oneshot::Sender<()>>,
     pub has_failed: Arc<AtomicBool>,
+    /// The last result of [`Self::check_space`].
+    pub is_full: Arc<AtomicBool>,
 }
 
 pub(super) fn is_full(error: &io::Error) -> bool {
@@ -59,6 +61,7 @@ impl Files {
             unreadable: BTreeSet::new(),
             syncs: Vec::new(),
             has_failed: Arc::default(),
+            is_full: Arc::default(),
         }
     }
 
@@ -122,6 +125,15 @@ impl Files {
         if let Err(error) = created.and_then(|()| self.open_group(group)) {
             self.fail("create", &directory, &error);
         }
+    }
+
+    /// Finds out whether snapshots would fit. Only a write reveals an exhausted quota.
+    pub(super) fn check_space(&mut self) {
+        let (root, needed) = (&self.layout.root, self.layout.snapshot_bytes);
+        let free = rustix::fs::statvfs(root).map(|it| it.f_bavail.saturating_mul(it.f_frsize));
+        let grow = || tempfile::tempfile_in(root)?.write_all_at(&[0; PAGE_BYTES], 0);
+        let lacks_space = free.is_ok_and(|it| it < needed) || grow().is_err_and(|it| is_full(&it));
+        self.is_full.store(lacks_space, Ordering::SeqCst);
     }
 
     /// The rename makes this atomic.

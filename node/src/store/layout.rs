@@ -10,6 +10,7 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use engine::journal::{self, Block, COPIES, Sector, Zone};
+use engine::machine::codec::PAYLOAD_BYTES_MAX;
 use engine::shard::encoding::{Codec, HEADER_BYTES};
 use engine::vsr::io::SNAPSHOT_AREAS;
 use engine::{GroupId, Run};
@@ -29,6 +30,8 @@ pub struct Layout {
     pub root: PathBuf,
     pub codec: Codec,
     pub wal_slots: u32,
+    /// Roughly the size of a snapshot of every topic partition, with its retention full.
+    pub(super) snapshot_bytes: u64,
 }
 
 /// The bytes that hold one block.
@@ -45,6 +48,9 @@ impl Layout {
             root: root.to_owned(),
             codec: Codec::new(cluster).with_version(BLOCK_VERSION),
             wal_slots: run.knobs.journal_slots,
+            snapshot_bytes: u64::from(run.cluster.partitions)
+                * u64::from(run.workload.retention)
+                * (PAYLOAD_BYTES_MAX as u64 + 1),
         }
     }
 

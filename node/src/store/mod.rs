@@ -277,11 +277,11 @@ pub(crate) fn damaged(root: &Path, problem: impl std::fmt::Display) -> anyhow::E
 }
 
 /// Whether a replica with these settings can be replaced in the configuration of `view`.
-pub(crate) fn check_replaceable(run: &Run, view: View) -> Result<()> {
-    let size = view.members(run.cluster.replicas).len();
+pub(crate) fn check_replaceable(run: &Run, view: View, replica: ReplicaId) -> Result<()> {
+    let members = view.members(run.cluster.replicas);
     ensure!(
-        run.deployment().quorums(size).view_change > 1,
-        "a replica cannot be rebuilt with a view change quorum of 1: its peers may not know its last view"
+        !members.contains(replica) || run.deployment().quorums(members.len()).view_change > 1,
+        "a member cannot be rebuilt with a view change quorum of 1: its peers may not know its last view"
     );
     Ok(())
 }

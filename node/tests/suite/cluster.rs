@@ -224,3 +224,24 @@ fn no_replica_outlives_the_harness() {
         }
     }
 }
+
+#[test]
+fn a_story_that_falls_behind_says_what_it_waits_for() {
+    let temporary = tempfile::tempdir().unwrap();
+    let errors = tempfile::NamedTempFile::new().unwrap();
+    let story = "0.warm.1".to_owned() + &"_a50.warm.1".repeat(40);
+    let mut command = command(&format!("cluster --link v=1&replicas=1&load=0&do={story}"));
+    command.env("TMPDIR", temporary.path());
+    let _harness = Process(command.stderr(errors.reopen().unwrap()).spawn().unwrap());
+    let replica = wait_for("R0", || {
+        let directory = fs::read_dir(&temporary).unwrap().next()?.unwrap().path();
+        let log = fs::read_to_string(directory.join("r0.log")).ok()?;
+        let (pid, _) = log.split_once("as process ")?.1.split_once(',')?;
+        Pid::from_raw(pid.parse().ok()?)
+    });
+    kill_process(replica, Signal::KILL).unwrap();
+    let expected = "Waiting up to 30 s for a reply that the simulated clients had before warm.1.";
+    wait_for(expected, || {
+        fs::read_to_string(&errors).unwrap().find(expected)
+    });
+}

@@ -60,7 +60,7 @@ async fn groups_are_allocated_and_discarded_whole() {
     let disk = Disk::open(layout.clone()).unwrap();
     let (group, everything) = (GroupId(256), 0..u64::MAX);
     let address = journal::address(group, Zone::Headers, 3);
-    disk.allocate(journal::group_range(group));
+    disk.allocate(journal::group_range(group)).unwrap();
     assert_eq!(disk.addresses(journal::group_range(group)), [0; 0]);
     disk.write(address, root_block(group)).await;
     disk.discard(journal::group_range(GROUP_PARTITION_0));

@@ -17,11 +17,19 @@ use crate::harness::{CLUSTER, Nodes, SETTINGS, error_of, read_tree};
 /// The directories that `a8d6c22b` left after `kill -9`. It had formatted them with [`SETTINGS`] and written 14
 /// messages, with two checkpoints, and R2's disk was replaced after the eighth.
 fn released_cluster() -> Nodes {
-    let mut nodes = Nodes::new("");
+    unpack("format-1")
+}
+
+fn messages(count: usize) -> String {
+    String::from_iter((0..count).map(|it| format!("{it}\tmessage {it}\n")))
+}
+
+fn unpack<const N: usize>(name: &str) -> Nodes<N> {
+    let mut nodes = Nodes::reserve("");
     nodes.cluster = 0;
-    let archive = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/suite/format-1.tar.gz");
+    let archive = format!("{}/tests/suite/{name}.tar.gz", env!("CARGO_MANIFEST_DIR"));
     let unpacked = Command::new("tar")
-        .args(["-xzf", archive])
+        .args(["-xzf", &archive])
         .current_dir(&nodes.root)
         .status();
     assert!(unpacked.unwrap().success());
@@ -43,7 +51,6 @@ fn a_released_cluster_keeps_its_messages_and_takes_new_ones() {
     // What a kill during the upgrade leaves, before and after its write.
     fs::write(nodes.path("r1/identity.new"), b"VSRP").unwrap();
     fs::write(nodes.path("r0/identity.new"), old.encode()).unwrap();
-    let messages = |count| String::from_iter((0..count).map(|it| format!("{it}\tmessage {it}\n")));
     // Every quorum needs the replaced disk, and the last replica is upgraded later than the others.
     for (ids, count) in [([1, 2], 14), ([0, 2], 15)] {
         ids.into_iter().for_each(|id| nodes.start(id));
@@ -59,6 +66,37 @@ fn a_released_cluster_keeps_its_messages_and_takes_new_ones() {
     assert_eq!(nodes.client("read"), messages(16));
     let (new, version) = identity_of(&nodes.path("r0"));
     assert_eq!((version, new.run), (DIRECTORY_VERSION, old.run));
+}
+
+/// `1548e669` formatted five machines with the members 012, replaced R2's disk, and changed the members to 234 after
+/// six messages. Then it replaced R3's disk and wrote two more.
+#[test]
+fn a_released_cluster_goes_on_after_a_change_of_members() {
+    let mut nodes = unpack::<5>("format-2-changed");
+    (2..4).for_each(|id| nodes.start(id));
+    assert_eq!(nodes.client("read"), messages(8));
+    nodes.client("write message 8");
+    [0, 1, 4].into_iter().for_each(|id| nodes.start(id));
+    nodes.client("members 013");
+    (0..2).for_each(|id| nodes.wait_for_configuration(id, 3));
+    (2..5).for_each(|id| nodes.kill(id));
+    nodes.client("write message 9");
+    assert_eq!(nodes.client("read"), messages(10));
+}
+
+/// The same cluster with eight messages, killed during `members 234`. The old members have entered the metadata group's
+/// new configuration, only R1 has the topic partition's handover, and R3 and R4 know of neither.
+#[test]
+fn a_released_cluster_finishes_its_change_of_members_unasked() {
+    let mut nodes = unpack::<5>("format-2-changing");
+    (0..5).for_each(|id| nodes.start(id));
+    assert_eq!(nodes.client("read"), messages(8));
+    nodes.client("write message 8");
+    (2..5).for_each(|id| nodes.wait_for_configuration(id, 2));
+    nodes.client("members 234");
+    (0..3).for_each(|id| nodes.kill(id));
+    nodes.client("write message 9");
+    assert_eq!(nodes.client("read"), messages(10));
 }
 
 #[test]
@@ -104,16 +142,19 @@ fn every_version_of_the_identity_is_unchanged() {
 #[test]
 fn every_control_record_is_unchanged() {
     let codec = wire::codec(CLUSTER);
-    for (record, value) in golden_records(include_str!("control.txt")) {
+    let (golden, mut found) = (include_str!("control.txt"), String::new());
+    for (_, value) in golden_records(golden) {
         let control: Control = serde_json::from_str(value).unwrap();
-        assert_eq!(
-            codec.encode_custom(&control),
-            record,
-            "increase WIRE_VERSION from {WIRE_VERSION}: {value}"
-        );
+        let record = codec.encode_custom(&control);
         let decoded: Control = codec.decode_custom(&record).unwrap();
         assert_eq!(json!(decoded), json!(control));
+        found.extend(record.iter().map(|it| format!("{it:02x}")));
+        found += &format!(" {value}\n");
     }
+    assert!(
+        found == golden,
+        "increase WIRE_VERSION from {WIRE_VERSION}, and update control.txt:\n{found}"
+    );
 }
 
 /// Checks that a file of golden records names every variant of an enum, which serde lists in its error.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Output};
+use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use engine::shard::encoding::HEADER_BYTES;
@@ -175,8 +175,12 @@ impl<const N: usize> Nodes<N> {
     }
 
     pub fn start(&mut self, id: usize) {
+        self.start_with(id, &self.addresses());
+    }
+
+    pub fn start_with(&mut self, id: usize, addresses: &str) {
         let log = File::create(self.path(&format!("r{id}.log"))).unwrap();
-        let mut start = self.command(&format!("start r{id} {}", self.addresses()));
+        let mut start = self.command(&format!("start r{id} {addresses}"));
         self.running[id] = Some(Process(start.stderr(log).spawn().unwrap()));
     }
 
@@ -190,7 +194,7 @@ impl<const N: usize> Nodes<N> {
 
     #[track_caller]
     pub fn wait_for_log(&self, id: usize, expected: &str) {
-        wait_for(expected, || self.log(id).contains(expected).then_some(()));
+        self.wait_for_text(&format!("r{id}.log"), expected);
     }
 
     /// The flags with which a client reaches the cluster.
@@ -202,6 +206,45 @@ impl<const N: usize> Nodes<N> {
     #[track_caller]
     pub fn client(&self, line: &str) -> String {
         self.succeed(&format!("{line} {}", self.target()))
+    }
+
+    /// Starts a command such as `members`, with its standard error in the file `name`.
+    pub fn spawn_client(&self, line: &str, name: &str) -> Process {
+        let mut command = self.command(&format!("{line} --timeout 80s {}", self.target()));
+        command.stderr(File::create(self.path(name)).unwrap());
+        Process(command.stdout(Stdio::null()).spawn().unwrap())
+    }
+
+    #[track_caller]
+    pub fn wait_for_text(&self, name: &str, expected: &str) {
+        let read = || fs::read_to_string(self.path(name)).unwrap();
+        wait_for(expected, || read().contains(expected).then_some(()));
+    }
+
+    /// A machine that is slow to reply has null for its groups.
+    pub fn status(&self) -> Value {
+        let output = self.run(&format!("status --json --timeout 300ms {}", self.target()));
+        serde_json::from_slice(&output.stdout).unwrap()
+    }
+
+    /// Waits until a machine has normal status in a configuration, in both groups.
+    #[track_caller]
+    pub fn wait_for_configuration(&self, id: usize, number: u8) {
+        let is_in = |it: &Value| {
+            it["configuration"] == number && it["status"] == "normal" && it["has_entered"] == true
+        };
+        wait_for(&format!("R{id} in configuration {number}"), || {
+            let groups = &self.status()[id]["groups"];
+            (is_in(&groups[0]) && is_in(&groups[1])).then_some(())
+        });
+    }
+
+    /// Replaces a machine's directory with an empty one, and starts it.
+    pub fn replace_disk(&mut self, id: usize) {
+        self.kill(id);
+        fs::remove_dir_all(self.path(&format!("r{id}"))).unwrap();
+        self.succeed(&format!("recover r{id} --replica {id}"));
+        self.start(id);
     }
 
     pub fn agree(&self) -> bool {

@@ -19,3 +19,4 @@ mod manual;
 mod membership;
 mod random;
 mod reconfiguration;
+mod removed;

@@ -91,8 +91,8 @@ fn the_cluster_of_the_manual_works() {
     // The manual's ports are fixed, so test runs take turns.
     let lock = File::create(std::env::temp_dir().join("vsr-node-manual.lock")).unwrap();
     lock.lock().unwrap();
-    let are_free = || (7000..=7003).all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok());
-    wait_for("ports 7000 to 7003", || are_free().then_some(()));
+    let are_free = || (7100..=7103).all(|port| TcpListener::bind(("127.0.0.1", port)).is_ok());
+    wait_for("ports 7100 to 7103", || are_free().then_some(()));
     let mut shell = Shell::new();
     let output = shell.run(create);
     assert!(
@@ -101,7 +101,7 @@ fn the_cluster_of_the_manual_works() {
     );
     let wait_for_agreement = || {
         wait_for("agreement", || {
-            agree("--addresses 7000,7001,7002").then_some(())
+            agree("--addresses 7100,7101,7102").then_some(())
         })
     };
     wait_for_agreement();

@@ -2,14 +2,11 @@
 
 use std::fs;
 
-use serde_json::{Value, json};
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::json;
 
 use crate::cluster::{link, play};
 use crate::harness::{Nodes, error_of, wait_for};
-
-fn status<const N: usize>(nodes: &Nodes<N>) -> Value {
-    serde_json::from_str(&nodes.client("status --json --timeout 300ms")).unwrap()
-}
 
 /// Every quorum of the final members needs the added one for as long as R1 is down.
 #[test]
@@ -58,12 +55,9 @@ fn the_members_need_no_other_machine() {
     nodes.client("write second");
 
     // Two of the five machines tell the settings.
-    nodes.kill(0);
-    fs::remove_dir_all(nodes.path("r0")).unwrap();
-    nodes.succeed("recover r0 --replica 0");
-    nodes.start(0);
+    nodes.replace_disk(0);
     let rebuilt = wait_for("the rebuild", || {
-        let groups = status(&nodes)[0]["groups"].take();
+        let groups = nodes.status()[0]["groups"].take();
         let has_entered = |group: usize| groups[group]["has_entered"] == true;
         (has_entered(0) && has_entered(1)).then_some(groups)
     });
@@ -97,7 +91,7 @@ fn a_change_that_cannot_be_made_says_why_and_is_withdrawn() {
             .then_some(())
     });
     wait_for("the withdrawal", || {
-        let all = status(&nodes);
+        let all = nodes.status();
         (0..3)
             .all(|id| all[id]["groups"][0]["waits_for"] == json!([]))
             .then_some(())
@@ -109,4 +103,57 @@ fn a_change_that_cannot_be_made_says_why_and_is_withdrawn() {
             .client("members 012")
             .starts_with("Members of configuration 1: R0, R1 and R2.")
     );
+}
+
+#[test]
+fn a_later_command_supersedes_one_that_waits() {
+    let mut nodes = Nodes::<6>::reserve("members=012").format_and_start();
+    nodes.kill(3);
+    // The first changes nothing, so only the order of the commands can end the earlier one.
+    for later in ["members 012", "members 245"] {
+        let mut earlier = nodes.spawn_client("members 013", "earlier");
+        nodes.wait_for_text("earlier", "R3");
+        assert!(nodes.client(later).contains("can be switched off"));
+        nodes.wait_for_text("earlier", "superseded this one");
+        assert_eq!(earlier.0.wait().unwrap().code(), Some(1));
+    }
+    nodes.start(3);
+    assert!(
+        nodes
+            .client("members 245")
+            .starts_with("Members of configuration 2:")
+    );
+}
+
+#[test]
+fn a_suspended_command_stays_superseded_after_every_machine_has_restarted() {
+    let mut nodes = Nodes::new("members=0").format_and_start();
+    nodes.kill(2);
+    let mut earlier = nodes.spawn_client("members 02", "earlier");
+    nodes.wait_for_text("earlier", "R2");
+    let pid = Pid::from_child(&earlier.0);
+    kill_process(pid, Signal::STOP).unwrap();
+    nodes.client("members 1");
+    (0..3).for_each(|id| nodes.kill(id));
+    (0..3).for_each(|id| nodes.start(id));
+    kill_process(pid, Signal::CONT).unwrap();
+    assert_eq!(earlier.0.wait().unwrap().code(), Some(1));
+    nodes.wait_for_text("earlier", "superseded this one");
+    nodes.wait_for_configuration(1, 2);
+}
+
+#[test]
+fn concurrent_commands_use_at_most_one_change_each() {
+    let nodes = Nodes::<4>::reserve("members=01").format_and_start();
+    nodes.client("write kept");
+    let commands = ["02", "13", "23"].map(|it| nodes.spawn_client(&format!("members {it}"), it));
+    let successes = commands.map(|mut it| it.0.wait().unwrap().success());
+    assert!(successes.contains(&true));
+    for id in 0..4 {
+        let number = wait_for("a reply", || {
+            nodes.status()[id]["groups"][0]["configuration"].as_u64()
+        });
+        assert!(number <= 4, "R{id} is in configuration {number}");
+    }
+    assert_eq!(nodes.client("read"), "0\tkept\n");
 }
