@@ -924,7 +924,7 @@ export type MembershipFrame = {
   handovers: Array<Op>,
   /** The quorums for one member, two members and so on. */
   quorums_by_size: Array<Quorums>,
-  /** One sentence about a change that is in progress, or that has left a removed machine running. */
+  /** One sentence about a change that is in progress, or that has left a removed machine running, or about a refusal to step down. */
   text: string | null,
 };
 

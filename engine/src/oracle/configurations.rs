@@ -2,7 +2,7 @@
 
 use super::view::{ClusterConfig, MemberView};
 use crate::deployment::Deployment;
-use crate::ids::{Op, View};
+use crate::ids::{Checksum, Op, View};
 use crate::vsr::ReplicaSet;
 use crate::vsr::quorum::Quorums;
 
@@ -48,12 +48,25 @@ pub(crate) struct Configuration {
     pub(crate) handover: Op,
 }
 
+/// A handover that was prepared, and not executed.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Proposal {
+    /// The first view that it names.
+    pub(crate) first: View,
+    op: Op,
+    checksum: Checksum,
+    /// The last view whose log had it.
+    held_in: View,
+}
+
 #[derive(Debug)]
 pub(crate) struct Configurations {
     /// Oldest first, and never empty.
     pub(crate) chain: Vec<Configuration>,
     /// The handovers that were prepared in the current configuration. Any of them may still commit.
-    pub(crate) proposed: Vec<Configuration>,
+    pub(crate) proposed: Vec<Proposal>,
+    /// The highest view that has started.
+    started: View,
 }
 
 impl Configurations {
@@ -64,6 +77,7 @@ impl Configurations {
                 handover: Op(0),
             }],
             proposed: Vec::new(),
+            started: view,
         }
     }
 
@@ -91,18 +105,41 @@ impl Configurations {
 
     /// Whether a replica's log may end with a handover.
     pub(super) fn is_sealed(&self, member: &MemberView) -> bool {
-        let mut all = self.proposed.iter().chain(&self.chain);
-        self.end_of(member.view).is_some()
-            || all.any(|it| it.handover == member.head && it.view > member.view)
+        self.end_of(member.view).is_some() || self.proposed.iter().any(|it| it.op == member.head)
     }
 
-    pub(super) fn on_prepared(&mut self, handover: Op, first: View) {
+    pub(super) fn on_prepared(&mut self, view: View, (op, checksum): (Op, Checksum), first: View) {
         if first.configuration() > self.current().view.configuration() {
-            self.proposed.push(Configuration {
-                view: first.base(),
-                handover,
+            self.proposed.push(Proposal {
+                first,
+                op,
+                checksum,
+                held_in: view,
             });
         }
+    }
+
+    pub(super) fn on_view_started(&mut self, view: View, head: Option<Checksum>) {
+        self.started = self.started.max(view);
+        for it in self
+            .proposed
+            .iter_mut()
+            .filter(|it| head == Some(it.checksum))
+        {
+            it.held_in = it.held_in.max(view);
+        }
+    }
+
+    /// Forgets each handover that no view can restore, because every view change quorum has a later log without it.
+    pub(super) fn forget_dropped(&mut self, members: &[MemberView], sizes: Sizes) {
+        let view = self.started;
+        self.proposed.retain(|proposal| {
+            let voters = members
+                .iter()
+                .filter(|it| sizes.members(view).contains(it.replica));
+            let others = voters.filter(|it| it.durable_log_view != view).count();
+            proposal.held_in >= view || others >= usize::from(sizes.quorums(view).view_change)
+        });
     }
 
     /// Returns whether the handover begins a new configuration, as it does unless a rule is disabled.

@@ -39,6 +39,7 @@ use super::violation::Report;
 use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
+use crate::vsr::events::reason::EnterCause;
 use crate::vsr::message::{Frame, Header, Message, MessageKind, Operation, Prepare, Reply};
 
 /// The checkers of one consensus group, and their shared state.
@@ -51,6 +52,7 @@ pub(super) struct Group {
     pub(super) configurations: Configurations,
     sizes: Sizes,
     pub(super) handovers: Handovers,
+    pub(super) asked_to_step_down: ReplicaSet,
     /// The view and surviving head, once executed ops are lost to faults that the group need not survive.
     pub(super) rollback: Option<(View, Op)>,
     pub(super) destroyed_copies: DestroyedCopies,
@@ -90,6 +92,7 @@ impl Group {
             configurations: Configurations::new(first),
             sizes,
             handovers: Handovers::default(),
+            asked_to_step_down: ReplicaSet::NONE,
             rollback: None,
             destroyed_copies: DestroyedCopies::new(quorums.replication),
             views: vec![first; replicas],
@@ -220,6 +223,15 @@ impl Group {
         report: &mut Report,
     ) {
         self.prerequisites.on_protocol_event(replica, note);
+        self.handovers.on_protocol_event(replica, note, report);
+        if let ProtocolEvent::ViewEntered {
+            cause: EnterCause::StepDown,
+            ..
+        } = note
+            && self.asked_to_step_down.contains(replica)
+        {
+            self.stable_primary.on_down_or_booting(replica, report.tick);
+        }
         match note {
             ProtocolEvent::RuleBroken { rule, op } => {
                 assertions::report_failure(replica, rule, *op, report)
@@ -252,9 +264,9 @@ impl Group {
                 first,
             } => {
                 self.durable_acks.on_entry_placed(replica, *op, *checksum);
-                self.configurations.on_prepared(*op, *first);
-                self.handovers
-                    .on_prepared(replica, (self.view_of(replica), *first), *checksum);
+                self.configurations
+                    .on_prepared(self.view_of(replica), (*op, *checksum), *first);
+                self.handovers.on_prepared(replica, *first, *checksum);
             }
             ProtocolEvent::ConfigurationEntered { view, .. } => {
                 self.set_view(replica, *view);
@@ -295,8 +307,8 @@ impl Group {
                 suffix,
             } => {
                 self.set_view(replica, *view);
-                self.handovers
-                    .on_view_started(replica, *view, suffix.last().map(Rc::as_ref));
+                self.configurations
+                    .on_view_started(*view, suffix.last().map(|it| it.checksum));
                 self.accept_unavoidable_loss(*view, *head, suffix);
                 self.prerequisites
                     .reported_logs
@@ -370,6 +382,7 @@ impl Group {
             | ProtocolEvent::AckCounted { .. }
             | ProtocolEvent::VoteWithdrawn { .. }
             | ProtocolEvent::PrimaryStalled { .. }
+            | ProtocolEvent::StepDownRefused { .. }
             | ProtocolEvent::LeaveCounted { .. }
             | ProtocolEvent::Merged { .. }
             | ProtocolEvent::OpDecided { .. }
@@ -513,6 +526,7 @@ impl Group {
             .check_booted_replicas(members, &self.damaged_ops, view.logs, report);
         let disks = (view.logs.synced_disks(), &self.damaged_ops);
         self.prerequisites.end_of_tick(members, disks, report);
+        self.configurations.forget_dropped(members, self.sizes);
         let known = (&self.configurations, self.sizes, &self.damaged_ops);
         self.handovers.end_of_tick((members, view), known, report);
         let mut checkpoint_moved = false;

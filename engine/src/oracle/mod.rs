@@ -249,7 +249,7 @@ impl Oracles {
                 for group in &mut self.groups {
                     match act.action.verb {
                         Verb::StepDown(replica) => {
-                            group.stable_primary.on_down_or_booting(replica, event.tick);
+                            group.asked_to_step_down.insert(replica);
                         }
                         Verb::Respawn(client) => group.stable_sessions.on_respawn(client),
                         _ => {}

@@ -289,6 +289,10 @@ impl<B: MessageBus> GroupHandle<B> {
     }
 
     fn handle_superblock(&self, sequence: u64) {
+        if self.group.borrow().replica.is_testing_disk() {
+            let is_full = self.bus.allocate(journal::group_range(self.id)).is_err();
+            self.group.borrow_mut().replica.set_disk_full(is_full);
+        }
         self.handle(Input::SuperblockSynced { sequence });
         let waiting = {
             let writes = &mut self.group.borrow_mut().writes;

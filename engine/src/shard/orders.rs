@@ -1,7 +1,7 @@
 //! Passes changes of members, and requests to step down, on to a replica's groups (`docs/membership.md`).
 //!
 //! The operator changes only the metadata group. Each topic partition then follows the configuration that the metadata
-//! group has on the same machine.
+//! group has on the same machine, and the metadata group changes again only once they all have.
 
 use std::rc::Rc;
 
@@ -18,6 +18,8 @@ pub(super) struct Orders {
     wanted: View,
     /// The metadata group's configuration, or view 0 until it first changes.
     decided: View,
+    /// The last such configuration that every topic partition has handed over to.
+    followed: View,
     step_downs: u32,
 }
 
@@ -28,7 +30,7 @@ impl<B: MessageBus> Boot<B> {
         self.give(|orders| orders.wanted = view);
     }
 
-    /// Makes the replica give up its view in every group of which it is the primary.
+    /// Makes the replica give up its view in every group of which it is the primary, if a successor can serve.
     pub fn step_down(&self) {
         self.give(|orders| orders.step_downs = orders.step_downs.wrapping_add(1));
     }
@@ -37,6 +39,30 @@ impl<B: MessageBus> Boot<B> {
         if view.configuration() > 1 {
             self.give(|orders| orders.decided = view.base());
         }
+    }
+
+    /// Notes when the last topic partition has followed the metadata group.
+    pub(super) fn check_topic_partitions(&self) {
+        let Orders {
+            decided, followed, ..
+        } = self.host.orders.get();
+        if followed < decided && self.have_topic_partitions_reached(decided) {
+            self.give(|orders| orders.followed = decided);
+        }
+    }
+
+    fn have_topic_partitions_reached(&self, view: View) -> bool {
+        let Some((metadata, catalogue)) = self.host.get(GROUP_METADATA).zip(self.host.catalogue())
+        else {
+            return false;
+        };
+        let metadata = &metadata.group().borrow().replica;
+        let newest = |it: &GroupHandle<B>| it.group().borrow().replica.newest_known_view();
+        metadata.configuration_at(catalogue.op) >= view
+            && catalogue.alive.keys().all(|&id| {
+                metadata.configuration_at(id.created_by()) >= view
+                    || self.host.with_group(id, newest) >= Some(view)
+            })
     }
 
     fn give(&self, change: impl FnOnce(&mut Orders)) {
@@ -70,9 +96,10 @@ impl Orders {
                 view,
                 is_decided,
                 requested: self.wanted,
+                followed: self.followed,
             };
             let known = group.group().borrow().replica.wish();
-            if (known.view, known.requested) != (view, self.wanted) {
+            if (known.view, known.requested, known.followed) != (view, self.wanted, self.followed) {
                 has_stepped |= group.handle(Input::Wish { wish });
             }
             if self.step_downs != earlier.step_downs {

@@ -100,6 +100,8 @@ impl<B: MessageBus> Shard<B> {
             };
             let work = next.await;
             self.refresh_groups();
+            // A request that was withdrawn during a pause must not act on the messages that have queued up.
+            self.pass_on_orders();
             match work {
                 Work::Timers => self.on_timers().await,
                 Work::GroupsChanged => {}
@@ -107,6 +109,7 @@ impl<B: MessageBus> Shard<B> {
                 Work::Item(Item::Frame(frame)) => self.on_frame(frame),
             }
             self.apply_catalogue();
+            self.boot.check_topic_partitions();
             self.pass_on_orders();
             if !self.mailbox.is_empty() {
                 Yield::default().await;

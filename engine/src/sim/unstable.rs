@@ -108,14 +108,24 @@ pub fn core_size(run: &Run, view: View) -> u8 {
     run.deployment().quorums(size).for_core(size)
 }
 
-/// The machines whose silence keeps a primary from preparing a handover.
+/// The machines that keep a primary from preparing a handover.
 #[must_use]
 pub fn unready_machines(replica: &Replica) -> ReplicaSet {
-    let has_wish = replica.wish().view.configuration() > replica.view().configuration();
-    match has_wish && replica.is_normal_primary() && !replica.is_sealed() {
-        true => replica.unready_machines(),
-        false => ReplicaSet::NONE,
-    }
+    replica
+        .change_obstacle()
+        .map_or(ReplicaSet::NONE, |it| it.machines())
+}
+
+/// What a primary is waiting for before it prepares a handover, such as "R3 to respond".
+#[must_use]
+pub fn change_obstacle(replica: &Replica) -> Option<String> {
+    replica.change_obstacle().map(|it| it.to_string())
+}
+
+/// What a successor lacked, in the same words, once a primary has refused to step down.
+#[must_use]
+pub fn step_down_obstacle(replica: &Replica) -> Option<String> {
+    replica.step_down_obstacle().map(|it| it.to_string())
 }
 
 /// The body of the `send` action.

@@ -85,6 +85,7 @@ fn class_of_protocol_event(event: &ProtocolEvent) -> EventClass {
         | ProtocolEvent::Probed { .. }
         | ProtocolEvent::ProbeAnswered { .. }
         | ProtocolEvent::PrimaryStalled { .. }
+        | ProtocolEvent::StepDownRefused { .. }
         | ProtocolEvent::Abdicated { .. }
         | ProtocolEvent::VoteVoid { .. }
         | ProtocolEvent::Forfeited { .. }

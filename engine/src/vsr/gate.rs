@@ -5,7 +5,7 @@
 //! |---|---|
 //! | Prepare, PrepareOk, Commit | from another view |
 //! | StartViewChange, DoViewChange | from an older view |
-//! | StartView | from an older view, or addressed to an earlier incarnation that may have acked more since |
+//! | StartView | from an older view, older than the snapshot with which the receiver entered its configuration, or addressed to an earlier incarnation that may have acked more since |
 //! | Repair messages, and requests for a snapshot or its chunks | from another [history](super::replicated) |
 //! | StateTransferTarget | from another history, or from a newer view |
 //! | RequestRebuild | from an incarnation that a later wipe has ended |
@@ -78,7 +78,12 @@ impl Replica {
             Message::Commit { .. } => newer.or(older),
             Message::StartViewChange | Message::DoViewChange(_) => older,
             Message::StartView(start) => unless(Mutation::AdoptOlderView)
-                .or_else(|| self.for_other_incarnation(sender, start)),
+                .or_else(|| self.for_other_incarnation(sender, start))
+                .or_else(|| {
+                    let (head, ours) = (start.head(), self.log.head());
+                    self.has_entered_beyond(head)
+                        .then_some(Ignored::NothingNew { head, ours })
+                }),
             Message::RequestPrepares { .. }
             | Message::RepairPrepare { .. }
             | Message::RepairDone { .. }

@@ -40,7 +40,7 @@ impl Replica {
     ) -> Result<Merge, Conflict> {
         let count = self.member_count();
         let merge_with = |mutations: Mutations| {
-            dvc_merge::merge_for(Some(own), senders, count, self.quorums, mutations)
+            dvc_merge::merge_for(Some(own), senders, count, self.merge_quorums(), mutations)
         };
         let merged = merge_with(self.mutations);
         for mutation in self.mutations.iter() {

@@ -12,6 +12,7 @@ use crate::ids::{
 pub use crate::vsr::entry::{Header, Operation, Prepare};
 pub use crate::vsr::kind::MessageKind;
 use crate::vsr::login::{Login, LoginRefusal, login_result_word};
+use crate::vsr::membership::{Health, Round};
 use crate::vsr::sync::snapshot::SnapshotManifest;
 
 // Names of earlier releases.
@@ -105,7 +106,7 @@ pub struct DoViewChange {
     /// header is known. With an inventory, the last entry of each recent view that ends below them comes
     /// first, and one more entry follows for each of the inventory's bodies.
     pub entries: Vec<DvcEntry>,
-    /// Whether corruption may hide entries above `head`.
+    /// Whether corruption may hide entries above `head`, or an ack of the handover at `head`.
     pub uncertain: bool,
     /// Whether the sender's nacks count. False if it may have lost acked ops (`docs/replicated.md`).
     pub trusted: bool,
@@ -301,12 +302,14 @@ pub enum Message {
     /// Asks a machine for its configuration, and whether it is ready to be a member (`docs/membership.md`).
     #[non_exhaustive]
     Ping {
-        /// View 0 of the configuration that the sender wants to reach, or zero.
+        /// View 0 of the configuration that the sender wants to reach, the view that it steps down to, or zero.
         wanted: View,
         /// Whether the metadata group already has that configuration, so that the receiver must want it too.
         is_decided: bool,
-        /// Changes whenever the sender restarts or its wish changes.
+        /// The number of the round, or zero.
         nonce: u64,
+        /// The round of a survey in which the receiver should take part.
+        round: Option<Round>,
     },
     /// Reports the sender's durable view: to a peer that pinged or is in a later configuration, or to a client that
     /// should turn to that view's primary.
@@ -314,8 +317,12 @@ pub enum Message {
     Pong {
         /// The nonce of the Ping, or zero.
         nonce: u64,
-        /// One bit for each machine that has recently answered the sender's own Pings.
+        /// With `health`, one bit for each machine whose Ping of that round has arrived.
         ready: u16,
+        /// A report in a survey: the sender's own, or one that it relays.
+        health: Option<Health>,
+        /// The committed handover whose snapshot the sender has lost.
+        handover: Option<Checksum>,
     },
 }
 
@@ -427,11 +434,24 @@ impl Message {
                 wanted,
                 is_decided,
                 nonce,
-            } => mix(
-                mix(mix(hash, wanted.0.into()), u64::from(*is_decided)),
-                *nonce,
-            ),
-            Self::Pong { nonce, ready } => mix(mix(hash, *nonce), (*ready).into()),
+                round,
+            } => {
+                let words = [wanted.0.into(), u64::from(*is_decided), *nonce];
+                round
+                    .unwrap_or_default()
+                    .mix_into(words.into_iter().fold(hash, mix))
+            }
+            Self::Pong {
+                nonce,
+                ready,
+                health,
+                handover,
+            } => {
+                let words = [*nonce, (*ready).into(), handover.unwrap_or_default().0];
+                health
+                    .unwrap_or_default()
+                    .mix_into(words.into_iter().fold(hash, mix))
+            }
             Self::StartViewChange | Self::RequestRebuild => hash,
             Self::RebuildAnswer {
                 answers,

@@ -376,15 +376,15 @@ mutations! {
         "A replicated group acks it from memory."
         ["I11", "I3"];
     RebuildWhileSealed 86 "M86"
-        "A primary whose log ends with a handover rebuilds no wiped replica."
+        "A primary whose handover may have committed rebuilds no wiped replica."
         "It rebuilds the replica, which may have voted in the next configuration."
         ["I7", "I4"];
     HandoverWithoutIncarnations 87 "M87"
-        "A handover tells the new members which replicas were wiped."
+        "A wiped replica gets an incarnation above those of every earlier configuration."
         "The new members may count a vote from before a wipe."
         ["I7", "I4"];
     SkipReadiness 88 "M88"
-        "A handover waits until the new members respond."
+        "A handover waits until the new members can serve."
         "The primary hands over to machines that may be down."
         ["I16"];
     NoAnnouncement 89 "M89"

@@ -89,6 +89,8 @@ pub struct Replica {
     /// The last superblock whose write completed.
     pub(super) durable: Rc<Superblock>,
     superblock_in_flight: Option<Rc<Superblock>>,
+    /// The tick at which that write began.
+    superblock_began_at: u64,
     /// Whether another superblock write must follow the one in flight.
     superblock_dirty: bool,
 
@@ -154,6 +156,7 @@ impl Replica {
             timers: Timers::default(),
             jitter,
             superblock_in_flight: None,
+            superblock_began_at: 0,
             superblock_dirty: false,
             failed_views: 0,
             phase: Phase::new(config.replica_count),
@@ -198,10 +201,10 @@ impl Replica {
             Input::PrepareLost { op, checksum } => self.on_prepare_lost(op, checksum, ctx),
             Input::SuperblockSynced { sequence } => self.on_superblock_synced(sequence, ctx),
             Input::SnapshotSynced { op, checksum } => self.on_snapshot_synced(op, checksum, ctx),
-            Input::StepDown => self.step_down(ctx),
+            Input::StepDown => self.on_step_down(),
             Input::Wish { wish } => self.set_wish(wish, ctx),
         }
-        self.hand_over_if_ready(ctx);
+        self.follow_orders(ctx);
         self.send_ready_acks(ctx);
         while self.dequeue_request(ctx) {
             self.send_ready_acks(ctx);
@@ -223,7 +226,7 @@ impl Replica {
             Timer::Probe => self.on_probe_due(ctx),
             Timer::RepairRetry => self.on_repair_retry_due(ctx),
             Timer::StateRetry => self.on_state_retry_due(ctx),
-            Timer::Ping => self.on_ping_due(ctx),
+            Timer::Ping => self.send_pings(ctx),
         }
     }
 
@@ -311,8 +314,14 @@ impl Replica {
                 wanted,
                 is_decided,
                 nonce,
-            } => self.on_ping(sender, wanted, is_decided, nonce, ctx),
-            Message::Pong { nonce, ready } => self.on_pong(sender, nonce, ready, ctx),
+                round,
+            } => self.on_ping(sender, (wanted, is_decided), (nonce, round), ctx),
+            Message::Pong {
+                nonce,
+                ready,
+                health,
+                handover,
+            } => self.on_pong(sender, (nonce, ready, health), handover, ctx),
             // The gate admits none of these from a replica.
             Message::Request(_)
             | Message::Reply(_)
@@ -348,6 +357,7 @@ impl Replica {
             suffix: self.lineage_and_suffix().into(),
         });
         self.superblock_in_flight = Some(Rc::clone(&superblock));
+        self.superblock_began_at = self.timers.now();
         self.superblock_dirty = false;
         ctx.effects.push(Effect::WriteSuperblock(superblock));
     }
@@ -395,6 +405,9 @@ impl Replica {
             commit_max: self.durable.commit_max,
             head: self.durable.head(),
         });
+        if self.is_testing_disk() {
+            self.on_disk_tested(self.timers.now() - self.superblock_began_at, ctx);
+        }
         if before.checkpoint != self.durable.checkpoint {
             self.on_checkpoint_durable(ctx);
         }

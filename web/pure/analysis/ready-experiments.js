@@ -108,7 +108,7 @@ export const READY_EXPERIMENTS = [
       ticks: "25s",
     },
     answer:
-      "Replacing one member of three pauses clients for up to 0.8 s in these runs, which is too short to count as an outage. Replacing two or all three at once takes 1.2 s. " +
+      "Replacing one member of three pauses clients for up to 0.9 s in these runs, which is too short to count as an outage. Replacing two or all three at once takes 1.2 s. " +
       "No acknowledged op is lost.",
     reading:
       "Each variant starts with other members, and changes to R0, R1 and R2. The Failover rows time the pause, from the handover to the next reply. " +
@@ -128,10 +128,11 @@ export const READY_EXPERIMENTS = [
       ticks: "10s",
     },
     answer:
-      "After a step-down, clients fail over in 0.2 s, whatever the heartbeat timeout. " + "After the same crash without it, they need 1.2 s, 2.2 s and 5.2 s.",
+      "After a step-down, clients fail over in 0.3 s, whatever the heartbeat timeout. " + "After the same crash without it, they need 1.2 s, 2.2 s and 5.2 s.",
     reading:
       "The primary steps down at 3 s, and its machine crashes at 4 s. Either way there is one view change. " +
-      "A step-down starts it at once, so these variants hardly differ. After a crash alone, the backups first wait out their heartbeat timeout.",
+      "A step-down starts it as soon as a successor has responded, so these variants hardly differ. " +
+      "After a crash alone, the backups first wait out their heartbeat timeout.",
   },
 ];
 

@@ -65,7 +65,7 @@ const STATE_WORDING = [
   "C# (got no reply from R# and is waiting to retry|is trying R#, but the primary is R#)",
   "R# (still has a quorum in view #|is the primary of view # and has a quorum)",
   "Handover: LIST cannot vote in configuration # before storing its snapshot",
-  "(The change to LIST is waiting for (a primary|LIST to respond|R# to prepare the handover)|R# has # of the # acks? that the handover to LIST needs)( in .+)?",
+  "(The change to LIST is waiting for (a primary|LIST to (respond|fsync in time|catch up)|(disk space on|working links between) LIST|the previous change of members to finish|R# to prepare the handover)|R# has # of the # acks? that the handover to LIST needs)( in .+)?",
   "# packets? (is|are) queued on clogged links",
 ];
 /**

@@ -56,14 +56,14 @@ const CLAIMS = {
     assert.deepEqual([persisted.lost_ops, persisted.violations, replicated.violations], [0, 0, 0]);
   },
   members(variants, request) {
-    assert.deepEqual([Math.ceil(variants[0].failover_ticks.max / 10), ...variants.slice(1).map(failoverTenths)], [8, 12, 12]);
+    assert.deepEqual([Math.ceil(variants[0].failover_ticks.max / 10), ...variants.slice(1).map(failoverTenths)], [9, 12, 12]);
     assert.equal(variants[0].longest_outage_ticks.max, 0);
     for (const { lost_ops, violations, view_changes, seeds } of variants) assert.deepEqual([lost_ops, violations, view_changes], [0, 0, seeds]);
     const smallState = resultsOf({ ...request, base: request.base.replace("&state-chunk=16", ""), seeds: "10" }).summaries();
     for (const { longest_outage_ticks } of smallState) assert.equal(longest_outage_ticks.max, 0);
   },
   "step-down"(variants, request) {
-    assert.deepEqual(variants.map(failoverTenths), [2, 2, 2]);
+    assert.deepEqual(variants.map(failoverTenths), [3, 3, 3]);
     const crashes = resultsOf({ ...request, base: request.base.replace("300.step-down.0_", "") }).summaries();
     assert.deepEqual(crashes.map(failoverTenths), [12, 22, 52]);
     for (const { view_changes, seeds } of [...variants, ...crashes]) assert.equal(view_changes, seeds);

@@ -73,7 +73,9 @@ references! { of_decision, DECISIONS, &E {
     E::HandoverPrepared { .. } => CHANGING NORMAL "Event::HandoverPrepared" [PrepareAfterHandover];
     E::ConfigurationEntered { .. } => CHANGING ENTERING "Event::ConfigurationEntered" [VoteWithoutSnapshot];
     E::ViewEntered { cause: EnterCause::StepDown, .. } => VOTING STEP_DOWN "EnterCause::StepDown"
-        "A primary that steps down begins the next view change by itself.";
+        "A primary that steps down begins its successor's view change by itself.";
+    E::StepDownRefused { .. } => VOTING STEP_DOWN "Event::StepDownRefused"
+        "A primary steps down only if a successor can serve.";
     E::Appended { .. } => NORMAL NORMAL "Event::Appended" [ParentUnchecked];
     E::Filled { .. } => REPAIR NORMAL "Event::Filled" [SkipRepairChecksum];
     E::WrittenAgain { .. } => REPAIR REPAIR "Event::WrittenAgain" [NoCorruptSlotRewrite];
@@ -219,11 +221,12 @@ mutation_sites! {
     CLIENT: ReuseRequestNumbers;
     CONFIGURATION: KeepQuorumSizes;
     ENTERING: VoteWithoutSnapshot, NoAnnouncement;
-    HANDOVER: EnterBeforeCommit, HandoverWithoutIncarnations, SkipReadiness;
+    HANDOVER: EnterBeforeCommit, SkipReadiness;
+    CLAIM: HandoverWithoutIncarnations;
     MEMBERS_GATE: CountNonMembers;
     QUEUE: PrepareAfterHandover;
     ACKS: AckHandoverFromMemory;
-    REBUILDING: RebuildWhileSealed;
+    SEAL: RebuildWhileSealed;
     COMMIT: ExecuteUnproven, ExecutePastGaps, SkipSessionRecheck;
     FORFEIT: NeverForfeitView;
     START: TrustPageCacheAtBoot;

@@ -81,7 +81,9 @@ source_files! {
     ENTERING "vsr/membership/entering.rs";
     HANDOVER "vsr/membership/handover.rs";
     MEMBERS_GATE "vsr/membership/gate.rs";
-    STEP_DOWN "vsr/view_change/step_down.rs";
+    SEAL "vsr/membership/seal.rs";
+    CLAIM "vsr/recovery/rebuilding/claim.rs";
+    STEP_DOWN "vsr/membership/step_down.rs";
     IDENTITY "vsr/recovery/identity.rs";
     RECOVERY "vsr/recovery/mod.rs";
     STABLE_COMMIT "vsr/normal/stable_commit.rs";

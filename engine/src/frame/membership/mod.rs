@@ -26,7 +26,7 @@ pub struct MembershipFrame {
     pub handovers: Vec<Op>,
     /// The quorums for one member, two members and so on.
     pub quorums_by_size: Vec<Quorums>,
-    /// One sentence about a change that is in progress, or that has left a removed machine running.
+    /// One sentence about a change that is in progress, or that has left a removed machine running, or about a refusal to step down.
     pub text: Option<String>,
 }
 
@@ -81,7 +81,7 @@ pub(super) fn membership_frame(simulator: &Simulator, group: GroupId) -> Members
     let (members, number) = (voters.members, voters.view.configuration());
     let wanted = simulator.wanted_members();
 
-    // A topic partition may have been created after a change, or have skipped one.
+    // A topic partition may have been created after a change.
     let (mut former, mut previous) = (ReplicaSet::NONE, members);
     for earlier in simulator.configurations(GROUP_METADATA) {
         if earlier.view.configuration() < number {
@@ -134,16 +134,41 @@ pub(super) fn membership_frame(simulator: &Simulator, group: GroupId) -> Members
         roles: (0..count).map(ReplicaId).map(role).collect(),
         handovers,
         quorums_by_size: (1..=count).map(|it| run.deployment().quorums(it)).collect(),
-        text: pending_change(simulator, group).or_else(after_handover),
+        text: pending_change(simulator, group)
+            .or_else(|| refused_step_down(simulator, group))
+            .or_else(after_handover),
     }
 }
 
-/// Says what a change is waiting for, until every group has committed its handover. The metadata group goes first.
+fn refused_step_down(simulator: &Simulator, group: GroupId) -> Option<String> {
+    let mut text = None;
+    inspect_running(
+        simulator,
+        group,
+        simulator.voters(group).members,
+        &mut |id, replica| {
+            if let Some(obstacle) = replica.step_down_obstacle() {
+                text = Some(format!(
+                    "R{id} did not step down, because a successor needed {obstacle}."
+                ));
+            }
+        },
+    );
+    text
+}
+
+/// Says what a change is waiting for, until every group has committed its handover. The topic partitions follow the
+/// metadata group before it changes again.
 pub(super) fn pending_change(simulator: &Simulator, selected: GroupId) -> Option<String> {
-    let wanted = simulator.wanted_members();
-    let groups = [GROUP_METADATA, selected].into_iter();
-    let mut groups = groups.chain(simulator.group_ids().iter().copied());
-    groups.find_map(|group| {
+    let decided = simulator.voters(GROUP_METADATA);
+    let groups = [selected]
+        .into_iter()
+        .chain(simulator.group_ids().iter().copied());
+    let behind = groups.filter(|&it| simulator.voters(it).view < decided.view);
+    let mut changes = behind
+        .map(|it| (it, Some(decided.members)))
+        .chain([(GROUP_METADATA, simulator.wanted_members())]);
+    changes.find_map(|(group, wanted)| {
         let text = wait_in(simulator, group, wanted)?;
         Some(match group {
             _ if group == selected => format!("{text}."),
@@ -158,6 +183,11 @@ fn wait_in(simulator: &Simulator, group: GroupId, wanted: Option<ReplicaSet>) ->
     let wanted = wanted.filter(|&it| it != voters.members);
     let open = open_handovers(simulator, group).pop();
     let target = wanted.or(open.map(|it| it.1.members(REPLICAS_MAX)))?;
+    if voters.view.successor(target).is_none() {
+        return Some(format!(
+            "The change to {target} cannot be made, because the members have changed 30 times"
+        ));
+    }
     let change = format!("The change to {target} is waiting for");
     let (mut text, mut newest) = (format!("{change} a primary"), voters.view);
     inspect_running(simulator, group, voters.members, &mut |id, replica| {
@@ -173,12 +203,10 @@ fn wait_in(simulator: &Simulator, group: GroupId, wanted: Option<ReplicaSet>) ->
                 share(ackers.len(), voters.quorums.replication, "ack"),
                 labels::handover(first)
             ),
-            None if replica.wish().view.members(REPLICAS_MAX) == target
-                && !replica.unready_machines().is_empty() =>
-            {
-                format!("{change} {} to respond", replica.unready_machines())
-            }
-            None => format!("{change} R{id} to prepare the handover"),
+            None => match replica.change_obstacle() {
+                Some(obstacle) => format!("{change} {obstacle}"),
+                None => format!("{change} R{id} to prepare the handover"),
+            },
         };
     });
     Some(text)

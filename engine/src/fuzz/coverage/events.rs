@@ -183,6 +183,7 @@ decisions! {
     "primary.stalled-on-full-wal" => E::PrimaryStalled { cause: AbdicationCause::FullWal, .. },
     "primary.stalled-on-rebuild" => E::PrimaryStalled { cause: AbdicationCause::DelayedRebuild, .. },
     "primary.stalled-on-handover" => E::PrimaryStalled { cause: AbdicationCause::TooFewForHandover { .. }, .. },
+    "primary.step-down-refused" => E::StepDownRefused { .. },
     "view-change.on-step-down" => E::ViewEntered { cause: EnterCause::StepDown, .. },
     "ignored.other-configuration" => E::MessageIgnored { reason: Ignored::OtherConfiguration { .. }, .. },
     "ignored.not-member" => E::MessageIgnored { reason: Ignored::NotMember { .. }, .. },

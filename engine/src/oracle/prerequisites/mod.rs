@@ -21,7 +21,7 @@ use crate::oracle::configurations::Sizes;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use crate::vsr::io::Superblock;
-use crate::vsr::message::{Frame, Header, Message, MinIncarnations};
+use crate::vsr::message::{Frame, Header, Message};
 use reported_logs::ReportedLogs;
 
 /// The writes for which an fsync has returned, even if the disk ignored it. Not public API.
@@ -68,8 +68,8 @@ struct History {
     rebuilt: Option<(Incarnation, View)>,
     /// The last op that was executed before the wipe, until the superblock says that the rebuild is over.
     owed: Option<Op>,
-    /// The incarnation of each peer that had been rebuilt before the wipe.
-    owed_incarnations: MinIncarnations,
+    /// The incarnation of each peer that had been rebuilt before the wipe, and its view.
+    owed_incarnations: [(Incarnation, View); REPLICAS_MAX as usize],
 }
 
 #[derive(Debug)]
@@ -181,9 +181,9 @@ impl Prerequisites {
 
     pub(super) fn on_disk_wiped(&mut self, replica: ReplicaId, executed: Op) {
         self.unchecked.retain(|&(of, _)| of != replica);
-        let mut owed_incarnations = MinIncarnations::default();
+        let mut owed_incarnations = History::default().owed_incarnations;
         for (owed, peer) in owed_incarnations.iter_mut().zip(&self.replicas) {
-            *owed = peer.rebuilt.unwrap_or_default().0;
+            *owed = peer.rebuilt.unwrap_or_default();
         }
         self.replicas[usize::from(replica.0)] = History {
             owed: Some(executed),
@@ -206,16 +206,11 @@ impl Prerequisites {
         report: &mut Report,
     ) {
         let wrong_log = self.wrong_log.take();
-        let Some(disks) = disks.filter(|_| report.causes.are_assumptions_met()) else {
+        let is_checked = report.causes.are_assumptions_met() && report.causes.is_empty();
+        let Some(disks) = disks.filter(|_| is_checked) else {
             return self.unchecked.clear();
         };
-        let has_every_rule = report.causes.is_empty();
-        if !has_every_rule {
-            // That a handover carries the incarnations is an invariant. Harm from breaking it needs a vote delayed across two wipes.
-            self.unchecked
-                .retain(|it| matches!(it.1, Step::StartedView(view) if view.configuration() > 1));
-        }
-        if let Some((replica, (invariant, reason))) = wrong_log.filter(|_| has_every_rule) {
+        if let Some((replica, (invariant, reason))) = wrong_log {
             report_false_claim(replica, (invariant, &reason), report);
         }
         for &(replica, step) in &self.unchecked {
@@ -225,7 +220,7 @@ impl Prerequisites {
             }
         }
         self.unchecked.clear();
-        for member in members.iter().filter(|_| has_every_rule) {
+        for member in members {
             if let Some(missing) = self.check_rebuilt_disk(member, disks, damaged) {
                 let reason = format!("marked its disk as rebuilt before it had fsynced {missing}");
                 report_false_claim(member.replica, (Invariant::MonotonicViews, &reason), report);
@@ -309,16 +304,18 @@ impl Prerequisites {
             return Some(format!("op {op}, which was committed before the wipe"));
         }
         let mut peers = history.owed_incarnations.iter().zip(&superblock.lives);
-        let knows_peers = peers.all(|(owed, recorded)| recorded >= owed);
+        let knows_peers = peers
+            .all(|((owed, since), recorded)| recorded >= owed || *since < superblock.view.base());
         (!knows_peers).then(|| "the incarnation of every rebuilt peer".into())
     }
 
-    /// Whether a superblock voids the old votes of each replica that was rebuilt in a view before `view`.
+    /// Whether a superblock voids the old votes of each replica that was rebuilt in an earlier view of the same configuration.
     fn knows_rebuilds_before(&self, view: View, superblock: &Superblock) -> bool {
         let mut peers = self.replicas.iter().zip(superblock.lives);
         peers.all(|(peer, recorded)| {
-            peer.rebuilt
-                .is_none_or(|(incarnation, since)| since >= view || recorded >= incarnation)
+            peer.rebuilt.is_none_or(|(incarnation, since)| {
+                !(view.base()..view).contains(&since) || recorded >= incarnation
+            })
         })
     }
 }

@@ -1,15 +1,15 @@
 //! What a change of members adds to the invariants (`docs/membership.md`):
 //!
 //! - I3: a handover is the last op of its configuration. Not even a `replicated` group may lose it.
-//! - I7: a primary whose log ends with a handover rebuilds no wiped replica.
+//! - I7: a wiped replica is not rebuilt in an earlier configuration than it has voted in, nor with an incarnation that has voted.
 //! - I8: a configuration has one set of members, and only they vote and ack.
-//! - I11: a handover is acked from disk, and a vote in the next configuration needs a checkpoint at or after it.
+//! - I11: a handover is acked from the WAL and the superblock, and a vote in the next configuration needs a checkpoint at or after it.
 //! - I16: a primary does not hand over to machines that are down, and have never responded to it or to a peer that then
 //!   responded to it.
 //!
 //! There are no exceptions, except that I11 does not count injected damage against a replica.
 
-use crate::ids::{Checksum, Op, Process, REPLICAS_MAX, ReplicaId, View};
+use crate::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::oracle::claims::report_false_claim;
 use crate::oracle::configurations::{Configurations, Sizes};
 use crate::oracle::faults::DamagedOps;
@@ -17,6 +17,7 @@ use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterView, MemberView};
 use crate::oracle::violation::Report;
 use crate::vsr::ReplicaSet;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, Header, Message};
 
 /// A step that is checked against the disks and the other replicas at the end of its tick.
@@ -31,8 +32,10 @@ enum Step {
 pub(in crate::oracle) struct Handovers {
     /// Every handover that was prepared.
     entries: Vec<Checksum>,
-    /// For each replica, the view in which it prepared or started with a handover as its last op.
-    sealed_in: [Option<View>; REPLICAS_MAX as usize],
+    /// For each replica, the highest view and incarnation in which it has voted or acked.
+    voted: [(View, Incarnation); REPLICAS_MAX as usize],
+    /// The same when its disk was last wiped, until that has been compared.
+    voted_before_wipe: [(View, Incarnation); REPLICAS_MAX as usize],
     /// For each replica, the machines that have ever sent it a Pong.
     responded: [ReplicaSet; REPLICAS_MAX as usize],
     /// The same, and the machines that had sent one to those.
@@ -46,25 +49,34 @@ impl Handovers {
     pub(in crate::oracle) fn on_prepared(
         &mut self,
         replica: ReplicaId,
-        (view, first): (View, View),
+        first: View,
         checksum: Checksum,
     ) {
         self.entries.push(checksum);
-        self.sealed_in[usize::from(replica.0)] = Some(view);
         self.unchecked.push((replica, Step::Prepared(first)));
     }
 
-    pub(in crate::oracle) fn on_view_started(
-        &mut self,
+    pub(in crate::oracle) fn on_protocol_event(
+        &self,
         replica: ReplicaId,
-        view: View,
-        head: Option<&Header>,
+        event: &ProtocolEvent,
+        report: &mut Report,
     ) {
-        let first = head.and_then(Header::hands_over_to);
-        self.sealed_in[usize::from(replica.0)] = first.filter(|it| it.base() > view).map(|_| view);
+        if let ProtocolEvent::Rebuilt { view, .. } = event {
+            let (voted, _) = self.voted_before_wipe[usize::from(replica.0)];
+            let (now, before) = (view.configuration(), voted.configuration());
+            if now < before {
+                let reason = format!(
+                    "was rebuilt in configuration {now}, although it had voted in configuration {before}"
+                );
+                report_false_claim(replica, (Invariant::MonotonicViews, &reason), report);
+            }
+        }
     }
 
     pub(in crate::oracle) fn on_disk_wiped(&mut self, replica: ReplicaId) {
+        let index = usize::from(replica.0);
+        self.voted_before_wipe[index] = self.voted[index];
         self.unchecked.retain(|it| it.0 != replica);
     }
 
@@ -94,21 +106,16 @@ impl Handovers {
                     self.responded[to].insert(replica);
                 }
             }
-            Message::RebuildAnswer { leads: true, .. }
-            | Message::ClaimAnswer { leads: true, .. }
-                if self
-                    .unchecked
-                    .iter()
-                    .all(|it| !matches!(it.1, Step::Prepared(_)))
-                    && self.sealed_in[usize::from(replica.0)] == Some(view) =>
-            {
-                let reason =
-                    format!("offered to rebuild R{to} although its log ends with a handover");
-                report_false_claim(replica, (Invariant::MonotonicViews, &reason), report);
-            }
             Message::StartViewChange | Message::DoViewChange(_) | Message::PrepareOk { .. }
                 if view.is_packed() =>
             {
+                let index = usize::from(replica.0);
+                if frame.incarnation <= std::mem::take(&mut self.voted_before_wipe[index].1) {
+                    let reason =
+                        "came back from a disk wipe with an incarnation that had already voted";
+                    report_false_claim(replica, (Invariant::MonotonicViews, reason), report);
+                }
+                self.voted[index] = (view.max(self.voted[index].0), frame.incarnation);
                 report.count_check(Invariant::OneLogPerView);
                 let mut chain = known.chain.iter();
                 let is_member = chain.any(|it| it.view == view.base())
@@ -181,7 +188,14 @@ impl Handovers {
                         disks.synced_checksum(replica, group, *op).is_none()
                             && !damaged.contains(replica, *op)
                     };
-                    let Some(op) = (checkpoint.0 + 1..=handover.0).map(Op).find(is_lost) else {
+                    let unlisted = superblock()
+                        .filter(|it| it.head() < handover)
+                        .map(|_| handover);
+                    let Some(op) = (checkpoint.0 + 1..=handover.0)
+                        .map(Op)
+                        .find(is_lost)
+                        .or(unlisted)
+                    else {
                         continue;
                     };
                     (
@@ -236,13 +250,12 @@ impl Handovers {
 mod tests {
     use super::*;
     use crate::oracle::testing::formatted;
-    use crate::vsr::events::protocol::ProtocolEvent;
 
     /// Counts the violations when `primary` hands over to R0 alone, which is down, and whose Pong has gone round the ring.
     fn violations_after_handover_by(primary: u8) -> u64 {
         let mut world = formatted(4);
         for replica in 0..3 {
-            world.send(replica, 0, Message::Pong { nonce: 1, ready: 0 });
+            world.send(replica, 0, Message::PONG);
         }
         world.crash(0);
         let (op, checksum, first) = (Op(1), Checksum(1), View::pack(2, 0b1));

@@ -16,6 +16,8 @@ type Checked = Result<(), &'static str>;
 /// Counters stay far enough below their types' limits that adding to them cannot overflow.
 const U64_MAX: u64 = u64::MAX / 4;
 const U32_MAX: u32 = u32::MAX / 4;
+/// The end of the last configuration's range of incarnations.
+const INCARNATIONS: u32 = 4_200_000_000;
 
 fn require(holds: bool, problem: &'static str) -> Checked {
     if holds { Ok(()) } else { Err(problem) }
@@ -36,7 +38,7 @@ fn view(view: View) -> Checked {
 }
 
 fn incarnations(values: &[Incarnation]) -> Checked {
-    let are_in_range = values.iter().all(|it| it.0 <= U32_MAX);
+    let are_in_range = values.iter().all(|it| it.0 < INCARNATIONS);
     require(are_in_range, "an incarnation is out of range")
 }
 
@@ -152,7 +154,13 @@ pub(super) fn frame(frame: &Frame) -> Checked {
         Message::RebuildAnswer { lives, .. } | Message::ClaimAnswer { lives, .. } => {
             incarnations(&**lives)
         }
-        Message::Ping { wanted, .. } => view(*wanted),
+        Message::Ping { wanted, round, .. } => {
+            view(*wanted).and(view(round.unwrap_or_default().view))
+        }
+        Message::Pong {
+            health: Some(it), ..
+        } => process(it.of.into(), frame.replica_count)
+            .and(process(it.to.into(), frame.replica_count)),
         Message::Login(login) => client(login.client),
         // The other messages hold at most the op that was checked above.
         _ => Ok(()),

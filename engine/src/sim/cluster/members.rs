@@ -124,13 +124,11 @@ impl Cluster {
                 .chain
                 .iter()
                 .rposition(|it| self.has_settled(group, it.view));
-            let needed = known.chain[settled.unwrap_or(0)..]
-                .iter()
-                .chain(&known.proposed);
-            views.extend(needed.map(|it| it.view));
+            views.extend(known.chain[settled.unwrap_or(0)..].iter().map(|it| it.view));
+            views.extend(known.proposed.iter().map(|it| it.first));
         }
         let metadata = record.oracles.configurations(GROUP_METADATA).into_iter();
-        views.extend(metadata.flat_map(|it| &it.proposed).map(|it| it.view));
+        views.extend(metadata.flat_map(|it| &it.proposed).map(|it| it.first));
         views.extend([group, GROUP_METADATA].map(|it| record.oracles.configuration(it).view));
         views.extend(self.wanted_view());
         let mut needed = Vec::new();
@@ -179,6 +177,8 @@ impl Cluster {
 
     /// Whether every group has the members that were asked for, and the others can be switched off.
     pub(crate) fn is_reconfigured(&self) -> bool {
-        self.wanted_members.is_some() && self.needed_configurations().len() == 1
+        self.wanted_members.is_some_and(
+            |wanted| matches!(self.needed_configurations()[..], [only] if only.members == wanted),
+        )
     }
 }

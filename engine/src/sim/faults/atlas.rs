@@ -139,17 +139,13 @@ fn prepare_matches_header(storage: Storage, op: Op) -> bool {
 
 /// Whether the cluster can rebuild a replica's disk: the others can form a view or keep the current one, they
 /// intersect every view change quorum, none of them is rebuilding, and every op stays within its fault budget.
-///
-/// A sealed primary rebuilds nobody, so during a change the others must be able to finish it.
 fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
     let needed = cluster.needed_configurations();
-    let can_rebuild = |voters: &Voters| match needed.len() {
-        1 if voters.members.contains(replica) => {
-            voters.quorums.view_change > 1
+    let can_rebuild = |voters: &Voters| {
+        !voters.members.contains(replica)
+            || voters.quorums.view_change > 1
                 && (!needs_every_vote(*voters)
                     || keeps_its_primaries_without(cluster, replica, *voters))
-        }
-        _ => !voters.members.contains(replica) || voters.core_size() < voters.members.len(),
     };
     let mut groups = cluster.groups.iter();
     needed.iter().all(can_rebuild)
@@ -193,13 +189,34 @@ fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId, voters: Vo
                 let state = &running.borrow().replica;
                 (state.status(), state.view()) == (Status::Normal, view)
                     && state.primary() != replica
+                    && voters.members.contains(state.primary())
+                    && !state.is_stepping_down()
                     && !state.leave_votes(state.timers().now()).contains(replica)
             })
     };
     let mut others = voters.members.iter().filter(|&it| it != replica);
     voters.members.iter().next() != Some(replica)
         && !has_vote_in_flight
+        && !cluster
+            .groups
+            .iter()
+            .any(|&it| is_named_as_primary(cluster, replica, it))
         && others.all(|other| cluster.groups.iter().all(|&group| is_steady(other, group)))
+}
+
+/// Whether a log ends with a handover that makes `replica` the first primary of the next configuration.
+fn is_named_as_primary(cluster: &Cluster, replica: ReplicaId, group: GroupId) -> bool {
+    let mut running = cluster
+        .replica_ids()
+        .filter_map(|it| cluster.group(it, group));
+    running.any(|it| {
+        let state = &it.borrow().replica;
+        let head = state
+            .log()
+            .header(state.log().head())
+            .filter(|_| state.is_sealed());
+        head.is_some_and(|it| it.view_after().primary(cluster.run.cluster.replicas) == replica)
+    })
 }
 
 /// Whether a wiped replica can be rebuilt only from this primary, because a view change needs every vote.

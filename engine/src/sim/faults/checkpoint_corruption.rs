@@ -30,11 +30,14 @@ pub(super) fn corrupt_snapshot(cluster: &Cluster, storage: Storage) {
 pub(super) fn may_lose_snapshot(cluster: &Cluster, replica: ReplicaId, group: GroupId) -> bool {
     let op_of = |storage: Storage| storage.snapshot().map(|snapshot| snapshot.op);
     let own_op = op_of(cluster.storage(replica, group));
+    let current = cluster.voters(group).view;
     relying_on(cluster, replica, group).all(|voters| {
         let (faulty, healthy): (Vec<_>, Vec<_>) = peers_of(cluster, replica, group, voters)
             .partition(|peer| peer.is_rebuilding() || peer.is_snapshot_corrupt());
-        faulty.len() + 1 < usize::from(voters.quorums.replication)
-            && healthy.into_iter().any(|peer| op_of(peer) >= own_op)
+        // A later configuration starts from a snapshot that has yet to be taken.
+        voters.view > current
+            || faulty.len() + 1 < usize::from(voters.quorums.replication)
+                && healthy.into_iter().any(|peer| op_of(peer) >= own_op)
     })
 }
 

@@ -95,6 +95,7 @@ pub(super) fn prove_group(
     let wiped = ReplicaSet::from_iter(wiped);
     if let Some(stall) = stall.filter(|stall| {
         is_caused_by_faults(cluster, stall, disks.len() < usize::from(count), group)
+            && !can_a_spare_help(cluster, stall, core, group)
     }) {
         let proof = match wiped.is_empty() {
             true => stall.to_string(),
@@ -196,6 +197,24 @@ fn unreachable_primary(
         "only the primary R{primary}, which is outside the core, knows what R{wiped} acked before its disk was wiped, \
          and they have no two-way connection"
     ))
+}
+
+/// Whether the lost snapshot is that of a handover, and a healthy spare within reach of the core has it.
+fn can_a_spare_help(cluster: &Cluster, stall: &Stall, core: &[ReplicaId], group: GroupId) -> bool {
+    let op = cluster.configuration(group).handover;
+    let is_open = |from, to| cluster.is_free(Process::Replica(from), Process::Replica(to));
+    let mut states = cluster.members.iter().filter(|it| it.group == group);
+    *stall == Stall::SnapshotLost { op }
+        && states.any(|it| {
+            let spare = it.replica;
+            it.is_spare()
+                && it.up
+                && !it.paused
+                && (it.status, it.checkpoint, it.commit_min) == (Status::Normal, op, op)
+                && core
+                    .iter()
+                    .all(|&it| is_open(it, spare) && is_open(spare, it))
+        })
 }
 
 /// Whether injected faults explain the stall. A missing prepare must be on a replica outside the

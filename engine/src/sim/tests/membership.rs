@@ -3,8 +3,6 @@
 use crate::run::{Simulation, VerdictKind};
 use crate::testing::{assert_verdict, filter_map_events, simulation_from_url};
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::events::reason::Ignored;
 
 /// Plays a script to its end and quiesces. No acknowledged write may be lost, and the history must be linearizable.
 fn play(settings: &str, script: &str) -> Simulation {
@@ -130,7 +128,7 @@ fn an_idle_primary_that_hears_no_backup_makes_way_for_a_change() {
 fn a_change_that_waits_for_a_dead_machine_does_not_depose_the_primary() {
     play(
         "replicas=4&members=012&load=0",
-        "0.warm.1_a0.crash.3_a0.members.013_a1000.expect-not-view-1.0.meta_a0.expect-not-sealed.0.meta",
+        "0.warm.1_a0.crash.3_a0.members.013_a1000.expect-r0-primary-v0.0.meta_a0.expect-not-sealed.0.meta",
     );
 }
 
@@ -138,7 +136,7 @@ fn a_change_that_waits_for_a_dead_machine_does_not_depose_the_primary() {
 fn a_redirected_client_moves_on_within_a_timeout_that_was_lowered() {
     play(
         "replicas=3&load=0",
-        "0.warm.1_a0.set.retry.20000_a0.step-down.0_a0.write.c0.to0_a0.cut.c0-1_a30.crash.1_a0.set.retry.30_a0.expect-reply.1000",
+        "0.warm.1_a0.set.retry.20000_a0.step-down.0_when-r0-view-change.write.c0.to0_a0.cut.c0-1_a30.crash.1_a0.set.retry.30_a0.expect-reply.1000",
     );
 }
 
@@ -171,32 +169,6 @@ fn a_delayed_answer_to_a_withdrawn_request_does_not_make_a_dead_machine_ready() 
         "0.warm.1_a0.hold.3to012.Commit_a0.members.013_a30.members.012_a1.crash.3_a1.members.013_a5.release.3to012\
         _a100.expect-not-config-2.0.meta",
     );
-}
-
-#[test]
-fn a_new_member_ignores_a_start_view_that_is_older_than_its_snapshot() {
-    let mut sim = simulation_from_url(
-        "v=1&seed=39026483&replicas=5&clients=7&delay-mean=1&load=0&retry=8&heartbeat=7&prepare-resend=4&probe=13\
-        &pipeline=4&slots=16&shards=4&retry-to=all&act=70.members.234_79.members.01234_90.write.c0.to4\
-        _94.delay.0124to3.72_94.write.c1.to4_140.cut.34-12_141.join.14-023_145.write.c1.to4_149.write.c0.to0\
-        _167.delay.0124to3.0_173.crash.4_174.restart.4",
-    );
-    sim.advance_ticks(210);
-    assert_eq!(sim.violations(), []);
-    let ignored = filter_map_events(&sim, |event| match event.kind {
-        EventKind::Noted {
-            note:
-                ProtocolEvent::MessageIgnored {
-                    reason: Ignored::NothingNew { head, ours },
-                    ..
-                },
-            ..
-        } => Some((event.tick.0, head.0, ours.0)),
-        _ => None,
-    });
-    assert!(ignored.contains(&(203, 14, 16)), "{ignored:?}");
-    sim.quiesce();
-    assert_verdict(&sim, VerdictKind::Converged);
 }
 
 #[test]
@@ -308,7 +280,7 @@ mod reports {
 fn a_redirect_is_described_as_one() {
     let sim = play(
         "load=0",
-        "0.warm.1_a0.step-down.0_a0.write.c0.to0_a0.expect-reply",
+        "0.warm.1_a0.step-down.0_when-r0-view-change.write.c0.to0_a0.expect-reply",
     );
     let rows = sim.record().recorder().rows(0, usize::MAX, 3);
     let redirect = "sent to C0: Redirect to R1, the primary of view 1";

@@ -6,6 +6,8 @@ mod fairness;
 mod liveness;
 mod lost_history;
 mod membership;
+mod membership_promises;
+mod operator_requests;
 mod page_cache;
 mod registration;
 mod repair;

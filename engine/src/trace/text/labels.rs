@@ -128,11 +128,16 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
                 wanted.members(frame.replica_count)
             )
         }
+        Message::Ping { round: Some(_), .. } => "Ping to test the disk and the links".into(),
+        Message::Ping { wanted, .. } if *wanted > view => format!("Ping to begin view {wanted}"),
         Message::Ping { .. } => format!("Ping from configuration {}", view.configuration()),
         Message::Pong { .. } if matches!(frame.to, Process::Client(_)) => format!(
             "Redirect to R{}, the primary of view {view}",
             view.primary(frame.replica_count)
         ),
+        Message::Pong {
+            health: Some(it), ..
+        } => format!("Pong with the state of R{}’s disk and links", it.of),
         Message::Pong { .. } => format!("Pong from view {view}"),
         Message::StartViewChange => format!("StartViewChange to leave view {view}"),
         Message::DoViewChange(vote) => format!(

@@ -506,6 +506,7 @@ fn set_protocol_event_fields(row: &mut Row, note: &ProtocolEvent) {
         | ProtocolEvent::ViewEntered { view, .. }
         | ProtocolEvent::Merged { view, .. }
         | ProtocolEvent::PrimaryStalled { view, .. }
+        | ProtocolEvent::StepDownRefused { view, .. }
         | ProtocolEvent::Probed { view, .. } => (Some(*view), None, None),
         ProtocolEvent::ViewStarted { view, head, .. }
         | ProtocolEvent::BecameNormal { view, head, .. }

@@ -188,6 +188,9 @@ pub(in crate::trace) fn describe(
         ProtocolEvent::EntryDropped { op, view, .. } => {
             format!("truncated op {op} from view {view}: that entry is not in the new log")
         }
+        ProtocolEvent::StepDownRefused { obstacle, .. } => {
+            format!("did not step down, because a successor needed {obstacle}")
+        }
         ProtocolEvent::PrimaryStalled { cause, .. } => abdication_cause(*cause),
         ProtocolEvent::Abdicated { view, .. } => {
             format!("abdicated in view {view} and stopped sending heartbeats")
@@ -523,7 +526,7 @@ fn enter_cause(cause: EnterCause, quorum: u8) -> String {
         EnterCause::Pulled { by, kind } => {
             format!("R{by} sent a {} for that view", kind.name())
         }
-        EnterCause::StepDown => "the operator asked it to step down".to_string(),
+        EnterCause::StepDown => "the operator asked the primary to step down".to_string(),
         EnterCause::Forfeit => "it forfeited because it is a checkpoint behind".to_string(),
     }
 }

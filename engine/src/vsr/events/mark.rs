@@ -66,6 +66,8 @@ marks! {
     SkippedEntryServed "repair.skipped-entry-served"
     /// Repair served an entry that the log had dropped, because a DoViewChange listed it.
     ReportedEntryServed "repair.reported-entry-served"
+    /// An old member computed the snapshot of a handover, because the machine that had entered lost its own.
+    HandoverSnapshotComputed "transfer.handover-snapshot-computed"
 }
 
 const _: () = assert!(Mark::NAMES.len() <= u64::BITS as usize);

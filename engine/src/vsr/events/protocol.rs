@@ -12,6 +12,7 @@ pub use crate::vsr::events::reason::{
 pub use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::login::LoginOutcome;
+use crate::vsr::membership::Obstacle;
 use crate::vsr::message::{Rejection, Vote};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::timeout::Timer;
@@ -282,4 +283,7 @@ pub enum ProtocolEvent {
     /// The primary's abdication timeout expired. [`Self::Abdicated`] follows.
     #[non_exhaustive]
     PrimaryStalled { view: View, cause: AbdicationCause },
+    /// The primary was asked to step down, and stays because no successor could serve.
+    #[non_exhaustive]
+    StepDownRefused { view: View, obstacle: Obstacle },
 }

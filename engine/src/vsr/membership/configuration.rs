@@ -92,6 +92,25 @@ impl Replica {
         self.members().len()
     }
 
+    /// The quorums for merging logs. A configuration's first view inherits only the checkpoint, so it needs no more
+    /// members than a running view does to commit and to rebuild a wiped one.
+    pub(in crate::vsr) fn merge_quorums(&self) -> Quorums {
+        let mut quorums = self.quorums;
+        if self.checkpoint.header.hands_over_to() == Some(self.view) {
+            let enough = quorums.blocking_view_change(self.member_count());
+            quorums.view_change = quorums.view_change.min(enough);
+        }
+        quorums
+    }
+
+    /// The machines to ask for the view. If the members stay silent, they may have handed over and been switched off.
+    pub(in crate::vsr) fn probed_machines(&self) -> ReplicaSet {
+        match self.phase.probe_attempts > self.knobs.probe_attempts_max {
+            true => self.machines(),
+            false => self.members(),
+        }
+    }
+
     /// Whether this machine is not a member of its configuration. A spare has normal status, but neither votes nor acks.
     #[must_use]
     pub fn is_spare(&self) -> bool {

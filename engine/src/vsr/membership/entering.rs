@@ -6,8 +6,9 @@
 
 use std::rc::Rc;
 
-use crate::ids::{ClientId, Op, ReplicaId, View};
+use crate::ids::{Checksum, ClientId, Op, ReplicaId, View};
 use crate::vsr::entry::Header;
+use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, TransferEnd};
 use crate::vsr::io::Effect;
@@ -15,11 +16,10 @@ use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::recovery::earlier_acks::EarlierAcks;
-use crate::vsr::recovery::rebuilding::merge_incarnations;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::replicated::lineage::Lineage;
-use crate::vsr::sync::snapshot::SnapshotManifest;
+use crate::vsr::sync::snapshot::{Snapshot, SnapshotManifest};
 use crate::vsr::timeout::Timer;
 
 /// Whether the state after an entry belongs to a later configuration than that of `view`.
@@ -65,6 +65,56 @@ impl Replica {
         self.accept_offer(sender.replica, target, ctx);
     }
 
+    /// Computes the snapshot of a handover that a peer knows to be committed, if our log has every op. It is installed
+    /// like a fetched one, because executing in place could put our state ahead of our view.
+    pub(super) fn on_handover_committed(&mut self, handover: Checksum, ctx: &mut Context<'_>) {
+        let head = self.log.head();
+        let is_possible = self.is_sealed()
+            && self.log.identity(head) == Some(handover)
+            && self.log.proven_from() <= self.commit_min.next()
+            && !self.is_rebuilding()
+            && !self.snapshots.has_pending_beyond(self.commit_min);
+        let ops = (self.commit_min.0 + 1..=head.0).map(Op);
+        if is_possible
+            && let Some(entries) = ops
+                .map(|op| self.log.prepare(op))
+                .collect::<Option<Vec<_>>>()
+            && let Some(last) = entries.last()
+            && let Ok(mut sessions) = self.sessions.decode(&self.sessions.encode())
+        {
+            let before = ctx.machine.snapshot();
+            for entry in &entries {
+                sessions.execute(entry, false, ctx.machine);
+            }
+            let header = Rc::clone(&last.header);
+            let snapshot = Snapshot::new(header, ctx.machine.snapshot(), sessions.encode());
+            if ctx.machine.restore(&before).is_err() {
+                return self.fail_assertion(
+                    "a state machine must load its own snapshot",
+                    head,
+                    ctx,
+                );
+            }
+            self.marks.hit(Mark::HandoverSnapshotComputed);
+            self.write_snapshot(Rc::new(snapshot), ctx);
+        }
+    }
+
+    /// The machines that may have a snapshot. Spares keep that of the handover.
+    pub(in crate::vsr) fn snapshot_sources(&self) -> ReplicaSet {
+        match self.is_joining() || self.view.configuration() > 1 {
+            true => self.machines(),
+            false => self.members(),
+        }
+    }
+
+    /// Whether a StartView ends before the snapshot with which this replica has entered, and so is older.
+    pub(in crate::vsr) fn has_entered_beyond(&self, head: Op) -> bool {
+        self.view.configuration() > 1
+            && self.log_view == self.view.base()
+            && head < self.checkpoint.op()
+    }
+
     // Entering.
 
     /// Enters the configuration of a new checkpoint, if that is a later one. The caller writes the superblock.
@@ -83,10 +133,6 @@ impl Replica {
         self.commit_max = self.commit_min;
         self.wal_bodies.drain(self.commit_min.next()..);
         self.lineage = Lineage::of(view.base(), &[Rc::clone(&self.checkpoint.header)]);
-        merge_incarnations(
-            &mut self.min_incarnations,
-            &self.sessions.handovers.incarnations,
-        );
         let old = self.members();
         self.enter_configuration(view, ctx);
         let others = self
@@ -127,11 +173,31 @@ impl Replica {
 
     /// Starts pinging the members until each has entered. One that was a spare sends nothing by itself.
     pub(in crate::vsr) fn resume_announcing(&mut self) {
-        if !self.sessions.handovers.is_empty() {
-            self.membership.unconfirmed =
-                self.members().without(ReplicaSet::one(self.config.replica));
+        if self.checkpoint.header.view_after().configuration() > 1 {
+            self.membership.unconfirmed = self
+                .machines()
+                .without(ReplicaSet::one(self.config.replica));
             self.timers.start(Timer::Ping, self.knobs.probe_ticks);
         }
+    }
+
+    /// The machines that must still enter. A previous member learns from the metadata group's snapshot which topic
+    /// partitions exist, and one of those may need it for its own handover.
+    pub(super) fn unconfirmed_machines(&self) -> ReplicaSet {
+        let mut needed = self.members();
+        if self.awaits_topic_partitions() {
+            let before = Op(self.sessions.handovers.last_op().0.saturating_sub(1));
+            needed = needed.union(
+                self.configuration_at(before)
+                    .members(self.config.replica_count),
+            );
+        }
+        needed.intersection(self.membership.unconfirmed)
+    }
+
+    /// The highest view that this replica is in, or has heard of in a later configuration.
+    pub(crate) fn newest_known_view(&self) -> View {
+        self.view.max(self.membership.later_view)
     }
 
     /// Offers the snapshot with which this replica has entered, now that it is durable.
@@ -177,25 +243,10 @@ impl Replica {
             return;
         }
         told.record(sender.replica, now);
-        if sender.view < self.view {
+        if sender.view < self.view && self.has_checkpoint_state() {
             self.offer_configuration(sender.replica, ctx);
         } else {
-            self.send_pong(sender.replica, 0, ReplicaSet::NONE, ctx);
-        }
-    }
-
-    /// A wiped machine stays silent, because it is not ready and must not enter.
-    pub(super) fn send_pong(
-        &self,
-        to: ReplicaId,
-        nonce: u64,
-        ready: ReplicaSet,
-        ctx: &mut Context<'_>,
-    ) {
-        if !self.is_rebuilding() && !self.durable.rebuilding {
-            let ready = ready.bits();
-            let (view, message) = (self.durable.view, Message::Pong { nonce, ready });
-            ctx.effects.push(Effect::SendReplica { to, view, message });
+            self.send_pong(sender.replica, ctx);
         }
     }
 
@@ -216,20 +267,29 @@ impl Replica {
         clients: &[ClientId],
         ctx: &mut Context<'_>,
     ) {
-        self.membership.left_at = Some(self.timers.now());
+        self.membership.redirects = true;
         for &client in clients {
             self.redirect(client, ctx);
         }
     }
 
-    /// Tells a client of our view, if it has turned to a spare or to a replica that has just given up its role.
+    /// A primary with a slow or full disk cannot enter, but its clients can follow the others.
+    pub(super) fn on_later_view(&mut self, view: View, ctx: &mut Context<'_>) {
+        if view > self.membership.later_view {
+            self.membership.later_view = view;
+            self.begin_redirecting(&self.waiting_clients(), ctx);
+        }
+    }
+
+    /// Whether this replica knows that its configuration has ended.
+    pub(in crate::vsr) fn is_superseded(&self) -> bool {
+        self.membership.later_view.configuration() > self.view.configuration()
+    }
+
+    /// Tells a client of the newest view, if it has turned to a spare or to a replica that has given up its role.
     pub(in crate::vsr) fn redirect(&self, to: ClientId, ctx: &mut Context<'_>) {
-        let is_recent =
-            |tick| self.timers.now() < tick + u64::from(self.knobs.view_change_wait_ticks);
-        if (self.is_spare() || self.membership.left_at.is_some_and(is_recent))
-            && !self.is_rebuilding()
-        {
-            let (view, message) = (self.view, Message::Pong { nonce: 0, ready: 0 });
+        if (self.is_spare() || self.membership.redirects) && !self.is_rebuilding() {
+            let (view, message) = (self.newest_known_view(), Message::PONG);
             ctx.effects.push(Effect::SendClient { to, view, message });
         }
     }

@@ -4,8 +4,8 @@
 //! |---|---|
 //! | in an earlier configuration | RequestStateChunk |
 //! | in a later configuration | The offer of a snapshot of that configuration |
-//! | a spare | Requests for the view, entries and snapshots, with which a wiped spare is rebuilt |
-//! | a member, and the receiver a spare | Nothing |
+//! | a spare | Requests for the view, entries and snapshots, with which a wiped spare is rebuilt. The offer of a handover's snapshot |
+//! | a member, and the receiver a spare | Requests for a snapshot and its chunks |
 //!
 //! A wiped replica has no configuration to keep apart. To it, a later configuration is a later view.
 
@@ -23,11 +23,20 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) -> Option<bool> {
         use Message as M;
-        if !sender.view.is_packed() && !self.view.is_packed() || self.is_rebuilding() {
+        if !sender.view.is_packed() && !self.view.is_packed() {
             return None;
         }
         let (theirs, ours) = (sender.view.configuration(), self.view.configuration());
-        let reason = match message {
+        if theirs > ours {
+            self.on_later_view(sender.view, ctx);
+        }
+        if self.is_rebuilding() {
+            return None;
+        }
+        let is_from_spare = !self.members().contains(sender.replica);
+        let is_to_spare = theirs == ours && self.is_spare();
+        // Whether the message counts at any age, and whether a spare may send it to a member.
+        let (always_counts, is_open_to_spares) = match message {
             M::Ping { .. }
             | M::Pong { .. }
             | M::StateChunk { .. }
@@ -35,31 +44,49 @@ impl Replica {
             | M::ClaimIncarnation { .. }
             | M::RebuildAnswer { .. }
             | M::ClaimAnswer { .. } => return None,
-            M::RequestStateChunk { .. } if theirs < ours => return Some(true),
-            M::StateTransferTarget(target)
-                if theirs > ours && target.header.view_after().configuration() == theirs =>
-            {
-                return Some(true);
+            M::RequestStateChunk { .. } => (theirs < ours || is_to_spare, true),
+            M::RequestStateTransfer { .. } => (is_to_spare, true),
+            M::StateTransferTarget(target) => {
+                // The snapshot of a handover belongs to every history of its configuration.
+                let is_first = is_from_spare && target.header.hands_over_to().is_some();
+                let is_theirs = target.header.view_after().configuration() == theirs;
+                (
+                    is_theirs && (theirs > ours || theirs == ours && is_first),
+                    false,
+                )
             }
-            _ if theirs != ours => {
-                self.tell_configuration(sender, ctx);
-                Ignored::OtherConfiguration { theirs, ours }
-            }
-            _ if self.is_spare() => Ignored::NotMember {
-                spare: self.config.replica,
-            },
-            M::RequestStartView { .. }
-            | M::RequestPrepares { .. }
-            | M::RequestStateTransfer { .. }
-            | M::RequestStateChunk { .. } => return None,
-            _ if self.members().contains(sender.replica)
-                || self.mutation_applies(Mutation::CountNonMembers, ctx) =>
-            {
-                return None;
-            }
-            _ => Ignored::NotMember {
-                spare: sender.replica,
-            },
+            M::RequestStartView { .. } | M::RequestPrepares { .. } => (false, true),
+            M::Prepare { .. }
+            | M::PrepareOk { .. }
+            | M::Commit { .. }
+            | M::CommitSynced { .. }
+            | M::StartViewChange
+            | M::DoViewChange(_)
+            | M::StartView(_)
+            | M::RepairPrepare { .. }
+            | M::RepairDone { .. }
+            | M::Request(_)
+            | M::Reply(_)
+            | M::Eviction { .. }
+            | M::Login(_)
+            | M::LoginReply { .. } => (false, false),
+        };
+        let reason = if always_counts {
+            return Some(true);
+        } else if theirs != ours {
+            self.tell_configuration(sender, ctx);
+            Ignored::OtherConfiguration { theirs, ours }
+        } else if is_to_spare {
+            let spare = self.config.replica;
+            Ignored::NotMember { spare }
+        } else if !is_from_spare
+            || is_open_to_spares
+            || self.mutation_applies(Mutation::CountNonMembers, ctx)
+        {
+            return None;
+        } else {
+            let spare = sender.replica;
+            Ignored::NotMember { spare }
         };
         self.ignore(message.kind(), Some(sender.replica), reason, ctx);
         Some(false)

@@ -1,37 +1,18 @@
 //! The handovers that a replica has executed. A topic partition starts in the configuration that the metadata group had
 //! when it was created, so all are kept. There are at most 30.
 
-use std::rc::Rc;
-
-use crate::ids::{Incarnation, Op, View};
+use crate::ids::{Op, View};
 use crate::vsr::entry::Prepare;
 use crate::vsr::io::Malformed;
-use crate::vsr::message::MinIncarnations;
 use crate::vsr::wire::{Reader, Writer};
+
+/// The encoding begins with this many unused words, which the disk format of `vsr-node` keeps.
+const RESERVED_WORDS: usize = 9;
 
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Handovers {
     /// The op of each, and the first view that it names.
     all: Vec<(Op, View)>,
-    /// The record of wiped replicas in the last one.
-    pub(super) incarnations: MinIncarnations,
-}
-
-/// The body of a handover.
-pub(super) fn body(incarnations: &MinIncarnations) -> Rc<[u8]> {
-    write_incarnations(Writer::default(), incarnations).finish()
-}
-
-fn write_incarnations(out: Writer, incarnations: &MinIncarnations) -> Writer {
-    incarnations.iter().fold(out, |out, it| out.u32(it.0))
-}
-
-fn read_incarnations(input: &mut Reader<'_>) -> Result<MinIncarnations, Malformed> {
-    let mut incarnations = MinIncarnations::default();
-    for incarnation in &mut incarnations {
-        *incarnation = Incarnation(input.u32()?);
-    }
-    Ok(incarnations)
 }
 
 impl Handovers {
@@ -55,12 +36,11 @@ impl Handovers {
             return false;
         };
         self.all.push((prepare.header.op, first));
-        self.incarnations = read_incarnations(&mut Reader::new(&prepare.body)).unwrap_or_default();
         true
     }
 
     pub(in crate::vsr) fn encode(&self, out: Writer) -> Writer {
-        let out = write_incarnations(out, &self.incarnations);
+        let out = (0..RESERVED_WORDS).fold(out, |out, _| out.u32(0));
         self.all
             .iter()
             .fold(out, |out, (op, view)| out.u64(op.0).u32(view.0))
@@ -68,11 +48,13 @@ impl Handovers {
 
     /// Reads the rest of the input.
     pub(in crate::vsr) fn decode(input: &mut Reader<'_>) -> Result<Self, Malformed> {
-        let incarnations = read_incarnations(input)?;
+        for _ in 0..RESERVED_WORDS {
+            input.u32()?;
+        }
         let mut all = Vec::new();
         while all.is_empty() || !input.is_empty() {
             all.push((Op(input.u64()?), View(input.u32()?)));
         }
-        Ok(Self { all, incarnations })
+        Ok(Self { all })
     }
 }

@@ -5,34 +5,33 @@
 //! only ever sees one fixed set of members.
 //!
 //! - `configuration`: the members and quorums of a view.
-//! - `readiness`: the primary pings the machines until they are ready.
+//! - `pings`, `survey`, `readiness`: the primary tests disks and links, and chooses a successor that can serve.
 //! - `handover`: it prepares the handover.
+//! - `step_down`: it makes way for a successor among the same members.
+//! - `seal`: what keeps a committed handover final.
 //! - `entering`: a replica leaves its configuration, and brings other machines and clients along.
 //! - `gate`: which messages count between configurations, and from or to a spare.
 //! - `history`: the executed handovers, which are part of every snapshot.
 //!
-//! # Why this is safe
-//!
-//! 1. Each configuration runs the protocol with fixed members, so a committed handover survives its view changes. It is
-//!    acked from disk even in a `replicated` group.
-//! 2. Every later primary of that configuration has the handover, and prepares nothing after it. So configurations form a
-//!    chain.
-//! 3. Every voter of the next configuration has a checkpoint at or after the handover. No earlier op is merged or nacked
-//!    there, so the quorums of two configurations need not intersect.
-//! 4. By entering, a replica claims to have promised nothing in that configuration. A wiped one knows that, because the
-//!    primary that rebuilt it had no handover in its log, so none had committed before the wipe.
-//! 5. The handover carries the primary's record of incarnations, so every later primary knows all of them.
+//! The safety argument is in `docs/membership.md`, under "Why it is safe".
 
 mod configuration;
 mod entering;
 mod gate;
 mod handover;
 mod history;
+mod pings;
 mod readiness;
+mod seal;
+mod step_down;
+mod survey;
 
 pub(super) use entering::is_beyond;
 pub use handover::Wish;
 pub(super) use history::Handovers;
+pub use readiness::Obstacle;
+pub(super) use seal::may_drop_committed_handover;
+pub use survey::{Health, Round};
 
 use crate::ids::{REPLICAS_MAX, View};
 use crate::vsr::phase::LastSeen;
@@ -42,12 +41,14 @@ use crate::vsr::replica_set::ReplicaSet;
 #[derive(Debug, Default)]
 pub(super) struct Membership {
     wish: Wish,
-    wish_changes: u64,
-    /// When each machine last answered a Ping for the wish.
-    ready: LastSeen,
-    /// When another machine last reported such an answer.
-    reported_ready: LastSeen,
-    /// The members that have yet to report that they have entered our configuration.
+    step_down: step_down::StepDown,
+    survey: Option<Box<survey::Survey>>,
+    respondent: survey::Respondent,
+    /// When each machine last sent a Pong.
+    responded: LastSeen,
+    /// The highest view of a later configuration from which a message has come.
+    later_view: View,
+    /// The machines that have yet to report that they have entered our configuration.
     unconfirmed: ReplicaSet,
     /// The machines to offer our snapshot to, once it is durable.
     to_tell: ReplicaSet,
@@ -55,8 +56,8 @@ pub(super) struct Membership {
     told: LastSeen,
     /// The view in which each machine last offered a snapshot of a later configuration.
     offered_in: [View; REPLICAS_MAX as usize],
-    /// When this replica last ended a view without a fault. For a while, clients may still take it for the primary.
-    left_at: Option<u64>,
+    /// Whether this replica has ended a view without a fault. An idle client may still take it for the primary.
+    redirects: bool,
 }
 
 #[cfg(test)]

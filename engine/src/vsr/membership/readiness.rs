@@ -1,157 +1,216 @@
-//! Ping and Pong, with which a primary finds out whether the old and new members are ready for a handover.
+//! What a primary concludes from a round of its [survey](super::survey): a successor that can serve, or an obstacle.
 
-use super::Wish;
-use crate::digest::mix;
-use crate::ids::View;
-use crate::vsr::message::Message;
-use crate::vsr::phase::LastSeen;
-use crate::vsr::replica::{Context, Replica, Sender};
+use std::fmt;
+
+use super::survey::Health;
+use crate::collections::sort_by_key;
+use crate::ids::{REPLICAS_MAX, ReplicaId, View};
+use crate::vsr::replica::Replica;
 use crate::vsr::replica_set::ReplicaSet;
-use crate::vsr::timeout::Timer;
 
-impl Replica {
-    /// Once a change has waited for a probe interval, every member pings the new members, in case the primary cannot reach one.
-    pub(in crate::vsr) fn on_ping_due(&mut self, ctx: &mut Context<'_>) {
-        self.send_pings(!self.is_spare(), ctx);
-    }
+/// Why a primary neither hands over nor steps down. Its text completes "waiting for".
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Obstacle {
+    Silent(ReplicaSet),
+    /// Their disks are slow or hung.
+    SlowDisks(ReplicaSet),
+    FullDisks(ReplicaSet),
+    /// They are recovering, in another view, or in need of a snapshot.
+    Behind(ReplicaSet),
+    /// Some link between them fails in at least one direction.
+    Links(ReplicaSet),
+    /// A group has yet to finish the last change of members.
+    EarlierChange,
+    /// The only member has no successor.
+    OnlyMember,
+}
 
-    /// Pings the machines that a change waits for, and repeats that for as long as one may.
-    pub(super) fn send_pings(&mut self, to_new_members: bool, ctx: &mut Context<'_>) {
-        let Wish {
-            view: wanted,
-            is_decided,
-            ..
-        } = self.membership.wish;
-        let mut peers = self.membership.unconfirmed;
-        if peers.is_empty() && !self.expects_change() {
-            return;
-        }
-        self.timers.start(Timer::Ping, self.knobs.probe_ticks);
-        // The primary may be a machine that no longer hears from the metadata group.
-        if self.has_wish() && is_decided || self.expects_change() && self.is_normal_primary() {
-            peers = peers.union(self.members());
-        }
-        if self.has_wish() && to_new_members {
-            peers = peers.union(wanted.members(self.config.replica_count));
-        }
-        if !self.is_rebuilding() && self.durable.view == self.view {
-            let nonce = self.ping_nonce();
-            self.send_to_each(
-                peers,
-                &Message::Ping {
-                    wanted,
-                    is_decided,
-                    nonce,
-                },
-                ctx,
-            );
+impl Obstacle {
+    pub(crate) fn machines(self) -> ReplicaSet {
+        use Obstacle::*;
+        match self {
+            Silent(it) | SlowDisks(it) | FullDisks(it) | Behind(it) | Links(it) => it,
+            EarlierChange | OnlyMember => ReplicaSet::NONE,
         }
     }
+}
 
-    /// Ties a Pong to the present wish. A machine that answered an earlier request for the same members may have been
-    /// switched off or wiped since.
-    fn ping_nonce(&self) -> u64 {
-        mix(
-            mix(1, self.incarnation.0.into()),
-            self.membership.wish_changes,
-        )
-    }
-
-    pub(in crate::vsr) fn on_ping(
-        &mut self,
-        sender: Sender,
-        wanted: View,
-        is_decided: bool,
-        nonce: u64,
-        ctx: &mut Context<'_>,
-    ) {
-        if is_decided {
-            self.set_wish(
-                Wish {
-                    view: wanted,
-                    is_decided,
-                    ..self.membership.wish
-                },
-                ctx,
-            );
+impl fmt::Display for Obstacle {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Silent(it) => write!(f, "{it} to respond"),
+            Self::SlowDisks(it) => write!(f, "{it} to fsync in time"),
+            Self::FullDisks(it) => write!(f, "disk space on {it}"),
+            Self::Behind(it) => write!(f, "{it} to catch up"),
+            Self::Links(it) => write!(f, "working links between {it}"),
+            Self::EarlierChange => f.write_str("the previous change of members to finish"),
+            Self::OnlyMember => f.write_str("a second member"),
         }
-        let ready = match self.has_wish() && self.membership.wish.view == wanted {
-            true => self.answered_recently(&self.membership.ready),
-            false => ReplicaSet::NONE,
-        };
-        self.send_pong(sender.replica, nonce, ready, ctx);
-        self.on_configuration_reported(sender, ctx);
     }
+}
 
-    pub(in crate::vsr) fn on_pong(
-        &mut self,
-        sender: Sender,
-        nonce: u64,
-        ready: u16,
-        ctx: &mut Context<'_>,
-    ) {
-        if nonce == self.ping_nonce() {
-            let now = self.timers.now();
-            self.membership.ready.record(sender.replica, now);
-            for machine in ReplicaSet::from_bits(ready)
-                .intersection(self.machines())
-                .iter()
-            {
-                self.membership.reported_ready.record(machine, now);
+/// The reports of one round.
+#[derive(Debug, Default)]
+pub(super) struct Findings {
+    /// By machine, whose Pings it has received.
+    heard: [ReplicaSet; REPLICAS_MAX as usize],
+    /// The machines with a quick disk, of which the other sets are subsets.
+    pub(super) quick: ReplicaSet,
+    with_room: ReplicaSet,
+    ackers: ReplicaSet,
+    voters: ReplicaSet,
+}
+
+impl Findings {
+    pub(super) fn record(&mut self, health: Health, heard: ReplicaSet) {
+        let known = &mut self.heard[usize::from(health.of.0)];
+        *known = known.union(heard);
+        for (set, is_in) in [
+            (&mut self.quick, true),
+            (&mut self.with_room, health.has_room),
+            (&mut self.ackers, health.can_ack),
+            (&mut self.voters, health.can_vote),
+        ] {
+            if is_in && health.is_quick {
+                set.insert(health.of);
             }
         }
-        self.on_configuration_reported(sender, ctx);
     }
 
-    /// The answers to Pings for the wish that are no older than the heartbeat timeout.
-    fn answered_recently(&self, answers: &LastSeen) -> ReplicaSet {
-        let ticks = self.knobs.heartbeat_wait_ticks + self.knobs.probe_ticks;
-        answers.unexpired(self.timers.now(), ticks)
+    /// The machines in `among` that `machine` reaches in both directions, including itself.
+    fn linked(&self, machine: ReplicaId, among: ReplicaSet) -> ReplicaSet {
+        let heard = |by: ReplicaId| self.heard[usize::from(by.0)];
+        let peers = heard(machine).intersection(among).iter();
+        peers.filter(|&it| heard(it).contains(machine)).collect()
     }
 
-    /// The machines that respond to this one, and itself.
-    fn reachable_machines(&self) -> ReplicaSet {
-        self.answered_recently(&self.membership.ready)
-            .with(self.config.replica)
+    /// The most basic fault of the `suspects`, or else in the links between `all`, or else of those that are `behind`.
+    fn blame(&self, suspects: ReplicaSet, behind: ReplicaSet, all: ReplicaSet) -> Obstacle {
+        let silent = self.heard.into_iter().fold(suspects, ReplicaSet::without);
+        let cut = all.iter().filter(|&it| {
+            let peers = all.intersection(self.quick);
+            peers.contains(it) && self.linked(it, peers) != peers
+        });
+        let faults = [
+            Obstacle::Silent(silent),
+            Obstacle::SlowDisks(suspects.without(self.quick)),
+            Obstacle::FullDisks(suspects.without(self.with_room)),
+            Obstacle::Links(cut.collect()),
+            Obstacle::Behind(behind),
+        ];
+        let first = faults.into_iter().find(|it| !it.machines().is_empty());
+        first.unwrap_or(Obstacle::Links(all))
+    }
+}
+
+impl Replica {
+    /// The views that this primary could continue in, best first. After a handover, that is one whose primary can start
+    /// soonest: this replica, or else one that has the log. View 0 stands for the checkpoint, as the `log_view` of a
+    /// member that has entered.
+    pub(super) fn candidates(&self) -> Vec<View> {
+        let count = self.config.replica_count;
+        let after = |view: View, views: u8| {
+            let later = (1..=u32::from(views)).map(|it| View(view.0.saturating_add(it)));
+            Vec::from_iter(later.filter(|it| it.base() == view.base()))
+        };
+        if self.is_stepping_down() {
+            return after(self.view, self.member_count() - 1);
+        }
+        let base = self.membership.wish.view;
+        let mut views = after(base, base.members(count).len());
+        sort_by_key(&mut views, |&view| {
+            let primary = view.primary(count);
+            let is_new = !self.members().contains(primary);
+            (primary != self.config.replica, is_new, view)
+        });
+        views
     }
 
-    /// The reachable machines, and those that respond to one of them.
-    pub(super) fn ready_machines(&self) -> ReplicaSet {
-        self.answered_recently(&self.membership.reported_ready)
-            .union(self.reachable_machines())
+    /// The best view whose primary could serve without waiting for a timeout.
+    pub(super) fn successor(&self, found: &Findings) -> Result<View, Obstacle> {
+        match self.is_stepping_down() {
+            true => self.successor_among_backups(found),
+            false => self.successor_among_new_members(found),
+        }
+    }
+
+    fn best_candidate(&self, can_lead: &dyn Fn(ReplicaId) -> bool) -> Option<View> {
+        let mut views = self.candidates().into_iter();
+        views.find(|it| can_lead(it.primary(self.config.replica_count)))
+    }
+
+    fn successor_among_backups(&self, found: &Findings) -> Result<View, Obstacle> {
+        if self.is_sealed() {
+            return Err(Obstacle::EarlierChange);
+        }
+        let (members, current) = (self.members(), found.ackers.intersection(found.voters));
+        let fit = found.linked(self.config.replica, current.intersection(found.with_room));
+        let can_lead = |it| {
+            let voters = found.linked(it, found.voters);
+            fit.contains(it)
+                && voters.len() >= self.quorums.view_change
+                && voters.intersection(found.with_room).len() >= self.quorums.replication
+        };
+        self.best_candidate(&can_lead)
+            .ok_or_else(|| found.blame(members, members.without(current), members))
+    }
+
+    /// The old members must be able to commit the handover, its snapshot must reach the new ones, and one of those must
+    /// reach both quorums. The operator also wants every machine that is added, but a topic partition must follow the
+    /// metadata group even if one has died since.
+    fn successor_among_new_members(&self, found: &Findings) -> Result<View, Obstacle> {
+        let (wish, count) = (self.membership.wish, self.config.replica_count);
+        let (old, new) = (self.members(), wish.view.members(count));
+        let ackers = found.linked(self.config.replica, found.ackers.intersection(old));
+        let mut supplied = ackers.intersection(found.with_room);
+        if ackers.len() < self.quorums.replication || supplied.is_empty() {
+            return Err(found.blame(old, old.without(found.ackers), old));
+        }
+        for _ in 0..count {
+            let next = supplied.iter().map(|it| found.linked(it, found.with_room));
+            supplied = next.fold(supplied, ReplicaSet::union);
+        }
+        let missing = new.without(old).without(supplied);
+        if !missing.is_empty() && !wish.is_decided {
+            return Err(found.blame(missing, ReplicaSet::NONE, old.union(new)));
+        }
+        let quorums = self.mutations.deployment.quorums_in(wish.view, count);
+        let (ready, core) = (new.intersection(supplied), quorums.for_core(new.len()));
+        self.best_candidate(&|it| ready.contains(it) && found.linked(it, ready).len() >= core)
+            .ok_or_else(|| found.blame(new, ReplicaSet::NONE, new))
+    }
+
+    /// What keeps this primary from preparing the handover that it was asked for. Clients are served meanwhile.
+    pub(crate) fn change_obstacle(&self) -> Option<Obstacle> {
+        let is_asked = self.membership.wish.view.configuration() > self.view.configuration();
+        if !is_asked || !self.is_normal_primary() || self.is_sealed() || self.is_stepping_down() {
+            return None;
+        }
+        if !self.has_wish() {
+            return Some(Obstacle::EarlierChange);
+        }
+        let survey = self.survey()?;
+        // Until a round has ended, a missing report says nothing about a disk or a link.
+        survey.obstacle.or_else(|| {
+            let awaited = self.successor(&survey.findings).err()?.machines();
+            let peers = awaited.without(ReplicaSet::one(self.config.replica));
+            (!peers.is_empty()).then_some(Obstacle::Silent(peers))
+        })
     }
 
     /// The members that respond to this primary, if they are too few to commit the handover that it expects.
     pub(in crate::vsr) fn too_few_for_handover(&self) -> Option<ReplicaSet> {
-        let members = self.expects_change().then(|| self.reachable_machines())?;
-        Some(members.intersection(self.members())).filter(|it| it.len() < self.quorums.replication)
-    }
-
-    /// On a primary with a wish, the machines whose silence delays the handover. Clients are served meanwhile.
-    ///
-    /// The old members must be able to commit it, and the new ones to make progress. The operator also wants every
-    /// machine that is added, but a topic partition must follow the metadata group even if one has died since.
-    pub(crate) fn unready_machines(&self) -> ReplicaSet {
-        let Wish {
-            view, is_decided, ..
-        } = self.membership.wish;
-        let (count, ready) = (self.config.replica_count, self.ready_machines());
-        let (old, new) = (self.members(), view.members(count));
-        let core = self
-            .mutations
-            .deployment
-            .quorums_in(view, count)
-            .for_core(new.len());
-        let added = if is_decided {
-            ReplicaSet::NONE
-        } else {
-            new.without(old)
-        };
-        let mut unready = added.without(ready);
-        if new.intersection(ready).len() < core {
-            unready = new.without(ready);
+        if !self.expects_change() {
+            return None;
         }
-        let silent = self.too_few_for_handover().map(|it| old.without(it));
-        unready.union(silent.unwrap_or_default())
+        let ticks = self
+            .round_ticks()
+            .saturating_add(self.knobs.heartbeat_wait_ticks);
+        let mut have = (self.membership.responded).unexpired(self.timers.now(), ticks);
+        if !self.is_testing_disk() {
+            have.insert(self.config.replica);
+        }
+        Some(have.intersection(self.members())).filter(|it| it.len() < self.quorums.replication)
     }
 }

@@ -1,6 +1,6 @@
 //! Tests of changing the members, in the stepped cluster.
 
-use super::Wish;
+use super::{Obstacle, Wish};
 use crate::deployment::Deployment;
 use crate::ids::{ClientId, Op, ReplicaId, View};
 use crate::vsr::events::reason::{Ignored, RequestDropped};
@@ -43,8 +43,7 @@ fn cluster() -> Cluster {
 pub(super) fn want(cluster: &mut Cluster, members: &[u8]) {
     let wish = Wish {
         view: View::pack(2, set(members).bits()),
-        is_decided: false,
-        requested: View(0),
+        ..Wish::default()
     };
     (0..MACHINES).for_each(|r| cluster.input(r, Input::Wish { wish }));
 }
@@ -121,7 +120,7 @@ fn a_spare_gets_no_message_and_redirects_clients() {
     cluster.run(100);
     assert!(cluster.sent.iter().all(|it| it.0 < 3 && it.1 < 3));
     cluster.write(3, 0);
-    let redirect = (3, ClientId(0), Message::Pong { nonce: 0, ready: 0 });
+    let redirect = (3, ClientId(0), Message::PONG);
     assert_eq!(cluster.client_messages.last(), Some(&redirect));
     cluster.inject(3, 1, View::pack(1, 0b111).0, Message::StartViewChange);
     assert_eq!(
@@ -156,7 +155,10 @@ fn a_change_waits_for_an_added_machine_and_clients_are_served_meanwhile() {
     let request = cluster.write(0, 0);
     cluster.run(100);
     assert_eq!(cluster.reply_count(&request), 1);
-    assert_eq!(cluster.replica(0).unready_machines(), set(&[3]));
+    assert_eq!(
+        cluster.replica(0).change_obstacle(),
+        Some(Obstacle::Silent(set(&[3])))
+    );
     cluster.restart(3);
     assert!(cluster.run_until(TICKS_MAX, |it| configurations(it) == [2, 2, 2, 2, 1]));
 }

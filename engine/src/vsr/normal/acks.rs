@@ -148,6 +148,7 @@ impl Replica {
                 // No later op can be acked either.
                 return;
             } else {
+                self.persist_seal(op, ctx);
                 self.report_withheld_ack(op, ctx);
                 index += 1;
             }

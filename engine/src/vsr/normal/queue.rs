@@ -70,6 +70,9 @@ impl Replica {
 
     /// A retry keeps its place, and a client's next request takes the place of one that it has given up.
     fn enqueue(&mut self, request: &Rc<Request>, reason: RequestDropped, ctx: &mut Context<'_>) {
+        if self.is_superseded() {
+            self.redirect(request.client, ctx);
+        }
         let queue = &mut self.phase.queued_requests;
         let place = queue.iter().position(|it| it.client == request.client);
         let ahead = u32::try_from(place.unwrap_or(queue.len())).unwrap_or(u32::MAX);

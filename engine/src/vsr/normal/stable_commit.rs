@@ -63,8 +63,11 @@ impl Replica {
         if self.stable.wanted_at != self.commit_min {
             self.stable.wanted_at = self.commit_min;
             self.stable.wanted = ctx.machine.newest_group_op();
-            // Only a later configuration rebuilds a replica after a handover has committed.
-            self.stable.known = self.stable.known.max(self.sessions.handovers.last_op());
+        }
+        // Only a later configuration rebuilds a replica once any machine has entered it.
+        let handover = self.sessions.handovers.last_op();
+        if handover > self.stable.known && handover <= self.checkpoint() {
+            self.stable.known = handover;
         }
         if !self.awaits_stable_commit() {
             return;

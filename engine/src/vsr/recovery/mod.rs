@@ -263,7 +263,8 @@ impl Replica {
         self.schedule_next_probe();
         let anyone = self.phase.probe_attempts > 0;
         let recovering = true;
-        self.broadcast(&Message::RequestStartView { recovering, anyone }, ctx);
+        let message = Message::RequestStartView { recovering, anyone };
+        self.send_to_each(self.probed_machines(), &message, ctx);
         self.phase.probe_attempts += 1;
         if self.can_vote() {
             let attempts = self.phase.probe_attempts - 1;
@@ -289,7 +290,7 @@ impl Replica {
         };
         self.phase.probe_attempts += 1;
         if anyone {
-            self.broadcast(&message, ctx);
+            self.send_to_each(self.probed_machines(), &message, ctx);
         } else {
             self.send(self.primary(), message, ctx);
         }

@@ -324,12 +324,7 @@ impl Replica {
         let pinned = furthest
             .filter(|it| it.op() >= wanted)
             .map(|it| it.checksum);
-        let peers = if self.is_joining() {
-            self.machines()
-        } else {
-            self.members()
-        };
-        for to in peers.iter() {
+        for to in self.snapshot_sources().iter() {
             if to != self.config.replica && self.transfer.offers[usize::from(to.0)].is_none() {
                 self.send(to, Message::RequestStateTransfer { wanted, pinned }, ctx);
             }

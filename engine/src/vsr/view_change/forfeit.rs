@@ -22,7 +22,11 @@ impl Replica {
         let full_round_failed = self.failed_views >= u32::from(self.member_count());
         let ours = self.executable_through();
         let is_behind = is_candidate && !full_round_failed && checkpoint > ours;
-        if !is_behind || self.mutation_applies(Mutation::NeverForfeitView, ctx) {
+        // The candidates after a chosen successor may be down.
+        if !is_behind
+            || self.may_be_chosen_successor()
+            || self.mutation_applies(Mutation::NeverForfeitView, ctx)
+        {
             return false;
         }
         ctx.emit(ProtocolEvent::Forfeited {

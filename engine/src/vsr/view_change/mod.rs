@@ -5,7 +5,6 @@ pub mod dvc_merge;
 pub(super) mod forfeit;
 pub(super) mod lagging_primary;
 pub(super) mod start_view;
-mod step_down;
 
 use std::rc::Rc;
 
@@ -280,7 +279,7 @@ impl Replica {
             commit_max,
             head,
             entries,
-            uncertain: hidden.is_some(),
+            uncertain: hidden.is_some() || self.is_sealed_log_corrupt(),
             trusted: self.is_trusted() && !self.is_rebuilding(),
             rebuilding: self.is_rebuilding(),
             checkpoint: self.servable_checkpoint(),

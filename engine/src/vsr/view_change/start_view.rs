@@ -69,12 +69,7 @@ impl Replica {
         }
         let (head, ours) = (start.head(), self.log.head());
         let has_joined = self.status() == Status::Normal && sender.view == self.view;
-        // A new member can get a snapshot of a view before it gets the view's log.
-        let is_before_snapshot = self.log_view < sender.view
-            && self.checkpoint.header.view == sender.view
-            && head < self.checkpoint();
-        (has_joined && head <= ours || is_before_snapshot)
-            .then_some(Ignored::NothingNew { head, ours })
+        (has_joined && head <= ours).then_some(Ignored::NothingNew { head, ours })
     }
 
     /// Whether a StartView, together with our own log, covers every op that an earlier incarnation

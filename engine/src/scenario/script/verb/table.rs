@@ -556,7 +556,7 @@ verbs! {
     [ids] => Members(members: ReplicaSet = parse_members(ids)?), ".{}", members_text(members)
     => Operates, format!("change the members to {members}");
 
-    /// Makes a primary give up its view at once, in every group that it leads.
+    /// Makes a primary give up its view in every group that it leads, if a successor can serve.
     "step-down" +real ["step-down.0"] "one replica"
     [at] => StepDown(at: ReplicaId = parse_replica(at)?), ".{at}"
     => Operates, format!("make R{at} step down");

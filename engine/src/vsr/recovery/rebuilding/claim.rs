@@ -15,16 +15,28 @@
 //!
 //! A delayed claim from an abandoned rebuild must not void the votes of a later one. So generation g + 1 is
 //! claimed only once those same responses show g to be recorded. No later primary grants g or less.
+//!
+//! A primary knows only the rebuilds of its own configuration, so each configuration has its own range of generations.
 
-use crate::ids::{Incarnation, Op, ReplicaId};
+use std::ops::Range;
+
+use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::prng::Rng;
 use crate::vsr::config::ReplicaConfig;
-use crate::vsr::mutation::Rules;
+use crate::vsr::mutation::{Mutation, Rules};
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::superblock::Durability;
 
 /// The incarnations in a generation, which limits how often a replica can restart from one disk.
 const GENERATION: u32 = 1_000_000;
+
+/// The generations that are granted in a view's configuration. The first has more, because it may be the only one.
+fn generations(view: View) -> Range<u32> {
+    match u32::from(view.configuration()) {
+        1 => 1..1_200,
+        number => 1_000 + 100 * number..1_100 + 100 * number,
+    }
+}
 
 impl Replica {
     /// Boots a wiped replica of a `persisted` group, which learns its incarnation from its peers. The nonce is
@@ -69,24 +81,33 @@ impl Replica {
         }
     }
 
+    /// Whether a claim exceeds every incarnation of the earlier configurations.
+    pub(super) fn may_grant(&self, claim: Incarnation, ctx: &mut Context<'_>) -> bool {
+        claim.0 / GENERATION >= generations(self.view).start
+            || self.mutation_applies(Mutation::HandoverWithoutIncarnations, ctx)
+    }
+
     /// Claims a later generation once enough peers have recorded this one, and their primary has refused it.
     pub(super) fn claim_again_if_refused(&mut self, ctx: &mut Context<'_>) {
         let peers = (0..self.config.replica_count).map(ReplicaId);
-        let (mut is_refused, mut lowest, mut highest) = (false, u32::MAX, 0);
+        let (mut refused_in, mut lowest, mut highest) = (None, u32::MAX, 0);
         for answer in peers.filter_map(|peer| self.answer_of(peer)) {
-            is_refused |= answer.is_primary && !answer.is_granted && self.is_confirmed(answer.view);
+            if answer.is_primary && !answer.is_granted && self.is_confirmed(answer.view) {
+                refused_in = refused_in.max(Some(answer.view));
+            }
             let generation = answer.recorded.0 / GENERATION;
             (lowest, highest) = (lowest.min(generation), highest.max(generation));
         }
-        if !is_refused || !self.is_claiming_incarnation() {
+        let Some(view) = refused_in.filter(|_| self.is_claiming_incarnation()) else {
             return;
-        }
+        };
         // Some replica has already claimed the highest, so claiming that again is as safe as it was then.
-        let Some(next) = highest.max(lowest + 1).checked_mul(GENERATION) else {
+        let next = highest.max(lowest + 1).max(generations(view).start);
+        if next > highest && next >= generations(view).end {
             let rule = "a replica must not run out of incarnations";
             return self.fail_assertion(rule, Op(0), ctx);
-        };
-        self.incarnation = Incarnation(next);
+        }
+        self.incarnation = Incarnation(next * GENERATION);
         self.rebuild.answers = Default::default();
         self.rebuild.offer = None;
         self.phase.probe_attempts = 0;

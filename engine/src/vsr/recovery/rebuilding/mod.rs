@@ -388,7 +388,7 @@ impl Replica {
         let known = self.min_incarnations[index];
         self.rebuild.pending_requests[index] = (incarnation, nonce);
         if incarnation > known {
-            if self.is_normal_primary() {
+            if self.is_normal_primary() && (nonce.is_none() || self.may_grant(incarnation, ctx)) {
                 self.phase.granted[index] = (incarnation, nonce);
             }
             self.min_incarnations[index] = incarnation;
@@ -433,10 +433,8 @@ impl Replica {
                 continue;
             }
             self.rebuild.pending_requests[index] = RebuildRequest::default();
-            // Once a handover may have committed, the peer may have voted in the next configuration.
-            let leads = self.is_normal_primary()
-                && self.is_durable()
-                && (!self.is_sealed() || self.mutation_applies(Mutation::RebuildWhileSealed, ctx));
+            let leads =
+                self.is_normal_primary() && self.is_durable() && self.may_rebuild_peers(ctx);
             let granted = nonce.is_none() || self.phase.granted[index] == (answers, nonce);
             let lives = Rc::new(self.durable.lives);
             let answer = match nonce {

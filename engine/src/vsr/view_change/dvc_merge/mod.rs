@@ -7,6 +7,7 @@ use std::rc::Rc;
 use crate::ids::{Checksum, Op, View};
 use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
+use crate::vsr::membership::may_drop_committed_handover;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::quorum::Quorums;
@@ -91,7 +92,12 @@ pub(crate) fn merge_for(
     };
     let is_chosen = matches!(merge.outcome, MergeOutcome::Chosen { .. });
     if !is_chosen && all_answered && trusted < replica_count {
-        return Ok(longest_surviving_prefix(senders));
+        let survivors = longest_surviving_prefix(senders);
+        let head = survivors.suffix.last().map_or(Op(0), |it| it.op);
+        if may_drop_committed_handover(senders, head, quorums.nack) {
+            return Ok(waiting(MergeOutcome::Undecidable { op: head.next() }));
+        }
+        return Ok(survivors);
     }
     Ok(merge)
 }
