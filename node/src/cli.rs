@@ -21,7 +21,7 @@ use crate::cluster::{self, Plan};
 use crate::logging::log_last;
 use crate::members::ids_text;
 use crate::operator::Operator;
-use crate::status::MachineStatus;
+use crate::status::{GroupStatus, MachineStatus};
 use crate::store::{Origin, Store, check_replaceable};
 use crate::{log, server, settings};
 
@@ -90,7 +90,7 @@ enum Command {
     },
     /// Change the members, and wait until the other machines can be switched off; or print the members
     ///
-    /// The change begins once the new members respond. Until then, ending this command withdraws the request. The command
+    /// The change begins once the new members can serve. Until then, ending this command withdraws the request. The command
     /// fails if a later one supersedes it.
     Members {
         /// The id of each member: 013
@@ -100,6 +100,8 @@ enum Command {
         target: Target,
     },
     /// Make a primary give up its views without waiting for a timeout, as before a restart
+    ///
+    /// If no successor can serve, the primary goes on serving, and the command fails with the reason.
     StepDown {
         /// The primary's id [default: the primary of the first topic partition]
         replica: Option<u8>,
@@ -412,6 +414,10 @@ async fn status(is_json: bool, target: &Target) -> Result<u8> {
         for (id, machine) in replicas.iter().enumerate() {
             if let Some(reason) = machine.as_ref().and_then(|it| refusal(it, count)) {
                 writeln!(out, "R{id} serves no clients until {reason}.")?;
+            }
+            let groups = machine.iter().flat_map(|it| &it.groups);
+            for obstacle in groups.filter_map(GroupStatus::obstacle) {
+                writeln!(out, "A change of members waits for {obstacle}.")?;
             }
         }
     }

@@ -82,17 +82,17 @@ impl<'a> Survey<'a> {
     pub(crate) fn obstacle(self, wanted: ReplicaSet) -> Option<String> {
         let view = self.view(GROUP_METADATA);
         let (number, is_decided) = (view.configuration(), self.members() == wanted);
-        formatted_groups(self.run.cluster.partitions).find_map(|group| {
+        let groups = || formatted_groups(self.run.cluster.partitions);
+        // The metadata group may only be waiting for a topic partition, which knows the cause.
+        let reported = groups().filter_map(|group| self.primary(group)?.1.obstacle());
+        if let Some(obstacle) = reported.last() {
+            return Some(obstacle);
+        }
+        groups().find_map(|group| {
             let name = group_name(group);
             let Some((_, primary)) = self.primary(group) else {
                 return Some(self.no_primary(group));
             };
-            if !primary.waits_for.is_empty() {
-                let silent = ReplicaSet::from_iter(primary.waits_for.iter().copied());
-                return Some(format!(
-                    "{silent} to respond to the primary of group {name}"
-                ));
-            }
             if !is_decided || primary.is_sealed || primary.view.configuration() != number {
                 return Some(format!("group {name} to commit the handover"));
             }

@@ -7,7 +7,7 @@
 use std::io::{Write, stdout};
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use engine::ids::{GROUP_METADATA, GROUP_PARTITION_0};
 use engine::vsr::ReplicaSet;
 use engine::{ReplicaId, Run, View};
@@ -15,7 +15,7 @@ use engine::{ReplicaId, Run, View};
 use crate::client::{RemoteClient, TICK};
 use crate::members::Survey;
 use crate::server::micros;
-use crate::status::{Statuses, group_name};
+use crate::status::{GroupStatus, Statuses, group_name};
 use crate::wire::{Control, Ticket};
 use crate::{log, random};
 
@@ -200,23 +200,51 @@ impl Operator {
             "R{id} is not a primary; `vsr-node status` shows which replica is"
         );
         self.client.order(id, &Control::StepDown);
+        let (asked, mut failures) = (Instant::now(), Vec::new());
         for old in led {
-            let name = group_name(old.group);
-            loop {
-                let primary = self.survey().primary(old.group);
-                if let Some((new, it)) = primary.filter(|(_, it)| it.view > old.view) {
-                    let view = it.view;
-                    writeln!(stdout(), "R{new} is the primary of {name} in view {view}.")?;
-                    break;
-                }
-                ensure!(
-                    self.started.elapsed() < self.limit,
-                    "{name} has no new primary after {:?}; `vsr-node status` shows whether a quorum is up",
-                    self.limit
-                );
-                self.poll().await?;
-            }
+            failures.extend(
+                self.await_successor(id, old, asked)
+                    .await
+                    .err()
+                    .map(|it| it.to_string()),
+            );
         }
+        ensure!(failures.is_empty(), failures.join(". "));
         Ok(())
+    }
+
+    async fn await_successor(
+        &mut self,
+        id: ReplicaId,
+        old: &GroupStatus,
+        asked: Instant,
+    ) -> Result<()> {
+        let name = group_name(old.group);
+        loop {
+            if let Some((primary, it)) = self.survey().primary(old.group) {
+                let view = it.view;
+                if view > old.view {
+                    ensure!(
+                        primary != id,
+                        "R{id} is the primary of {name} again, in view {view}"
+                    );
+                    return Ok(writeln!(
+                        stdout(),
+                        "R{primary} is the primary of {name} in view {view}."
+                    )?);
+                }
+                // The refusal of an earlier request shows until this one has arrived.
+                let is_current = old.step_down_obstacle.is_none() || asked.elapsed() >= QUIET;
+                if let Some(obstacle) = it.step_down_obstacle.as_ref().filter(|_| is_current) {
+                    bail!("R{id} stays the primary of {name}: stepping down needs {obstacle}");
+                }
+            }
+            ensure!(
+                self.started.elapsed() < self.limit,
+                "{name} has no new primary after {:?}, but R{id} may still step down; see `vsr-node status`",
+                self.limit
+            );
+            self.poll().await?;
+        }
     }
 }

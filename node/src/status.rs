@@ -46,8 +46,12 @@ pub struct GroupStatus {
     pub has_joined_view: bool,
     /// Whether its log ends with a handover.
     pub is_sealed: bool,
-    /// On a primary, the machines whose silence delays a change of members.
+    /// On a primary, the machines that delay a change of members.
     pub waits_for: Vec<ReplicaId>,
+    /// On a primary, what a change of members waits for: "R3 to respond".
+    pub change_obstacle: Option<String>,
+    /// In the same words, why it has refused to step down from this view.
+    pub step_down_obstacle: Option<String>,
 }
 
 /// What a process has done since it started, for `bench`.
@@ -80,6 +84,8 @@ impl GroupStatus {
                 && durable.log_view == replica.view(),
             is_sealed: replica.is_sealed(),
             waits_for: unstable::unready_machines(replica).iter().collect(),
+            change_obstacle: unstable::change_obstacle(replica),
+            step_down_obstacle: unstable::step_down_obstacle(replica),
         }
     }
 
@@ -98,6 +104,12 @@ impl GroupStatus {
         value["configuration"] = json!(number);
         value["members"] = json!(members);
         value
+    }
+
+    /// What keeps this primary from handing over, to complete "waiting for".
+    pub(crate) fn obstacle(&self) -> Option<String> {
+        let obstacle = self.change_obstacle.as_ref()?;
+        Some(format!("{obstacle} (group {})", group_name(self.group)))
     }
 
     /// For the table of `vsr-node status`.

@@ -118,3 +118,23 @@ fn a_format_that_fails_or_is_killed_can_be_repeated() {
     fs::remove_file(nodes.path("data/r0/identity")).unwrap();
     assert!(error_of(&nodes.run(format)).contains("is not empty"));
 }
+
+#[test]
+fn a_change_of_members_waits_for_a_full_or_hung_disk_while_clients_are_served() {
+    let nodes = with_faults("members=0").format_and_start();
+    nodes.client("write first");
+    for (id, fault, reason) in [
+        (1, "r1/full", "disk space on R1"),
+        (2, "r2/hung", "R2 to fsync in time"),
+    ] {
+        nodes.wait_for_log(id, "listens");
+        begin(&nodes, fault);
+        let mut change = nodes.spawn_client(&format!("members {id}"), "change");
+        nodes.wait_for_text("change", &format!("Waiting for {reason}"));
+        wait_for(reason, || nodes.client("status --timeout 60s").find(reason));
+        nodes.client("write more");
+        end(&nodes, fault);
+        assert!(change.0.wait().unwrap().success());
+    }
+    assert_eq!(nodes.client("read"), "0\tfirst\n1\tmore\n2\tmore\n");
+}

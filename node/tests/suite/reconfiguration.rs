@@ -157,3 +157,27 @@ fn concurrent_commands_use_at_most_one_change_each() {
     }
     assert_eq!(nodes.client("read"), "0\tkept\n");
 }
+
+#[test]
+fn a_primary_without_a_successor_keeps_serving_and_says_why() {
+    let mut nodes = Nodes::<4>::reserve("");
+    // No timeout may move the primary.
+    nodes.settings = "probe=10&heartbeat-wait=100s".to_owned();
+    let mut nodes = nodes.format_and_start();
+    nodes.client("write first");
+    nodes.wait_for_configuration(3, 1);
+    [1, 2].into_iter().for_each(|id| nodes.kill(id));
+    let output = nodes.run(&format!("step-down 0 {}", nodes.target()));
+    let error = error_of(&output);
+    assert!(
+        error.contains("R0 stays the primary of g0: stepping down needs R1"),
+        "{error}"
+    );
+    nodes.client("write second");
+
+    nodes.start(2);
+    nodes.wait_for_configuration(2, 1);
+    let moved = nodes.client("step-down 0");
+    assert!(moved.contains("is the primary of g0"), "{moved}");
+    assert_eq!(nodes.client("read"), "0\tfirst\n1\tsecond\n");
+}

@@ -94,6 +94,18 @@ fn a_wiped_spare_returns_to_a_single_member() {
     assert_eq!(nodes.client("read"), "0\tkept\n");
 }
 
+#[test]
+fn a_machine_that_slept_through_a_change_learns_of_it_from_the_new_members() {
+    let mut nodes = Nodes::<6>::reserve("members=012").format_and_start();
+    nodes.client("write kept");
+    nodes.wait_for_configuration(2, 1);
+    nodes.kill(2);
+    nodes.client("members 345");
+    (0..6).for_each(|id| nodes.kill(id));
+    (2..6).for_each(|id| nodes.start(id));
+    nodes.wait_for_configuration(2, 2);
+}
+
 fn wait_for_status(nodes: &Nodes, expected: &str) -> String {
     wait_for(expected, || {
         let output = nodes.run(&format!("status --timeout 300ms {}", nodes.target()));
