@@ -55,6 +55,7 @@ pub(crate) struct Proposal {
     pub(crate) first: View,
     op: Op,
     checksum: Checksum,
+    prepared_in: View,
     /// The last view whose log had it.
     held_in: View,
 }
@@ -103,9 +104,14 @@ impl Configurations {
         later.next().map(|it| it.handover)
     }
 
-    /// Whether a replica's log may end with a handover.
-    pub(super) fn is_sealed(&self, member: &MemberView) -> bool {
-        self.end_of(member.view).is_some() || self.proposed.iter().any(|it| it.op == member.head)
+    /// Whether a primary cannot rule out that its configuration has ended: it has, or the primary has inherited a handover
+    /// without hearing from every member.
+    pub(super) fn may_have_ended(&self, primary: &MemberView, sizes: Sizes) -> bool {
+        let view = primary.view;
+        let is_inherited = |it: &Proposal| it.op == primary.head && it.prepared_in < view;
+        self.end_of(view).is_some()
+            || self.proposed.iter().any(is_inherited)
+                && sizes.quorums(view).view_change < sizes.members(view).len()
     }
 
     pub(super) fn on_prepared(&mut self, view: View, (op, checksum): (Op, Checksum), first: View) {
@@ -114,6 +120,7 @@ impl Configurations {
                 first,
                 op,
                 checksum,
+                prepared_in: view,
                 held_in: view,
             });
         }

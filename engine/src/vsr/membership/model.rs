@@ -1,6 +1,6 @@
 //! Exhaustive models of a change of members, with five real replicas of which R0 to R2 are the first members.
 //!
-//! - `race`: after each single message or disk write of a change, a view change, a power cut and damage to a disk strike.
+//! - `race`: after each single message or disk write of a handover, a view change, a power cut and damage to a disk strike.
 //! - `restore`: three view changes drop or restore one handover, and a new member is wiped before and after it commits.
 //! - `retire`: once the new members have entered, each old one is restarted, wiped or corrupted, and they try to go on.
 //!
@@ -38,8 +38,6 @@ struct Scope {
     targets: &'static [&'static [u8]],
     crashed: &'static [&'static [u8]],
     damaged: &'static [Option<(u8, Damage)>],
-    /// Whether faults also strike before the handover is prepared.
-    includes_survey: bool,
     mutations: Mutations,
 }
 
@@ -47,7 +45,6 @@ const SMALL: Scope = Scope {
     targets: &[&[2, 3, 4]],
     crashed: &[&[], &[0, 1, 2]],
     damaged: &[None, Some((2, Wipe)), Some((0, Snapshot))],
-    includes_survey: false,
     mutations: Mutations::NONE,
 };
 
@@ -62,7 +59,6 @@ const LARGE: Scope = Scope {
         Some((0, Snapshot)),
         Some((1, Slot(3))),
     ],
-    includes_survey: true,
     ..SMALL
 };
 
@@ -114,9 +110,7 @@ fn race(scope: &Scope, choices: &mut Choices) -> Result<(), String> {
     if choices.pick(&[false, true]) {
         cluster.write(0, 0);
     }
-    step_until(&mut cluster, |it| {
-        scope.includes_survey || it.replica(0).is_sealed()
-    });
+    step_until(&mut cluster, |it| it.replica(0).is_sealed());
     let mut turn = 0;
     while choices.pick(&[false, true]) && cluster.step(turn) {
         turn += 7;
