@@ -117,6 +117,19 @@ impl<'a> Payloads<'a> {
         })
     }
 
+    /// The length-prefixed payloads in the body of a valid send, after the first `skipped`.
+    pub(super) fn encoded_in(body: &[u8], skipped: u64) -> &[u8] {
+        let mut rest = match body {
+            [SEND_MESSAGES, _, rest @ ..] | [SEND_PINNED, rest @ ..] => rest,
+            _ => &[],
+        };
+        for _ in 0..skipped {
+            let next = rest.first().map_or(0, |&length| 1 + usize::from(length));
+            rest = rest.get(next..).unwrap_or_default();
+        }
+        rest
+    }
+
     /// Returns the payload if this is a pinned message, which retention never removes.
     #[must_use]
     pub fn pinned(self) -> Option<&'a [u8]> {

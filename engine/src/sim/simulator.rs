@@ -199,12 +199,11 @@ impl Simulator {
     fn inject_next(&mut self) -> bool {
         self.is_after_user_action = false;
         if self.cluster.restart_exited_replica() {
-            self.fault_log.update(&self.cluster, None, None);
+            self.fault_log.update(&self.cluster, None);
             return true;
         }
         if self.heal_after_stall() {
-            self.fault_log
-                .update(&self.cluster, Some(Actor::Settle), None);
+            self.fault_log.update(&self.cluster, Some(Actor::Settle));
             return true;
         }
         let (cluster, clients) = (&self.cluster, &self.clients);
@@ -221,8 +220,7 @@ impl Simulator {
                 Some(Injection::Action(action)) => self.execute(action, Actor::Nemesis),
                 Some(Injection::Network(fault)) => {
                     inject_network_fault(&mut self.cluster, &fault);
-                    self.fault_log
-                        .update(&self.cluster, Some(Actor::Nemesis), fault.link());
+                    self.fault_log.on_network_fault(&self.cluster, &fault);
                 }
                 None => return false,
             }
@@ -248,7 +246,7 @@ impl Simulator {
         let (faults, quiesce) = (&mut self.faults, &mut self.quiesce);
         let act = SourcedAction { action, by };
         self.script.execute(act, cluster, clients, faults, quiesce);
-        self.fault_log.update(cluster, Some(by), None);
+        self.fault_log.update(cluster, Some(by));
         cluster.world.count_step();
     }
 
@@ -269,7 +267,7 @@ impl Simulator {
             }
         }
         if self.fault_log.has_armed_fault() {
-            self.fault_log.update(&self.cluster, None, None);
+            self.fault_log.update(&self.cluster, None);
         }
     }
 
@@ -280,7 +278,7 @@ impl Simulator {
                 Ok(PollOutcome::Idle) => return Ok(true),
                 Ok(PollOutcome::Polled { .. }) => {}
                 Err(_) if self.cluster.halt_spinning_replica() => {
-                    self.fault_log.update(&self.cluster, None, None);
+                    self.fault_log.update(&self.cluster, None);
                 }
                 Err(livelock) => {
                     self.livelock = Some(livelock);
@@ -301,7 +299,7 @@ impl Simulator {
             if cluster.stop_failed_replicas() {
                 self.wakeups.reset();
             }
-            self.fault_log.update(cluster, None, None);
+            self.fault_log.update(cluster, None);
         }
         Ok(outcome)
     }

@@ -120,7 +120,7 @@ impl Recorder {
 
     /// Stores an event if the recording mode includes it, evicting the oldest if the buffer is
     /// full.
-    #[inline]
+    #[inline(always)]
     pub fn keep(&mut self, event: Event) {
         let wanted = match self.recording {
             Recording::Everything => true,

@@ -18,17 +18,19 @@ const PINNED: u8 = b'!';
 const OFFSET_MAX: u64 = u64::MAX / 4;
 
 pub(super) fn write(partition: &Partition) -> Rc<[u8]> {
-    let mut out = Vec::new();
+    let mut out = Vec::with_capacity(partition.batches.iter().map(|it| it.body.len()).sum());
     for payload in &partition.pinned {
         out.extend_from_slice(&Writer::tagged(PINNED).length_prefixed(payload).finish());
     }
     out.push(PARTITION);
     out.extend_from_slice(&partition.digest.to_le_bytes());
     out.extend_from_slice(&partition.next_offset.to_le_bytes());
-    for (_, payload) in partition.messages() {
-        let length = u8::try_from(payload.len()).expect("a send gives a length one byte");
-        out.push(length);
-        out.extend_from_slice(payload);
+    let first = partition.first_offset();
+    for batch in &partition.batches {
+        out.extend_from_slice(Payloads::encoded_in(
+            &batch.body,
+            first.saturating_sub(batch.first),
+        ));
     }
     for (consumer, offset) in partition.consumers.iter() {
         out.push(*consumer);

@@ -205,6 +205,13 @@ impl Prerequisites {
         (disks, damaged): (Option<&dyn SyncedDisks>, &DamagedOps),
         report: &mut Report,
     ) {
+        let is_rebuilt = |it: &History| it.owed.is_none();
+        if self.unchecked.is_empty()
+            && self.wrong_log.is_none()
+            && self.replicas.iter().all(is_rebuilt)
+        {
+            return;
+        }
         let wrong_log = self.wrong_log.take();
         let is_checked = report.causes.are_assumptions_met() && report.causes.is_empty();
         let Some(disks) = disks.filter(|_| is_checked) else {

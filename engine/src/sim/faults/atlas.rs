@@ -3,6 +3,7 @@
 use super::checkpoint_corruption::{may_lose_snapshot, may_lose_superblock_copy};
 use super::damage;
 use super::nemesis::ReplicaView;
+use crate::collections::sort_by;
 use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::journal::{self, Block, Sector, Zone};
 use crate::oracle::BrokenAssumption;
@@ -153,11 +154,15 @@ fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
             let ops = cluster.storage(replica, group).prepares().into_iter();
             // A wipe also takes away this replica's nack of an op that only others have written.
             let written = cluster.storages(group).flat_map(written_ops);
-            let mut ops = ops.map(|prepare| prepare.header.op).chain(written);
+            let mut ops = Vec::from_iter(ops.map(|prepare| prepare.header.op).chain(written));
+            sort_by(&mut ops, Ord::cmp);
+            ops.dedup();
             let mut peers = relying_on(cluster, replica, group)
                 .flat_map(|it| peers_of(cluster, replica, group, it));
             !peers.any(|it| it.is_rebuilding() || it.is_snapshot_corrupt())
-                && ops.all(|op| is_within_budget(cluster, replica, group, op))
+                && ops
+                    .into_iter()
+                    .all(|op| is_within_budget(cluster, replica, group, op))
         })
 }
 

@@ -6,7 +6,7 @@ use crate::ids::{Process, ReplicaId, Tick};
 pub use crate::scenario::fault::FaultKind;
 use crate::scenario::fault::Impact;
 use crate::sim::cluster::Cluster;
-use crate::sim::network::link_index;
+use crate::sim::network::{NetworkFault, link_index};
 use crate::trace::Actor;
 use crate::vsr::kind::KindSet;
 
@@ -49,7 +49,10 @@ pub(crate) struct Span {
 pub(crate) struct FaultLog {
     /// Fuzzing keeps no log, to save the comparisons.
     is_kept: bool,
+    /// Without the frequent faults, which are read from the links when they are asked for.
     open: Vec<Span>,
+    /// The tick of the first frequent fault, which stands for the beginning of all.
+    frequent_since: Option<Tick>,
     /// In the order in which they were found to have ended.
     ended: Vec<Span>,
     /// The last tick in which a fault began or ended, other than a frequent one.
@@ -66,8 +69,16 @@ impl FaultLog {
         }
     }
 
-    /// Opens and closes spans to match the cluster. `link` is the only one that changed, if known.
-    pub(crate) fn update(&mut self, cluster: &Cluster, by: Option<Actor>, link: Option<Target>) {
+    /// Records a random fault of the network. Those of a single link are the frequent ones.
+    pub(crate) fn on_network_fault(&mut self, cluster: &Cluster, fault: &NetworkFault) {
+        match fault.link() {
+            Some(_) => self.frequent_since = self.frequent_since.or(Some(cluster.tick)),
+            None => self.update(cluster, Some(Actor::Nemesis)),
+        }
+    }
+
+    /// Opens and closes spans to match the cluster.
+    pub(crate) fn update(&mut self, cluster: &Cluster, by: Option<Actor>) {
         if !self.is_kept {
             return;
         }
@@ -76,32 +87,23 @@ impl FaultLog {
             self.scripted_at = now;
         }
         let mut found = Vec::new();
-        match link {
-            Some(link) => link_faults(cluster, link, &mut found),
-            None => all_faults(cluster, &mut found),
-        }
+        all_faults(cluster, &mut found);
+        found.retain(|(fault, _)| !fault.kind.is_frequent());
         self.open.retain(|span| {
-            if link.is_some_and(|link| link != span.target) {
-                return true;
-            }
             if let Some(index) = found.iter().position(|it| *it == (span.fault, span.target)) {
                 found.remove(index);
                 return true;
             }
-            if !span.fault.kind.is_frequent() {
-                let until = clog_end(span.fault).map_or(now, |end| end.min(now));
-                self.changed_at = self.changed_at.max(until);
-                if until > span.from {
-                    let until = Some(until);
-                    self.ended.push(Span { until, ..*span });
-                }
+            let until = clog_end(span.fault).map_or(now, |end| end.min(now));
+            self.changed_at = self.changed_at.max(until);
+            if until > span.from {
+                let until = Some(until);
+                self.ended.push(Span { until, ..*span });
             }
             false
         });
         for (fault, target) in found {
-            if !fault.kind.is_frequent() {
-                self.changed_at = now;
-            }
+            self.changed_at = now;
             self.open.push(new_span(fault, target, by, now));
         }
         if self.ended.len() > 2 * ENDED_KEPT {
@@ -115,7 +117,7 @@ impl FaultLog {
         open.any(|it| it.fault.kind.impact() == Impact::Armed)
     }
 
-    /// The active faults, oldest first. Without a log, they all appear to begin now.
+    /// The active faults, oldest first, and then the frequent ones. Without a log, they all appear to begin now.
     pub(crate) fn active(&self, cluster: &Cluster) -> Vec<Span> {
         let mut found = Vec::new();
         all_faults(cluster, &mut found);
@@ -127,7 +129,12 @@ impl FaultLog {
             }
         }
         for (fault, target) in found {
-            active.push(new_span(fault, target, None, cluster.tick));
+            active.push(
+                match self.frequent_since.filter(|_| fault.kind.is_frequent()) {
+                    Some(since) => new_span(fault, target, Some(Actor::Nemesis), since),
+                    None => new_span(fault, target, None, cluster.tick),
+                },
+            );
         }
         active
     }
