@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::ids::GROUP_METADATA;
 use crate::scenario::Run;
 use crate::sim::record::Record;
 use crate::workload::{Action, Outcome};
@@ -74,8 +75,14 @@ impl Gates {
                 .map(|&outcome| coverage.get(action, outcome));
             counts.sum()
         };
-        // A single replica has no peer to be compared with.
-        let compares = run.cluster.replicas > 1;
+        // A single member has no peer to be compared with, and may have executed every op.
+        let later = record
+            .oracles
+            .configurations(GROUP_METADATA)
+            .into_iter()
+            .flat_map(|it| &it.chain);
+        let mut views = later.map(|it| it.view).chain([run.first_view()]);
+        let compares = views.all(|it| it.members(run.cluster.replicas).len() > 1);
         // Messages are compared only at the end, and only if the log determines their contents.
         let compares_messages = compares && is_quiesced && record.auditors.can_compare_messages();
         let min_ops = self.min_ops_compared.or(is_quiesced.then_some(1));
