@@ -13,6 +13,7 @@ use super::liveness::availability::Availability;
 use super::liveness::convergence;
 use super::liveness::deadlines::Transit;
 use super::liveness::no_lost_wakeup::NoLostWakeup;
+use super::liveness::operator_requests::OperatorRequests;
 use super::liveness::repair_progress::RepairProgress;
 use super::liveness::stable_primary::StablePrimary;
 use super::liveness::stable_sessions::StableSessions;
@@ -31,12 +32,15 @@ use super::safety::hash_chain;
 use super::safety::loaded_snapshots;
 use super::safety::no_gaps::NoGaps;
 use super::safety::one_log_per_view::OneLogPerView;
+use super::safety::retired_machines;
 use super::safety::storage_consistency::StorageConsistency;
 use super::safety::undecidable_ops::SafeTruncation;
 use super::safety::view_monotonicity::MonotonicViews;
+use super::steps::Steps;
 use super::view::{ClusterConfig, ClusterView, MemberView};
 use super::violation::Report;
 use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
+use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
 use crate::vsr::events::reason::EnterCause;
@@ -62,6 +66,10 @@ pub(super) struct Group {
     seen: Vec<Option<MemberView>>,
     pub(super) claims: Claims,
     pub(super) prerequisites: Prerequisites,
+    pub(super) steps: Steps,
+    /// A retired machine that the primary wants as a member. It is reported later, if the group has not been deleted.
+    pub(super) pursued: Option<ReplicaId>,
+    pub(super) operator_requests: OperatorRequests,
     agreement: Agreement,
     monotonic_commits: MonotonicCommits,
     pub(super) durability: Durability,
@@ -99,6 +107,9 @@ impl Group {
             seen: vec![None; replicas],
             claims: Claims::default(),
             prerequisites: Prerequisites::new(sizes, first),
+            steps: Steps::default(),
+            pursued: None,
+            operator_requests: OperatorRequests::default(),
             agreement: Agreement::default(),
             monotonic_commits: MonotonicCommits::new(!quorums.intersect(members.len())),
             durability: Durability::new(quorums.replication),
@@ -168,6 +179,9 @@ impl Group {
             let receiver = self.seen.get(usize::from(to.0)).and_then(Option::as_ref);
             let executed = receiver.map_or(Op(0), |it| it.commit_min);
             self.stable_primary.on_packet(packet, frame, executed, now);
+            if packet.fate == PacketOutcome::Delivered {
+                self.steps.rebuilds[usize::from(to.0)].on_delivered(frame, packet.first_sent);
+            }
         }
     }
 
@@ -567,6 +581,16 @@ impl Group {
                 progress,
                 report,
             );
+            retired_machines::report_if_needed(self.pursued.take(), report);
+            let news = || {
+                let is_waiting = self
+                    .availability
+                    .has_connected_client(members, view.weather);
+                is_waiting.then(|| members.iter().map(|it| repair.news_for(it.replica)).sum())
+            };
+            let group = (members, &self.configurations, self.sizes);
+            self.operator_requests
+                .check_periodically(group, cluster, news, report);
             if self.stable_sessions.is_livelocked() && self.availability.is_waiting() {
                 report.suspended(Invariant::Availability, Reason::Evictions);
             }
@@ -581,6 +605,12 @@ impl Group {
     /// Whether a client or replica is waiting for progress that a liveness checker is timing.
     pub(super) fn is_waiting(&self) -> bool {
         self.availability.is_waiting() || self.repair_progress.is_waiting()
+    }
+
+    pub(super) fn is_timing(&self) -> bool {
+        self.availability.has_core()
+            || self.repair_progress.is_waiting()
+            || self.operator_requests.is_judged()
     }
 
     /// Advances the background scans by one op of one replica, checking both its log and its disk.

@@ -22,6 +22,7 @@ mod log_scanner;
 mod loss;
 mod prerequisites;
 mod safety;
+mod steps;
 #[cfg(test)]
 mod testing;
 mod view;
@@ -59,13 +60,14 @@ use crate::deployment::Deployment;
 use crate::ids::{
     Checksum, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick, View,
 };
-use crate::scenario::Verb;
+use crate::scenario::{Effect, Verb};
 use crate::trace::{Event, EventKind, PacketOutcome};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, Message};
 use crate::vsr::mutation::Mutations;
+use crate::vsr::step::ReplicaStep;
 use crate::vsr::timeout::Timer;
 
 use explain::audit_findings::AuditedEvent;
@@ -76,6 +78,7 @@ use liveness::active_faults::{self, LazyConnectivity};
 use liveness::deadlines::Transit;
 use liveness::suspension::Reason;
 use liveness::window::Window;
+use safety::retired_machines::RetiredMachines;
 use violation::{Report, format_seconds};
 
 // Names of earlier releases.
@@ -140,6 +143,7 @@ pub struct Oracles {
     /// The receiver and group of each message that a full channel between shards is said to have dropped in this tick.
     claimed_overflows: Vec<(ReplicaId, GroupId)>,
     window: Window,
+    retired: RetiredMachines,
     violation_log: ViolationLog,
 }
 
@@ -172,6 +176,7 @@ impl Oracles {
             rolled_back: None,
             claimed_overflows: Vec::new(),
             window: Window::default(),
+            retired: RetiredMachines::default(),
             violation_log: ViolationLog::default(),
         }
     }
@@ -246,8 +251,19 @@ impl Oracles {
             }
             EventKind::Acted(act) => {
                 self.window.on_action(act.action.verb, event.tick);
+                if let Verb::Members(members) = act.action.verb {
+                    self.retired.on_request(members);
+                }
                 for group in &mut self.groups {
+                    if act.action.verb.effect() == Effect::Operates {
+                        group
+                            .operator_requests
+                            .on_request(act.action.verb, event.tick);
+                    }
                     match act.action.verb {
+                        Verb::Wipe(replica) => {
+                            group.steps.rebuilds[usize::from(replica.0)].on_disk_wiped(event.tick);
+                        }
                         Verb::StepDown(replica) => {
                             group.asked_to_step_down.insert(replica);
                         }
@@ -261,6 +277,21 @@ impl Oracles {
             | EventKind::Skipped(_)
             | EventKind::Violated(_) => {}
         }
+    }
+
+    pub(crate) fn check_step(&mut self, tick: Tick, step: &ReplicaStep) {
+        let (sizes, retired) = (self.sizes, self.retired);
+        let (group, mut report) = self.group_and_report(tick, step.replica.config().group);
+        group.steps.on_step(step, sizes, &mut report);
+        group.pursued = group
+            .pursued
+            .or(retired.pursued_by(step, group.configurations.current().view));
+    }
+
+    /// Records the machines that the operator is told not to switch off.
+    pub(crate) fn declare_needed(&mut self, tick: Tick, needed: ReplicaSet) {
+        let retired = self.retired;
+        self.retired = retired.declare(needed, &mut self.group_and_report(tick, GROUP_METADATA).1);
     }
 
     /// Tells the liveness checkers what became of a packet, and when it was sent and left the network.
@@ -763,6 +794,12 @@ impl Oracles {
         self.groups[self.find_group(group).ok()?]
             .availability
             .short_timeout
+    }
+
+    /// Whether a liveness deadline could expire in a group, if the faults stayed as they are.
+    pub(crate) fn is_timing(&self, group: GroupId) -> bool {
+        self.find_group(group)
+            .is_ok_and(|index| self.groups[index].is_timing())
     }
 
     /// Returns for how long, and why, each liveness check was suspended.

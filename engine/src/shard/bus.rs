@@ -11,6 +11,7 @@ use crate::shard::task::TaskKind;
 use crate::vsr::events::mark::Marks;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, MessageKind};
+use crate::vsr::step::ReplicaStep;
 
 /// A task that runs concurrently with a shard's event loop.
 pub type Task = Pin<Box<dyn Future<Output = ()>>>;
@@ -97,6 +98,13 @@ pub trait MessageBus: Clone + 'static {
         false
     }
     fn observe(&self, _group: GroupId, _observation: Observation) {}
+    /// Whether to report each step of a replica to [`Self::check_step`]. Unstable.
+    #[doc(hidden)]
+    fn checks_steps(&self) -> bool {
+        false
+    }
+    #[doc(hidden)]
+    fn check_step(&self, _step: &ReplicaStep) {}
     /// Notifies observers that a shard forwarded a message to another shard.
     fn hopped(&self);
     /// Like `hopped`, and also reports the destination shard and the message type.

@@ -24,6 +24,7 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Effect, Input, Superblock};
 use crate::vsr::message::{Frame, Message, Prepare};
 use crate::vsr::mutation::Mutation;
+use crate::vsr::step::ReplicaStep;
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, Replica};
 
@@ -243,7 +244,12 @@ impl<B: MessageBus> GroupHandle<B> {
                 machine: &mut group.machine,
                 effects: &mut group.effects,
             };
-            group.replica.handle(input, &mut context);
+            if self.bus.checks_steps() {
+                self.bus
+                    .check_step(&ReplicaStep::take(&mut group.replica, input, &mut context));
+            } else {
+                group.replica.handle(input, &mut context);
+            }
             if let Some(facts) = group.replica.take_facts() {
                 for fact in facts {
                     self.bus

@@ -185,6 +185,11 @@ impl Simulator {
         Deadlines::new(self.cluster.pace()).progress(self.cluster.run.cluster.replicas, 0)
     }
 
+    /// Whether a liveness deadline could expire in a group, if the faults stayed as they are.
+    pub(crate) fn is_timing(&self, group: GroupId) -> bool {
+        self.cluster.record().oracles.is_timing(group)
+    }
+
     /// Whether a replica's WAL has a readable prepare that its redundant header does not match.
     pub(crate) fn has_mismatched_slot(&self, replica: ReplicaId, group: GroupId) -> bool {
         let storage = self.cluster.storage(replica, group);

@@ -5,7 +5,7 @@ use std::cell::{Cell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
 
-use crate::ids::{GroupId, ReplicaId, ShardId, TICK_MICROS};
+use crate::ids::{GroupId, ReplicaId, ShardId, TICK_MICROS, Tick};
 use crate::journal::{self, Block, Sector, Zone};
 use crate::shard::TaskKind;
 use crate::shard::bus::{DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
@@ -23,6 +23,7 @@ use crate::vsr::ReplicaSet;
 use crate::vsr::events::mark::Marks;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, MessageKind};
+use crate::vsr::step::ReplicaStep;
 
 /// A message in an outbox, waiting to enter the network.
 pub struct Outgoing {
@@ -43,6 +44,8 @@ pub struct World {
     steps: Cell<u64>,
     /// The replicas that handled an input or emitted a protocol event since `take_dirty` was called.
     dirty: Cell<ReplicaSet>,
+    /// Checking each step of the replicas is costly, so it begins with the run's first action, scripted or random.
+    pub(super) checks_steps: Cell<bool>,
 }
 
 impl World {
@@ -61,6 +64,7 @@ impl World {
             outboxes: (0..replica_count).map(|_| RefCell::default()).collect(),
             steps: Cell::new(0),
             dirty: Cell::default(),
+            checks_steps: Cell::new(false),
         }
     }
 
@@ -264,6 +268,17 @@ impl MessageBus for SimBus {
         }
         let mut record = self.world.record.borrow_mut();
         record.observe(self.replica, group, observed);
+    }
+
+    fn checks_steps(&self) -> bool {
+        self.world.checks_steps.get()
+    }
+
+    #[inline(never)]
+    fn check_step(&self, step: &ReplicaStep) {
+        let mut record = self.world.record.borrow_mut();
+        record.oracles.check_step(Tick(self.ticks()), step);
+        record.record_violations();
     }
 
     fn hopped(&self) {

@@ -56,6 +56,7 @@ mod replica_set;
 mod replicated;
 pub mod sessions;
 mod status;
+pub(crate) mod step;
 pub mod superblock;
 pub mod sync;
 #[cfg(test)]

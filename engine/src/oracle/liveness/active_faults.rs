@@ -79,6 +79,12 @@ pub trait ActiveFaults {
         self.is_free(from, to).then(|| self.pace().delay_mean_ticks)
     }
 
+    /// Whether a link filters or holds messages by their type or group. Unstable.
+    #[doc(hidden)]
+    fn has_selective_links(&self) -> bool {
+        false
+    }
+
     /// Returns a proof, from the contents of their disks, that the replicas in `core` cannot make
     /// progress, or `None` if they can. Expensive: call it only just before reporting a violation.
     fn proven_stall(&self, group: GroupId, core: &[ReplicaId]) -> Option<String>;
@@ -148,6 +154,15 @@ impl Connectivity {
             now
         } else {
             self.window.began
+        }
+    }
+
+    /// Like [`Self::frozen_since`], whatever an operator has asked for meanwhile.
+    pub(in crate::oracle) fn faults_frozen_since(&self, now: Tick) -> Tick {
+        if self.timing.lossy {
+            now
+        } else {
+            self.window.faults_changed
         }
     }
 

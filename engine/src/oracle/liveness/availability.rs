@@ -109,6 +109,24 @@ impl Availability {
         self.clients.iter().any(Option::is_some)
     }
 
+    pub(in crate::oracle) fn has_core(&self) -> bool {
+        !self.core.is_empty()
+    }
+
+    /// Whether a waiting client reaches every running replica, with no delay added.
+    pub(in crate::oracle) fn has_connected_client(
+        &self,
+        members: &[MemberView],
+        faults: &dyn ActiveFaults,
+    ) -> bool {
+        let usual = faults.pace().delay_mean_ticks;
+        let mut clients = (0..).map(ClientId).zip(&self.clients);
+        clients.any(|(id, wait)| {
+            wait.is_some()
+                && delay_to_all_replicas(id, members, faults).is_some_and(|it| it <= usual)
+        })
+    }
+
     /// Updates the healthy quorum and its progress, and judges each waiting client.
     pub(in crate::oracle) fn check_periodically(
         &mut self,

@@ -5,6 +5,7 @@ pub(super) mod availability;
 pub(super) mod convergence;
 pub(super) mod deadlines;
 pub(super) mod no_lost_wakeup;
+pub(super) mod operator_requests;
 pub(super) mod repair_progress;
 pub(super) mod stable_primary;
 pub(super) mod stable_sessions;

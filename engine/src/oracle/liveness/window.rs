@@ -11,6 +11,8 @@ use crate::trace::PacketOutcome;
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::oracle) struct Window {
     pub(in crate::oracle) began: Tick,
+    /// Like `began`, but an operator's request is no fault.
+    pub(in crate::oracle) faults_changed: Tick,
     /// What ended the previous window.
     pub(in crate::oracle) cause: Option<Reason>,
     /// The longest time that a delivered packet has spent in flight within this window.
@@ -20,14 +22,14 @@ pub(in crate::oracle) struct Window {
 impl Window {
     pub(in crate::oracle) fn restart(&mut self, now: Tick, cause: Reason) {
         (self.began, self.cause, self.longest_flight) = (now, Some(cause), 0);
+        self.faults_changed = now;
     }
 
     pub(in crate::oracle) fn on_action(&mut self, verb: Verb, now: Tick) {
-        if !matches!(
-            verb.effect(),
-            Effect::Request | Effect::Directs | Effect::Asserts
-        ) {
-            self.restart(now, Reason::FaultsChanging);
+        match verb.effect() {
+            Effect::Request | Effect::Directs | Effect::Asserts => {}
+            Effect::Operates => (self.began, self.cause) = (now, Some(Reason::FaultsChanging)),
+            _ => self.restart(now, Reason::FaultsChanging),
         }
     }
 

@@ -14,6 +14,7 @@ pub(super) mod linearizability;
 pub(super) mod loaded_snapshots;
 pub(super) mod no_gaps;
 pub(super) mod one_log_per_view;
+pub(super) mod retired_machines;
 pub(super) mod storage_consistency;
 pub(super) mod undecidable_ops;
 pub(super) mod view_monotonicity;

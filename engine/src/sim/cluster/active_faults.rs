@@ -43,6 +43,10 @@ impl ActiveFaults for Cluster {
         self.network.mean_delay(self.tick.0, from, to)
     }
 
+    fn has_selective_links(&self) -> bool {
+        self.network.has_selective_links()
+    }
+
     fn proven_stall(&self, group: GroupId, core: &[ReplicaId]) -> Option<String> {
         let disks: Vec<DurableState> = core
             .iter()

@@ -134,6 +134,10 @@ impl Cluster {
         if !has_changed && !self.record().oracles.is_check_due(self.tick) {
             return;
         }
+        if self.wanted_members.is_some() && self.record().oracles.is_check_due(self.tick) {
+            let needed = self.needed_machines();
+            self.record_mut().oracles.declare_needed(self.tick, needed);
+        }
         let fullest = self.network.take_fullest();
         let fullest_link = fullest.map(|(from, to, in_flight)| FullestLink {
             from,

@@ -575,6 +575,13 @@ impl<P: Payload> Network<P> {
         is_open.then(|| delay.saturating_add(clog + u32::from(self.region_latency[index])))
     }
 
+    /// Whether any link filters or holds messages by their type or group.
+    pub(crate) fn has_selective_links(&self) -> bool {
+        self.links
+            .iter()
+            .any(|it| !it.types.filtered.is_empty() || it.holds_any())
+    }
+
     /// Whether the link delivers messages of the given type and group.
     #[must_use]
     pub fn passes(

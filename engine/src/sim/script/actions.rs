@@ -47,6 +47,7 @@ impl ScriptRunner {
             }
         };
         cluster.world.push(EventKind::Acted(Box::new(act)));
+        cluster.world.checks_steps.set(true);
         cluster.dirty = ReplicaSet::ALL;
         if matches!(by, Actor::Person | Actor::Story) {
             quiesce.take_if(|it| it.is_disturbed_by(verb));

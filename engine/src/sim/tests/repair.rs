@@ -140,3 +140,13 @@ fn late_report_of_an_overwritten_op_starts_a_state_transfer() {
     assert_eq!(commit_min(&sim, 2), commit_min(&sim, 1));
     assert_converges(&mut sim);
 }
+
+/// R0 fills op 50 from its own WAL, and the hash chain then shows that entry to be from another log.
+#[test]
+fn an_entry_that_the_hash_chain_drops_no_longer_counts_as_stored() {
+    let url = "v=1&seed=819&replicas=4&clients=4&partitions=2&delay-mean=1&load=0.005&heartbeat=7&heartbeat-wait=20\
+               &prepare-resend=4&probe=13&repair-retry=13&slots=1024&tear=0.5&ack-quorum-ratio=1&state-chunk=4096\
+               &durability=replicated\
+               &act=31.load.1000000_31.write.c0.to0_104.cut.0-123_121.join.0-123_194.kill.0_195.restart.0";
+    assert_eq!(simulate(url, 520).violations(), []);
+}

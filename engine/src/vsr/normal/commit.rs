@@ -18,6 +18,9 @@ impl Replica {
     pub(in crate::vsr) fn verify_hash_chain(&mut self, ctx: &mut Context<'_>) {
         let before = self.log.proven_from();
         let dropped = self.log.prove(self.commit_min);
+        if !dropped.is_empty() {
+            self.reset_stored_through();
+        }
         self.emit_dropped_entries(dropped, ctx);
         if self.log.proven_from() < before {
             ctx.emit(ProtocolEvent::Proven {

@@ -1,0 +1,60 @@
+//! A stale message changes nothing (protocol section 9). At most, its receiver asks for a newer view, or tells the sender
+//! of its own configuration.
+
+use super::{Checked, require};
+use crate::ids::{REPLICAS_MAX, ReplicaId};
+use crate::oracle::invariant::Invariant::MonotonicViews;
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::io::{Effect, Status};
+use crate::vsr::message::{Frame, Message as M};
+use crate::vsr::step::ReplicaStep;
+
+pub(super) fn check(step: &ReplicaStep) -> Checked {
+    if !step
+        .peer_frame()
+        .is_some_and(|(from, it)| is_stale(step, from, it))
+    {
+        return Ok(());
+    }
+    let is_ignored = step
+        .events()
+        .any(|it| matches!(it, ProtocolEvent::MessageIgnored { .. }));
+    let serves = |it: &Effect| matches!(it, Effect::ServePrepares { .. });
+    let is_inert = is_ignored && step.before == step.after && !step.effects.iter().any(serves);
+    require(is_inert, MonotonicViews, "acted on a stale message")
+}
+
+pub(super) fn is_stale(step: &ReplicaStep, from: ReplicaId, frame: &Frame) -> bool {
+    let (ours, view) = (&step.before, frame.view);
+    let is_wiped = ours.status == Status::Rebuilding;
+    let members = ours.view.members(REPLICAS_MAX);
+    let is_other_configuration = !is_wiped && view.configuration() != ours.view.configuration();
+    let is_outside = is_other_configuration
+        || !(is_wiped || members.contains(from) && members.contains(step.id()));
+    let is_other_history = step.is_replicated() && view != ours.view;
+    match &frame.message {
+        _ if frame.replica_count != step.replica.config().replica_count => true,
+        M::Prepare { .. } | M::PrepareOk { .. } | M::Commit { .. } => {
+            is_outside || view != ours.view
+        }
+        M::StartViewChange | M::DoViewChange(_) => is_outside || view < ours.view,
+        M::StartView(start) => {
+            is_outside || view < ours.view || is_wiped && start.answers != ours.incarnation
+        }
+        M::RepairPrepare { .. } | M::RepairDone { .. } => is_outside || is_other_history,
+        M::RequestPrepares { .. } => is_other_configuration || is_other_history,
+        // Snapshots are how a machine gets into a configuration, and that of a handover belongs to all of its histories.
+        M::StateTransferTarget(offer) if offer.header.hands_over_to().is_some() => false,
+        M::RequestStateTransfer { .. } | M::RequestStateChunk { .. } => {
+            !is_other_configuration && is_other_history && members.contains(step.id())
+        }
+        M::StateTransferTarget(_) => {
+            !is_other_configuration && (is_other_history || view > ours.view)
+        }
+        M::RequestRebuild => frame.incarnation < ours.min_incarnations[usize::from(from.0)],
+        M::RebuildAnswer { answers, .. } | M::ClaimAnswer { answers, .. } => {
+            !is_wiped || *answers != ours.incarnation
+        }
+        _ => false,
+    }
+}

@@ -1,0 +1,137 @@
+//! Checks each step of a replica against the promises of `docs/protocol.md`. A wrong step is common long before the faults
+//! line up that turn it into a lost write, so this is where a fuzzer finds most bugs.
+//!
+//! The checks read the input, the effects and the replica's memory, and call none of its guards. Like those in
+//! `prerequisites/`, they apply only with every rule enabled, quorums that intersect, and faults within the fault atlas.
+
+mod gate;
+mod messages;
+mod queue;
+mod rebuild;
+mod responses;
+mod state;
+#[cfg(test)]
+mod tests;
+mod transfer;
+
+use super::claims::report_false_claim;
+use super::configurations::Sizes;
+use super::invariant::Invariant;
+use super::violation::Report;
+use crate::ids::{Op, Process, REPLICAS_MAX, ReplicaId, View};
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::io::{Durability, Effect, Status};
+use crate::vsr::message::{Frame, Message};
+use crate::vsr::step::ReplicaStep;
+
+/// A broken promise: its invariant, and what the replica did.
+type Checked = Result<(), (Invariant, &'static str)>;
+
+fn require(holds: bool, invariant: Invariant, otherwise: &'static str) -> Checked {
+    if holds {
+        Ok(())
+    } else {
+        Err((invariant, otherwise))
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Steps {
+    pub(super) rebuilds: [rebuild::SinceWipe; REPLICAS_MAX as usize],
+    offers: [transfer::Offers; REPLICAS_MAX as usize],
+}
+
+impl Steps {
+    pub(super) fn on_step(&mut self, step: &ReplicaStep, sizes: Sizes, report: &mut Report) {
+        // A failed assertion ends a step halfway, and is reported as I0.
+        let is_misconfigured = step.replica.config().replica_count != sizes.machines;
+        if !report.causes.is_empty() || step.replica.is_halted() || is_misconfigured {
+            return;
+        }
+        if let Err((invariant, what)) = self.check(step, sizes) {
+            let input = step.peer_frame().map_or(String::new(), |(from, it)| {
+                let (kind, view) = (it.message.kind().name(), it.view);
+                format!(", on R{from}'s {kind} of view {view}")
+            });
+            let reason = format!("{what} (in view {}{input})", step.before.view);
+            report_false_claim(step.id(), (invariant, &reason), report);
+        }
+    }
+
+    fn check(&mut self, step: &ReplicaStep, sizes: Sizes) -> Checked {
+        let index = usize::from(step.id().0);
+        gate::check(step)?;
+        queue::check(step)?;
+        self.rebuilds[index].check(step, sizes)?;
+        self.offers[index].check(step)?;
+        state::check(step, sizes)?;
+        messages::check(step)?;
+        responses::check(step)
+    }
+}
+
+impl ReplicaStep<'_> {
+    fn id(&self) -> ReplicaId {
+        self.replica.config().replica
+    }
+
+    fn primary_of(&self, view: View) -> ReplicaId {
+        view.primary(self.replica.config().replica_count)
+    }
+
+    fn leads(&self, view: View) -> bool {
+        self.primary_of(view) == self.id()
+    }
+
+    fn is_member(&self) -> bool {
+        self.after.view.members(REPLICAS_MAX).contains(self.id())
+    }
+
+    fn is_replicated(&self) -> bool {
+        self.replica.durable().durability == Durability::Replicated
+    }
+
+    fn checkpoint(&self) -> Op {
+        self.replica.durable().checkpoint.op()
+    }
+
+    /// The last op that has a WAL slot.
+    fn wal_end(&self) -> Op {
+        Op(self.checkpoint().0 + u64::from(self.replica.knobs().journal_slots))
+    }
+
+    /// Whether the replica is a member in normal status, in a view that is durable and that this step did not change.
+    fn is_steady(&self) -> bool {
+        let is_normal = (self.before.status, self.after.status) == (Status::Normal, Status::Normal);
+        let durable = self.replica.durable();
+        is_normal
+            && self.is_member()
+            && [self.before.view, durable.log_view] == [self.after.view; 2]
+            && durable.incarnation == self.after.incarnation
+    }
+
+    /// The input and its sender, if it is a message from a replica.
+    fn peer_frame(&self) -> Option<(ReplicaId, &Frame)> {
+        let frame = self.frame.as_ref()?;
+        match frame.from {
+            Process::Replica(from) => Some((from, frame)),
+            Process::Client(_) => None,
+        }
+    }
+
+    fn events(&self) -> impl Iterator<Item = &ProtocolEvent> {
+        self.effects.iter().filter_map(|it| match it {
+            Effect::Note(event) => Some(event),
+            _ => None,
+        })
+    }
+
+    /// The messages that were sent, each with its view.
+    fn sent(&self) -> impl Iterator<Item = (View, &Message)> {
+        self.effects.iter().filter_map(|it| match it {
+            Effect::SendReplica { view, message, .. }
+            | Effect::SendClient { view, message, .. } => Some((*view, message)),
+            _ => None,
+        })
+    }
+}

@@ -1,0 +1,88 @@
+//! A read-only copy of what a replica did with one input, for the simulator's checkers. It holds the contents of memory
+//! and none of the replica's own conclusions, so that a wrong guard cannot hide itself.
+
+use std::rc::Rc;
+
+use crate::ids::{Checksum, Incarnation, Op, ReplicaId, View};
+use crate::vsr::io::{Effect, Input, Status};
+use crate::vsr::message::{DoViewChange, Frame, MinIncarnations, Request};
+use crate::vsr::phase::OwnVote;
+use crate::vsr::replica::Replica;
+
+/// The part of a replica's memory that checkers compare across a step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct State {
+    pub(crate) status: Status,
+    pub(crate) view: View,
+    pub(crate) log_view: View,
+    pub(crate) incarnation: Incarnation,
+    pub(crate) min_incarnations: MinIncarnations,
+    pub(crate) head: Op,
+    pub(crate) commit_min: Op,
+    pub(crate) commit_max: Op,
+    pub(crate) has_voted: bool,
+    /// The newest snapshot that is waiting to become durable: its op, the view that its state belongs to, and its checksum.
+    pub(crate) pending_snapshot: Option<(Op, View, Checksum)>,
+    pub(crate) queue: Vec<Rc<Request>>,
+}
+
+impl State {
+    fn of(replica: &Replica) -> Self {
+        let pending = replica.snapshots.pending().max_by_key(|it| it.op());
+        Self {
+            status: replica.status(),
+            view: replica.view,
+            log_view: replica.log_view,
+            incarnation: replica.incarnation,
+            min_incarnations: replica.min_incarnations,
+            head: replica.log.head(),
+            commit_min: replica.commit_min,
+            commit_max: replica.commit_max,
+            has_voted: replica.phase.own_vote != OwnVote::NotCast,
+            pending_snapshot: pending.map(|it| (it.op(), it.header.view_after(), it.checksum)),
+            queue: replica.phase.queued_requests.iter().cloned().collect(),
+        }
+    }
+}
+
+/// One input, and the replica's state before and after it. Not public API.
+pub struct ReplicaStep<'a> {
+    /// The input, if it is a message.
+    pub(crate) frame: Option<Frame>,
+    pub(crate) before: State,
+    pub(crate) after: State,
+    pub(crate) effects: &'a [Effect],
+    /// For its log, superblock and settings after the step.
+    pub(crate) replica: &'a Replica,
+}
+
+impl<'a> ReplicaStep<'a> {
+    /// Passes an input to a replica, and records the step.
+    pub(crate) fn take(
+        replica: &'a mut Replica,
+        input: Input,
+        ctx: &'a mut super::Context<'_>,
+    ) -> Self {
+        let before = State::of(replica);
+        let frame = match &input {
+            Input::Frame(frame) => Some(frame.clone()),
+            _ => None,
+        };
+        replica.handle(input, ctx);
+        Self {
+            frame,
+            before,
+            after: State::of(replica),
+            effects: ctx.effects,
+            replica,
+        }
+    }
+
+    /// The DoViewChange messages that the replica has collected, each with its sender and the sender's incarnation.
+    pub(crate) fn votes(&self) -> impl Iterator<Item = (ReplicaId, Incarnation, &DoViewChange)> {
+        let slots = (0..)
+            .map(ReplicaId)
+            .zip(&self.replica.phase.do_view_changes);
+        slots.filter_map(|(from, slot)| slot.as_ref().map(|it| (from, it.0, &*it.1)))
+    }
+}
