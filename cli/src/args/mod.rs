@@ -205,6 +205,10 @@ pub(crate) struct SweepArgs {
     /// changes, `recovery` aims at the WAL and state transfer. The cluster is drawn from the seed unless flags set it
     #[arg(long, value_name = "STRATEGY", num_args = 0..=1, default_missing_value = "random", value_parser = strategies(), conflicts_with = "--story")]
     pub(crate) actions: Option<Strategy>,
+    /// Run the settings and script of this share link with every seed. It may be in a file; - reads standard input.
+    /// Other flags override single values
+    #[arg(long, visible_alias = "url", value_name = "URL|FILE", conflicts_with_all = ["all", "actions", "--story"])]
+    pub(crate) link: Option<String>,
     #[command(flatten)]
     pub(crate) shape: RunConfigArgs,
     /// List the protocol decisions reached, the invariants checked and the configurations drawn, with their

@@ -130,6 +130,48 @@ fn coverage_names_the_configurations_that_were_never_drawn() {
 }
 
 #[test]
+fn link_runs_its_script_with_every_seed_and_resumes_only_the_same_script() {
+    let file = TempFile::named("link");
+    let link = "v=1&seed=9&replicas=5&load=0.1&act=100.crash.0_700.restart.0&at=300";
+    let sweep = |link: &str, flags: &str| {
+        run_cli(&format!("sweep --seeds 1..=3 --json --link {link} {flags}"))
+    };
+    let resume = format!("--resume {}", file.path());
+    let first = totals(&sweep(link, &resume));
+    assert_eq!(first["verdicts"]["converged"], 3);
+    assert_eq!(first["totals"]["restarts"], 3);
+    for seed in 1..=3 {
+        let row =
+            format!("v=1&seed={seed}&replicas=5&load=0.1&act=100.crash.0_700.restart.0_701.settle");
+        assert!(file.text().contains(&row), "{}", file.text());
+    }
+    assert_eq!(totals(&sweep(link, &resume))["resumed"], 3);
+    assert_refused(
+        &sweep(&link.replace("700", "600"), &resume),
+        "another sweep",
+    );
+    assert_refused(
+        &sweep("v=1&replicas=5&act=9.crash.4", "--replicas 3"),
+        "crash.4",
+    );
+
+    let story = "v=1&story=m01&at=5";
+    assert_eq!(totals(&sweep(story, ""))["verdicts"]["converged"], 3);
+    assert_eq!(
+        totals(&sweep(story, "--mutations M01"))["verdicts"]["violation"],
+        3
+    );
+}
+
+#[test]
+fn a_single_member_among_spares_is_not_vacuous() {
+    for link in ["replicas=2&members=0", "replicas=2&act=1.members.0"] {
+        let output = run_cli(&format!("sweep --seeds 2 --json --link v=1&{link}&at=500"));
+        assert_eq!(totals(&output)["verdicts"]["converged"], 2, "{link}");
+    }
+}
+
+#[test]
 fn device_files_are_rejected() {
     for arguments in [
         "sweep --seeds 1..3 --resume /dev/full",

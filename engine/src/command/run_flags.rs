@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use super::{Flag, TICKS_DEFAULT, parse_ticks};
 use crate::error::InputError;
 use crate::fuzz::FuzzOptions;
+use crate::fuzz::compare::with_seed;
 use crate::fuzz::rotation::{Plan, SweepStrategy};
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::{
-    MILLION, Profile, Run, Setting, StoryScript, excerpt_for_error, mutations_from_text, suggest,
-    whole_number, write_mutations,
+    FoundLink, MILLION, Profile, Run, Setting, StoryScript, excerpt_for_error, mutations_from_text,
+    suggest, whole_number, write_mutations,
 };
 use crate::vsr::mutation::Mutations;
 
@@ -98,6 +99,33 @@ impl RunFlags {
             phases.ticks = plan.phases().ticks;
         }
         Ok((plan, phases))
+    }
+
+    /// The run of `sweep --link` for this seed, and its phases. Unstable.
+    ///
+    /// # Errors
+    /// As for [`RunFlags::to_run`].
+    #[doc(hidden)]
+    pub fn to_reseeded(
+        &self,
+        found: &FoundLink,
+        seed: u64,
+    ) -> Result<(Run, FuzzOptions), InputError> {
+        let base = self.apply_profile(with_seed(&found.link, &found.run, seed)?)?;
+        let run = self.apply_overrides(base, false, None)?;
+        let mut phases = self.phases(&run)?;
+        phases.gates = self.given_gates()?;
+        if let Some(at) = found.run.at.filter(|_| !self.has(Flag::Ticks)) {
+            // A story waits for conditions, so with another seed it may need longer.
+            let least = if run.story.actions().is_empty() {
+                0
+            } else {
+                phases.ticks
+            };
+            phases.ticks = u32::try_from(at.tick.0).unwrap_or(u32::MAX).max(least);
+        }
+        phases.ticks = super::replay_phases(&run, phases.ticks).ticks;
+        Ok((run, phases))
     }
 
     fn apply_profile(&self, mut run: Run) -> Result<Run, InputError> {

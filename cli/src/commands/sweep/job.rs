@@ -9,14 +9,14 @@ use engine::fuzz::rotation::{Plan, SweepStrategy};
 use engine::fuzz::{FuzzOptions, FuzzRun, Strategy};
 use engine::oracle::Suspension;
 use engine::run::VerdictKind;
-use engine::scenario::Run;
+use engine::scenario::{FoundLink, Run};
 
 use crate::args::SweepArgs;
 use crate::commands::sweep::decisions::DecisionSet;
 use crate::commands::sweep::resume_file::Row;
 use crate::output::coverage::Coverage;
 use crate::output::report;
-use crate::runner;
+use crate::{links, runner};
 
 /// The work for one seed.
 pub(super) struct Job {
@@ -28,26 +28,46 @@ pub(super) struct Job {
     plan: Option<Plan>,
 }
 
-impl Job {
-    pub(super) fn new(arguments: &SweepArgs, seed: u64) -> Result<Self, InputError> {
+/// What a sweep runs for each seed.
+pub(super) struct Jobs<'a> {
+    pub(super) arguments: &'a SweepArgs,
+    pub(super) link: Option<FoundLink>,
+}
+
+impl<'a> Jobs<'a> {
+    pub(super) fn read(arguments: &'a SweepArgs) -> Result<Self, InputError> {
+        let link = arguments
+            .link
+            .as_deref()
+            .map(links::read_with_text)
+            .transpose()?;
+        Ok(Self { arguments, link })
+    }
+
+    pub(super) fn for_seed(&self, seed: u64) -> Result<Job, InputError> {
+        let arguments = self.arguments;
         let (flags, actions) = (&arguments.shape, arguments.actions);
         if arguments.all {
             let strategy = arguments.strategy.unwrap_or(SweepStrategy::for_seed(seed));
             let (plan, phases) = flags.to_plan(strategy, seed)?;
-            return Ok(Self::of_plan(plan, phases));
+            return Ok(Job::of_plan(plan, phases));
         }
-        let run = match actions {
-            Some(strategy) => flags.to_run_from(strategy.initial_run(seed))?,
-            None => flags.to_run(seed)?,
+        let with_phases = |run| flags.phases(&run).map(|phases| (run, phases));
+        let (run, phases) = match (&self.link, actions) {
+            (Some(link), _) => flags.to_reseeded(link, seed)?,
+            (None, Some(strategy)) => with_phases(flags.to_run_from(strategy.initial_run(seed))?)?,
+            (None, None) => with_phases(flags.to_run(seed)?)?,
         };
-        Ok(Self {
-            phases: flags.phases(&run)?,
+        Ok(Job {
             run,
+            phases,
             actions,
             plan: None,
         })
     }
+}
 
+impl Job {
     fn of_plan(plan: Plan, phases: FuzzOptions) -> Self {
         Self {
             run: plan.run.clone(),

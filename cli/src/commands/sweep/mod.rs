@@ -14,7 +14,7 @@ use engine::command::Flag;
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::run::VerdictKind;
-use engine::scenario::{EPOCH, Run, decode};
+use engine::scenario::{EPOCH, Run, decode, encode};
 use indicatif::{ProgressBar, ProgressStyle};
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use serde_json::json;
@@ -22,7 +22,7 @@ use serde_json::json;
 use crate::args::SweepArgs;
 
 use crate::args::values;
-use crate::commands::sweep::job::Job;
+use crate::commands::sweep::job::{Job, Jobs};
 use crate::commands::sweep::resume_file::{Header, HeaderVersions, ResumeFile, Row};
 use crate::commands::sweep::totals::{End, SweepStats, Tally};
 use crate::output::out;
@@ -43,17 +43,18 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         .as_deref()
         .map(values::seconds)
         .transpose()?;
+    let jobs = &Jobs::read(arguments)?;
     let Job {
         run: first, phases, ..
-    } = Job::new(arguments, seeds.first())?;
-    print_warnings(arguments, &first)?;
+    } = jobs.for_seed(seeds.first())?;
+    print_warnings(jobs, &first)?;
     if arguments.seeds.is_none() {
         out::note!("{seeds} (today's range)");
     }
     runner::silence_panics();
     let mut tally = Tally::default();
     let file = match &arguments.resume {
-        Some(name) => load_resume_file(name, arguments, &seeds, &first, &mut tally)?,
+        Some(name) => load_resume_file(name, jobs, &seeds, &first, &mut tally)?,
         None => Resumed::default(),
     };
     let resumed = tally.seeds;
@@ -78,7 +79,10 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
             &format!("{seeds}, {ticks} ticks of {name} actions each"),
         ));
     } else if summarize {
-        let defaults = arguments.shape.defaults(first.seed)?;
+        let defaults = match jobs.link {
+            Some(_) => summary::url_defaults(&first),
+            None => arguments.shape.defaults(first.seed)?,
+        };
         out::line(summary::sweep_header(
             &seeds,
             &first,
@@ -90,7 +94,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     }
     let began = Instant::now();
     let sweep = Sweep {
-        arguments,
+        jobs,
         stop: Stop::on_signals().with_time_limit(limit),
         progress: ProgressMeter::new(seeds.count().saturating_sub(resumed)),
         results: Mutex::new(Results {
@@ -142,10 +146,11 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
 }
 
 /// With `--all`, a flag may have no effect on one seed's run, so only warnings for many seeds count.
-fn print_warnings(arguments: &SweepArgs, first: &Run) -> Result<(), InputError> {
+fn print_warnings(jobs: &Jobs, first: &Run) -> Result<(), InputError> {
+    let arguments = jobs.arguments;
     let mut warnings = arguments.shape.warnings(first);
     for seed in 0..if arguments.all { 100 } else { 0 } {
-        let others = arguments.shape.warnings(&Job::new(arguments, seed)?.run);
+        let others = arguments.shape.warnings(&jobs.for_seed(seed)?.run);
         warnings.retain(|it| others.contains(it));
     }
     for warning in warnings {
@@ -181,11 +186,12 @@ struct Resumed {
 /// Opens the resume file and adds its results to `tally`.
 fn load_resume_file(
     name: &str,
-    arguments: &SweepArgs,
+    jobs: &Jobs,
     seeds: &Seeds,
     first: &Run,
     tally: &mut Tally,
 ) -> Result<Resumed, InputError> {
+    let arguments = jobs.arguments;
     let shape = &arguments.shape;
     let phases = shape.phases(first)?;
     let mut mode = arguments
@@ -200,8 +206,12 @@ fn load_resume_file(
         );
         // Giving the default number of ticks differs from leaving it to the strategies.
         mode.extend(shape.has(Flag::Ticks).then_some(" --ticks"));
-        let own = runner::fingerprint(&Job::new(arguments, 0)?.run)?;
+        let own = runner::fingerprint(&jobs.for_seed(0)?.run)?;
         mix(own, job::rotation_fingerprint()?)
+    } else if jobs.link.is_some() {
+        let Job { run, phases, .. } = jobs.for_seed(0)?;
+        mode += &format!(" --link {} --ticks {}", encode(&run), phases.ticks);
+        runner::fingerprint(&run)?
     } else {
         runner::fingerprint(&shape.to_run(0)?)?
     });
@@ -251,7 +261,7 @@ fn load_resume_file(
 
 /// State shared by all worker threads.
 struct Sweep<'a> {
-    arguments: &'a SweepArgs,
+    jobs: &'a Jobs<'a>,
     stop: Stop,
     progress: ProgressMeter,
     results: Mutex<Results>,
@@ -271,7 +281,7 @@ impl Sweep<'_> {
         let wanted = seeds.take_while(|_| !self.stop.should_stop());
         let result = wanted.par_bridge().try_for_each(|seed| {
             let began = Instant::now();
-            let job = Job::new(self.arguments, seed)?;
+            let job = self.jobs.for_seed(seed)?;
             let row = job.execute(&|| self.stop.should_stop())?;
             let busy = began.elapsed();
             let mut results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
@@ -282,14 +292,14 @@ impl Sweep<'_> {
             if let Some(ledger) = &mut results.resume_file {
                 ledger.write(&row)?;
             }
-            if self.arguments.fail_fast && row.verdict.is_failure() {
+            if self.jobs.arguments.fail_fast && row.verdict.is_failure() {
                 self.stop.request();
             }
             let is_first = results.tally.add_seed(&row);
             results.tally.strategies.add(&row, busy);
             results.tally.configurations.add(&job.run);
             // Different bugs often violate the same invariant, so `--all` prints them all.
-            if (is_first || self.arguments.all) && row.verdict.is_failure() {
+            if (is_first || self.jobs.arguments.all) && row.verdict.is_failure() {
                 let (verdict, why) = (verdict_name(row.verdict), &row.explanation);
                 let of = row
                     .strategy

@@ -305,6 +305,17 @@ fn key_of(pair: &str) -> &str {
     pair.split_once('=').map_or(pair, |(key, _)| key)
 }
 
+/// The link's settings and script with another seed, from which a swarm profile is drawn again.
+pub(crate) fn with_seed(link: &str, original: &Run, seed: u64) -> Result<Run, InputError> {
+    let mut pairs = vec![format!("v=1&seed={seed}")];
+    pairs.extend(shared_settings(link, original));
+    Ok(Run {
+        story: original.story.clone(),
+        acts: original.acts.clone(),
+        ..decode(&pairs.join("&"))?
+    })
+}
+
 /// The settings that the link gives or that its story implies.
 fn shared_settings(link: &str, original: &Run) -> Vec<String> {
     let mut text = link.trim_start_matches('#').to_owned();
