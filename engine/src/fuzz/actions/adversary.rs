@@ -1,19 +1,20 @@
-//! The adversary of the `view-change`, `recovery` and staged strategies, which plays in rounds. A round injects faults around
+//! The adversary, which plays in rounds. A round injects faults around
 //! the current primary, sends a few writes, and ends when the protocol takes its next step.
 
-use super::arguments::draw_action;
 use super::fault_mix::{COMMITS_AND_VIEWS, ENTRIES, Fault, FaultMix, Step, VOTES};
+use super::random::undo;
 use super::sampler::Sampler;
+use super::{general, operator};
 use crate::digest::checksum_words;
-use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, ReplicaId, View};
+use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, ReplicaId, View};
 use crate::process_set::ProcessSet;
 use crate::scenario::{
     Action, GroupName, Links, MILLION, ObservedCluster, Run, Setting, Verb, WalPart,
 };
 use crate::sim::Simulator;
-use crate::vsr::Replica;
 use crate::vsr::io::Status;
 use crate::vsr::kind::{KindSet, MessageKind};
+use crate::vsr::{Replica, ReplicaSet};
 
 /// Time for the clients to register before the first fault.
 const WARM_UP_TICKS: u64 = 30;
@@ -40,9 +41,9 @@ pub(super) struct Adversary {
     rounds: Rounds,
     /// The group whose steps it follows, and to which it writes.
     group: GroupId,
+    /// The group that its actions name. Without one, a link fault hits every group.
+    group_name: Option<GroupName>,
     replicas: u8,
-    /// The number of replicas that the cluster needs to make progress.
-    quorum: u8,
     /// The replica that most faults hit, so that they compound.
     target: ReplicaId,
 
@@ -52,9 +53,13 @@ pub(super) struct Adversary {
     /// The protocol step that ends this round early, and its counter's value when the round began.
     awaited: Option<(Step, u64)>,
     /// Actions of this round, each with its tick.
-    scheduled: Vec<(u64, Verb)>,
+    scheduled: Vec<(u64, Action)>,
     /// Actions that undo faults, each with the round in which it is due.
-    undos: Vec<(u32, Verb)>,
+    undos: Vec<(u32, Action)>,
+    /// The same, each with its tick.
+    timed_undos: Vec<(u64, Action)>,
+    /// How long the next faults last, if [`Fault::For`] has said so.
+    lasting_ticks: Option<u32>,
     /// The rounds that [`Fault::Prolong`] adds to the faults of this one.
     extra_rounds: u32,
     /// The last tick in which a round began, or a client or a replica was kept waiting.
@@ -70,8 +75,8 @@ impl Adversary {
             rounds,
             group,
             replicas,
-            quorum: run.quorums().for_progress(),
-            target: any_replica(replicas, sampler),
+            group_name: (group == GROUP_METADATA).then_some(GroupName::Metadata),
+            target: any_of(run.first_view().members(replicas), sampler),
 
             round: 0,
             round_began: 0,
@@ -79,6 +84,8 @@ impl Adversary {
             awaited: None,
             scheduled: Vec::new(),
             undos: Vec::new(),
+            timed_undos: Vec::new(),
+            lasting_ticks: None,
             extra_rounds: 0,
             last_wait: 0,
         }
@@ -104,9 +111,11 @@ impl Adversary {
                     });
             }
         }
-        if matches!(self.awaited, Some((Step::Deadline, _))) && now.is_multiple_of(SETTLE_TICKS) {
+        if self.is_frozen() && now.is_multiple_of(SETTLE_TICKS) {
             let timeout = u64::from(simulator.current_settings().knobs.heartbeat_wait_ticks);
-            if self.has_waits(simulator) {
+            if !self.scheduled.is_empty()
+                || self.has_waits(simulator) && simulator.is_timing(self.group)
+            {
                 self.last_wait = now;
             } else if now > self.last_wait + 2 * timeout {
                 self.round_ends = now;
@@ -119,23 +128,30 @@ impl Adversary {
             };
             self.begin_round(mix, simulator, sampler);
         }
+        if !self.is_frozen() {
+            self.scheduled
+                .extend(self.timed_undos.extract_if(.., |(tick, _)| *tick <= now));
+        }
         let due = self.scheduled.extract_if(.., |(tick, _)| *tick <= now);
-        let name = (self.group == GROUP_METADATA).then_some(GroupName::Metadata);
-        let actions = due.map(|(_, verb)| Action {
-            verb,
-            group: name.filter(|_| verb.takes_group()),
-        });
+        let actions = due.map(|(_, action)| action);
         // In a single-replica cluster, actions on links are invalid and are dropped.
         let valid = actions.filter(|action| Action::from_text(&action.to_string()).is_ok());
         Some(valid.collect())
     }
 
+    /// Whether the faults must stay as they are, so that liveness is judged.
+    pub(super) fn is_frozen(&self) -> bool {
+        matches!(self.awaited, Some((Step::Deadline, _)))
+    }
+
     fn begin_round(&mut self, mix: FaultMix, simulator: &Simulator, sampler: &mut Sampler) {
         let now = simulator.tick().0;
         self.round += 1;
+        self.lasting_ticks = None;
         (self.round_began, self.last_wait, self.extra_rounds) = (now, now, 0);
         let undos = self.undos.extract_if(.., |(round, _)| *round <= self.round);
-        self.scheduled.extend(undos.map(|(_, verb)| (now, verb)));
+        self.scheduled
+            .extend(undos.map(|(_, action)| (now, action)));
         let primary = replica_in_highest_view(simulator, self.group)
             .1
             .primary(self.replicas);
@@ -154,7 +170,7 @@ impl Adversary {
         }
         self.awaited = sampler
             .pick(mix.steps)
-            .map(|&step| (step, self.step_counter(step, simulator)));
+            .map(|step| (step, self.step_counter(step, simulator)));
         let knobs = &simulator.current_settings().knobs;
         let ticks = u64::from(knobs.heartbeat_wait_ticks + 2 * knobs.view_change_wait_ticks);
         self.round_ends = match self.awaited {
@@ -195,15 +211,24 @@ impl Adversary {
         let (count, target) = (self.replicas, self.target);
         let (newest, view) = replica_in_highest_view(simulator, self.group);
         let primary = view.primary(count);
-        let other = any_replica(count, sampler);
+        let voters = simulator.voters(self.group);
+        let (members, quorums) = (voters.members, voters.quorums);
+        let dispensable = members.len().saturating_sub(quorums.for_progress());
+        let other = any_of(members, sampler);
+        let last_primary = View(view.0 + u32::from(members.len()) - 1).primary(count);
         let bystanders = || {
-            (0..count)
-                .map(ReplicaId)
+            members
+                .iter()
                 .filter(move |it| ![primary, target].contains(it))
         };
         match fault {
-            Fault::IsolatePrimary => self.isolate(primary, sampler),
-            Fault::IsolateAny => self.isolate(other, sampler),
+            Fault::IsolatePrimary => {
+                let mut minority = vec![primary];
+                minority.extend((1..dispensable).map(|_| any_of(members, sampler)));
+                let sides = links_from(&minority, count);
+                self.schedule(0, sampler.one_of([Verb::Cut, Verb::Cut, Verb::Mute])(sides));
+                self.undo_after(1, Verb::Join(sides));
+            }
             Fault::IsolateTarget => self.cut(links_from(&[target], count), 1),
             Fault::Drop(kinds) => self.filter(all_links(count), kinds, 1),
             Fault::Lag => {
@@ -230,25 +255,7 @@ impl Adversary {
                 self.schedule(0, Verb::Slow(target, 300));
                 self.schedule(4, Verb::Slow(target, 1));
             }
-            Fault::Misconfigure => {
-                let size = sampler.pick(other.0 + 1..=REPLICAS_MAX).unwrap_or(count);
-                self.schedule(0, Verb::Crash(other));
-                self.schedule(1, Verb::Boot(other, size));
-                self.undo_after(1, Verb::Restart(other));
-            }
-            // Only a primary with writes in flight can be misled by an ack.
-            Fault::LateAcks if primary != target => {}
-            Fault::LateAcks => self.release_and_hold(
-                SHORT_DELAY_TICKS,
-                links_to(target, count),
-                &[MessageKind::PrepareOk],
-            ),
-            Fault::LateVotes => self.release_and_hold(0, links_from(&[target], count), VOTES),
-            Fault::Late(kinds) => {
-                let links = links_to(target, count);
-                self.schedule(0, Verb::Hold(links, kinds.iter().copied().collect(), None));
-                self.undo_after(sampler.uniform(1..=4), Verb::Release(links));
-            }
+            Fault::LateVotes => self.delay_votes(),
             Fault::IsolateWithTarget => self.cut(links_from(&[primary, target], count), 1),
             Fault::Outage => self.cut(links_from(&[target], count), sampler.uniform(1..=3)),
             Fault::Load => {
@@ -259,27 +266,8 @@ impl Adversary {
                 self.schedule(0, Verb::Slow(target, sampler.one_of([10, 30, 60])));
                 self.undo_after(sampler.uniform(2..=8), Verb::Slow(target, 1));
             }
-            Fault::FullDisk => {
-                self.schedule(0, Verb::Fill(target, true));
-                self.undo_after(sampler.uniform(1..=4), Verb::Fill(target, false));
-            }
             Fault::NoRepair => {
                 self.filter(links_to(target, count), &[MessageKind::RepairPrepare], 1)
-            }
-            Fault::Hole => {
-                let links = links_to(sampler.pick(bystanders()).unwrap_or(other), count);
-                let executed = simulator
-                    .world()
-                    .record
-                    .borrow()
-                    .group_counters(self.group)
-                    .executed;
-                let op = Op(executed.0 + u64::from(sampler.uniform(3..=14)));
-                self.schedule(
-                    0,
-                    Verb::Filter(links, ENTRIES.iter().copied().collect(), Some(op)),
-                );
-                self.undo_after(8, Verb::Filter(links, KindSet::default(), None));
             }
             Fault::SlowLinks => {
                 let (ticks, rounds) = (sampler.uniform(60..=150), sampler.uniform(2..=3));
@@ -308,31 +296,12 @@ impl Adversary {
                 let victim = sampler.one_of([primary, target]);
                 self.kill_repeatedly(victim, sampler.uniform(0..=3), sampler);
             }
-            Fault::KillMany => {
-                for replica in sampler.subset::<_, Vec<_>>((0..count).map(ReplicaId), 90) {
-                    self.kill_repeatedly(replica, sampler.uniform(0..=1), sampler);
-                }
-            }
-            Fault::HungDisk => {
-                let victim = sampler.one_of([primary, target]);
-                self.schedule(0, Verb::Hang(victim, true));
-                self.undo_after(sampler.uniform(1..=4), Verb::Hang(victim, false));
-            }
-            Fault::Damage => {
-                let name = sampler.one_of(["corrupt", "corrupt", "misdirect", "corrupt-snapshot"]);
-                let row = Verb::row_names().position(|it| it == name);
-                // Delayed, so that the survivability check sees any wipe scheduled for this tick.
-                if let Some(action) = row.and_then(|row| draw_action(row, simulator, sampler)) {
-                    self.schedule(5, action.verb);
-                }
-            }
             Fault::TargetBackup => {
-                let backups = (0..count).map(ReplicaId).filter(|&it| it != primary);
+                let backups = members.iter().filter(|&it| it != primary);
                 self.target = sampler.pick(backups).unwrap_or(primary);
             }
             Fault::TargetPrimary => self.target = primary,
             Fault::TargetSuccessor => self.target = view.next().primary(count),
-            // The fault atlas allows one damaging action per tick, so each kind has its own tick in the round.
             Fault::WipeTarget => {
                 self.schedule(0, Verb::Crash(target));
                 self.schedule(1, Verb::Wipe(target));
@@ -375,19 +344,14 @@ impl Adversary {
                 let back = sampler.one_of([0, 0, 1, 1, 2, 4]);
                 let op = Some(Op(self.head(primary, simulator).saturating_sub(back)));
                 let links = links_to(target, count);
-                self.schedule(
-                    0,
-                    Verb::Filter(links, ENTRIES.iter().copied().collect(), op),
-                );
-                self.undo_after(
-                    sampler.uniform(1..=4),
-                    Verb::Filter(links, KindSet::default(), op),
-                );
+                let (kinds, rounds) = (ENTRIES.iter().copied().collect(), sampler.uniform(1..=4));
+                self.schedule(0, Verb::Filter(links, kinds, op));
+                self.undo_after(rounds, Verb::Filter(links, KindSet::default(), op));
             }
             Fault::Starve => self.filter(links_to(target, count), ENTRIES, sampler.uniform(1..=4)),
             Fault::Depose => {
                 let rounds = sampler.uniform(1..=4);
-                if count >= self.quorum + 2 {
+                if dispensable >= 2 {
                     self.cut(links_from(&[primary, target], count), rounds);
                 } else {
                     // The view change needs the old primary's vote.
@@ -397,29 +361,23 @@ impl Adversary {
                     self.schedule(1, Verb::Restart(primary));
                 }
             }
-            Fault::SlowPrimary => self.slow(primary, 2),
             Fault::SlowDisks => {
                 let rounds = sampler.uniform(2..=4);
                 for replica in (0..count).map(ReplicaId).filter(|&it| it != target) {
                     self.slow(replica, rounds);
                 }
             }
-            Fault::Deafen => {
-                let links = links_to(sampler.one_of([primary, target]), count);
-                self.schedule(0, Verb::Mute(links));
-                self.undo_after(1, Verb::Join(links));
-            }
             Fault::CutLink => {
                 let [from, to] = [primary, target].map(|it| links_from(&[it], count).from);
                 self.cut(Links { from, to }, 1);
             }
             Fault::BareQuorum => {
-                let size = simulator.current_settings().quorums().replication;
+                let size = quorums.replication;
                 let mut ackers = vec![primary];
                 let others = (0..count).map(|it| ReplicaId((target.0 + it) % count));
                 ackers.extend(
                     others
-                        .filter(|&it| it != primary)
+                        .filter(|&it| it != primary && members.contains(it))
                         .take(usize::from(size) - 1),
                 );
                 self.cut(links_from(&ackers, count), 2);
@@ -441,9 +399,9 @@ impl Adversary {
             }
             Fault::StaleAcks if primary != target => self.cut(links_from(&[primary], count), 1),
             Fault::StaleAcks => {
-                let size = simulator.current_settings().quorums().replication;
+                let size = quorums.replication;
                 let mut ackers = vec![primary];
-                ackers.extend((2..size).map(|_| any_replica(count, sampler)));
+                ackers.extend((2..size).map(|_| any_of(members, sampler)));
                 let (out, back) = (links_from(&ackers, count), links_to(primary, count));
                 self.schedule(0, Verb::Mute(out));
                 self.undo_after(1, Verb::Join(out));
@@ -462,12 +420,57 @@ impl Adversary {
             }
             Fault::LoneVote => {
                 // The next primary would not send its vote.
-                self.target = ReplicaId((primary.0 + count - 1) % count);
-                self.release_and_hold(0, links_from(&[self.target], count), VOTES);
+                self.target = last_primary;
+                self.delay_votes();
                 self.filter(all_links(count), &[MessageKind::Commit], 1);
             }
-            Fault::Prolong(rounds) => self.extra_rounds = rounds,
-            Fault::TargetLast => self.target = ReplicaId((primary.0 + count - 1) % count),
+            Fault::Prolong(rounds) => (self.extra_rounds, self.lasting_ticks) = (rounds, None),
+            Fault::For(ticks) => self.lasting_ticks = Some(ticks),
+            Fault::Verb(row) => {
+                let focus = general::Focus {
+                    group: self.group,
+                    name: self.group_name,
+                    view,
+                    target,
+                };
+                for action in focus.draw(row, simulator, sampler) {
+                    self.begin(action, simulator);
+                }
+            }
+            Fault::TargetAny => {
+                let pool = operator::in_transition(simulator).with(other);
+                self.target = any_of(pool, sampler);
+            }
+            Fault::SwitchGroup => {
+                self.group = *sampler
+                    .pick(simulator.group_ids())
+                    .unwrap_or(&GROUP_METADATA);
+                self.group_name = simulator
+                    .group_name(self.group)
+                    .filter(|&it| it != GroupName::Partition(0) || sampler.percent(50));
+            }
+            Fault::SetLoad(rate) => self.schedule(0, Verb::Load(rate)),
+            Fault::Request(delay) => {
+                self.schedule(
+                    delay.into(),
+                    operator::draw_request(primary, simulator, sampler),
+                );
+                if delay > 0 {
+                    self.schedule(
+                        u64::from(delay) + LONG_DELAY_TICKS,
+                        Verb::Enqueue(ClientId(0)),
+                    );
+                }
+            }
+            Fault::ChangePartitions => {
+                self.schedule(0, operator::draw_partition_change(simulator, sampler))
+            }
+            Fault::DestroyRetired => {
+                for action in operator::destroy_retired(simulator, sampler) {
+                    self.begin(action, simulator);
+                }
+            }
+            Fault::TargetLast => self.target = last_primary,
             Fault::CutPrimary => self.cut(links_from(&[primary], count), 1),
             Fault::HideLog => {
                 let (from, to) = (all_links(count).from, links_from(&[target], count).to);
@@ -589,47 +592,55 @@ impl Adversary {
         self.schedule(tick + 1, Verb::Restart(victim));
     }
 
-    fn isolate(&mut self, member: ReplicaId, sampler: &mut Sampler) {
-        let count = self.replicas;
-        let mut minority = vec![member];
-        minority.extend((self.quorum + 1..count).map(|_| any_replica(count, sampler)));
-        let sides = links_from(&minority, count);
-        self.schedule(
-            0,
-            sampler.one_of([Verb::Cut(sides), Verb::Cut(sides), Verb::Mute(sides)]),
-        );
-        self.undo_after(1, Verb::Join(sides));
-    }
-
     fn cut(&mut self, sides: Links, rounds: u32) {
         self.schedule(0, Verb::Cut(sides));
         self.undo_after(rounds, Verb::Join(sides));
     }
 
     fn filter(&mut self, links: Links, kinds: &[MessageKind], rounds: u32) {
-        self.schedule(
-            0,
-            Verb::Filter(links, kinds.iter().copied().collect(), None),
-        );
+        let kinds = kinds.iter().copied().collect();
+        self.schedule(0, Verb::Filter(links, kinds, None));
         self.undo_after(rounds, Verb::Filter(links, KindSet::default(), None));
     }
 
-    /// Delivers the held messages, and holds back the next ones.
-    fn release_and_hold(&mut self, delay: u64, links: Links, kinds: &[MessageKind]) {
-        self.schedule(delay, Verb::Release(links));
-        self.schedule(
-            delay + 1,
-            Verb::Hold(links, kinds.iter().copied().collect(), None),
-        );
+    /// Delivers the target's held votes, and holds back the next ones.
+    fn delay_votes(&mut self) {
+        let links = links_from(&[self.target], self.replicas);
+        self.schedule(0, Verb::Release(links));
+        self.schedule(1, Verb::Hold(links, VOTES.iter().copied().collect(), None));
+    }
+
+    /// Schedules an action, and its undo if it has one.
+    fn begin(&mut self, action: Action, simulator: &Simulator) {
+        self.scheduled.push((self.round_began, action));
+        for action in undo(action, simulator.current_settings()) {
+            self.end_after(1, action);
+        }
+    }
+
+    fn in_group(&self, verb: Verb) -> Action {
+        let group = self.group_name.filter(|_| verb.takes_group());
+        Action { verb, group }
     }
 
     fn schedule(&mut self, ticks: u64, verb: Verb) {
-        self.scheduled.push((self.round_began + ticks, verb));
+        self.scheduled
+            .push((self.round_began + ticks, self.in_group(verb)));
     }
 
     fn undo_after(&mut self, rounds: u32, verb: Verb) {
-        self.undos
-            .push((self.round + rounds + self.extra_rounds, verb));
+        self.end_after(rounds, self.in_group(verb));
+    }
+
+    fn end_after(&mut self, rounds: u32, undo: Action) {
+        match self.lasting_ticks {
+            Some(ticks) => self
+                .timed_undos
+                .push((self.round_began + u64::from(ticks), undo)),
+            None => self
+                .undos
+                .push((self.round + rounds + self.extra_rounds, undo)),
+        }
     }
 
     /// Returns a counter that changes whenever the given protocol step happens.
@@ -647,6 +658,10 @@ impl Adversary {
             Step::ShortDelay => simulator.tick().0 / SHORT_DELAY_TICKS,
             Step::LongDelay => simulator.tick().0 / LONG_DELAY_TICKS,
             Step::Timeout | Step::Deadline => 0,
+            Step::FirstOf(steps) => {
+                checksum_words(&steps.map(|&it| self.step_counter(it, simulator))).0
+            }
+            Step::Handover => operator::progress(simulator),
             Step::Recovering => state.map_or(0, recovery_state),
             Step::LogAdopted => state.map_or(0, |it| it.log_view().0.into()),
             Step::Checkpoint => state.map_or(0, |it| it.checkpoint().0),
@@ -670,12 +685,13 @@ pub(super) fn recovery_state(replica: &Replica) -> u64 {
         replica.has_rebuild_log().into(),
         replica.needs_snapshot().into(),
         replica.is_trusted().into(),
+        replica.restored_checkpoint().0,
     ];
     checksum_words(&words).0
 }
 
-fn any_replica(count: u8, sampler: &mut Sampler) -> ReplicaId {
-    ReplicaId(sampler.pick(0..count).unwrap_or(0))
+fn any_of(replicas: ReplicaSet, sampler: &mut Sampler) -> ReplicaId {
+    sampler.pick(replicas.iter()).unwrap_or_default()
 }
 
 /// Returns the first replica in the highest view, and that view.

@@ -9,8 +9,6 @@ use crate::vsr::kind::MessageKind::{
 pub(super) enum Fault {
     /// Partition a minority that includes the primary.
     IsolatePrimary,
-    /// Partition a random minority.
-    IsolateAny,
     /// Partition the target for one round.
     IsolateTarget,
     /// Drop these message types on all links.
@@ -26,14 +24,8 @@ pub(super) enum Fault {
     Wipe,
     /// Slow the target's disk for a moment, so that later writes overtake earlier ones.
     DiskSpike,
-    /// Restart a replica with the wrong cluster size.
-    Misconfigure,
-    /// Deliver the delayed acks to the target replica.
-    LateAcks,
     /// Deliver the target replica's delayed view change votes.
     LateVotes,
-    /// Hold these message types on their way to the target for a few rounds.
-    Late(&'static [MessageKind]),
     /// Partition the primary and the target from the rest.
     IsolateWithTarget,
     /// Partition the target for a few rounds.
@@ -42,12 +34,8 @@ pub(super) enum Fault {
     Load,
     /// Slow the target's disk for a few rounds.
     SlowDisk,
-    /// Fill the target's disk for a few rounds, so that it cannot checkpoint.
-    FullDisk,
     /// Drop the log repair messages sent to the target replica.
     NoRepair,
-    /// Drop one upcoming op on its way to a backup other than the target, for many rounds.
-    Hole,
     /// Delay the target's messages in both directions, so that later ones overtake them.
     SlowLinks,
     /// Restart the target, and lose its first probes.
@@ -58,12 +46,6 @@ pub(super) enum Fault {
     /// Kill the primary or the target. Then restart it, cut its power, or both, a few times in
     /// quick succession, so that faults hit a boot that reads unsynced writes.
     Kill,
-    /// Kill most replicas while they write an op, and cut the power of some afterwards.
-    KillMany,
-    /// Hang the disk of the primary or the target for a few rounds.
-    HungDisk,
-    /// Damage a WAL slot or a snapshot.
-    Damage,
     /// Make a random backup the target.
     TargetBackup,
     /// Make the primary the target.
@@ -86,12 +68,8 @@ pub(super) enum Fault {
     Starve,
     /// Force a view change that the target misses.
     Depose,
-    /// Slow the primary's disk, so that its backups write its entries before it does.
-    SlowPrimary,
     /// Slow every disk but the target's for a few rounds.
     SlowDisks,
-    /// Drop every message to the primary or the target, which can still send.
-    Deafen,
     /// Partition the primary from the target only.
     CutLink,
     /// Leave the primary only the backups that it needs to commit, among them the target.
@@ -129,6 +107,21 @@ pub(super) enum Fault {
     WriteToCheckpoint,
     /// End random packet loss for this round.
     NoLoss,
+    /// Make the remaining faults of this round last this many ticks.
+    For(u32),
+    /// Apply this row of the verb table to replicas that are chosen by their role.
+    Verb(usize),
+    /// Make any member the target, or a machine that is joining or leaving.
+    TargetAny,
+    /// Follow a random group from now on.
+    SwitchGroup,
+    SetLoad(u32),
+    /// Ask for other members or for a step-down. After a delay of some ticks, a write then shows whether the group serves.
+    Request(u32),
+    /// Create or delete a topic partition.
+    ChangePartitions,
+    /// Disconnect, crash, corrupt and wipe machines that are declared safe to switch off.
+    DestroyRetired,
 }
 
 /// The protocol step that ends a round of fault injection.
@@ -156,6 +149,10 @@ pub(super) enum Step {
     HeadOnDisk,
     /// The target has replaced an entry in its WAL, but not yet the redundant header.
     Overwrite,
+    /// A handover is prepared, dropped or committed, or a machine becomes safe to switch off.
+    Handover,
+    /// Whichever comes first.
+    FirstOf([&'static Step; 3]),
 }
 
 impl Step {
@@ -168,6 +165,7 @@ impl Step {
                 | Self::DiskWrite
                 | Self::HeadOnDisk
                 | Self::Overwrite
+                | Self::FirstOf(_)
         )
     }
 }
@@ -176,7 +174,8 @@ impl Step {
 pub(super) struct FaultMix {
     /// Each fault with its chance per round in percent.
     pub(super) faults: Vec<(Fault, u32)>,
-    pub(super) steps: &'static [Step],
+    /// One of these is drawn to end each round.
+    pub(super) steps: Vec<Step>,
     /// The chance of client writes in a round. The target replica always gets some as primary.
     pub(super) write_percent: u32,
 }

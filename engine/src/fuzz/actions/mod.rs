@@ -6,6 +6,7 @@
 mod adversary;
 mod arguments;
 mod fault_mix;
+mod general;
 mod late;
 mod operator;
 mod random;
@@ -23,8 +24,8 @@ use crate::run::Simulation;
 use crate::scenario::{Action, LINK_BYTES_MAX, Plane, Run, Verb};
 use adversary::{Adversary, Rounds};
 pub(super) use arguments::{Aim, draw_aimed_action};
+pub(super) use general::draw_load;
 use late::LateMessages;
-use operator::Operator;
 pub(super) use operator::add_spares;
 use random::RandomActions;
 pub(super) use random::undo;
@@ -91,6 +92,7 @@ pub(super) enum Source {
     None,
     Released(Strategy),
     Staged(Staged),
+    General,
 }
 
 /// How `sweep --all` varies a strategy. The default is that of `sweep --actions`.
@@ -119,7 +121,6 @@ enum Generator {
 pub(super) struct ActionFuzzer {
     generator: Generator,
     late: Option<LateMessages>,
-    operator: Option<Operator>,
     sampler: Sampler,
     pacing: Pacing,
     ticks: u32,
@@ -149,6 +150,10 @@ impl ActionFuzzer {
                 let mix = recovery::draw_mix(run.seed, &mut sampler);
                 adversary(Rounds::Repeated(mix), &mut sampler)
             }
+            Source::General => {
+                let mixes = general::draw_rounds(run, &[], pacing.changes_members, &mut sampler);
+                adversary(Rounds::Staged(mixes.into_iter()), &mut sampler)
+            }
             Source::Staged(staged) => {
                 let mixes = staged.draw_rounds(run, &mut sampler);
                 adversary(Rounds::Staged(mixes.into_iter()), &mut sampler)
@@ -159,7 +164,6 @@ impl ActionFuzzer {
             late: pacing
                 .has_late_messages
                 .then(|| LateMessages::new(&mut sampler)),
-            operator: pacing.changes_members.then(|| Operator::new(&mut sampler)),
             sampler,
             pacing,
             ticks,
@@ -184,11 +188,9 @@ impl ActionFuzzer {
             let Some(mut actions) = actions else {
                 return false;
             };
-            if let Some(late) = &mut self.late {
+            let is_frozen = matches!(&self.generator, Generator::Adversary(it) if it.is_frozen());
+            if let Some(late) = self.late.as_mut().filter(|_| !is_frozen) {
                 actions.extend(late.next(simulator, sampler));
-            }
-            if let Some(operator) = &mut self.operator {
-                actions.extend(operator.next(simulator, sampler));
             }
             let has_load = simulator.current_settings().workload.load_per_million > 0;
             if self.pacing.ends_idle && percent_done >= IDLE_FROM_PERCENT && has_load {

@@ -3,14 +3,12 @@
 //! Recovery bugs need a write that is still queued or in flight when its slot is reused or the
 //! power fails, or a replica that is about one WAL behind. At default sizes, both are rare.
 
-use super::fault_mix::{ENTRIES, Fault, FaultMix, Step};
+use super::fault_mix::{Fault, FaultMix, Step};
+use super::general::draw_faults;
 use super::sampler::Sampler;
 use super::view_change;
 use crate::scenario::Run;
 use crate::vsr::io::Durability;
-use crate::vsr::kind::MessageKind::{
-    Commit, RequestStartView, StartView, StateChunk, StateTransferTarget,
-};
 
 /// The failure scenario that a run's settings and faults are chosen to provoke.
 #[derive(Clone, Copy)]
@@ -21,10 +19,6 @@ enum Aim {
     TornOverwrite,
     /// Competing entries queue up for one slot of a slow disk.
     SlotContention,
-    /// A replica falls one WAL behind, with entries that a peer lacks.
-    FallingBehind,
-    /// A state transfer is interrupted, or overtaken by late entries.
-    InterruptedTransfer,
     /// A restarted backup with gaps in its log gets an old StartView.
     StaleStartView,
     /// A replica boots from the page cache of a killed process, and then loses power.
@@ -38,8 +32,7 @@ impl Aim {
             Self::Any,
             Self::TornOverwrite,
             Self::SlotContention,
-            Self::FallingBehind,
-            Self::InterruptedTransfer,
+            Self::Any,
             Self::StaleStartView,
         ]);
         if sampler.percent(20) {
@@ -62,63 +55,32 @@ pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
         run.workload.durability = Durability::Replicated;
     }
     let (replicas, clients, retry_ticks) = match Aim::for_seed(run.seed) {
-        Aim::Any | Aim::DirtyBoot | Aim::InterruptedTransfer => (run.cluster.replicas, 4, 15),
+        Aim::Any | Aim::DirtyBoot => (run.cluster.replicas, 4, 15),
         // An early client retry would commit the op before two views can compete for it.
         Aim::TornOverwrite => (3, 8, 150),
         // Fewer replicas cannot change views without both the primary and the target.
         Aim::SlotContention => (5, 8, 150),
-        Aim::FallingBehind | Aim::StaleStartView => (3, 4, 15),
+        Aim::StaleStartView => (3, 4, 15),
     };
     (run.cluster.replicas, run.cluster.clients) = (replicas, clients);
     run.workload.retry_ticks = retry_ticks;
 }
 
 pub(super) fn draw_mix(seed: u64, sampler: &mut Sampler) -> FaultMix {
-    use Fault::{
-        CrashPrimary, Damage, Drop, FullDisk, Hole, HungDisk, IsolateAny, IsolatePrimary,
-        IsolateWithTarget, Kill, KillMany, Lag, Late, Load, NoRepair, Outage, PowerLoss, Reboot,
-        SlowDisk, SlowLinks, SlowRejoin, Wipe,
-    };
+    use Fault::*;
     use Step::{LongDelay, Reply, ShortDelay, ViewStarted};
     let (faults, steps): (_, &[Step]) = match Aim::for_seed(seed) {
         Aim::Any => {
-            let all = [
-                IsolatePrimary,
-                IsolateAny,
-                Outage,
-                SlowLinks,
-                Drop(&[Commit]),
-                Drop(&[StateChunk]),
-                Drop(&[StateTransferTarget]),
-                Lag,
-                NoRepair,
-                Hole,
-                Late(ENTRIES),
-                Late(&[StartView]),
-                Late(&[RequestStartView]),
-                Late(&[StateChunk, StateTransferTarget]),
-                CrashPrimary,
-                Reboot,
-                SlowRejoin,
-                Wipe,
-                SlowDisk,
-                FullDisk,
-                Damage,
-                PowerLoss,
-                Kill,
-                KillMany,
-                HungDisk,
-            ];
-            let mut faults = vec![(Load, sampler.one_of([30, 90]))];
-            faults.extend(sampler.subset::<_, Vec<_>>(all.map(|fault| (fault, 25)), 35));
+            let mut faults = vec![(Load, sampler.one_of([30, 90])), (Outage, 20)];
+            faults.extend(draw_faults(6, sampler).into_iter().map(|it| (it, 25)));
             (faults, &[ViewStarted, Reply, ShortDelay, LongDelay])
         }
         Aim::DirtyBoot => (
             vec![
                 (Load, 70),
-                (sampler.one_of([Kill, Kill, KillMany]), 60),
+                (Kill, 60),
                 (IsolatePrimary, 15),
-                (sampler.one_of([HungDisk, Outage, Damage, Wipe]), 10),
+                (sampler.one_of([Blackout, Outage, DamageTarget, Wipe]), 10),
             ],
             &[ViewStarted, Reply, LongDelay],
         ),
@@ -126,27 +88,6 @@ pub(super) fn draw_mix(seed: u64, sampler: &mut Sampler) -> FaultMix {
         Aim::SlotContention => (
             vec![(IsolateWithTarget, 80), (SlowDisk, 50), (Reboot, 5)],
             &[ViewStarted],
-        ),
-        Aim::FallingBehind => (
-            vec![
-                (Load, 90),
-                (FullDisk, 50),
-                (NoRepair, 90),
-                (Hole, 30),
-                (Damage, 15),
-                (CrashPrimary, 15),
-            ],
-            &[LongDelay],
-        ),
-        Aim::InterruptedTransfer => (
-            vec![
-                (Load, 70),
-                (Outage, 20),
-                (Late(ENTRIES), 40),
-                (Drop(&[StateChunk]), 60),
-                (Drop(&[StateTransferTarget]), 30),
-            ],
-            &[LongDelay],
         ),
         // Little load, so that repair fills the gaps and not state transfer.
         Aim::StaleStartView => (
@@ -162,7 +103,7 @@ pub(super) fn draw_mix(seed: u64, sampler: &mut Sampler) -> FaultMix {
     };
     FaultMix {
         faults,
-        steps,
+        steps: steps.to_vec(),
         write_percent: 90,
     }
 }

@@ -77,6 +77,15 @@ impl Sampler {
         self.pick(items).expect("the array is not empty")
     }
 
+    /// Draws `count` items, which may repeat.
+    pub(super) fn several<'a, T>(
+        &mut self,
+        of: &'a [T],
+        count: u32,
+    ) -> impl Iterator<Item = &'a T> {
+        (0..count).filter_map(move |_| self.pick(of))
+    }
+
     /// Returns an index, with a probability in proportion to its weight.
     pub(in crate::fuzz) fn weighted(&mut self, weights: &[u32]) -> usize {
         let (drawn, mut sum) = (self.0.below(weights.iter().sum()), 0);

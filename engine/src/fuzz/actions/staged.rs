@@ -1,14 +1,14 @@
-//! The strategies that play a cycle of different rounds: set up a state, then hit each step that
-//! follows from it. Faults drawn independently for every round would rarely come in that order.
+//! The strategies that aim at one class of bug. Each favours a few faults of the general generator, or plays a cycle of
+//! fixed rounds. A cycle is kept only for a disabled rule that the general generator is much slower to find.
 
 use super::fault_mix::Fault::{self, *};
 use super::fault_mix::Step::{self, *};
-use super::fault_mix::{ENTRIES, FaultMix, VOTES};
+use super::fault_mix::{ENTRIES, FaultMix};
+use super::general;
 use super::sampler::Sampler;
 use crate::scenario::Run;
 use crate::vsr::kind::MessageKind::{
-    Commit, DoViewChange, Prepare, PrepareOk, RebuildAnswer, Reply as ClientReply, RequestRebuild,
-    RequestStartView, RequestStateTransfer, StartView, StateChunk,
+    Commit, Prepare, PrepareOk, RequestStateTransfer, StartView, StateChunk,
 };
 
 #[derive(Clone, Copy, Debug)]
@@ -28,74 +28,7 @@ pub(in crate::fuzz) enum Staged {
 /// A round's faults with their chances, the steps that may end it, and its chance of writes.
 type Round = (&'static [(Fault, u32)], &'static [Step], u32);
 
-/// Any step of the target's way back into the cluster.
-const TARGET_STEPS: &[Step] = &[
-    Recovering,
-    Recovering,
-    Recovering,
-    DiskWrite,
-    Overwrite,
-    HeadOnDisk,
-    Checkpoint,
-    ViewStarted,
-];
-
-const WIPE: &[Round] = &[
-    (&[(TargetBackup, 80), (Load, 30)], &[Reply, LongDelay], 80),
-    (
-        &[
-            (WipeTarget, 100),
-            (Unreplicated, 60),
-            (SlowPrimary, 25),
-            (Withhold, 60),
-            (FullDisk, 15),
-            (LateVotes, 10),
-            (Late(&[RebuildAnswer]), 10),
-            (Late(&[StartView]), 10),
-        ],
-        &[HeadOnDisk, HeadOnDisk, Recovering, LongDelay],
-        90,
-    ),
-];
-
-/// A StartView stays in flight while its receiver acks later ops, and arrives during the rebuild.
-const OUTDATE_START_VIEW: &[Round] = &[
-    (
-        &[(TargetBackup, 100), (StaleStartView, 100)],
-        &[LongDelay],
-        0,
-    ),
-    (&[], &[Reply], 100),
-];
-
-/// The log that the target is fetching is replaced, and the target loses power while it follows.
-const REPLACE_LOG: &[Round] = &[
-    (&[(Depose, 100)], &[ViewStarted], 10),
-    (&[(Withhold, 30)], &[Reply], 100),
-    (&[(Withhold, 30)], &[Reply, Overwrite, Recovering], 70),
-    (&[(StopTarget, 30)], &[Overwrite, Overwrite, DiskWrite], 20),
-    (&[(StopTarget, 80)], TARGET_STEPS, 10),
-];
-
-const INTERRUPT_REBUILD: Round = (
-    &[
-        (StopTarget, 25),
-        (Depose, 20),
-        (CrashPrimary, 15),
-        (Blackout, 7),
-        (Wipe, 10),
-        (Lag, 20),
-        (Load, 15),
-        (Late(&[RebuildAnswer, StartView]), 10),
-        (HungDisk, 20),
-        (FullDisk, 10),
-        (WipeTarget, 10),
-    ],
-    TARGET_STEPS,
-    50,
-);
-
-/// A vote outlives the disk of its sender, which is rebuilt and acks in the view that it voted to leave.
+/// A vote outlives the disk of its sender, which is rebuilt and acks in the view that it voted to leave (M51).
 const FORGET_VOTE: &[Round] = &[
     (&[(LoneVote, 100)], &[ViewEntered], 0),
     (&[], &[ShortDelay, LongDelay, LongDelay], 0),
@@ -127,167 +60,24 @@ const BARE_COMMIT: &[Round] = &[
     (&[], &[Reply, ShortDelay], 40),
 ];
 
-/// The primary is gone, so a new view keeps the commit only if the target recovers it or abstains.
-const FAIL_WITNESS: [Round; 5] = [
-    (
-        &[(LosePrimary, 100), (MisdirectHead, 100)],
-        &[LongDelay, Timeout],
-        0,
-    ),
-    (
-        &[(LosePrimary, 100), (DamageTarget, 100)],
-        &[LongDelay, Timeout],
-        0,
-    ),
-    (
-        &[(LosePrimary, 100), (DamageTarget, 100)],
-        &[Recovering, LongDelay],
-        0,
-    ),
-    (
-        &[(LosePrimary, 100), (StopTarget, 80), (Kill, 30)],
-        TARGET_STEPS,
-        0,
-    ),
-    (
-        &[(LosePrimary, 100), (WipeTarget, 50), (Blackout, 50)],
-        TARGET_STEPS,
-        0,
-    ),
+/// The primary is gone, so a new view keeps the commit only if the target recovers it or abstains (M18, M31).
+const FAIL_WITNESS: [&[(Fault, u32)]; 3] = [
+    &[(LosePrimary, 100), (MisdirectHead, 100)],
+    &[(LosePrimary, 100), (DamageTarget, 100)],
+    &[(LosePrimary, 100), (StopTarget, 80), (Kill, 30)],
 ];
 
 const AWAIT_VIEW: Round = (&[(StopTarget, 10)], &[ViewStarted], 10);
 
-const PROMISE: &[Round] = &[
-    (
-        &[(TargetBackup, 70), (Load, 40), (Outage, 15)],
-        &[Reply, LongDelay],
-        80,
-    ),
-    (
-        &[(Lag, 50), (Load, 30), (SlowDisk, 15), (IsolatePrimary, 25)],
-        &[
-            Reply,
-            Reply,
-            Reply,
-            Checkpoint,
-            DiskWrite,
-            Recovering,
-            ViewStarted,
-        ],
-        100,
-    ),
-];
+const FALL_BEHIND: Round = (&[(Load, 100), (Starve, 80)], &[LongDelay], 0);
 
-/// The ways to stop after a promise. The primary often goes too, so that its copy masks nothing.
-const STOPS: [Round; 4] = [
-    (
-        &[(Kill, 70), (KillMany, 40), (IsolatePrimary, 30)],
-        TARGET_STEPS,
-        70,
-    ),
-    (&[(StopTarget, 100), (IsolatePrimary, 50)], TARGET_STEPS, 20),
-    (&[(Blackout, 100)], TARGET_STEPS, 20),
-    (
-        &[(DamageTarget, 100), (IsolatePrimary, 70)],
-        &[ViewStarted, Recovering],
-        20,
-    ),
-];
-
-const INTERRUPT_RECOVERY: Round = (
-    &[
-        (StopTarget, 30),
-        (Kill, 15),
-        (Blackout, 10),
-        (DamageTarget, 10),
-        (IsolatePrimary, 20),
-        (Late(&[StartView]), 15),
-        (NoRepair, 15),
-    ],
-    TARGET_STEPS,
-    50,
-);
-
-/// A deposed primary stops while it overwrites its entry with a committed one, and misses further commits.
-const INTERRUPT_OVERWRITE: &[Round] = &[
-    (
-        &[(TargetPrimary, 100), (IsolatePrimary, 100)],
-        &[ViewStarted],
-        100,
-    ),
-    (&[(IsolateTarget, 100)], &[Reply], 100),
-    (&[], &[Overwrite], 0),
-    (&[(StopTarget, 100), (IsolateTarget, 80)], &[Reply], 100),
-    (&[], &[LongDelay], 0),
-];
-
-/// The power fails before any disk has the newest ops.
-const LOSE_UNWRITTEN: &[Round] = &[
-    (
-        &[(TargetPrimary, 100), (SlowPrimary, 100), (SlowDisks, 100)],
-        &[LongDelay],
-        70,
-    ),
-    (&[(Blackout, 100)], &[ViewStarted], 20),
-    (&[], &[Reply], 100),
-];
-
-const FALL_BEHIND: Round = (
-    &[(Load, 100), (Starve, 80), (Late(ENTRIES), 30)],
-    &[LongDelay],
-    0,
-);
-
-/// The log and the view move on while the target fetches or writes a snapshot.
-const INTERRUPT_TRANSFER: Round = (
-    &[
-        (Load, 70),
-        (Drop(&[StateChunk]), 40),
-        (Late(&[StateChunk]), 15),
-        (SlowDisk, 15),
-        (DiskSpike, 20),
-        (CrashPrimary, 30),
-        (StopTarget, 10),
-    ],
-    &[LongDelay, LongDelay, Recovering, Checkpoint, ViewStarted],
-    30,
-);
-
-const COMPETE: Round = (
-    &[(TargetPrimary, 40), (IsolatePrimary, 95), (DiskSpike, 20)],
-    &[ViewStarted],
-    85,
-);
-
-/// The target keeps its losing entry, while the others commit further ops that no disk has yet.
-const LOSE_WINNER: &[Round] = &[
-    (
-        &[(Starve, 70), (Outage, 30)],
-        &[Reply, ShortDelay, LongDelay],
-        30,
-    ),
-    (&[(Starve, 70), (SlowDisks, 70)], &[Reply], 100),
-    (&[(Starve, 70)], &[Reply, ShortDelay], 70),
-    (
-        &[(Starve, 50), (CrashPrimary, 30), (Uninformed, 10)],
-        &[ViewStarted, ViewStarted, Recovering, Overwrite, LongDelay],
-        10,
-    ),
-    (
-        &[(Blackout, 75), (DamageTarget, 15), (Wipe, 10)],
-        &[ViewStarted],
-        10,
-    ),
-];
-
-/// Every primary is deposed at once, until the first one leads again and gets its old acks.
+/// Every primary is deposed at once, until the first one leads again and gets its old acks (M05).
 const ROTATE: Round = (&[(StaleAcks, 100)], &[ViewStarted], 0);
 
 const HIDDEN: &[(Fault, u32)] = &[(Drop(&[StartView]), 100), (Uninformed, 100)];
 
 /// Only the old primary knows of a commit. The target sees the next view's Prepares, but nobody gets
-/// that view's log before its primary fails too.
+/// that view's log before its primary fails too (M21).
 const HIDE_VIEW: &[Round] = &[
     (
         &[(TargetBackup, 100), (Drop(&[Commit]), 100)],
@@ -310,7 +100,7 @@ const HIDE_VIEW: &[Round] = &[
 ];
 
 /// Only the primary's disk gets the newest ops, and a checkpoint of them that it offers to the target. That disk is then
-/// wiped while the others lose their memory, and the target still needs a snapshot in the view that follows.
+/// wiped while the others lose their memory, and the target still needs a snapshot in the view that follows (M77).
 const LOSE_HISTORY: &[Round] = &[
     (
         &[
@@ -356,7 +146,7 @@ const AFTER_LOSS: Round = (
 );
 
 /// The target fetches an entry that the next view truncates and the one after restores. Its copy, which its log has
-/// dropped, is then the last.
+/// dropped, is then the last (M78).
 const RESTORE_ENTRY: &[Round] = &[
     (&[(TargetLast, 100)], &[Reply], 100),
     (
@@ -382,12 +172,8 @@ const RESTORE_ENTRY: &[Round] = &[
 const FROZEN: Round = (&[(NoLoss, 100)], &[Deadline], 60);
 
 /// Windows of frozen faults, each after what makes the cluster need one of its ways to make progress.
-const WINDOWS: [&[Round]; 5] = [
-    &[
-        (&[(TargetBackup, 70), (Reboot, 20)], &[LongDelay], 50),
-        FROZEN,
-    ],
-    // A retransmission.
+const WINDOWS: [&[Round]; 3] = [
+    // A retransmission (M58).
     &[
         (
             &[(Drop(&[Prepare]), 60), (Drop(&[PrepareOk]), 40)],
@@ -396,13 +182,7 @@ const WINDOWS: [&[Round]; 5] = [
         ),
         FROZEN,
     ],
-    // An abdication.
-    &[(
-        &[(TargetPrimary, 100), (NoLoss, 100), (Deafen, 100)],
-        &[Deadline],
-        100,
-    )],
-    // Repair from a backup whose disk has lost the entry.
+    // Repair from a backup whose disk has lost the entry (M55).
     &[
         (&[(TargetBackup, 100), (IsolateTarget, 100)], &[Reply], 100),
         (&[(IsolateTarget, 100)], &[LongDelay], 50),
@@ -412,7 +192,7 @@ const WINDOWS: [&[Round]; 5] = [
             0,
         ),
     ],
-    // The old primary's ack of an op that it alone knows to be committed, and has in a checkpoint.
+    // The old primary's ack of an op that it alone knows to be committed, and has in a checkpoint (M54).
     &[
         (
             &[
@@ -432,144 +212,56 @@ const WINDOWS: [&[Round]; 5] = [
     ],
 ];
 
-/// A view must start although its timeout is too short without the backoff.
+/// A view must start although its timeout is too short without the backoff (M35).
 const BACK_OFF: &[Round] = &[(&[(NoLoss, 100), (LosePrimary, 100)], &[Deadline], 100)];
 
-/// Checkpoints overtake the target's state transfer.
+/// Checkpoints overtake the target's state transfer (M42).
 const OUTRUN_TRANSFER: Round = (&[(FullLoad, 100)], &[LongDelay], 0);
-
-const LASTING: [Fault; 14] = [
-    IsolatePrimary,
-    IsolateAny,
-    Deafen,
-    Deafen,
-    CutLink,
-    CrashPrimary,
-    Blackout,
-    HungDisk,
-    FullDisk,
-    Outage,
-    WipeTarget,
-    DamageTarget,
-    Reboot,
-    Load,
-];
-
-/// Faults of which some runs add a few to every round, to reach what no cycle was written for.
-const NOISE: [Fault; 28] = [
-    IsolateAny,
-    Deafen,
-    CutLink,
-    Drop(&[Commit]),
-    Drop(&[StartView]),
-    Drop(&[PrepareOk]),
-    Drop(&[ClientReply]),
-    Drop(&[DoViewChange]),
-    Drop(&[StateChunk]),
-    Drop(&[RequestRebuild]),
-    Late(ENTRIES),
-    Late(VOTES),
-    Late(&[Prepare, Commit]),
-    Late(&[StartView]),
-    Late(&[RequestStartView]),
-    LateAcks,
-    LateVotes,
-    Uninformed,
-    Hole,
-    SlowLinks,
-    Load,
-    Reboot,
-    Kill,
-    Wipe,
-    Damage,
-    HungDisk,
-    FullDisk,
-    Misconfigure,
-];
 
 impl Staged {
     /// Draws the rounds of a whole run.
     pub(super) fn draw_rounds(self, run: &Run, sampler: &mut Sampler) -> Vec<FaultMix> {
-        let share = sampler.one_of([0, 0, 5, 15]);
-        let noise: Vec<_> = sampler.subset(NOISE.map(|fault| (fault, 20)), share);
-        let mut mixes = Vec::new();
-        for _ in 0..sampler.one_of([1, 1, 2, 4]) {
-            for (faults, steps, write_percent) in self.draw_cycle(run, sampler) {
-                let mut faults = [faults, &noise].concat();
-                if matches!(steps, [Deadline]) {
-                    let lasting =
-                        (0..sampler.one_of([0, 0, 0, 1, 2])).map(|_| sampler.one_of(LASTING));
-                    faults.extend(lasting.map(|fault| (fault, 100)));
-                }
-                mixes.push(FaultMix {
-                    faults,
-                    steps,
-                    write_percent,
-                });
-            }
+        let favoured: &[Fault] = match self {
+            Self::Rebuild => &[WipeTarget, WipeTarget, Withhold, Depose, StopTarget],
+            Self::Reboot => &[StopTarget, Kill, Blackout, DamageTarget, IsolatePrimary],
+            Self::CompetingLogs => &[IsolatePrimary, CutPrimary, Starve, SlowDisks, Blackout],
+            Self::Outage | Self::LateMessages => &[],
+        };
+        if !favoured.is_empty() && sampler.percent(50) {
+            return general::draw_rounds(run, favoured, false, sampler);
         }
-        mixes
+        let noise = general::draw_faults(sampler.one_of([0, 0, 2, 4]), sampler);
+        let rounds = (0..sampler.one_of([1, 1, 2, 4])).flat_map(|_| self.draw_cycle(run, sampler));
+        let mixes = rounds.map(|(faults, steps, write_percent)| {
+            let mut faults = faults.to_vec();
+            faults.extend(noise.iter().map(|&it| (it, 20)));
+            FaultMix {
+                faults,
+                steps: steps.to_vec(),
+                write_percent,
+            }
+        });
+        mixes.collect()
     }
 
     fn draw_cycle(self, run: &Run, sampler: &mut Sampler) -> Vec<Round> {
-        let repeats = sampler.uniform(2..=5) as usize;
         match self {
-            Self::Rebuild => match sampler.uniform(0..=8) {
-                0 => FORGET_VOTE.to_vec(),
-                8 => RESTORE_ENTRY.to_vec(),
-                7 => [
-                    OUTDATE_START_VIEW,
-                    &WIPE[1..],
-                    &[INTERRUPT_REBUILD; 5][..repeats],
-                ]
-                .concat(),
-                1..=3 => [WIPE, &[INTERRUPT_REBUILD; 5][..repeats]].concat(),
-                _ => [WIPE, REPLACE_LOG].concat(),
-            },
-            Self::Reboot if sampler.percent(50) => {
-                let ending = [sampler.one_of(FAIL_WITNESS), AWAIT_VIEW, AWAIT_VIEW];
+            Self::Rebuild => sampler.one_of([FORGET_VOTE, RESTORE_ENTRY]).to_vec(),
+            Self::Reboot => {
+                let failure: Round = (sampler.one_of(FAIL_WITNESS), &[LongDelay, Timeout], 0);
+                let ending = [failure, AWAIT_VIEW, AWAIT_VIEW];
                 [sampler.one_of(BEFORE_WITNESS), BARE_COMMIT, &ending].concat()
             }
-            Self::Reboot if sampler.percent(20) => {
-                let aim: Round = (&[(TargetSuccessor, 70)], &[ShortDelay], 0);
-                [
-                    &[aim],
-                    &[FALL_BEHIND; 5][..repeats],
-                    &[INTERRUPT_TRANSFER; 8],
-                ]
-                .concat()
-            }
-            Self::Reboot => {
-                let stop = [sampler.one_of(STOPS)];
-                [PROMISE, &stop, &[INTERRUPT_RECOVERY; 5][2..repeats]].concat()
-            }
-            Self::CompetingLogs => match sampler.uniform(0..=8) {
-                0 => vec![ROTATE; 16],
-                1 => HIDE_VIEW.to_vec(),
-                2 | 3 => [&[COMPETE; 5][..repeats], &REPLACE_LOG[1..]].concat(),
-                4 => LOSE_UNWRITTEN.to_vec(),
-                5 => INTERRUPT_OVERWRITE.to_vec(),
-                _ => [&[COMPETE; 5][..repeats], LOSE_WINNER].concat(),
-            },
+            Self::CompetingLogs => sampler.one_of([&[ROTATE; 16], HIDE_VIEW]).to_vec(),
             Self::Outage if run.knobs.view_change_wait_ticks < run.knobs.heartbeat_ticks => {
                 BACK_OFF.to_vec()
             }
             Self::Outage if run.knobs.state_chunk_bytes < 64 => {
                 [&[FALL_BEHIND; 3][..], &[OUTRUN_TRANSFER; 10], &[FROZEN]].concat()
             }
-            Self::Outage if sampler.percent(80) => sampler.one_of(WINDOWS).to_vec(),
-            Self::Outage => {
-                let mut burst = Self::LateMessages.draw_cycle(run, sampler);
-                burst.truncate(sampler.uniform(2..=8) as usize);
-                [&burst[..], &[FROZEN]].concat()
-            }
-            Self::LateMessages => match sampler.uniform(0..=9) {
-                0..=4 => LOSE_HISTORY.to_vec(),
-                5 => RESTORE_ENTRY.to_vec(),
-                _ => sampler
-                    .one_of([Self::Rebuild, Self::Reboot, Self::CompetingLogs])
-                    .draw_cycle(run, sampler),
-            },
+            Self::Outage => sampler.one_of(WINDOWS).to_vec(),
+            Self::LateMessages if sampler.percent(20) => RESTORE_ENTRY.to_vec(),
+            Self::LateMessages => LOSE_HISTORY.to_vec(),
         }
     }
 }

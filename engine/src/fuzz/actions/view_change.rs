@@ -3,12 +3,13 @@
 //! Log-selection bugs need several views in a row that compete for one op. Steady load settles that op at once, and
 //! faults at random times rarely hit the few ticks between a vote and the start of a view.
 
-use super::fault_mix::{Fault, FaultMix, Step, VOTES};
+use super::fault_mix::{Fault, FaultMix, Step};
+use super::general::draw_faults;
 use super::random::shorten_timeouts;
 use super::sampler::Sampler;
 use crate::ids::CLIENTS_MAX;
 use crate::scenario::Run;
-use crate::vsr::kind::MessageKind::{Commit, PrepareOk, StartView};
+use crate::vsr::kind::MessageKind::StartView;
 
 pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
     run.cluster.replicas = sampler.one_of([3, 3, 3, 4, 5, 5]);
@@ -22,45 +23,14 @@ pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
 }
 
 pub(super) fn draw_mix(sampler: &mut Sampler) -> FaultMix {
-    use Fault::{
-        CrashPrimary, DiskSpike, Drop, IsolateAny, IsolatePrimary, Lag, LateAcks, LateVotes,
-        Misconfigure, Reboot, Uninformed, Wipe,
-    };
+    use Fault::{CrashPrimary, Drop, IsolatePrimary, Reboot, Uninformed};
     use Step::{Reply, ShortDelay, ViewEntered, ViewStarted};
-    let any = [
-        IsolatePrimary,
-        IsolateAny,
-        Drop(&[StartView]),
-        Drop(&[Commit]),
-        Lag,
-        Drop(&[PrepareOk]),
-        Drop(VOTES),
-        Uninformed,
-        CrashPrimary,
-        Reboot,
-        Wipe,
-        DiskSpike,
-        Misconfigure,
-        LateAcks,
-        LateVotes,
-    ];
-    let any = sampler.subset(any.map(|fault| (fault, 40)), 30);
+    let mut any = vec![(IsolatePrimary, 40)];
+    any.extend(draw_faults(4, sampler).into_iter().map(|it| (it, 40)));
     let (faults, steps): (_, &[Step]) = sampler.one_of([
         (any, &[ViewEntered, ViewStarted, Reply, ShortDelay][..]),
         // Successive primaries prepare competing entries.
         (vec![(IsolatePrimary, 85), (Reboot, 10)], &[ViewStarted]),
-        // Acks arrive several views late.
-        (vec![(IsolatePrimary, 100), (LateAcks, 50)], &[ViewStarted]),
-        // A view change vote arrives after its sender's disk was wiped.
-        (
-            vec![
-                (Drop(&[Commit]), 30),
-                (Lag, 50),
-                (Wipe, 30),
-                (LateVotes, 25),
-            ],
-            &[ViewEntered, Reply],
-        ),
         // Only some replicas learn that a view has started.
         (
             vec![
@@ -71,17 +41,12 @@ pub(super) fn draw_mix(sampler: &mut Sampler) -> FaultMix {
             ],
             &[ViewStarted, ViewStarted, Reply],
         ),
-        // A crash hits writes that completed out of order.
-        (
-            vec![(DiskSpike, 50), (Lag, 50), (CrashPrimary, 25), (Reboot, 35)],
-            &[Reply],
-        ),
     ]);
     let awaits_replies = steps.iter().any(|step| matches!(step, Reply));
     let write_percent = sampler.one_of(if awaits_replies { [50, 80] } else { [10, 60] });
     FaultMix {
         faults,
-        steps,
+        steps: steps.to_vec(),
         write_percent,
     }
 }

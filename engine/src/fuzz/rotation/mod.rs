@@ -118,20 +118,29 @@ static LATE_MESSAGES: SweepStrategy = SweepStrategy {
     source: Source::Staged(Staged::LateMessages),
 };
 
-/// Adds spares and changes of members to the run of one of the others, whose limits and faults it keeps.
+static GENERAL: SweepStrategy = SweepStrategy {
+    name: "general",
+    weight: 50,
+    ticks: 20_000,
+    packets: 8_000,
+    configure: settings::general,
+    source: Source::General,
+};
+
+/// The general generator, with spares and an operator.
 static MEMBERS: SweepStrategy = SweepStrategy {
     name: "members",
-    weight: 20,
-    ticks: 0,
-    packets: 0,
-    configure: settings::staged,
-    source: Source::None,
+    weight: 45,
+    packets: 12_000,
+    ..GENERAL
 };
 
 impl SweepStrategy {
     /// Every strategy of `sweep --all`.
     pub fn all() -> impl Iterator<Item = &'static Self> {
-        STRATEGIES.iter().chain([&LATE_MESSAGES, &MEMBERS])
+        STRATEGIES
+            .iter()
+            .chain([&LATE_MESSAGES, &MEMBERS, &GENERAL])
     }
 
     /// The strategy that a seed belongs to.
@@ -145,35 +154,33 @@ impl SweepStrategy {
     /// Draws a seed's run. If the number of replicas is given, the quorums are drawn to fit it.
     #[must_use]
     pub fn plan(&'static self, seed: u64, replicas: Option<u8>) -> Plan {
-        if std::ptr::eq(self, &MEMBERS) {
-            // The plan's own sampler would repeat its first draws here.
-            let sampler = &mut Sampler::for_plan(!seed);
-            let others = Vec::from_iter(Self::all().filter(|it| it.name != self.name));
-            let weights = Vec::from_iter(others.iter().map(|it| it.weight));
-            let mut plan = others[sampler.weighted(&weights)].plan(seed, replicas);
-            add_spares(&mut plan.run, replicas.is_some(), sampler);
-            (plan.strategy, plan.pacing.changes_members) = (self, true);
-            return plan;
-        }
         let sampler = &mut Sampler::for_plan(seed);
         let mut pacing = Pacing {
             packets_max: Some(self.packets * sampler.one_of([1, 1, 2, 8]) / 2),
             ends_idle: sampler.percent(50),
             aims_at_metadata: true,
+            changes_members: std::ptr::eq(self, &MEMBERS),
             ..Pacing::default()
         };
         let heals = sampler.percent(50);
         let mut run = (self.configure)(seed);
-        settings::vary(&mut run, replicas, sampler);
+        // Independent faults meet on one replica far more often in a small cluster.
+        let resize_percent = if matches!(self.source, Source::General) {
+            15
+        } else {
+            50
+        };
+        settings::vary(&mut run, replicas, resize_percent, sampler);
+        if pacing.changes_members {
+            add_spares(&mut run, replicas.is_some(), sampler);
+        }
         pacing.has_late_messages = match self.source {
             Source::Staged(Staged::LateMessages) => true,
-            // Each delivery would end the window in which the faults are frozen.
-            Source::Staged(Staged::Outage) => false,
+            Source::General => sampler.percent(2 * LATE_MESSAGES_PERCENT),
             _ => sampler.percent(LATE_MESSAGES_PERCENT),
         };
         Plan {
             strategy: self,
-            faults: self,
             run,
             heals,
             pacing,
@@ -185,8 +192,6 @@ impl SweepStrategy {
 #[derive(Clone, Debug)]
 pub struct Plan {
     pub strategy: &'static SweepStrategy,
-    /// The strategy whose limits and faults the run has.
-    faults: &'static SweepStrategy,
     pub run: Run,
     /// Whether every fault is healed before the quiesce phase, so that all replicas must converge.
     heals: bool,
@@ -198,7 +203,7 @@ impl Plan {
     #[must_use]
     pub fn phases(&self) -> FuzzOptions {
         FuzzOptions {
-            ticks: self.faults.ticks,
+            ticks: self.strategy.ticks,
             settle: true,
             heal: self.heals,
             ..FuzzOptions::default()
@@ -206,6 +211,6 @@ impl Plan {
     }
 
     pub(super) fn source(&self) -> Source {
-        self.faults.source
+        self.strategy.source
     }
 }

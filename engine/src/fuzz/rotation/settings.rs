@@ -2,7 +2,7 @@
 //! each group of settings is drawn again by chance, independently of the strategy and of the others.
 
 use crate::deployment::{Latencies, Placement, Region};
-use crate::fuzz::actions::{Sampler, Strategy};
+use crate::fuzz::actions::{Sampler, Strategy, draw_load};
 use crate::scenario::{MILLION, Plane, Profile, Run, Setting, Values};
 use crate::vsr::io::Durability;
 use crate::vsr::knobs::SLOTS_PER_PIPELINE;
@@ -67,6 +67,22 @@ pub(super) fn staged(seed: u64) -> Run {
     run
 }
 
+/// Any load on any pipeline, whatever the faults are.
+pub(super) fn general(seed: u64) -> Run {
+    let mut run = staged(seed);
+    let sampler = &mut Sampler::for_settings(!seed);
+    run.cluster.replicas = sampler.one_of([2, 3, 3, 3, 3, 3, 4, 5]);
+    run.cluster.clients = sampler.one_of([1, 2, 3, 4, 8]);
+    run.knobs.vote_expiry_ticks = 30;
+    run.workload.load_per_million = draw_load(sampler);
+    run.workload.retry_ticks = sampler.one_of([15, 30, 30, 150]);
+    run.workload.durability = sampler.one_of([Durability::Persisted, Durability::Replicated]);
+    run.knobs.journal_slots = sampler.one_of([16, 16, 32]);
+    run.knobs.pipeline_max = sampler.one_of([1, 2, 4, 5]);
+    run.knobs.state_chunk_bytes = sampler.one_of([256, 4_096, 4_096]);
+    run
+}
+
 pub(super) fn competing_logs(seed: u64) -> Run {
     let mut run = staged(seed);
     // A retry would commit the request before two views can compete for its op.
@@ -127,9 +143,15 @@ const DRAWS: [(u32, Draw); 10] = [
     (15, draw_host),
 ];
 
-pub(super) fn vary(run: &mut Run, replicas: Option<u8>, sampler: &mut Sampler) {
+/// `resize_percent` is the chance of a cluster of any size.
+pub(super) fn vary(
+    run: &mut Run,
+    replicas: Option<u8>,
+    resize_percent: u32,
+    sampler: &mut Sampler,
+) {
     let size = (1..).nth(sampler.weighted(&SIZE_WEIGHTS));
-    if let Some(size) = replicas.or(size.filter(|_| sampler.percent(50))) {
+    if let Some(size) = replicas.or(size.filter(|_| sampler.percent(resize_percent))) {
         run.cluster.replicas = size;
         let survivors = &mut run.faults.min_survivors;
         *survivors = survivors.map(|it| it.min(size));

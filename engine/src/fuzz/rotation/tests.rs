@@ -124,6 +124,35 @@ fn soak_late_messages_find_a_snapshot_of_lost_history() {
 }
 
 #[test]
+fn the_general_generator_finds_bugs_of_every_kind() {
+    for mutation in ["M06", "M22", "M29", "M38", "M60"] {
+        assert_finds("general", mutation, 500);
+    }
+}
+
+#[test]
+fn the_operator_changes_members_and_partitions_and_wipes_retired_machines() {
+    let wipes_a_removed_member = |seed| {
+        let (plan, run) = fuzzed(&RunFlags::default(), &MEMBERS, seed);
+        let (sim, count) = (run.simulation(), plan.run.cluster.replicas);
+        assert!(!sim.verdict().kind.is_failure(), "{}", sim.link());
+        let removed = plan
+            .run
+            .first_view()
+            .members(count)
+            .without(sim.simulator().needed_machines());
+        let verbs = Vec::from_iter(sim.run().acts.iter().map(|it| it.action.verb));
+        let mut last = verbs
+            .iter()
+            .rev()
+            .take_while(|it| !matches!(it, Verb::Members(_)));
+        last.any(|it| matches!(it, Verb::Wipe(machine) if removed.contains(*machine)))
+            && verbs.iter().any(|it| matches!(it, Verb::Create(_)))
+    };
+    assert!((1..=100).any(wipes_a_removed_member));
+}
+
+#[test]
 fn each_staged_strategy_finds_a_bug_of_its_kind() {
     for (name, mutation) in [
         ("rebuild", "M13"),

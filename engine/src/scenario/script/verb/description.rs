@@ -112,6 +112,17 @@ impl Verb {
         found
     }
 
+    /// Whether it begins a lasting fault or damages stored data.
+    pub(crate) fn is_fault(self) -> bool {
+        matches!(self.effect(), Effect::Opens(_) | Effect::Damages)
+    }
+
+    /// Whether a row of the verb table is a fault, as its first example shows.
+    pub(crate) fn is_fault_row(row: usize) -> bool {
+        crate::scenario::Action::from_text(super::table::USAGES[row].examples[0])
+            .is_ok_and(|it| it.verb.is_fault())
+    }
+
     /// The replica whose process, disk or clock the verb acts on.
     pub(crate) fn victim(mut self) -> Option<ReplicaId> {
         let mut found = None;
