@@ -172,6 +172,15 @@ fn a_delayed_answer_to_a_withdrawn_request_does_not_make_a_dead_machine_ready() 
 }
 
 #[test]
+fn a_survey_outlasts_timeouts_that_are_shorter_than_its_round_trips() {
+    let mut sim = simulation_from_url(
+        "v=1&members=0&regions=3&region-latency=25&heartbeat=7&heartbeat-wait=20&view-change-wait=25&probe=13\
+        &act=10.members.12",
+    );
+    assert!(sim.run_until(3_000, |it| it.simulator().cluster.is_reconfigured()));
+}
+
+#[test]
 fn refusals_say_why() {
     let mut sim = simulation_from_url(
         "v=1&replicas=5&members=012&replication-quorum=2&view-change-quorum=2\

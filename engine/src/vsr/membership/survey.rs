@@ -16,6 +16,8 @@ use crate::vsr::timeout::Timer;
 const WRITES_PER_TIMEOUT: u32 = 16;
 /// A write that takes no longer than this is quick, however short that timeout is.
 const QUICK_WRITE_TICKS: u32 = 20;
+/// A round may grow to this length however short the timeouts are, so that three hops between regions fit.
+const LONG_ROUND_TICKS: u32 = 200;
 /// After a slow write, this many must be quick. A slow disk would otherwise pass by chance.
 const QUICK_WRITES_MIN: u8 = 2;
 
@@ -121,7 +123,7 @@ impl Replica {
                 return;
             }
             let ticks_max = self.knobs.heartbeat_wait_ticks + self.knobs.view_change_wait_ticks;
-            let doubles = survey.is_round_too_short && ticks < ticks_max;
+            let doubles = survey.is_round_too_short && ticks < ticks_max.max(LONG_ROUND_TICKS);
             next = Survey {
                 began_at: survey.began_at,
                 rounds: survey.rounds + 1,
