@@ -104,6 +104,11 @@ impl Configurations {
         later.next().map(|it| it.handover)
     }
 
+    /// Whether a replica's log may end with a handover.
+    pub(super) fn is_sealed(&self, member: &MemberView) -> bool {
+        self.end_of(member.view).is_some() || self.proposed.iter().any(|it| it.op == member.head)
+    }
+
     /// Whether a primary cannot rule out that its configuration has ended: it has, or the primary has inherited a handover
     /// without hearing from every member.
     pub(super) fn may_have_ended(&self, primary: &MemberView, sizes: Sizes) -> bool {
