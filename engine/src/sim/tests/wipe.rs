@@ -398,9 +398,11 @@ fn rebuilt_replica_votes_only_once_the_end_of_its_rebuild_is_durable() {
 #[test]
 fn a_late_request_that_overtakes_the_start_view_does_not_depose_a_rebuilt_primary() {
     let script = "0.warm.1_a0.crash.1_a0.wipe.1_a0.delay.1to02.500_a0.restart.1_a30.delay.1to02.0\
-        _a300.hold.1to02.RequestRebuild-StartView_a300.step-down.0_a0.filter.1to02.StartView\
-        _when-r1-primary.release.1to02_a20.heal";
-    for seed in 1..=10 {
+        _a300.hold.1to02.RequestRebuild-StartView_a300.step-down.0";
+    let filters = ["StartView", "StartView-DoViewChange"];
+    for (seed, dropped) in (1..=20).zip(filters.iter().cycle()) {
+        let script =
+            format!("{script}_a0.filter.1to02.{dropped}_when-r1-primary.release.1to02_a20.heal");
         let sim = simulate_to_convergence(&format!("v=1&seed={seed}&load=0&do={script}"), 1_500);
         assert_eq!(sim.story_done(), sim.run().story.actions().len());
         assert_eq!(sim.primary(), Some(ReplicaId(1)), "seed {seed}");

@@ -98,6 +98,7 @@ impl Rebuild {
             Message::Prepare { .. }
             | Message::PrepareOk { .. }
             | Message::Commit { .. }
+            | Message::Ping { .. }
             | Message::StartViewChange
             | Message::StartView(_) => true,
             _ => false,
