@@ -296,18 +296,15 @@ impl Quiesce {
         if let Err(reason) = check_converged(&cluster.view(), group, &core, &config) {
             return Some(reason);
         }
+        let has_followed = |&group: &GroupId| {
+            let entered = cluster.entered(group, voters);
+            core.iter().any(|&it| entered.contains(it))
+        };
         // The metadata group must reach the operator's configuration, and the others the one that it has converged in.
         let wanted = match group {
             _ if !cluster.has_membership() => voters.view,
-            // It waits for a topic partition that is behind, which is then the group that has not converged.
-            GROUP_METADATA
-                if cluster
-                    .groups
-                    .iter()
-                    .any(|&it| cluster.voters(it).view < voters.view) =>
-            {
-                voters.view
-            }
+            // It waits for a topic partition that is behind, whose stall then needs a proof.
+            GROUP_METADATA if !cluster.groups.iter().all(has_followed) => voters.view,
             GROUP_METADATA => cluster.wanted_view().unwrap_or(voters.view),
             _ if self
                 .unconverged_in(cluster, clients, GROUP_METADATA)

@@ -181,6 +181,16 @@ fn a_survey_outlasts_timeouts_that_are_shorter_than_its_round_trips() {
 }
 
 #[test]
+fn a_change_may_wait_for_a_topic_partition_whose_handover_only_a_dead_machine_has_executed() {
+    for seed in 1..=10 {
+        play(
+            &format!("seed={seed}&replicas=6&members=012&durability=replicated&load=0"),
+            "0.warm.1_a0.crash.1_a0.members.345_when-config-2.crash.0_a0.crash.2_a1.members.124",
+        );
+    }
+}
+
+#[test]
 fn refusals_say_why() {
     let mut sim = simulation_from_url(
         "v=1&replicas=5&members=012&replication-quorum=2&view-change-quorum=2\
