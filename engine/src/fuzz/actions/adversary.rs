@@ -399,17 +399,23 @@ impl Adversary {
             }
             Fault::StaleAcks if primary != target => self.cut(links_from(&[primary], count), 1),
             Fault::StaleAcks => {
-                let size = quorums.replication;
-                let mut ackers = vec![primary];
-                ackers.extend((2..size).map(|_| any_of(members, sampler)));
-                let (out, back) = (links_from(&ackers, count), links_to(primary, count));
+                let (backups, size) = (
+                    bystanders().collect(),
+                    quorums.replication.saturating_sub(2),
+                );
+                let ackers = operator::draw_among(backups, size, sampler).with(primary);
+                let (out, back) = (
+                    links_from(&Vec::from_iter(ackers.iter()), count),
+                    links_to(primary, count),
+                );
                 self.schedule(0, Verb::Mute(out));
                 self.undo_after(1, Verb::Join(out));
-                // By now the primary has prepared this round's write, and no backup has acked it.
-                self.schedule(3, Verb::Release(back));
-                if sampler.percent(50) {
-                    let acks = KindSet::from_iter([MessageKind::PrepareOk]);
-                    self.schedule(4, Verb::Hold(back, acks, None));
+                self.schedule(
+                    0,
+                    Verb::Hold(back, KindSet::from_iter([MessageKind::PrepareOk]), None),
+                );
+                if view.count() / u32::from(members.len()) % 2 == 1 {
+                    self.schedule(SHORT_DELAY_TICKS, Verb::Release(back));
                 }
             }
             Fault::MisdirectHead => {

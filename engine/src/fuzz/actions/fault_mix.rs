@@ -80,8 +80,8 @@ pub(super) enum Fault {
     StaleStartView,
     /// Make a backup the target, and let it alone enter the next view. [`Self::LateVotes`] delivers its votes.
     LoneVote,
-    /// Depose the primary. If it is the target, it first gets acks, but too few to commit. They may be
-    /// held until it leads again.
+    /// Depose the primary. If it is the target, it first gets acks, but too few to commit. Every other
+    /// time, they are held until it leads again.
     StaleAcks,
     /// Restart the target with its newest entry in the wrong slot, so that the replaced one is back.
     MisdirectHead,

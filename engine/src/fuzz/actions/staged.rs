@@ -7,6 +7,7 @@ use super::fault_mix::{ENTRIES, FaultMix};
 use super::general;
 use super::sampler::Sampler;
 use crate::scenario::Run;
+use crate::vsr::io::Durability::Replicated;
 use crate::vsr::kind::MessageKind::{
     Commit, Prepare, PrepareOk, RequestStateTransfer, StartView, StateChunk,
 };
@@ -151,7 +152,7 @@ const RESTORE_ENTRY: &[Round] = &[
     (&[(TargetLast, 100)], &[Reply], 100),
     (
         &[
-            (WipeTarget, 70),
+            (WipeTarget, 100),
             (Unreplicated, 100),
             (Prolong(3), 100),
             (Withhold, 100),
@@ -245,14 +246,18 @@ impl Staged {
     }
 
     fn draw_cycle(self, run: &Run, sampler: &mut Sampler) -> Vec<Round> {
+        let can_restore = run.cluster.replicas > 4 && run.workload.durability == Replicated;
         match self {
-            Self::Rebuild => sampler.one_of([FORGET_VOTE, RESTORE_ENTRY]).to_vec(),
+            Self::Rebuild | Self::LateMessages if can_restore && sampler.percent(80) => {
+                RESTORE_ENTRY.to_vec()
+            }
+            Self::Rebuild => FORGET_VOTE.to_vec(),
             Self::Reboot => {
                 let failure: Round = (sampler.one_of(FAIL_WITNESS), &[LongDelay, Timeout], 0);
                 let ending = [failure, AWAIT_VIEW, AWAIT_VIEW];
                 [sampler.one_of(BEFORE_WITNESS), BARE_COMMIT, &ending].concat()
             }
-            Self::CompetingLogs => sampler.one_of([&[ROTATE; 16], HIDE_VIEW]).to_vec(),
+            Self::CompetingLogs => sampler.one_of([&[ROTATE; 12], HIDE_VIEW]).to_vec(),
             Self::Outage if run.knobs.view_change_wait_ticks < run.knobs.heartbeat_ticks => {
                 BACK_OFF.to_vec()
             }
@@ -260,7 +265,7 @@ impl Staged {
                 [&[FALL_BEHIND; 3][..], &[OUTRUN_TRANSFER; 10], &[FROZEN]].concat()
             }
             Self::Outage => sampler.one_of(WINDOWS).to_vec(),
-            Self::LateMessages if sampler.percent(20) => RESTORE_ENTRY.to_vec(),
+
             Self::LateMessages => LOSE_HISTORY.to_vec(),
         }
     }

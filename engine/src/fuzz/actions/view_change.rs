@@ -9,7 +9,6 @@ use super::random::shorten_timeouts;
 use super::sampler::Sampler;
 use crate::ids::CLIENTS_MAX;
 use crate::scenario::Run;
-use crate::vsr::kind::MessageKind::StartView;
 
 pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
     run.cluster.replicas = sampler.one_of([3, 3, 3, 4, 5, 5]);
@@ -23,7 +22,7 @@ pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {
 }
 
 pub(super) fn draw_mix(sampler: &mut Sampler) -> FaultMix {
-    use Fault::{CrashPrimary, Drop, IsolatePrimary, Reboot, Uninformed};
+    use Fault::{IsolatePrimary, Reboot};
     use Step::{Reply, ShortDelay, ViewEntered, ViewStarted};
     let mut any = vec![(IsolatePrimary, 40)];
     any.extend(draw_faults(4, sampler).into_iter().map(|it| (it, 40)));
@@ -31,16 +30,6 @@ pub(super) fn draw_mix(sampler: &mut Sampler) -> FaultMix {
         (any, &[ViewEntered, ViewStarted, Reply, ShortDelay][..]),
         // Successive primaries prepare competing entries.
         (vec![(IsolatePrimary, 85), (Reboot, 10)], &[ViewStarted]),
-        // Only some replicas learn that a view has started.
-        (
-            vec![
-                (Drop(&[StartView]), 60),
-                (Uninformed, 55),
-                (CrashPrimary, 35),
-                (Reboot, 35),
-            ],
-            &[ViewStarted, ViewStarted, Reply],
-        ),
     ]);
     let awaits_replies = steps.iter().any(|step| matches!(step, Reply));
     let write_percent = sampler.one_of(if awaits_replies { [50, 80] } else { [10, 60] });

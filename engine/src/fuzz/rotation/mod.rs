@@ -37,7 +37,7 @@ pub struct SweepStrategy {
 pub static STRATEGIES: [SweepStrategy; 9] = [
     SweepStrategy {
         name: "swarm",
-        weight: 5,
+        weight: 3,
         ticks: 10_000,
         packets: 8_000,
         configure: settings::swarm,
@@ -53,7 +53,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "view-change",
-        weight: 12,
+        weight: 8,
         ticks: 1_000,
         packets: 4_000,
         configure: |seed| Strategy::ViewChange.initial_run(seed),
@@ -61,7 +61,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "recovery",
-        weight: 15,
+        weight: 10,
         ticks: 600,
         packets: 4_000,
         configure: |seed| Strategy::Recovery.initial_run(seed),
@@ -93,7 +93,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "competing-logs",
-        weight: 16,
+        weight: 18,
         ticks: 5_000,
         packets: 4_000,
         configure: settings::competing_logs,
@@ -101,7 +101,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
     },
     SweepStrategy {
         name: "outage",
-        weight: 14,
+        weight: 20,
         ticks: 20_000,
         packets: 12_000,
         configure: settings::outage,

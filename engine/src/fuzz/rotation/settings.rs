@@ -85,6 +85,8 @@ pub(super) fn general(seed: u64) -> Run {
 
 pub(super) fn competing_logs(seed: u64) -> Run {
     let mut run = staged(seed);
+    // With fewer replicas, any entry that a backup has acked is committed.
+    run.cluster.replicas = 5;
     // A retry would commit the request before two views can compete for its op.
     run.workload.retry_ticks = 400;
     run

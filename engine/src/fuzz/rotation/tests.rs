@@ -161,6 +161,8 @@ fn each_staged_strategy_finds_a_bug_of_its_kind() {
         ("outage", "M37"),
         ("late-messages", "M78"),
         ("late-messages", "M79"),
+        ("competing-logs", "M05"),
+        ("members", "M87"),
     ] {
         assert_finds(name, mutation, 500);
     }

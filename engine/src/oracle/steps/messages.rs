@@ -3,14 +3,21 @@
 use super::{Checked, require};
 use crate::ids::Op;
 use crate::oracle::invariant::Invariant::{
-    Durability, DurableAcks, MonotonicViews, OneLogPerView, SafeTruncation, StablePrimary,
-    StorageConsistency,
+    BoundedQueues, Durability, DurableAcks, MonotonicViews, OneLogPerView, SafeTruncation,
+    StablePrimary, StorageConsistency,
 };
-use crate::vsr::io::Status;
+use crate::vsr::io::{Effect, Status};
 use crate::vsr::message::{DoViewChange, Message as M, Vote};
 use crate::vsr::step::ReplicaStep;
 
 pub(super) fn check(step: &ReplicaStep) -> Checked {
+    let is_to_itself =
+        |it: &Effect| matches!(it, Effect::SendReplica { to, .. } if *to == step.id());
+    require(
+        !step.effects.iter().any(is_to_itself),
+        BoundedQueues,
+        "sent a message to itself",
+    )?;
     // If the step went on to another view, the state that the message describes is gone.
     let mut current = step.sent().filter(|it| it.0 == step.after.view);
     current.try_for_each(|(_, message)| check_message(step, message))

@@ -2,9 +2,10 @@
 //! line up that turn it into a lost write, so this is where a fuzzer finds most bugs.
 //!
 //! The checks read the input, the effects and the replica's memory, and call none of its guards. Like those in
-//! `prerequisites/`, they apply only with every rule enabled, quorums that intersect, and faults within the fault atlas.
+//! `prerequisites/`, they need quorums that intersect and faults within the fault atlas, and most need every rule enabled.
 
 mod gate;
+mod handover;
 mod messages;
 mod queue;
 mod rebuild;
@@ -38,6 +39,7 @@ fn require(holds: bool, invariant: Invariant, otherwise: &'static str) -> Checke
 #[derive(Debug, Default)]
 pub(super) struct Steps {
     pub(super) rebuilds: [rebuild::SinceWipe; REPLICAS_MAX as usize],
+    grants: handover::Grants,
     offers: [transfer::Offers; REPLICAS_MAX as usize],
 }
 
@@ -45,10 +47,10 @@ impl Steps {
     pub(super) fn on_step(&mut self, step: &ReplicaStep, sizes: Sizes, report: &mut Report) {
         // A failed assertion ends a step halfway, and is reported as I0.
         let is_misconfigured = step.replica.config().replica_count != sizes.machines;
-        if !report.causes.is_empty() || step.replica.is_halted() || is_misconfigured {
+        if !report.causes.are_assumptions_met() || step.replica.is_halted() || is_misconfigured {
             return;
         }
-        if let Err((invariant, what)) = self.check(step, sizes) {
+        if let Err((invariant, what)) = self.check(step, sizes, report.causes.is_empty()) {
             let input = step.peer_frame().map_or(String::new(), |(from, it)| {
                 let (kind, view) = (it.message.kind().name(), it.view);
                 format!(", on R{from}'s {kind} of view {view}")
@@ -58,7 +60,12 @@ impl Steps {
         }
     }
 
-    fn check(&mut self, step: &ReplicaStep, sizes: Sizes) -> Checked {
+    fn check(&mut self, step: &ReplicaStep, sizes: Sizes, has_every_rule: bool) -> Checked {
+        handover::check_offer(step, sizes)?;
+        self.grants.check(step)?;
+        if !has_every_rule {
+            return Ok(());
+        }
         let index = usize::from(step.id().0);
         gate::check(step)?;
         queue::check(step)?;

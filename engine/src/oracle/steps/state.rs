@@ -7,7 +7,7 @@ use crate::oracle::invariant::Invariant::{
     Agreement, DurableAcks, ExactlyOnce, HashChain, MonotonicCommits, MonotonicViews,
     OneLogPerView, SafeTruncation,
 };
-use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent as E};
+use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent as E, SnapshotEvent};
 use crate::vsr::io::Status;
 use crate::vsr::message::{Header, Message};
 use crate::vsr::step::ReplicaStep;
@@ -98,6 +98,14 @@ fn check_event(step: &ReplicaStep, event: &E, sizes: Sizes) -> Checked {
                 op.0 <= next + u64::from(knobs.pipeline_max),
                 DurableAcks,
                 "acked an op more than a pipeline beyond its next checkpoint",
+            )
+        }
+        E::State(SnapshotEvent::AckWithheld { op, until }) => {
+            let is_overdue = op.0 > until.0 + u64::from(step.replica.knobs().pipeline_max);
+            require(
+                is_overdue,
+                DurableAcks,
+                "withheld an ack for a checkpoint that was not due",
             )
         }
         E::AckCounted { op, from, .. } if from != step.id() => {

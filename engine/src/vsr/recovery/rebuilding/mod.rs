@@ -262,7 +262,7 @@ impl Replica {
         let kind = MessageKind::StartView;
         let from = Some(sender.replica);
         let primary = sender.view.primary(self.config.replica_count);
-        if sender.replica != primary || primary == self.config.replica {
+        if sender.replica != primary {
             return self.ignore(kind, from, Ignored::NotFromPrimary, ctx);
         }
         if let Some(reason) = self.reason_to_keep_target(sender.view, start) {
