@@ -500,7 +500,8 @@ impl Adversary {
             }
             Fault::WriteToCheckpoint => {
                 let interval = simulator.current_settings().knobs.checkpoint_interval();
-                for _ in (self.head(primary, simulator) % interval..interval).take(WRITES_MAX) {
+                let writes = (self.head(primary, simulator) % interval..interval).take(WRITES_MAX);
+                for _ in writes.skip(simulator.clients()[0].queued(self.group)) {
                     self.schedule(0, Verb::Enqueue(ClientId(0)));
                 }
             }
