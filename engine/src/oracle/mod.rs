@@ -62,13 +62,13 @@ use crate::ids::{
 };
 use crate::scenario::{Effect, Verb};
 use crate::trace::{Event, EventKind, PacketOutcome};
-use crate::vsr::ReplicaSet;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, Message};
 use crate::vsr::mutation::Mutations;
 use crate::vsr::step::ReplicaStep;
 use crate::vsr::timeout::Timer;
+use crate::vsr::{ReplicaConfig, ReplicaSet};
 
 use explain::audit_findings::AuditedEvent;
 use explain::causes::Causes;
@@ -144,6 +144,7 @@ pub struct Oracles {
     claimed_overflows: Vec<(ReplicaId, GroupId)>,
     window: Window,
     retired: RetiredMachines,
+    wrong_steps: Vec<(ReplicaConfig, Invariant, String)>,
     violation_log: ViolationLog,
 }
 
@@ -177,6 +178,7 @@ impl Oracles {
             claimed_overflows: Vec::new(),
             window: Window::default(),
             retired: RetiredMachines::default(),
+            wrong_steps: Vec::new(),
             violation_log: ViolationLog::default(),
         }
     }
@@ -279,13 +281,30 @@ impl Oracles {
         }
     }
 
-    pub(crate) fn check_step(&mut self, tick: Tick, step: &ReplicaStep) {
-        let (sizes, retired) = (self.sizes, self.retired);
-        let (group, mut report) = self.group_and_report(tick, step.replica.config().group);
-        group.steps.on_step(step, sizes, &mut report);
+    pub(crate) fn check_step(&mut self, step: &ReplicaStep) {
+        let config = step.replica.config();
+        let index = self.group_index(config.group);
+        let group = &mut self.groups[index];
+        if let Some((invariant, reason)) = group.steps.judge(step, self.sizes, &self.causes) {
+            self.wrong_steps.push((config, invariant, reason));
+        }
+        let configuration = group.configurations.current().view;
         group.pursued = group
             .pursued
-            .or(retired.pursued_by(step, group.configurations.current().view));
+            .or(self.retired.pursued_by(step, configuration));
+    }
+
+    /// Reports this tick's wrong steps, after their own events, so that a violation's history includes those.
+    #[cold]
+    pub(crate) fn report_wrong_steps(&mut self, tick: Tick) {
+        for (config, invariant, reason) in std::mem::take(&mut self.wrong_steps) {
+            let (_, mut report) = self.group_and_report(tick, config.group);
+            claims::report_false_claim(config.replica, (invariant, &reason), &mut report);
+        }
+    }
+
+    pub(crate) fn has_wrong_steps(&self) -> bool {
+        !self.wrong_steps.is_empty()
     }
 
     /// Records the machines that the operator is told not to switch off.

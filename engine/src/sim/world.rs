@@ -5,7 +5,7 @@ use std::cell::{Cell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
 
-use crate::ids::{GroupId, ReplicaId, ShardId, TICK_MICROS, Tick};
+use crate::ids::{GroupId, ReplicaId, ShardId, TICK_MICROS};
 use crate::journal::{self, Block, Sector, Zone};
 use crate::shard::TaskKind;
 use crate::shard::bus::{DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
@@ -276,9 +276,7 @@ impl MessageBus for SimBus {
 
     #[inline(never)]
     fn check_step(&self, step: &ReplicaStep) {
-        let mut record = self.world.record.borrow_mut();
-        record.oracles.check_step(Tick(self.ticks()), step);
-        record.record_violations();
+        self.world.record.borrow_mut().oracles.check_step(step);
     }
 
     fn hopped(&self) {

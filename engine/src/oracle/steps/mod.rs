@@ -15,10 +15,9 @@ mod state;
 mod tests;
 mod transfer;
 
-use super::claims::report_false_claim;
 use super::configurations::Sizes;
+use super::explain::causes::Causes;
 use super::invariant::Invariant;
-use super::violation::Report;
 use crate::ids::{Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Durability, Effect, Status};
@@ -44,20 +43,27 @@ pub(super) struct Steps {
 }
 
 impl Steps {
-    pub(super) fn on_step(&mut self, step: &ReplicaStep, sizes: Sizes, report: &mut Report) {
+    /// Returns the invariant that a step violates, and what the replica did.
+    pub(super) fn judge(
+        &mut self,
+        step: &ReplicaStep,
+        sizes: Sizes,
+        causes: &Causes,
+    ) -> Option<(Invariant, String)> {
         // A failed assertion ends a step halfway, and is reported as I0.
         let is_misconfigured = step.replica.config().replica_count != sizes.machines;
-        if !report.causes.are_assumptions_met() || step.replica.is_halted() || is_misconfigured {
-            return;
+        if !causes.are_assumptions_met() || step.replica.is_halted() || is_misconfigured {
+            return None;
         }
-        if let Err((invariant, what)) = self.check(step, sizes, report.causes.is_empty()) {
-            let input = step.peer_frame().map_or(String::new(), |(from, it)| {
-                let (kind, view) = (it.message.kind().name(), it.view);
-                format!(", on R{from}'s {kind} of view {view}")
-            });
-            let reason = format!("{what} (in view {}{input})", step.before.view);
-            report_false_claim(step.id(), (invariant, &reason), report);
-        }
+        let (invariant, what) = self.check(step, sizes, causes.is_empty()).err()?;
+        let input = step.peer_frame().map_or(String::new(), |(from, it)| {
+            let (kind, view) = (it.message.kind().name(), it.view);
+            format!(", on R{from}'s {kind} of view {view}")
+        });
+        Some((
+            invariant,
+            format!("{what} (in view {}{input})", step.before.view),
+        ))
     }
 
     fn check(&mut self, step: &ReplicaStep, sizes: Sizes, has_every_rule: bool) -> Checked {

@@ -35,9 +35,8 @@ fn judge(link: &str, replica: u8, forge: impl FnOnce(&mut ReplicaStep) -> Vec<Ef
         let mut step = ReplicaStep::take(&mut group.replica, Input::Tick, ctx);
         let effects = &forge(&mut step);
         let mut record = sim.simulator().world().record.borrow_mut();
-        record
-            .oracles
-            .check_step(Tick(400), &ReplicaStep { effects, ..step });
+        record.oracles.check_step(&ReplicaStep { effects, ..step });
+        record.oracles.report_wrong_steps(Tick(400));
     }
     first_violation(&sim)
 }

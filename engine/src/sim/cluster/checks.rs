@@ -130,6 +130,11 @@ impl Cluster {
 
     /// Runs the end-of-tick checkers if a replica's state changed or a periodic check is due.
     pub(crate) fn check_invariants(&mut self) {
+        if self.record().oracles.has_wrong_steps() {
+            let record = &mut *self.record_mut();
+            record.oracles.report_wrong_steps(self.tick);
+            record.record_violations();
+        }
         let has_changed = self.changed.iter().any(|changed| !changed.is_empty());
         if !has_changed && !self.record().oracles.is_check_due(self.tick) {
             return;
