@@ -4,7 +4,7 @@
 use super::{Checked, require};
 use crate::ids::{REPLICAS_MAX, ReplicaId};
 use crate::oracle::invariant::Invariant::MonotonicViews;
-use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::protocol::{EnterCause, ProtocolEvent};
 use crate::vsr::io::{Effect, Status};
 use crate::vsr::message::{Frame, Message as M};
 use crate::vsr::step::ReplicaStep;
@@ -19,8 +19,14 @@ pub(super) fn check(step: &ReplicaStep) -> Checked {
     let is_ignored = step
         .events()
         .any(|it| matches!(it, ProtocolEvent::MessageIgnored { .. }));
+    // An operator's request is carried out with whichever input comes next.
+    let is_ordered = step.events().any(|it| match it {
+        ProtocolEvent::ViewEntered { cause, .. } => matches!(cause, EnterCause::StepDown),
+        _ => matches!(it, ProtocolEvent::HandoverPrepared { .. }),
+    });
+    let is_unchanged = is_ordered || step.before == step.after;
     let serves = |it: &Effect| matches!(it, Effect::ServePrepares { .. });
-    let is_inert = is_ignored && step.before == step.after && !step.effects.iter().any(serves);
+    let is_inert = is_ignored && is_unchanged && !step.effects.iter().any(serves);
     require(is_inert, MonotonicViews, "acted on a stale message")
 }
 
