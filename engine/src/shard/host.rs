@@ -35,6 +35,8 @@ pub struct Host<B: MessageBus> {
     /// The stable commit number of the metadata group.
     stable_commit: Cell<Op>,
     pub(super) orders: Cell<Orders>,
+    /// How often `orders` has changed. A pump compares this around every input.
+    pub(super) orders_given: Cell<u64>,
 }
 
 /// Tracks when a group's disk space can be freed.
@@ -78,6 +80,7 @@ impl<B: MessageBus> Default for Host<B> {
             catalogue: RefCell::default(),
             stable_commit: Cell::default(),
             orders: Cell::default(),
+            orders_given: Cell::new(0),
         }
     }
 }

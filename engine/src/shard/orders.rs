@@ -51,6 +51,7 @@ impl<B: MessageBus> Boot<B> {
         }
     }
 
+    #[cold]
     fn have_topic_partitions_reached(&self, view: View) -> bool {
         let Some((metadata, catalogue)) = self.host.get(GROUP_METADATA).zip(self.host.catalogue())
         else {
@@ -69,6 +70,7 @@ impl<B: MessageBus> Boot<B> {
         let mut orders = self.host.orders.get();
         change(&mut orders);
         if self.host.orders.replace(orders) != orders {
+            self.host.orders_given.update(|it| it + 1);
             for shard in self.mesh.shards() {
                 self.mesh.mailbox(shard).notify_groups_changed();
             }
@@ -78,6 +80,7 @@ impl<B: MessageBus> Boot<B> {
 
 impl Orders {
     /// Passes the orders to a shard's groups, which have seen the `earlier` ones unless they are new.
+    #[cold]
     pub(super) fn pass_on<B: MessageBus>(
         self,
         earlier: Self,

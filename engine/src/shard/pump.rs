@@ -48,7 +48,7 @@ pub struct Shard<B: MessageBus> {
     /// Shard 0 only: the metadata group's progress when deleted groups' storage was last all freed.
     reclaimed_at: Option<MetadataProgress>,
     parked: Parked,
-    /// The orders that this shard has passed on, and the value of `changes` then.
+    /// The orders that this shard has passed on, and the sum of `changes` and `Host::orders_given` then.
     passed_on: (Orders, u64),
 }
 
@@ -237,11 +237,13 @@ impl<B: MessageBus> Shard<B> {
         self.remove_deleted_groups();
     }
 
+    #[inline(always)]
     fn pass_on_orders(&mut self) {
-        let now = (self.host.orders.get(), self.changes);
-        if now != self.passed_on {
-            let (earlier, _) = std::mem::replace(&mut self.passed_on, now);
-            now.0.pass_on(earlier, &self.groups, &self.bus);
+        let version = self.changes.wrapping_add(self.host.orders_given.get());
+        if version != self.passed_on.1 {
+            let orders = self.host.orders.get();
+            let (earlier, _) = std::mem::replace(&mut self.passed_on, (orders, version));
+            orders.pass_on(earlier, &self.groups, &self.bus);
         }
     }
 
