@@ -20,11 +20,22 @@ pub(super) fn check(step: &ReplicaStep) -> Checked {
         .events()
         .any(|it| matches!(it, ProtocolEvent::MessageIgnored { .. }));
     // An operator's request is carried out with whichever input comes next.
-    let is_ordered = step.events().any(|it| match it {
-        ProtocolEvent::ViewEntered { cause, .. } => matches!(cause, EnterCause::StepDown),
-        _ => matches!(it, ProtocolEvent::HandoverPrepared { .. }),
-    });
-    let is_unchanged = is_ordered || step.before == step.after;
+    let mut expected = step.before.clone();
+    for event in step.events() {
+        match *event {
+            ProtocolEvent::HandoverPrepared { op, .. } => expected.head = op,
+            ProtocolEvent::ViewEntered {
+                view,
+                cause: EnterCause::StepDown,
+                ..
+            } => {
+                (expected.view, expected.status) = (view, Status::ViewChange);
+                expected.queue.clear();
+            }
+            _ => {}
+        }
+    }
+    let is_unchanged = expected == step.after;
     let serves = |it: &Effect| matches!(it, Effect::ServePrepares { .. });
     let is_inert = is_ignored && is_unchanged && !step.effects.iter().any(serves);
     require(is_inert, MonotonicViews, "acted on a stale message")

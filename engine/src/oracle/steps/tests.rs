@@ -6,6 +6,8 @@ use super::*;
 use crate::ids::{Checksum, GROUP_PARTITION_0 as GROUP, Tick};
 use crate::run::Simulation;
 use crate::testing::simulate;
+use crate::vsr::events::reason::Ignored;
+use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{DoViewChange, Inventory};
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::{Context, Input, ReplicaSet};
@@ -196,4 +198,37 @@ fn a_request_that_stops_a_serving_group_is_a_violation_unless_a_fault_follows() 
         first_violation(&simulate(&format!("{link}_1500.hang.2"), 8_000)),
         ""
     );
+}
+
+#[test]
+fn a_stale_message_may_coincide_with_a_handover_but_changes_nothing_else() {
+    let receive = |commits| {
+        judge(WARM, 0, |step| {
+            let (kind, from) = (MessageKind::Commit, ReplicaId(1));
+            step.frame = Some(Frame {
+                from: Process::Replica(from),
+                to: Process::Replica(step.id()),
+                group: GROUP,
+                view: View(1),
+                incarnation: step.after.incarnation,
+                replica_count: 3,
+                message: Message::Commit { commit_max: Op(3) },
+            });
+            step.after.head.0 += 1;
+            step.after.commit_max.0 += commits;
+            let (from, reason) = (Some(from), Ignored::StateUnasked);
+            let (op, checksum, first) = (step.after.head, Checksum(1), View::pack(2, 3));
+            let events = [
+                ProtocolEvent::MessageIgnored { kind, from, reason },
+                ProtocolEvent::HandoverPrepared {
+                    op,
+                    checksum,
+                    first,
+                },
+            ];
+            events.map(Effect::Note).into()
+        })
+    };
+    assert_eq!(receive(0), "");
+    assert!(receive(1).contains("acted on a stale message"));
 }
