@@ -211,3 +211,27 @@ fn a_request_that_comes_too_late_for_the_last_change_is_never_reported_as_done()
     );
     play_and(&script, |sim| assert_told(sim, "have changed 30 times"));
 }
+
+#[test]
+fn the_first_view_starts_despite_a_cut_link_and_a_wipe() {
+    play(
+        "replicas=4&members=012&load=0&do=0.warm.1_a20.members.013_when-config-2.cut.0-3_a0.crash.1_a0.wipe.1\
+        _a1.restart.1_a300.write.c0_a0.expect-reply",
+    );
+}
+
+#[test]
+fn the_first_replicated_view_starts_despite_a_death_and_a_restart() {
+    play(
+        "replicas=4&members=012&durability=replicated&load=0&do=0.warm.1_a20.members.013_when-sealed.crash.3\
+        _a18.crash.1_a5.restart.1_a300.write.c0_a0.expect-reply",
+    );
+}
+
+#[test]
+fn an_added_machine_that_dies_can_be_replaced_without_a_view_change_quorum() {
+    play(
+        "replicas=5&members=012&load=0&do=0.warm.1_a20.crash.2_a0.members.0123_when-sealed.meta.crash.3\
+        _a500.write.c0.meta_a0.expect-reply.meta_a0.members.014_a0.expect-reconfigured",
+    );
+}

@@ -92,13 +92,12 @@ impl Replica {
         self.members().len()
     }
 
-    /// The quorums for merging logs. A configuration's first view inherits only the checkpoint, so it needs no more
-    /// members than a running view does to commit and to rebuild a wiped one.
+    /// The quorums for merging logs. A configuration's first view inherits only the checkpoint, so its primary starts
+    /// it alone, like view 0 of a new cluster.
     pub(in crate::vsr) fn merge_quorums(&self) -> Quorums {
         let mut quorums = self.quorums;
         if self.checkpoint.header.hands_over_to() == Some(self.view) {
-            let enough = quorums.blocking_view_change(self.member_count());
-            quorums.view_change = quorums.view_change.min(enough);
+            quorums.view_change = 1;
         }
         quorums
     }

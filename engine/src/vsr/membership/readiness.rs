@@ -176,7 +176,12 @@ impl Replica {
             return Err(found.blame(missing, ReplicaSet::NONE, old.union(new)));
         }
         let quorums = self.mutations.deployment.quorums_in(wish.view, count);
-        let (ready, core) = (new.intersection(supplied), quorums.for_core(new.len()));
+        // A later request, which may replace the dead machines, waits for this one. The first view needs no view change.
+        let core = match wish.requested.configuration() > wish.view.configuration() {
+            true => quorums.replication,
+            false => quorums.for_core(new.len()),
+        };
+        let ready = new.intersection(supplied);
         self.best_candidate(&|it| ready.contains(it) && found.linked(it, ready).len() >= core)
             .ok_or_else(|| found.blame(new, ReplicaSet::NONE, new))
     }
