@@ -1,15 +1,16 @@
 /**
- * A reversible filter that makes the engine compress about 6% better. It moves the indexes of locals, and the offsets of loads and
- * stores, into streams of their own, so that code which differs only in them repeats exactly.
+ * A reversible filter that makes the engine compress about 8% better. It moves the indexes of locals, memory offsets and the
+ * addresses of data into streams of their own, so that code which differs only in them repeats exactly.
  *
  * It need not decode every instruction: both directions follow the same bytes, so an operand mistaken for an opcode costs only size.
  *
- * The format is a header of little-endian 32-bit integers (the start and end of the code section, and the length of each stream),
- * then the streams.
+ * The format is a header of little-endian 32-bit integers (the module's length, the start and end of its code section, and the length of
+ * each stream), then the streams. After each `i32.const`, an added byte names the stream of its operand.
  */
 
-const [MAIN, LOCALS, OFFSETS] = [0, 1, 2];
-const HEADER_BYTES = 20;
+const [MAIN, LOCALS, OFFSETS, ADDRESSES] = [0, 1, 2, 3];
+const [I32_CONST, I32_ADD, SIMD, V128_LOAD, V128_STORE] = [0x41, 0x6a, 0xfd, 0, 11];
+const HEADER_BYTES = 28;
 const CODE_SECTION = 10;
 
 /** For each opcode, the stream of each of its LEB128 operands. */
@@ -17,8 +18,8 @@ const OPERANDS = Array.from({ length: 256 }, (_, opcode) => {
   if (opcode >= 0x20 && opcode <= 0x22) return [LOCALS];
   // A load or store has an alignment and an offset.
   if (opcode >= 0x28 && opcode <= 0x3e) return [MAIN, OFFSETS];
-  // br, br_if, call, i32.const and i64.const
-  return [0x0c, 0x0d, 0x10, 0x41, 0x42].includes(opcode) ? [MAIN] : [];
+  // br, br_if, call and i64.const
+  return [0x0c, 0x0d, 0x10, 0x42].includes(opcode) ? [MAIN] : [];
 });
 
 /**
@@ -28,15 +29,23 @@ const OPERANDS = Array.from({ length: 256 }, (_, opcode) => {
 export function splitStreams(module) {
   const [start, end] = codeSection(module);
   /** @type {number[][]} */
-  const streams = [[], [], []];
-  walk(module.length, start, end, (at, stream) => {
-    const byte = module[at] ?? 0;
-    streams[stream]?.push(byte);
-    return byte;
+  const streams = [[], [], [], []];
+  const visit = (/** @type {number} */ at, /** @type {number} */ stream) => {
+    streams[stream].push(module[at]);
+    return module[at];
+  };
+  walk(module.length, start, end, visit, (at) => {
+    let last = at;
+    while (module[last] >= 0x80) last++;
+    // Data lies above the stack of 1 MiB, so its addresses take four bytes.
+    const stream = last === at + 3 ? ADDRESSES : module[last + 1] === I32_ADD ? OFFSETS : MAIN;
+    streams[MAIN].push(stream);
+    return stream;
   });
-  const split = new Uint8Array(HEADER_BYTES + module.length);
+  const lengths = streams.map(({ length }) => length);
+  const split = new Uint8Array(lengths.reduce((sum, each) => sum + each, HEADER_BYTES));
   const header = new DataView(split.buffer);
-  for (const [index, value] of [start, end, ...streams.map(({ length }) => length)].entries()) header.setUint32(4 * index, value, true);
+  for (const [index, value] of [module.length, start, end, ...lengths].entries()) header.setUint32(4 * index, value, true);
   split.set(streams.flat(), HEADER_BYTES);
   return split;
 }
@@ -49,15 +58,13 @@ export function joinStreams(buffer) {
   const header = new DataView(buffer);
   const field = (/** @type {number} */ index) => header.getUint32(4 * index, true);
   const split = new Uint8Array(buffer, HEADER_BYTES);
-  const next = [0, field(2), field(2) + field(3)];
-  const module = new Uint8Array(split.length);
-  walk(module.length, field(0), field(1), (at, stream) => {
-    const from = next[stream] ?? 0;
-    const byte = split[from] ?? 0;
-    next[stream] = from + 1;
-    module[at] = byte;
-    return byte;
-  });
+  const next = [0, field(3), field(3) + field(4), field(3) + field(4) + field(5)];
+  const module = new Uint8Array(field(0));
+  const visit = (/** @type {number} */ at, /** @type {number} */ stream) => {
+    module[at] = split[next[stream]++];
+    return module[at];
+  };
+  walk(module.length, field(1), field(2), visit, () => split[next[MAIN]++]);
   return module;
 }
 
@@ -67,13 +74,16 @@ export function joinStreams(buffer) {
  * @param {number} start of the code section
  * @param {number} end
  * @param {(at: number, stream: number) => number} visit returns the byte
+ * @param {(at: number) => number} choose returns the stream of the constant that starts there
  */
-function walk(length, start, end, visit) {
+function walk(length, start, end, visit, choose) {
   let at = 0;
   while (at < length) {
     const opcode = visit(at++, MAIN);
-    if (at <= start || at > end) continue;
-    for (const stream of OPERANDS[opcode] ?? []) {
+    if (at <= start || at >= end) continue;
+    let streams = opcode === I32_CONST ? [choose(at)] : OPERANDS[opcode];
+    if (opcode === SIMD && [V128_LOAD, V128_STORE].includes(visit(at++, MAIN))) streams = [MAIN, OFFSETS];
+    for (const stream of streams) {
       while (at < end && visit(at++, stream) >= 0x80);
     }
   }
