@@ -323,8 +323,10 @@ impl Simulator {
     #[inline]
     fn drain_outboxes(&mut self) {
         self.cluster.record_mut().end_steps();
-        for replica in self.cluster.replica_ids() {
-            self.cluster.drain_outbox(replica);
+        if self.cluster.world.has_outgoing() {
+            for replica in self.cluster.replica_ids() {
+                self.cluster.drain_outbox(replica);
+            }
         }
         for outgoing in self.clients.outbox.drain(..) {
             self.cluster.send(outgoing);

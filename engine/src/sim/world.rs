@@ -41,6 +41,8 @@ pub struct World {
     pub(super) probe: Probe,
     disks: Vec<Disk<Block>>,
     outboxes: Vec<RefCell<Vec<Outgoing>>>,
+    /// The replicas whose outbox is not empty.
+    senders: Cell<ReplicaSet>,
     steps: Cell<u64>,
     /// The replicas that handled an input or emitted a protocol event since `take_dirty` was called.
     dirty: Cell<ReplicaSet>,
@@ -62,6 +64,7 @@ impl World {
             probe: Probe::default(),
             disks,
             outboxes: (0..replica_count).map(|_| RefCell::default()).collect(),
+            senders: Cell::default(),
             steps: Cell::new(0),
             dirty: Cell::default(),
             checks_steps: Cell::new(false),
@@ -86,22 +89,26 @@ impl World {
 
     /// Takes the frames in a replica's outbox, in the order they were sent.
     pub fn take_outgoing(&self, replica: ReplicaId) -> Vec<Outgoing> {
-        let mut outbox = self.outboxes[usize::from(replica.0)].borrow_mut();
         // Leave an empty outbox in place, so that it keeps its allocation.
-        if outbox.is_empty() {
+        if !self.senders.get().contains(replica) {
             return Vec::new();
         }
+        self.senders
+            .update(|it| it.without(ReplicaSet::one(replica)));
+        let mut outbox = self.outboxes[usize::from(replica.0)].borrow_mut();
         std::mem::take(&mut *outbox)
     }
 
     #[must_use]
     pub fn has_outgoing(&self) -> bool {
-        let mut outboxes = self.outboxes.iter();
-        outboxes.any(|outbox| !outbox.borrow().is_empty())
+        !self.senders.get().is_empty()
     }
 
     /// Puts messages that could not be sent yet back into a replica's outbox.
     pub fn restore_outgoing(&self, replica: ReplicaId, waiting: Vec<Outgoing>) {
+        if !waiting.is_empty() {
+            self.senders.update(|it| it.with(replica));
+        }
         *self.outboxes[usize::from(replica.0)].borrow_mut() = waiting;
     }
 
@@ -154,6 +161,7 @@ impl SimBus {
         self.world.outboxes[usize::from(self.replica.0)]
             .borrow_mut()
             .push(outgoing);
+        self.world.senders.update(|it| it.with(self.replica));
     }
 }
 
