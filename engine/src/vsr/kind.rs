@@ -4,6 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::vsr::message::Message;
+
 /// The type of a message without its payload, for filters, counters and colours.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
@@ -32,58 +34,67 @@ pub enum MessageKind {
     LoginReply = 20,
 }
 
-impl MessageKind {
-    /// All message types, in numeric order.
-    pub const ALL: [Self; 21] = [
-        Self::Request,
-        Self::Prepare,
-        Self::PrepareOk,
-        Self::Reply,
-        Self::Eviction,
-        Self::Commit,
-        Self::StartViewChange,
-        Self::DoViewChange,
-        Self::StartView,
-        Self::RequestStartView,
-        Self::RequestPrepares,
-        Self::RepairPrepare,
-        Self::RepairDone,
-        Self::RequestStateTransfer,
-        Self::StateTransferTarget,
-        Self::RequestStateChunk,
-        Self::StateChunk,
-        Self::RequestRebuild,
-        Self::RebuildAnswer,
-        Self::Login,
-        Self::LoginReply,
-    ];
+macro_rules! messages {
+    ($($kind:ident)+; $($name:ident: $filter:ident)+) => {
+        /// The type of a message. Unlike [`MessageKind`], which released filters fix, it tells all of them apart.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub(crate) enum MessageType { $($kind,)+ $($name),+ }
 
+        impl MessageType {
+            /// Each type's name and filter kind. A kind has the same number as its own type.
+            pub(crate) const TABLE: &[(Self, &str, MessageKind)] = &[
+                $((Self::$kind, stringify!($kind), MessageKind::$kind),)+
+                $((Self::$name, stringify!($name), MessageKind::$filter)),+
+            ];
+        }
+
+        impl MessageKind {
+            /// All message types, in numeric order.
+            pub const ALL: [Self; 21] = [$(Self::$kind),+];
+        }
+
+        impl Message {
+            /// The type by which filters, holds and counters know this message.
+            #[must_use]
+            pub fn kind(&self) -> MessageKind {
+                match self {
+                    $(Self::$kind { .. } => MessageKind::$kind,)+
+                    $(Self::$name { .. } => MessageKind::$filter),+
+                }
+            }
+
+            pub(crate) fn own_type(&self) -> MessageType {
+                match self {
+                    $(Self::$kind { .. } => MessageType::$kind,)+
+                    $(Self::$name { .. } => MessageType::$name),+
+                }
+            }
+        }
+    };
+}
+
+messages! {
+    Request Prepare PrepareOk Reply Eviction Commit StartViewChange DoViewChange StartView RequestStartView
+    RequestPrepares RepairPrepare RepairDone RequestStateTransfer StateTransferTarget RequestStateChunk StateChunk
+    RequestRebuild RebuildAnswer Login LoginReply;
+    ClaimIncarnation: RequestRebuild
+    ClaimAnswer: RebuildAnswer
+    CommitSynced: Commit
+    Ping: Commit
+    Pong: Commit
+}
+
+impl MessageType {
+    pub(crate) fn name(self) -> &'static str {
+        Self::TABLE[self as usize].1
+    }
+}
+
+impl MessageKind {
     /// Returns the name used in the VSR paper and in share URLs.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Request => "Request",
-            Self::Prepare => "Prepare",
-            Self::PrepareOk => "PrepareOk",
-            Self::Reply => "Reply",
-            Self::Eviction => "Eviction",
-            Self::Commit => "Commit",
-            Self::StartViewChange => "StartViewChange",
-            Self::DoViewChange => "DoViewChange",
-            Self::StartView => "StartView",
-            Self::RequestStartView => "RequestStartView",
-            Self::RequestPrepares => "RequestPrepares",
-            Self::RepairPrepare => "RepairPrepare",
-            Self::RepairDone => "RepairDone",
-            Self::RequestStateTransfer => "RequestStateTransfer",
-            Self::StateTransferTarget => "StateTransferTarget",
-            Self::RequestStateChunk => "RequestStateChunk",
-            Self::StateChunk => "StateChunk",
-            Self::RequestRebuild => "RequestRebuild",
-            Self::RebuildAnswer => "RebuildAnswer",
-            Self::Login => "Login",
-            Self::LoginReply => "LoginReply",
-        }
+        MessageType::TABLE[self as usize].1
     }
 
     #[must_use]

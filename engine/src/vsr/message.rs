@@ -327,36 +327,6 @@ pub enum Message {
 }
 
 impl Message {
-    #[must_use]
-    pub fn kind(&self) -> MessageKind {
-        match self {
-            Self::Request(_) => MessageKind::Request,
-            Self::Prepare { .. } => MessageKind::Prepare,
-            Self::PrepareOk { .. } => MessageKind::PrepareOk,
-            Self::Reply(_) => MessageKind::Reply,
-            Self::Eviction { .. } => MessageKind::Eviction,
-            Self::Commit { .. }
-            | Self::CommitSynced { .. }
-            | Self::Ping { .. }
-            | Self::Pong { .. } => MessageKind::Commit,
-            Self::StartViewChange => MessageKind::StartViewChange,
-            Self::DoViewChange(_) => MessageKind::DoViewChange,
-            Self::StartView(_) => MessageKind::StartView,
-            Self::RequestStartView { .. } => MessageKind::RequestStartView,
-            Self::RequestPrepares { .. } => MessageKind::RequestPrepares,
-            Self::RepairPrepare { .. } => MessageKind::RepairPrepare,
-            Self::RepairDone { .. } => MessageKind::RepairDone,
-            Self::RequestStateTransfer { .. } => MessageKind::RequestStateTransfer,
-            Self::StateTransferTarget(_) => MessageKind::StateTransferTarget,
-            Self::RequestStateChunk { .. } => MessageKind::RequestStateChunk,
-            Self::StateChunk { .. } => MessageKind::StateChunk,
-            Self::RequestRebuild | Self::ClaimIncarnation { .. } => MessageKind::RequestRebuild,
-            Self::RebuildAnswer { .. } | Self::ClaimAnswer { .. } => MessageKind::RebuildAnswer,
-            Self::Login(_) => MessageKind::Login,
-            Self::LoginReply { .. } => MessageKind::LoginReply,
-        }
-    }
-
     /// Returns the op that the message refers to, if any.
     #[must_use]
     pub fn op(&self) -> Option<Op> {

@@ -342,7 +342,7 @@ mutations! {
     AcceptOtherHistory 77 "M77"
         "In a replicated group, replicas exchange entries and snapshots only within one view."
         "A replica accepts them from older views, whose ops may since have been lost."
-        ["I1", "I4", "I13", "I12", "I16"];
+        ["I1", "I4", "I7", "I13", "I12", "I16"];
     WithholdReportedBody 78 "M78"
         "A replica serves every entry that its DoViewChange lists, even one that its log has dropped."
         "The replica serves only the entries of its log."

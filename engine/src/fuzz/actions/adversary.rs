@@ -418,11 +418,13 @@ impl Adversary {
                     self.schedule(SHORT_DELAY_TICKS, Verb::Release(back));
                 }
             }
-            Fault::MisdirectHead => {
+            Fault::DamageHead => {
                 let op = self
                     .head(target, simulator)
                     .saturating_sub(sampler.one_of([0, 0, 1]));
-                self.restart_damaged(Verb::Misdirect(target, Op(op), Op(op.saturating_sub(1))));
+                let misdirect = Verb::Misdirect(target, Op(op), Op(op.saturating_sub(1)));
+                let corrupt = Verb::Corrupt(target, Op(op), WalPart::Both);
+                self.restart_damaged(sampler.one_of([misdirect, misdirect, corrupt]));
             }
             Fault::LoneVote => {
                 // The next primary would not send its vote.

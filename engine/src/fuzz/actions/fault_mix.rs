@@ -83,8 +83,8 @@ pub(super) enum Fault {
     /// Depose the primary. If it is the target, it first gets acks, but too few to commit. Every other
     /// time, they are held until it leads again.
     StaleAcks,
-    /// Restart the target with its newest entry in the wrong slot, so that the replaced one is back.
-    MisdirectHead,
+    /// Restart the target with its newest entry unreadable, or in the wrong slot so that the replaced one is back.
+    DamageHead,
     /// Make the remaining faults of this round last this many rounds longer.
     Prolong(u32),
     /// Make the target the replica whose turn as primary comes last.

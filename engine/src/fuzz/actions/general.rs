@@ -20,7 +20,7 @@ const COMPOUND: &[Fault] = &[
     IsolatePrimary, IsolatePrimary, IsolateTarget, CutPrimary, CutLink, Depose, BareQuorum,
     Lag, Starve, Withhold, Unreplicated, Uninformed, LateVotes, LoneVote, StaleAcks,
     CrashPrimary, LosePrimary, Reboot, StopTarget, StopTarget, Kill, Blackout, Blackout, Blackout, PowerLoss,
-    Wipe, WipeTarget, WipeTarget, WipePrimary, DamageTarget, DamageTarget, MisdirectHead, DamageSource, DestroyHead,
+    Wipe, WipeTarget, WipeTarget, WipePrimary, DamageTarget, DamageTarget, DamageHead, DamageSource, DestroyHead,
     DiskSpike, SlowDisks, HangBackups, WriteToCheckpoint, ChangePartitions,
 ];
 

@@ -61,9 +61,10 @@ const BARE_COMMIT: &[Round] = &[
     (&[], &[Reply, ShortDelay], 40),
 ];
 
-/// The primary is gone, so a new view keeps the commit only if the target recovers it or abstains (M18, M31).
-const FAIL_WITNESS: [&[(Fault, u32)]; 3] = [
-    &[(LosePrimary, 100), (MisdirectHead, 100)],
+/// The primary is gone, so a new view keeps the commit only if the target recovers it or abstains (M10, M18, M31).
+const FAIL_WITNESS: [&[(Fault, u32)]; 4] = [
+    &[(LosePrimary, 100), (DamageHead, 100)],
+    &[(LosePrimary, 100), (DamageHead, 100)],
     &[(LosePrimary, 100), (DamageTarget, 100)],
     &[(LosePrimary, 100), (StopTarget, 80), (Kill, 30)],
 ];
@@ -248,9 +249,7 @@ impl Staged {
     fn draw_cycle(self, run: &Run, sampler: &mut Sampler) -> Vec<Round> {
         let can_restore = run.cluster.replicas > 4 && run.workload.durability == Replicated;
         match self {
-            Self::Rebuild | Self::LateMessages if can_restore && sampler.percent(80) => {
-                RESTORE_ENTRY.to_vec()
-            }
+            Self::Rebuild if can_restore && sampler.percent(80) => RESTORE_ENTRY.to_vec(),
             Self::Rebuild => FORGET_VOTE.to_vec(),
             Self::Reboot => {
                 let failure: Round = (sampler.one_of(FAIL_WITNESS), &[LongDelay, Timeout], 0);
@@ -265,7 +264,6 @@ impl Staged {
                 [&[FALL_BEHIND; 3][..], &[OUTRUN_TRANSFER; 10], &[FROZEN]].concat()
             }
             Self::Outage => sampler.one_of(WINDOWS).to_vec(),
-
             Self::LateMessages => LOSE_HISTORY.to_vec(),
         }
     }

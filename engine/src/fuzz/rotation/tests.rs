@@ -159,7 +159,7 @@ fn each_staged_strategy_finds_a_bug_of_its_kind() {
         ("reboot", "M74"),
         ("competing-logs", "M06"),
         ("outage", "M37"),
-        ("late-messages", "M78"),
+        ("late-messages", "M77"),
         ("late-messages", "M79"),
         ("competing-logs", "M05"),
         ("members", "M87"),

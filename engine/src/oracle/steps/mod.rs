@@ -57,7 +57,7 @@ impl Steps {
         }
         let (invariant, what) = self.check(step, sizes, causes.is_empty()).err()?;
         let input = step.peer_frame().map_or(String::new(), |(from, it)| {
-            let (kind, view) = (it.message.kind().name(), it.view);
+            let (kind, view) = (it.message.own_type().name(), it.view);
             format!(", on R{from}'s {kind} of view {view}")
         });
         Some((
@@ -69,14 +69,17 @@ impl Steps {
     fn check(&mut self, step: &ReplicaStep, sizes: Sizes, has_every_rule: bool) -> Checked {
         handover::check_offer(step, sizes)?;
         self.grants.check(step)?;
+        let index = usize::from(step.id().0);
+        self.offers[index].check(step)?;
         if !has_every_rule {
             return Ok(());
         }
-        let index = usize::from(step.id().0);
         gate::check(step)?;
         queue::check(step)?;
         self.rebuilds[index].check(step, sizes)?;
-        self.offers[index].check(step)?;
+        step.effects
+            .iter()
+            .try_for_each(|it| transfer::check_write(step, it))?;
         state::check(step, sizes)?;
         messages::check(step)?;
         responses::check(step)

@@ -29,8 +29,7 @@ impl Offers {
             self.0.truncate(OFFERS_KEPT - 1);
             self.0.push_front((offer.checksum, frame.view));
         }
-        self.check_fetched(step)?;
-        step.effects.iter().try_for_each(|it| check_write(step, it))
+        self.check_fetched(step)
     }
 
     fn check_fetched(&self, step: &ReplicaStep) -> Checked {
@@ -57,7 +56,7 @@ impl Offers {
     }
 }
 
-fn check_write(step: &ReplicaStep, effect: &Effect) -> Checked {
+pub(super) fn check_write(step: &ReplicaStep, effect: &Effect) -> Checked {
     let checkpoint = &step.replica.durable().checkpoint;
     let (holds, otherwise) = match effect {
         Effect::WritePrepare(prepare) => (

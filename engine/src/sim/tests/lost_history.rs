@@ -59,8 +59,9 @@ fn a_late_snapshot_of_lost_history_is_ignored() {
     sim.advance_ticks(6_000);
     assert_eq!(sim.finish().kind, VerdictKind::Violation);
     let violations = sim.violations();
-    assert_eq!(violations[0].property, Invariant::Durability);
-    assert_eq!(violations[1].property, Invariant::Agreement);
+    assert!(violations[0].text.contains("not offered in its view"));
+    assert_eq!(violations[1].property, Invariant::Durability);
+    assert_eq!(violations[2].property, Invariant::Agreement);
     assert!(
         violations
             .iter()
