@@ -214,7 +214,11 @@ impl Milestones {
     /// Whether no earlier milestone already stands for this one.
     fn is_new(&self, new: &Entry) -> bool {
         let earlier = self.entries.iter().rev();
-        let mut alike = earlier.filter(|old| old.kind == new.kind && old.group == new.group);
+        // A log that is sent after the merge is no phase of the view change.
+        let is_late =
+            |kind| (kind, new.kind) == (MilestoneKind::Merge, MilestoneKind::DoViewChange);
+        let mut alike = earlier
+            .filter(|old| (old.kind == new.kind || is_late(old.kind)) && old.group == new.group);
         !alike.any(|old| {
             let is_burst = new.tick.0 - old.tick.0 < BURST_TICKS;
             match new.kind {
@@ -265,14 +269,7 @@ mod tests {
     fn a_change_of_members_has_each_phase_once_and_in_order() {
         let mut kinds = kinds("v=1&replicas=5&members=012&act=100.members.134", 1_500);
         kinds.retain(|&kind| kind != Repair);
-        let phases = [
-            Handover,
-            Configuration,
-            DoViewChange,
-            Merge,
-            StartView,
-            FirstCommit,
-        ];
+        let phases = [Handover, Configuration, Merge, StartView, FirstCommit];
         assert_eq!(kinds, phases);
     }
 

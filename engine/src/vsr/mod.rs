@@ -33,6 +33,7 @@
 
 mod compat;
 
+pub(crate) mod awaited;
 mod config;
 pub mod entry;
 pub mod events;
@@ -70,7 +71,7 @@ mod testing;
 
 pub use config::ReplicaConfig;
 pub use io::{Effect, Input, StateMachine};
-pub(crate) use membership::Wish;
+pub(crate) use membership::{Obstacle, Wish, nack_quorum};
 pub use recovery::{DamagedSlot, Recovered};
 pub use replica::{Context, Replica};
 pub use replica_set::ReplicaSet;

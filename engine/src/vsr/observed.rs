@@ -96,7 +96,7 @@ impl Replica {
         MergeAttempt {
             view: self.view,
             replica_count: self.member_count(),
-            quorums: self.quorums,
+            quorums: self.merge_quorums(),
             mutations: self.mutations,
             received,
             result,

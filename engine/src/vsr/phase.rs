@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, REPLICAS_MAX, ReplicaId};
+use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Request};
 use crate::vsr::normal::abdication::{CatchUpProgress, PrimaryVote};
 use crate::vsr::normal::acks::PendingAcks;
@@ -28,6 +29,8 @@ pub(super) struct Phase {
     /// The latest DoViewChange from each replica, with its sender's incarnation.
     pub(super) do_view_changes: Vec<Option<(Incarnation, Rc<DoViewChange>)>>,
     pub(super) stage: ViewChangeStage,
+    /// The outcome of the last attempt to merge them.
+    pub(super) merge: Option<MergeOutcome>,
     /// How often our DoViewChange was due again, which measures the wait for the remaining logs.
     pub(super) log_resends: u32,
 
@@ -41,6 +44,9 @@ pub(super) struct Phase {
     // Rebuilding wiped peers.
     /// On the primary, the request that last raised each peer's incarnation in this view.
     pub(super) granted: [RebuildRequest; REPLICAS_MAX as usize],
+
+    /// The members that it did not rebuild, because its handover may have committed.
+    pub(super) refused_rebuilds: ReplicaSet,
 
     // Sending and counting acks.
     pub(super) pending_acks: PendingAcks,

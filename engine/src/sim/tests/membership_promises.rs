@@ -235,3 +235,11 @@ fn an_added_machine_that_dies_can_be_replaced_without_a_view_change_quorum() {
         _a500.write.c0.meta_a0.expect-reply.meta_a0.members.014_a0.expect-reconfigured",
     );
 }
+
+#[test]
+fn an_inherited_handover_commits_although_its_quorum_needs_a_wiped_member() {
+    play(
+        "replicas=4&members=012&replication-quorum=3&view-change-quorum=2&load=0&do=0.warm.1\
+        _a0.filter.12to0.PrepareOk.meta_a0.members.013_when-sealed.meta.write.c0_a30.crash.0_a0.wipe.0_a0.heal_a0.restart.0",
+    );
+}

@@ -92,11 +92,16 @@ impl Replica {
         self.members().len()
     }
 
+    /// Whether its checkpoint is a handover that names its view.
+    pub(in crate::vsr) fn is_in_first_view(&self) -> bool {
+        self.checkpoint.header.hands_over_to() == Some(self.view)
+    }
+
     /// The quorums for merging logs. A configuration's first view inherits only the checkpoint, so its primary starts
     /// it alone, like view 0 of a new cluster.
     pub(in crate::vsr) fn merge_quorums(&self) -> Quorums {
         let mut quorums = self.quorums;
-        if self.checkpoint.header.hands_over_to() == Some(self.view) {
+        if self.is_in_first_view() {
             quorums.view_change = 1;
         }
         quorums

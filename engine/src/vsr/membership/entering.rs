@@ -253,7 +253,7 @@ impl Replica {
     // Telling clients.
 
     /// The clients whose requests this primary has queued or prepared.
-    pub(in crate::vsr) fn waiting_clients(&self) -> Vec<ClientId> {
+    pub(crate) fn waiting_clients(&self) -> Vec<ClientId> {
         let prepared = self
             .pending_headers()
             .filter(|it| self.is_primary() && it.hands_over_to().is_none());

@@ -3,6 +3,7 @@
 use crate::ids::{Op, View};
 use crate::vsr::message::DoViewChange;
 use crate::vsr::mutation::Mutation;
+use crate::vsr::quorum::Quorums;
 use crate::vsr::replica::{Context, Replica};
 
 /// Whether a merge that loses ops would, by ending at `head`, drop a handover that may have committed.
@@ -24,7 +25,33 @@ pub(in crate::vsr) fn may_drop_committed_handover(
         && senders.iter().filter(|it| !may_have_acked(it)).count() < usize::from(nack_quorum)
 }
 
+/// The nack quorum of a merge. A view that inherited a handover [may have committed it](Replica::may_commit_without_wiped)
+/// with just enough acks to intersect every view-change quorum.
+pub(crate) fn nack_quorum(senders: &[&DoViewChange], quorums: Quorums, members: u8) -> u8 {
+    let canonical = senders.iter().map(|it| it.log_view).max();
+    let is_inherited = senders.iter().any(|dvc| {
+        let last = dvc.entry(dvc.head).and_then(|it| it.header.as_ref());
+        Some(dvc.log_view) == canonical
+            && last.is_some_and(|it| it.view < dvc.log_view && super::is_beyond(it, dvc.log_view))
+    });
+    match is_inherited && quorums.view_change < members {
+        true => quorums.nack.max(quorums.view_change),
+        false => quorums.nack,
+    }
+}
+
 impl Replica {
+    /// Whether all ops up to the handover lack only the acks of wiped members that this primary must not rebuild. With a
+    /// replication quorum that is larger than intersection needs, each would otherwise wait for the other.
+    pub(in crate::vsr) fn may_commit_without_wiped(&self) -> bool {
+        let wiped = self.phase.refused_rebuilds;
+        !wiped.is_empty()
+            && self.acks().all(|(_, ackers)| {
+                ackers.len() >= self.quorums.blocking_view_change(self.member_count())
+                    && ackers.union(wiped).len() >= self.quorums.replication
+            })
+    }
+
     /// The first view that the entry at `op` names, if it is a handover.
     pub(in crate::vsr) fn handover_at(&self, op: Op) -> Option<View> {
         self.log.header(op)?.hands_over_to()

@@ -86,7 +86,7 @@ impl Replica {
     }
 
     /// What the next op waits for, if there is one or the WAL has no room for it.
-    fn waiting_op(&self) -> Option<AbdicationCause> {
+    pub(in crate::vsr) fn waiting_op(&self) -> Option<AbdicationCause> {
         let need = self.quorums.replication;
         match self.acks().next() {
             Some((op, have)) => Some(AbdicationCause::MissingAcks { op, have, need }),
@@ -94,7 +94,7 @@ impl Replica {
         }
     }
 
-    fn idle_stall(&self) -> Option<AbdicationCause> {
+    pub(in crate::vsr) fn idle_stall(&self) -> Option<AbdicationCause> {
         if self.delays_a_rebuild() {
             return Some(AbdicationCause::DelayedRebuild);
         }

@@ -287,6 +287,7 @@ impl Replica {
 
     fn has_commit_quorum(&self, ackers: u8, ctx: &mut Context<'_>) -> bool {
         ackers >= self.quorums.replication
+            || self.may_commit_without_wiped()
             || (ackers > 0 && self.mutation_applies(Mutation::CommitWithoutQuorum, ctx))
             || self.mutation_applies(Mutation::ReplyBeforeCommit, ctx)
             || (ackers > 0 && self.skips_handover_quorum(ctx))

@@ -55,7 +55,7 @@ impl Replica {
         (self.commit_min.0 + 1..=self.log.head().0).filter_map(|op| self.log.header(Op(op)))
     }
 
-    pub(in crate::vsr) fn lack_of_room(&self) -> Option<RequestDropped> {
+    pub(crate) fn lack_of_room(&self) -> Option<RequestDropped> {
         let head = self.log.head();
         if self.is_sealed() && !self.mutations.contains(Mutation::PrepareAfterHandover) {
             return Some(RequestDropped::Sealed { op: head });

@@ -14,6 +14,7 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{EnterCause, Ignored, LeaveCause, MergeOutcome};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
+use crate::vsr::membership::nack_quorum;
 use crate::vsr::message::{DoViewChange, DvcEntry, Message, StartView, Vote};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::normal::acks::PendingAcks;
@@ -339,6 +340,10 @@ impl Replica {
             let primary = self.primary();
             return self.ignore(kind, from, Ignored::NotPrimary { primary }, ctx);
         }
+        // A member that has just entered may have missed the StartView, and the quorum may need it.
+        if self.is_in_first_view() && self.accepts_requests() && !dvc.rebuilding {
+            return self.answer_probe(sender.replica, Incarnation(0), ctx);
+        }
         if self.status() != Status::ViewChange || self.phase.stage.has_chosen_log() {
             return self.ignore(kind, from, Ignored::AlreadyChosen, ctx);
         }
@@ -399,13 +404,14 @@ impl Replica {
             self.phase.stage = ViewChangeStage::AwaitingRest;
             let view = self.view;
             ctx.emit(ProtocolEvent::Merged { view, outcome });
-            merge.outcome = outcome;
+            (merge.outcome, self.phase.merge) = (outcome, Some(outcome));
             merge
                 .decisions
                 .retain(|it| Some(it.op) <= outcome.awaited());
             return self.report_merge(MergeResult::Merged(merge));
         }
         let is_own_log = self.substitute_own_log(&mut merge, ctx);
+        self.phase.merge = Some(merge.outcome);
         for decision in &merge.decisions {
             ctx.emit(ProtocolEvent::OpDecided {
                 op: decision.op,
@@ -459,7 +465,7 @@ impl Replica {
         let remaining = self
             .member_count()
             .saturating_sub(u8::try_from(senders.len()).ok()?);
-        let need = self.quorums.nack;
+        let need = nack_quorum(senders, self.quorums, self.member_count());
         merge.decisions.iter().find_map(|decision| {
             let (op, nacks) = (decision.op, decision.nacks);
             let header = merge.suffix.iter().find(|it| it.op == op)?;

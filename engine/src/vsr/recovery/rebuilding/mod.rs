@@ -17,7 +17,7 @@
 //! Otherwise three replicas can lose an op: R2 votes for view 1, and is wiped and rebuilt; R1, which recorded
 //! that, is wiped and rebuilt; R0 and R2 commit; R1 starts view 1 with the delayed vote, without the op. For
 //! n > 5 the responders of two wiped replicas need not intersect, but each set includes a primary, and every
-//! primary knows all incarnations. It either recorded them itself, or inherited them from a DoViewChange
+//! primary knows all incarnations of its configuration. It either recorded them itself, or inherited them from a DoViewChange
 //! quorum that includes a responder. A response stops counting if its sender is wiped too.
 //!
 //! All of this needs a new incarnation to be higher than every earlier one, which `claim.rs` ensures.
@@ -434,8 +434,14 @@ impl Replica {
                 continue;
             }
             self.rebuild.pending_requests[index] = RebuildRequest::default();
-            let leads =
-                self.is_normal_primary() && self.is_durable() && self.may_rebuild_peers(ctx);
+            let leads = self.accepts_requests() && self.may_rebuild_peers(ctx);
+            if !leads
+                && self.accepts_requests()
+                && self.members().contains(to)
+                && answers > self.rebuild.seen_voting[index]
+            {
+                self.phase.refused_rebuilds.insert(to);
+            }
             let granted = nonce.is_none() || self.phase.granted[index] == (answers, nonce);
             let lives = Rc::new(self.durable.lives);
             let answer = match nonce {
@@ -456,6 +462,9 @@ impl Replica {
             if leads && granted {
                 self.answer_probe(to, answers, ctx);
             }
+        }
+        if self.may_commit_without_wiped() {
+            self.advance_commit(ctx);
         }
         self.watch_idle_stall(ctx);
     }

@@ -1,0 +1,119 @@
+//! What a replica is waiting for, and what it can still do with a faulty disk. Only the diagnosis asks.
+
+use crate::ids::{ClientId, Op};
+use crate::vsr::ReplicaSet;
+use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
+use crate::vsr::io::Status;
+use crate::vsr::mutation::Mutation;
+use crate::vsr::replica::Replica;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Awaited {
+    Superblock,
+    /// After a wipe, a primary's log and the responses that confirm it.
+    Rebuild,
+    /// After a restart, a response to its probes.
+    CurrentView,
+    StartView,
+    /// As new primary, what its merge lacks.
+    Merge(MergeOutcome),
+    /// As primary, what it would abdicate for.
+    Primary(AbdicationCause),
+    Snapshot,
+    Entry(Op),
+    /// It has this committed op, but has not executed it.
+    Execution(Op),
+    Fsync(Op),
+    Checkpoint,
+    Commit(Op),
+}
+
+impl Replica {
+    /// The first thing that keeps this replica from being up to date in normal status.
+    pub(crate) fn awaited(&self) -> Option<Awaited> {
+        let (head, held) = (self.log.head(), self.log.held_through());
+        let is_changing = self.status() == Status::ViewChange;
+        if is_changing && self.is_primary() && !self.leads() {
+            let (have, need) = (self.do_view_change_senders().len(), self.logs_needed());
+            let votes = (have < need).then_some(MergeOutcome::AwaitingVotes { have, need });
+            return Some(
+                self.phase
+                    .merge
+                    .or(votes)
+                    .map_or(Awaited::Superblock, Awaited::Merge),
+            );
+        }
+        if self.is_normal_primary()
+            && let Some(cause) = self.waiting_op().or_else(|| self.idle_stall())
+        {
+            return Some(Awaited::Primary(cause));
+        }
+        let mut ops = (self.log.floor().0 + 1..=head.0).map(Op);
+        Some(match ops.find(|&op| !self.log.is_synced(op)) {
+            _ if self.is_rebuilding() && !self.rebuild.has_target() => Awaited::Rebuild,
+            _ if !self.is_durable() => Awaited::Superblock,
+            _ if self.is_recovering() => Awaited::CurrentView,
+            _ if is_changing && !self.is_primary() => Awaited::StartView,
+            _ if self.needs_snapshot() => Awaited::Snapshot,
+            _ if held >= self.journal_limit() => Awaited::Checkpoint,
+            _ if held < head.max(self.commit_max).max(self.phase.known_view_head) => {
+                Awaited::Entry(held.next())
+            }
+            _ if self.commit_min < self.commit_max => Awaited::Execution(self.commit_min.next()),
+            Some(op) => Awaited::Fsync(op),
+            None if head > self.ack_limit() => Awaited::Checkpoint,
+            None if self.commit_max < head => Awaited::Commit(self.commit_max.next()),
+            None => return None,
+        })
+    }
+
+    /// Whether it has chosen its view's log as that view's primary.
+    pub(crate) fn leads(&self) -> bool {
+        let is_in_view = matches!(self.status(), Status::Normal | Status::ViewChange);
+        is_in_view && self.is_primary() && self.log_view == self.view
+    }
+
+    /// The number of logs that the primary of its view must merge.
+    pub(crate) fn logs_needed(&self) -> u8 {
+        let quorums = self
+            .mutations
+            .weaken(self.merge_quorums(), self.member_count());
+        quorums.view_change
+    }
+
+    /// The senders of the collected logs that may have lost acked ops.
+    pub(crate) fn untrusted_senders(&self) -> ReplicaSet {
+        let logs = &self.phase.do_view_changes;
+        let senders = self.do_view_change_senders().iter();
+        senders
+            .filter(|id| {
+                logs[usize::from(id.0)]
+                    .as_ref()
+                    .is_some_and(|it| !it.1.trusted)
+            })
+            .collect()
+    }
+
+    pub(crate) fn has_queued(&self, client: ClientId) -> bool {
+        self.phase
+            .queued_requests
+            .iter()
+            .any(|it| it.client == client)
+    }
+
+    /// The last op that it can ack without a checkpoint, and unless `can_fsync`, without an fsync.
+    pub(crate) fn last_ackable(&self, can_fsync: bool, is_handover: bool) -> Op {
+        let skips = |rule| self.mutations.contains(rule);
+        let is_from_memory =
+            self.acks_from_memory() && (!is_handover || skips(Mutation::AckHandoverFromMemory));
+        if skips(Mutation::AckBeforeSync) {
+            return Op(u64::MAX);
+        }
+        if can_fsync || is_from_memory || skips(Mutation::AckFromPageCache) {
+            return self.ack_limit();
+        }
+        let mut ops = (self.log.floor().0 + 1..=self.log.head().0).map(Op);
+        let synced = ops.rfind(|&op| self.log.is_synced(op));
+        synced.unwrap_or(self.log.floor()).min(self.ack_limit())
+    }
+}
