@@ -123,7 +123,7 @@ export const READY_EXPERIMENTS = [
     tags: ["step down", "leadership transfer", "planned maintenance", "failover", "timeout"],
     request: {
       base: "v=1&seed=211&delay-mean=1&load=0.5&retry=50&retry-to=all&act=300.step-down.0_400.crash.0",
-      vary: "heartbeat-wait=1s,2s,5s",
+      vary: "omit=none,step-down;heartbeat-wait=1s,2s,5s",
       seeds: "40",
       ticks: "10s",
     },
@@ -131,7 +131,7 @@ export const READY_EXPERIMENTS = [
       "After a step-down, clients fail over in 0.3 s, whatever the heartbeat timeout. " + "After the same crash without it, they need 1.2 s, 2.2 s and 5.2 s.",
     reading:
       "The primary steps down at 3 s, and its machine crashes at 4 s. Either way there is one view change. " +
-      "A step-down starts it as soon as a successor has responded, so these variants hardly differ. " +
+      "A step-down starts it as soon as a successor has responded, so the first three variants hardly differ. " +
       "After a crash alone, the backups first wait out their heartbeat timeout.",
   },
 ];

@@ -62,11 +62,9 @@ const CLAIMS = {
     const smallState = resultsOf({ ...request, base: request.base.replace("&state-chunk=16", ""), seeds: "10" }).summaries();
     for (const { longest_outage_ticks } of smallState) assert.equal(longest_outage_ticks.max, 0);
   },
-  "step-down"(variants, request) {
-    assert.deepEqual(variants.map(failoverTenths), [3, 3, 3]);
-    const crashes = resultsOf({ ...request, base: request.base.replace("300.step-down.0_", "") }).summaries();
-    assert.deepEqual(crashes.map(failoverTenths), [12, 22, 52]);
-    for (const { view_changes, seeds } of [...variants, ...crashes]) assert.equal(view_changes, seeds);
+  "step-down"(variants) {
+    assert.deepEqual(variants.map(failoverTenths), [3, 3, 3, 12, 22, 52]);
+    for (const { view_changes, seeds } of variants) assert.equal(view_changes, seeds);
   },
 };
 

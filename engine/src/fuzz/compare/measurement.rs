@@ -23,6 +23,8 @@ pub struct Measurement {
     pub(super) client_ticks: u32,
     /// The part of `client_ticks` that was an outage.
     pub(super) outage_ticks: u32,
+    /// The shorter waits that ended in a new view.
+    pub(super) short_failover_ticks: u32,
     /// The clients, times the ticks in which a fault hit the primary or else 1.
     pub(super) client_faults: u32,
     pub(super) outage_threshold_ticks: u32,
@@ -73,7 +75,7 @@ pub struct RunFigures {
     pub longest_outage_ticks: Option<u32>,
     pub normal_latency_p50_ticks: Option<u32>,
     pub normal_latency_p99_ticks: Option<u32>,
-    /// A client's mean time in outages, divided by the faults on the primary.
+    /// A client's mean time in outages and failovers, divided by the faults on the primary.
     pub outage_per_fault_ticks: Option<u32>,
 }
 
@@ -84,7 +86,9 @@ impl Measurement {
 
     pub(super) fn outage_per_fault(&self) -> u32 {
         match self.unanswered {
-            0 => self.outage_ticks.div_ceil(self.client_faults.max(1)),
+            0 => {
+                (self.outage_ticks + self.short_failover_ticks).div_ceil(self.client_faults.max(1))
+            }
             _ => NEVER,
         }
     }
@@ -148,6 +152,7 @@ impl Measurement {
             self.fault_tick,
             self.client_ticks,
             self.outage_ticks,
+            self.short_failover_ticks,
             self.client_faults,
             self.outage_threshold_ticks,
             self.longest_outage,
@@ -185,6 +190,7 @@ impl Measurement {
             fault_tick: next()?,
             client_ticks: next()?,
             outage_ticks: next()?,
+            short_failover_ticks: next()?,
             client_faults: next()?,
             outage_threshold_ticks: next()?,
             longest_outage: next()?,

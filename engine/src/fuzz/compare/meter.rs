@@ -5,7 +5,8 @@ use super::measurement::Measurement;
 use super::stats::{NEVER, narrow};
 use crate::collections::VecSet;
 use crate::ids::{
-    Checksum, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick, View,
+    CLIENTS_MAX, Checksum, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId,
+    Tick, View,
 };
 use crate::oracle::Invariant;
 use crate::run::Simulation;
@@ -71,6 +72,8 @@ pub(super) struct Meter {
     starts: Vec<ViewStart>,
     tracker: OutageTracker,
     waits: Vec<Wait>,
+    /// The view of each client's last reply.
+    client_views: [View; CLIENTS_MAX as usize],
     acknowledged: Vec<Entry>,
     /// The executed entries that were prepared after view 0, sorted by group and op.
     executed: Vec<Entry>,
@@ -97,6 +100,7 @@ impl Meter {
             fault_ticks: VecSet::new(),
             starts: Vec::new(),
             waits: Vec::new(),
+            client_views: [run.first_view(); _],
             acknowledged: Vec::new(),
             executed: Vec::new(),
             result: Measurement {
@@ -153,6 +157,15 @@ impl Meter {
             && wait.from.0 <= self.length
         {
             self.waits.push(wait);
+            // A failover costs a client its wait, even if that is too short for an outage.
+            if let EventKind::Replied { group, view, .. } = event.kind
+                && group == self.group
+                && std::mem::replace(&mut self.client_views[usize::from(wait.client.0)], view)
+                    < view
+                && wait.ticks <= self.tracker.threshold_ticks.into()
+            {
+                self.result.short_failover_ticks += narrow(wait.ticks);
+            }
         }
         match &event.kind {
             EventKind::Acted(sourced) => self.on_action(now, sourced),

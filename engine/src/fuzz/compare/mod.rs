@@ -78,6 +78,8 @@ pub struct Experiment {
     settings: Vec<String>,
     story: Story,
     script: Script,
+    /// By variant, its own script if it omits actions.
+    own_scripts: Vec<Option<Script>>,
     variants: Vec<Variant>,
     seeds: RangeInclusive<u64>,
     ticks: u64,
@@ -127,6 +129,7 @@ impl Experiment {
             settings: shared_settings(link, &original),
             story: original.story.clone(),
             script: Script::default(),
+            own_scripts: Vec::new(),
             changed_settings: changed_settings(&original, &variants),
             variants,
             ticks: 0,
@@ -136,7 +139,8 @@ impl Experiment {
         let mut runs: Vec<Run> = Vec::new();
         for variant in &experiment.variants {
             let run = experiment.run_without_script(variant, *experiment.seeds.start())?;
-            if runs.contains(&run) {
+            let mut earlier = runs.iter().zip(&experiment.variants);
+            if earlier.any(|it| *it.0 == run && it.1.omitted() == variant.omitted()) {
                 let found = format!("{} is given twice", variant.label);
                 return Err(InputError::new("vary", found, "each variant once"));
             }
@@ -158,7 +162,18 @@ impl Experiment {
         let (mut script, notes) = (Script::record(&original)?, &mut experiment.notes);
         script.remove_overrides(&experiment.variants, notes);
         for (variant, run) in experiment.variants.iter().zip(&runs) {
-            script.check(run, notes).map_err(|it| variant.blame(it))?;
+            let own = variant
+                .omitted()
+                .map(|verb| Script::record_without(verb, &original));
+            let mut own = own.transpose()?;
+            if let Some(own) = &mut own {
+                own.remove_overrides(&experiment.variants, notes);
+            }
+            own.as_ref()
+                .unwrap_or(&script)
+                .check(run, notes)
+                .map_err(|it| variant.blame(it))?;
+            experiment.own_scripts.push(own);
         }
         let least = script.last_tick().max(1);
         // The length follows from the original run alone, so that no variant changes another's figures.
@@ -229,12 +244,15 @@ impl Experiment {
             ..run.clone()
         };
         let has_story = !self.story.actions().is_empty();
-        if !self.script.can_use_triggers(&with_story) {
+        let script = self.own_scripts[index as usize % count]
+            .as_ref()
+            .unwrap_or(&self.script);
+        if !script.can_use_triggers(&with_story) {
             with_story.story = Story::default();
         }
-        let (mut measurement, has_diverged) = self.play(with_story.clone(), should_stop)?;
+        let (mut measurement, has_diverged) = self.play(with_story.clone(), script, should_stop)?;
         if has_diverged {
-            measurement = self.play(run, should_stop)?.0;
+            measurement = self.play(run, script, should_stop)?.0;
         }
         measurement.index = index;
         measurement.is_retimed = has_diverged || has_story && with_story.story.actions().is_empty();
@@ -245,10 +263,11 @@ impl Experiment {
     fn play(
         &self,
         run: Run,
+        script: &Script,
         should_stop: &dyn Fn() -> bool,
     ) -> Result<(Measurement, bool), InputError> {
-        let mut player = Player::new(&self.script, &run);
-        let times_random_faults = !self.script.has_primary_fault;
+        let mut player = Player::new(script, &run);
+        let times_random_faults = !script.has_primary_fault;
         let random_until = Tick(self.ticks * u64::from(times_random_faults));
         let mut meter = Meter::new(&run, self.ticks, random_until);
         let grace_ticks =
@@ -293,7 +312,7 @@ impl Experiment {
             link = format!("{link}&{pair}");
         }
         for (key, value) in &variant.settings {
-            if (*key, value.as_str()) != ("mutations", "none") {
+            if (*key, value.as_str()) != ("mutations", "none") && *key != vary::OMIT {
                 link = format!("{link}&{key}={value}");
             }
         }

@@ -95,6 +95,21 @@ impl Script {
         Ok(script)
     }
 
+    /// Plays it without one verb's actions, since the others may then hit another primary.
+    pub(super) fn record_without(verb: &str, original: &Run) -> Result<Self, InputError> {
+        let mut run = original.clone();
+        run.acts
+            .retain(|it| it.action.to_string().split('.').next() != Some(verb));
+        if run.acts.len() == original.acts.len() {
+            return Err(InputError::new(
+                "vary omit",
+                verb,
+                "none, or a verb of the actions in act",
+            ));
+        }
+        Self::record(&run)
+    }
+
     pub(super) fn first_tick(&self) -> u64 {
         self.steps.first().map_or(0, |step| step.tick)
     }

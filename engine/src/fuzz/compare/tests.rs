@@ -391,3 +391,21 @@ fn planned_ends_of_a_view_are_measured_like_a_crash_and_take_less() {
         assert!(ticks < crash, "{action}: {ticks}, crash: {crash}");
     }
 }
+
+#[test]
+fn a_short_failover_counts_per_fault_and_a_variant_can_omit_a_verb() {
+    let link = "v=1&delay-mean=1&load=0.5&retry=50&retry-to=all&act=300.step-down.0_400.crash.0";
+    let experiment = Experiment::new(link, "omit=none,step-down", "1", "10s").unwrap();
+    let [planned, crash] = [0, 1].map(|index| experiment.measure(index).unwrap());
+    assert_eq!(
+        (
+            planned.outage_ticks,
+            planned.view_changes,
+            crash.view_changes
+        ),
+        (0, 1, 1)
+    );
+    assert!((10..100).contains(&planned.outage_per_fault()));
+    assert!(crash.outage_per_fault() > 400);
+    assert!(Experiment::new(link, "omit=none,wipe", "1", "").is_err());
+}

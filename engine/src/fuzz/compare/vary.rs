@@ -10,6 +10,9 @@ use crate::vsr::mutation::Mutation;
 
 const VARIANTS_MAX: usize = 12;
 
+/// The key whose value is a verb, of which a variant leaves out every action.
+pub(super) const OMIT: &str = "omit";
+
 /// URL keys that are not settings.
 pub(super) const FIXED_KEYS: [&str; 8] = ["v", "seed", "story", "do", "act", "at", "epoch", "hash"];
 
@@ -26,6 +29,10 @@ impl Variant {
     pub(super) fn value_of(&self, key: &str) -> Option<&str> {
         let found = self.settings.iter().find(|(other, _)| *other == key);
         found.map(|(_, value)| value.as_str())
+    }
+
+    pub(super) fn omitted(&self) -> Option<&str> {
+        self.value_of(OMIT).filter(|&it| it != "none")
     }
 
     /// The settings as in a URL, such as `replicas=3&loss=0.05`.
@@ -135,7 +142,11 @@ fn parse_key(text: &str) -> Result<&'static str, InputError> {
         "profile" => "faults",
         other => other,
     };
-    let keys = || url_keys().filter(|key| !FIXED_KEYS.contains(key));
+    let keys = || {
+        url_keys()
+            .filter(|key| !FIXED_KEYS.contains(key))
+            .chain([OMIT])
+    };
     keys().find(|key| *key == name).ok_or_else(|| {
         let some = "a setting, such as replicas, heartbeat-wait, loss, faults or mutations";
         let found = format!("{} is not a setting", excerpt_for_error(text));
@@ -169,6 +180,8 @@ fn parse_value(key: &str, text: &str) -> Result<String, InputError> {
 pub(super) fn label_of(key: &str, value: &str) -> String {
     let setting = Setting::from_name(key);
     match (key, setting, value.parse::<u64>()) {
+        (OMIT, ..) if value == "none" => "all actions".to_owned(),
+        (OMIT, ..) => format!("without {value}"),
         ("mutations", ..) if value == "none" => "all rules enabled".to_owned(),
         ("mutations", ..) => {
             let mut label = String::new();
