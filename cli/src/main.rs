@@ -62,6 +62,7 @@ fn dispatch(arguments: Arguments) -> Result<u8, InputError> {
         Some(Command::Rolling(table)) => commands::rolling::run(&table),
         Some(Command::Golden(table)) => commands::golden::run(&table),
         Some(Command::Bench(bench)) => commands::bench::run(&bench),
+        Some(Command::Verbs) => Ok(commands::verbs::run()),
         Some(Command::Completions { shell }) => Ok(commands::completions::run(shell)),
     }
 }

@@ -6,12 +6,14 @@ use std::time::{Duration, Instant};
 use engine::Totals;
 use engine::digest::mix;
 use engine::error::InputError;
-use engine::frame::{AccountLine, History, ViolationFrame, account, violations};
+use engine::frame::{
+    AccountLine, History, Outage, ViolationFrame, account, explain_outage, violations,
+};
 use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage};
 use engine::oracle::{Invariant, Suspension};
 use engine::run::{MutationState, Simulation, VerdictKind};
 use engine::scenario::{Cursor, Run, decode};
-use engine::trace::{Recorder, Recording, Wait};
+use engine::trace::{Recorder, Recording};
 use engine::vsr::message::MessageKind;
 
 use crate::output::coverage::Coverage;
@@ -32,7 +34,9 @@ pub(crate) struct Outcome {
     /// The longest outage in which availability could not be judged, as a sentence.
     pub(crate) unjudged_wait: Option<String>,
     /// The clients' outages. A sweep does not track them.
-    pub(crate) outages: Vec<Wait>,
+    pub(crate) outages: Vec<Outage>,
+    /// What the script was waiting for when the run ended.
+    pub(crate) unfinished_script: Option<String>,
     /// Client requests by type and outcome.
     pub(crate) coverage: Coverage,
     /// The protocol decisions reached. Only fuzzing runs track them.
@@ -204,7 +208,12 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
             .collect(),
         suspensions: sim.suspensions(),
         unjudged_wait: sim.unjudged_wait(),
-        outages: sim.outages(),
+        outages: sim
+            .outages()
+            .into_iter()
+            .map(|it| explain_outage(sim, it))
+            .collect(),
+        unfinished_script: sim.unfinished_script(),
         coverage: Coverage::from_engine(&sim.coverage()),
         decisions: None,
         mutations,

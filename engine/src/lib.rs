@@ -102,8 +102,10 @@
 mod collections;
 mod compat;
 pub mod deployment;
+mod diagnosis;
 pub mod digest;
 pub mod error;
+mod explain;
 pub mod frame;
 pub mod ids;
 pub mod prng;

@@ -21,7 +21,7 @@ use crate::cluster::{self, Plan};
 use crate::logging::log_last;
 use crate::members::ids_text;
 use crate::operator::Operator;
-use crate::status::{GroupStatus, MachineStatus};
+use crate::status::{GroupStatus, MachineStatus, group_name};
 use crate::store::{Origin, Store, check_replaceable};
 use crate::{log, server, settings};
 
@@ -416,6 +416,11 @@ async fn status(is_json: bool, target: &Target) -> Result<u8> {
                 writeln!(out, "R{id} serves no clients until {reason}.")?;
             }
             let groups = machine.iter().flat_map(|it| &it.groups);
+            for it in groups.clone() {
+                if let Some(blocker) = &it.blocker {
+                    writeln!(out, "In group {}: {blocker}", group_name(it.group))?;
+                }
+            }
             for obstacle in groups.filter_map(GroupStatus::obstacle) {
                 writeln!(out, "A change of members waits for {obstacle}.")?;
             }

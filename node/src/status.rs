@@ -52,6 +52,8 @@ pub struct GroupStatus {
     pub change_obstacle: Option<String>,
     /// In the same words, why it has refused to step down from this view.
     pub step_down_obstacle: Option<String>,
+    /// What the replica is waiting for, as a sentence of the simulator's diagnosis.
+    pub blocker: Option<String>,
 }
 
 /// What a process has done since it started, for `bench`.
@@ -86,6 +88,7 @@ impl GroupStatus {
             waits_for: unstable::unready_machines(replica).iter().collect(),
             change_obstacle: unstable::change_obstacle(replica),
             step_down_obstacle: unstable::step_down_obstacle(replica),
+            blocker: engine::bindings::replica_blocker(replica),
         }
     }
 

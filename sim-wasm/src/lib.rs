@@ -262,7 +262,11 @@ impl Playground {
 
     /// Returns up to `max` timeline markers, starting at event number `from`.
     pub fn marks(&self, from: f64, max: u32) -> Result<JsValue, JsError> {
-        to_js(&self.sim.timeline(from as u64, max as usize))
+        to_js(&engine::bindings::timeline_rows(
+            &self.sim,
+            from as u64,
+            max as usize,
+        ))
     }
 
     /// Returns the events that playback slows down for, starting at event number `from`.

@@ -3,9 +3,11 @@
 
 /** One statement in the account of a run. */
 export type AccountLine = {
-  /** `lost`, `outages`, `reason`, `stall`, `members`, `fault`, `lagging` or `unsafe`, in this order. */
+  /** `lost`, `outages`, `reason`, `stall`, `refused`, `members`, `fault`, `lagging` or `unsafe`, in this order. */
   topic: string,
   text: string,
+  /** Whether it reports faults outside the fault model. */
+  is_outside_model?: boolean,
 };
 
 /** The replicas that have acked an op that is still waiting for a quorum. */
@@ -99,6 +101,8 @@ export type BuildTables = {
   url_keys: Array<string>,
   /** Each kind with the number that packets carry. */
   message_kinds: Array<[MessageKind, number]>,
+  /** The same names, and then those of the messages that share a kind. */
+  message_names: Array<string>,
 };
 
 /** The faults of a replica's page cache and writeback. */
@@ -297,6 +301,8 @@ export type DiagnosedFrame = {
   effective_quorums: Quorums,
   /** By replica, as far as is known without running ahead. Empty if no link is cut. */
   outlooks: Array<Outlook>,
+  /** The acknowledged ops that are lost without a violation. `totals` counts them only once a checker has accepted the loss. */
+  lost_ops: number,
   /** The entries in the selected group's packets. */
   payloads: Array<Payload>,
   /** The entries that its replicas truncated recently. */
@@ -365,6 +371,10 @@ export type Diagnosis = {
   text: string,
   /** The actions that undo the faults named in `context`. */
   undo: Array<string>,
+  /** Whether `text` says what a change of members is waiting for. */
+  names_change: boolean,
+  /** Whether the group is blocked, and availability (I16) demands nothing of it meanwhile. */
+  is_expected: boolean,
 };
 
 /** How a variant's runs compare with the first variant's runs of the same seeds. */
@@ -841,6 +851,10 @@ export type LogRow = {
   routine: boolean,
   /** Whether a primary assigned an op to a request. */
   is_prepare?: boolean,
+  /** Whether a replica entered a configuration. Such a row has a view and an op, like the start of a view. */
+  is_entry?: boolean,
+  /** The message's name, if it shares its `kind` with another. */
+  message?: string,
   /** The event's sequence number in the run. */
   number: number,
   tick: Tick,
@@ -1202,6 +1216,20 @@ export type OpVerdict = "committed"
   | "beyond-winner"
   | "awaited"
   | "pending";
+
+/** An outage with its explanation. Unstable. */
+export type Outage = {
+  /** Each part's label and ticks. They add up to the wait. */
+  parts: Array<[string, number]>,
+  text: string,
+  client: ClientId,
+  group: GroupId,
+  /** When the client first sent the request. */
+  from: Tick,
+  /** The time until the reply, or so far. */
+  ticks: number,
+  is_answered: boolean,
+};
 
 export type Outlook = {
   verdict: SideVerdict,
@@ -1773,6 +1801,8 @@ export type Series = {
   /** In ticks, over all replies. */
   latency: Percentiles | null,
   outages: Array<ClientWait>,
+  /** The worst few, with those that continue first. */
+  worst_outages: Array<Outage>,
   /** A longer wait for a reply is an outage. */
   outage_threshold_ticks: number,
   /** Deliveries per second, by message type. */
@@ -2368,6 +2398,8 @@ export type Vocabulary = {
   fields: Array<Term>,
   levels: Array<Term>,
   settings: Array<SettingTerm>,
+  /** An example of each sentence that the diagnosis generates. */
+  sentences: Array<string>,
 };
 
 /** A replica's report on one op in a [`DoViewChange`]. */
@@ -2388,7 +2420,9 @@ export type WaitCause = "no-quorum"
   | "full-wal"
   | "client-cut-off"
   | "client-at-backup"
-  | "no-reply";
+  | "no-reply"
+  | "data-lost"
+  | "evictions";
 
 /** The newest entry of one WAL slot. */
 export type WalCell = {

@@ -27,6 +27,9 @@ export const KINDS = /** @type {const} */ ([
   "LoginReply",
 ]);
 
+/** The messages that share another's kind. Their numbers follow those of the kinds. */
+export const SHARING = ["ClaimIncarnation", "ClaimAnswer", "CommitSynced", "Ping", "Pong"];
+
 /** Message kinds from clients to replicas (`up`), and back (`down`). */
 export const CLIENT_KINDS = { up: ["Request", "Login"], down: ["Reply", "Eviction", "LoginReply"] };
 
@@ -81,11 +84,12 @@ export function isAnswer(kind) {
  * @param {number} kind
  * @param {number} op -1 for none
  * @param {string | null} to the receiver, such as `1` or `c0`
+ * @param {string} [message] its own name, if it shares its kind
  * @returns {string} `Prepare 7`
  */
-export function packetText(kind, op, to) {
+export function packetText(kind, op, to, message) {
   // A redirect shares its kind with heartbeats, which no client gets.
-  const name = classOf(kind) === "heartbeat" && to?.startsWith("c") ? "Redirect" : (KINDS[kind] ?? "message");
+  const name = classOf(kind) === "heartbeat" && to?.startsWith("c") ? "Redirect" : (message ?? KINDS[kind] ?? "message");
   return isAboutOp(kind) && op >= 0 ? `${name} ${op}` : name;
 }
 

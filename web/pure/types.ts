@@ -25,7 +25,7 @@ export type Violation = Engine.ViolationFrame;
 export type Wire = Engine.LinkFrame;
 
 /** An event with its group's name in place of the id. */
-export type EventRow = Omit<Engine.Row, "group"> & { group: string | null; routine?: boolean; is_prepare?: boolean };
+export type EventRow = Omit<Engine.Row, "group"> & { group: string | null; routine?: boolean; is_prepare?: boolean; is_entry?: boolean; message?: string };
 
 /** A parsed story and where it came from. */
 export type Telling = Engine.StoryDocument & {
@@ -46,6 +46,8 @@ export type StoryEntry = Pick<Telling, "name" | "title" | "shelf" | "level" | "r
 
 /** A packet in flight, which `sim/packets.js` decodes from an array of numbers. */
 export type Packet = {
+  /** The message's name, if it shares its kind with another. */
+  message?: string | undefined;
   /** Such as `0to1.57`. */
   key: string;
   from: string;
@@ -116,7 +118,7 @@ export type Playground = {
   latency_breakdown(number: number): Engine.Breakdown | null;
   link(): string;
   log_entries(replica: number, ops: Uint32Array): Engine.OpFrame[] | null;
-  marks(from: number, max: number): Engine.Row[];
+  marks(from: number, max: number): Engine.LogRow[];
   milestones(from: number): Engine.Milestone[];
   packets(): Float64Array;
   plan(acts: string): void;

@@ -32,13 +32,14 @@ export function verdictOf(frame, violationAhead) {
     return { state: "violated", label: `${violated.length} ${violated.length === 1 ? "invariant" : "invariants"} violated`, detail: violated[0].first.words };
   }
   if (kind === "engine-fault" || kind === "stuck") return { state: "violated", label: kind === "stuck" ? "Unexpected stall" : "Engine error", detail: "" };
-  if (frame.totals.acked_ops_lost > 0) {
-    const detail = `${lossText(frame)} No invariant is violated, because VSR cannot keep an op through these faults.`;
+  if (frame.lost_ops > 0) {
+    const detail = lossText(frame) + (isLossPermitted(frame) ? " No invariant is violated, because VSR cannot keep an op through these faults." : "");
     return { state: "lost", label: "Data lost", detail };
   }
   if (kind === "excused") return { state: "suspended", label: "Expected stall", detail: "No invariant is violated, but the replicas cannot converge." };
-  const reason = suspensionOf(frame, AVAILABILITY);
-  if (reason) return { state: "suspended", label: "Liveness suspended", detail: `The safety invariants hold. Availability is not checked now: ${reason}.` };
+  const { is_expected: isExpected, context, text } = frame.diagnosis;
+  if (isExpected)
+    return { state: "suspended", label: "Liveness suspended", detail: `The safety invariants hold. Availability is not checked now. ${context}${text}` };
   if (violationAhead === undefined) return { state: "holds", label: "Invariants hold", detail: "" };
   return { state: "holds", label: "No violation yet", detail: `An invariant is violated later, at tick ${violationAhead}.` };
 }
@@ -46,20 +47,16 @@ export function verdictOf(frame, violationAhead) {
 /** @param {Frame} frame @param {import("./types.js").Check} check @returns {VerdictState} */
 export function invariantState(frame, { id, state }) {
   if (state === "violated") return state;
-  if (id === DURABILITY && frame.totals.acked_ops_lost > 0) return "lost";
-  return suspensionOf(frame, id) ? "suspended" : "holds";
+  if (id === DURABILITY && frame.lost_ops > 0) return "lost";
+  const isSuspended = id === AVAILABILITY ? frame.diagnosis.is_expected : frame.suspensions.some(({ invariant, is_current }) => invariant === id && is_current);
+  return isSuspended ? "suspended" : "holds";
 }
 
 /** @param {Frame} frame @returns {string} empty unless acknowledged ops were lost without a violation */
-export function lossText({ totals: { acked_ops_lost: lost } }) {
-  return lost > 0 ? `${lost} acknowledged ${lost === 1 ? "op" : "ops"} lost, outside the fault model.` : "";
+export function lossText(frame) {
+  const lost = frame.lost_ops;
+  return lost > 0 ? `${lost} acknowledged ${lost === 1 ? "op" : "ops"} lost${isLossPermitted(frame) ? ", outside the fault model" : ""}.` : "";
 }
 
-/** @param {Frame} frame @param {string} id @returns {string | undefined} why the invariant is not being checked at this tick */
-function suspensionOf({ suspensions, diagnosis }, id) {
-  const reason = suspensions.find(({ invariant, is_current }) => invariant === id && is_current)?.text;
-  if (id !== AVAILABILITY) return reason;
-  // The engine records this suspension only while a client waits. In a group that still commits, it would come and go with each request.
-  if (diagnosis.phase === "no-quorum") return "there is no quorum";
-  return diagnosis.cause === null ? undefined : reason;
-}
+/** The durability checker judges a loss when the next view starts. @param {Frame} frame */
+const isLossPermitted = ({ totals, lost_ops: lost }) => totals.acked_ops_lost >= lost;

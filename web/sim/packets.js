@@ -2,6 +2,7 @@
 
 import { nameOf } from "../pure/stage/geometry.js";
 import { groupNameOf } from "../pure/groups.js";
+import { KINDS, SHARING } from "../pure/message-kinds.js";
 
 /** Array elements per packet. */
 const STRIDE = 11;
@@ -14,13 +15,14 @@ const STRIDE = 11;
 export function packetsOf(numbers, groups) {
   const packets = [];
   for (let start = 0; start < numbers.length; start += STRIDE) {
-    const [from, to, number, kind, view, op, sent, due, flags, , group] = numbers.slice(start, start + STRIDE);
+    const [from, to, number, kind, view, op, sent, due, flags, own, group] = numbers.slice(start, start + STRIDE);
     packets.push({
       key: `${nameOf(from ?? 0)}to${nameOf(to ?? 0)}.${number ?? 0}`,
       from: nameOf(from ?? 0),
       to: nameOf(to ?? 0),
       number: number ?? 0,
       kind: kind ?? 0,
+      ...(own ? { message: SHARING[own - KINDS.length] } : {}),
       view: view ?? 0,
       op: op ?? -1,
       sent: sent ?? 0,

@@ -23,7 +23,7 @@ export function announceStatus(store) {
     const { phase, cause, view, context } = frame.diagnosis;
     // The phases of a view change are one situation, and a client that retries is none.
     const isServing = cause === null || cause === "client-at-backup" || cause === "no-reply";
-    const current = [frame.group, context, frame.membership.roles, frame.totals.acked_ops_lost, isServing ? view : phase === "no-quorum"].join();
+    const current = [frame.group, context, frame.membership.roles, frame.lost_ops, isServing ? view : phase === "no-quorum"].join();
     if (current === situation) return;
     situation = current;
     clearTimeout(timer);

@@ -28,7 +28,7 @@ function kindOf(row) {
   if (row.class === "client" && row.replica === null) return row.op === null ? null : "reply";
   if (!row.big) return null;
   if (isHandover(row)) return "handover";
-  if (row.class === "view-change") return entersConfiguration(row) ? null : "view";
+  if (row.class === "view-change") return row.is_entry ? null : "view";
   if (row.class !== "fault") return null;
   if (row.replica === null) return "wire";
   return row.up ? "restart" : "crash";
@@ -36,9 +36,6 @@ function kindOf(row) {
 
 /** @param {EventRow} row a major event @returns {boolean} whether a primary prepared a handover, which pauses its group */
 const isHandover = (row) => row.class === "view-change" && row.view === null && row.op !== null;
-
-/** Such a row has a view and an op, like the start of a view, so only its text tells them apart. @param {EventRow} row */
-const entersConfiguration = (row) => /^(entered configuration|became a spare)/.test(row.text);
 
 /**
  * The spans that something big begins, one for each group that it is about.
@@ -68,7 +65,7 @@ export function spansAfter(spans, row, replicaCount, names, firstView = 0) {
  */
 export function ledAfter(led, row, replicaCount) {
   if (isHandover(row)) return led === null ? undefined : null;
-  if (entersConfiguration(row)) return led !== null && configurationOf(row.view ?? 0) > configurationOf(led) ? null : undefined;
+  if (row.is_entry) return led !== null && configurationOf(row.view ?? 0) > configurationOf(led) ? null : undefined;
   const isView = row.class === "view-change" && row.view !== null;
   if (isView && row.op !== null && row.view !== led) return row.view;
   const isLeft = isView && row.op === null && led !== null && (row.view ?? 0) > led;

@@ -6,9 +6,13 @@ import { engine } from "../e2e/person.mjs";
 import { captionOf, summarize } from "../pure/editor/captions.js";
 import { completionsFor } from "../pure/editor/completion.js";
 import { composeStory } from "../pure/editor/compose.js";
-import { findStaleCaptions, isGeneratedWording } from "../pure/editor/stale-captions.js";
+import { findStaleCaptions, recognizerOf } from "../pure/editor/stale-captions.js";
 import { Drafts } from "../state/editor/drafts.js";
+import { dist } from "../tools/server.mjs";
+import { storyParser } from "../tools/story-files.mjs";
 
+const { sentences: EXAMPLES } = JSON.parse((await storyParser(dist)).glue.vocabulary());
+const isGeneratedWording = recognizerOf(EXAMPLES);
 const EPOCH = 9;
 const story = (name) => `# ${name}\n\n${Array.from({ length: 40 }, (_, index) => name + index).join(" ")}`;
 const texts = (records) => records.map(({ text }) => text);
@@ -155,7 +159,7 @@ test("every generated statement is recognised, and is not stale in the state tha
         wordings.add(sentence.replace(/\d+/g, ""));
       }
       const observed = [before, summary].map((each) => ({ summary: each, actions: [] }));
-      assert.deepEqual(findStaleCaptions({ title: "", words: "", cards: [card] }, observed), []);
+      assert.deepEqual(findStaleCaptions({ title: "", words: "", cards: [card] }, observed, EXAMPLES), []);
       before = summary;
     }
     run.free();

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CLIENT_KINDS, classOf, KINDS, packetText, REPLICA_KINDS } from "../pure/message-kinds.js";
+import { CLIENT_KINDS, classOf, KINDS, packetText, REPLICA_KINDS, SHARING } from "../pure/message-kinds.js";
 import { violatedProperties } from "../pure/violations.js";
 import { dist } from "../tools/server.mjs";
 import { storyParser } from "../tools/story-files.mjs";
@@ -10,6 +10,7 @@ import { storyParser } from "../tools/story-files.mjs";
 test("message kinds are those of the engine, in its order", async () => {
   const { tables } = await storyParser(dist);
   assert.deepEqual(KINDS.map((kind, number) => [kind, number]), tables.message_kinds);
+  assert.deepEqual([...KINDS, ...SHARING], tables.message_names);
 });
 
 test("every kind is said by clients, to them, or between replicas", () => {
@@ -20,6 +21,7 @@ test("every kind is said by clients, to them, or between replicas", () => {
 
 test("a redirect is not labelled as a heartbeat", () => {
   assert.deepEqual(["1", "c0"].map((to) => packetText(KINDS.indexOf("Commit"), -1, to)), ["Commit", "Redirect"]);
+  assert.equal(packetText(KINDS.indexOf("Commit"), -1, "1", "Ping"), "Ping");
 });
 
 test("a property that broke again and again is told once, with its first violation and a count", () => {

@@ -125,6 +125,8 @@ pub(crate) enum Command {
     Golden(JsonArgs),
     /// Measure simulation speed on standard workloads
     Bench(JsonArgs),
+    /// List the verbs, conditions and message types of scripts
+    Verbs,
     /// Print the completion script for a shell
     Completions {
         /// The shell that will load the script
@@ -147,6 +149,9 @@ pub(crate) struct SingleArgs {
     /// Print every setting and counter instead of a summary (the default when output is piped)
     #[arg(long, short, help_heading = "Output")]
     pub(crate) verbose: bool,
+    /// Print the summary even if output is piped
+    #[arg(long, conflicts_with_all = ["json", "verbose"], help_heading = "Output")]
+    pub(crate) summary: bool,
 }
 
 #[derive(Args)]
@@ -159,6 +164,9 @@ pub(crate) struct ReplayArgs {
     /// Print every setting and counter instead of a summary (the default when output is piped)
     #[arg(long, short, help_heading = "Output")]
     pub(crate) verbose: bool,
+    /// Print the summary even if output is piped
+    #[arg(long, conflicts_with_all = ["json", "verbose"], help_heading = "Output")]
+    pub(crate) summary: bool,
 }
 
 #[derive(Args)]
@@ -221,6 +229,9 @@ pub(crate) struct SweepArgs {
     /// Print every setting and counter instead of a summary (the default when output is piped)
     #[arg(long, short, help_heading = "Output")]
     pub(crate) verbose: bool,
+    /// Print the summary even if output is piped
+    #[arg(long, conflicts_with_all = ["json", "verbose"], help_heading = "Output")]
+    pub(crate) summary: bool,
 }
 
 /// Arguments of `golden` and `bench`.

@@ -16,3 +16,4 @@ pub(crate) mod story;
 pub(crate) mod sweep;
 pub(crate) mod test;
 pub(crate) mod trace;
+pub(crate) mod verbs;

@@ -17,7 +17,7 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
     let run = links::read(arguments.link.link.text())?;
     let ticks = values::ticks(&arguments.link.ticks)?;
     let phases = replay_phases(&run, ticks);
-    let summarize = summary::is_wanted(arguments.json, arguments.verbose);
+    let summarize = arguments.summary || summary::is_wanted(arguments.json, arguments.verbose);
     if summarize {
         out::line(summary::header(
             &run,

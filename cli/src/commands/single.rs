@@ -17,7 +17,7 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
     if arguments.json && arguments.seed.is_none() {
         out::note!("seed {}, derived from the clock", run.seed);
     }
-    let summarize = summary::is_wanted(arguments.json, arguments.verbose);
+    let summarize = arguments.summary || summary::is_wanted(arguments.json, arguments.verbose);
     if summarize {
         let defaults = arguments.shape.defaults(run.seed)?;
         out::line(summary::header(&run, defaults, ticks));

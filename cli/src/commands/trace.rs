@@ -22,12 +22,16 @@ struct EventLine {
     configuration: Option<u8>,
     #[serde(skip_serializing_if = "Option::is_none")]
     view_count: Option<u32>,
+    /// The message's name, if it shares its `kind` with another.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<&'static str>,
 }
 
 impl EventLine {
-    fn new(row: Row) -> Self {
+    fn new(row: Row, sim: &Simulation) -> Self {
         let packed = row.view.filter(|it| it.count() != it.0);
         Self {
+            message: sim.message_name(&row),
             line: Line::Event(Box::new(row)),
             configuration: packed.map(View::configuration),
             view_count: packed.map(View::count),
@@ -84,7 +88,7 @@ fn write_ticks(sim: &mut Simulation, writer: &mut Writer, from: u64, to: u64) ->
             let text: String = sim
                 .events_since(next)
                 .filter(|event| event.tick.0 >= from)
-                .map(|event| writer.event(&event, || sim.event_log(event.number, 1).remove(0)))
+                .map(|event| writer.event(&event, sim))
                 .collect();
             if !out::try_text(&text) {
                 return false;
@@ -178,11 +182,13 @@ impl Writer {
         json_array_items(&begun, is_first)
     }
 
-    /// Formats one event. `row` is lazy because it is costly and not every format needs it.
-    fn event(&mut self, event: &Event, row: impl FnOnce() -> Row) -> String {
+    /// Formats one event.
+    fn event(&mut self, event: &Event, sim: &Simulation) -> String {
+        // A row is costly, and not every format needs it.
+        let row = || sim.event_log(event.number, 1).remove(0);
         match self {
             Self::Text => format!("{}\n", row()),
-            Self::Jsonl => json_line(&EventLine::new(row())),
+            Self::Jsonl => json_line(&EventLine::new(row(), sim)),
             Self::Perfetto {
                 export, is_first, ..
             } => json_array_items(&export.event(event, &row()), is_first),

@@ -58,7 +58,13 @@ pub(crate) fn outcome_text(outcome: &Outcome) -> String {
             if topic == "lost" { "data loss" } else { topic }
         )
     });
-    text += &summary::suspensions(outcome, |text| format!("suspended         {text}\n"));
+    for it in &outcome.suspensions {
+        let (name, id) = (it.invariant.name(), it.invariant.id());
+        text += &format!(
+            "suspended         {name} ({id}) for {} ticks: {}\n",
+            it.ticks, it.text
+        );
+    }
     text += &outcome.coverage.text();
     for mutation in &outcome.mutations {
         let MutationState { id, hits, .. } = mutation;
@@ -291,6 +297,7 @@ pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
         "suspensions": outcome.suspensions,
         "outages": outcome.outages,
         "account": outcome.account,
+        "unfinished_script": outcome.unfinished_script,
         "coverage": outcome.coverage,
         "mutations": outcome.mutations,
         "hash": hex(outcome.hash),

@@ -9,6 +9,7 @@ use engine::command::replay_command;
 use engine::frame::ViolationFrame;
 use engine::run::VerdictKind;
 use engine::scenario::{BUILT_IN, BuiltIn, Run, Setting};
+use engine::workload::HISTORY_MAX;
 
 use crate::output::explanation;
 use crate::output::report::{hex, verdict_name};
@@ -121,30 +122,37 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
         Some(wait) => format!("{verdict}. {wait}"),
         None => verdict,
     };
-    account(outcome, row)
-        + &counts(&outcome.totals)
-        + &suspensions(outcome, |text| row("suspended", text))
-        + &violations(&outcome.violations)
+    let verdict = match outcome.totals.acts_refused {
+        0 => verdict,
+        refused => format!(
+            "{verdict} ({} refused)",
+            counted(refused, "action", "actions")
+        ),
+    };
+    violations(&outcome.violations)
         + &explanation::text(outcome.history.as_ref(), 12)
+        + &account(outcome, row)
+        + &counts(&outcome.totals)
         + &row("verdict", &verdict)
         + &replay(&outcome.link)
 }
 
 pub(crate) fn account(outcome: &Outcome, row: fn(&str, &str) -> String) -> String {
     let lines = outcome.account.iter();
-    lines.map(|it| row(it.topic, &it.text)).collect()
-}
-
-/// Formats one line for each reason that suspended a liveness check.
-pub(crate) fn suspensions(outcome: &Outcome, line: fn(&str) -> String) -> String {
-    let lines = outcome.suspensions.iter().map(|it| {
-        let (name, id) = (it.invariant.name(), it.invariant.id());
-        line(&format!(
-            "{name} ({id}) for {} ticks: {}",
-            it.ticks, it.text
-        ))
-    });
-    lines.collect()
+    let mut text: String = lines.map(|it| row(it.topic, &it.text)).collect();
+    text.extend(
+        outcome
+            .unfinished_script
+            .as_ref()
+            .map(|it| row("script", it)),
+    );
+    if outcome.totals.history_longest >= HISTORY_MAX as u64 {
+        text += &row(
+            "limit",
+            &format!("the linearizability search stopped after a group's first {HISTORY_MAX} ops"),
+        );
+    }
+    text
 }
 
 /// Formats the key counters. Fault and recovery counts of zero are omitted.
@@ -171,7 +179,11 @@ pub(crate) fn counts(totals: &Totals) -> String {
     ];
     let recovery = [
         (totals.restarts, "restart", "restarts"),
-        (totals.view_changes, "view change", "view changes"),
+        (
+            totals.view_changes,
+            "view change over all groups",
+            "view changes over all groups",
+        ),
         (totals.repairs, "log repair", "log repairs"),
         (totals.transfers, "state transfer", "state transfers"),
     ];

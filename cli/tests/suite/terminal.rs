@@ -113,7 +113,8 @@ fn a_suspended_check_is_named_with_its_reason() {
     let run = "--seed 1 --ticks 500 --no-quiesce --regions 3 --region-latency 100 \
         --set view-change-wait=3";
     let reason = "view-change-wait=3 is too short for a round trip of 2.1 seconds";
-    for text in [on_terminal(run).0, stdout(&run_cli(run))] {
+    assert!(!on_terminal(run).0.contains("suspended"));
+    for text in [on_terminal(&format!("{run} -v")).0, stdout(&run_cli(run))] {
         let line = report_value(&text, "suspended");
         assert!(line.starts_with("Availability (I16) for "), "{text}");
         assert!(line.ends_with(reason), "{text}");
@@ -121,4 +122,30 @@ fn a_suspended_check_is_named_with_its_reason() {
     let json: Value = serde_json::from_str(&stdout(&run_cli(&format!("{run} --json")))).unwrap();
     let first = &json["suspensions"][0];
     assert_eq!([&first["invariant"], &first["reason"]], ["I16", "timeouts"]);
+}
+
+#[test]
+fn a_piped_summary_tells_of_an_unfinished_script_a_refusal_and_the_history_limit() {
+    let run = "replay --link v=1&load=1&do=100.crash.1_a0.crash.2_a50.expect-reply&act=5.restart.0&at=2000";
+    let text = stdout(&run_cli(&format!("{run} --summary")));
+    assert_eq!(text, on_terminal(run).0);
+    assert!(report_value(&text, "script").starts_with("has not finished"));
+    assert!(report_value(&text, "refused").starts_with("restart.0 at tick 5: "));
+    assert!(report_value(&text, "verdict").ends_with("(1 action refused)"));
+    let long = stdout(&run_cli(
+        "replay --summary --link v=1&replicas=1&clients=8&load=1&delay-mean=1&at=5000",
+    ));
+    assert!(report_value(&long, "limit").ends_with("first 4096 ops"));
+}
+
+#[test]
+fn verbs_lists_the_script_language() {
+    let text = stdout(&run_cli("verbs"));
+    for word in [
+        "\n  crash.",
+        "\n  r1-primary ",
+        "also matches CommitSynced, Ping, Pong",
+    ] {
+        assert!(text.contains(word), "{text}");
+    }
 }

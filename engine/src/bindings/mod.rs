@@ -11,6 +11,9 @@ pub use compact::{CompactFrame, frame_tables};
 
 use serde::Serialize;
 
+use crate::collections::sort_by_key;
+use crate::diagnosis::{Blocker, Kind};
+use crate::frame::{Outage, explain_outage};
 use crate::fuzz::compare::{Histogram, Percentiles};
 use crate::judge::{goal_text, goal_with_names};
 use crate::run::Simulation;
@@ -18,8 +21,11 @@ use crate::scenario::challenge::{Budget, Challenge};
 use crate::scenario::{Action, Effect, GroupName, TimedAction, Verb};
 use crate::trace::outage::{Wait, threshold_ticks};
 use crate::trace::{EventKind, Row, SecondStats, SlowReply, action_summary, is_routine};
+use crate::vsr::Replica;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::MessageKind;
+
+const OUTAGES_EXPLAINED: usize = 3;
 
 /// A row of the page's event log.
 #[derive(Serialize)]
@@ -32,25 +38,53 @@ pub struct LogRow {
     /// Whether a primary assigned an op to a request.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_prepare: bool,
+    /// Whether a replica entered a configuration. Such a row has a view and an op, like the start of a view.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_entry: bool,
+    /// The message's name, if it shares its `kind` with another.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    message: Option<&'static str>,
 }
 
 /// Returns up to `max` rows, starting at event number `first`.
 #[must_use]
 pub fn log_rows(sim: &Simulation, first: u64, max: usize) -> Vec<LogRow> {
-    let rows = sim.event_log(first, max).into_iter();
-    rows.zip(sim.events_since(first))
-        .map(|(row, event)| LogRow {
+    typed_rows(sim, sim.event_log(first, max))
+}
+
+/// Like [`log_rows`], with only replies and major events.
+#[must_use]
+pub fn timeline_rows(sim: &Simulation, first: u64, max: usize) -> Vec<LogRow> {
+    typed_rows(sim, sim.timeline(first, max))
+}
+
+fn typed_rows(sim: &Simulation, rows: Vec<Row>) -> Vec<LogRow> {
+    let typed = rows.into_iter().filter_map(|row| {
+        let event = sim.events_since(row.number).next()?.kind;
+        let note = match &event {
+            EventKind::Noted { note, .. } => Some(note),
+            _ => None,
+        };
+        Some(LogRow {
+            routine: is_routine(&event),
+            is_prepare: matches!(note, Some(ProtocolEvent::Prepared { .. })),
+            is_entry: matches!(note, Some(ProtocolEvent::ConfigurationEntered { .. })),
+            message: sim.message_name(&row),
             row,
-            routine: is_routine(&event.kind),
-            is_prepare: matches!(
-                event.kind,
-                EventKind::Noted {
-                    note: ProtocolEvent::Prepared { .. },
-                    ..
-                }
-            ),
         })
-        .collect()
+    });
+    typed.collect()
+}
+
+/// What a replica is waiting for, for `vsr-node status`. `None` if it is serving or following without a gap.
+#[must_use]
+pub fn replica_blocker(replica: &Replica) -> Option<String> {
+    let is_routine =
+        |kind| matches!(kind, Kind::Acks | Kind::Fsync | Kind::Commit) && !replica.has_abdicated();
+    Blocker::of_replica(replica)
+        .filter(|it| !is_routine(it.kind))
+        .map(|it| it.text())
 }
 
 /// Per-second statistics, their percentiles, the highest-latency replies, and outages.
@@ -62,6 +96,8 @@ pub struct Series {
     /// In ticks, over all replies.
     latency: Option<Percentiles>,
     outages: Vec<Wait>,
+    /// The worst few, with those that continue first.
+    worst_outages: Vec<Outage>,
     /// A longer wait for a reply is an outage.
     outage_threshold_ticks: u32,
     /// Deliveries per second, by message type.
@@ -82,7 +118,14 @@ impl From<&Simulation> for Series {
             }
             counts.percentiles()
         });
+        let mut worst = sim.outages();
+        sort_by_key(&mut worst, |it| (it.is_answered, u64::MAX - it.ticks));
+        worst.truncate(OUTAGES_EXPLAINED);
         Self {
+            worst_outages: worst
+                .into_iter()
+                .map(|it| explain_outage(sim, it))
+                .collect(),
             delivered: delivered.collect(),
             latency: latencies.percentiles(),
             outages: sim.outages(),

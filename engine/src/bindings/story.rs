@@ -7,6 +7,7 @@ use crate::scenario::{
     Card, Field, Formatted, ParsedStory, Staging, StoryProblem, encode, url_keys,
 };
 use crate::vsr::kind::MessageKind;
+use crate::vsr::kind::MessageType;
 
 /// A parsed story, as the page receives it.
 #[derive(Serialize)]
@@ -87,6 +88,8 @@ pub struct BuildTables {
     url_keys: Vec<&'static str>,
     /// Each kind with the number that packets carry.
     message_kinds: Vec<(MessageKind, u8)>,
+    /// The same names, and then those of the messages that share a kind.
+    message_names: Vec<&'static str>,
 }
 
 #[must_use]
@@ -94,6 +97,7 @@ pub fn build_tables() -> BuildTables {
     BuildTables {
         challenges: CHALLENGE_IDS,
         url_keys: url_keys().collect(),
+        message_names: MessageType::TABLE.iter().map(|it| it.1).collect(),
         message_kinds: MessageKind::ALL.map(|kind| (kind, kind as u8)).into(),
     }
 }

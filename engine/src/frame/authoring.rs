@@ -6,6 +6,7 @@ use crate::ids::REPLICAS_MAX;
 use crate::scenario::{Action, Profile, Run, Setting, Story, Verb, encode};
 use crate::trace::action_summary;
 use crate::vsr::kind::MessageKind;
+use crate::vsr::kind::MessageType;
 use crate::vsr::mutation::Mutation;
 
 /// One example of each form of condition.
@@ -92,6 +93,8 @@ pub struct Vocabulary {
     fields: Vec<Term>,
     levels: Vec<Term>,
     settings: Vec<SettingTerm>,
+    /// An example of each sentence that the diagnosis generates.
+    sentences: Vec<String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -117,6 +120,17 @@ fn term(label: &str, detail: &str) -> Term {
         label: label.to_owned(),
         detail: detail.to_owned(),
     }
+}
+
+fn message_term(kind: MessageKind) -> Term {
+    let sharing = MessageType::TABLE[MessageKind::ALL.len()..].iter();
+    let names = Vec::from_iter(sharing.filter(|it| it.2 == kind).map(|it| it.1));
+    let lead = if names.is_empty() {
+        ""
+    } else {
+        "also matches "
+    };
+    term(kind.name(), &format!("{lead}{}", names.join(", ")))
 }
 
 fn describe(action: &str) -> String {
@@ -163,15 +177,13 @@ pub fn vocabulary() -> Vocabulary {
         rules: Mutation::all()
             .map(|rule| term(rule.name(), rule.rule()))
             .collect(),
-        messages: MessageKind::ALL
-            .iter()
-            .map(|kind| term(kind.name(), ""))
-            .collect(),
+        messages: MessageKind::ALL.map(message_term).into(),
         fields: FIELDS.map(|(label, detail)| term(label, detail)).into(),
         levels: ["beginner", "intermediate", "advanced"]
             .map(|level| term(level, ""))
             .into(),
         settings: settings(),
+        sentences: crate::diagnosis::example_sentences(),
     }
 }
 

@@ -92,7 +92,7 @@ pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
                 client: request.client,
                 by: request.by,
                 text: pinned_text(&request.body).map(str::to_owned),
-                state: super::outcome::write_state(simulator, request),
+                state: simulator.write_state(request),
                 op: reply.map(|reply| reply.op),
                 checksum: reply.map(|reply| reply.checksum),
             });

@@ -71,7 +71,7 @@ impl ReplicaFault {
             tool: kind.description().tool,
             is_on_disk: kind.is_on_disk(),
             button: kind.description().button,
-            undo: super::faults::action_texts(
+            undo: crate::diagnosis::faults::action_texts(
                 &kind.undo(crate::scenario::Links::of_replica(replica)),
             ),
         }

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::diagnosis::membership::group_name;
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, View};
 use crate::shard::owner;
 use crate::sim::Simulator;
@@ -31,12 +32,6 @@ pub enum Plane {
     Metadata,
     /// The messages of one topic partition.
     Partition,
-}
-
-/// Returns the group's current name in scripts, such as `meta` or `g0`.
-pub(super) fn group_name(simulator: &Simulator, group: GroupId) -> String {
-    let name = simulator.group_name(group);
-    name.map(|name| name.to_string()).unwrap_or_default()
 }
 
 pub(super) fn group_frame(simulator: &Simulator, id: GroupId) -> GroupFrame {

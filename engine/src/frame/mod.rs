@@ -1,48 +1,48 @@
 //! Read-only, serializable snapshots of a simulation for the web UI.
 
-mod account;
 mod authoring;
 mod catalog;
 mod checkpointed;
 mod clients;
 mod data;
-mod diagnosis;
 pub(crate) mod disk;
 mod event_detail;
-mod faults;
 mod groups;
-mod history;
 mod latency;
 mod links;
-mod lookahead;
-mod membership;
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod membership_tests;
 mod outcome;
 mod packets;
 mod payloads;
 mod replicas;
 mod settings;
-mod stall;
 mod tables;
 mod violations;
 
+pub use crate::diagnosis::faults::{FaultKind, FaultSpan, active_faults};
+pub use crate::diagnosis::membership::{MachineRole, MembershipFrame};
+pub use crate::diagnosis::stall::{StallReason, why_nothing_commits};
+pub use crate::diagnosis::{Diagnosis, GroupPhase, WaitCause, diagnose};
+pub use crate::explain::history::{Departure, History, HistoryLine, HistoryReplay};
+pub use crate::explain::lookahead::{Lookahead, Prediction, Question};
+pub use crate::explain::outage::fault_history;
 #[doc(hidden)]
-pub use account::{AccountLine, account};
+pub use crate::explain::{
+    account::{AccountLine, account},
+    outage::{Outage, explain_outage},
+};
 pub use authoring::{Vocabulary, story_settings, vocabulary};
 pub use catalog::{Catalog, catalog};
 pub use clients::ClientFrame;
-pub use diagnosis::{Diagnosis, GroupPhase, WaitCause, diagnose};
 pub use disk::{CacheFaults, DiskView, disk};
 pub use event_detail::{EventDetail, EventReplay, ManualSection, SourceLine};
-pub use faults::{FaultKind, FaultSpan, active_faults, fault_history};
 pub use groups::{GroupFrame, Plane};
-pub use history::{Departure, History, HistoryLine, HistoryReplay};
 #[cfg(test)]
 pub(crate) use latency::Breakdown;
 #[doc(hidden)]
 pub use latency::latency_breakdown;
 pub use links::LinkFrame;
-pub use lookahead::{Lookahead, Prediction, Question};
-pub use membership::{MachineRole, MembershipFrame};
 pub use outcome::{ChosenOutcome, choose_outcome};
 pub use packets::{PACKET_STRIDE, packets};
 pub use replicas::{
@@ -50,18 +50,20 @@ pub use replicas::{
     TransferFrame, log_entries,
 };
 pub use settings::{FaultsView, RegionFrame, WorkloadView};
-pub use stall::{StallReason, why_nothing_commits};
 pub use tables::{
     DiskTable, RecentChanges, ViewChangeTable, disk_table, recent_changes, view_change_table,
 };
 pub use violations::{ViolationFrame, violations};
 
 use clients::client_frames;
-use groups::{group_frame, group_name};
+use groups::group_frame;
 use links::link_frame;
 use replicas::replica_frame;
 use serde::Serialize;
 
+use crate::diagnosis::membership::{self, group_name};
+use crate::diagnosis::{self, faults, stall};
+use crate::explain::outlook::{Outlook, Reach};
 use crate::ids::{Checksum, ReplicaId, Tick};
 use crate::oracle::{Check, Suspension};
 use crate::run::{MutationState, Simulation, Verdict};
@@ -134,7 +136,9 @@ pub struct DiagnosedFrame {
     /// The quorum sizes that the selected group's replicas use, which disabled rules can shrink.
     pub effective_quorums: Quorums,
     /// By replica, as far as is known without running ahead. Empty if no link is cut.
-    outlooks: Vec<diagnosis::Outlook>,
+    outlooks: Vec<Outlook>,
+    /// The acknowledged ops that are lost without a violation. `totals` counts them only once a checker has accepted the loss.
+    lost_ops: u64,
     /// The entries in the selected group's packets.
     payloads: Vec<payloads::Payload>,
     /// The entries that its replicas truncated recently.
@@ -185,7 +189,7 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
         .iter()
         .any(|it| it.fault.kind.impact() == crate::scenario::fault::Impact::Disconnects);
     let diagnosis = diagnosis::diagnose_with(simulator, sim.selected_group(), spans);
-    let reach = is_cut.then(|| diagnosis::Reach::new(simulator, sim.selected_group()));
+    let reach = is_cut.then(|| Reach::new(simulator, sim.selected_group()));
     let unknown = Prediction::default();
     DiagnosedFrame {
         outlooks: reach.map_or(Vec::new(), |it| {
@@ -193,6 +197,7 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
         }),
         frame: frame_with(sim, stall::stall_reason(&diagnosis)),
         diagnosis,
+        lost_ops: simulator.losses().iter().map(|it| it.1.count).sum(),
         payloads: payloads::payloads(simulator, sim.selected_group()),
         truncated: tables::truncated_entries(sim),
         regions: settings::region_frames(sim.run()),

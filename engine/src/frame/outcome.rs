@@ -1,22 +1,19 @@
 //! Chooses the outcome of a story card that waits for the reader, and finds the values of its
 //! placeholders. Both depend only on the present state of the first topic partition.
 
-use std::rc::Rc;
-
 use serde::Serialize;
 
-use super::diagnosis::{Diagnosis, GroupPhase, diagnose};
-use super::faults::{FaultKind, names};
 use super::tables::{received_log, winning_log};
+use crate::diagnosis::faults::{FaultKind, names};
+use crate::diagnosis::{Diagnosis, GroupPhase, diagnose};
 use crate::error::InputError;
 use crate::ids::{Checksum, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::machine::codec::{Command, pinned_text};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
 use crate::scenario::{Baseline, GroupName, OutcomeTerm, PLACEHOLDERS};
-use crate::sim::Simulator;
-use crate::sim::requests::{RequestState, TrackedRequest};
-use crate::vsr::message::{Reply, Vote};
+use crate::sim::requests::RequestState;
+use crate::vsr::message::Vote;
 use crate::vsr::mutation::Mutation;
 
 /// The outcome that holds now.
@@ -136,19 +133,6 @@ impl Write {
     }
 }
 
-/// The tracker learns of a loss from the next view, which never starts if every disk is wiped.
-pub(super) fn write_state(simulator: &Simulator, request: &TrackedRequest) -> RequestState {
-    let is_gone = |(reply, _): &(Rc<Reply>, View)| {
-        let mut ids = (0..simulator.current_settings().cluster.replicas).map(ReplicaId);
-        simulator.group_ids().contains(&request.group)
-            && !ids.any(|id| simulator.has_write(id, request.group, (reply.op, reply.checksum)))
-    };
-    match request.reply.as_ref().is_some_and(is_gone) {
-        true => RequestState::Lost,
-        false => request.state,
-    }
-}
-
 /// The latest write of the script or the reader, unless one is lost: a later write must not hide that.
 fn followed_write(sim: &Simulation, group: GroupId) -> Option<Write> {
     let record = sim.record();
@@ -166,7 +150,7 @@ fn followed_write(sim: &Simulation, group: GroupId) -> Option<Write> {
                 copies.insert(Process::Replica(id));
             }
         }
-        let state = write_state(sim.simulator(), request);
+        let state = sim.simulator().write_state(request);
         let is_lost = state == RequestState::Lost;
         if is_lost || followed.is_none() {
             followed = Some(Write {
@@ -336,6 +320,28 @@ mod tests {
     fn nothing_holds_until_the_reader_acts_or_has_been_idle() {
         assert_eq!(answer("", 149, ""), None);
         assert_eq!(answer("140.crash.2", 139, ""), None);
+    }
+
+    /// Each URL is followed by its phase, cause, quorum, stale primaries, outcome and text. Programs rely on these.
+    #[test]
+    fn released_diagnoses_and_outcomes_stay_the_same() {
+        let conditions = "lost-write no-quorum surviving-write serving_acked-write serving acked-write pending-write otherwise";
+        let lines = Vec::from_iter(include_str!("pinned_answers.txt").lines());
+        for case in lines.chunks(2) {
+            let mut sim = simulate(case[0], 0);
+            sim.advance_to(sim.run().at.unwrap());
+            let it = diagnose(sim.simulator(), sim.selected_group());
+            let chosen = choose_outcome(&sim, conditions, Tick(0)).unwrap();
+            let outcome = chosen.and_then(|it| conditions.split(' ').nth(it.index));
+            let fields =
+                serde_json::json!([it.phase, it.cause, it.quorum, it.stale_primaries, outcome]);
+            let mut found = String::from("  ");
+            for field in fields.as_array().unwrap() {
+                let field = field.to_string().replace("null", "-").replace("[]", "-");
+                found += &(field.replace(['"', '[', ']', ','], "") + " ");
+            }
+            assert_eq!(found + &it.context + &it.text, case[1], "{}", case[0]);
+        }
     }
 
     #[test]

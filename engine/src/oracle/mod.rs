@@ -547,6 +547,25 @@ impl Oracles {
             .chain(self.past_losses.iter().copied())
     }
 
+    /// A group's acknowledged ops after `state` that have no copy. This judges nothing.
+    pub(crate) fn ops_without_copy(
+        &self,
+        group: GroupId,
+        state: Op,
+        has_copy: &dyn Fn(Op, Checksum) -> bool,
+    ) -> Loss {
+        let known = self.find_group(group).map(|index| &self.groups[index]);
+        known.map_or(Loss::default(), |it| {
+            it.durability.without_copy(state, has_copy)
+        })
+    }
+
+    /// Appends to the summary of a violation.
+    pub(crate) fn extend_summary(&mut self, index: usize, text: &str) {
+        let summary = &mut self.violation_log.summaries[index];
+        *summary = format!("{summary}{text}").into();
+    }
+
     /// Records a fault that the protocol is not designed to survive. Later violations name it.
     pub fn assumption_broken(&mut self, tick: Tick, fault: BrokenAssumption) {
         self.causes.assumptions.record(tick, fault);

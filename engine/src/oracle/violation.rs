@@ -63,7 +63,7 @@ const KEPT_PER_INVARIANT: u64 = 16;
 pub struct ViolationLog {
     kept: Vec<Violation>,
     /// A plain-language summary of each kept violation.
-    summaries: Vec<Rc<str>>,
+    pub(super) summaries: Vec<Rc<str>>,
     violation_counts: [u64; INVARIANT_COUNT],
     check_counts: [u64; INVARIANT_COUNT],
     pub(super) suspensions: SuspensionLog,

@@ -26,6 +26,8 @@ impl Simulation {
             run,
             gates: Gates::default(),
             fault: None,
+            violations_seen: 0,
+            stuck_quote: String::new(),
             selected: GROUP_PARTITION_0,
         })
     }

@@ -68,6 +68,15 @@ impl Simulation {
         milestones
     }
 
+    /// The name of the message that a row is about, if that is not the row's `kind`. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn message_name(&self, row: &Row) -> Option<&'static str> {
+        let kind = row.kind?;
+        let own = self.record().recorder().message_type(row.number)?;
+        (own as u8 != kind as u8).then(|| own.name())
+    }
+
     /// Statistics for each simulated second, derived from the recorded events.
     #[must_use]
     pub fn stats_per_second(&self) -> Vec<SecondStats> {

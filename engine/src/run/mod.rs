@@ -48,6 +48,9 @@ pub struct Simulation {
     simulator: Simulator,
     gates: Gates,
     fault: Option<Livelock>,
+    violations_seen: usize,
+    /// The diagnosis at the moment when convergence failed.
+    stuck_quote: String,
     /// The consensus group that queries describe. It does not affect the run.
     selected: GroupId,
 }

@@ -1,9 +1,12 @@
 //! Advances a simulation by ticks, by steps or until a condition holds.
 
 use super::Simulation;
+use crate::diagnosis;
 use crate::ids::Tick;
+use crate::oracle::Invariant;
 use crate::scenario::{Action, Baseline, Cursor, GroupCondition, Verb};
 use crate::sim::StopAt;
+use crate::trace::outage::SAMPLE_TICKS;
 use crate::trace::schedule::TickSchedule;
 
 /// # Advancing time
@@ -105,6 +108,7 @@ impl Simulation {
     /// Runs one tick and returns its task schedule, or `None` if the simulator has livelocked.
     pub fn trace_tick(&mut self) -> Option<TickSchedule> {
         let traced = self.simulator.trace_tick();
+        self.diagnose_tick();
         traced
             .inspect_err(|&livelock| self.fault = Some(livelock))
             .ok()
@@ -158,10 +162,43 @@ impl Simulation {
         }
     }
 
+    /// Keeps what only this moment shows: the blockers of waiting clients, and of a new liveness violation.
+    #[inline]
+    fn diagnose_tick(&mut self) {
+        if self.now().0.is_multiple_of(SAMPLE_TICKS) {
+            diagnosis::sample_waits(&self.simulator);
+        }
+        while self.violations_seen < self.record().oracles.violations().len() {
+            self.quote_diagnosis(self.violations_seen);
+            self.violations_seen += 1;
+        }
+    }
+
+    #[cold]
+    fn quote_diagnosis(&mut self, index: usize) {
+        use Invariant::{Availability, Convergence, RepairProgress};
+        let it = self.record().oracles.violations()[index].clone();
+        if matches!(it.property, Availability | Convergence | RepairProgress)
+            && self.groups().contains(&it.group)
+        {
+            let quote = diagnosis::quote(&self.simulator, it.group, it.replicas);
+            let mut record = self.simulator.world().record.borrow_mut();
+            record.oracles.extend_summary(index, &quote);
+            if it.property == Convergence {
+                self.stuck_quote = quote;
+            }
+        }
+    }
+
     /// Advances to the next `stop`. Returns whether a tick ended, or `None` after a livelock.
     pub(super) fn advance(&mut self, stop: StopAt) -> Option<bool> {
         match self.simulator.advance(stop) {
-            Ok(ended) => Some(ended),
+            Ok(ended) => {
+                if ended {
+                    self.diagnose_tick();
+                }
+                Some(ended)
+            }
             Err(livelock) => {
                 self.fault = Some(livelock);
                 None

@@ -111,6 +111,20 @@ impl Simulation {
         self.record().oracles.unjudged_wait()
     }
 
+    /// Says which action the script is waiting at, unless it has finished, failed or been cancelled. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn unfinished_script(&self) -> Option<String> {
+        let (actions, done) = (self.run.story.actions(), self.story_done());
+        let is_active = !self.simulator.is_story_cancelled() && self.story_stuck().is_none();
+        let next = actions.get(done).filter(|_| is_active)?;
+        Some(format!(
+            "has not finished: it is waiting at action {} of {} ({next})",
+            done + 1,
+            actions.len()
+        ))
+    }
+
     /// Whether the simulator itself has failed with a livelock. Time then no longer advances.
     #[must_use]
     pub fn has_failed(&self) -> bool {
@@ -151,7 +165,12 @@ impl Simulation {
         let quiesce = self.simulator.quiesce_state();
         let Verdict { kind, text } = match quiesce.and_then(|quiesce| quiesce.outcome.as_ref()) {
             None => self.verdict_before_quiesce(),
-            Some(Outcome::Stuck(text)) => verdict(VerdictKind::Stuck, text.clone()),
+            Some(Outcome::Stuck(text)) => verdict(
+                VerdictKind::Stuck,
+                format!("{text}.{}", self.stuck_quote)
+                    .trim_end_matches('.')
+                    .into(),
+            ),
             Some(Outcome::Excused(text)) => verdict(VerdictKind::Excused, text.clone()),
             Some(Outcome::Converged) => self.verdict_after_convergence(),
         };

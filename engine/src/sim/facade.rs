@@ -343,8 +343,8 @@ impl Simulator {
         final_checks::audit_durability(&self.cluster);
     }
 
-    pub(crate) fn loss_report(&self) -> Option<String> {
-        final_checks::loss_report(&self.cluster)
+    pub(crate) fn record(&self) -> std::cell::Ref<'_, super::record::Record> {
+        self.cluster.record()
     }
 
     #[cfg(test)]

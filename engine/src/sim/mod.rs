@@ -10,6 +10,7 @@ mod deleted_groups;
 pub mod disk;
 mod facade;
 pub mod faults;
+mod loss;
 pub mod network;
 mod observe;
 mod probe;

@@ -7,11 +7,18 @@
 use serde::Serialize;
 
 use super::event::{Event, EventKind};
+use crate::collections::VecMap;
 use crate::ids::{ClientId, GroupId, Process, ReplicaId, Tick, View};
-use crate::scenario::Values;
-use crate::vsr::events::protocol::{ProtocolEvent, RequestDropped};
+use crate::scenario::{Values, Verb};
+use crate::vsr::events::protocol::{EnterCause, ProtocolEvent};
 
 const SECOND_TICKS: u32 = 100;
+
+/// The interval of the liveness checks, whose ticks are never skipped while a client waits.
+pub(crate) const SAMPLE_TICKS: u64 = 16;
+
+/// A wait is first sampled at this age, so that a healthy run pays nothing.
+pub(crate) const FIRST_SAMPLE_TICKS: u64 = 32;
 
 /// A request's four hops have exponential delays, whose sum exceeds this many means once in 10 million.
 const MEANS_MAX: u32 = 24;
@@ -41,21 +48,69 @@ pub struct Wait {
     #[serde(skip)]
     pub(crate) is_registration: bool,
     #[serde(skip)]
-    pub(crate) delay: Option<Delay>,
+    pub(crate) course: Course,
 }
 
-/// What the protocol did during a wait. Of several, the greatest is kept.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Delay {
-    FullPipeline,
-    FullWal,
-    Evictions,
-    ViewChange(View),
+macro_rules! delays {
+    ($($name:ident $label:literal)+) => {
+        /// A part of a wait, in the order in which a failover goes through them.
+        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+        pub(crate) enum Delay { $($name,)+ #[default] InFlight }
+
+        pub(crate) const DELAY_LABELS: &[&str] = &[$($label,)+ "with the request or reply in flight"];
+    };
 }
 
-/// The longest wait that is no outage: what a request can take without any fault, rounded up to whole
-/// seconds. That is one second with the default settings.
-pub(crate) fn threshold_ticks(values: &Values) -> u32 {
+delays! {
+    NoQuorum "without a quorum"
+    FullPipeline "queued behind a full pipeline"
+    Acks "waiting for acks"
+    Disks "with too few working disks"
+    FullWal "with the primary’s WAL full"
+    Handover "in the handover to new members"
+    Detection "waiting for a heartbeat"
+    Recovery "while replicas recovered"
+    Untrusted "waiting for every log, since restarts may have lost ops"
+    UndecidedOp "unable to keep or truncate an op"
+    LostData "blocked by lost data"
+    ViewChange "in the view change"
+    Evictions "while clients evicted each other’s sessions"
+    CutOff "with the client cut off from the primary"
+    AtBackup "with the client trying other replicas"
+    Retry "waiting for the client’s retry"
+}
+
+/// What happened during a wait.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Course {
+    /// The ticks that have been charged to each [`Delay`].
+    charged: [u32; DELAY_LABELS.len()],
+    pub(crate) last: Delay,
+    /// The group's last commit before the wait, or else the start of the wait.
+    pub(crate) troubled_since: Tick,
+    /// The operator's request that ended a view since then.
+    pub(crate) request: Option<&'static str>,
+    /// What the wait was charged to when a primary abdicated, unless that went on.
+    pub(crate) abdication: Option<Delay>,
+    /// The last view that started.
+    pub(crate) view: Option<View>,
+    pub(crate) is_quiesced: bool,
+    /// How many sessions the client lost, and when it was last evicted.
+    evictions: (u32, Option<Tick>),
+}
+
+impl Wait {
+    /// The ticks spent on each [`Delay`]. The time since the last sample counts towards the last.
+    pub(crate) fn parts(&self) -> [u32; DELAY_LABELS.len()] {
+        let mut parts = self.course.charged;
+        let total = u32::try_from(self.ticks).unwrap_or(u32::MAX);
+        parts[self.course.last as usize] += total.saturating_sub(parts.iter().sum());
+        parts
+    }
+}
+
+/// The latency and jitter between the farthest regions in use.
+pub(crate) fn farthest_ticks(values: &Values) -> u32 {
     let deployment = values.deployment();
     let clients = (0..values.cluster.clients).map(|it| Process::Client(ClientId(it)));
     let replicas = (0..values.cluster.replicas).map(|it| Process::Replica(ReplicaId(it)));
@@ -69,6 +124,13 @@ pub(crate) fn threshold_ticks(values: &Values) -> u32 {
             }
         }
     }
+    between_regions
+}
+
+/// The longest wait that is no outage: what a request can take without any fault, rounded up to whole
+/// seconds. That is one second with the default settings.
+pub(crate) fn threshold_ticks(values: &Values) -> u32 {
+    let (deployment, between_regions) = (values.deployment(), farthest_ticks(values));
     let mut slowest =
         MEANS_MAX * values.faults.network.delay_mean_ticks + HOPS_MAX * between_regions;
     let delays = deployment.region_delays;
@@ -90,6 +152,8 @@ pub(crate) struct OutageTracker {
     open: Vec<Wait>,
     /// The outages that have ended, in that order.
     ended: Vec<Wait>,
+    /// By group, the last request of the operator that ended a view.
+    requests: VecMap<GroupId, (Tick, &'static str)>,
 }
 
 impl OutageTracker {
@@ -98,6 +162,7 @@ impl OutageTracker {
             threshold_ticks: threshold_ticks(values),
             open: Vec::new(),
             ended: Vec::new(),
+            requests: VecMap::new(),
         }
     }
 
@@ -117,8 +182,19 @@ impl OutageTracker {
                 reply,
                 ..
             } => (*client, *group, reply.request, true),
-            EventKind::Noted { group, note, .. } => {
-                self.note_delay(*group, note);
+            EventKind::Acted(_)
+            | EventKind::SessionLost { .. }
+            | EventKind::Noted {
+                note:
+                    ProtocolEvent::SessionEvicted { .. }
+                    | ProtocolEvent::ViewEntered { .. }
+                    | ProtocolEvent::ViewStarted { .. }
+                    | ProtocolEvent::Abdicated { .. }
+                    | ProtocolEvent::ConfigurationEntered { .. }
+                    | ProtocolEvent::HandoverPrepared { .. },
+                ..
+            } => {
+                self.note(event);
                 return None;
             }
             _ => return None,
@@ -126,22 +202,91 @@ impl OutageTracker {
         self.update((client, group), request.0 == 0, is_reply, event.tick)
     }
 
-    #[inline]
-    fn note_delay(&mut self, group: GroupId, note: &ProtocolEvent) {
-        let (client, delay) = match *note {
-            ProtocolEvent::RequestQueued { client, reason, .. } => match reason {
-                RequestDropped::JournalFull { .. } => (Some(client), Delay::FullWal),
-                _ => (Some(client), Delay::FullPipeline),
-            },
-            ProtocolEvent::SessionEvicted { client, .. } => (Some(client), Delay::Evictions),
-            ProtocolEvent::ViewStarted { view, .. } => (None, Delay::ViewChange(view)),
-            _ => return,
-        };
-        for wait in self.open.iter_mut().filter(|it| it.group == group) {
-            if client.is_none_or(|it| it == wait.client) {
-                wait.delay = wait.delay.max(Some(delay));
+    #[inline(never)]
+    fn note(&mut self, event: &Event) {
+        if let EventKind::Noted { group, note, .. } = &event.kind
+            && let Some(request) = match note {
+                ProtocolEvent::ViewEntered {
+                    cause: EnterCause::StepDown,
+                    ..
+                } => Some("a step-down"),
+                ProtocolEvent::HandoverPrepared { .. }
+                | ProtocolEvent::ConfigurationEntered { .. } => Some("a change of members"),
+                _ => None,
+            }
+        {
+            self.requests.insert(*group, (event.tick, request));
+        }
+        let group = event.kind.group();
+        for wait in self
+            .open
+            .iter_mut()
+            .filter(|it| group.is_none_or(|id| id == it.group))
+        {
+            let it = &mut wait.course;
+            match event.kind {
+                EventKind::Acted(ref act) => it.is_quiesced |= act.action.verb == Verb::Settle,
+                EventKind::SessionLost { client, .. } => {
+                    it.evictions.0 += u32::from(client == wait.client)
+                }
+                EventKind::Noted { ref note, .. } => match *note {
+                    ProtocolEvent::SessionEvicted { client, .. } if client == wait.client => {
+                        it.evictions.1 = Some(event.tick)
+                    }
+                    ProtocolEvent::ViewStarted { view, .. } => it.view = it.view.max(Some(view)),
+                    ProtocolEvent::Abdicated { .. } => it.abdication = Some(it.last),
+                    _ => {}
+                },
+                _ => {}
             }
         }
+    }
+
+    /// The waits to sample in this tick, a multiple of [`SAMPLE_TICKS`]. Where requests may be slow, every other one will do.
+    pub(crate) fn due(&self, now: Tick) -> Vec<(ClientId, GroupId)> {
+        let is_due = self.threshold_ticks <= SECOND_TICKS || now.0.is_multiple_of(2 * SAMPLE_TICKS);
+        let due = self
+            .open
+            .iter()
+            .filter(|it| is_due && !it.is_answered && now.0 >= it.from.0 + FIRST_SAMPLE_TICKS);
+        due.map(|it| (it.client, it.group)).collect()
+    }
+
+    /// Charges a client's wait since the last call to `delay`.
+    pub(crate) fn charge(
+        &mut self,
+        id: (ClientId, GroupId),
+        delay: Delay,
+        (committed_at, now): (Tick, Tick),
+    ) {
+        for wait in self
+            .open
+            .iter_mut()
+            .filter(|it| (it.client, it.group) == id && !it.is_answered)
+        {
+            (wait.ticks, wait.course.last) = (now.0 - wait.from.0, delay);
+            wait.course.charged = wait.parts();
+            let it = &mut wait.course;
+            it.abdication.take_if(|it| *it == delay);
+            it.troubled_since = it.troubled_since.min(committed_at);
+            let is_cause = |at: Tick| {
+                at >= it.troubled_since && at.0 <= wait.from.0 + u64::from(self.threshold_ticks)
+            };
+            it.request = it.request.or(self
+                .requests
+                .get(&id.1)
+                .filter(|it| is_cause(it.0))
+                .map(|it| it.1));
+        }
+    }
+
+    /// Whether a client has lost several sessions without a reply to a request, and was evicted just now.
+    pub(crate) fn is_being_evicted(&self, client: ClientId, group: GroupId, now: Tick) -> bool {
+        self.open.iter().any(|it| {
+            let (lost, last) = it.course.evictions;
+            let is_recent = last.is_some_and(|at| now.0 <= at.0 + u64::from(self.threshold_ticks));
+            (it.client, it.group) == (client, group) && lost > 1 && is_recent
+        })
     }
 
     /// Kept out of line, because most events are neither requests nor replies.
@@ -170,7 +315,10 @@ impl OutageTracker {
                 ticks: 0,
                 is_answered: false,
                 is_registration,
-                delay: None,
+                course: Course {
+                    troubled_since: now,
+                    ..Course::default()
+                },
             }),
             Some(at) => {
                 let wait = &mut self.open[at];

@@ -11,6 +11,9 @@ use super::series::TimeSeries;
 use super::text::{Context, Row, describe_with};
 use crate::deployment::Deployment;
 use crate::ids::Tick;
+use crate::scenario::Verb;
+use crate::vsr::kind::MessageType;
+use crate::vsr::message::Frame;
 
 /// Which events a simulation retains. It does not affect event numbers or invariant checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -206,6 +209,53 @@ impl Recorder {
             .take(max)
             .map(|index| self.row(index, replica_count))
             .collect()
+    }
+
+    /// The type of the message that a retained event is about.
+    pub(crate) fn message_type(&self, number: u64) -> Option<MessageType> {
+        let (events, place) = (&self.events, self.first_index_from(number));
+        Context {
+            replica_count: 0,
+            events,
+            place,
+        }
+        .message_type(events.get(place)?)
+    }
+
+    /// The cause of a send, given the `latest` event before it. A step that emits no event of its own is caused by its input.
+    #[inline]
+    pub(crate) fn cause_of_send(&self, frame: &Frame, latest: u64) -> u64 {
+        match self.keeps_everything() {
+            true => self.input_before(frame, latest).unwrap_or(latest),
+            false => latest,
+        }
+    }
+
+    #[inline(never)]
+    fn input_before(&self, frame: &Frame, latest: u64) -> Option<u64> {
+        let (sender, now) = (frame.from.replica()?, self.events.back()?.tick);
+        let earlier = self.events.range(..self.first_index_from(latest + 1)).rev();
+        let mut nearest = None;
+        for event in earlier.take_while(|it| it.tick == now) {
+            let is_ours = event.kind.group() == Some(frame.group);
+            let is_certain = match event.kind {
+                EventKind::Noted { replica, .. } if is_ours && replica == sender => true,
+                EventKind::Ended { from, to, .. } if is_ours && to == frame.from => {
+                    from == frame.to
+                }
+                EventKind::Acted(ref act)
+                    if matches!(act.action.verb, Verb::Members(_) | Verb::StepDown(_)) =>
+                {
+                    false
+                }
+                _ => continue,
+            };
+            if is_certain {
+                return Some(event.number);
+            }
+            nearest = nearest.or(Some(event.number));
+        }
+        nearest
     }
 
     fn first_index_from(&self, from: u64) -> usize {

@@ -172,7 +172,7 @@ export class Actions extends FaultPanel {
       followButton(this.app, packet),
       this.#opens("inspector", "Details…"),
     ];
-    return { title: `${packetText(packet.kind, packet.op, packet.to)}, ${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}`, buttons };
+    return { title: `${packetText(packet.kind, packet.op, packet.to, packet.message)}, ${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}`, buttons };
   }
 
   /** @param {number} id @param {Frame} frame @returns {Card} */

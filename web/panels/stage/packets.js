@@ -140,7 +140,7 @@ export class PacketPainter {
       if (!spot || age >= 1) continue;
       this.#drawBurst(context, spot, age);
       if (!isNamed || last.get(keyOf(burst)) !== burst || row.kind === null || row.kind === "Commit") continue;
-      const name = placeLabel(`${row.kind}${row.op === null ? "" : ` ${row.op}`} lost`, { ...spot, width: 28, height: 28 }, layout, taken, 0);
+      const name = placeLabel(`${row.message ?? row.kind}${row.op === null ? "" : ` ${row.op}`} lost`, { ...spot, width: 28, height: 28 }, layout, taken, 0);
       if (name) this.#draw(context, name.sprite, 1 - age);
     }
   }

@@ -156,7 +156,7 @@ export class Roster extends Panel {
             (packet) => html`<li>
               <button class="${hueOf(packet.view)} ${this.#isLit(packet) ? "lit" : ""}" @click=${() => store.selectPacket(packet.key)}>
                 <span class="unseen">Select packet ${packet.key}:</span>
-                <span class="grow">${packetText(packet.kind, packet.op, packet.to)}</span>
+                <span class="grow">${packetText(packet.kind, packet.op, packet.to, packet.message)}</span>
                 <span class="soft num">${groupOf(packet, frame)}${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}, due at tick ${packet.due}</span>
               </button>
             </li>`,

@@ -4,7 +4,17 @@ import { css, html, nothing } from "lit";
 import { Panel, shared } from "../panel.js";
 
 /** @type {Record<string, string>} */
-const TOPICS = { lost: "Lost", outages: "Outages", reason: "Reason", stall: "Stall", members: "Members", fault: "Fault", lagging: "Lagging", unsafe: "Unsafe" };
+const TOPICS = {
+  lost: "Lost",
+  outages: "Outages",
+  reason: "Reason",
+  stall: "Stall",
+  refused: "Refused",
+  members: "Members",
+  fault: "Fault",
+  lagging: "Lagging",
+  unsafe: "Unsafe",
+};
 
 export class Account extends Panel {
   /** @override */

@@ -15,7 +15,6 @@ import "./slowest.js";
 
 /** The shortest time axis. */
 const MIN_TICKS = 500;
-const OUTAGES_SHOWN = 3;
 
 /**
  * The longest series read on the current branch, so that seeking back or switching views does not cut the charts short.
@@ -138,15 +137,12 @@ export class Charts extends Panel {
   }
 
   /** @param {import("../../pure/types.js").Series} series */
-  #outages({ outages, outage_threshold_ticks: threshold }) {
-    const worst = outages
-      .slice()
-      .sort((a, b) => Number(a.is_answered) - Number(b.is_answered) || b.ticks - a.ticks)
-      .slice(0, OUTAGES_SHOWN);
+  #outages({ outages, worst_outages: worst, outage_threshold_ticks: threshold }) {
     const rows = worst.map(
-      ({ client, from, ticks, is_answered }) => html`<p>
+      ({ client, from, ticks, is_answered, text }) => html`<p>
         <button class="link num" @click=${() => this.app.time.seek({ tick: from, step: 0 })}><b>${durationText(ticks)}</b>: C${client}, from tick ${from}</button>
         ${is_answered ? nothing : html`<span class="soft">Still no reply.</span>`}
+        <br /><span class="soft small">${text}</span>
       </p>`,
     );
     const count = outages.length > worst.length ? `The worst ${worst.length} of ${countText(outages.length)}.` : worst.length === 0 ? "None so far." : "";

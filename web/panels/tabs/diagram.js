@@ -519,7 +519,7 @@ export class Diagram extends Panel {
     const names = placeNames(
       [...new Set([...first, ...(visibleArrows.length > LABELLED_ARROWS_MAX ? [] : visibleArrows)])].map(({ arrow, a, b }) => ({
         key: arrow,
-        text: packetText(arrow.kind, arrow.sent.op ?? -1, arrow.sent.to),
+        text: packetText(arrow.kind, arrow.sent.op ?? -1, arrow.sent.to, arrow.sent.message),
         a,
         b,
       })),
@@ -585,7 +585,7 @@ export class Diagram extends Panel {
       <path class="hit" d=${d}/>
       <path class="line" d=${d}/>
       ${fate === "lost" ? svg`<path class="end" d="M${b.x - 4} ${b.y - 4}l8 8m0 -8l-8 8"/>` : svg`<path class="tip" d=${packetPath(form, SIZE)} transform="translate(${b.x} ${b.y})"/>`}
-      ${name ? svg`<text class="word" x=${round(name.x)} y=${round(name.y)}>${packetText(kind, sent.op ?? -1, sent.to)}</text>` : nothing}
+      ${name ? svg`<text class="word" x=${round(name.x)} y=${round(name.y)}>${packetText(kind, sent.op ?? -1, sent.to, sent.message)}</text>` : nothing}
     </g>`;
   }
 

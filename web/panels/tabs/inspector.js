@@ -344,12 +344,12 @@ export class Inspector extends Panel {
     const view = packet.from.startsWith("c") ? "" : `view ${viewText(packet.view)}`;
     const kind = KINDS[packet.kind] ?? "";
     return html`<section class=${hueOf(packet.view)}>
-        <h2>${packetText(packet.kind, packet.op, packet.to)} ${view === "" ? nothing : html`<span class="tag">${view}</span>`}</h2>
+        <h2>${packetText(packet.kind, packet.op, packet.to, packet.message)} ${view === "" ? nothing : html`<span class="tag">${view}</span>`}</h2>
         <dl class="num">
           <dt>from, to</dt>
           <dd>${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}, packet #${packet.number}</dd>
           <dt>message</dt>
-          <dd>${kind}, ${classOf(packet.kind)}</dd>
+          <dd>${packet.message ? `${packet.message}, which filters count as ${kind}` : `${kind}, ${classOf(packet.kind)}`}</dd>
           ${packet.op >= 0 ? html`<dt><vsr-term word="op">op</vsr-term></dt><dd>${packet.op}</dd>` : nothing}
           <dt>sent at tick</dt>
           <dd>${packet.sent}</dd>

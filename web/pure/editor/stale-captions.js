@@ -21,10 +21,9 @@ import { viewText } from "../views.js";
  */
 
 /**
- * Patterns for the sentences that `captions.js` and the engine's diagnosis generate. # is a number, and LIST a list of replicas or clients.
+ * Patterns for the sentences that the page generates. # is a number, and LIST a list of replicas or clients.
  */
 const STATE_WORDING = [
-  "(Expected stall:|The timeout) [a-z-]+=# is too short for a round trip of # seconds?",
   "Invariant \\w#\\w? is violated",
   "An acknowledged write is lost",
   "C#’s .+ was acknowledged, but the log went on without it",
@@ -39,33 +38,6 @@ const STATE_WORDING = [
   "(One write is waiting for its reply|# writes are waiting for replies)",
   "The log is committed up to op #",
   "The replicas are starting",
-  "LIST (is|are) (down|paused|starting|recovering|wiped and cannot vote|running with the wrong cluster size|cut off from LIST)",
-  "(R#’s disk is|The disks of LIST are) [a-z -]+",
-  "LIST cannot send to LIST",
-  "(The links? from LIST to LIST (is|are)|Some links are) ((cut|clogged|delayed|filtered|holding messages)( or )?)+( both ways)?",
-  "No quorum: a (commit|view change) needs # of # (replica|member)s? and can get (none|only #)",
-  "No (replica|member) knows of a running primary yet",
-  "No replica has opened this topic partition: none knows yet that a quorum has fsynced the commit of op #, which created it in the metadata group",
-  "LIST (is|are) in a view before view #",
-  "Timeout: LIST (is|are) waiting for a heartbeat from R#",
-  "Votes: LIST voted to leave view #; a view change needs #",
-  "DoViewChange: (LIST (is|are) waiting for R# to start view #|R# has # of the # logs? it needs for view #|R# is persisting view # before it merges the logs)",
-  "Merge: R# (chose the log of view #, up to op #, and is persisting it|needs more logs to keep or truncate op #)",
-  "Merge: (op # may have been committed, but no log has a copy|(LIST|a replica) may have lost ops in a restart, so R# is waiting for .+)",
-  "StartView: R# announced view # and is (repairing its log|waiting for backups to join)",
-  "First commit in view #: R# committed op #(; requests resumed after # s)?",
-  "R# (abdicated|started view #( and has a quorum)?|has # of the # acks? that op # needs|is replicating to # of the # replicas? that a commit needs)",
-  "LIST may have lost ops in a restart, so no view can start while LIST cannot vote",
-  "R# needs no quorum to commit, because rule M# is disabled",
-  "LIST cannot ack new ops, and R# is short of a quorum",
-  "R#’s WAL is full until it writes a checkpoint",
-  "Requests or replies between C# and the primary, R#, are blocked",
-  "Only LIST (is|are) stalled",
-  "A (reply|request) from [RC]# to [RC]# is in flight",
-  "C# (got no reply from R# and is waiting to retry|is trying R#, but the primary is R#)",
-  "R# (still has a quorum in view #|is the primary of view # and has a quorum)",
-  "Handover: LIST cannot vote in configuration # before storing its snapshot",
-  "(The change to LIST is waiting for (a primary|LIST to (respond|fsync in time|catch up)|(disk space on|working links between) LIST|the previous change of members to finish|R# to prepare the handover)|R# has # of the # acks? that the handover to LIST needs)( in .+)?",
   "# packets? (is|are) queued on clogged links",
 ];
 /**
@@ -98,8 +70,21 @@ const sentencesOf = (text) =>
     .split(/(?<=[.?!]) (?![^“]*”)/)
     .filter(Boolean);
 
-/** @param {string} text @returns {boolean} whether it has the wording of a generated statement about the cluster */
-export const isGeneratedWording = (text) => STATE.test(shapeOf(text));
+/** @param {string} text @returns {string} the sentence without its names, numbers, settings, alternatives and plurals */
+const stemOf = (text) =>
+  shapeOf(text)
+    .replace(/# (replica|member)s?|[RC]#(,? (and )?[RC]#)*/g, "LIST")
+    .replace(/[a-z-]+=|\.$|\b(is|are)\b|s\b/g, "")
+    .replace(/ or [a-z ]+$/, "");
+
+/**
+ * @param {string[]} examples of the sentences of the engine's diagnosis
+ * @returns {(text: string) => boolean} whether a sentence has the wording of a generated statement about the cluster
+ */
+export function recognizerOf(examples) {
+  const stems = new Set(examples.flatMap(sentencesOf).map(stemOf));
+  return (text) => stems.has(stemOf(text)) || STATE.test(shapeOf(text));
+}
 
 /** @param {string} text @param {Summary} summary */
 const fitsEarlierWording = (text, summary) => EARLIER_WORDING.some(([wording, fits]) => fits(summary) && patternOf([wording]).test(shapeOf(text)));
@@ -129,9 +114,11 @@ function trueStatements(summary) {
 /**
  * @param {Pick<import("../types.js").Telling, "title" | "cards" | "words">} story
  * @param {Observation[]} observed the state at tick 0, then at each card
+ * @param {string[]} examples of the sentences of the engine's diagnosis
  * @returns {StaleCaption[]}
  */
-export function findStaleCaptions({ title, cards, words }, observed) {
+export function findStaleCaptions({ title, cards, words }, observed, examples) {
+  const isGenerated = recognizerOf(examples);
   const truths = observed.map(({ summary }) => trueStatements(summary));
   const stale = cards.flatMap((card, index) => {
     const { summary, actions } = observed[index + 1];
@@ -139,7 +126,7 @@ export function findStaleCaptions({ title, cards, words }, observed) {
     const isWrongAction = (/** @type {string} */ text) =>
       done !== undefined && !done.includes(text) && (COMMON_ACTION.test(shapeOf(text)) || done.some((action) => shapeOf(action) === shapeOf(text)));
     const isWrong = (/** @type {string} */ text) =>
-      isGeneratedWording(text)
+      isGenerated(text)
         ? !truths[index + 1].has(text) && !fitsEarlierWording(text, summary)
         : /^Then: (.*)\.$/.exec(text)?.[1].split("; ").map(capitalize).some(isWrongAction);
     const isTitleStale = isWrong(card.title) || isWrongAction(card.title.replace(/, and \d+ more actions?$/, ""));
@@ -152,7 +139,7 @@ export function findStaleCaptions({ title, cards, words }, observed) {
       .join(" ");
     return [{ line: card.line ?? 1, title: isTitleStale ? card.title : "", sentences, fresh: { title: fresh.title || "Later", text } }];
   });
-  if (!isGeneratedWording(title) || truths.some((truth) => truth.has(title))) return stale;
+  if (!isGenerated(title) || truths.some((truth) => truth.has(title))) return stale;
   const outcome = changesBetween(observed[0].summary, observed[observed.length - 1].summary)[0]?.title ?? "A cluster at work";
   const line = words.split("\n").findIndex((text) => text.includes(escapeMarkdown(title))) + 1 || 1;
   return [{ line, title, sentences: [], fresh: { title: outcome, text: "" } }, ...stale];

@@ -47,7 +47,7 @@ import { withoutMembers } from "../views.js";
  */
 
 /**
- * @typedef {{ from: string, to: string, kind: number, hue: number, op: number, part: number, isQueued: boolean, isStopped?: boolean, cells?: import("../stage/logs.js").CarriedCell[] | undefined }} StillPacket
+ * @typedef {{ from: string, to: string, kind: number, message?: string | undefined, hue: number, op: number, part: number, isQueued: boolean, isStopped?: boolean, cells?: import("../stage/logs.js").CarriedCell[] | undefined }} StillPacket
  *   part: progress along its link, 0 to 1; op: -1 for none; cells: the entries that it carries
  */
 
@@ -146,8 +146,19 @@ export function stillOf(frame, packets, now, forecast = {}, mentions = undefined
 
 /** @param {import("../types.js").Frame} frame @param {import("../stage/in-flight.js").PacketPosition} position @returns {StillPacket} */
 export function stillPacket(frame, { packet, part, isQueued, isStopped }) {
-  const { from, to, kind, view, op } = packet;
-  return { from, to, kind, hue: hueIndex(view), op: isAboutOp(kind) ? op : -1, part, isQueued, isStopped, cells: carriedCells(frame, packet) };
+  const { from, to, kind, message, view, op } = packet;
+  return {
+    from,
+    to,
+    kind,
+    ...(message && { message }),
+    hue: hueIndex(view),
+    op: isAboutOp(kind) ? op : -1,
+    part,
+    isQueued,
+    isStopped,
+    cells: carriedCells(frame, packet),
+  };
 }
 
 /**

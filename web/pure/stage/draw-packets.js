@@ -145,10 +145,14 @@ export function placeNames(placed, layout, taken, { isAlwaysNamed = () => false,
   for (const { packet, sprite, isEntry } of [...placed].sort((a, b) => rank(a) - rank(b))) {
     const { kind, from, to } = packet;
     const namesAll = isRoomy && classOf(kind) !== "heartbeat" && !packet.isStopped && names.length < NAMES_MAX;
-    if (!isAlwaysNamed(packet) && (packet.isQueued || !(namesAll || names.every((other) => other.packet.kind !== kind)))) continue;
+    if (
+      !isAlwaysNamed(packet) &&
+      (packet.isQueued || !(namesAll || names.every((other) => other.packet.kind !== kind || other.packet.message !== packet.message)))
+    )
+      continue;
     const isLeftwards = placeOf(layout, to).x < placeOf(layout, from).x - layout.radius;
     const name = placeLabel(
-      isEntry ? KINDS[kind] : packetText(kind, packet.op, to),
+      isEntry ? KINDS[kind] : packetText(kind, packet.op, to, packet.message),
       sprite,
       layout,
       taken,

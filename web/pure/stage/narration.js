@@ -32,13 +32,14 @@ export function narrate(frame, { timeline, remedy } = {}) {
   const isHealingFutile = diagnosis.is_stalled && remedy && !remedy.recovers && (remedy.is_complete || remedy.until - remedy.from >= REMEDY_TICKS_MIN);
   const isPermanent = isHealingFutile && remedy.is_complete && !timeline?.commits.some((at) => at > tick);
   const outlook = (isHealingFutile ? futileText(remedy, cause) : "") + (isPermanent ? "" : countdown(frame, timeline));
-  const isStalled = phase === "no-quorum" || isPermanent || (phase === "normal" && diagnosis.is_stalled);
+  const isStalled = phase === "no-quorum" || cause === "data-lost" || cause === "evictions" || isPermanent || (phase === "normal" && diagnosis.is_stalled);
   return { tone: isStalled ? "stalled" : "waiting", text: context + text + outlook };
 }
 
 /** @param {Prediction} remedy @param {Frame["diagnosis"]["cause"]} cause */
 function futileText({ from, until, undecidable }, cause) {
-  const reason = undecidable === null || cause === "undecided-op" ? "" : `: no log has a copy of op ${undecidable}, which may have been committed`;
+  const reason =
+    undecidable === null || cause === "undecided-op" || cause === "data-lost" ? "" : `: no log has a copy of op ${undecidable}, which may have been committed`;
   return ` Healing brings no commit within ${seconds(until - from)}${reason}.`;
 }
 

@@ -31,6 +31,8 @@ const LABELS = {
   unknown: [""],
 };
 
+const WITH_QUORUM = ["commits", "elects", "unreached", "quorum"];
+
 export const VERDICTS = /** @type {SideVerdict[]} */ (Object.keys(LABELS));
 
 /** @param {string} node */
@@ -148,7 +150,7 @@ export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect]
     const have = best.running || running.length;
     const [title, detail = ""] = LABELS[verdict];
     const counts = verdict.startsWith("too-few") ? `has ${have}, needs ${verdict === "too-few-to-commit" ? toCommit : toElect} ` : "";
-    return { hasQuorum: title === "has quorum", title: title || `${running.length} running`, detail: counts + detail };
+    return { hasQuorum: WITH_QUORUM.includes(verdict), title: title || `${running.length} running`, detail: counts + detail };
   });
 }
 

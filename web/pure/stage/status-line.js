@@ -42,9 +42,8 @@ export function statusLine(frame, { forecast, milestone, caption } = {}) {
   const loss = lossText(frame);
   if (milestone && (!isCardSpeaking || step === "way")) return { tone: "waiting", loss, ...milestoneLine(milestone) };
   const { tone, text: diagnosis } = narrate(frame, forecast);
-  // The diagnosis of a stall already says what a change of members is waiting for.
   const change = frame.membership.text ?? "";
-  const text = diagnosis.includes(change) ? diagnosis : `${change} ${diagnosis}`;
+  const text = change === "" || frame.diagnosis.names_change ? diagnosis : `${change} ${diagnosis}`;
   if (!isCardSpeaking) return { tone, label: "", loss, text: text + minorityText(frame) };
   if (frame.diagnosis.phase === "no-quorum") return { tone, label: "", loss, text: frame.diagnosis.text };
   // An outcome is about the write, and about the replicas that are down. Nothing else would describe the reader's other faults.

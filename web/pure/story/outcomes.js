@@ -80,7 +80,7 @@ function removalText({ link, cards, questions }, frame, run) {
   const hasIgnoredFsync = run.faultHistory(0).some(({ kind }) => kind === "ignored-fsync");
   if (hasIgnoredFsync && !IGNORES_FSYNC.test(own)) return "A disk was set to ignore fsync";
   if (hasIgnoredFsync || DAMAGES_DISK.test(own)) return null;
-  return run.account().some(({ text }) => text.startsWith("Outside the fault model")) ? "The disk damage is outside the fault model" : null;
+  return run.account().some((line) => line.is_outside_model) ? "The disk damage is outside the fault model" : null;
 }
 
 /** @param {StoryQuestion} question @param {import("../types.js").ChosenOutcome} chosen @returns {string[]} its conditions and placeholders */

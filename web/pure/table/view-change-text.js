@@ -197,7 +197,8 @@ function verdictLines(table, merge, isBrief) {
   // Where the logs differ, an op number alone does not say which entry stays.
   const subject = (/** @type {number[]} */ kept) =>
     merge.winner !== null && kept.some((op) => ops.includes(op)) ? `R${merge.winner}’s ${opsText(kept)}` : capital(opsText(kept));
-  const lines = [...groups].map(([text, group]) => (text.includes("already") ? `Up to op ${group.at(-1)} ${text}.` : `${subject(group)} ${text}.`));
+  const isCommitted = (/** @type {number} */ op) => merge.verdicts[table.ops.indexOf(op)]?.verdict === "committed";
+  const lines = [...groups].map(([text, group]) => (isCommitted(group[0]) ? `Up to op ${group.at(-1)} ${text}.` : `${subject(group)} ${text}.`));
   if (ops.length > 0) lines.push(`${names(ids)} must replace ${ids.length === 1 ? "its" : "their"} own ${opsText(ops)}.`);
   return lines;
 }

@@ -6,7 +6,7 @@ import { mergeLink, valueIn } from "../../pure/link.js";
 import { OUTCOME_TICKS } from "../../pure/story/outcomes.js";
 import { brokenLink } from "../../pure/story/playback.js";
 import { eachTick, replayTo, startRun } from "../../sim/replay.js";
-import { parseStory, StoryLoadError, storyErrorLine } from "../../sim/stories.js";
+import { callParser, parseStory, StoryLoadError, storyErrorLine } from "../../sim/stories.js";
 import { messageOf } from "../errors.js";
 import { END_STORY } from "../story/exit.js";
 import { playAhead, STORY_TICKS_MAX, storyDeadline } from "../story/lookahead.js";
@@ -37,6 +37,8 @@ export class StoryChecker {
   #brokenCards = null;
   /** What was wrong with each button at the last check; empty if nothing was. @type {Map<string, string>} */
   #buttons = new Map();
+  /** @type {string[] | undefined} */
+  #sentences;
 
   /**
    * Uses the current engine, whatever epoch the text states.
@@ -68,8 +70,10 @@ export class StoryChecker {
       if (unreached) return refuse([{ line: unreached.line, message: `what this card waits for does not happen within ${STORY_TICKS_MAX} ticks` }]);
       const unanswered = await this.#unansweredButtons(story, ticks, isWanted);
       if (unanswered.length > 0) return refuse(unanswered);
+      this.#sentences ??= (await callParser("vocabulary")).sentences;
+      const sentences = this.#sentences ?? [];
       // The text does not say which consensus group its captions describe, so use the group with the fewest stale ones.
-      const [stale] = observed.map((group) => findStaleCaptions(story, group)).sort((a, b) => countStatements(a) - countStatements(b));
+      const [stale] = observed.map((group) => findStaleCaptions(story, group, sentences)).sort((a, b) => countStatements(a) - countStatements(b));
       const playable = { story, ticks };
       return { problems: [...warnings, ...stale.map(staleWarning)].sort((a, b) => a.line - b.line), playable, story, stale };
     } catch (error) {

@@ -171,3 +171,12 @@ test("a range that is too long comes with an end that fits", async () => {
   const ms = lengthOf((await storyboardOf(run, { from: 0, to: fitsUntil }, always)).shots);
   assert.ok(ms > 0.8 * CLIP_MS_MAX && ms <= CLIP_MS_MAX, `${ms} ms`);
 });
+
+test("the clip of a run that loses its write ends with the loss, and promises nothing after the damage", async () => {
+  const each = (act) => [0, 1, 2].map((id) => act.replace("#", id));
+  const acts = ["28.crash.0", "100.crash.1", "100.crash.2", ...each("101.corrupt.#.op2.prepare"), ...each("110.restart.#")];
+  const { shots, titles } = await wholeStory("rescue", acts);
+  assert.equal(titles.at(-1), "You lost it");
+  assert.equal(shots.at(-1).frame.lost_ops, 1);
+  for (const { frame, caption } of shots) assert.ok(frame.tick <= 101 || !/always has it/.test(caption.text), caption.text);
+});

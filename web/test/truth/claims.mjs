@@ -1,6 +1,6 @@
 /** Computes what the page shows at one tick, with the page's own functions, and checks each claim against what the run then does. */
 
-import { isGeneratedWording } from "../../pure/editor/stale-captions.js";
+import { recognizerOf } from "../../pure/editor/stale-captions.js";
 import { activeFaults } from "../../pure/faults.js";
 import { codeOf, readStill, stillOf } from "../../pure/share/still.js";
 import { questionsFor } from "../../pure/stage/forecast.js";
@@ -24,12 +24,17 @@ import {
 } from "./future.mjs";
 import { checkGuarantees } from "./guarantees.mjs";
 import { withCacheFaults } from "../../sim/frames.js";
+import { dist } from "../../tools/server.mjs";
+import { storyParser } from "../../tools/story-files.mjs";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 /** @typedef {import("../../pure/types.js").Playground} Run */
 /** @typedef {() => Run} Copy returns a new copy of the run, and ends the previous one */
 /** @typedef {ReturnType<typeof shownAt>} Shown */
 /** @typedef {(claim: string, isTrue: boolean, detail?: string) => void} Judge */
+
+const { sentences: EXAMPLES } = JSON.parse((await storyParser(dist)).glue.vocabulary());
+const isGeneratedWording = recognizerOf(EXAMPLES);
 
 const STALL_TICKS = 200;
 const TOLERANCE_TICKS = 50;
@@ -38,7 +43,7 @@ const EXPECT_TICKS = 40_000;
 const EXPECT_NONE_TICKS = 3000;
 
 const COUNTDOWNS = { "The next commit is": COMMIT, "The next view change begins": /began a view change/, "The primary abdicates": /abdicated in view/ };
-const DAMAGE = /wiped|may have lost ops|no log has a copy|needs more logs|repairing its log/;
+const DAMAGE = /wiped|may have lost ops|no log has a copy|needs more logs|repairing its log|Every snapshot|intact copy|waiting for a snapshot/;
 /** The name of each kind of fault in `rawFaults`. Kinds that are not listed have no raw frame field. */
 const RAW_NAMES = {
   crashed: "down",

@@ -14,6 +14,7 @@ import { cardReader, checkCard } from "./cards.mjs";
 import { checkMoment, rawNames } from "./claims.mjs";
 import { generate } from "./generate.mjs";
 import { isUnsafe } from "./guarantees.mjs";
+import { checkScreen } from "./screen.mjs";
 
 /** The share of stalls that must name a cause. */
 export const EXPLAINED_MIN = 0.98;
@@ -93,7 +94,9 @@ export class Tally {
         if (!isTrue) failed.push(detail ? `${claim} (${detail})` : claim);
       };
       const { shown, stall } = checkMoment(run, copy, judge);
-      if (readCard) checkCard(readCard(run), run, copy, judge);
+      const card = readCard?.(run);
+      if (card) checkCard(card, run, copy, judge);
+      checkScreen(shown, card?.caption, run, judge);
       if (earlier?.step === 0) checkBands(run, earlier, judge);
       earlier = shown.frame;
       this.stalls += Number(stall !== "none");

@@ -39,6 +39,7 @@ for (const [link, tick, label, exceptions] of /** @type {const} */ ([
   ["load=1", 500, "Invariants hold", {}],
   [LOST, 3000, "Data lost", { I4: "lost", I19: "suspended" }],
   [TWO_DOWN, 1000, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
+  ["clients=8&sessions=1&load=1", 3000, "Liveness suspended", { I16: "suspended" }],
   [TWO_DOWN, 4000, "Invariants hold", {}],
   ["load=0&act=100.crash.0_100.crash.1", 600, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
   [SHORT_TIMEOUT, 1500, "Liveness suspended", { I16: "suspended", I19: "suspended" }],

@@ -21,6 +21,8 @@ sweep("nothing that the page says about generated runs is false", async () => {
     "undoing the named causes ends the stall",
     "undoing every span leaves no fault",
     "a commit names the acks that it counted",
+    "an outage's parts add up to its length",
+    "the card, the labels and the status line agree on a primary",
     "a card asserts no guarantee that the reader has removed",
   ]) {
     assert.ok(tally.checked[claim] >= sized(1, 20), `${claim}: checked ${tally.checked[claim]} times`);
@@ -113,7 +115,7 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
     "a stall that hides an op without copies",
     "story=rescue&act=38.corrupt.2.op2.both_48.corrupt.0.op2.both_53.crash.0_53.crash.2",
     519,
-    /No quorum.* within 20\.0 s: no log has a copy of op 2,/,
+    /No replica has an intact copy of op 2.* within 20\.0 s: no log has a copy of op 2,/,
   ],
   ["a handover that no member has entered yet", "story=swap&act=85.fill.0_99.hang.3_99.hang.0_99.hang.1_99.hang.2_99.hang.4", 85, /Handover: [^.]*\.$/],
   ["a handover that only a spare has entered", "load=0&members=01&do=0.warm.1_a0.members.2_when-sealed.clog.01to2.220", 180, /view change begins in 1\.5/],
@@ -246,6 +248,14 @@ for (const [name, link, tick, expected] of /** @type {[string, string, number, R
   ["a rule that was restored after it took effect", "story=survive&act=5.mutate.M74_40.mutate.M74.off_41.kill.0", 200, /You disabled rule M74/],
   ["disks that ignore fsync", `story=rescue&act=${ALL_LIE}_28.cut.0-12`, 200, /A disk was set to ignore fsync, so /],
   ["damage outside the fault model", "story=rescue&act=28.crash.0_28.crash.1_29.wipe.0_29.wipe.1", 200, /outside the fault model, so /],
+  [
+    "every copy is corrupt",
+    "story=rescue&act=28.crash.0_100.crash.1_100.crash.2_101.corrupt.0.op2.prepare_101.corrupt.1.op2.prepare_101.corrupt.2.op2.prepare_110.restart.0_110.restart.1_110.restart.2",
+    5000,
+    /Losing it took/,
+  ],
+  ["a partition during a view change", "story=rescue&act=28.crash.0_101.restart.0_118.cut.1-02", 139, /no primary is serving/],
+  ["a restart of the replica that fetched the write", "story=rescue&act=28.crash.0_100.crash.1_150.restart.0_150.restart.1", 170, /is on R0, R1 and R2/],
   ["a lost write", `story=rescue&act=${ALL_LIE}_28.crash.0_28.crash.1_28.crash.2`, 40, /Losing it took ignored fsyncs/],
 ])) {
   test(`a story's outcome is right after ${name}`, async () => {

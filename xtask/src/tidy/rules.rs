@@ -11,7 +11,7 @@ const IMPURE_STD_MODULES: [&str; 7] = ["env", "fs", "io", "net", "process", "thr
 const PRINTS: [&str; 5] = ["println!", "eprintln!", "print!", "eprint!", "dbg!"];
 
 /// The engine's layers, lowest first, in the same order as in ARCHITECTURE.md.
-const ENGINE_LAYERS: [&str; 23] = [
+const ENGINE_LAYERS: [&str; 25] = [
     "engine/src/error.rs",
     "engine/src/ids.rs",
     "engine/src/digest.rs",
@@ -29,7 +29,9 @@ const ENGINE_LAYERS: [&str; 23] = [
     "engine/src/workload",
     "engine/src/sim",
     "engine/src/gates.rs",
+    "engine/src/diagnosis",
     "engine/src/run",
+    "engine/src/explain",
     "engine/src/frame",
     "engine/src/judge",
     "engine/src/fuzz",

@@ -58,7 +58,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         None => Resumed::default(),
     };
     let resumed = tally.seeds;
-    let summarize = summary::is_wanted(arguments.json, arguments.verbose);
+    let summarize = arguments.summary || summary::is_wanted(arguments.json, arguments.verbose);
     if arguments.json {
         file.not_converged.iter().for_each(print_json);
     } else if arguments.all {

@@ -11,8 +11,8 @@ use std::collections::VecDeque;
 
 use serde::Serialize;
 
-use super::history::Replay;
 use crate::error::InputError;
+use crate::explain::history::Replay;
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::scenario::Run;
@@ -114,7 +114,7 @@ fn event_detail(sim: &Simulation, number: u64) -> Option<EventDetail> {
     if causes.iter().any(is_match) {
         causes.retain(is_match);
     }
-    let reference = references::of(&event.kind);
+    let reference = references::of(&event.kind, record.recorder().message_type(number));
     Some(EventDetail {
         causes,
         rule: reference.rule,

@@ -8,7 +8,7 @@ use crate::vsr::events::host::HostEvent as Host;
 use crate::vsr::events::protocol::{
     AckDurability, EnterCause, MergeOutcome, ProtocolEvent as E, SnapshotEvent as Snapshot,
 };
-use crate::vsr::message::{Message, MessageKind};
+use crate::vsr::kind::MessageType;
 use crate::vsr::mutation::Mutation;
 
 /// A page of the manual, and a heading on it.
@@ -156,27 +156,32 @@ references! { of_decision, DECISIONS, &E {
 }}
 
 // A message refers to its handler.
-references! { of_message, MESSAGES, MessageKind {
-    MessageKind::Request => NORMAL NORMAL "fn on_request(";
-    MessageKind::Prepare => NORMAL NORMAL "fn on_prepare(" [AcceptOldViewPrepare];
-    MessageKind::PrepareOk => NORMAL NORMAL "fn on_prepare_ok(" [CountStaleAcks];
-    MessageKind::Commit => NORMAL NORMAL "fn on_heartbeat(" "A Commit carries a commit number. The primary broadcasts one as its heartbeat.";
-    MessageKind::Reply => NORMAL CLIENT "EventKind::Replied" [ReplyBeforeCommit];
-    MessageKind::Eviction => SESSIONS CLIENT "EventKind::SessionLost";
-    MessageKind::StartViewChange => VOTING VIEW_CHANGE "fn on_start_view_change(" [SmallViewQuorum];
-    MessageKind::DoViewChange => MERGING VIEW_CHANGE "fn on_do_view_change(" [SkipLogMerge];
-    MessageKind::StartView => MERGING START_VIEW "fn on_start_view(" [IgnoreStartViewHeaders];
-    MessageKind::RequestStartView => RECOVERY RECOVERY "fn on_request_start_view(";
-    MessageKind::RequestPrepares => REPAIR REPAIR "fn on_request_prepares(" [ServeOnlyExecutedOps];
-    MessageKind::RepairPrepare => REPAIR REPAIR "fn on_repair_prepare(" [SkipRepairChecksum];
-    MessageKind::RepairDone => REPAIR REPAIR "fn on_repair_done(";
-    MessageKind::RequestStateTransfer => REPAIR STATE_SERVER "fn on_request_state_transfer(" [UnpinnedSnapshot];
-    MessageKind::RequestStateChunk => REPAIR STATE_SERVER "fn on_request_state_chunk(";
-    MessageKind::StateTransferTarget => REPAIR TRANSFER "fn on_state_target(";
-    MessageKind::StateChunk => REPAIR TRANSFER "fn on_state_chunk(";
-    MessageKind::RequestRebuild => RECOVERY REBUILDING "fn on_request_rebuild(" [CountPreWipeVotes];
-    MessageKind::RebuildAnswer => RECOVERY REBUILDING "fn on_rebuild_answer(" [SkipRebuildAfterWipe];
-    MessageKind::Login | MessageKind::LoginReply => SIMULATED LOGIN "fn on_client";
+references! { of_message, MESSAGES, MessageType {
+    MessageType::Request => NORMAL NORMAL "fn on_request(";
+    MessageType::Prepare => NORMAL NORMAL "fn on_prepare(" [AcceptOldViewPrepare];
+    MessageType::PrepareOk => NORMAL NORMAL "fn on_prepare_ok(" [CountStaleAcks];
+    MessageType::Commit => NORMAL NORMAL "fn on_heartbeat(" "A Commit carries a commit number. The primary broadcasts one as its heartbeat.";
+    MessageType::Reply => NORMAL CLIENT "EventKind::Replied" [ReplyBeforeCommit];
+    MessageType::Eviction => SESSIONS CLIENT "EventKind::SessionLost";
+    MessageType::StartViewChange => VOTING VIEW_CHANGE "fn on_start_view_change(" [SmallViewQuorum];
+    MessageType::DoViewChange => MERGING VIEW_CHANGE "fn on_do_view_change(" [SkipLogMerge];
+    MessageType::StartView => MERGING START_VIEW "fn on_start_view(" [IgnoreStartViewHeaders];
+    MessageType::RequestStartView => RECOVERY RECOVERY "fn on_request_start_view(";
+    MessageType::RequestPrepares => REPAIR REPAIR "fn on_request_prepares(" [ServeOnlyExecutedOps];
+    MessageType::RepairPrepare => REPAIR REPAIR "fn on_repair_prepare(" [SkipRepairChecksum];
+    MessageType::RepairDone => REPAIR REPAIR "fn on_repair_done(";
+    MessageType::RequestStateTransfer => REPAIR STATE_SERVER "fn on_request_state_transfer(" [UnpinnedSnapshot];
+    MessageType::RequestStateChunk => REPAIR STATE_SERVER "fn on_request_state_chunk(";
+    MessageType::StateTransferTarget => REPAIR TRANSFER "fn on_state_target(";
+    MessageType::StateChunk => REPAIR TRANSFER "fn on_state_chunk(";
+    MessageType::RequestRebuild => RECOVERY REBUILDING "fn on_request_rebuild(" [CountPreWipeVotes];
+    MessageType::RebuildAnswer => RECOVERY REBUILDING "fn on_rebuild_answer(" [SkipRebuildAfterWipe];
+    MessageType::ClaimIncarnation => RECOVERY CLAIM "fn may_grant(" "A wiped replica claims an incarnation, since it has forgotten which ones it has used.";
+    MessageType::ClaimAnswer => RECOVERY CLAIM "fn claim_again_if_refused(" "The primary grants only an incarnation above all that it has recorded.";
+    MessageType::CommitSynced => RECOVERY STABLE_COMMIT "fn on_commit_synced(" "A new group opens once a quorum has fsynced the commit that created it.";
+    MessageType::Ping => CHANGING PINGS "fn on_ping(" [SkipReadiness];
+    MessageType::Pong => CHANGING PINGS "fn on_pong(" "A Pong reports its sender's view, and in a survey its disk and links.";
+    MessageType::Login | MessageType::LoginReply => SIMULATED LOGIN "fn on_client";
 }}
 
 references! { of_other, OTHERS, &EventKind {
@@ -187,14 +192,6 @@ references! { of_other, OTHERS, &EventKind {
     EventKind::Stopped { .. } => RECOVERY LIFECYCLE "EventKind::Stopped";
     EventKind::Restarted { .. } => RECOVERY LIFECYCLE "EventKind::Restarted" [AcceptStaleStartView];
 }}
-
-/// This message shares its kind with heartbeats.
-static COMMIT_SYNCED: Reference = Reference {
-    section: RECOVERY,
-    source: source::STABLE_COMMIT.find("fn on_commit_synced("),
-    rule: Some("A new group opens once a quorum has fsynced the commit that created it."),
-    mutation: None,
-};
 
 static ACTION: Reference = Reference {
     section: VERBS,
@@ -277,20 +274,15 @@ checkers! {
     "safety/storage_consistency" "liveness/stable_primary"
 }
 
-pub(super) fn of(event: &EventKind) -> Reference {
+pub(super) fn of(event: &EventKind, message: Option<MessageType>) -> Reference {
     let found = match event {
-        EventKind::Sent { frame, .. } if matches!(frame.message, Message::CommitSynced { .. }) => {
-            Some(COMMIT_SYNCED)
-        }
-        EventKind::Sent { frame, .. } => of_message(frame.message.kind()),
-        EventKind::Ended { kind, .. } => of_message(*kind),
+        _ if message.is_some() => message.and_then(of_message),
         EventKind::Violated(violated) => {
             let mut all = Invariant::CHECKED.into_iter();
             all.find(|it| it.id() == violated.property)
                 .map(of_invariant)
         }
         EventKind::Noted { note, .. } => match *note {
-            E::MessageIgnored { kind, .. } => of_message(kind),
             E::Mutated { mutation } => of_mutation(mutation),
             E::RuleBroken { .. } => Some(of_invariant(Invariant::Assertions)),
             _ => of_decision(note),
@@ -325,16 +317,11 @@ fn of_invariant(invariant: Invariant) -> Reference {
 pub(super) fn all() -> Vec<Reference> {
     let rules = Mutation::all().map(|it| of_mutation(it).expect("every rule has a reference"));
     let rules: Vec<Reference> = rules.collect();
-    let messages =
-        MessageKind::ALL.map(|it| of_message(it).expect("every message has a reference"));
+    let messages = Vec::from_iter(
+        MessageType::TABLE
+            .iter()
+            .map(|it| of_message(it.0).expect("every message has a reference")),
+    );
     let invariants = Invariant::CHECKED.map(of_invariant);
-    [
-        DECISIONS,
-        OTHERS,
-        &[ACTION, COMMIT_SYNCED],
-        &rules,
-        &messages,
-        &invariants,
-    ]
-    .concat()
+    [DECISIONS, OTHERS, &[ACTION], &rules, &messages, &invariants].concat()
 }

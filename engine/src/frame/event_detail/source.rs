@@ -83,6 +83,7 @@ source_files! {
     MEMBERS_GATE "vsr/membership/gate.rs";
     SEAL "vsr/membership/seal.rs";
     CLAIM "vsr/recovery/rebuilding/claim.rs";
+    PINGS "vsr/membership/pings.rs";
     STEP_DOWN "vsr/membership/step_down.rs";
     IDENTITY "vsr/recovery/identity.rs";
     RECOVERY "vsr/recovery/mod.rs";

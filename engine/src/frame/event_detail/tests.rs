@@ -97,7 +97,11 @@ fn only_actions_refer_to_the_script_verbs() {
     let sim = simulate("v=1&seed=3&faults=heavy", 1_500);
     for event in sim.events() {
         let is_action = matches!(event.kind, EventKind::Acted(_) | EventKind::Skipped(_));
-        let section = references::of(&event.kind).section;
+        let section = references::of(
+            &event.kind,
+            sim.record().recorder().message_type(event.number),
+        )
+        .section;
         assert_eq!(section.0 == "scripts", is_action, "{event:?}");
     }
 }
@@ -123,4 +127,30 @@ fn routine_events_are_self_acks_late_acks_and_expectations() {
         }
     }
     assert!(!routine.contains(&0), "{routine:?}");
+}
+
+#[test]
+fn a_ping_and_its_pong_have_their_own_name_rule_and_cause() {
+    let sim = simulate("v=1&replicas=4&members=012&load=0&act=100.members.013", 120);
+    let (rows, mut export) = (
+        sim.event_log(0, usize::MAX),
+        crate::trace::Perfetto::default(),
+    );
+    let pings = Vec::from_iter(rows.iter().filter(|it| it.text.contains(": Ping")));
+    for row in &pings {
+        assert_eq!(sim.message_name(row), Some("Ping"));
+        let event = sim.events_since(row.number).next().unwrap();
+        let slices = serde_json::json!(export.event(&event, row));
+        assert!(slices[0]["name"].as_str().unwrap().ends_with(" Ping"));
+        let detail = event_detail(&sim, row.number).unwrap();
+        assert!(detail.source.path.ends_with("pings.rs"));
+        assert!(
+            detail.causes[0]
+                .group
+                .is_none_or(|it| Some(it) == row.group)
+        );
+    }
+    let first = event_detail(&sim, pings[0].number).unwrap();
+    assert_eq!(first.causes[0].act.as_deref(), Some("members.013"));
+    assert!(rows.iter().any(|it| sim.message_name(it) == Some("Pong")));
 }

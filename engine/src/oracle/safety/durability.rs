@@ -392,7 +392,8 @@ impl Durability {
             };
             // A late view's votes may predate the repair of a copy lost to an ignored fsync.
             let is_exempt = is_late && copies.had_ignored_fsync || !self.must_survive(op);
-            if copies.view >= view || is_exempt {
+            // An op of the view itself can be lost only if that view is started twice.
+            if copies.view > view || is_exempt {
                 continue;
             }
             report.count_check(Invariant::Durability);
@@ -428,6 +429,31 @@ impl Durability {
         }
     }
 
+    /// The acknowledged ops after `state` that no view has dropped, and that have no copy.
+    pub(in crate::oracle) fn without_copy(
+        &self,
+        state: Op,
+        has_copy: &dyn Fn(Op, Checksum) -> bool,
+    ) -> Loss {
+        let last_compacted = self.base.previous();
+        let uncovered = last_compacted.0.saturating_sub(state.0);
+        let mut loss = Loss::between(
+            state.next(),
+            last_compacted,
+            uncovered.min(self.compacted_replies),
+        );
+        for (op, copies) in (self.base.0..).map(Op).zip(&self.copies) {
+            if op > state
+                && copies.is_replied()
+                && !copies.is_dropped
+                && !has_copy(op, copies.checksum)
+            {
+                loss.add(op);
+            }
+        }
+        loss
+    }
+
     /// Checks that every acknowledged op is in a snapshot or has a copy, unless injected faults took it
     /// from a replication quorum and from every other holder. `destroyed` is given for a `replicated` group.
     pub(in crate::oracle) fn audit(
@@ -437,12 +463,7 @@ impl Durability {
         (faults, destroyed): (&DamagedOps, Option<&DestroyedCopies>),
         report: &mut Report,
     ) {
-        let last_compacted = self.base.previous();
-        let uncovered = last_compacted
-            .0
-            .saturating_sub(snapshot.0)
-            .min(self.compacted_replies);
-        self.destroyed = Loss::between(snapshot.next(), last_compacted, uncovered);
+        self.destroyed = self.without_copy(snapshot, &|_, _| true);
         for (op, copies) in (self.base.0..).map(Op).zip(&self.copies) {
             if op <= snapshot || !copies.is_replied() || copies.is_dropped {
                 continue;

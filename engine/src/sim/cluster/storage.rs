@@ -158,7 +158,7 @@ impl Storage<'_> {
     }
 
     /// The last op whose effect the replica has, in its state machine or in an intact snapshot.
-    pub(super) fn state_op(self) -> Op {
+    pub(crate) fn state_op(self) -> Op {
         let running = self.node.group(self.group);
         let executed = running.map(|it| it.borrow().replica.commit_min());
         let op = |storage: Self| storage.snapshot().filter(|it| it.is_intact).map(|it| it.op);

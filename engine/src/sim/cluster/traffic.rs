@@ -26,7 +26,12 @@ impl Cluster {
             checksum: frame.checksum().0,
             frame: Rc::clone(&frame),
         };
-        let (now, cause) = (self.tick.0, outgoing.cause);
+        let (now, cause) = (
+            self.tick.0,
+            self.record()
+                .recorder()
+                .cause_of_send(&frame, outgoing.cause),
+        );
         let link = (frame.from, frame.to);
         let report = self.network.submit(now, link.0, link.1, payload, cause);
         self.record_sent(frame, &report, cause, false);
@@ -79,7 +84,7 @@ impl Cluster {
         if node.mesh.mailbox(entry).push_frame(frame) {
             self.world.probe.record(|| ScheduleEffect::Arrival {
                 replica,
-                message: packet.payload.kind().name(),
+                message: packet.payload.frame.message.own_type().name(),
                 entry,
                 owner: node.mesh.owner(packet.payload.group()),
             });

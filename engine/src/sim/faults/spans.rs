@@ -52,7 +52,7 @@ pub(crate) struct FaultLog {
     /// Without the frequent faults, which are read from the links when they are asked for.
     open: Vec<Span>,
     /// The tick of the first frequent fault, which stands for the beginning of all.
-    frequent_since: Option<Tick>,
+    pub(crate) frequent_since: Option<Tick>,
     /// In the order in which they were found to have ended.
     ended: Vec<Span>,
     /// The last tick in which a fault began or ended, other than a frequent one.
@@ -137,6 +137,14 @@ impl FaultLog {
             );
         }
         active
+    }
+
+    /// The active faults, other than the frequent ones.
+    pub(crate) fn lasting(&self, now: Tick) -> impl Iterator<Item = Span> {
+        self.open
+            .iter()
+            .copied()
+            .filter(move |it| it.until.is_none_or(|end| is_clogged(end.0, now)))
     }
 
     /// The faults that ended at or after `since`, other than the frequent ones.

@@ -54,15 +54,3 @@ pub(super) fn audit_state_machines(cluster: &Cluster) {
     }
     record.counters.messages_compared = record.auditors.messages_compared();
 }
-
-/// Lists the acknowledged ops that are lost, if there are any.
-pub(crate) fn loss_report(cluster: &Cluster) -> Option<String> {
-    let record = cluster.record();
-    let losses = record.oracles.losses();
-    let losses = losses.map(|(group, loss)| match cluster.group_name(group) {
-        Some(name) => format!("{loss} in {name}"),
-        None => format!("{loss} in a deleted topic partition"),
-    });
-    let losses: Vec<String> = losses.collect();
-    (!losses.is_empty()).then(|| format!("Acknowledged but lost: {}", losses.join(", ")))
-}

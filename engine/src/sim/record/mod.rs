@@ -18,6 +18,7 @@ use crate::digest::RunHash;
 use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::oracle::Oracles;
 use crate::shard::observed::Observed;
+use crate::trace::RejectedAction;
 use crate::trace::outage::{OutageTracker, Wait};
 use crate::trace::{EventKind, Recorder};
 use crate::vsr::message::MessageKind;
@@ -62,6 +63,8 @@ pub struct Record {
     mechanisms: Option<Mechanisms>,
     /// `None` in a run that records nothing, so that fuzzing does not pay for it.
     pub(crate) outages: Option<OutageTracker>,
+    /// The first few actions of the user or the script that were refused.
+    pub(crate) refusals: Vec<(Tick, RejectedAction)>,
     hash: RunHash,
     /// The number of violations already recorded as events.
     violations_recorded: usize,
@@ -76,6 +79,7 @@ impl Record {
         Self {
             mechanisms: recorder.keeps_everything().then(Mechanisms::default),
             outages: None,
+            refusals: Vec::new(),
             recorder,
             oracles,
             auditors,

@@ -78,7 +78,9 @@ impl Record {
             {
                 progress.entered = progress.entered.max((tick, view));
             }
-            ProtocolEvent::HandoverPrepared { first, .. } => progress.sealed = Some((tick, first)),
+            ProtocolEvent::HandoverPrepared { first, .. } => {
+                (progress.sealed, progress.pause) = (Some((tick, first)), None)
+            }
             ProtocolEvent::Merged { view, outcome }
                 if progress.merge.is_none_or(|it| it.0 <= view) =>
             {

@@ -107,6 +107,8 @@ pub struct GroupCounters {
     pub sessions: [u32; CLIENTS_MAX as usize],
 }
 
+const REFUSALS_KEPT: usize = 5;
+
 impl Record {
     #[must_use]
     pub fn totals(&self) -> Totals {
@@ -174,6 +176,11 @@ impl Record {
             }
             EventKind::Skipped(skipped) => {
                 self.counters.acts_refused += u64::from(skipped.act.by != Actor::Nemesis);
+                if matches!(skipped.act.by, Actor::Person | Actor::Story)
+                    && self.refusals.len() < REFUSALS_KEPT
+                {
+                    self.refusals.push((self.tick, (**skipped).clone()));
+                }
             }
             EventKind::Crashed { .. } => self.counters.crashes += 1,
             EventKind::Restarted { .. } => self.counters.restarts += 1,

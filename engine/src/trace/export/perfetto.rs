@@ -55,8 +55,8 @@ pub struct Perfetto {
     down: VecSet<ReplicaId>,
     tick: u64,
     in_tick: u64,
-    /// The send event's number for each packet in flight, by (sender, receiver, packet number).
-    sent: BTreeMap<(Process, Process, u64), u64>,
+    /// The send event's number and the message's name for each packet in flight, by (sender, receiver, packet number).
+    sent: BTreeMap<(Process, Process, u64), (u64, &'static str)>,
 }
 
 impl Perfetto {
@@ -146,7 +146,7 @@ impl Perfetto {
                 ("number", Value::Number(event.number)),
                 ("at", Value::Text(format!("{}.{}", event.tick, event.step))),
             ]),
-            ..trace_event(&title(&event.kind), "X", ts, tid)
+            ..trace_event(&title(&event.kind, self), "X", ts, tid)
         };
         if let Some(packet) = &row.packet {
             slice.args.insert("packet", Value::Text(packet.clone()));
@@ -197,7 +197,8 @@ impl Perfetto {
         match &event.kind {
             EventKind::Sent { frame, packet, .. } => {
                 let name = (frame.from, frame.to, *packet);
-                self.sent.insert(name, event.number);
+                self.sent
+                    .insert(name, (event.number, frame.message.own_type().name()));
                 Some(("s", event.number))
             }
             EventKind::Ended {
@@ -207,7 +208,7 @@ impl Perfetto {
                 fate,
                 ..
             } => {
-                let sent = self.sent.remove(&(*from, *to, *packet))?;
+                let (sent, _) = self.sent.remove(&(*from, *to, *packet))?;
                 (*fate == PacketOutcome::Delivered).then_some(("f", sent))
             }
             _ => None,
@@ -251,13 +252,25 @@ pub(in crate::trace) fn owner(row: &Row) -> Option<Process> {
     replica.or(row.client.map(Process::Client))
 }
 
-fn title(kind: &EventKind) -> String {
+fn title(kind: &EventKind, export: &Perfetto) -> String {
     match kind {
-        EventKind::Sent { frame, .. } => format!("send {}", frame.message.kind().name()),
-        EventKind::Ended { kind, fate, .. } if *fate == PacketOutcome::Delivered => {
-            format!("receive {}", kind.name())
+        EventKind::Sent { frame, .. } => format!("send {}", frame.message.own_type().name()),
+        &EventKind::Ended {
+            from,
+            to,
+            packet,
+            kind,
+            fate,
+            ..
+        } => {
+            let verb = if fate == PacketOutcome::Delivered {
+                "receive"
+            } else {
+                "lose"
+            };
+            let sent = export.sent.get(&(from, to, packet));
+            format!("{verb} {}", sent.map_or(kind.name(), |it| it.1))
         }
-        EventKind::Ended { kind, .. } => format!("lose {}", kind.name()),
         EventKind::Noted { note, .. } => protocol_event_title(note),
         EventKind::Acted(sourced) => sourced.action.to_string(),
         EventKind::Skipped(skipped) => format!("{} (rejected)", skipped.act.action),

@@ -193,10 +193,7 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
         Message::RebuildAnswer { answers, leads, .. }
         | Message::ClaimAnswer { answers, leads, .. } => {
             let who = if *leads { ", as its primary" } else { "" };
-            let name = match frame.message {
-                Message::ClaimAnswer { .. } => "ClaimAnswer",
-                _ => "RebuildAnswer",
-            };
+            let name = frame.message.own_type().name();
             format!("{name} for incarnation {answers} from view {view}{who}")
         }
         Message::Login(login) => format!(

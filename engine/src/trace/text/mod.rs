@@ -22,6 +22,7 @@ use crate::vsr::quorum::Quorums;
 
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::kind::MessageType;
 use crate::vsr::message::{Frame, Message, MessageKind};
 use labels::numeral;
 
@@ -158,6 +159,33 @@ impl<'a> Context<'a> {
         })
     }
 
+    /// The type of the message that an event is about. Only a send has the message, so the others look back for that.
+    pub(super) fn message_type(&self, event: &Event) -> Option<MessageType> {
+        let (kind, delivery) = match event.kind {
+            EventKind::Sent { ref frame, .. } => return Some(frame.message.own_type()),
+            EventKind::Ended { kind, .. } => (kind, Some(event)),
+            EventKind::Noted {
+                replica,
+                group,
+                note: ProtocolEvent::MessageIgnored { kind, from, .. },
+            } => {
+                let wanted = (from, Some(replica), group, kind);
+                let is_input = |it: &&Event| matches!(it.kind, EventKind::Ended { from, to, group, kind, .. } if (from.replica(), to.replica(), group, kind) == wanted);
+                (kind, self.earlier().find(is_input))
+            }
+            _ => return None,
+        };
+        let sent = delivery.and_then(|it| match it.kind {
+            EventKind::Ended {
+                from, to, packet, ..
+            } => self.find_sent((from, to), packet),
+            _ => None,
+        });
+        Some(sent.map_or(MessageType::TABLE[kind as usize].0, |it| {
+            it.0.message.own_type()
+        }))
+    }
+
     /// Returns the replicas whose acks for `op` the primary has counted since it last counted from one.
     /// It is empty if the first of them is no longer retained.
     fn acked_by(&self, primary: ReplicaId, group: GroupId, op: Op) -> Vec<ReplicaId> {
@@ -270,6 +298,10 @@ pub(crate) fn describe_with(event: &Event, context: &Context, quorums: Quorums) 
             row.text = if let ProtocolEvent::CommitAdvanced { commit_max } = note {
                 row.commit = Some(*commit_max);
                 describe_commit((*replica, *group), *commit_max, quorums, context)
+            } else if let ProtocolEvent::MessageIgnored { from, reason, .. } = note
+                && let Some(message) = context.message_type(event)
+            {
+                reasons::ignored(message.name(), *from, reason)
             } else if let Some(text) = describe_skipped_merge(note, context) {
                 text
             } else {

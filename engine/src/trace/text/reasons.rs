@@ -22,10 +22,7 @@ pub(in crate::trace) fn describe(
     quorums: Quorums,
 ) -> String {
     match event {
-        ProtocolEvent::MessageIgnored { kind, from, reason } => {
-            let whose = from.map_or("a client's".to_string(), |from| format!("R{from}'s"));
-            format!("ignored {whose} {}: {}", kind.name(), ignore_reason(reason))
-        }
+        ProtocolEvent::MessageIgnored { kind, from, reason } => ignored(kind.name(), *from, reason),
         ProtocolEvent::RequestDropped {
             client,
             request,
@@ -315,6 +312,11 @@ fn describe_ack_durability(backing: AckDurability) -> &'static str {
     }
 }
 
+pub(super) fn ignored(message: &str, from: Option<ReplicaId>, reason: &Ignored) -> String {
+    let whose = from.map_or("a client's".to_string(), |from| format!("R{from}'s"));
+    format!("ignored {whose} {message}: {}", ignore_reason(reason))
+}
+
 fn ignore_reason(reason: &Ignored) -> String {
     match reason {
         Ignored::OlderView { view, ours } => {
@@ -548,6 +550,10 @@ fn describe_merge(view: View, outcome: MergeOutcome, quorum: u8) -> String {
             "cannot choose the log for view {view}: op {op} may have been committed, but every replica \
              replied and none has a copy"
         ),
+        // A configuration's first view needs only one log, and the event does not say whether this is that view.
+        MergeOutcome::Chosen { head, commit_max } if view.configuration() > 1 => {
+            format!("chose the log of view {view}: head op {head}, committed up to op {commit_max}")
+        }
         MergeOutcome::Chosen { head, commit_max } => {
             format!(
                 "merged the logs for view {view}: head op {head}, committed up to op {commit_max}; a view change needs {}",

@@ -150,14 +150,14 @@ impl HistoryReplay {
 }
 
 /// A simulation whose events are each read once.
-pub(super) struct Replay {
-    pub(super) sim: Simulation,
+pub(crate) struct Replay {
+    pub(crate) sim: Simulation,
     unread: u64,
 }
 
 impl Replay {
     /// `run` must be valid.
-    pub(super) fn new(run: &Run, recording: Recording) -> Self {
+    pub(crate) fn new(run: &Run, recording: Recording) -> Self {
         let sim = Simulation::new(run.clone(), Recorder::new(recording, EVENTS_KEPT));
         Self {
             sim: sim.expect("the run was validated"),
@@ -166,7 +166,7 @@ impl Replay {
     }
 
     /// Simulates a few ticks. Returns whether the run has reached `until`, or cannot continue.
-    pub(super) fn advance(&mut self, until: Tick) -> bool {
+    pub(crate) fn advance(&mut self, until: Tick) -> bool {
         let ticks = until.0.saturating_sub(self.sim.now().0).min(READ_TICKS);
         self.sim.advance_ticks(u32::try_from(ticks).unwrap_or(1));
         self.sim.now() >= until || self.sim.has_failed()

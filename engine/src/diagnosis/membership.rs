@@ -2,13 +2,12 @@
 
 use serde::Serialize;
 
-use super::diagnosis::share;
-use super::groups::group_name;
+use super::wording::Evidence;
 use crate::ids::{GROUP_METADATA, GroupId, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::sim::Simulator;
 use crate::trace::labels;
 use crate::vsr::quorum::Quorums;
-use crate::vsr::{Replica, ReplicaSet};
+use crate::vsr::{Obstacle, Replica, ReplicaSet};
 
 /// The members of one consensus group, and any change of them.
 #[derive(Clone, Debug, Serialize)]
@@ -47,7 +46,7 @@ pub enum MachineRole {
 }
 
 /// Applies `inspect` to the running replicas of a group on these machines.
-pub(super) fn inspect_running(
+pub(crate) fn inspect_running(
     simulator: &Simulator,
     group: GroupId,
     machines: ReplicaSet,
@@ -75,7 +74,7 @@ fn open_handovers(simulator: &Simulator, group: GroupId) -> Vec<(Op, View)> {
     found
 }
 
-pub(super) fn membership_frame(simulator: &Simulator, group: GroupId) -> MembershipFrame {
+pub(crate) fn membership_frame(simulator: &Simulator, group: GroupId) -> MembershipFrame {
     let run = simulator.current_settings();
     let (count, voters) = (run.cluster.replicas, simulator.voters(group));
     let (members, number) = (voters.members, voters.view.configuration());
@@ -159,7 +158,7 @@ fn refused_step_down(simulator: &Simulator, group: GroupId) -> Option<String> {
 
 /// Says what a change is waiting for, until every group has committed its handover. The topic partitions follow the
 /// metadata group before it changes again.
-pub(super) fn pending_change(simulator: &Simulator, selected: GroupId) -> Option<String> {
+pub(crate) fn pending_change(simulator: &Simulator, selected: GroupId) -> Option<String> {
     let decided = simulator.voters(GROUP_METADATA);
     let groups = [selected]
         .into_iter()
@@ -188,29 +187,64 @@ fn wait_in(simulator: &Simulator, group: GroupId, wanted: Option<ReplicaSet>) ->
             "The change to {target} cannot be made, because the members have changed 30 times"
         ));
     }
-    let change = format!("The change to {target} is waiting for");
-    let (mut text, mut newest) = (format!("{change} a primary"), voters.view);
+    let (mut text, mut newest) = (waiting_for(target, &PRIMARY), voters.view);
     inspect_running(simulator, group, voters.members, &mut |id, replica| {
         if !replica.is_normal_primary() || replica.view() < newest {
             return;
         }
         newest = replica.view();
+        let it = Evidence::default().by(ReplicaSet::one(id));
         let head = replica.log().header(replica.log().head());
         let acks = replica.acks().last().filter(|_| replica.is_sealed());
         text = match head.and_then(|it| it.hands_over_to()).zip(acks) {
-            Some((first, (_, ackers))) => format!(
-                "R{id} has {} that {} needs",
-                share(ackers.len(), voters.quorums.replication, "ack"),
-                labels::handover(first)
-            ),
+            Some((first, (_, ackers))) => {
+                handover_acks(it.share(ackers.len(), voters.quorums.replication), first)
+            }
             None => match replica.change_obstacle() {
-                Some(obstacle) => format!("{change} {obstacle}"),
-                None => format!("{change} R{id} to prepare the handover"),
+                Some(obstacle) => waiting_for(target, &obstacle),
+                None => waiting_for(target, &it.fill(HANDOVER)),
             },
         };
     });
     Some(text)
 }
 
-#[cfg(all(test, not(target_arch = "wasm32")))]
-mod tests;
+const PRIMARY: &str = "a primary";
+const HANDOVER: &str = "{who} to prepare the handover";
+
+fn waiting_for(members: ReplicaSet, what: &dyn std::fmt::Display) -> String {
+    format!("The change to {members} is waiting for {what}")
+}
+
+fn handover_acks(it: Evidence, first: View) -> String {
+    it.fill("{who} has {have} of the {need} ack{s} that ") + &labels::handover(first) + " needs"
+}
+
+pub(super) fn examples() -> Vec<String> {
+    use Obstacle::*;
+    let (one, it) = (
+        ReplicaSet::first(1),
+        Evidence::default().by(ReplicaSet::first(1)),
+    );
+    let obstacles = [
+        Silent(one),
+        SlowDisks(one),
+        FullDisks(one),
+        Behind(one),
+        Links(one),
+        EarlierChange,
+    ];
+    let mut all = Vec::from(obstacles.map(|it| waiting_for(one, &it)));
+    all.extend([PRIMARY, HANDOVER].map(|what| waiting_for(one, &it.fill(what))));
+    all.push(handover_acks(it, View::pack(2, 1)));
+    let places = ["", " in the metadata group", " in g1"];
+    all.iter()
+        .flat_map(|text| places.map(|it| format!("{text}{it}")))
+        .collect()
+}
+
+/// Returns the group's current name in scripts, such as `meta` or `g0`.
+pub(crate) fn group_name(simulator: &Simulator, group: GroupId) -> String {
+    let name = simulator.group_name(group);
+    name.map(|name| name.to_string()).unwrap_or_default()
+}

@@ -106,8 +106,7 @@ fn a_handover_is_followed_into_the_next_configuration() {
         "R0 prepared the handover to R0, R1, R3 and R4 as op 2 in view 0",
         "the quorum is 2",
         "entered configuration 2",
-        "of configuration 2 from the logs of",
-        "a view change needs 3",
+        "of configuration 2 from the handover’s checkpoint",
     ];
     assert_in_order(&history, &steps);
     assert!(!text(&history).contains("C0"), "{}", text(&history));

@@ -3,13 +3,15 @@
 use serde_json::Value;
 
 use super::MachineRole::{Joining, Leaving, Member, Removed, Spare};
-use super::*;
+use crate::diagnosis::membership::*;
 use crate::frame::{
     HistoryReplay, account, diagnosed_frame, disk_table, recent_changes, view_change_table,
 };
+use crate::ids::*;
 use crate::run::Simulation;
 use crate::testing::simulate;
 use crate::trace::{Perfetto, ShiViz};
+use crate::vsr::quorum::Quorums;
 
 const SPARES: &str = "v=1&replicas=5&members=012&load=0.2";
 
@@ -48,7 +50,7 @@ fn roles_follow_a_replacement() {
     assert_eq!((done.members, done.handovers.len()), (sim.members(), 1));
     assert_eq!(done.text.as_deref(), Some("R2 can be switched off."));
     let told = &account(&sim)[0];
-    assert!(told.text.contains("handover paused new ops"), "{told:?}");
+    assert!(told.text.contains("after the handover at tick"), "{told:?}");
 
     sim.act("crash.2").unwrap();
     sim.act("crash.3").unwrap();

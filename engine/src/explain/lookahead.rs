@@ -2,17 +2,16 @@
 
 use serde::Serialize;
 
-use super::diagnosis::{
-    Diagnosis, Outlook, Reach, STALL_TICKS, connections, diagnose, is_quorum_in_reach, longest_wait,
-};
-use super::faults::FaultKind;
-use super::settings::region_frames;
+use super::outlook::{Outlook, Reach};
+use crate::diagnosis::faults::FaultKind;
+use crate::diagnosis::{Diagnosis, Members, STALL_TICKS, connections, diagnose, longest_wait};
 use crate::error::InputError;
 use crate::ids::{ClientId, GroupId, Op, ReplicaId, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::fault::Ability;
 use crate::scenario::{Action, Verb};
 use crate::sim::record::progress::Progress;
+use crate::trace::outage::farthest_ticks;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::reason::MergeOutcome;
 
@@ -242,7 +241,9 @@ impl Lookahead {
         if let Some(view) = self.progress.started.map(|it| it.view)
             && before.started.is_none_or(|it| it.view != view)
         {
-            self.had_chance |= is_quorum_in_reach(sim.simulator(), self.group, view);
+            let members = Members::new(sim.simulator(), group);
+            self.had_chance |=
+                members.ackers(members.primary_of(view)).len() >= members.quorums.replication;
         }
         let is_probe_due = (now.0 - self.prediction.from.0) % PROBE_TICKS == 1;
         let Some((view, since)) = self.committed.filter(|it| it.0 >= self.progress.entered.1)
@@ -359,10 +360,9 @@ fn message_latency(sim: &Simulation) -> u64 {
         FaultKind::SlowDisk => it.fault.amount / 2,
         _ => 0,
     });
-    let regions = region_frames(sim.run());
-    let distances = regions.iter().flat_map(|it| it.latency_ticks);
+
     let usual = sim.current_settings().faults.network.delay_mean_ticks;
-    latencies.max().unwrap_or(0) + u64::from(usual) + u64::from(distances.max().unwrap_or(0))
+    latencies.max().unwrap_or(0) + u64::from(usual) + u64::from(farthest_ticks(sim.run()))
 }
 
 fn do_quorums_intersect(sim: &Simulation, group: GroupId) -> bool {

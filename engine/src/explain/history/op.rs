@@ -377,7 +377,7 @@ impl OpHistory {
         }
         if is_news {
             let verb = if is_kept { "kept" } else { "dropped" };
-            let logs = describe_merged_logs(sim, self.group, view, self.quorums.view_change);
+            let logs = describe_merged_logs(sim, self.group, view);
             let mut text = format!("started view {view}{logs}, which {verb}");
             if entry.is_none() {
                 text += &format!(" op {}{reason}", self.op);
@@ -628,7 +628,7 @@ fn has_lost_fsynced_data(sim: &Simulation, crash: &Event, replica: ReplicaId) ->
 }
 
 /// Formats as ` from the logs of R1 and R2 (a view change needs 2)`, or as nothing if the merge is no longer known.
-fn describe_merged_logs(sim: &Simulation, group: GroupId, view: View, quorum: u8) -> String {
+fn describe_merged_logs(sim: &Simulation, group: GroupId, view: View) -> String {
     let record = sim.record();
     let mut changes = record
         .mechanisms(group)
@@ -641,6 +641,10 @@ fn describe_merged_logs(sim: &Simulation, group: GroupId, view: View, quorum: u8
         return String::new();
     };
     let senders: ReplicaSet = attempt.received.iter().map(|it| it.from).collect();
+    let quorum = attempt.quorums.view_change;
+    if quorum < quorums_in(sim, view).view_change && view.configuration() > 1 {
+        return " from the handover’s checkpoint".into();
+    }
     let logs = if senders.len() == 1 { "log" } else { "logs" };
     format!(" from the {logs} of {senders} (a view change needs {quorum})")
 }

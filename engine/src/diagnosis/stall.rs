@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::diagnosis::{Diagnosis, WaitCause, diagnose};
+use super::{Diagnosis, WaitCause, diagnose};
 use crate::ids::{GroupId, ReplicaId};
 use crate::sim::Simulator;
 
@@ -23,19 +23,23 @@ pub fn why_nothing_commits(simulator: &Simulator, group: GroupId) -> Option<Stal
     stall_reason(&diagnose(simulator, group))
 }
 
-pub(super) fn stall_reason(diagnosis: &Diagnosis) -> Option<StallReason> {
+pub(crate) fn stall_reason(diagnosis: &Diagnosis) -> Option<StallReason> {
     let code = match diagnosis.cause.filter(|_| diagnosis.is_stalled)? {
         WaitCause::NoQuorum => "too-few",
         WaitCause::Recovering
         | WaitCause::PrimarySilent
         | WaitCause::ViewChange
         | WaitCause::UntrustedReplicas
+        | WaitCause::DataLost
         | WaitCause::UndecidedOp => "no-primary",
         WaitCause::TooFewBackups
         | WaitCause::BlockedDisk
         | WaitCause::MissingAcks
         | WaitCause::FullWal => "acks",
-        WaitCause::ClientCutOff | WaitCause::ClientAtBackup | WaitCause::NoReply => "client",
+        WaitCause::ClientCutOff
+        | WaitCause::ClientAtBackup
+        | WaitCause::Evictions
+        | WaitCause::NoReply => "client",
     };
     Some(StallReason {
         code,

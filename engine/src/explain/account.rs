@@ -3,64 +3,87 @@
 
 use serde::Serialize;
 
-use super::diagnosis::diagnose;
-use super::faults::{active_faults, fault_history};
-use super::groups::group_name;
-use super::membership::membership_frame;
-use super::outcome::write_state;
+use super::outage::{explain_outage, shortened};
+use crate::diagnosis::faults::active_faults;
+use crate::diagnosis::membership::{group_name, membership_frame};
+use crate::diagnosis::{Blocker, Kind, diagnose};
 use crate::ids::GroupId;
 use crate::machine::codec::pinned_text;
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
-use crate::scenario::fault::Impact;
 use crate::sim::requests::RequestState;
 use crate::trace::labels::count;
-use crate::trace::outage::{Delay, Wait};
-use crate::vsr::io::Status;
+use crate::trace::outage::Wait;
 use crate::vsr::mutation::Mutation;
-
-/// A longer list is cut short, and says how much it left out.
-const LISTED_MAX: usize = 4;
 
 /// One statement in the account of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct AccountLine {
-    /// `lost`, `outages`, `reason`, `stall`, `members`, `fault`, `lagging` or `unsafe`, in this order.
+    /// `lost`, `outages`, `reason`, `stall`, `refused`, `members`, `fault`, `lagging` or `unsafe`, in this order.
     pub topic: &'static str,
     pub text: String,
+    /// Whether it reports faults outside the fault model.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_outside_model: bool,
 }
 
 /// Gives the account of a run so far. It is empty if nothing went wrong and the members are unchanged, and for a run
-/// that records nothing. A stall or a change of members is that of the selected group.
+/// that records nothing. A change of members is that of the selected group.
 #[must_use]
 pub fn account(sim: &Simulation) -> Vec<AccountLine> {
     let mut lines = Vec::new();
     if sim.record().outages.is_none() {
         return lines;
     }
-    let mut add = |topic, text| lines.push(AccountLine { topic, text });
+    let mut add = |topic, text| {
+        lines.push(AccountLine {
+            topic,
+            text,
+            is_outside_model: false,
+        })
+    };
     let simulator = sim.simulator();
     for text in lost_writes(sim).into_iter().chain(simulator.loss_report()) {
         add("lost", text);
     }
     let outages = sim.outages();
-    if let Some(worst) = outages.iter().max_by_key(|it| (!it.is_answered, it.ticks)) {
+    let longest = outages.iter().max_by_key(|it| it.ticks);
+    let open = outages.iter().max_by_key(|it| (!it.is_answered, it.ticks));
+    let mut lead = format!("{}; ", outages.len());
+    for wait in longest
+        .into_iter()
+        .chain(open.filter(|it| Some(it.is_answered) != longest.map(|it| it.is_answered)))
+    {
         add(
             "outages",
-            format!("{}; {}", outages.len(), describe_wait(worst)),
+            std::mem::take(&mut lead) + &describe_wait(sim, wait),
         );
-        if let Some(text) = explain_wait(sim, worst) {
-            add("reason", text);
-        }
+        add("reason", explain_outage(sim, *wait).text);
     }
-    let diagnosis = diagnose(simulator, sim.selected_group());
-    if diagnosis.is_stalled {
-        let (ticks, context, text) = (diagnosis.waited_ticks, diagnosis.context, diagnosis.text);
+    let mut stalls = Vec::new();
+    for &group in simulator.group_ids() {
+        let (it, place) = (diagnose(simulator, group), place(sim, group));
+        let lead = match it.blocker.map(|it| it.kind) {
+            _ if it.is_stalled => format!("no commit{place} for {} ticks", it.waited_ticks),
+            Some(Kind::Evicted) => format!("a client gets no reply{place}"),
+            _ => continue,
+        };
+        let index = if group == sim.selected_group() {
+            0
+        } else {
+            stalls.len()
+        };
+        stalls.insert(index, format!("{lead}. {}{}", it.context, it.text));
+    }
+    for text in stalls {
+        add("stall", text);
+    }
+    for (tick, it) in &sim.record().refusals {
         add(
-            "stall",
-            format!("no commit for {ticks} ticks. {context}{text}"),
+            "refused",
+            format!("{} at tick {tick}: {}", it.act.action, it.because),
         );
     }
     if let Some(text) = describe_change(sim) {
@@ -80,15 +103,14 @@ pub fn account(sim: &Simulation) -> Vec<AccountLine> {
     for text in removed_guarantees(sim) {
         add("unsafe", text);
     }
-    lines
-}
-
-fn shortened(mut texts: Vec<String>) -> Vec<String> {
-    if texts.len() > LISTED_MAX + 1 {
-        let rest = texts.split_off(LISTED_MAX).len();
-        texts.push(format!("and {rest} more"));
+    if let Some(text) = sim.record().oracles.describe_broken_assumptions() {
+        lines.push(AccountLine {
+            topic: "unsafe",
+            text,
+            is_outside_model: true,
+        });
     }
-    texts
+    lines
 }
 
 /// The messages that a script or the user wrote.
@@ -97,13 +119,13 @@ fn lost_writes(sim: &Simulation) -> Vec<String> {
     let lost = record.tracker.requests().iter().filter_map(|request| {
         let (text, (reply, _)) = pinned_text(&request.body).zip(request.reply.as_ref())?;
         let (client, op) = (request.client, reply.op);
-        (write_state(sim.simulator(), request) == RequestState::Lost)
+        (sim.simulator().write_state(request) == RequestState::Lost)
             .then(|| format!("C{client}’s write “{text}” was acknowledged as op {op}, and lost"))
     });
     shortened(lost.collect())
 }
 
-/// Names the new members and the pause of the last change, and says what a change still waits for.
+/// Names the new members and how soon they started, and says what a change still waits for.
 fn describe_change(sim: &Simulation) -> Option<String> {
     let group = sim.selected_group();
     let now = membership_frame(sim.simulator(), group);
@@ -115,56 +137,30 @@ fn describe_change(sim: &Simulation) -> Option<String> {
     if let Some((from, to)) = sim.record().progress(group).pause {
         let time = duration_text(to.0 - from.0);
         sentences.push(format!(
-            "The last handover paused new ops for {time} from tick {from}."
+            "Its first view started {time} after the handover at tick {from}."
         ));
     }
     sentences.extend(now.text);
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-fn describe_wait(wait: &Wait) -> String {
-    let (client, from, time) = (wait.client, wait.from, duration_text(wait.ticks));
+/// Names a group, unless it is the selected one and there is only one topic partition.
+fn place(sim: &Simulation, group: GroupId) -> String {
+    match sim.simulator().group_name(group) {
+        Some(name) if group != sim.selected_group() || sim.groups().len() > 2 => {
+            format!(" in {name}")
+        }
+        _ => String::new(),
+    }
+}
+
+fn describe_wait(sim: &Simulation, wait: &Wait) -> String {
+    let (client, from) = (wait.client, wait.from);
+    let time = duration_text(wait.ticks) + &place(sim, wait.group);
     match wait.is_answered {
         true => format!("at worst, C{client} waited {time} for a reply from tick {from}"),
         false => format!("C{client} has waited {time} since tick {from}, and has no reply"),
     }
-}
-
-/// Says what the protocol did with the client's request, and which faults were active meanwhile.
-fn explain_wait(sim: &Simulation, wait: &Wait) -> Option<String> {
-    let (client, settings) = (wait.client, sim.simulator().current_settings());
-    let mut sentences = Vec::from_iter(wait.delay.map(|delay| match delay {
-        Delay::FullPipeline => format!("C{client}’s request was queued behind a full pipeline."),
-        Delay::FullWal => format!(
-            "C{client}’s request was queued until a checkpoint made room in the primary’s WAL."
-        ),
-        Delay::Evictions => format!(
-            "Other clients evicted C{client}’s session from a table of {}.",
-            count(settings.knobs.sessions_max.into(), "session")
-        ),
-        Delay::ViewChange(view) => {
-            format!("C{client}’s wait included the view change to view {view}.")
-        }
-    }));
-    let mut faults: Vec<String> = Vec::new();
-    for fault in fault_history(sim, wait.from) {
-        let can_delay = !matches!(
-            fault.kind.impact(),
-            Impact::Harmless | Impact::Armed | Impact::Undermines
-        );
-        if can_delay && fault.from.0 < wait.from.0 + wait.ticks && !faults.contains(&fault.label) {
-            faults.push(fault.label);
-        }
-    }
-    let network = &settings.faults.network;
-    faults.extend((network.loss_per_million > 0).then(|| "random packet loss".to_owned()));
-    if !faults.is_empty() {
-        sentences.push(format!(
-            "Faults during the wait: {}.",
-            shortened(faults).join("; ")
-        ));
-    }
-    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 /// Describes the running members that are further behind than a full pipeline explains.
@@ -186,11 +182,8 @@ fn lagging(sim: &Simulation, group: GroupId, texts: &mut Vec<String>) {
         if newest.0 <= held.0 + u64::from(replica.knobs().pipeline_max) {
             continue;
         }
-        let state = match replica.status() {
-            Status::Rebuilding => ", and is being rebuilt",
-            _ if replica.needs_snapshot() => ", and needs a snapshot",
-            _ => "",
-        };
+        let state =
+            Blocker::of_replica(replica).map_or(String::new(), |it| format!(". {}", it.text()));
         let name = group_name(simulator, group);
         texts.push(format!(
             "R{id} has the log of {name} only up to op {held} of {newest}{state}"
@@ -209,7 +202,6 @@ fn removed_guarantees(sim: &Simulation) -> Vec<String> {
         ));
     }
     texts.extend(settings.quorum_warning());
-    texts.extend(record.oracles.describe_broken_assumptions());
     texts
 }
 
@@ -249,21 +241,21 @@ mod tests {
         let url =
             "story=survive&act=37.crash.0_37.crash.1_37.crash.2_38.wipe.0_38.wipe.1_38.wipe.2";
         assert_says(url, 100, &[("lost", "“hi” was acknowledged")]);
-        let frame = crate::frame::frame(&simulate(&format!("v=1&{url}"), 100));
-        assert_eq!(frame.data.writes[0].state, RequestState::Lost);
+        let sim = simulate(&format!("v=1&{url}"), 100);
+        assert_eq!(sim.simulator().losses().len(), 1);
     }
 
     #[test]
     fn the_longest_wait_has_a_reason_while_clients_are_served() {
         let expected = [
             ("outages", "waited"),
-            ("reason", "until a checkpoint made room"),
+            ("reason", "with the primary’s WAL full"),
             ("fault", "R0 slow disk"),
         ];
         assert_says("clients=4&load=1&act=300.slow.0.100", 3_000, &expected);
-        let evicted = [("reason", "from a table of 1 session.")];
+        let evicted = [("reason", "evicted each other")];
         assert_says("clients=8&sessions=1&load=1", 2_000, &evicted);
-        let failover = [("reason", "to view 1. Faults during the wait: R0 crashed.")];
+        let failover = [("reason", "It began with: R0 crashed. ")];
         assert_says("load=1&act=300.crash.0_1500.restart.0", 2_000, &failover);
     }
 
@@ -277,5 +269,93 @@ mod tests {
     fn a_disabled_rule_that_took_effect_is_named() {
         let url = "seed=5&load=0.005&mutations=M01&act=1.mute.0-12";
         assert_says(url, 400, &[("unsafe", "Disabling rule M01 changed")]);
+    }
+
+    #[test]
+    fn lost_snapshots_and_evictions_are_stalls_with_their_own_cause() {
+        let url = "load=1&act=800.crash.0_800.crash.1_800.crash.2_801.corrupt-snapshot.0_801.corrupt-snapshot.1\
+            _801.corrupt-snapshot.2_802.restart.0_802.restart.1_802.restart.2";
+        assert_says(
+            url,
+            6_000,
+            &[
+                ("reason", "blocked by lost data"),
+                ("stall", "Every snapshot of op"),
+            ],
+        );
+        assert_says(
+            "clients=8&sessions=1&load=1",
+            3_000,
+            &[("stall", "Clients are evicting each other")],
+        );
+    }
+
+    #[test]
+    fn an_outage_names_the_request_that_began_it() {
+        let url = "replicas=2&members=0&load=1&do=200.members.01_when-sealed.fill.1";
+        assert_says(url, 3_000, &[("reason", "a change of members. Time spent")]);
+        assert_says(url, 3_000, &[("reason", "s in the handover")]);
+        let url = "load=1&do=200.step-down.0_when-r0-view-change.crash.1";
+        assert_says(url, 3_000, &[("reason", "R1 crashed; a step-down. ")]);
+    }
+
+    #[test]
+    fn an_outage_that_only_quiesce_ended_says_so() {
+        let sim =
+            crate::testing::simulate_and_quiesce("v=1&load=1&act=100.crash.1_100.crash.2", 2_000);
+        let reason = &account(&sim)[1].text;
+        assert!(
+            reason.contains("s without a quorum")
+                && reason.contains("It ended after: the quiesce phase"),
+            "{reason}"
+        );
+    }
+
+    #[test]
+    fn an_outage_is_split_by_blocker_however_the_run_was_advanced() {
+        let url = "v=1&replicas=6&regions=3&clients=4&load=1&act=200.hang.0_200.hang.3";
+        let (sim, mut stepped) = (simulate(url, 3_400), simulate(url, 0));
+        assert!(stepped.run_until(3_400, |it| it.now() == sim.now()));
+        assert_eq!(account(&sim), account(&stepped));
+        let outage = explain_outage(
+            &sim,
+            *sim.outages().iter().max_by_key(|it| it.ticks).unwrap(),
+        );
+        let ticks = |label| {
+            outage
+                .parts
+                .iter()
+                .filter(|it| it.0.contains(label))
+                .map(|it| it.1)
+                .sum::<u32>()
+        };
+        let found = ["WAL full", "view change", "client"].map(|it| (ticks(it) + 50) / 100);
+        assert_eq!(found, [10, 5, 11]);
+        assert!(outage.text.contains("full, until the primary abdicated"));
+    }
+
+    #[test]
+    fn every_stalled_group_the_longest_outage_and_refusals_are_told() {
+        let url = "load=1&partitions=2&act=100.filter.012to012.all.g1";
+        assert_says(url, 3_000, &[("stall", "no commit in g1 for")]);
+        let expected = [
+            ("outages", "at worst, C0 waited 6"),
+            ("reason", "cut off from the primary"),
+            ("outages", "has waited 1."),
+        ];
+        assert_says(
+            "load=1&act=100.cut.012-c0_6000.heal_7000.crash.0",
+            7_150,
+            &expected,
+        );
+        let url = "replicas=5&members=012&replication-quorum=2&view-change-quorum=2&act=100.members.01234";
+        assert_says(
+            url,
+            200,
+            &[(
+                "refused",
+                "members.01234 at tick 100: the quorums would be unsafe",
+            )],
+        );
     }
 }

@@ -4,7 +4,6 @@ use serde::Serialize;
 
 use crate::ids::{Process, TICK_MICROS, Tick};
 use crate::process_set::{PROCESSES_MAX, ProcessSet};
-use crate::run::Simulation;
 use crate::scenario::fault::Impact;
 use crate::scenario::{Links, Verb};
 use crate::sim::Simulator;
@@ -55,28 +54,12 @@ pub fn active_faults(simulator: &Simulator) -> Vec<FaultSpan> {
     reported
 }
 
-/// The faults that were active at or after `since`, except random clogs and holds. Only the latest
-/// few thousand are kept.
-#[must_use]
-pub fn fault_history(sim: &Simulation, since: Tick) -> Vec<FaultSpan> {
-    let simulator = sim.simulator();
-    let mut reported = Vec::new();
-    let ended = simulator.fault_log().ended(since, simulator.tick());
-    for spans in ended.chunk_by(|a, b| a.until == b.until) {
-        report(spans, &mut reported);
-    }
-    let mut active = simulator.active_faults();
-    active.retain(|span| !span.fault.kind.is_frequent());
-    report(&active, &mut reported);
-    reported
-}
-
-pub(super) fn action_texts(verbs: &[Verb]) -> Vec<String> {
+pub(crate) fn action_texts(verbs: &[Verb]) -> Vec<String> {
     verbs.iter().map(Verb::to_string).collect()
 }
 
 /// Merges the spans that began and ended together.
-pub(super) fn report(spans: &[Span], reported: &mut Vec<FaultSpan>) {
+pub(crate) fn report(spans: &[Span], reported: &mut Vec<FaultSpan>) {
     let are_alike = |a: &Span, b: &Span| {
         let is_simultaneous = (a.by, a.from, a.until) == (b.by, b.from, b.until);
         a.fault == b.fault && (is_simultaneous || a.fault.kind.is_frequent())
@@ -230,7 +213,7 @@ fn message_names(messages: KindSet) -> String {
 }
 
 /// Formats as `R0, R1 and C0`, with `last` before the last name.
-pub(super) fn names(processes: ProcessSet, last: &str) -> String {
+pub(crate) fn names(processes: ProcessSet, last: &str) -> String {
     let mut text = String::new();
     for (process, count) in processes.iter().zip(1..) {
         if count > 1 {

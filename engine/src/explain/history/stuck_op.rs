@@ -1,6 +1,6 @@
 //! Finds the op that a stalled group is waiting for, and says where its copies are.
 
-use crate::frame::membership;
+use crate::diagnosis::membership;
 use crate::ids::{GroupId, Op, ReplicaId};
 use crate::run::Simulation;
 use crate::vsr::io::Status;

@@ -6,7 +6,7 @@ use crate::scenario::decode;
 use crate::testing::{simulate, simulation_from_run, simulation_from_url};
 use crate::vsr::mutation::{Mutation, Mutations};
 
-use crate::frame::why_nothing_commits;
+use crate::diagnosis::{diagnose, stall::why_nothing_commits};
 
 fn stall_text(sim: &Simulation) -> Option<String> {
     why_nothing_commits(sim.simulator(), sim.selected_group()).map(|reason| reason.text)
@@ -44,7 +44,7 @@ fn stall_reason_names_the_fault_and_the_phase() {
 fn unopened_topic_partition_names_the_op_that_it_waits_for() {
     let url = "v=1&plane=mixed&load=0&act=20.write.c0.meta_90.filter.012to012.Commit_95.create.c0";
     let sim = simulate(url, 200);
-    let text = super::diagnose(sim.simulator(), sim.groups()[2]).text;
+    let text = diagnose(sim.simulator(), sim.groups()[2]).text;
     assert!(text.starts_with("No replica has opened"), "{text}");
     assert!(text.contains("the commit of op 3,"), "{text}");
 }
@@ -171,9 +171,9 @@ fn event_text_reflects_disabled_rules() {
 fn a_client_on_the_minority_side_stalls_only_itself() {
     let mut sim = simulate("v=1&clients=2&act=100.cut.0c0-12c1", 2_900);
     assert_eq!(count_stalled_ticks(&mut sim, 200), 0);
-    let text = super::diagnose(sim.simulator(), sim.selected_group()).text;
+    let text = diagnose(sim.simulator(), sim.selected_group()).text;
     assert!(text.ends_with(". Only C0 is stalled."), "{text}");
-    let faults = crate::frame::active_faults(sim.simulator());
+    let faults = crate::diagnosis::faults::active_faults(sim.simulator());
     let undos = Vec::from_iter(faults.iter().map(|it| it.undo.join("_")));
     assert_eq!(undos, ["join.0c0-12c1"]);
 }
@@ -184,6 +184,27 @@ fn a_backup_that_missed_a_commit_can_still_get_a_quorum_for_it() {
     let url = "v=1&seed=5001614&replicas=3&clients=3&faults=heavy&load=0&retry-to=all\
         &act=163.load.500000_163.fill.0_163.fill.1_163.fill.2_656.load.500000_656.fill.1";
     let sim = simulate(url, 940);
-    let text = super::diagnose(sim.simulator(), sim.selected_group()).text;
+    let text = diagnose(sim.simulator(), sim.selected_group()).text;
     assert!(!text.contains("No quorum"), "{text}");
+}
+
+#[test]
+fn a_liveness_violation_says_what_is_awaited() {
+    for (rule, awaited) in [
+        (Mutation::NeverAbdicates, "of the 2 acks that op"),
+        (
+            Mutation::NoCorruptSlotRewrite,
+            "waiting for a peer to send op",
+        ),
+        (Mutation::UnpinnedSnapshot, "waiting for a snapshot"),
+    ] {
+        let mutant = MUTANTS.iter().find(|it| it.mutation == rule).unwrap();
+        let mut sim = simulation_from_run(mutant.story_run(mutant.mutations()));
+        assert!(
+            sim.run_until(40_000, |it| it.check_invariants().is_err()),
+            "{rule:?}"
+        );
+        let summary = sim.record().oracles.summaries()[0].clone();
+        assert!(summary.contains(awaited), "{summary}");
+    }
 }

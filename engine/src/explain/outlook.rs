@@ -3,14 +3,12 @@
 
 use serde::Serialize;
 
-use super::members::Members;
-use super::{Diagnosis, GroupPhase};
-use crate::frame::Prediction;
+use super::lookahead::Prediction;
+use crate::diagnosis::{Diagnosis, GroupPhase, Members, select};
 use crate::ids::{GroupId, ReplicaId};
 use crate::scenario::fault::Ability;
 use crate::sim::Simulator;
 use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::quorum::Quorums;
 
@@ -25,7 +23,7 @@ pub(crate) enum SideVerdict {
     Elects,
     /// Its primary has a quorum, which no client reaches.
     Unreached,
-    /// Its primary has a quorum, but no commit is predicted yet.
+    /// It has enough replicas, but they do not follow their primary yet, or no commit is predicted yet.
     Quorum,
     TooFewToCommit,
     TooFewToElect,
@@ -64,11 +62,10 @@ impl Reach {
                 .iter()
                 .any(|&it| members.reaches(from, to, it))
         };
-        let near =
-            |id| members.select(&|it| it.is_running && is_open(id, it.id) && is_open(it.id, id));
+        let near = |id| select(members.running, &|it| is_open(id, it) && is_open(it, id));
         let machines = (0..simulator.current_settings().cluster.replicas).map(ReplicaId);
         let mut components = Vec::from_iter(machines.clone().map(near));
-        for through in members.all.iter().map(|it| it.id) {
+        for through in members.all.iter() {
             let theirs = components[usize::from(through.0)];
             for ours in components.iter_mut().filter(|it| it.contains(through)) {
                 *ours = ours.union(theirs);
@@ -76,7 +73,7 @@ impl Reach {
         }
         Self {
             components,
-            primaries: members.select(&|it| it.leads && it.status == Some(Status::Normal)),
+            primaries: members.those(&|it| it.is_normal_primary()),
             running: machines
                 .filter(|&it| members.can(it, Ability::Run))
                 .collect(),
@@ -120,6 +117,15 @@ impl Reach {
                     SideVerdict::CommitsWithoutQuorum
                 }
                 () if is_committing && is_electing => SideVerdict::Elects,
+                // The view that will commit is still starting, or waiting for its backups.
+                () if is_committing && quorum.is_empty() && present.is_some() => {
+                    match present.map(|it| it.phase) {
+                        Some(GroupPhase::DoViewChange | GroupPhase::Merge) if lacks_primary => {
+                            SideVerdict::Elects
+                        }
+                        _ => SideVerdict::Quorum,
+                    }
+                }
                 () if is_committing => SideVerdict::Commits,
                 () if is_short && (!self.running.contains(id) || !may_miscount) => {
                     SideVerdict::TooFewToCommit

@@ -1,0 +1,218 @@
+//! What can block a group or a replica: one row each, with its released classification and its sentence.
+
+use serde::Serialize;
+
+use super::wording::Evidence;
+use crate::trace::outage::Delay;
+use crate::vsr::awaited::Awaited;
+use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
+use crate::vsr::io::Status;
+use crate::vsr::{Replica, ReplicaSet};
+
+/// Where a group is in the protocol. A view change goes from `timeout` to `first-commit`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum GroupPhase {
+    /// Only recovering replicas are in the newest view.
+    Recovery,
+    Normal,
+    /// Nothing can commit while the faults last.
+    NoQuorum,
+    /// Replicas are waiting for a primary that is silent, and none has timed out.
+    Timeout,
+    /// StartViewChange votes are being collected.
+    Votes,
+    DoViewChange,
+    /// The new primary has a quorum of logs, and is choosing or persisting the new one.
+    Merge,
+    StartView,
+    /// A new view has a quorum, and its first commit is awaited or is the latest news.
+    FirstCommit,
+}
+
+/// Why a group is not committing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum WaitCause {
+    NoQuorum,
+    /// The replicas have restarted and know of no primary.
+    Recovering,
+    /// The view's primary is down, cut off or has abdicated.
+    PrimarySilent,
+    /// A view change is in progress.
+    ViewChange,
+    /// The merge needs more logs, because some replicas may have lost ops in a restart.
+    UntrustedReplicas,
+    /// The merge can neither keep nor truncate an op.
+    UndecidedOp,
+    /// Too few backups follow the primary.
+    TooFewBackups,
+    /// A disk fault keeps a replica from acking, or the primary from preparing.
+    BlockedDisk,
+    MissingAcks,
+    /// The primary is waiting for a checkpoint.
+    FullWal,
+    ClientCutOff,
+    /// The client is trying a replica other than the primary.
+    ClientAtBackup,
+    /// The request or its reply was lost, or is still in flight.
+    NoReply,
+    /// No replica has a snapshot or an acknowledged op that the group needs.
+    DataLost,
+    /// Clients keep evicting each other's sessions, although ops commit.
+    Evictions,
+}
+
+pub(super) struct Row {
+    pub(super) phase: GroupPhase,
+    pub(super) cause: WaitCause,
+    /// The part of an outage that it counts towards.
+    pub(super) delay: Delay,
+    pub(super) sentence: &'static str,
+}
+
+macro_rules! blockers {
+    ($($kind:ident: $phase:ident $cause:ident $delay:ident $sentence:literal;)+) => {
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub(crate) enum Kind { $($kind),+ }
+
+        pub(super) static ROWS: &[Row] = &[$(Row {
+            phase: GroupPhase::$phase,
+            cause: WaitCause::$cause,
+            delay: Delay::$delay,
+            sentence: $sentence,
+        }),+];
+    };
+}
+
+blockers! {
+    // Lost data.
+    SnapshotLost: Merge DataLost LostData "Every snapshot of op {op} is corrupt.";
+    OpLost: Merge DataLost LostData "No replica has an intact copy of op {op}, which was acknowledged.";
+    // Too few members.
+    TooFewToCommit: NoQuorum NoQuorum NoQuorum "No quorum: a commit needs {need} of {members} and can get {only}.";
+    TooFewToElect: NoQuorum NoQuorum NoQuorum "No quorum: a view change needs {need} of {members} and can get {only}.";
+    TooFewTrusted: Merge UntrustedReplicas Untrusted "{who} may have lost ops in a restart, so no view can start while {others} cannot vote.";
+    TooFewEntered: DoViewChange ViewChange Handover "Handover: {who} cannot vote in configuration {configuration} before storing its snapshot.";
+    // No primary.
+    Unopened: Recovery Recovering Recovery "No replica has opened this topic partition: none knows yet that a quorum has fsynced the commit of op {op}, which created it in the metadata group.";
+    NoPrimary: Recovery Recovering Recovery "No {member} knows of a running primary yet.";
+    OlderView: Recovery Recovering Recovery "{who} {is} in a view before view {view}.";
+    Heartbeat: Timeout PrimarySilent Detection "Timeout: {who} {is} waiting for a heartbeat from {primary}.";
+    Votes: Votes PrimarySilent ViewChange "Votes: {who} voted to leave view {view}; a view change needs {need}.";
+    Abdicated: Votes PrimarySilent ViewChange "{primary} abdicated. Votes: {who} voted to leave view {view}; a view change needs {need}.";
+    StartView: DoViewChange PrimarySilent ViewChange "DoViewChange: {who} {is} waiting for {primary} to start view {view}.";
+    // A new primary.
+    Logs: DoViewChange ViewChange ViewChange "DoViewChange: {primary} has {have} of the {need} log{s} it needs for view {view}.";
+    PersistingView: DoViewChange ViewChange ViewChange "DoViewChange: {primary} is persisting view {view} before it merges the logs.";
+    TrustedLogs: Merge UntrustedReplicas Untrusted "Merge: {who} may have lost ops in a restart, so {primary} is waiting for {others}.";
+    UndecidedOp: Merge UndecidedOp UndecidedOp "Merge: {primary} needs more logs to keep or truncate op {op}.";
+    UndecidableOp: Merge UndecidedOp UndecidedOp "Merge: op {op} may have been committed, but no log has a copy.";
+    PersistingLog: Merge ViewChange ViewChange "Merge: {primary} chose the log of view {view}, up to op {op}, and is persisting it.";
+    Repairing: StartView ViewChange ViewChange "StartView: {primary} announced view {view} and is repairing its log.";
+    Joining: StartView ViewChange ViewChange "StartView: {primary} announced view {view} and is waiting for backups to join.";
+    // A primary in normal status.
+    Backups: Normal TooFewBackups Acks "{primary} is replicating to {have} of the {need} replica{s} that a commit needs.";
+    Disks: Normal BlockedDisk Disks "{who} cannot ack new ops, and {primary} is short of a quorum.";
+    Acks: Normal MissingAcks Acks "{primary} has {have} of the {need} ack{s} that op {op} needs.";
+    FullWal: Normal FullWal FullWal "{primary}’s WAL is full until it writes a checkpoint.";
+    Sealed: Normal MissingAcks Handover "{primary} has {have} of the {need} ack{s} that op {op} needs. No request can follow its handover.";
+    FullPipeline: Normal MissingAcks FullPipeline "{client}’s request is queued behind {primary}’s full pipeline.";
+    // Any replica.
+    Superblock: Recovery Recovering Recovery "{who} {is} waiting for an fsync of the superblock.";
+    Rebuild: Recovery Recovering Recovery "{who} {is} waiting for a primary’s log to rebuild from, and for enough peers to confirm it.";
+    CurrentView: Recovery Recovering Recovery "{who} {is} probing for a running primary after a restart.";
+    Snapshot: StartView ViewChange ViewChange "{who} {is} waiting for a snapshot from a peer.";
+    Entry: Normal MissingAcks Acks "{who} {is} waiting for a peer to send op {op}.";
+    Execution: StartView ViewChange ViewChange "{who} {is} holding the committed op {op} without executing it.";
+    Fsync: Normal MissingAcks Acks "{who} {is} waiting for an fsync of op {op}.";
+    Checkpoint: StartView ViewChange FullWal "{who} {is} waiting for a checkpoint before acking more ops.";
+    Commit: Normal MissingAcks Acks "{who} {is} waiting for {primary} to commit op {op}.";
+    // A client.
+    CutOff: Normal ClientCutOff CutOff "Requests or replies between {client} and the primary, {primary}, are blocked.";
+    Evicted: Normal Evictions Evictions "Clients are evicting each other: {client} lost its session, because the table holds only {need}.";
+    ReplyInFlight: Normal NoReply InFlight "A reply from {primary} to {client} is in flight.";
+    RequestInFlight: Normal NoReply InFlight "A request from {client} to {primary} is in flight.";
+    Retry: Normal NoReply Retry "{client} got no reply from {primary} and is waiting to retry.";
+    AtBackup: Normal ClientAtBackup AtBackup "{client} is trying {who}, but the primary is {primary}.";
+}
+
+/// What a group, a replica or a client is waiting for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Blocker {
+    pub(crate) kind: Kind,
+    pub(crate) evidence: Evidence,
+}
+
+impl Blocker {
+    pub(super) fn row(&self) -> &'static Row {
+        &ROWS[self.kind as usize]
+    }
+
+    pub(crate) fn text(&self) -> String {
+        self.evidence.fill(self.row().sentence)
+    }
+
+    /// What a replica says that it is waiting for.
+    pub(crate) fn of_replica(replica: &Replica) -> Option<Self> {
+        let mut it = Evidence {
+            primary: replica.view().primary(replica.config().replica_count),
+            view: replica.view(),
+            who: ReplicaSet::one(replica.config().replica),
+            ..Evidence::default()
+        };
+        let is_new_primary = replica.is_primary() && replica.status() == Status::ViewChange;
+        Some(match replica.awaited()? {
+            Awaited::Merge(MergeOutcome::AwaitingVotes { have, need }) => {
+                it.share(have, need).is(Kind::Logs)
+            }
+            Awaited::Merge(MergeOutcome::AwaitingTrust { .. }) => {
+                it.others = replica.members().without(replica.do_view_change_senders());
+                it.by(replica.untrusted_senders()).is(Kind::TrustedLogs)
+            }
+            Awaited::Merge(MergeOutcome::Undecidable { op }) => it.at(op).is(Kind::UndecidableOp),
+            Awaited::Merge(outcome) => it.at(outcome.awaited()?).is(Kind::UndecidedOp),
+            Awaited::Superblock if is_new_primary && replica.leads() => {
+                it.at(replica.log().head()).is(Kind::PersistingLog)
+            }
+            Awaited::Superblock if is_new_primary => it.is(Kind::PersistingView),
+            Awaited::Superblock | Awaited::Primary(AbdicationCause::DelayedRebuild) => {
+                it.is(Kind::Superblock)
+            }
+            Awaited::Primary(AbdicationCause::MissingAcks { op, have, need }) => it
+                .at(op)
+                .share(have.len(), need)
+                .is(if replica.is_sealed() {
+                    Kind::Sealed
+                } else {
+                    Kind::Acks
+                }),
+            Awaited::Primary(AbdicationCause::FullWal) => it.is(Kind::FullWal),
+            Awaited::Primary(AbdicationCause::TooFewForHandover { have, need }) => {
+                it.share(have.len(), need).is(Kind::Backups)
+            }
+            Awaited::Rebuild => it.is(Kind::Rebuild),
+            Awaited::CurrentView => it.is(Kind::CurrentView),
+            Awaited::StartView => it.is(Kind::StartView),
+            Awaited::Snapshot => it.is(Kind::Snapshot),
+            Awaited::Checkpoint => it.is(Kind::Checkpoint),
+            Awaited::Entry(op) => it.at(op).is(Kind::Entry),
+            Awaited::Execution(op) => it.at(op).is(Kind::Execution),
+            Awaited::Fsync(op) => it.at(op).is(Kind::Fsync),
+            Awaited::Commit(op) => it.at(op).is(Kind::Commit),
+        })
+    }
+}
+
+impl Evidence {
+    pub(super) fn is(self, kind: Kind) -> Blocker {
+        Blocker {
+            kind,
+            evidence: self,
+        }
+    }
+}

@@ -1,0 +1,350 @@
+//! Diagnoses whether a group is committing and, if not, what blocks it. `decide` finds the blocker, `blocker` has its
+//! sentence, and everything that reports a stall quotes that. Every statement is about the present.
+
+mod blocker;
+mod context;
+mod decide;
+pub(crate) mod faults;
+mod members;
+pub(crate) mod membership;
+mod quorum;
+pub(crate) mod stall;
+mod wording;
+
+use serde::Serialize;
+
+use crate::ids::{GroupId, Process, ReplicaId, View};
+use crate::oracle::Invariant;
+use crate::process_set::ProcessSet;
+use crate::scenario::Verb;
+use crate::scenario::duration::duration_text;
+use crate::scenario::fault::Ability;
+use crate::sim::Simulator;
+use crate::sim::client::connection::Connection;
+use crate::sim::faults::healing::undo_all;
+use crate::sim::faults::spans::Span;
+use crate::trace::outage::FIRST_SAMPLE_TICKS;
+use crate::vsr::ReplicaSet;
+use crate::vsr::io::Status;
+use crate::vsr::mutation::Mutation;
+pub(crate) use blocker::{Blocker, Kind};
+pub use blocker::{GroupPhase, WaitCause};
+pub(crate) use context::can_delay;
+use faults::{action_texts, names};
+pub(crate) use members::{Members, connections, longest_wait, select};
+use wording::Evidence;
+
+// What is said of a primary with a quorum.
+const SERVING: &str = "{primary} is the primary of view {view} and has a quorum.";
+const DEGRADED: &str = "{primary} still has a quorum in view {view}.";
+const READY: &str = "{primary} started view {view} and has a quorum.";
+const STARTED: &str = "{primary} started view {view}. ";
+const FIRST_COMMIT: &str = "First commit in view {view}: {primary} committed op {op}";
+const RESUMED: &str = "; requests resumed after ";
+const ALONE: [&str; 2] = [
+    "{primary} needs no quorum to commit, because rule M84 is disabled.",
+    "{primary} needs no quorum to commit, because rule M01 is disabled.",
+];
+
+/// A wait of more than two seconds without a commit is always a stall.
+pub(crate) const STALL_TICKS: u64 = 200;
+
+/// A shorter wait is a stall once it exceeds this multiple of the average latency.
+const STALL_LATENCY_FACTOR: u64 = 4;
+
+/// The state of one consensus group, as a type and in words.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct Diagnosis {
+    pub phase: GroupPhase,
+    /// What keeps the group from committing. `None` if it is healthy.
+    pub cause: Option<WaitCause>,
+    /// The view that the group is in or is changing to.
+    pub view: View,
+    /// That view's primary.
+    pub primary: ReplicaId,
+    /// The primary's followers, if they are a replication quorum. Otherwise empty.
+    pub quorum: ReplicaSet,
+    /// The replicas that act as primary without a quorum, although a later view has started.
+    pub stale_primaries: ReplicaSet,
+    /// Whether a disabled rule lets a primary commit with fewer replicas than a quorum.
+    pub may_miscount: bool,
+    /// Whether any client is connected to the primary.
+    pub is_reachable: bool,
+    /// How long a request has waited while nothing committed.
+    pub waited_ticks: u64,
+    /// Whether that wait is unusually long.
+    pub is_stalled: bool,
+    /// Sentences that name the faults that may be in the way. Empty, or ends in a space.
+    pub context: String,
+    /// Sentences that say what the group is doing or waiting for.
+    pub text: String,
+    /// The actions that undo the faults named in `context`.
+    pub undo: Vec<String>,
+    /// Whether `text` says what a change of members is waiting for.
+    pub(crate) names_change: bool,
+    /// Whether the group is blocked, and availability (I16) demands nothing of it meanwhile.
+    pub(crate) is_expected: bool,
+    #[serde(skip)]
+    pub(crate) blocker: Option<Blocker>,
+    #[serde(skip)]
+    pub(crate) remedy: Vec<Verb>,
+}
+
+#[must_use]
+pub fn diagnose(simulator: &Simulator, group: GroupId) -> Diagnosis {
+    diagnose_with(simulator, group, simulator.active_faults())
+}
+
+/// Like [`diagnose`], for a caller that has the active faults.
+pub(crate) fn diagnose_with(
+    simulator: &Simulator,
+    group: GroupId,
+    mut named: Vec<Span>,
+) -> Diagnosis {
+    let (members, record) = (Members::new(simulator, group), simulator.record());
+    let clients = || connections(simulator, group);
+    let wait = longest_wait(simulator, group);
+    let waited_ticks = wait.map_or(0, |(_, since)| simulator.tick().0.saturating_sub(since.0));
+    let serving = members.serving_primary();
+    let it = members.evidence(serving.as_ref().map_or(members.newest_view, |it| it.view()));
+    let quorum = serving.as_ref().map(|it| members.followers(it));
+    let is_reachable = clients().any(|client| members.is_connected(client, it.primary));
+    // The wait of a client that is cut off says nothing about how quickly the others are served.
+    let mut stranded = ProcessSet::default();
+    for client in clients().filter(|_| serving.is_some() && is_reachable) {
+        if client.first_sent_at().is_some() && !members.is_connected(client, it.primary) {
+            stranded.insert(Process::Client(client.client()));
+        }
+    }
+    let usual = clients()
+        .filter_map(Connection::average_latency_ticks)
+        .max();
+    let usual = usual.filter(|_| stranded.is_empty());
+    let is_stalled = waited_ticks > STALL_TICKS
+        || usual.is_some_and(|it| waited_ticks > STALL_LATENCY_FACTOR * it.max(1));
+    let (blocker, mut phase) = match &serving {
+        None => {
+            let (blocker, phase) = members.group_blocker();
+            (Some(blocker), phase)
+        }
+        Some(primary) if members.is_wal_stuck(primary) => {
+            (Some(it.is(Kind::FullWal)), GroupPhase::Normal)
+        }
+        Some(primary) => {
+            let client = wait.filter(|_| is_stalled).map(|it| it.0);
+            let client = client.or_else(|| clients().find(|it| members.is_being_evicted(it)));
+            (
+                client.map(|it| members.client_blocker(primary, it, is_stalled)),
+                GroupPhase::Normal,
+            )
+        }
+    };
+    // Once a stall ends, a pending change may go ahead, and need its machines at once.
+    let needed = match is_stalled {
+        true => simulator.needed_machines(),
+        false => simulator.needed_to_commit(group),
+    };
+    named.retain(|it| {
+        context::is_among(it, needed) && context::is_named(it, blocker.is_none(), is_stalled)
+    });
+
+    // A failover is news until the next fault begins or ends.
+    let news = record.progress(group).started.filter(|started| {
+        serving.is_some()
+            && started.view == it.view
+            && started.tick >= simulator.fault_log().changed_at
+    });
+    let first_commit = news.and_then(|it| it.first_commit);
+    let is_first_awaited = wait.is_some() && news.is_some() && first_commit.is_none();
+    if is_first_awaited || blocker.is_none() && first_commit.is_some() {
+        phase = GroupPhase::FirstCommit;
+    }
+    let disabled = simulator.current_settings().mutations;
+    let mut text = match (blocker, first_commit) {
+        (Some(blocker), _) if is_first_awaited => it.fill(STARTED) + &blocker.text(),
+        (Some(blocker), _) => blocker.text(),
+        (None, Some(op)) => {
+            let outages = record.outages().into_iter();
+            let ended = outages.filter(|wait| {
+                wait.is_answered && (wait.group, wait.course.view) == (group, Some(it.view))
+            });
+            let time = ended.map(|it| it.ticks).max().map(duration_text);
+            let resumed = time.map(|it| RESUMED.to_owned() + &it.replace(' ', "\u{a0}"));
+            it.at(op).fill(FIRST_COMMIT) + &resumed.unwrap_or_default() + "."
+        }
+        _ if quorum.unwrap_or_default().len() < members.configured => {
+            it.fill(ALONE[usize::from(disabled.contains(Mutation::CommitWithoutQuorum))])
+        }
+        _ if is_first_awaited => it.fill(READY),
+        _ => it.fill(if named.is_empty() { SERVING } else { DEGRADED }),
+    };
+    if blocker.is_none() && !stranded.is_empty() {
+        text += &only_stalled(stranded);
+    }
+    let change = is_stalled
+        .then(|| membership::pending_change(simulator, group))
+        .flatten();
+    if let Some(change) = &change {
+        text += &format!(" {change}");
+    }
+    let mut context = context::describe(&members, &named);
+    let timeout = record.oracles.short_timeout(group);
+    if let Some(timeout) = timeout.filter(|_| serving.is_none() && phase != GroupPhase::NoQuorum) {
+        context += &context::short_timeout(&timeout, is_stalled);
+    }
+    // The released causes also say whether there is a quorum.
+    let cause = blocker.map(|it| match (it.row().cause, &serving) {
+        _ if phase == GroupPhase::NoQuorum => WaitCause::NoQuorum,
+        (WaitCause::MissingAcks, None) => WaitCause::TooFewBackups,
+        (_, Some(primary)) if members.is_wal_stuck(primary) => WaitCause::BlockedDisk,
+        (cause, _) => cause,
+    });
+    // The checker records a suspension only while a client waits, and only once it is about to report.
+    let is_expected = cause.is_some_and(|cause| {
+        matches!(
+            cause,
+            WaitCause::NoQuorum | WaitCause::DataLost | WaitCause::Evictions
+        ) || (record.oracles.suspensions().iter())
+            .any(|it| it.invariant == Invariant::Availability && it.is_current)
+    });
+    let remedy = undo_all(&named);
+    Diagnosis {
+        phase,
+        cause,
+        view: it.view,
+        primary: it.primary,
+        quorum: quorum.unwrap_or_default(),
+        stale_primaries: stale_primaries(&members),
+        may_miscount: members.may_miscount(),
+        is_reachable,
+        waited_ticks,
+        is_stalled,
+        context,
+        text,
+        undo: action_texts(&remedy),
+        names_change: change.is_some(),
+        is_expected,
+        blocker,
+        remedy,
+    }
+}
+
+fn only_stalled(clients: ProcessSet) -> String {
+    let verb = if clients.len() == 1 { "is" } else { "are" };
+    format!(" Only {} {verb} stalled.", names(clients, " and "))
+}
+
+fn stale_primaries(members: &Members) -> ReplicaSet {
+    let (simulator, mut stale) = (members.simulator, ReplicaSet::NONE);
+    let machines = ReplicaSet::first(simulator.current_settings().cluster.replicas);
+    membership::inspect_running(simulator, members.group, machines, &mut |id, replica| {
+        if replica.is_normal_primary()
+            && members.can(id, Ability::Run)
+            && !members
+                .those(&|it| it.status() == Status::Normal && it.view() > replica.view())
+                .is_empty()
+            && !members.has_quorum(replica)
+        {
+            stale.insert(id);
+        }
+    });
+    stale
+}
+
+/// Charges the time since the last call to what blocks each waiting client now.
+pub(crate) fn sample_waits(simulator: &Simulator) {
+    let now = simulator.tick();
+    let due = simulator.record().outages.as_ref().map(|it| it.due(now));
+    let due = due.unwrap_or_default();
+    for &group in simulator
+        .group_ids()
+        .iter()
+        .filter(|&&id| due.iter().any(|it| it.1 == id))
+    {
+        let Some((_, since)) = longest_wait(simulator, group) else {
+            continue;
+        };
+        let members = Members::new(simulator, group);
+        let serving = members
+            .serving_primary()
+            .ok_or_else(|| members.group_blocker().0);
+        let committed_at = simulator.record().progress(group).committed_at;
+        for client in connections(simulator, group).filter(|it| due.contains(&(it.client(), group)))
+        {
+            let blocker = match &serving {
+                Ok(primary) => {
+                    members.client_blocker(primary, client, now.0 > since.0 + FIRST_SAMPLE_TICKS)
+                }
+                Err(blocker) => *blocker,
+            };
+            if let Some(tracker) = &mut simulator.world().record.borrow_mut().outages {
+                tracker.charge(
+                    (client.client(), group),
+                    blocker.row().delay,
+                    (committed_at, now),
+                );
+            }
+        }
+    }
+}
+
+/// Says what blocks a group and what these members are waiting for. Each sentence begins with a space.
+pub(crate) fn quote(simulator: &Simulator, group: GroupId, replicas: ReplicaSet) -> String {
+    let Diagnosis { blocker, view, .. } = diagnose(simulator, group);
+    let mut blockers = Vec::from_iter(blocker);
+    let replicas = replicas.intersection(simulator.voters(group).members);
+    membership::inspect_running(simulator, group, replicas, &mut |id, replica| {
+        let behind = Evidence {
+            view,
+            ..Evidence::default()
+        }
+        .by(ReplicaSet::one(id));
+        let behind = (replica.view() < view).then(|| behind.is(Kind::OlderView));
+        let Some(own) = Blocker::of_replica(replica).or(behind) else {
+            return;
+        };
+        let key = |it: &Blocker| (it.kind, it.evidence.op, it.evidence.view);
+        match blockers.iter_mut().find(|it| key(it) == key(&own)) {
+            Some(known) => known.evidence.who = known.evidence.who.union(own.evidence.who),
+            None => blockers.push(own),
+        }
+    });
+    let sentences = blockers.iter().take(3);
+    sentences.fold(String::new(), |text, it| text + " " + &it.text())
+}
+
+/// An example of each sentence of a diagnosis, from which the story editor recognises generated captions.
+pub(crate) fn example_sentences() -> Vec<String> {
+    let one = ReplicaSet::first(1);
+    let templates = blocker::ROWS.iter().map(|it| it.sentence);
+    let resumed = format!("{FIRST_COMMIT}{RESUMED}1 s");
+    let mut all = vec![only_stalled(ProcessSet::from_iter([Process::Replica(
+        ReplicaId(0),
+    )]))];
+    for template in templates.chain([
+        SERVING,
+        DEGRADED,
+        READY,
+        STARTED,
+        FIRST_COMMIT,
+        ALONE[0],
+        &resumed,
+    ]) {
+        for (have, has_spares) in [(0, false), (0, true), (1, false), (1, true)] {
+            all.push(
+                Evidence {
+                    others: one,
+                    has_spares,
+                    ..Evidence::default()
+                }
+                .by(one)
+                .share(have, 1)
+                .fill(template),
+            );
+        }
+    }
+    all.dedup();
+    [all, context::examples(), membership::examples()].concat()
+}
