@@ -33,7 +33,7 @@ pub(crate) struct Outcome {
     pub(crate) suspensions: Vec<Suspension>,
     /// The longest outage in which availability could not be judged, as a sentence.
     pub(crate) unjudged_wait: Option<String>,
-    /// The clients' outages. A sweep does not track them.
+    /// The clients' outages, if `lists_outages` asked for them. Explaining each is costly.
     pub(crate) outages: Vec<Outage>,
     /// What the script was waiting for when the run ended.
     pub(crate) unfinished_script: Option<String>,
@@ -86,8 +86,19 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
 }
 
 /// Runs with fault injection and then, if `phases` says so, heals the cluster until it converges.
-pub(crate) fn simulate(mut run: Run, phases: FuzzOptions) -> Result<Outcome, InputError> {
-    let outcome = simulate_cancellable(&mut run, phases, tracking_recorder(), &|_| {}, &|| false)?;
+pub(crate) fn simulate(
+    mut run: Run,
+    phases: FuzzOptions,
+    lists_outages: bool,
+) -> Result<Outcome, InputError> {
+    let outcome = simulate_cancellable(
+        &mut run,
+        phases,
+        tracking_recorder(),
+        lists_outages,
+        &|_| {},
+        &|| false,
+    )?;
     Ok(outcome.expect("nobody asked to drop it"))
 }
 
@@ -99,6 +110,7 @@ pub(crate) fn simulate_cancellable(
     script: &mut Run,
     phases: FuzzOptions,
     recorder: Recorder,
+    lists_outages: bool,
     add_fuzzer: &dyn Fn(&mut FuzzRun),
     should_stop: &dyn Fn() -> bool,
 ) -> Result<Option<Outcome>, InputError> {
@@ -108,7 +120,7 @@ pub(crate) fn simulate_cancellable(
     run.track_coverage();
     let finish = |run: &FuzzRun| Outcome {
         decisions: run.coverage(),
-        ..outcome(run.simulation(), began)
+        ..outcome(run.simulation(), began, lists_outages)
     };
     loop {
         if run.in_fault_phase() && should_stop() {
@@ -145,7 +157,7 @@ pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
     let mut value = 0;
     for run in runs {
         // Skip a run that panics. The sweep itself will hit and report the panic.
-        let Ok(outcome) = catch_panic(|| simulate(run, phases)) else {
+        let Ok(outcome) = catch_panic(|| simulate(run, phases, false)) else {
             continue;
         };
         let outcome = outcome?;
@@ -173,20 +185,24 @@ pub(crate) fn simulate_ticks(run: Run, ticks: u32) -> Result<Outcome, InputError
     let began = Instant::now();
     let mut sim = Simulation::new(run, null_recorder())?;
     sim.advance_ticks(ticks);
-    Ok(outcome(&sim, began))
+    Ok(outcome(&sim, began, false))
 }
 
 /// Runs up to the position `at`, then checks linearizability.
-pub(crate) fn simulate_to(run: Run, at: Cursor) -> Result<Outcome, InputError> {
+pub(crate) fn simulate_to(
+    run: Run,
+    at: Cursor,
+    lists_outages: bool,
+) -> Result<Outcome, InputError> {
     let began = Instant::now();
     let mut sim = Simulation::new(run, tracking_recorder())?;
     sim.keep_histories();
     sim.advance_to(at);
     sim.search_histories();
-    Ok(outcome(&sim, began))
+    Ok(outcome(&sim, began, lists_outages))
 }
 
-fn outcome(sim: &Simulation, began: Instant) -> Outcome {
+fn outcome(sim: &Simulation, began: Instant, lists_outages: bool) -> Outcome {
     let wall = began.elapsed();
     let verdict = sim.verdict();
     let mut mutations = sim.mutations();
@@ -211,6 +227,7 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
         outages: sim
             .outages()
             .into_iter()
+            .filter(|_| lists_outages)
             .map(|it| explain_outage(sim, it))
             .collect(),
         unfinished_script: sim.unfinished_script(),

@@ -29,8 +29,8 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         out::text("\n");
     }
     let result = runner::catch_panic(|| match run.at {
-        Some(at) => runner::simulate_to(run.clone(), at),
-        None => runner::simulate(run.clone(), phases),
+        Some(at) => runner::simulate_to(run.clone(), at, arguments.json),
+        None => runner::simulate(run.clone(), phases, arguments.json),
     });
     let outcome = match result {
         Ok(outcome) => outcome?.explained(),

@@ -25,7 +25,7 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
         out::text(&report::header(&run, ticks));
         out::text("\n");
     }
-    match runner::catch_panic(|| runner::simulate(run.clone(), phases)) {
+    match runner::catch_panic(|| runner::simulate(run.clone(), phases, arguments.json)) {
         Ok(outcome) => {
             let outcome = outcome?.explained();
             if arguments.json {

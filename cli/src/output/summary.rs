@@ -146,10 +146,10 @@ pub(crate) fn account(outcome: &Outcome, row: fn(&str, &str) -> String) -> Strin
             .as_ref()
             .map(|it| row("script", it)),
     );
-    if outcome.totals.history_longest >= HISTORY_MAX as u64 {
+    if outcome.totals.histories > 0 && outcome.totals.replies >= HISTORY_MAX as u64 {
         text += &row(
             "limit",
-            &format!("the linearizability search stopped after a group's first {HISTORY_MAX} ops"),
+            &format!("the linearizability search stops after each group's first {HISTORY_MAX} ops"),
         );
     }
     text

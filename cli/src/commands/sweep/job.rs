@@ -93,6 +93,7 @@ impl Job {
                 &mut run,
                 self.phases,
                 runner::null_recorder(),
+                false,
                 &add_fuzzer,
                 should_stop,
             )
