@@ -108,7 +108,7 @@ export const READY_EXPERIMENTS = [
       ticks: "25s",
     },
     answer:
-      "Replacing one member of three pauses clients for up to 0.9 s in these runs, which is too short to count as an outage. Replacing two or all three at once takes 1.2 s. " +
+      "Replacing one member of three pauses clients for up to 0.8 s in these runs, which is too short to count as an outage. Replacing two at once typically takes 0.8 s, and all three 1.2 s. " +
       "No acknowledged op is lost.",
     reading:
       "Each variant starts with other members, and changes to R0, R1 and R2. The Failover rows time the pause, from the handover to the next reply. " +

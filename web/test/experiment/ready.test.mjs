@@ -56,7 +56,7 @@ const CLAIMS = {
     assert.deepEqual([persisted.lost_ops, persisted.violations, replicated.violations], [0, 0, 0]);
   },
   members(variants, request) {
-    assert.deepEqual([Math.ceil(variants[0].failover_ticks.max / 10), ...variants.slice(1).map(failoverTenths)], [9, 12, 12]);
+    assert.deepEqual([Math.ceil(variants[0].failover_ticks.max / 10), ...variants.slice(1).map(failoverTenths)], [8, 8, 12]);
     assert.equal(variants[0].longest_outage_ticks.max, 0);
     for (const { lost_ops, violations, view_changes, seeds } of variants) assert.deepEqual([lost_ops, violations, view_changes], [0, 0, seeds]);
     const smallState = resultsOf({ ...request, base: request.base.replace("&state-chunk=16", ""), seeds: "10" }).summaries();

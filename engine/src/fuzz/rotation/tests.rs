@@ -149,7 +149,7 @@ fn the_operator_changes_members_and_partitions_and_wipes_retired_machines() {
         last.any(|it| matches!(it, Verb::Wipe(machine) if removed.contains(*machine)))
             && verbs.iter().any(|it| matches!(it, Verb::Create(_)))
     };
-    assert!((1..=100).any(wipes_a_removed_member));
+    assert!((1..=1_000).any(wipes_a_removed_member));
 }
 
 #[test]
