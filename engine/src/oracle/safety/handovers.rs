@@ -9,9 +9,7 @@
 //!
 //! There are no exceptions, except that I11 does not count injected damage against a replica.
 
-use crate::ids::{
-    Checksum, GROUP_METADATA, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View,
-};
+use crate::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::oracle::claims::report_false_claim;
 use crate::oracle::configurations::{Configurations, Sizes};
 use crate::oracle::faults::DamagedOps;
@@ -232,12 +230,7 @@ impl Handovers {
                     let absent = new
                         .intersection(down)
                         .without(self.heard_of[usize::from(replica.0)]);
-                    // A topic partition has no choice of members, and serves as long as they can commit.
-                    let need = match report.group {
-                        GROUP_METADATA => sizes.quorums(first).for_core(new.len()),
-                        _ => sizes.quorums(first).replication,
-                    };
-                    if new.without(absent).len() >= need {
+                    if new.without(absent).len() >= sizes.quorums(first).for_core(new.len()) {
                         continue;
                     }
                     (

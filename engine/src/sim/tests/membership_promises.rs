@@ -229,10 +229,10 @@ fn the_first_replicated_view_starts_despite_a_death_and_a_restart() {
 }
 
 #[test]
-fn an_added_machine_that_dies_can_be_replaced_without_a_view_change_quorum() {
+fn a_topic_partition_keeps_serving_until_the_new_members_have_both_quorums() {
     play(
         "replicas=5&members=012&load=0&do=0.warm.1_a20.crash.2_a0.members.0123_when-sealed.meta.crash.3\
-        _a500.write.c0.meta_a0.expect-reply.meta_a0.members.014_a0.expect-reconfigured",
+        _a500.members.014_a500.expect-not-config-2.0_a0.write.c0_a0.expect-reply_a0.restart.3_a0.expect-reconfigured",
     );
 }
 

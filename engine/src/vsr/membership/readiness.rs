@@ -176,12 +176,7 @@ impl Replica {
             return Err(found.blame(missing, ReplicaSet::NONE, old.union(new)));
         }
         let quorums = self.mutations.deployment.quorums_in(wish.view, count);
-        // A later request, which may replace the dead machines, waits for this one. The first view needs no view change.
-        let core = match wish.requested.configuration() > wish.view.configuration() {
-            true => quorums.replication,
-            false => quorums.for_core(new.len()),
-        };
-        let ready = new.intersection(supplied);
+        let (ready, core) = (new.intersection(supplied), quorums.for_core(new.len()));
         self.best_candidate(&|it| ready.contains(it) && found.linked(it, ready).len() >= core)
             .ok_or_else(|| found.blame(new, ReplicaSet::NONE, new))
     }
