@@ -44,6 +44,7 @@ use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
 use crate::vsr::events::reason::EnterCause;
+use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::message::{Frame, Header, Message, MessageKind, Operation, Prepare, Reply};
 
 /// The checkers of one consensus group, and their shared state.
@@ -382,6 +383,11 @@ impl Group {
             }
             // A wiped replica starts from scratch, so treat this like a boot.
             ProtocolEvent::RebuildBegan { .. } => self.no_gaps.on_booted(replica),
+            ProtocolEvent::State(SnapshotEvent::TransferFinished { .. }) => {
+                if let Some(before) = &self.seen[usize::from(replica.0)] {
+                    self.no_gaps.on_state_replaced(replica, before.restored);
+                }
+            }
             ProtocolEvent::Rebuilt { .. } => self.monotonic_views.on_rebuilt(replica),
             ProtocolEvent::SessionEvicted { client, session } => {
                 self.exactly_once.on_session_evicted(*client, *session);

@@ -45,7 +45,7 @@ pub(super) struct Phase {
     /// On the primary, the request that last raised each peer's incarnation in this view.
     pub(super) granted: [RebuildRequest; REPLICAS_MAX as usize],
 
-    /// The members that it did not rebuild, because its handover may have committed.
+    /// The wiped members that have promised this view, and that it cannot rebuild because its handover may have committed.
     pub(super) refused_rebuilds: ReplicaSet,
 
     // Sending and counting acks.

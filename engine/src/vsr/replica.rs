@@ -435,7 +435,11 @@ impl Replica {
         match self.status {
             Status::Normal => {}
             Status::Recovering | Status::RecoveringHead if self.is_spare() => {
-                self.transition_to_spare()
+                self.transition_to_spare();
+                if self.is_spare_without_state() {
+                    self.send_pings(ctx);
+                    self.repair_step(ctx);
+                }
             }
             Status::ViewChange if self.phase.stage.has_chosen_log() => self.announce_view(ctx),
             Status::ViewChange => self.send_do_view_change(ctx),

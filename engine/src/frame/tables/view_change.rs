@@ -14,7 +14,6 @@ use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
-use crate::vsr::nack_quorum;
 use crate::vsr::observed::{MergeAttempt, MergeResult, Received};
 use crate::vsr::quorum::Quorums;
 use crate::vsr::view_change::dvc_merge::explain::{Explanation, MergeBasis, OpVerdict, explain};
@@ -335,8 +334,7 @@ impl<'a> Inputs<'a> {
 
     fn quorums(&self) -> Quorums {
         let (count, quorums) = (self.attempt.replica_count, self.attempt.quorums);
-        let nack = nack_quorum(&self.logs, quorums, count);
-        self.mutations.weaken(Quorums { nack, ..quorums }, count)
+        self.mutations.weaken(quorums, count)
     }
 
     fn explain(&self, merge: &Merge, own_log: Option<ReplicaId>, ops: &[Op]) -> Explanation {

@@ -24,6 +24,8 @@ struct Jump {
     replica: ReplicaId,
     before: Option<Op>,
     op: Op,
+    /// The checkpoint that the replica had loaded then, if it has since loaded another.
+    loaded: Option<Op>,
 }
 
 /// Checks that replicas execute ops in sequence and keep them in their logs (I10).
@@ -50,6 +52,13 @@ impl NoGaps {
         self.jumps.retain(|jump| jump.replica != replica);
     }
 
+    /// Notes that a fetched snapshot replaces the checkpoint that a replica had `loaded`.
+    pub(in crate::oracle) fn on_state_replaced(&mut self, replica: ReplicaId, loaded: Op) {
+        for jump in self.jumps.iter_mut().filter(|it| it.replica == replica) {
+            jump.loaded.get_or_insert(loaded);
+        }
+    }
+
     /// Records an execution. An out-of-sequence op is checked at the end of the tick.
     pub(in crate::oracle) fn on_executed(
         &mut self,
@@ -65,6 +74,7 @@ impl NoGaps {
                 replica,
                 before,
                 op,
+                loaded: None,
             });
         }
     }
@@ -79,16 +89,12 @@ impl NoGaps {
             let Some(member) = member else {
                 continue;
             };
-            if member.restored.next() == jump.op {
+            let loaded = jump.loaded.unwrap_or(member.restored);
+            if loaded.next() == jump.op {
                 continue;
             }
             let after = jump.before.map_or_else(
-                || {
-                    format!(
-                        "first after loading the checkpoint at op {}",
-                        member.restored
-                    )
-                },
+                || format!("first after loading the checkpoint at op {loaded}"),
                 |before| format!("right after op {before}"),
             );
             report.violated(
@@ -98,7 +104,7 @@ impl NoGaps {
                 format!("R{} executed op {} {after}", jump.replica, jump.op),
                 |owners| {
                     let Jump { replica, op, .. } = jump;
-                    let due = jump.before.unwrap_or(member.restored).next();
+                    let due = jump.before.unwrap_or(loaded).next();
                     let (entry, due_entry) = (owners.describe_op(op), owners.describe_op(due));
                     if op > due {
                         format!("R{replica} executed {entry} but skipped {due_entry}")

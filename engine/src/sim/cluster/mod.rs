@@ -94,6 +94,8 @@ pub(crate) struct Cluster {
     pub(crate) wanted_members: Option<ReplicaSet>,
     /// For each group, the newest configuration that a core of its members has entered.
     settled: VecMap<GroupId, View>,
+    /// For each WAL slot that a fault has damaged, by disk and address, that fault and the configuration at the time.
+    pub(super) damaged_slots: VecMap<(ReplicaId, u64), (Tick, Action, View)>,
 }
 
 impl Cluster {
@@ -132,6 +134,7 @@ impl Cluster {
             changed: Vec::new(),
             wanted_members: None,
             settled: VecMap::new(),
+            damaged_slots: VecMap::new(),
             world: Rc::new(world),
             run,
             seeds,

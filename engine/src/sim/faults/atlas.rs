@@ -27,7 +27,16 @@ pub(super) fn allows_random_fault(cluster: &Cluster, action: Action) -> bool {
 }
 
 /// Records damage that the cluster need not survive, so that later violations can name it.
-pub(crate) fn report_if_unsurvivable(cluster: &Cluster, action: Action) {
+pub(crate) fn report_if_unsurvivable(cluster: &mut Cluster, action: Action) {
+    if let Verb::Corrupt(replica, op, _) | Verb::Misdirect(replica, _, op) = action.verb
+        && let Some(group) = cluster.target_group(action)
+    {
+        let slot = cluster.storage(replica, group).address(op, Zone::Headers);
+        let view = cluster.voters(group).view;
+        cluster
+            .damaged_slots
+            .insert((replica, slot), (cluster.tick, action, view));
+    }
     // A failed fsync is only a crash. An ignored one is harmless until a crash loses the write.
     let is_harmless = matches!(
         action.verb,
@@ -36,6 +45,26 @@ pub(crate) fn report_if_unsurvivable(cluster: &Cluster, action: Action) {
     if !is_harmless && !is_survivable(cluster, action) {
         let oracles = &mut cluster.record_mut().oracles;
         oracles.assumption_broken(cluster.tick, BrokenAssumption::Damage(action));
+    }
+}
+
+/// Records damage from an earlier configuration that is still in the slot after a member's head, if the present members could
+/// not have been given it. Nothing scrubs an unused slot, and after a restart it looks like the loss of an acked op.
+pub(crate) fn report_inherited_damage(cluster: &Cluster, group: GroupId) {
+    let voters = cluster.voters(group);
+    for member in cluster.members.iter().filter(|it| it.group == group) {
+        let (replica, op) = (member.replica, member.head.next());
+        let storage = cluster.storage(replica, group);
+        let slot = (replica, storage.address(op, Zone::Headers));
+        if let Some(&(tick, action, view)) = cluster.damaged_slots.get(&slot)
+            && view < voters.view
+            && voters.members.contains(replica)
+            && !storage.is_slot_healthy(op)
+            && !is_within_budget(cluster, replica, group, op)
+        {
+            let oracles = &mut cluster.record_mut().oracles;
+            oracles.assumption_broken(tick, BrokenAssumption::Damage(action));
+        }
     }
 }
 

@@ -14,8 +14,8 @@ use crate::prng::{Purpose, Rng};
 use crate::scenario::{Effect, Setting, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::{Cluster, oracle_config};
-use crate::sim::faults::healing;
 use crate::sim::faults::injection::FaultInjector;
+use crate::sim::faults::{atlas, healing};
 use crate::sim::settings;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::ReplicaSet;
@@ -79,7 +79,7 @@ impl Quiesce {
         faults.stop(cluster);
         settings::set(cluster, clients, Setting::Load, 0);
         healing::heal_core(cluster, &core);
-        let ticks = convergence_ticks(cluster);
+        let ticks = convergence_ticks(cluster, clients);
         let mut interval_ticks = ticks / PROGRESS_INTERVALS;
         if can_heal_more(cluster, &core) {
             interval_ticks = interval_ticks.min(FIRST_INTERVAL_TICKS_MAX);
@@ -132,7 +132,13 @@ impl Quiesce {
             Some(Outcome::Converged)
         } else if is_overdue || self.has_stalled(cluster) {
             let stalls: Vec<_> = self.unconverged(cluster, clients).collect();
-            match stall_proof::prove_stalls(cluster, &self.core, &stalls) {
+            let proof = stall_proof::prove_stalls(cluster, &self.core, &stalls);
+            if matches!(&proof, Ok(Some(it)) if it.cause == StallCause::UndecidableOp)
+                && self.must_recover(cluster)
+            {
+                atlas::report_inherited_damage(cluster, stalls[0].0);
+            }
+            match proof {
                 Ok(None) => Some(Outcome::Converged),
                 // Data is provably gone although the faults were survivable, so this is a bug.
                 Ok(Some(stall)) if self.must_recover(cluster) => {

@@ -71,7 +71,16 @@ pub(super) fn prove_group(
     if group != GROUP_METADATA && storages().any(|it| it.superblock().is_none()) {
         // A stalled metadata group explains this stall, since it announces topic partitions.
         let proof = metadata.map(|(id, reason)| prove_group(cluster, healed, *id, reason, stalls));
-        let Some(Ok(ExpectedStall { cause, proof })) = proof else {
+        // A wiped machine must rebuild that group even as a spare, without which the group converges.
+        let proof = proof.and_then(Result::ok).or_else(|| {
+            let mut unopened = storages().filter(|it| it.superblock().is_none());
+            unopened.find(|it| cluster.storage(it.replica, GROUP_METADATA).is_rebuilding())?;
+            let voters = voters_at_work(cluster, healed, GROUP_METADATA);
+            let proof = unreachable_primary(cluster, healed, GROUP_METADATA, voters)?;
+            let cause = StallCause::PrimaryUnreachable;
+            Some(ExpectedStall { cause, proof })
+        });
+        let Some(ExpectedStall { cause, proof }) = proof else {
             return Err(reason);
         };
         let proof = format!("{reason}, because {proof}");

@@ -17,6 +17,8 @@ const ATTEMPTS_PER_REPLICA: u64 = 2;
 const ROUND_TRIPS_PER_REPLICA: u64 = 20;
 /// Mean round trips allowed per repair request, which waits for the slowest packet of its response.
 const ROUND_TRIPS_PER_REPAIR: u64 = 2;
+/// Round trips allowed per request that a client has queued: to the primary, to its backups and to their disks.
+const ROUND_TRIPS_PER_REQUEST: u64 = 3;
 
 /// The longest convergence bound that is simulated. The settings allow billions of ticks.
 const BOUND_TICKS_MAX: u64 = 1_000_000;
@@ -24,7 +26,7 @@ const BOUND_TICKS_MAX: u64 = 1_000_000;
 const TRIAL_TICKS: u64 = 5_000;
 
 /// How long a healed core may take to converge.
-pub(super) fn convergence_ticks(cluster: &Cluster) -> u64 {
+pub(super) fn convergence_ticks(cluster: &Cluster, clients: &ClientPool) -> u64 {
     if unusable_timeouts(cluster).is_some() {
         return TRIAL_TICKS;
     }
@@ -32,7 +34,11 @@ pub(super) fn convergence_ticks(cluster: &Cluster) -> u64 {
         let disk = cluster.disk(replica);
         cluster.old_timer_ticks(replica).max(disk.slow_ticks_left())
     });
-    convergence_bound(cluster, repair_requests(cluster)) + delays.max().unwrap_or(0)
+    let queued = |&group| clients.all.iter().map(|it| it.queued(group) as u64).sum();
+    let requests: u64 = cluster.groups.iter().map(queued).max().unwrap_or(0);
+    let backlog =
+        ROUND_TRIPS_PER_REPAIR * repair_requests(cluster) + ROUND_TRIPS_PER_REQUEST * requests;
+    convergence_bound(cluster, backlog) + delays.max().unwrap_or(0)
 }
 
 /// The repair requests that the replica furthest behind must send, one after another. A state transfer covers
@@ -40,7 +46,15 @@ pub(super) fn convergence_ticks(cluster: &Cluster) -> u64 {
 fn repair_requests(cluster: &Cluster) -> u64 {
     let knobs = &cluster.run.knobs;
     let lags = cluster.members.chunks(cluster.nodes.len()).map(|members| {
-        let head = members.iter().map(|it| it.head.0).max().unwrap_or(0);
+        // A replica that is still booting reports no head.
+        let on_disk = cluster
+            .storages(members[0].group)
+            .flat_map(|it| it.prepares());
+        let heads = members.iter().map(|it| it.head.0);
+        let head = heads
+            .chain(on_disk.map(|it| it.header.op.0))
+            .max()
+            .unwrap_or(0);
         head - members
             .iter()
             .map(|it| it.commit_min.0)
@@ -50,7 +64,7 @@ fn repair_requests(cluster: &Cluster) -> u64 {
     lag / u64::from(knobs.repair_chunk_max.max(1))
 }
 
-fn convergence_bound(cluster: &Cluster, repair_requests: u64) -> u64 {
+fn convergence_bound(cluster: &Cluster, backlog_round_trips: u64) -> u64 {
     let (knobs, replicas) = (&cluster.run.knobs, u64::from(cluster.run.cluster.replicas));
     let views =
         (TIMEOUTS_BASE + TIMEOUTS_PER_REPLICA * replicas) * u64::from(knobs.view_change_wait_ticks);
@@ -58,8 +72,7 @@ fn convergence_bound(cluster: &Cluster, repair_requests: u64) -> u64 {
         .timer_ticks_max()
         .max(u64::from(cluster.run.workload.retry_ticks));
     let round_trip = Deadlines::new(cluster.pace()).round_trip();
-    let messages = (ROUND_TRIPS_PER_REPLICA * replicas + ROUND_TRIPS_PER_REPAIR * repair_requests)
-        * round_trip;
+    let messages = (ROUND_TRIPS_PER_REPLICA * replicas + backlog_round_trips) * round_trip;
     views.max(slowest * ATTEMPTS_PER_REPLICA * (replicas + 1) + messages)
 }
 

@@ -9,6 +9,7 @@ mod membership;
 mod membership_promises;
 mod operator_requests;
 mod page_cache;
+mod rare_schedules;
 mod registration;
 mod repair;
 mod targeted_faults;

@@ -19,6 +19,7 @@ use crate::vsr::recovery::earlier_acks::EarlierAcks;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::replicated::lineage::Lineage;
+use crate::vsr::status::Status;
 use crate::vsr::sync::snapshot::{Snapshot, SnapshotManifest};
 use crate::vsr::timeout::Timer;
 
@@ -97,6 +98,27 @@ impl Replica {
             }
             self.marks.hit(Mark::HandoverSnapshotComputed);
             self.write_snapshot(Rc::new(snapshot), ctx);
+        }
+    }
+
+    /// Whether this is a spare whose snapshot is corrupt. It fetches another, since the metadata group's may name a
+    /// topic partition that still needs this machine.
+    pub(in crate::vsr) fn is_spare_without_state(&self) -> bool {
+        self.view.configuration() > 1
+            && self.is_spare()
+            && self.status() == Status::Normal
+            && self.needs_snapshot()
+            && self.may_hold_state_of(self.view)
+    }
+
+    /// Moves a spare to a peer's view, because it may not take a snapshot from a newer view than its own.
+    fn follow_as_spare(&mut self, view: View, ctx: &mut Context<'_>) {
+        if view > self.view && view.base() == self.view.base() {
+            self.reset_for_view(view, ctx);
+            let dropped = self.log.install(&[], self.commit_max.min(self.log.head()));
+            self.emit_dropped_entries(dropped, ctx);
+            self.write_superblock(ctx);
+            self.repair_step(ctx);
         }
     }
 
@@ -227,6 +249,9 @@ impl Replica {
     pub(super) fn on_configuration_reported(&mut self, sender: Sender, ctx: &mut Context<'_>) {
         if sender.view.configuration() < self.view.configuration() {
             return self.tell_configuration(sender, ctx);
+        }
+        if self.is_spare_without_state() {
+            self.follow_as_spare(sender.view, ctx);
         }
         let peer = ReplicaSet::one(sender.replica);
         self.membership.unconfirmed = self.membership.unconfirmed.without(peer);

@@ -5,7 +5,7 @@
 //! | in an earlier configuration | RequestStateChunk |
 //! | in a later configuration | The offer of a snapshot of that configuration |
 //! | a spare | Requests for the view, entries and snapshots, with which a wiped spare is rebuilt. The offer of a handover's snapshot |
-//! | a member, and the receiver a spare | Requests for a snapshot and its chunks |
+//! | a member, and the receiver a spare | Requests for a snapshot and its chunks. An offer, if its own snapshot is corrupt |
 //!
 //! A wiped replica has no configuration to keep apart. To it, a later configuration is a later view.
 
@@ -50,8 +50,10 @@ impl Replica {
                 // The snapshot of a handover belongs to every history of its configuration.
                 let is_first = is_from_spare && target.header.hands_over_to().is_some();
                 let is_theirs = target.header.view_after().configuration() == theirs;
+                let is_usable =
+                    is_first || self.is_spare_without_state() && sender.view <= self.view;
                 (
-                    is_theirs && (theirs > ours || theirs == ours && is_first),
+                    is_theirs && (theirs > ours || theirs == ours && is_usable),
                     false,
                 )
             }

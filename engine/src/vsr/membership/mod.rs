@@ -31,7 +31,6 @@ pub use handover::Wish;
 pub(super) use history::Handovers;
 pub use readiness::Obstacle;
 pub(super) use seal::may_drop_committed_handover;
-pub(crate) use seal::nack_quorum;
 pub use survey::{Health, Round};
 
 use crate::ids::{REPLICAS_MAX, View};

@@ -34,7 +34,10 @@ impl Message {
 impl Replica {
     /// Pings the machines that may be unaware of a change, and repeats that for as long as one may be.
     pub(in crate::vsr) fn send_pings(&mut self, ctx: &mut Context<'_>) {
-        let mut peers = self.unconfirmed_machines();
+        let mut peers = match self.is_spare_without_state() {
+            true => self.machines(),
+            false => self.unconfirmed_machines(),
+        };
         if peers.is_empty() && !self.expects_change() && !self.is_stepping_down() {
             return;
         }

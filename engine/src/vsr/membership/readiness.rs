@@ -199,10 +199,29 @@ impl Replica {
         })
     }
 
+    /// The members that could ack this primary's handover, if they are too few and a backup reaches both quorums.
+    pub(super) fn ackers_if_unfit(&self, found: &Findings) -> Option<ReplicaSet> {
+        let (members, quorums) = (self.members(), self.quorums);
+        let ackers = found.linked(self.config.replica, found.ackers.intersection(members));
+        let fit = found
+            .voters
+            .intersection(found.with_room)
+            .intersection(members);
+        let mut backups = fit.without(ReplicaSet::one(self.config.replica)).iter();
+        let has_successor = backups.any(|it| found.linked(it, fit).len() >= quorums.for_progress());
+        (ackers.len() < quorums.replication && has_successor).then_some(ackers)
+    }
+
     /// The members that respond to this primary, if they are too few to commit the handover that it expects.
     pub(in crate::vsr) fn too_few_for_handover(&self) -> Option<ReplicaSet> {
         if !self.expects_change() {
             return None;
+        }
+        if let Some(have) = self.survey().and_then(|it| it.too_few)
+            && self.has_wish()
+            && !self.is_sealed()
+        {
+            return Some(have);
         }
         let ticks = self
             .round_ticks()

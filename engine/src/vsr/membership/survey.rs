@@ -77,6 +77,8 @@ pub(super) struct Survey {
     pub(super) findings: Findings,
     /// What the last whole round lacked.
     pub(super) obstacle: Option<Obstacle>,
+    /// The members that could ack a handover in that round, if they were too few and the fault lay with this primary.
+    pub(super) too_few: Option<ReplicaSet>,
     /// When to stop waiting for the preferred successor, once another one is ready.
     settle_at: Option<u64>,
 }
@@ -123,12 +125,18 @@ impl Replica {
                 return;
             }
             let ticks_max = self.knobs.heartbeat_wait_ticks + self.knobs.view_change_wait_ticks;
-            let doubles = survey.is_round_too_short && ticks < ticks_max.max(LONG_ROUND_TICKS);
+            let may_double = ticks < ticks_max.max(LONG_ROUND_TICKS);
+            let doubles = survey.is_round_too_short && may_double;
+            let in_time = last.heard.intersection(self.members());
+            let is_isolated = !may_double && in_time.len() < self.quorums.replication;
             next = Survey {
                 began_at: survey.began_at,
                 rounds: survey.rounds + 1,
                 doublings: survey.doublings + u32::from(doubles),
                 obstacle: self.successor(&survey.findings).err(),
+                too_few: self
+                    .ackers_if_unfit(&survey.findings)
+                    .or(is_isolated.then_some(in_time)),
                 settle_at: survey.settle_at,
                 ..next
             };

@@ -68,7 +68,12 @@ impl Replica {
             self.snapshot_if_due(&prepare.header, ctx);
         }
         let stable_ticks = u64::from(self.knobs.view_change_wait_ticks);
-        if self.status() == Status::Normal && self.timers.now() > self.normal_since + stable_ticks {
+        // A view that cannot commit the ops that it inherited has failed too.
+        if self.failed_views > 0
+            && self.status() == Status::Normal
+            && self.timers.now() > self.normal_since + stable_ticks
+            && (self.log.header(self.commit_min.next())).is_none_or(|it| it.view == self.view)
+        {
             self.failed_views = 0;
         }
     }

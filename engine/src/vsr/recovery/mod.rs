@@ -317,7 +317,10 @@ impl Replica {
             self.adopt_view(sender.view, &start, ctx);
         }
         let recovering = self.is_recovering();
-        let may_ask = self.may_request_newer_view() && (!recovering || self.is_durable());
+        // A claimed incarnation is not unique, so the response could be accepted after another wipe.
+        let may_ask = self.may_request_newer_view()
+            && !self.is_claiming_incarnation()
+            && (!recovering || self.is_durable());
         if may_ask {
             self.newer_view_requested_at = Some(self.timers.now());
             let anyone = true;

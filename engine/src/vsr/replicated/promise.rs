@@ -25,7 +25,12 @@ impl Replica {
 
     /// Abandons any rebuild in an older view, and persists the sender's view. Our log is sent once that is
     /// durable, so it cannot be outdated by anything that we fetch or ack later.
-    pub(in crate::vsr) fn promise_view(&mut self, sender: Sender, ctx: &mut Context<'_>) {
+    pub(in crate::vsr) fn promise_view(
+        &mut self,
+        sender: Sender,
+        kind: MessageKind,
+        ctx: &mut Context<'_>,
+    ) {
         precondition!(
             self,
             ctx,
@@ -37,7 +42,7 @@ impl Replica {
             view: sender.view,
             cause: EnterCause::Pulled {
                 by: sender.replica,
-                kind: MessageKind::DoViewChange,
+                kind,
             },
         });
 
@@ -47,8 +52,8 @@ impl Replica {
         self.write_superblock(ctx);
     }
 
-    /// Whether this wiped replica has promised a view whose log it has not adopted yet.
+    /// Whether this wiped replica has promised a view whose merge may need its log.
     pub(in crate::vsr) fn has_promised_view(&self) -> bool {
-        self.is_rebuilding() && self.log_view < self.view
+        self.acks_from_memory() && self.is_rebuilding() && self.log_view < self.view
     }
 }

@@ -70,7 +70,7 @@ impl Replica {
     pub(in crate::vsr) fn repair_step(&mut self, ctx: &mut Context<'_>) {
         // Repair goes on meanwhile, because the old members must finish the handover if the snapshot's source dies.
         let is_joining = self.is_joining();
-        if is_joining {
+        if is_joining || self.is_spare_without_state() {
             self.transfer_step(ctx);
         }
         if !self.may_repair() {
@@ -106,7 +106,7 @@ impl Replica {
         } else {
             hole
         };
-        let Some(to) = self.repair_peer() else {
+        let Some(to) = self.repair_peer(from) else {
             return;
         };
         let wait = self.knobs.repair_retry_ticks;
@@ -176,13 +176,17 @@ impl Replica {
         Some((from, run.last()?))
     }
 
-    /// Returns the peer to request bodies from: the primary first, then each other member in turn.
-    fn repair_peer(&self) -> Option<ReplicaId> {
+    /// Returns the peer to request bodies from: the primary first, then each other member in turn. A new primary
+    /// begins with one that has reported `op`, because the others may be down.
+    fn repair_peer(&self, op: Op) -> Option<ReplicaId> {
         let members = self.members();
         let offset =
             (self.view.count() + u32::from(self.repair.peer_offset)) % u32::from(members.len());
-        let mut peers = members.iter().chain(members.iter()).skip(offset as usize);
-        peers.find(|&peer| peer != self.config.replica)
+        let peers = members.iter().chain(members.iter()).skip(offset as usize);
+        let is_first_try = self.phase.stage.has_chosen_log() && self.repair.last_start.0 != op;
+        peers
+            .filter(|&peer| peer != self.config.replica)
+            .min_by_key(|&peer| is_first_try && !self.has_reported_body(peer, op))
     }
 
     fn next_peer(&mut self) {

@@ -158,6 +158,11 @@ impl Replica {
         self.commit_min < self.transfer.wanted || self.commit_min < self.log.floor()
     }
 
+    /// Whether it needs a snapshot of its own configuration, and may fetch one now.
+    fn awaits_snapshot(&self) -> bool {
+        self.may_repair() && self.needs_snapshot() || self.is_spare_without_state()
+    }
+
     /// During a state transfer, returns (snapshot op, chunks received, total chunks).
     #[must_use]
     pub fn transfer_progress(&self) -> Option<(Op, u32, u32)> {
@@ -388,7 +393,7 @@ impl Replica {
 
     pub(in crate::vsr) fn on_state_retry_due(&mut self, ctx: &mut Context<'_>) {
         self.pause_transfer();
-        if self.may_repair() && self.needs_snapshot() || self.is_joining() {
+        if self.awaits_snapshot() || self.is_joining() {
             ctx.emit(ProtocolEvent::TimerFired {
                 timer: Timer::StateRetry,
             });
@@ -410,9 +415,8 @@ impl Replica {
         if sender.view.configuration() > self.view.configuration() {
             return self.on_later_snapshot(sender, target, ctx);
         }
-        let is_awaited = self.may_repair()
-            && self.needs_snapshot()
-            && !self.snapshots.has_pending_beyond(self.commit_min);
+        let is_awaited =
+            self.awaits_snapshot() && !self.snapshots.has_pending_beyond(self.commit_min);
         if !is_awaited {
             return self.ignore(kind, from, Ignored::StateUnasked, ctx);
         }

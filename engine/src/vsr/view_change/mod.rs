@@ -14,7 +14,6 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{EnterCause, Ignored, LeaveCause, MergeOutcome};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
-use crate::vsr::membership::nack_quorum;
 use crate::vsr::message::{DoViewChange, DvcEntry, Message, StartView, Vote};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::normal::acks::PendingAcks;
@@ -330,7 +329,7 @@ impl Replica {
     ) {
         let kind = MessageKind::DoViewChange;
         if self.should_promise_view(sender.view, &dvc) {
-            return self.promise_view(sender, ctx);
+            return self.promise_view(sender, kind, ctx);
         }
         if !self.catch_up_to_sender_view(kind, sender, ctx) {
             return;
@@ -465,7 +464,7 @@ impl Replica {
         let remaining = self
             .member_count()
             .saturating_sub(u8::try_from(senders.len()).ok()?);
-        let need = nack_quorum(senders, self.quorums, self.member_count());
+        let need = self.quorums.nack;
         merge.decisions.iter().find_map(|decision| {
             let (op, nacks) = (decision.op, decision.nacks);
             let header = merge.suffix.iter().find(|it| it.op == op)?;
@@ -571,6 +570,14 @@ impl Replica {
     }
 
     // Starting the new view.
+
+    /// Whether a peer's DoViewChange shows that it has `op`. The committed ops are not listed.
+    pub(super) fn has_reported_body(&self, peer: ReplicaId, op: Op) -> bool {
+        let received = self.phase.do_view_changes[usize::from(peer.0)].as_ref();
+        received.is_some_and(|(_, dvc)| {
+            op <= dvc.head && dvc.entry(op).is_none_or(|it| it.vote == Vote::Present)
+        })
+    }
 
     /// Broadcasts StartView once the chosen log is durable, and fetches the missing bodies.
     pub(super) fn announce_view(&mut self, ctx: &mut Context<'_>) {

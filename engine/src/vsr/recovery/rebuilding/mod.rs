@@ -268,6 +268,9 @@ impl Replica {
         if let Some(reason) = self.reason_to_keep_target(sender.view, start) {
             return self.ignore(kind, from, reason, ctx);
         }
+        if self.should_promise_sealed_view(sender.view, start) {
+            self.promise_view(sender, kind, ctx);
+        }
         self.rebuild.offer = Some((sender.view, Rc::clone(start)));
         self.adopt_offer_if_confirmed(ctx);
     }
@@ -399,6 +402,7 @@ impl Replica {
             self.write_superblock(ctx);
         }
         self.answer_rebuild_requests(ctx);
+        self.count_wiped_member(sender, ctx);
         // The request may have been delayed until its sender was rebuilt. A view that has started shows that much of
         // any wipe that we knew of, even if we have heard of the view only through a relay.
         let may_be_rebuilding = incarnation > self.rebuild.seen_voting[index]
@@ -435,13 +439,6 @@ impl Replica {
             }
             self.rebuild.pending_requests[index] = RebuildRequest::default();
             let leads = self.accepts_requests() && self.may_rebuild_peers(ctx);
-            if !leads
-                && self.accepts_requests()
-                && self.members().contains(to)
-                && answers > self.rebuild.seen_voting[index]
-            {
-                self.phase.refused_rebuilds.insert(to);
-            }
             let granted = nonce.is_none() || self.phase.granted[index] == (answers, nonce);
             let lives = Rc::new(self.durable.lives);
             let answer = match nonce {
@@ -462,9 +459,6 @@ impl Replica {
             if leads && granted {
                 self.answer_probe(to, answers, ctx);
             }
-        }
-        if self.may_commit_without_wiped() {
-            self.advance_commit(ctx);
         }
         self.watch_idle_stall(ctx);
     }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use crate::ids::{Checksum, Op, View};
 use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
-use crate::vsr::membership::{may_drop_committed_handover, nack_quorum};
+use crate::vsr::membership::may_drop_committed_handover;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::quorum::Quorums;
@@ -65,9 +65,7 @@ pub(crate) fn merge_for(
     quorums: Quorums,
     mutations: Mutations,
 ) -> Result<Merge, Conflict> {
-    let beyond_head = mutations.weaken(quorums, replica_count).nack;
-    let nack = nack_quorum(senders, quorums, replica_count);
-    let quorums = mutations.weaken(Quorums { nack, ..quorums }, replica_count);
+    let quorums = mutations.weaken(quorums, replica_count);
     let voters = senders.iter().filter(|dvc| !dvc.rebuilding);
     let have = u8::try_from(voters.count()).unwrap_or(u8::MAX);
     if have < quorums.view_change {
@@ -85,7 +83,7 @@ pub(crate) fn merge_for(
         merge_by_nacks(
             &MergeInput::new(senders, mutations),
             primary.filter(|_| !mutations.contains(Mutation::TruncateOnOneNack)),
-            (quorums.nack, beyond_head),
+            quorums.nack,
             all_answered,
         )?
     } else {
@@ -104,12 +102,11 @@ pub(crate) fn merge_for(
     Ok(merge)
 }
 
-/// Chooses a log that has every committed op: only a nack quorum truncates one. An inherited handover raises that
-/// quorum, but not the one for ops beyond the head.
+/// Chooses a log that has every committed op: only a nack quorum truncates one.
 fn merge_by_nacks(
     input: &MergeInput<'_>,
     primary: Option<&DoViewChange>,
-    (nack_quorum, beyond_head): (u8, u8),
+    nack_quorum: u8,
     all_answered: bool,
 ) -> Result<Merge, Conflict> {
     let committed = input.commit_max;
@@ -147,8 +144,8 @@ fn merge_by_nacks(
         // quorum too.
         let end = head.next();
         let nacks = input.tally(end)?.nacks;
-        if nacks < beyond_head {
-            return Ok(waiting(undecided(end, nacks, beyond_head, all_answered)));
+        if nacks < nack_quorum {
+            return Ok(waiting(undecided(end, nacks, nack_quorum, all_answered)));
         }
     }
     let suffix = input.linked_suffix(head)?;
