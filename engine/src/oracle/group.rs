@@ -243,7 +243,8 @@ impl Group {
             cause: EnterCause::StepDown,
             ..
         } = note
-            && self.asked_to_step_down.contains(replica)
+            && (self.asked_to_step_down.contains(replica)
+                || self.stable_primary.has_just_abdicated(replica, report.tick))
         {
             self.stable_primary.on_down_or_booting(replica, report.tick);
         }

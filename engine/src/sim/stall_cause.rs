@@ -5,7 +5,9 @@ use std::ops::Add;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::ids::Tick;
 use crate::oracle::Stall;
+use crate::scenario::Action;
 
 macro_rules! stall_causes {
     ($($cause:ident $name:literal $meaning:literal;)+) => {
@@ -55,6 +57,18 @@ impl From<&Stall> for StallCause {
 pub(crate) struct ExpectedStall {
     pub(crate) cause: StallCause,
     pub(crate) proof: String,
+    /// A fault that explains the stall, and was within the atlas only for earlier members.
+    pub(crate) inherited: Option<(Tick, Action)>,
+}
+
+impl ExpectedStall {
+    pub(crate) fn new(cause: StallCause, proof: String) -> Self {
+        Self {
+            cause,
+            proof,
+            inherited: None,
+        }
+    }
 }
 
 /// Stall counts by cause. Serialized by name, so that adding a cause keeps saved results valid.

@@ -172,6 +172,12 @@ impl StablePrimary {
         }
     }
 
+    /// Whether the primary had a reason to abdicate in this tick.
+    pub(in crate::oracle) fn has_just_abdicated(&self, replica: ReplicaId, now: Tick) -> bool {
+        let reason = self.voters[usize::from(replica.0)].reason;
+        self.is_primary(replica) && self.has_timed_out && reason == Some(now)
+    }
+
     /// Judges a primary that has abdicated.
     fn may_abdicate(&mut self, now: Tick) -> bool {
         let timeout = self.timing.map_or(0, |it| it.abdicate_ticks);

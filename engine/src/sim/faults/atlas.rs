@@ -48,24 +48,22 @@ pub(crate) fn report_if_unsurvivable(cluster: &mut Cluster, action: Action) {
     }
 }
 
-/// Records damage from an earlier configuration that is still in the slot after a member's head, if the present members could
-/// not have been given it. Nothing scrubs an unused slot, and after a restart it looks like the loss of an acked op.
-pub(crate) fn report_inherited_damage(cluster: &Cluster, group: GroupId) {
+/// The fault that damaged a member's slot for `op` in an earlier configuration, if that exceeds the present members' budget.
+/// Nothing scrubs an unused slot, and after a restart it looks like the loss of an acked op.
+pub(crate) fn inherited_damage(
+    cluster: &Cluster,
+    group: GroupId,
+    op: Op,
+) -> Option<(Tick, Action)> {
     let voters = cluster.voters(group);
-    for member in cluster.members.iter().filter(|it| it.group == group) {
-        let (replica, op) = (member.replica, member.head.next());
+    voters.members.iter().find_map(|replica| {
         let storage = cluster.storage(replica, group);
         let slot = (replica, storage.address(op, Zone::Headers));
-        if let Some(&(tick, action, view)) = cluster.damaged_slots.get(&slot)
-            && view < voters.view
-            && voters.members.contains(replica)
-            && !storage.is_slot_healthy(op)
-            && !is_within_budget(cluster, replica, group, op)
-        {
-            let oracles = &mut cluster.record_mut().oracles;
-            oracles.assumption_broken(tick, BrokenAssumption::Damage(action));
-        }
-    }
+        let &(tick, action, view) = cluster.damaged_slots.get(&slot)?;
+        let is_excessive =
+            !storage.is_slot_healthy(op) && !is_within_budget(cluster, replica, group, op);
+        (view < voters.view && is_excessive).then_some((tick, action))
+    })
 }
 
 /// Whether the cluster must recover if this action happens now.

@@ -9,13 +9,13 @@ pub(super) mod timeouts;
 use crate::collections::VecMap;
 use crate::digest::checksum_words;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId, ReplicaId, Tick};
-use crate::oracle::{ClusterView, Unconverged, check_converged};
+use crate::oracle::{BrokenAssumption, ClusterView, Unconverged, check_converged};
 use crate::prng::{Purpose, Rng};
 use crate::scenario::{Effect, Setting, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::{Cluster, oracle_config};
+use crate::sim::faults::healing;
 use crate::sim::faults::injection::FaultInjector;
-use crate::sim::faults::{atlas, healing};
 use crate::sim::settings;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::ReplicaSet;
@@ -101,7 +101,7 @@ impl Quiesce {
 
     /// Describes the stall that the cluster recovered from, if there was one.
     pub(crate) fn stall_report(&self) -> Option<String> {
-        let ExpectedStall { cause, proof } = self.stall.as_ref()?;
+        let ExpectedStall { cause, proof, .. } = self.stall.as_ref()?;
         let remedy = match cause {
             StallCause::Timeouts => "the timeouts were reset",
             _ => "every fault was healed",
@@ -133,10 +133,12 @@ impl Quiesce {
         } else if is_overdue || self.has_stalled(cluster) {
             let stalls: Vec<_> = self.unconverged(cluster, clients).collect();
             let proof = stall_proof::prove_stalls(cluster, &self.core, &stalls);
-            if matches!(&proof, Ok(Some(it)) if it.cause == StallCause::UndecidableOp)
+            if let Ok(Some(stall)) = &proof
+                && let Some((tick, fault)) = stall.inherited
                 && self.must_recover(cluster)
             {
-                atlas::report_inherited_damage(cluster, stalls[0].0);
+                let oracles = &mut cluster.record_mut().oracles;
+                oracles.assumption_broken(tick, BrokenAssumption::Damage(fault));
             }
             match proof {
                 Ok(None) => Some(Outcome::Converged),
@@ -215,7 +217,7 @@ impl Quiesce {
         if let Some(reason) = unusable_timeouts(cluster) {
             self.is_livelocked = livelock_reason(cluster).is_some();
             let (cause, proof) = (StallCause::Timeouts, format!("{text}, and {reason}"));
-            return self.on_expected_stall(cluster, ExpectedStall { cause, proof });
+            return self.on_expected_stall(cluster, ExpectedStall::new(cause, proof));
         }
         Some(self.report_stuck(cluster, group, text))
     }

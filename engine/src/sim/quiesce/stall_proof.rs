@@ -9,6 +9,7 @@ use crate::scenario::GroupName;
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::members::Voters;
 use crate::sim::cluster::storage::Storage;
+use crate::sim::faults::atlas;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
@@ -27,6 +28,7 @@ pub(super) fn prove_stalls(
     let stalls = proofs.collect::<Result<Vec<_>, _>>()?;
     Ok(stalls.into_iter().reduce(|all, next| ExpectedStall {
         proof: format!("{}; {}", all.proof, next.proof),
+        inherited: next.inherited.and(all.inherited),
         ..all
     }))
 }
@@ -60,10 +62,7 @@ pub(super) fn prove_group(
         Some(GroupName::Metadata) => "in the metadata group, ".into(),
     };
     let reason = format!("{prefix}{}", reason.text);
-    let expected = |cause, proof: &str| ExpectedStall {
-        cause,
-        proof: format!("{reason}, and {proof}"),
-    };
+    let expected = |cause, proof: &str| ExpectedStall::new(cause, format!("{reason}, and {proof}"));
     if let Some(proof) = core.iter().find_map(|&it| wrong_cluster_size(cluster, it)) {
         return Ok(expected(StallCause::WrongClusterSize, &proof));
     }
@@ -77,14 +76,13 @@ pub(super) fn prove_group(
             unopened.find(|it| cluster.storage(it.replica, GROUP_METADATA).is_rebuilding())?;
             let voters = voters_at_work(cluster, healed, GROUP_METADATA);
             let proof = unreachable_primary(cluster, healed, GROUP_METADATA, voters)?;
-            let cause = StallCause::PrimaryUnreachable;
-            Some(ExpectedStall { cause, proof })
+            Some(ExpectedStall::new(StallCause::PrimaryUnreachable, proof))
         });
-        let Some(ExpectedStall { cause, proof }) = proof else {
+        let Some(stall) = proof else {
             return Err(reason);
         };
-        let proof = format!("{reason}, because {proof}");
-        return Ok(ExpectedStall { cause, proof });
+        let proof = format!("{reason}, because {}", stall.proof);
+        return Ok(ExpectedStall { proof, ..stall });
     }
     let can_rebuild =
         voters.len() < core.len() && can_rebuild_others(cluster, &voters, group, members);
@@ -110,7 +108,11 @@ pub(super) fn prove_group(
             true => stall.to_string(),
             false => format!("{stall} ({wiped} lost all data in a disk wipe)"),
         };
-        return Ok(expected(StallCause::from(&stall), &proof));
+        let mut proven = expected(StallCause::from(&stall), &proof);
+        if let Stall::Undecidable { op, .. } = stall {
+            proven.inherited = atlas::inherited_damage(cluster, group, op);
+        }
+        return Ok(proven);
     }
     let need = quorums.blocking_view_change(count);
     if !wiped.is_empty() && voters.len() < usize::from(need) {

@@ -243,3 +243,11 @@ fn an_inherited_handover_commits_although_its_quorum_needs_a_wiped_member() {
         _a0.filter.12to0.PrepareOk.meta_a0.members.013_when-sealed.meta.write.c0_a30.crash.0_a0.wipe.0_a0.heal_a0.restart.0",
     );
 }
+
+#[test]
+fn a_primary_makes_way_only_for_a_backup_that_can_hand_over() {
+    play(
+        "replicas=6&members=01234&load=0&do=0.warm.1_a50.crash.5_a0.slow.1.60_a0.cut.01-34_a100.members.01235\
+        _a3000.expect-r0-primary-v0.0.meta_a0.restart.5_a0.expect-r2-primary-v2.1500.meta_a0.expect-reconfigured",
+    );
+}

@@ -528,7 +528,7 @@ fn enter_cause(cause: EnterCause, quorum: u8) -> String {
         EnterCause::Pulled { by, kind } => {
             format!("R{by} sent a {} for that view", kind.name())
         }
-        EnterCause::StepDown => "the operator asked the primary to step down".to_string(),
+        EnterCause::StepDown => "the primary stepped down for an operator's request".to_string(),
         EnterCause::Forfeit => "it forfeited because it is a checkpoint behind".to_string(),
     }
 }

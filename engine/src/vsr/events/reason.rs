@@ -214,7 +214,7 @@ pub enum EnterCause {
     Pulled { by: ReplicaId, kind: MessageKind },
     /// The replica was the next primary, but its log does not reach a peer's checkpoint.
     Forfeit,
-    /// The operator asked the primary to give up its view.
+    /// The operator asked the primary to give up its view, or for a change of members that only a backup can make.
     StepDown,
 }
 

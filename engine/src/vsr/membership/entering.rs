@@ -111,12 +111,18 @@ impl Replica {
             && self.may_hold_state_of(self.view)
     }
 
+    /// Whether such a spare can use a snapshot. A rebuild may have left it entries that a later view has replaced.
+    pub(super) fn can_restore_spare(&self, view: View, header: &Header) -> bool {
+        let next = self.log.header(header.op.next());
+        self.is_spare_without_state()
+            && view <= self.view
+            && next.is_none_or(|it| it.parent == header.checksum)
+    }
+
     /// Moves a spare to a peer's view, because it may not take a snapshot from a newer view than its own.
     fn follow_as_spare(&mut self, view: View, ctx: &mut Context<'_>) {
         if view > self.view && view.base() == self.view.base() {
             self.reset_for_view(view, ctx);
-            let dropped = self.log.install(&[], self.commit_max.min(self.log.head()));
-            self.emit_dropped_entries(dropped, ctx);
             self.write_superblock(ctx);
             self.repair_step(ctx);
         }

@@ -50,8 +50,7 @@ impl Replica {
                 // The snapshot of a handover belongs to every history of its configuration.
                 let is_first = is_from_spare && target.header.hands_over_to().is_some();
                 let is_theirs = target.header.view_after().configuration() == theirs;
-                let is_usable =
-                    is_first || self.is_spare_without_state() && sender.view <= self.view;
+                let is_usable = is_first || self.can_restore_spare(sender.view, &target.header);
                 (
                     is_theirs && (theirs > ours || theirs == ours && is_usable),
                     false,

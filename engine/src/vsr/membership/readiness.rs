@@ -104,21 +104,22 @@ impl Findings {
     }
 }
 
+fn views_after(view: View, count: u8) -> Vec<View> {
+    let later = (1..=u32::from(count)).map(|it| View(view.0.saturating_add(it)));
+    Vec::from_iter(later.filter(|it| it.base() == view.base()))
+}
+
 impl Replica {
     /// The views that this primary could continue in, best first. After a handover, that is one whose primary can start
     /// soonest: this replica, or else one that has the log. View 0 stands for the checkpoint, as the `log_view` of a
     /// member that has entered.
     pub(super) fn candidates(&self) -> Vec<View> {
         let count = self.config.replica_count;
-        let after = |view: View, views: u8| {
-            let later = (1..=u32::from(views)).map(|it| View(view.0.saturating_add(it)));
-            Vec::from_iter(later.filter(|it| it.base() == view.base()))
-        };
         if self.is_stepping_down() {
-            return after(self.view, self.member_count() - 1);
+            return views_after(self.view, self.member_count() - 1);
         }
         let base = self.membership.wish.view;
-        let mut views = after(base, base.members(count).len());
+        let mut views = views_after(base, base.members(count).len());
         sort_by_key(&mut views, |&view| {
             let primary = view.primary(count);
             let is_new = !self.members().contains(primary);
@@ -131,7 +132,7 @@ impl Replica {
     pub(super) fn successor(&self, found: &Findings) -> Result<View, Obstacle> {
         match self.is_stepping_down() {
             true => self.successor_among_backups(found),
-            false => self.successor_among_new_members(found),
+            false => self.successor_among_new_members(self.config.replica, found),
         }
     }
 
@@ -140,29 +141,33 @@ impl Replica {
         views.find(|it| can_lead(it.primary(self.config.replica_count)))
     }
 
+    fn has_both_quorums(&self, backup: ReplicaId, found: &Findings) -> bool {
+        let voters = found.linked(backup, found.voters.intersection(self.members()));
+        voters.len() >= self.quorums.view_change
+            && voters.intersection(found.with_room).len() >= self.quorums.replication
+    }
+
     fn successor_among_backups(&self, found: &Findings) -> Result<View, Obstacle> {
         if self.is_sealed() {
             return Err(Obstacle::EarlierChange);
         }
         let (members, current) = (self.members(), found.ackers.intersection(found.voters));
         let fit = found.linked(self.config.replica, current.intersection(found.with_room));
-        let can_lead = |it| {
-            let voters = found.linked(it, found.voters);
-            fit.contains(it)
-                && voters.len() >= self.quorums.view_change
-                && voters.intersection(found.with_room).len() >= self.quorums.replication
-        };
-        self.best_candidate(&can_lead)
+        self.best_candidate(&|it| fit.contains(it) && self.has_both_quorums(it, found))
             .ok_or_else(|| found.blame(members, members.without(current), members))
     }
 
     /// The old members must be able to commit the handover, its snapshot must reach the new ones, and one of those must
     /// reach both quorums. The operator also wants every machine that is added, but a topic partition must follow the
     /// metadata group even if one has died since.
-    fn successor_among_new_members(&self, found: &Findings) -> Result<View, Obstacle> {
+    fn successor_among_new_members(
+        &self,
+        primary: ReplicaId,
+        found: &Findings,
+    ) -> Result<View, Obstacle> {
         let (wish, count) = (self.membership.wish, self.config.replica_count);
         let (old, new) = (self.members(), wish.view.members(count));
-        let ackers = found.linked(self.config.replica, found.ackers.intersection(old));
+        let ackers = self.ackers_for(primary, found);
         let mut supplied = ackers.intersection(found.with_room);
         if ackers.len() < self.quorums.replication || supplied.is_empty() {
             return Err(found.blame(old, old.without(found.ackers), old));
@@ -199,17 +204,30 @@ impl Replica {
         })
     }
 
-    /// The members that could ack this primary's handover, if they are too few and a backup reaches both quorums.
-    pub(super) fn ackers_if_unfit(&self, found: &Findings) -> Option<ReplicaSet> {
-        let (members, quorums) = (self.members(), self.quorums);
-        let ackers = found.linked(self.config.replica, found.ackers.intersection(members));
+    /// The members that could ack a handover if `primary` prepared it.
+    pub(super) fn ackers_for(&self, primary: ReplicaId, found: &Findings) -> ReplicaSet {
+        found.linked(primary, found.ackers.intersection(self.members()))
+    }
+
+    /// The next view whose primary could hand over, if this one reaches too few members for that.
+    pub(super) fn fitter_view(&self, found: &Findings) -> Option<View> {
+        if self.is_stepping_down()
+            || self.ackers_for(self.config.replica, found).len() >= self.quorums.replication
+        {
+            return None;
+        }
         let fit = found
-            .voters
-            .intersection(found.with_room)
-            .intersection(members);
-        let mut backups = fit.without(ReplicaSet::one(self.config.replica)).iter();
-        let has_successor = backups.any(|it| found.linked(it, fit).len() >= quorums.for_progress());
-        (ackers.len() < quorums.replication && has_successor).then_some(ackers)
+            .ackers
+            .intersection(found.voters)
+            .intersection(found.with_room);
+        views_after(self.view, self.member_count() - 1)
+            .into_iter()
+            .find(|view| {
+                let backup = view.primary(self.config.replica_count);
+                fit.contains(backup)
+                    && self.has_both_quorums(backup, found)
+                    && self.successor_among_new_members(backup, found).is_ok()
+            })
     }
 
     /// The members that respond to this primary, if they are too few to commit the handover that it expects.

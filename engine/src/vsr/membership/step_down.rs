@@ -67,6 +67,16 @@ impl Replica {
         }
     }
 
+    /// After an abdication, skips to the backup that could hand over. The next one in turn may be down.
+    pub(in crate::vsr) fn make_way_for_handover(&mut self, ctx: &mut Context<'_>) {
+        if let Some(view) = self.survey().and_then(|it| it.fitter_view)
+            && self.has_wish()
+            && !self.is_sealed()
+        {
+            self.step_down_to(view, ctx);
+        }
+    }
+
     fn refuse_step_down(&mut self, obstacle: Obstacle, ctx: &mut Context<'_>) {
         let view = self.view;
         self.set_step_down(StepDown::Refused(view, obstacle));

@@ -77,8 +77,10 @@ pub(super) struct Survey {
     pub(super) findings: Findings,
     /// What the last whole round lacked.
     pub(super) obstacle: Option<Obstacle>,
-    /// The members that could ack a handover in that round, if they were too few and the fault lay with this primary.
+    /// The members that could ack a handover in that round, if they were too few and waiting would not help.
     pub(super) too_few: Option<ReplicaSet>,
+    /// A view whose primary had enough.
+    pub(super) fitter_view: Option<View>,
     /// When to stop waiting for the preferred successor, once another one is ready.
     settle_at: Option<u64>,
 }
@@ -127,6 +129,7 @@ impl Replica {
             let ticks_max = self.knobs.heartbeat_wait_ticks + self.knobs.view_change_wait_ticks;
             let may_double = ticks < ticks_max.max(LONG_ROUND_TICKS);
             let doubles = survey.is_round_too_short && may_double;
+            let fitter_view = self.fitter_view(&survey.findings);
             let in_time = last.heard.intersection(self.members());
             let is_isolated = !may_double && in_time.len() < self.quorums.replication;
             next = Survey {
@@ -134,9 +137,9 @@ impl Replica {
                 rounds: survey.rounds + 1,
                 doublings: survey.doublings + u32::from(doubles),
                 obstacle: self.successor(&survey.findings).err(),
-                too_few: self
-                    .ackers_if_unfit(&survey.findings)
-                    .or(is_isolated.then_some(in_time)),
+                too_few: (is_isolated || fitter_view.is_some())
+                    .then(|| self.ackers_for(self.config.replica, &survey.findings)),
+                fitter_view,
                 settle_at: survey.settle_at,
                 ..next
             };

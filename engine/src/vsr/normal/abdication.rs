@@ -83,6 +83,7 @@ impl Replica {
         ctx.emit(ProtocolEvent::PrimaryStalled { view, cause });
         ctx.emit(ProtocolEvent::Abdicated { view, op });
         self.abdicate(LeaveCause::NothingCommits { ticks }, ctx);
+        self.make_way_for_handover(ctx);
     }
 
     /// What the next op waits for, if there is one or the WAL has no room for it.
