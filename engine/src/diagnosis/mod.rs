@@ -258,12 +258,9 @@ pub(crate) fn sample_waits(simulator: &Simulator) {
     let now = simulator.tick();
     let due = simulator.record().outages.as_ref().map(|it| it.due(now));
     let due = due.unwrap_or_default();
-    for &group in simulator
-        .group_ids()
-        .iter()
-        .filter(|&&id| due.iter().any(|it| it.1 == id))
-    {
-        let Some((_, since)) = longest_wait(simulator, group) else {
+    for &group in simulator.group_ids() {
+        let is_due = due.iter().any(|it| it.1 == group);
+        let Some((_, since)) = is_due.then(|| longest_wait(simulator, group)).flatten() else {
             continue;
         };
         let members = Members::new(simulator, group);
@@ -271,6 +268,12 @@ pub(crate) fn sample_waits(simulator: &Simulator) {
             .serving_primary()
             .ok_or_else(|| members.group_blocker().0);
         let committed_at = simulator.record().progress(group).committed_at;
+        let is_clog = |it: &Span| it.fault.kind.is_frequent() && can_delay(simulator, group, it);
+        let random = [
+            simulator.current_settings().faults.network.loss_per_million > 0,
+            simulator.fault_log().frequent_since.is_some()
+                && simulator.active_faults().iter().any(is_clog),
+        ];
         for client in connections(simulator, group).filter(|it| due.contains(&(it.client(), group)))
         {
             let blocker = match &serving {
@@ -280,11 +283,8 @@ pub(crate) fn sample_waits(simulator: &Simulator) {
                 Err(blocker) => *blocker,
             };
             if let Some(tracker) = &mut simulator.world().record.borrow_mut().outages {
-                tracker.charge(
-                    (client.client(), group),
-                    blocker.row().delay,
-                    (committed_at, now),
-                );
+                let id = (client.client(), group);
+                tracker.charge(id, blocker.row().delay, random, (committed_at, now));
             }
         }
     }

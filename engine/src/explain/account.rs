@@ -358,4 +358,33 @@ mod tests {
             )],
         );
     }
+
+    #[test]
+    fn an_outage_names_only_the_random_faults_of_its_time() {
+        for (url, expected) in [
+            (
+                "loss=0.01&act=100.set.loss.0_500.crash.0",
+                "R0 crashed. Time",
+            ),
+            (
+                "clog=0.01&clog-mean=5&act=100.set.clog.0_500.crash.0",
+                "R0 crashed. Time",
+            ),
+            ("act=500.crash.0_1900.set.loss.100", "R0 crashed. Time"),
+            (
+                "act=400.set.loss.100_500.crash.0_1900.set.loss.0",
+                "R0 crashed; random packet loss. Time",
+            ),
+            (
+                "act=500.crash.0_700.set.loss.100",
+                "Later faults: random packet loss.",
+            ),
+            (
+                "clog=0.01&clog-mean=5&act=500.crash.0",
+                "random clogs or holds",
+            ),
+        ] {
+            assert_says(&format!("load=1&{url}"), 2_000, &[("reason", expected)]);
+        }
+    }
 }

@@ -8,7 +8,7 @@ use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::sim::faults::spans::Span;
-use crate::trace::outage::{DELAY_LABELS, Delay, FIRST_SAMPLE_TICKS, Wait};
+use crate::trace::outage::{DELAY_LABELS, Delay, FIRST_SAMPLE_TICKS, RANDOM_FAULTS, Wait};
 
 /// A longer list is cut short, and says how much it left out.
 const LISTED_MAX: usize = 4;
@@ -55,22 +55,14 @@ pub fn explain_outage(sim: &Simulation, wait: Wait) -> Outage {
         shortened(labels)
     };
     let is_early = |it: &Span| it.from.0 <= wait.from.0 + FIRST_SAMPLE_TICKS;
-    let mut began = labels(&is_early);
+    let (mut began, mut later) = (labels(&is_early), labels(&|it| !is_early(it)));
     began.extend(course.request.map(str::to_owned));
-    let settings = [simulator.current_settings(), sim.run()];
-    if settings
-        .iter()
-        .any(|it| it.faults.network.loss_per_million > 0)
-    {
-        began.push("random packet loss".into());
-    }
-
-    if simulator
-        .fault_log()
-        .frequent_since
-        .is_some_and(|it| it.0 < end)
-    {
-        began.push("random clogs or holds".into());
+    for (label, seen) in RANDOM_FAULTS.into_iter().zip(course.random) {
+        match seen {
+            Some(true) => began.push(label.into()),
+            Some(false) => later.push(label.into()),
+            None => {}
+        }
     }
 
     let (mut parts, mut spent) = (Vec::new(), Vec::new());
@@ -116,7 +108,6 @@ pub fn explain_outage(sim: &Simulation, wait: Wait) -> Outage {
     ended.retain(|_| wait.is_answered);
 
     let mut text = String::new();
-    let later = labels(&|it| !is_early(it));
     for (lead, items) in [
         ("It began with", began),
         ("Later faults", later),

@@ -80,6 +80,9 @@ delays! {
     Retry "waiting for the client’s retry"
 }
 
+/// The random faults that have no spans, so that a wait must sample them.
+pub(crate) const RANDOM_FAULTS: [&str; 2] = ["random packet loss", "random clogs or holds"];
+
 /// What happened during a wait.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Course {
@@ -95,6 +98,8 @@ pub(crate) struct Course {
     /// The last view that started.
     pub(crate) view: Option<View>,
     pub(crate) is_quiesced: bool,
+    /// For each of [`RANDOM_FAULTS`] that a sample found, whether the first sample did.
+    pub(crate) random: [Option<bool>; 2],
     /// How many sessions the client lost, and when it was last evicted.
     evictions: (u32, Option<Tick>),
 }
@@ -252,11 +257,12 @@ impl OutageTracker {
         due.map(|it| (it.client, it.group)).collect()
     }
 
-    /// Charges a client's wait since the last call to `delay`.
+    /// Charges a client's wait since the last call to `delay`. `random` says which [`RANDOM_FAULTS`] are active.
     pub(crate) fn charge(
         &mut self,
         id: (ClientId, GroupId),
         delay: Delay,
+        random: [bool; 2],
         (committed_at, now): (Tick, Tick),
     ) {
         for wait in self
@@ -264,6 +270,10 @@ impl OutageTracker {
             .iter_mut()
             .filter(|it| (it.client, it.group) == id && !it.is_answered)
         {
+            let is_first = wait.course.charged.iter().all(|&it| it == 0);
+            for (seen, is_active) in wait.course.random.iter_mut().zip(random) {
+                *seen = seen.or(is_active.then_some(is_first));
+            }
             (wait.ticks, wait.course.last) = (now.0 - wait.from.0, delay);
             wait.course.charged = wait.parts();
             let it = &mut wait.course;
