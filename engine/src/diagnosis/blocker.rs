@@ -136,6 +136,7 @@ blockers! {
     CutOff: Normal ClientCutOff CutOff "Requests or replies between {client} and the primary, {primary}, are blocked.";
     Evicted: Normal Evictions Evictions "Clients are evicting each other: {client} lost its session, because the table holds only {need}.";
     ReplyInFlight: Normal NoReply InFlight "A reply from {primary} to {client} is in flight.";
+    Dropped: Normal NoReply Dropped "The primary, {primary}, received {client}’s request and dropped it.";
     RequestInFlight: Normal NoReply InFlight "A request from {client} to {primary} is in flight.";
     Retry: Normal NoReply Retry "{client} got no reply from {primary} and is waiting to retry.";
     AtBackup: Normal ClientAtBackup AtBackup "{client} is trying {who}, but the primary is {primary}.";

@@ -147,6 +147,10 @@ impl Members<'_> {
         let queued = primary
             .lack_of_room()
             .filter(|_| !is_stalled && primary.has_queued(it.client));
+        let progress = self.simulator.record().progress(self.group);
+        let (at, by, request) = progress.dropped[usize::from(it.client.0)];
+        let was_dropped = (by, request) == (it.primary, client.request())
+            && client.first_sent_at().is_some_and(|sent| sent < at);
         it.is(match awaited {
             _ if self.is_wal_stuck(primary) => Kind::FullWal,
             _ if !is_stalled && self.is_being_evicted(client) => {
@@ -158,6 +162,7 @@ impl Members<'_> {
             Some(awaited) => return awaited,
             None if !self.is_connected(client, it.primary) => Kind::CutOff,
             None if self.is_in_flight(ours, theirs, MessageKind::Reply) => Kind::ReplyInFlight,
+            None if was_dropped => Kind::Dropped,
             None if self.is_in_flight(theirs, ours, MessageKind::Request) => Kind::RequestInFlight,
             None if client.has_sent_to(it.primary) => Kind::Retry,
             None => return it.by(ReplicaSet::one(client.target())).is(Kind::AtBackup),

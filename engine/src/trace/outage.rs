@@ -76,6 +76,7 @@ delays! {
     ViewChange "in the view change"
     Evictions "while clients evicted each other’s sessions"
     CutOff "with the client cut off from the primary"
+    Dropped "after the primary dropped the request"
     AtBackup "with the client trying other replicas"
     Retry "waiting for the client’s retry"
 }

@@ -1,8 +1,10 @@
 //! Remembers each group's latest commit and view change decisions, for the diagnosis of a stall.
 
 use super::Record;
-use crate::ids::{GroupId, Op, REPLICAS_MAX, ReplicaId, Tick, View};
+use crate::ids::{CLIENTS_MAX, GroupId, Op, REPLICAS_MAX, ReplicaId, RequestNumber, Tick, View};
 use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent};
+use crate::vsr::events::reason::RequestDropped;
+use crate::vsr::io::Status;
 
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Progress {
@@ -21,6 +23,8 @@ pub(crate) struct Progress {
     sealed: Option<(Tick, View)>,
     /// The ticks from the last completed handover to the first view after it.
     pub(crate) pause: Option<(Tick, Tick)>,
+    /// By client, the last request that a primary in normal status dropped without having prepared it.
+    pub(crate) dropped: [(Tick, ReplicaId, RequestNumber); CLIENTS_MAX as usize],
 }
 
 #[derive(Clone, Copy)]
@@ -52,6 +56,7 @@ impl Record {
                 | ProtocolEvent::HandoverPrepared { .. }
                 | ProtocolEvent::ConfigurationEntered { .. }
                 | ProtocolEvent::Merged { .. }
+                | ProtocolEvent::RequestDropped { .. }
                 | ProtocolEvent::ViewStarted { .. }
         ) {
             self.update_progress(replica, group, event);
@@ -67,6 +72,21 @@ impl Record {
                 if let Some(started) = progress.started.as_mut().filter(|it| it.primary == replica)
                 {
                     started.first_commit.get_or_insert(commit_max);
+                }
+            }
+            ProtocolEvent::RequestDropped {
+                client,
+                request,
+                reason,
+            } => {
+                let is_routine = match reason {
+                    RequestDropped::NotPrimary { primary, status } => {
+                        (primary, status) != (replica, Status::Normal)
+                    }
+                    _ => matches!(reason, RequestDropped::InFlight { .. }),
+                };
+                if !is_routine && let Some(last) = progress.dropped.get_mut(usize::from(client.0)) {
+                    *last = (tick, replica, request);
                 }
             }
             ProtocolEvent::Abdicated { .. } => progress.abdicated_at = tick,
