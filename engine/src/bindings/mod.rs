@@ -12,7 +12,6 @@ pub use compact::{CompactFrame, frame_tables};
 use serde::Serialize;
 
 use crate::collections::sort_by_key;
-use crate::diagnosis::{Blocker, Kind};
 use crate::frame::{Outage, explain_outage};
 use crate::fuzz::compare::{Histogram, Percentiles};
 use crate::judge::{goal_text, goal_with_names};
@@ -21,7 +20,6 @@ use crate::scenario::challenge::{Budget, Challenge};
 use crate::scenario::{Action, Effect, GroupName, TimedAction, Verb};
 use crate::trace::outage::{Wait, threshold_ticks};
 use crate::trace::{EventKind, Row, SecondStats, SlowReply, action_summary, is_routine};
-use crate::vsr::Replica;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::MessageKind;
 
@@ -75,16 +73,6 @@ fn typed_rows(sim: &Simulation, rows: Vec<Row>) -> Vec<LogRow> {
         })
     });
     typed.collect()
-}
-
-/// What a replica is waiting for, for `vsr-node status`. `None` if it is serving or following without a gap.
-#[must_use]
-pub fn replica_blocker(replica: &Replica) -> Option<String> {
-    let is_routine =
-        |kind| matches!(kind, Kind::Acks | Kind::Fsync | Kind::Commit) && !replica.has_abdicated();
-    Blocker::of_replica(replica)
-        .filter(|it| !is_routine(it.kind))
-        .map(|it| it.text())
 }
 
 /// Per-second statistics, their percentiles, the highest-latency replies, and outages.

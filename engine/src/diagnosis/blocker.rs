@@ -209,6 +209,16 @@ impl Blocker {
     }
 }
 
+/// What a replica is waiting for, for `vsr-node status`. `None` if it is serving or following without a gap. Unstable.
+#[must_use]
+pub fn replica_blocker(replica: &Replica) -> Option<String> {
+    let is_routine =
+        |kind| matches!(kind, Kind::Acks | Kind::Fsync | Kind::Commit) && !replica.has_abdicated();
+    Blocker::of_replica(replica)
+        .filter(|it| !is_routine(it.kind))
+        .map(|it| it.text())
+}
+
 impl Evidence {
     pub(super) fn is(self, kind: Kind) -> Blocker {
         Blocker {

@@ -28,7 +28,7 @@ use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 use crate::vsr::mutation::Mutation;
 pub(crate) use blocker::{Blocker, Kind};
-pub use blocker::{GroupPhase, WaitCause};
+pub use blocker::{GroupPhase, WaitCause, replica_blocker};
 pub(crate) use context::can_delay;
 use faults::{action_texts, names};
 pub(crate) use members::{Members, connections, longest_wait, select};

@@ -22,6 +22,8 @@ mod violations;
 
 pub use crate::diagnosis::faults::{FaultKind, FaultSpan, active_faults};
 pub use crate::diagnosis::membership::{MachineRole, MembershipFrame};
+#[doc(hidden)]
+pub use crate::diagnosis::replica_blocker;
 pub use crate::diagnosis::stall::{StallReason, why_nothing_commits};
 pub use crate::diagnosis::{Diagnosis, GroupPhase, WaitCause, diagnose};
 pub use crate::explain::history::{Departure, History, HistoryLine, HistoryReplay};

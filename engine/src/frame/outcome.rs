@@ -13,6 +13,7 @@ use crate::process_set::ProcessSet;
 use crate::run::Simulation;
 use crate::scenario::{Baseline, GroupName, OutcomeTerm, PLACEHOLDERS};
 use crate::sim::requests::RequestState;
+use crate::trace::labels::count;
 use crate::vsr::message::Vote;
 use crate::vsr::mutation::Mutation;
 
@@ -213,7 +214,6 @@ fn damage(sim: &Simulation) -> Option<String> {
         }
     }
     let (totals, hits) = (sim.totals(), sim.record().hits);
-    let count = |count, noun| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
     let mut causes = Vec::new();
     if totals.wipes > 0 {
         causes.push(count(totals.wipes, "disk wipe"));

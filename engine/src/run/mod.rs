@@ -128,6 +128,6 @@ impl Simulation {
     }
 
     pub(crate) fn record(&self) -> Ref<'_, Record> {
-        self.simulator.world().record.borrow()
+        self.simulator.record()
     }
 }

@@ -3,7 +3,7 @@
 
 use super::Simulator;
 use super::requests::{RequestState, TrackedRequest};
-use crate::ids::{GroupId, Op};
+use crate::ids::{Checksum, GroupId, Op};
 use crate::oracle::{Loss, Stall, prove_view_change_stall};
 
 impl Simulator {
@@ -20,13 +20,13 @@ impl Simulator {
         executed.or_else(stored).unwrap_or_default()
     }
 
+    fn has_copy(&self, group: GroupId, entry: (Op, Checksum)) -> bool {
+        self.cluster.storages(group).any(|it| it.has_entry(entry))
+    }
+
     /// The acknowledged ops that no view has dropped yet, and that no machine has.
     pub(crate) fn destroyed_ops(&self, group: GroupId) -> Loss {
-        let has_copy = |op, checksum| {
-            self.cluster
-                .storages(group)
-                .any(|it| it.has_entry((op, checksum)))
-        };
+        let has_copy = |op, checksum| self.has_copy(group, (op, checksum));
         self.record()
             .oracles
             .ops_without_copy(group, self.newest_state(group), &has_copy)
@@ -59,10 +59,8 @@ impl Simulator {
         let group = request.group;
         let is_gone = request.reply.as_ref().is_some_and(|(reply, _)| {
             self.group_ids().contains(&group)
-                && !self
-                    .cluster
-                    .storages(group)
-                    .any(|it| it.has_write((reply.op, reply.checksum)))
+                && reply.op > self.newest_state(group)
+                && !self.has_copy(group, (reply.op, reply.checksum))
         });
         if is_gone {
             RequestState::Lost

@@ -14,7 +14,7 @@ use vsr_node::store::DIRECTORY_VERSION;
 use vsr_node::wire;
 
 use crate::encoding::with_header_field;
-use crate::harness::{CLUSTER, Nodes, error_of, wait_for};
+use crate::harness::{CLUSTER, Nodes, error_of, text, wait_for};
 
 #[test]
 fn writes_survive_kills_and_a_replaced_disk() {
@@ -37,6 +37,22 @@ fn writes_survive_kills_and_a_replaced_disk() {
     (0..2).for_each(|id| nodes.start(id));
     assert_eq!(nodes.client("read"), "0\thello world\n1\thello world\n");
     assert_eq!(nodes.client("read --from 1"), "1\thello world\n");
+}
+
+#[test]
+fn status_says_what_a_replica_without_a_quorum_is_waiting_for() {
+    let mut nodes = Nodes::started();
+    nodes.client("write hello");
+    wait_for("a status without blockers", || {
+        (!nodes.client("status").contains("In group")).then_some(())
+    });
+    (0..3).for_each(|id| nodes.kill(id));
+    nodes.replace_disk(1);
+    let expected = "In group meta: R1 is waiting for a primary’s log to rebuild from";
+    wait_for(expected, || {
+        let output = nodes.run(&format!("status {}", nodes.target()));
+        text(&output.stdout).contains(expected).then_some(())
+    });
 }
 
 #[test]
