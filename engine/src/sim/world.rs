@@ -154,9 +154,12 @@ impl SimBus {
     }
 
     fn send(&self, frame: Frame) {
+        let record = self.world.record.borrow();
         let outgoing = Outgoing {
+            cause: record
+                .recorder()
+                .cause_of_send(&frame, record.last_number()),
             frame: Rc::new(frame),
-            cause: self.world.record.borrow().last_number(),
         };
         self.world.outboxes[usize::from(self.replica.0)]
             .borrow_mut()

@@ -47,6 +47,9 @@ pub enum PacketOutcome {
     InboxFull = 8,
 }
 
+/// The `cause` of a send whose cause is unknown.
+pub(crate) const NO_CAUSE: u64 = u64::MAX;
+
 /// An action or injected fault, with its source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SourcedAction {
@@ -106,7 +109,7 @@ pub enum EventKind {
         packet: u64,
         /// The tick at which the packet is due to arrive.
         due: Tick,
-        /// The number of the event that triggered the send.
+        /// The number of the event that triggered the send, or `u64::MAX` if no one event is known to have.
         cause: u64,
         /// Whether it is a duplicate made by the network.
         copy: bool,

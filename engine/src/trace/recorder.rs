@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use super::class::is_major;
 use super::cluster_sizes::ClusterSizeOverrides;
-use super::event::{Event, EventKind};
+use super::event::{Event, EventKind, NO_CAUSE, PacketOutcome};
 use super::milestones::Milestones;
 use super::series::TimeSeries;
 use super::text::{Context, Row, describe_with};
@@ -222,40 +222,49 @@ impl Recorder {
         .message_type(events.get(place)?)
     }
 
-    /// The cause of a send, given the `latest` event before it. A step that emits no event of its own is caused by its input.
+    /// The cause of a replica's send in the current step, given the `latest` event.
     #[inline]
     pub(crate) fn cause_of_send(&self, frame: &Frame, latest: u64) -> u64 {
         match self.keeps_everything() {
-            true => self.input_before(frame, latest).unwrap_or(latest),
+            true => self.certain_cause(frame).unwrap_or(NO_CAUSE),
             false => latest,
         }
     }
 
+    /// The sender's last event in this step. Without one, the step's input, if only one event can have been that.
     #[inline(never)]
-    fn input_before(&self, frame: &Frame, latest: u64) -> Option<u64> {
-        let (sender, now) = (frame.from.replica()?, self.events.back()?.tick);
-        let earlier = self.events.range(..self.first_index_from(latest + 1)).rev();
-        let mut nearest = None;
-        for event in earlier.take_while(|it| it.tick == now) {
-            let is_ours = event.kind.group() == Some(frame.group);
-            let is_certain = match event.kind {
-                EventKind::Noted { replica, .. } if is_ours && replica == sender => true,
-                EventKind::Ended { from, to, .. } if is_ours && to == frame.from => {
-                    from == frame.to
-                }
-                EventKind::Acted(ref act)
-                    if matches!(act.action.verb, Verb::Members(_) | Verb::StepDown(_)) =>
+    fn certain_cause(&self, frame: &Frame) -> Option<u64> {
+        let (mut input, mut inputs) = (None, 0);
+        for event in self
+            .events
+            .iter()
+            .rev()
+            .take_while(|it| it.tick == self.tick)
+        {
+            let is_ours = event.kind.group().is_none_or(|it| it == frame.group);
+            // Only a Ping is also sent for the operator, or for the metadata group.
+            let is_ping = frame.message.own_type() == MessageType::Ping;
+            let is_input = match event.kind {
+                EventKind::Noted { replica, .. }
+                    if is_ours
+                        && event.step == self.step
+                        && Some(replica) == frame.from.replica() =>
                 {
-                    false
+                    return Some(event.number);
                 }
-                _ => continue,
+                EventKind::Ended { to, fate, .. } => {
+                    (to, fate) == (frame.from, PacketOutcome::Delivered) && (is_ours || is_ping)
+                }
+                EventKind::Acted(ref act) => {
+                    is_ping && matches!(act.action.verb, Verb::Members(_) | Verb::StepDown(_))
+                }
+                _ => false,
             };
-            if is_certain {
-                return Some(event.number);
+            if is_input {
+                (input, inputs) = (is_ours.then_some(event.number), inputs + 1);
             }
-            nearest = nearest.or(Some(event.number));
         }
-        nearest
+        input.filter(|_| inputs == 1)
     }
 
     fn first_index_from(&self, from: u64) -> usize {

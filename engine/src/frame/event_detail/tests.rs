@@ -154,3 +154,38 @@ fn a_ping_and_its_pong_have_their_own_name_rule_and_cause() {
     assert_eq!(first.causes[0].act.as_deref(), Some("members.013"));
     assert!(rows.iter().any(|it| sim.message_name(it) == Some("Pong")));
 }
+
+#[test]
+fn a_send_has_its_own_cause_or_none() {
+    let sim = simulate(
+        "v=1&replicas=4&members=012&clients=4&load=1&loss=0.1&act=100.members.013_600.step-down.1",
+        1_500,
+    );
+    let rows = sim.event_log(0, usize::MAX);
+    let (mut known, mut unknown) = (0, 0);
+    for send in rows
+        .iter()
+        .filter(|it| it.text.starts_with("sent to") && it.replica.is_some())
+    {
+        let causes = event_detail(&sim, send.number).unwrap().causes;
+        assert_eq!(causes.first().map(|it| it.number), send.cause);
+        let Some(cause) = causes.first() else {
+            unknown += 1;
+            continue;
+        };
+        known += 1;
+        let is_own = (cause.replica, cause.group) == (send.replica, send.group);
+        assert!(is_own || cause.act.is_some(), "{send} after {cause}");
+        assert!(
+            cause.fate.is_none_or(|it| it == PacketOutcome::Delivered),
+            "{send} after {cause}"
+        );
+        if sim.message_name(send) == Some("Pong") && cause.fate.is_some() {
+            assert_eq!(
+                (sim.message_name(cause), &cause.from),
+                (Some("Ping"), &send.to)
+            );
+        }
+    }
+    assert!(unknown > 0 && known > 20 * unknown, "{known} {unknown}");
+}

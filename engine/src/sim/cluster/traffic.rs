@@ -26,12 +26,7 @@ impl Cluster {
             checksum: frame.checksum().0,
             frame: Rc::clone(&frame),
         };
-        let (now, cause) = (
-            self.tick.0,
-            self.record()
-                .recorder()
-                .cause_of_send(&frame, outgoing.cause),
-        );
+        let (now, cause) = (self.tick.0, outgoing.cause);
         let link = (frame.from, frame.to);
         let report = self.network.submit(now, link.0, link.1, payload, cause);
         self.record_sent(frame, &report, cause, false);

@@ -404,7 +404,7 @@ fn set_packet_fields(row: &mut Row, (from, to): (Process, Process), number: u64)
 
 fn set_frame_fields(row: &mut Row, frame: &Frame, cause: u64) {
     row.kind = Some(frame.message.kind());
-    row.cause = Some(cause);
+    row.cause = (cause != super::event::NO_CAUSE).then_some(cause);
     row.op = frame.message.op();
     // A client has no view.
     row.view = matches!(frame.from, Process::Replica(_)).then_some(frame.view);
