@@ -7,12 +7,12 @@ use engine::Totals;
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::frame::{
-    AccountLine, History, Outage, ViolationFrame, account, explain_outage, violations,
+    AccountLine, History, Outage, ViolationFrame, account, diagnose, explain_outage, violations,
 };
 use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage};
 use engine::oracle::{Invariant, Suspension};
 use engine::run::{MutationState, Simulation, VerdictKind};
-use engine::scenario::{Cursor, Run, decode};
+use engine::scenario::{Run, decode};
 use engine::trace::{Recorder, Recording};
 use engine::vsr::message::MessageKind;
 
@@ -33,8 +33,10 @@ pub(crate) struct Outcome {
     pub(crate) suspensions: Vec<Suspension>,
     /// The longest outage in which availability could not be judged, as a sentence.
     pub(crate) unjudged_wait: Option<String>,
-    /// The clients' outages, if `lists_outages` asked for them. Explaining each is costly.
+    /// The clients' outages, only for `--json`. Explaining each is costly.
     pub(crate) outages: Vec<Outage>,
+    /// Why the selected group commits nothing, only for `--json`. The account also covers other groups, and evictions.
+    pub(crate) stall: Option<String>,
     /// What the script was waiting for when the run ended.
     pub(crate) unfinished_script: Option<String>,
     /// Client requests by type and outcome.
@@ -58,7 +60,7 @@ pub(crate) struct Outcome {
 
 impl Outcome {
     /// Adds the history of the first violation, or else of an expected stall or a permitted loss.
-    pub(crate) fn explained(mut self) -> Self {
+    fn explained(mut self) -> Self {
         // The link has the actions that the run added, such as the start of the quiesce phase.
         if let Ok(run) = decode(&self.link) {
             let is_stalled = self.verdict == VerdictKind::Excused;
@@ -85,42 +87,62 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
     }
 }
 
-/// Runs with fault injection and then, if `phases` says so, heals the cluster until it converges.
+/// Runs and explains a single run: up to its `at` position if it has one, or else through `phases`.
 pub(crate) fn simulate(
-    mut run: Run,
+    run: Run,
     phases: FuzzOptions,
-    lists_outages: bool,
+    is_json: bool,
 ) -> Result<Outcome, InputError> {
-    let outcome = simulate_cancellable(
-        &mut run,
-        phases,
-        tracking_recorder(),
-        lists_outages,
-        &|_| {},
-        &|| false,
-    )?;
-    Ok(outcome.expect("nobody asked to drop it"))
+    let began = Instant::now();
+    let finish = |sim: &Simulation| {
+        let mut outcome = outcome(sim, began).explained();
+        if is_json {
+            outcome
+                .outages
+                .extend(sim.outages().into_iter().map(|it| explain_outage(sim, it)));
+            let it = diagnose(sim.simulator(), sim.selected_group());
+            let (ticks, text) = (it.waited_ticks, it.context + &it.text);
+            outcome.stall = it
+                .is_stalled
+                .then(|| format!("no commit for {ticks} ticks. {text}"));
+        }
+        Ok(outcome)
+    };
+    let Some(at) = run.at else {
+        return finish(run_phases(run, phases)?.simulation());
+    };
+    let mut sim = Simulation::new(run, tracking_recorder())?;
+    sim.keep_histories();
+    sim.advance_to(at);
+    sim.search_histories();
+    finish(&sim)
 }
 
-/// Like [`simulate`], but abandons the run if `should_stop` returns true during the fault phase. An
+/// Runs with fault injection and then, if `phases` says so, heals the cluster until it converges.
+fn run_phases(run: Run, phases: FuzzOptions) -> Result<FuzzRun, InputError> {
+    let mut run = FuzzRun::begin(run, phases, tracking_recorder())?;
+    run.track_coverage();
+    while !run.advance() {}
+    Ok(run)
+}
+
+/// Runs one seed of a sweep, but abandons it if `should_stop` returns true during the fault phase. An
 /// abandoned run returns `None` unless it has already violated an invariant.
 ///
 /// If the engine panics, `script` holds the fuzzed actions that led to the panic.
 pub(crate) fn simulate_cancellable(
     script: &mut Run,
     phases: FuzzOptions,
-    recorder: Recorder,
-    lists_outages: bool,
     add_fuzzer: &dyn Fn(&mut FuzzRun),
     should_stop: &dyn Fn() -> bool,
 ) -> Result<Option<Outcome>, InputError> {
     let began = Instant::now();
-    let mut run = FuzzRun::begin(script.clone(), phases, recorder)?;
+    let mut run = FuzzRun::begin(script.clone(), phases, null_recorder())?;
     add_fuzzer(&mut run);
     run.track_coverage();
     let finish = |run: &FuzzRun| Outcome {
         decisions: run.coverage(),
-        ..outcome(run.simulation(), began, lists_outages)
+        ..outcome(run.simulation(), began)
     };
     loop {
         if run.in_fault_phase() && should_stop() {
@@ -157,10 +179,10 @@ pub(crate) fn fingerprint(own: &Run) -> Result<u64, InputError> {
     let mut value = 0;
     for run in runs {
         // Skip a run that panics. The sweep itself will hit and report the panic.
-        let Ok(outcome) = catch_panic(|| simulate(run, phases, false)) else {
+        let Ok(run) = catch_panic(|| run_phases(run, phases)) else {
             continue;
         };
-        let outcome = outcome?;
+        let outcome = outcome(run?.simulation(), Instant::now());
         let checks = outcome.checks.iter().map(|&(_, count)| count);
         value = [outcome.hash, outcome.schedule_hash]
             .into_iter()
@@ -185,24 +207,10 @@ pub(crate) fn simulate_ticks(run: Run, ticks: u32) -> Result<Outcome, InputError
     let began = Instant::now();
     let mut sim = Simulation::new(run, null_recorder())?;
     sim.advance_ticks(ticks);
-    Ok(outcome(&sim, began, false))
+    Ok(outcome(&sim, began))
 }
 
-/// Runs up to the position `at`, then checks linearizability.
-pub(crate) fn simulate_to(
-    run: Run,
-    at: Cursor,
-    lists_outages: bool,
-) -> Result<Outcome, InputError> {
-    let began = Instant::now();
-    let mut sim = Simulation::new(run, tracking_recorder())?;
-    sim.keep_histories();
-    sim.advance_to(at);
-    sim.search_histories();
-    Ok(outcome(&sim, began, lists_outages))
-}
-
-fn outcome(sim: &Simulation, began: Instant, lists_outages: bool) -> Outcome {
+fn outcome(sim: &Simulation, began: Instant) -> Outcome {
     let wall = began.elapsed();
     let verdict = sim.verdict();
     let mut mutations = sim.mutations();
@@ -224,12 +232,8 @@ fn outcome(sim: &Simulation, began: Instant, lists_outages: bool) -> Outcome {
             .collect(),
         suspensions: sim.suspensions(),
         unjudged_wait: sim.unjudged_wait(),
-        outages: sim
-            .outages()
-            .into_iter()
-            .filter(|_| lists_outages)
-            .map(|it| explain_outage(sim, it))
-            .collect(),
+        outages: Vec::new(),
+        stall: None,
         unfinished_script: sim.unfinished_script(),
         coverage: Coverage::from_engine(&sim.coverage()),
         decisions: None,

@@ -28,12 +28,9 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         out::text(&report::header(&run, phases.ticks));
         out::text("\n");
     }
-    let result = runner::catch_panic(|| match run.at {
-        Some(at) => runner::simulate_to(run.clone(), at, arguments.json),
-        None => runner::simulate(run.clone(), phases, arguments.json),
-    });
+    let result = runner::catch_panic(|| runner::simulate(run.clone(), phases, arguments.json));
     let outcome = match result {
-        Ok(outcome) => outcome?.explained(),
+        Ok(outcome) => outcome?,
         Err(message) => {
             out::note!("{}", report::panic_text(&run, phases, &message).trim_end());
             return Ok(exit_code(VerdictKind::EngineFault));
@@ -43,8 +40,8 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
     if arguments.json {
         let mut value = report::outcome_json(&run, phases.ticks, &outcome);
         value["verified"] = hash_matches.into();
-        if let Some(stall) = outcome.account.iter().find(|it| it.topic == "stall") {
-            value["stall"] = stall.text.as_str().into();
+        if let Some(stall) = &outcome.stall {
+            value["stall"] = stall.as_str().into();
         }
         out::line(value);
     } else if summarize {

@@ -27,7 +27,7 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
     }
     match runner::catch_panic(|| runner::simulate(run.clone(), phases, arguments.json)) {
         Ok(outcome) => {
-            let outcome = outcome?.explained();
+            let outcome = outcome?;
             if arguments.json {
                 out::line(report::outcome_json(&run, ticks, &outcome));
             } else if summarize {

@@ -149,3 +149,23 @@ fn verbs_lists_the_script_language() {
         assert!(text.contains(word), "{text}");
     }
 }
+
+#[test]
+fn the_json_stall_is_that_of_the_selected_group() {
+    let stall = |url: &str| {
+        let output = run_cli(&format!("replay --json --link v=1&load=1&{url}&at=3000"));
+        let json: Value = serde_json::from_str(&stdout(&output)).unwrap();
+        assert!(
+            json["account"]
+                .as_array()
+                .unwrap()
+                .iter()
+                .any(|it| it["topic"] == "stall")
+        );
+        json["stall"].as_str().map(str::to_owned)
+    };
+    assert_eq!(stall("clients=8&sessions=1"), None);
+    assert_eq!(stall("partitions=2&act=100.filter.012to012.all.g1"), None);
+    let own = stall("partitions=2&act=100.filter.012to012.all.g0").unwrap();
+    assert!(own.starts_with("no commit for "), "{own}");
+}

@@ -89,14 +89,7 @@ impl Job {
         };
         let mut run = self.run.clone();
         let result = runner::catch_panic(|| {
-            runner::simulate_cancellable(
-                &mut run,
-                self.phases,
-                runner::null_recorder(),
-                false,
-                &add_fuzzer,
-                should_stop,
-            )
+            runner::simulate_cancellable(&mut run, self.phases, &add_fuzzer, should_stop)
         });
         let strategy = self.plan.as_ref().map(|it| it.strategy.name.to_owned());
         let outcome = match result {
