@@ -121,6 +121,14 @@ function inspect() {
   return { faults, places: [x, y, stage.getBoundingClientRect().height] };
 }
 
+test("the card of a liveness violation has room for the fault's chip and the history button", async () => {
+  for (const link of ["story=a32&mutations=M37&at=3300", "story=m55&mutations=M55&at=3600"]) {
+    await person.visit(`v=1&${link}`);
+    await page.getByRole("button", { name: /show its history/ }).waitFor();
+    assert.deepEqual((await page.evaluate(inspect)).faults, [], link);
+  }
+});
+
 sweep("every card of the beginner path shows the cluster, the logs and its text at once, and its buttons keep their place", async () => {
   const stories = await builtInStories(dist);
   for (const story of PATHS[0].ids.slice(0, sized(2, undefined))) {

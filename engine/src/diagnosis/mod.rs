@@ -14,7 +14,7 @@ mod wording;
 use serde::Serialize;
 
 use crate::ids::{GroupId, Process, ReplicaId, View};
-use crate::oracle::Invariant;
+use crate::oracle::{Invariant, Violation};
 use crate::process_set::ProcessSet;
 use crate::scenario::Verb;
 use crate::scenario::duration::duration_text;
@@ -290,8 +290,9 @@ pub(crate) fn sample_waits(simulator: &Simulator) {
     }
 }
 
-/// Says what blocks a group and what these members are waiting for. Each sentence begins with a space.
-pub(crate) fn quote(simulator: &Simulator, group: GroupId, replicas: ReplicaSet) -> String {
+/// Says what blocks a group and what the members in a violation are waiting for. Each sentence begins with a space.
+pub(crate) fn quote(simulator: &Simulator, violation: &Violation) -> String {
+    let (group, replicas) = (violation.group, violation.replicas);
     let Diagnosis { blocker, view, .. } = diagnose(simulator, group);
     let mut blockers = Vec::from_iter(blocker);
     let replicas = replicas.intersection(simulator.voters(group).members);
@@ -305,9 +306,15 @@ pub(crate) fn quote(simulator: &Simulator, group: GroupId, replicas: ReplicaSet)
         let Some(own) = Blocker::of_replica(replica).or(behind) else {
             return;
         };
+        let is_implied = match own.kind {
+            Kind::Commit => blocker.is_some_and(|it| it.evidence.op == own.evidence.op),
+            Kind::Entry | Kind::Snapshot => violation.property == Invariant::RepairProgress,
+            _ => false,
+        };
         let key = |it: &Blocker| (it.kind, it.evidence.op, it.evidence.view);
         match blockers.iter_mut().find(|it| key(it) == key(&own)) {
             Some(known) => known.evidence.who = known.evidence.who.union(own.evidence.who),
+            None if is_implied => {}
             None => blockers.push(own),
         }
     });

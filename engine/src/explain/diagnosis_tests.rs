@@ -189,22 +189,29 @@ fn a_backup_that_missed_a_commit_can_still_get_a_quorum_for_it() {
 }
 
 #[test]
-fn a_liveness_violation_says_what_is_awaited() {
-    for (rule, awaited) in [
-        (Mutation::NeverAbdicates, "of the 2 acks that op"),
+fn a_liveness_violation_says_once_what_is_awaited() {
+    for (url, endings) in [
         (
-            Mutation::NoCorruptSlotRewrite,
-            "waiting for a peer to send op",
+            "story=a32&mutations=M37",
+            &["”. R0 has 1 of the 2 acks that op 3 needs."; 2][..],
         ),
-        (Mutation::UnpinnedSnapshot, "waiting for a snapshot"),
+        (
+            "story=m55&mutations=M55",
+            &["from memory”.", "R2 is waiting for a peer to send op 4."],
+        ),
+        ("story=a52&mutations=M42", &["during state transfer”."]),
     ] {
-        let mutant = MUTANTS.iter().find(|it| it.mutation == rule).unwrap();
-        let mut sim = simulation_from_run(mutant.story_run(mutant.mutations()));
+        let mut sim = simulate(&format!("v=1&{url}"), 0);
         assert!(
             sim.run_until(40_000, |it| it.check_invariants().is_err()),
-            "{rule:?}"
+            "{url}"
         );
-        let summary = sim.record().oracles.summaries()[0].clone();
-        assert!(summary.contains(awaited), "{summary}");
+        for (index, ending) in endings.iter().enumerate() {
+            if index > 0 {
+                sim.quiesce();
+            }
+            let summary = sim.record().oracles.summaries().last().unwrap().clone();
+            assert!(summary.ends_with(ending), "{summary}");
+        }
     }
 }

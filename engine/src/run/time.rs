@@ -181,7 +181,7 @@ impl Simulation {
         if matches!(it.property, Availability | Convergence | RepairProgress)
             && self.groups().contains(&it.group)
         {
-            let quote = diagnosis::quote(&self.simulator, it.group, it.replicas);
+            let quote = diagnosis::quote(&self.simulator, &it);
             let mut record = self.simulator.world().record.borrow_mut();
             record.oracles.extend_summary(index, &quote);
             if it.property == Convergence {

@@ -76,6 +76,9 @@ export class Narration extends Panel {
         background: color-mix(in oklab, var(--bad) 10%, var(--sheet));
         border-color: var(--bad);
       }
+      .line.brief {
+        --height: 24px;
+      }
       strong,
       button b {
         color: var(--bad);
@@ -177,7 +180,7 @@ export class Narration extends Panel {
     const { tone, label, loss, text } = line;
     if (tone === "violated") {
       const [{ property }, ...others] = violatedProperties(frame.violations);
-      return html`<button class="line" title=${text} @click=${() => (isEmbed ? this.app.store.showHistory(property) : this.app.store.showTab("checks"))}>
+      return html`<button class="line ${caption?.step === "broke" ? "brief" : ""}" title=${text} @click=${() => (isEmbed ? this.app.store.showHistory(property) : this.app.store.showTab("checks"))}>
         <span class="text"><b>${label}:</b> ${text}</span>
         ${others.length === 0 ? nothing : html`<u>${others.length} more</u>`}
       </button>`;
