@@ -86,6 +86,10 @@ pub struct Diagnosis {
     pub(crate) names_change: bool,
     /// Whether the group is blocked, and availability (I16) demands nothing of it meanwhile.
     pub(crate) is_expected: bool,
+    /// Whether the group is blocked by more than a view change or a recovery in progress.
+    pub(crate) is_stuck: bool,
+    /// Whether the group is healthy with only a minority, and its quorum sizes make that safe.
+    pub(crate) is_safe_minority: bool,
     #[serde(skip)]
     pub(crate) blocker: Option<Blocker>,
     #[serde(skip)]
@@ -109,7 +113,9 @@ pub(crate) fn diagnose_with(
     let waited_ticks = wait.map_or(0, |(_, since)| simulator.tick().0.saturating_sub(since.0));
     let serving = members.serving_primary();
     let it = members.evidence(serving.as_ref().map_or(members.newest_view, |it| it.view()));
-    let quorum = serving.as_ref().map(|it| members.followers(it));
+    let quorum = serving
+        .as_ref()
+        .map_or(ReplicaSet::NONE, |it| members.followers(it));
     let is_reachable = clients().any(|client| members.is_connected(client, it.primary));
     // The wait of a client that is cut off says nothing about how quickly the others are served.
     let mut stranded = ProcessSet::default();
@@ -174,7 +180,7 @@ pub(crate) fn diagnose_with(
             let resumed = time.map(|it| RESUMED.to_owned() + &it.replace(' ', "\u{a0}"));
             it.at(op).fill(FIRST_COMMIT) + &resumed.unwrap_or_default() + "."
         }
-        _ if quorum.unwrap_or_default().len() < members.configured => {
+        _ if quorum.len() < members.configured => {
             it.fill(ALONE[usize::from(disabled.contains(Mutation::CommitWithoutQuorum))])
         }
         _ if is_first_awaited => it.fill(READY),
@@ -201,21 +207,25 @@ pub(crate) fn diagnose_with(
         (_, Some(primary)) if members.is_wal_stuck(primary) => WaitCause::BlockedDisk,
         (cause, _) => cause,
     });
+    let is_hopeless = matches!(
+        cause,
+        Some(WaitCause::NoQuorum | WaitCause::DataLost | WaitCause::Evictions)
+    );
     // The checker records a suspension only while a client waits, and only once it is about to report.
-    let is_expected = cause.is_some_and(|cause| {
-        matches!(
-            cause,
-            WaitCause::NoQuorum | WaitCause::DataLost | WaitCause::Evictions
-        ) || (record.oracles.suspensions().iter())
-            .any(|it| it.invariant == Invariant::Availability && it.is_current)
-    });
+    let is_suspended = cause.is_some()
+        && (record.oracles.suspensions().iter())
+            .any(|it| it.invariant == Invariant::Availability && it.is_current);
+    let (sizes, count) = (simulator.voters(group).quorums, members.all.len());
+    let is_safe = sizes.intersect(count)
+        && (sizes.replication, sizes.view_change)
+            == (members.quorums.replication, members.quorums.view_change);
     let remedy = undo_all(&named);
     Diagnosis {
         phase,
         cause,
         view: it.view,
         primary: it.primary,
-        quorum: quorum.unwrap_or_default(),
+        quorum,
         stale_primaries: stale_primaries(&members),
         may_miscount: members.may_miscount(),
         is_reachable,
@@ -225,7 +235,9 @@ pub(crate) fn diagnose_with(
         text,
         undo: action_texts(&remedy),
         names_change: change.is_some(),
-        is_expected,
+        is_expected: is_hopeless || is_suspended,
+        is_stuck: is_hopeless || phase == GroupPhase::Normal && is_stalled,
+        is_safe_minority: is_safe && cause.is_none() && 2 * quorum.len() <= count,
         blocker,
         remedy,
     }

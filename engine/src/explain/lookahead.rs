@@ -23,6 +23,8 @@ const HORIZON_TICKS_MAX: u64 = 20_000;
 const FAILOVER_STEPS: u64 = 24;
 /// A lookahead gives up after this many events, so that a large, busy cluster stays responsive.
 const EVENTS_MAX: u64 = 200_000;
+/// A remedy that was given up early still counts as futile if it got this far.
+const REMEDY_TICKS_MIN: u64 = 1_000;
 /// The number of ticks between probes of an idle group.
 const PROBE_TICKS: u64 = 50;
 
@@ -65,6 +67,8 @@ pub struct Prediction {
     pub unreached: ReplicaSet,
     /// Whether the remedy ended the stall.
     pub recovers: bool,
+    /// Whether the remedy had enough time to end the stall, and did not.
+    pub(crate) is_futile: bool,
     /// The op that a merge after the remedy could neither keep nor truncate, if no later merge has chosen a log.
     pub undecidable: Option<Op>,
     /// By replica. Only for the sides of a partition.
@@ -302,6 +306,9 @@ impl Lookahead {
         let (now, found) = (sim.now(), &mut self.prediction);
         found.until = now;
         found.is_complete = is_complete;
+        found.is_futile = self.question == Question::Remedy
+            && !found.recovers
+            && (is_complete || now.0 - found.from.0 >= REMEDY_TICKS_MIN);
         found
             .stalls
             .extend(self.stall.take().map(|from| (from, now)));

@@ -66,7 +66,7 @@ use serde::Serialize;
 use crate::diagnosis::membership::{self, group_name};
 use crate::diagnosis::{self, faults, stall};
 use crate::explain::outlook::{Outlook, Reach};
-use crate::ids::{Checksum, ReplicaId, Tick};
+use crate::ids::{Checksum, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::oracle::{Check, Suspension};
 use crate::run::{MutationState, Simulation, Verdict};
 use crate::scenario::Shards;
@@ -141,6 +141,8 @@ pub struct DiagnosedFrame {
     outlooks: Vec<Outlook>,
     /// The acknowledged ops that are lost without a violation. `totals` counts them only once a checker has accepted the loss.
     lost_ops: u64,
+    /// The next view change is to a view above this. After a handover, no member may have entered the diagnosis's view yet.
+    entered_view: View,
     /// The entries in the selected group's packets.
     payloads: Vec<payloads::Payload>,
     /// The entries that its replicas truncated recently.
@@ -193,11 +195,18 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
     let diagnosis = diagnosis::diagnose_with(simulator, sim.selected_group(), spans);
     let reach = is_cut.then(|| Reach::new(simulator, sim.selected_group()));
     let unknown = Prediction::default();
+    let frame = frame_with(sim, stall::stall_reason(&diagnosis));
+    let members = frame
+        .replicas
+        .iter()
+        .filter(|it| it.view.members(REPLICAS_MAX).contains(it.id));
+    let entered = members.map(|it| it.view).max().unwrap_or_default();
     DiagnosedFrame {
         outlooks: reach.map_or(Vec::new(), |it| {
             it.outlooks(Some(&diagnosis), diagnosis.may_miscount, &unknown)
         }),
-        frame: frame_with(sim, stall::stall_reason(&diagnosis)),
+        frame,
+        entered_view: entered.min(diagnosis.view),
         diagnosis,
         lost_ops: simulator.losses().iter().map(|it| it.1.count).sum(),
         payloads: payloads::payloads(simulator, sim.selected_group()),

@@ -1,7 +1,5 @@
 /** The status line under the cluster: the engine's diagnosis, and a countdown to the next predicted event. */
 
-import { isMemberOf } from "../views.js";
-
 /**
  * @typedef {import("../types.js").Frame} Frame
  * @typedef {import("../types.js").Prediction} Prediction
@@ -10,8 +8,6 @@ import { isMemberOf } from "../views.js";
 
 /** Shorter countdowns would be gone before they are read. */
 const COUNTDOWN_TICKS_MIN = 30;
-/** A lookahead that gave up early is still worth reporting if it got this far. */
-const REMEDY_TICKS_MIN = 1000;
 
 /** @param {number} ticks */
 const seconds = (ticks) => `${(Math.ceil(ticks / 10) / 10).toFixed(1)}\u00a0s`;
@@ -23,17 +19,16 @@ const seconds = (ticks) => `${(Math.ceil(ticks / 10) / 10).toFixed(1)}\u00a0s`;
  */
 export function narrate(frame, { timeline, remedy } = {}) {
   const { tick, diagnosis } = frame;
-  const { phase, cause, context, text } = diagnosis;
+  const { cause, context, text } = diagnosis;
   if (cause === null) {
     const isStalling = timeline?.stalls.some(([from, until]) => from <= tick && tick < until);
     if (isStalling) return { tone: "waiting", text: `${context}A request is waiting.${countdown(frame, timeline)}` };
     return { tone: "ok", text: context + text + queuedText(frame) };
   }
-  const isHealingFutile = diagnosis.is_stalled && remedy && !remedy.recovers && (remedy.is_complete || remedy.until - remedy.from >= REMEDY_TICKS_MIN);
+  const isHealingFutile = diagnosis.is_stalled && remedy?.is_futile;
   const isPermanent = isHealingFutile && remedy.is_complete && !timeline?.commits.some((at) => at > tick);
   const outlook = (isHealingFutile ? futileText(remedy, cause) : "") + (isPermanent ? "" : countdown(frame, timeline));
-  const isStalled = phase === "no-quorum" || cause === "data-lost" || cause === "evictions" || isPermanent || (phase === "normal" && diagnosis.is_stalled);
-  return { tone: isStalled ? "stalled" : "waiting", text: context + text + outlook };
+  return { tone: diagnosis.is_stuck || isPermanent ? "stalled" : "waiting", text: context + text + outlook };
 }
 
 /** @param {Prediction} remedy @param {Frame["diagnosis"]["cause"]} cause */
@@ -44,11 +39,9 @@ function futileText({ from, until, undecidable }, cause) {
 }
 
 /** @param {Frame} frame @param {Prediction | undefined} timeline */
-function countdown({ tick, step, replicas, diagnosis }, timeline) {
+function countdown({ tick, step, entered_view: view, diagnosis }, timeline) {
   const { phase } = diagnosis;
   if (!timeline || phase === "no-quorum") return "";
-  // After a handover, the diagnosis is about a view that no member may have entered yet.
-  const view = Math.min(diagnosis.view, Math.max(0, ...replicas.map(({ view, id }) => (isMemberOf(view, id) ? view : 0))));
   // A prediction that began in the middle of a tick covers only the rest of that tick.
   const first = step > 0 && timeline.from === tick ? tick : tick + 1;
   const next = (/** @type {number[]} */ ticks) => (ticks.find((at) => at >= first) ?? Number.POSITIVE_INFINITY) - tick;

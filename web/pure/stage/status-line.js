@@ -53,10 +53,8 @@ export function statusLine(frame, { forecast, milestone, caption } = {}) {
 }
 
 /** Explains commits by a minority, which look like a bug to someone who knows Raft. @param {Frame} frame */
-function minorityText(frame) {
-  const { diagnosis, quorums, effective_quorums: effective, membership } = frame;
-  const [{ length }, count] = [diagnosis.quorum, membership.members.length];
-  if (diagnosis.cause !== null || length === 0 || 2 * length > count || effective.replication + effective.view_change <= count) return "";
-  if (effective.replication !== quorums.replication || effective.view_change !== quorums.view_change) return "";
+function minorityText({ diagnosis, quorums, membership }) {
+  if (!diagnosis.is_safe_minority) return "";
+  const count = membership.members.length;
   return ` A commit needs only ${quorums.replication} of ${count}, because a view change needs ${quorums.view_change}: the two always overlap.`;
 }
