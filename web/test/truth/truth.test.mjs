@@ -7,6 +7,7 @@ import { sized, sweep, test } from "../soak.mjs";
 import { cardReader } from "./cards.mjs";
 import { rawNames, shownAt } from "./claims.mjs";
 import { EXPLAINED_MIN, open, Tally } from "./runs.mjs";
+import { checkScreen } from "./screen.mjs";
 
 sweep("nothing that the page says about generated runs is false", async () => {
   const tally = new Tally();
@@ -26,6 +27,35 @@ sweep("nothing that the page says about generated runs is false", async () => {
     "a card asserts no guarantee that the reader has removed",
   ]) {
     assert.ok(tally.checked[claim] >= sized(1, 20), `${claim}: checked ${tally.checked[claim]} times`);
+  }
+});
+
+test("a contradiction on one screen fails the check, and so do parts that do not add up", async () => {
+  const { run, copy } = await open("v=1&load=1&act=100.crash.1_100.crash.2");
+  run.advance_to(1000, 0);
+  const real = { shown: shownAt(run, copy), card: { step: "outcome", title: "", text: "" }, account: run.account(), outages: run.series().worst_outages };
+  run.free();
+  const longer = (/** @type {{ text: string }} */ line) => Object.assign(line, { text: line.text.replace("Time spent: ", "$&10 ms in the view change; ") });
+  for (const [falsify, expected] of /** @type {[(screen: typeof real) => unknown, RegExp][]} */ ([
+    [() => {}, /^$/],
+    [({ card }) => Object.assign(card, { title: "You lost it" }), /agree on a loss/],
+    [({ shown }) => Object.assign(shown.frame, { lost_ops: 1 }), /agree on a loss/],
+    [({ shown }) => Object.assign(shown.frame.diagnosis, { is_expected: false }), /not under “Invariants hold”/],
+    [({ shown }) => Object.assign(shown, { tone: "ok" }), /not under “Liveness suspended”.*not shown as healthy/],
+    [({ shown }) => shown.labels.push({ hasQuorum: true, title: "has quorum", detail: "can commit" }), /agree on a primary/],
+    [({ card }) => Object.assign(card, { text: "R0 has a quorum." }), /agree on a primary/],
+    [({ shown }) => Object.assign(shown, { text: shown.text.replace("R1", "R0") }), /repeats the status line/],
+    [({ outages }) => outages[0].parts.push(["in the view change", 1]), /parts add up/],
+    [({ outages }) => longer(outages[0]), /parts add up/],
+    [({ account }) => account.map(longer), /as long as its parts/],
+  ])) {
+    const screen = structuredClone(real);
+    falsify(screen);
+    /** @type {string[]} */
+    const failed = [];
+    const source = { account: () => screen.account, series: () => ({ worst_outages: screen.outages }) };
+    checkScreen(screen.shown, screen.card, source, (claim, isTrue) => isTrue || failed.push(claim));
+    assert.match(failed.join(), expected);
   }
 });
 
