@@ -147,3 +147,20 @@ test("Charts and the status line show the outage that Compare measured", async (
     .waitFor();
   await person.close();
 });
+
+test("the form compares a run with and without a verb, and rejects a verb that the run lacks", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
+  const { page } = person;
+  await person.open("v=1&act=100.crash.0&at=200");
+  await person.explore();
+  await person.view("Compare");
+  await page.getByLabel("Vary").selectOption("omit");
+  await page.getByLabel("Seeds").fill("2");
+  await person.button("Compare").click();
+  await finished(page, 4);
+  assert.deepEqual(await figures(page).locator("thead th").allInnerTexts(), ["all actions", "without crash"]);
+  await page.getByLabel("Values").fill("none, pause");
+  await person.button("Compare").click();
+  await page.getByText(/^Cannot compare.*pause/).waitFor();
+  await person.close();
+});

@@ -14,6 +14,7 @@ export const CLUSTER_CHOICES = [
   ["faults", "Fault profile", "none, light, heavy"],
   ["mutations", "Disabled rules", "none, M01"],
   ["replication-quorum/view-change-quorum", "Both quorums", "2/2, 3/1, 1/3"],
+  ["omit", "Omitted verb", "none, crash"],
 ];
 
 /** @type {Record<string, string>} */
