@@ -152,7 +152,6 @@ impl Measurement {
             self.fault_tick,
             self.client_ticks,
             self.outage_ticks,
-            self.short_failover_ticks,
             self.client_faults,
             self.outage_threshold_ticks,
             self.longest_outage,
@@ -168,6 +167,8 @@ impl Measurement {
         for (ticks, count) in self.corrected_latencies.counts() {
             numbers.extend([ticks, count, self.latencies.count_of(ticks)]);
         }
+        // Earlier releases lack this number, so it is last and optional.
+        numbers.extend(Some(self.short_failover_ticks).filter(|&it| it > 0));
         let mut text = self.link.clone();
         for number in numbers {
             text += &format!(" {number}");
@@ -190,7 +191,7 @@ impl Measurement {
             fault_tick: next()?,
             client_ticks: next()?,
             outage_ticks: next()?,
-            short_failover_ticks: next()?,
+            short_failover_ticks: 0,
             client_faults: next()?,
             outage_threshold_ticks: next()?,
             longest_outage: next()?,
@@ -206,7 +207,11 @@ impl Measurement {
             link,
         };
         while let Some(ticks) = next() {
-            measurement.corrected_latencies.add(ticks, next()?);
+            let Some(count) = next() else {
+                measurement.short_failover_ticks = ticks;
+                break;
+            };
+            measurement.corrected_latencies.add(ticks, count);
             measurement.latencies.add(ticks, next()?);
         }
         Some(measurement)

@@ -409,3 +409,14 @@ fn a_short_failover_counts_per_fault_and_a_variant_can_omit_a_verb() {
     assert!(crash.outage_per_fault() > 400);
     assert!(Experiment::new(link, "omit=none,wipe", "1", "").is_err());
 }
+
+#[test]
+fn a_measurement_from_epoch_6_decodes() {
+    let old = "v=1 0 3000 1 600 500 20 80 520 100 3000 600 1 100 600 100 0 1 0 0 0 0 16 9 8";
+    for (text, short_failover_ticks) in [(old.to_owned(), 0), (format!("{old} 40"), 40)] {
+        let it = Measurement::from_text(&text).unwrap();
+        assert_eq!((it.client_faults, it.view_changes), (1, 1));
+        assert_eq!(it.short_failover_ticks, short_failover_ticks);
+        assert_eq!(it.to_text(), text);
+    }
+}
