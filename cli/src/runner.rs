@@ -7,7 +7,8 @@ use engine::Totals;
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::frame::{
-    AccountLine, History, Outage, ViolationFrame, account, diagnose, explain_outage, violations,
+    AccountLine, History, Outage, ViolationFrame, account, describe_stall, explain_outage,
+    violations,
 };
 use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage};
 use engine::oracle::{Invariant, Suspension};
@@ -100,11 +101,7 @@ pub(crate) fn simulate(
             outcome
                 .outages
                 .extend(sim.outages().into_iter().map(|it| explain_outage(sim, it)));
-            let it = diagnose(sim.simulator(), sim.selected_group());
-            let (ticks, text) = (it.waited_ticks, it.context + &it.text);
-            outcome.stall = it
-                .is_stalled
-                .then(|| format!("no commit for {ticks} ticks. {text}"));
+            outcome.stall = describe_stall(sim);
         }
         Ok(outcome)
     };

@@ -303,6 +303,8 @@ export type DiagnosedFrame = {
   outlooks: Array<Outlook>,
   /** The acknowledged ops that are lost without a violation. `totals` counts them only once a checker has accepted the loss. */
   lost_ops: number,
+  /** The next view change is to a view above this. After a handover, no member may have entered the diagnosis's view yet. */
+  entered_view: View,
   /** The entries in the selected group's packets. */
   payloads: Array<Payload>,
   /** The entries that its replicas truncated recently. */
@@ -375,6 +377,10 @@ export type Diagnosis = {
   names_change: boolean,
   /** Whether the group is blocked, and availability (I16) demands nothing of it meanwhile. */
   is_expected: boolean,
+  /** Whether the group is blocked by more than a view change or a recovery in progress. */
+  is_stuck: boolean,
+  /** Whether the group is healthy with only a minority, and its quorum sizes make that safe. */
+  is_safe_minority: boolean,
 };
 
 /** How a variant's runs compare with the first variant's runs of the same seeds. */
@@ -1361,6 +1367,8 @@ export type Prediction = {
   unreached: ReplicaSet,
   /** Whether the remedy ended the stall. */
   recovers: boolean,
+  /** Whether the remedy had enough time to end the stall, and did not. */
+  is_futile: boolean,
   /** The op that a merge after the remedy could neither keep nor truncate, if no later merge has chosen a log. */
   undecidable: Op | null,
   /** By replica. Only for the sides of a partition. */

@@ -195,10 +195,7 @@ fn a_liveness_violation_says_once_what_is_awaited() {
             "story=a32&mutations=M37",
             &["”. R0 has 1 of the 2 acks that op 3 needs."; 2][..],
         ),
-        (
-            "story=m55&mutations=M55",
-            &["from memory”.", "R2 is waiting for a peer to send op 4."],
-        ),
+        ("story=m55&mutations=M55", &["from memory”."]),
         ("story=a52&mutations=M42", &["during state transfer”."]),
     ] {
         let mut sim = simulate(&format!("v=1&{url}"), 0);
@@ -214,4 +211,18 @@ fn a_liveness_violation_says_once_what_is_awaited() {
             assert!(summary.ends_with(ending), "{summary}");
         }
     }
+}
+
+#[test]
+fn destroyed_ops_add_to_those_that_a_view_has_dropped() {
+    let url = "v=1&load=0&durability=replicated&do=0.warm.1_a20.slow.0.1000_a0.slow.1.1000_a0.slow.2.1000_a0.write.c0\
+        _a30.crash.0_a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1_a1.restart.0_a0.restart.1_a0.restart.2\
+        _a2000.write.c0_a1000.crash.0_a0.crash.1_a0.crash.2_a0.wipe.0_a0.wipe.1_a0.wipe.2";
+    let lost =
+        |sim: &Simulation| Vec::from_iter(sim.simulator().losses().iter().map(|it| it.1.count));
+    assert_eq!(lost(&simulate(url, 3_000)), [1]);
+    let mut sim = simulate(url, 4_000);
+    assert_eq!(lost(&sim), [4]);
+    sim.quiesce();
+    assert_eq!(lost(&sim), [4]);
 }

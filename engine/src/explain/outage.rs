@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use crate::diagnosis::can_delay;
 use crate::diagnosis::faults::{FaultSpan, report};
+use crate::diagnosis::{can_delay, diagnose};
 use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
@@ -23,6 +23,14 @@ pub struct Outage {
     /// Each part's label and ticks. They add up to the wait.
     pub parts: Vec<(&'static str, u32)>,
     pub text: String,
+}
+
+/// Says for how long the selected group has been stalled, and why. Unstable.
+pub fn describe_stall(sim: &Simulation) -> Option<String> {
+    let it = diagnose(sim.simulator(), sim.selected_group());
+    let (ticks, text) = (it.waited_ticks, it.context + &it.text);
+    it.is_stalled
+        .then(|| format!("no commit for {ticks} ticks. {text}"))
 }
 
 pub(super) fn shortened(mut texts: Vec<String>) -> Vec<String> {

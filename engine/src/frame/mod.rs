@@ -32,7 +32,7 @@ pub use crate::explain::outage::fault_history;
 #[doc(hidden)]
 pub use crate::explain::{
     account::{AccountLine, account},
-    outage::{Outage, explain_outage},
+    outage::{Outage, describe_stall, explain_outage},
 };
 pub use authoring::{Vocabulary, story_settings, vocabulary};
 pub use catalog::{Catalog, catalog};

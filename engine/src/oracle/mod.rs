@@ -547,6 +547,12 @@ impl Oracles {
             .chain(self.past_losses.iter().copied())
     }
 
+    /// The ops that a group's views have dropped, and the `destroyed` ones.
+    pub(crate) fn loss_with(&self, group: GroupId, destroyed: Loss) -> Loss {
+        let known = self.find_group(group).map(|index| &self.groups[index]);
+        known.map_or(destroyed, |it| it.durability.loss_with(destroyed))
+    }
+
     /// A group's acknowledged ops after `state` that have no copy. This judges nothing.
     pub(crate) fn ops_without_copy(
         &self,

@@ -37,8 +37,10 @@ impl Simulator {
         let oracles = &self.record().oracles;
         let mut losses = Vec::from_iter(oracles.losses());
         for &group in self.group_ids() {
-            if oracles.violations().is_empty() && losses.iter().all(|it| it.0 != group) {
-                losses.extend(Some((group, self.destroyed_ops(group))).filter(|it| it.1.count > 0));
+            let destroyed = self.destroyed_ops(group);
+            if destroyed.count > 0 && oracles.violations().is_empty() {
+                losses.retain(|it| it.0 != group);
+                losses.push((group, oracles.loss_with(group, destroyed)));
             }
         }
         losses

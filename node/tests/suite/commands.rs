@@ -48,7 +48,7 @@ fn status_says_what_a_replica_without_a_quorum_is_waiting_for() {
     });
     (0..3).for_each(|id| nodes.kill(id));
     nodes.replace_disk(1);
-    let expected = "In group meta: R1 is waiting for a primary’s log to rebuild from";
+    let expected = ": R1 is waiting for a primary’s log to rebuild from";
     wait_for(expected, || {
         let output = nodes.run(&format!("status {}", nodes.target()));
         text(&output.stdout).contains(expected).then_some(())

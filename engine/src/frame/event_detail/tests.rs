@@ -144,11 +144,8 @@ fn a_ping_and_its_pong_have_their_own_name_rule_and_cause() {
         assert!(slices[0]["name"].as_str().unwrap().ends_with(" Ping"));
         let detail = event_detail(&sim, row.number).unwrap();
         assert!(detail.source.path.ends_with("pings.rs"));
-        assert!(
-            detail.causes[0]
-                .group
-                .is_none_or(|it| Some(it) == row.group)
-        );
+        let group = detail.causes.first().and_then(|it| it.group);
+        assert!(group.is_none_or(|it| Some(it) == row.group));
     }
     let first = event_detail(&sim, pings[0].number).unwrap();
     assert_eq!(first.causes[0].act.as_deref(), Some("members.013"));
@@ -180,11 +177,9 @@ fn a_send_has_its_own_cause_or_none() {
             cause.fate.is_none_or(|it| it == PacketOutcome::Delivered),
             "{send} after {cause}"
         );
-        if sim.message_name(send) == Some("Pong") && cause.fate.is_some() {
-            assert_eq!(
-                (sim.message_name(cause), &cause.from),
-                (Some("Ping"), &send.to)
-            );
+        // A survey's Pongs also go to machines that sent no Ping.
+        if send.text.contains("Pong from view") && cause.fate.is_some() {
+            assert_eq!(cause.from, send.to, "{send} after {cause}");
         }
     }
     assert!(unknown > 0 && known > 20 * unknown, "{known} {unknown}");

@@ -177,6 +177,10 @@ impl Durability {
         self.dropped.merge(self.destroyed)
     }
 
+    pub(in crate::oracle) fn loss_with(&self, destroyed: Loss) -> Loss {
+        self.dropped.merge(destroyed)
+    }
+
     fn get(&self, op: Op) -> Option<&Copies> {
         let index = op.0.checked_sub(self.base.0)?;
         self.copies.get(usize::try_from(index).ok()?)
