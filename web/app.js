@@ -5,6 +5,7 @@
 
 import { html, render } from "lit";
 import { followAddress, showLook } from "./browser/address.js";
+import { onFrame, wake } from "./browser/animation.js";
 import { preventDragSelection } from "./browser/dragging.js";
 import { restoreExplore } from "./browser/explore.js";
 import { loadFonts } from "./browser/fonts.js";
@@ -72,7 +73,7 @@ class App extends HTMLElement {
       document.querySelector("#loading")?.remove();
       uncover();
       // Any earlier, the fonts would take bandwidth from the engine.
-      requestAnimationFrame(() => setTimeout(loadFonts));
+      requestAnimationFrame(() => setTimeout(() => loadFonts().then(wake)));
     });
     const followCalm = () => store.setCalm(calm.matches);
     followCalm();
@@ -86,6 +87,7 @@ class App extends HTMLElement {
       followTheme(store, query.get("theme")),
       listenToGifts(store, (text) => void opener.open(text, { isCalm: true, isGiven: true })),
       ...(isEmbed ? [] : [listenToKeys(app), followAddress(app, open)]),
+      store.subscribe(wake),
       animate(this.#parts),
     ];
   }
@@ -144,16 +146,15 @@ class App extends HTMLElement {
  * @returns {() => void} stops it
  */
 function animate({ app, recorder }) {
-  let handle = 0;
   const isSeen = followSight();
-  const loop = (/** @type {number} */ time) => {
-    handle = requestAnimationFrame(loop);
-    if (!isSeen()) return;
+  let isMoving = false;
+  return onFrame((time) => {
     recorder.fade(time);
-    app.time.animate(time);
-  };
-  handle = requestAnimationFrame(loop);
-  return () => cancelAnimationFrame(handle);
+    if (isSeen()) app.time.animate(time, !isMoving);
+    const { isPlaying, caption, dialog } = app.store.state;
+    isMoving = isSeen() && (isPlaying || (dialog === null && Boolean(caption?.told.restMs)));
+    return isMoving;
+  });
 }
 
 customElements.define("vsr-app", App);

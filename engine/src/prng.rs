@@ -195,6 +195,8 @@ pub enum Purpose {
     Kill = 31,
     /// Whether a region has a latency spike in a second, and its delay.
     Spike = 32,
+    /// The fault that the `chaos` profile begins in a tick.
+    Chaos = 33,
 }
 
 const _: () = assert!(

@@ -377,6 +377,11 @@ impl Playground {
         to_js(&engine::frame::account(&self.sim))
     }
 
+    /// Acknowledged and lost writes, recent latency, and each fault with what followed.
+    pub fn impact(&self) -> Result<JsValue, JsError> {
+        to_js(&engine::frame::impact(&self.sim))
+    }
+
     /// Splits the latency of the reply in event `number` into phases. Null if its events are no longer kept.
     pub fn latency_breakdown(&self, number: f64) -> Result<JsValue, JsError> {
         to_js(&engine::frame::latency_breakdown(&self.sim, number as u64))

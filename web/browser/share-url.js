@@ -3,6 +3,7 @@
 import { mergeLink } from "../pure/link.js";
 import { findPreview } from "../pure/share/preview-page.js";
 import { branchOf } from "../state/store.js";
+import { writePanels } from "./panel-query.js";
 import { publicUrl } from "./public-address.js";
 import { pageUrl, viewQuery } from "./view-query.js";
 
@@ -11,11 +12,13 @@ import { pageUrl, viewQuery } from "./view-query.js";
  * @param {number | null} start an earlier tick to open at. At 0 the run plays by itself.
  * @returns {string} on the public site, and by way of the run's preview page if it has one
  */
-export function shareUrl({ store: { state }, now }, start = null) {
+export function shareUrl({ store: { state }, now, audience }, start = null) {
   const link = start === null ? now.link() : mergeLink(now.link(), { at: start || null, hash: null });
   const url = new URL(pageUrl(link, viewQuery(state)));
+  writePanels(state, url.searchParams);
+  if (start === null && audience.laterCard) url.searchParams.set("card", String(audience.laterCard));
   // These name what happens only later.
-  if (start !== null) for (const key of ["poll", "follow"]) url.searchParams.delete(key);
+  if (start !== null) for (const key of ["poll", "follow", "select"]) url.searchParams.delete(key);
   const preview = findPreview(link, branchOf(state)?.telling, state.scene === "experiment" ? state.experiment : null);
   return publicUrl(preview ? new URL(preview + url.search + url.hash, url).href : url.href);
 }

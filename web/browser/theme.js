@@ -3,6 +3,7 @@
  * nothing is remembered. Must never read the run.
  */
 
+import { wake } from "./animation.js";
 import { isEmbed } from "./host.js";
 import { savedTheme, THEME_KEY } from "./saved-theme.js";
 
@@ -19,6 +20,7 @@ export function followTheme(store, asked) {
     const { theme } = store.state;
     const isDark = theme === "dark" || (theme === "system" && system.matches);
     document.documentElement.dataset.theme = isDark ? "dark" : "light";
+    wake();
   };
   let last = store.state.theme;
   const stop = store.subscribe(({ theme }) => {

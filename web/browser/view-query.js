@@ -1,19 +1,21 @@
 /**
- * How a run is being viewed, as a URL query: `view`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `idle`, `present`, `compare` with its two
- * `name`s, and an experiment's keys. The fragment holds only the run, so the CLI and older builds read such URLs too.
+ * How a run is being viewed, as a URL query: `view`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `idle`, `present`, `card`, `compare` with its two
+ * `name`s, and an experiment's keys. Share adds `panels` and `select`. The fragment holds only the run, so the CLI and older builds read such URLs too.
  */
 
 import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analysis/experiment.js";
 import { parseFollow } from "../pure/analysis/history.js";
 import { cursorOf, parseCursor } from "../pure/analysis/schedule.js";
+import { onDemand } from "../pure/on-demand.js";
 import { speedIn, speedParameters } from "../pure/speed.js";
 import { isAboutExecutor } from "../pure/story/playback.js";
 import { parseTable, writeTable } from "../pure/table/choice.js";
 import { linkOf } from "../state/branches.js";
 import { branchOf, SCENES } from "../state/store.js";
 import { cardFollow } from "../state/story/cued-history.js";
+import { hasClosedStory } from "../state/story/exit.js";
 
-const KEYS = ["view", "group", "poll", "table", "ops", "follow", "speed", "idle", "present", "compare", "name", ...EXPERIMENT_KEYS];
+const KEYS = ["view", "group", "poll", "table", "ops", "follow", "speed", "idle", "present", "card", "panels", "select", "compare", "name", ...EXPERIMENT_KEYS];
 const NAME_LENGTH_MAX = 80;
 
 /**
@@ -32,6 +34,7 @@ export function viewQuery(state) {
   writeTable(table, query);
   if (follow !== null && follow !== cardFollow(state)) query.set("follow", follow);
   const branch = branchOf(state);
+  if (branch?.telling && hasClosedStory(branch.acts) !== (state.caption === null)) query.set("card", state.caption ? "on" : "off");
   if (scene === "experiment" && state.experiment && branch) writeExperiment(state.experiment, linkOf(branch, null), query);
   const other = beside && branchOf(beside.app.store.state);
   if (other) {
@@ -49,8 +52,12 @@ export function viewQuery(state) {
  * @param {boolean} isFromStart whether the URL has no position and is not a history entry being revisited, so that a story may choose the
  *   view
  */
-export async function showView({ store, now, beside }, search, isFromStart) {
+export async function showView({ store, now, beside, audience }, search, isFromStart) {
   const query = new URLSearchParams(search);
+  const card = query.get("card");
+  if (card === "off") audience.hide();
+  else if (card === "on") audience.resume();
+  else if (branchOf(store.state)?.telling?.cards[Number(card) - 1]) await audience.showCard(Number(card));
   const byStory = isFromStart && isAboutExecutor(branchOf(store.state)?.telling) ? "executor" : "stage";
   store.showScene(SCENES.find((scene) => scene === query.get("view")) ?? (query.has("vary") ? "experiment" : byStory));
   showExperiment(store, query);
@@ -61,6 +68,10 @@ export async function showView({ store, now, beside }, search, isFromStart) {
   const group = store.state.frame?.groups.find(({ name }) => name === query.get("group"));
   if (group) now.showGroup(group.name);
   store.showHistory(parseFollow(query) ?? cardFollow(store.state));
+  if (query.has("panels") || query.has("select")) {
+    const panels = await onDemand("the panels", () => import("./panel-query.js")).catch(() => null);
+    panels?.showPanels(store, query);
+  }
   const compare = query.get("compare");
   if (!compare) return;
   const [here = "This run", there = "Other run"] = query.getAll("name").map((name) => name.slice(0, NAME_LENGTH_MAX));

@@ -12,7 +12,7 @@ test("the Run tab starts a run with regions and unsafe quorums, and the stage ma
   const person = await Person.shared(site);
   await person.open("v=1&replicas=4");
   await person.tab("Settings");
-  const form = person.page.getByRole("form", { name: "New run" });
+  const form = person.page.getByRole("form", { name: "Run settings" });
   await form.getByLabel("Replication quorum", { exact: true }).selectOption("2");
   await form.getByText("share at least one replica").waitFor();
   await form.getByLabel("View change quorum", { exact: true }).selectOption("2");
@@ -21,7 +21,9 @@ test("the Run tab starts a run with regions and unsafe quorums, and the stage ma
   await form.getByLabel("Region of R3").selectOption("C");
   await form.getByLabel("Region of C0").selectOption("B");
   await form.getByLabel("Region latency").fill("40-70");
-  await form.getByLabel("Clients retry on").selectOption("all replicas");
+  await form.locator("summary", { hasText: "Deployment" }).click();
+  await form.locator("#retry-to").selectOption("all replicas");
+  await person.lastAct("");
   await person.button("Start").click();
   await form.getByRole("alert").getByText("region-latency").waitFor();
   await form.getByLabel("Region latency").fill("40 ms-70-0.1s");

@@ -65,6 +65,7 @@ test("a cluster that cannot commit says why, whichever way one came there", asyn
   const person = await Person.shared(site);
   const why = person.page.getByText("Why is nothing committing?");
   await person.open(`v=1&seed=7&${QUICK}&act=205.cut.0-12_230.cut.1-2&at=420`);
+  await person.listEvents();
   await why.waitFor();
   const said = await why.locator("..").innerText();
   await person.page.keyboard.press("Home");
@@ -82,11 +83,14 @@ test("what a replica sends, or hears, is cut by one button each", async () => {
   const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.replica(2, "backup").click();
-  assert.equal(await person.acts(person.button("Cut outbound links of R2")), "205.mute.2-01");
+  await person.button("More…").click();
+  assert.equal(await person.acts(person.button("Cut outbound")), "205.mute.2-01");
   await person.button("Rejoin: R2 ← R0 R1").waitFor();
+  await person.button("Close the panel").click();
   assert.equal(await person.acts(person.button("Rejoin R2")), "205.join.2-01");
   await person.link(0, 2, "$").waitFor();
-  assert.equal(await person.acts(person.button("Cut inbound links of R2")), "205.mute.01-2");
+  await person.button("More…").click();
+  assert.equal(await person.acts(person.button("Cut inbound")), "205.mute.01-2");
   await person.button("Rejoin: R2 → R0 R1").waitFor();
   await person.close();
 });
@@ -121,7 +125,9 @@ test("each act has its button, and its button its act", async () => {
   const { page } = person;
 
   await person.replica(1, "backup").click();
-  assert.equal(await person.acts(person.button("Pause replica 1")), "205.pause.1");
+  await person.button("More…").click();
+  assert.equal(await person.acts(person.button("Pause R1")), "205.pause.1");
+  await person.button("Close the panel").click();
   await person.replica(1, "paused").waitFor();
   assert.equal(await person.acts(person.button("Resume replica 1")), "205.resume.1");
   await person.replica(1, "backup").waitFor();

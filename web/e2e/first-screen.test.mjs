@@ -144,6 +144,7 @@ test("Explore and the events stay as the visitor left them, and a URL that names
 test("the events list decisions, and routine and lost messages are a filter away", async () => {
   const person = await Person.calm(site, LAPTOP);
   await person.open("v=1&seed=7&load=0&act=1.warm.1_100.crash.2_101.write.c0&at=130");
+  await person.listEvents();
   await person.log.getByText(/^committed op 3/).waitFor();
   const routine = person.log.getByText(/could not deliver|appended op 3/);
   assert.equal(await routine.count(), 0);
@@ -179,7 +180,7 @@ test("on a phone, a replica's menu closes after an action, and the library opens
   await person.replica(0, "crashed").waitFor();
   assert.equal(await page.getByRole("toolbar", { name: "Actions" }).count(), 0);
   await person.button("Stories").tap();
-  await page.getByRole("heading", { name: "Challenges" }).waitFor();
+  await page.getByRole("heading", { name: "Start here" }).waitFor();
   assert.equal(await page.locator("input:focus").count(), 0);
   await person.close();
 });

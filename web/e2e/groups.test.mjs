@@ -77,7 +77,7 @@ test("what is done to a log is done to that of the shown group", async () => {
   await person.seconds(1);
   await page.getByRole("row", { name: /replica 0/ }).getByRole("cell", { name: /^op 1 of view 0/ }).waitFor();
   await person.replica(1, "backup").click();
-  await person.button("Disk…").click();
+  await person.button("More…").click();
   assert.match(await person.acts(person.button(/^Corrupt op \d+$/)), /\.corrupt\.1\.op\d+\.prepare\.g1$/);
   await page.getByRole("cell", { name: /damaged on disk/ }).waitFor();
   await groupTab(person, "partition 0").click();
@@ -88,6 +88,7 @@ test("what is done to a log is done to that of the shown group", async () => {
 test("the log of events is that of the shown group, and of all on demand", async () => {
   const person = await Person.shared(site);
   await person.open(TWO);
+  await person.listEvents();
   const others = person.log.getByText(/^(partition 1|metadata): $/);
   assert.equal(await others.count(), 0);
   await person.button("Filter").click();
@@ -135,8 +136,12 @@ test("clients ask of the plane that is chosen, at the start and on the way", asy
   const { page } = person;
   await person.open(TWO);
   await person.tab("Settings");
+  await page.getByRole("searchbox").fill("plane");
+  await page.getByRole("combobox", { name: "Request mix" }).selectOption("metadata");
+  await person.lastAct("");
+  await page.getByRole("searchbox").fill("");
+  await page.getByLabel("Seed", { exact: true }).fill("8");
   const { link } = await person.place();
-  await page.getByRole("combobox", { name: "Workload" }).selectOption("metadata");
   await person.button("Start").click();
   await person.elsewhere(link);
   await person.stands();

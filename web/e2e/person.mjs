@@ -235,8 +235,9 @@ export class Person {
     await this.loaded();
   }
 
-  /** Adds kinds of event to the event log. @param {string[]} filters */
+  /** Opens the event log, and adds kinds of event to it. @param {string[]} filters */
   async listEvents(...filters) {
+    if (await this.button("Show events").isVisible()) await this.button("Show events").click();
     const events = this.page.locator("vsr-events");
     for (const name of ["Filter", ...filters, "Filter"]) await events.getByRole("button", { name, exact: true }).click();
   }
@@ -246,7 +247,7 @@ export class Person {
     const tabs = this.page.getByRole("tablist", { name: "Panels" });
     if (!(await tabs.isVisible())) {
       await this.explore();
-      await this.page.getByRole("button", { name: /^(Settings|Details)$/, expanded: false }).first().click();
+      await this.page.getByRole("button", { name: /^(Settings( \d+ changed)?|Details)$/, expanded: false }).first().click();
     }
     await tabs.getByRole("tab", { name, exact: true }).click();
     await this.loaded();

@@ -49,9 +49,10 @@ sweep("at the default speed, each phase of a failover can be read, and all take 
   await page.clock.runFor(1000);
   await watchFailover(person);
 
-  await person.explore();
-  await page.getByLabel("Number of replicas").selectOption("5");
-  await person.replica(4).waitFor();
+  for (const id of [3, 4]) {
+    await person.button("More replicas").click();
+    await person.replica(id).waitFor();
+  }
   await page.clock.runFor(3000);
   await watchFailover(person);
   await person.close();

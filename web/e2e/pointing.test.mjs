@@ -113,6 +113,7 @@ test("a story tells its steps in words, and so do the rows it makes", async () =
   const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&story=a1&at=650");
+  await person.listEvents();
   await person.tab("Settings");
   const story = page.getByRole("region", { name: "Story" });
   await story.getByRole("heading", { name: "Divergent logs: the latest view beats the longest log" }).waitFor();

@@ -60,7 +60,7 @@ export class RandomInput {
   async step() {
     const page = this.#page;
     const roll = this.#random();
-    if (roll < 0.64) return this.#useControl();
+    if (roll < 0.64) return this.useControl();
     if (roll < 0.7) return this.#drag("vsr-timeline");
     if (roll < 0.76) return this.#drag(this.#pick(["vsr-stage", "body"]));
     if (roll < 0.79) {
@@ -71,7 +71,8 @@ export class RandomInput {
       return `resize to ${size.width}×${size.height}`;
     }
     if (roll < 0.82) {
-      const link = this.#random() < 0.6 ? this.#pick(this.#stories) : `v=1&seed=${this.#state % 1000}&faults=${this.#pick(["none", "heavy", "swarm"])}&at=400`;
+      const link =
+        this.#random() < 0.6 ? this.#pick(this.#stories) : `v=1&seed=${this.#state % 1000}&faults=${this.#pick(["none", "chaos", "heavy", "swarm"])}&at=400`;
       if (new URL(page.url()).hash !== `#${link}`) this.#depth += 1;
       await page.evaluate((hash) => location.assign(`#${hash}`), link);
       return `open ${link}`;
@@ -86,7 +87,7 @@ export class RandomInput {
     return `press ${key}`;
   }
 
-  async #useControl() {
+  async useControl() {
     const { mouse, keyboard, touchscreen } = this.#page;
     const control = await this.#page.evaluate(pickControl, { panel: this.#random(), item: this.#random(), along: this.#random() });
     if (!control) return "no control within reach";

@@ -45,8 +45,9 @@ async function openText(text) {
 test("the header starts new runs, and each control changes only what it names", async () => {
   const { page } = person;
   await person.open("");
-  await person.explore();
-  const five = await change(() => page.getByLabel("Number of replicas").selectOption("5"));
+  await person.acts(person.button("Close the story"));
+  await change(() => person.button("More replicas").click());
+  const five = await change(() => person.button("More replicas").click());
   assert.match(five.link, /^v=1&seed=211&replicas=5&.*heartbeat-wait=18&.*at=0&/, "the opening story's timeouts stay");
   assert.doesNotMatch(five.link, /story=|ordered=/);
   const seed = page.getByLabel("seed", { exact: true });
@@ -68,8 +69,8 @@ test("from a story, the seed and the profile give the command line's run, and ot
   const choose = (/** @type {string} */ profile) => change(() => page.getByLabel("Random faults").selectOption(profile));
   const workload = "load=1&retry=50&offset-quorum=0.5&serial=yes&at=0&";
   await person.open("");
-  await header.getByRole("button", { name: "story settings" }).waitFor();
-  await header.locator('optgroup[label^="10% packet loss"] option[value="heavy"]').waitFor({ state: "attached" });
+  await header.getByRole("button", { name: "Free play" }).waitFor();
+  await header.locator('optgroup[label*="10% packet loss"] option[value="heavy"]').waitFor({ state: "attached" });
   await choose("heavy");
   const seed = page.getByLabel("seed", { exact: true });
   await seed.fill("42");
@@ -77,7 +78,7 @@ test("from a story, the seed and the profile give the command line's run, and ot
   await choose("swarm");
   assert.match((await choose("none")).link, new RegExp(`^v=1&seed=42&${workload}`));
   await navigate("v=1&seed=7&heartbeat-wait=200");
-  await header.getByRole("button", { name: /^(heartbeat-wait=200|\+1 setting)$/ }).click();
+  await header.getByRole("button", { name: "Settings 1 changed" }).click();
   await page.getByRole("region", { name: "Changed settings" }).waitFor();
 });
 

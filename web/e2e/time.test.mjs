@@ -374,6 +374,7 @@ test("a way that would take hours can be ended, and the tick reached is kept", a
 test("who scrolls up the log reads on where it began, and what was in sight stays there", async () => {
   const person = await Person.shared(site);
   await person.open("v=1&seed=211&clients=8&load=1&at=3000");
+  await person.listEvents();
   /** @returns {Promise<number>} the tick of the highest row in sight */
   const highest = () =>
     person.log.evaluate((log) => {

@@ -3,7 +3,7 @@
 import { controlName } from "./stage/tools.js";
 
 /** The views in layout order. `panels/embed/views.js` has an entry for each. */
-export const VIEWS = /** @type {const} */ (["cluster", "compare", "messages", "charts", "executor", "experiment", "summary", "logs"]);
+export const VIEWS = /** @type {const} */ (["cluster", "compare", "messages", "charts", "executor", "experiment", "clients", "summary", "logs"]);
 /** The default controls. Any tool of the engine can be named too. */
 export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", "clog", "heal", "send", "reset"]);
 

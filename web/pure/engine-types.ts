@@ -305,6 +305,10 @@ export type DiagnosedFrame = {
   lost_ops: number,
   /** The next view change is to a view above this. After a handover, no member may have entered the diagnosis's view yet. */
   entered_view: View,
+  /** The view in which the newest configuration begins, without an election. Null until the members change. */
+  first_view: View | null,
+  /** By replica, the committed ops that it lacks. Zero for a spare, and while they may still be in flight. */
+  lags: Array<number>,
   /** The entries in the selected group's packets. */
   payloads: Array<Payload>,
   /** The entries that its replicas truncated recently. */
@@ -747,6 +751,32 @@ export type HistoryLine = {
   /** Set if this step departs from the protocol or its fault model. */
   departure: Departure | null,
   is_violation: boolean,
+};
+
+/** What the clients have seen so far. Unstable. */
+export type Impact = {
+  /** Such as `412 writes acknowledged`. */
+  acknowledged: string,
+  /** Such as `0 lost`. */
+  lost: string,
+  is_harmed: boolean,
+  /** For each of the last 60 half seconds, the ticks of its slowest reply or longest outage. Zero if it had neither. */
+  latencies: Array<number>,
+  /** A longer wait is an outage. */
+  outage_ticks: number,
+  /** Conditions that cost time without having entries. */
+  notes: Array<string>,
+  /** Newest first. */
+  entries: Array<ImpactEntry>,
+};
+
+/** A tick in which faults began or ended, and what followed. */
+export type ImpactEntry = {
+  tick: Tick,
+  title: string,
+  /** Whether a fault began. */
+  is_fault: boolean,
+  text: string,
 };
 
 /** Identifies one lifetime of a replica's process. It increases by one at a restart, and jumps after a wipe. */
@@ -1385,14 +1415,15 @@ export type Problem = {
   expected: string,
 };
 
-/** A preset of random faults. Only the swarm profiles include crashes. */
+/** A preset of random faults. Only `chaos` and the swarm profiles include crashes. */
 export type Profile = "none"
   | "light"
   | "heavy"
   | "swarm"
   | "swarm-2"
   | "swarm-3"
-  | "swarm-4";
+  | "swarm-4"
+  | "chaos";
 
 /** What to find out by running ahead. */
 export type Question = "timeline"

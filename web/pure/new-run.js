@@ -4,15 +4,19 @@ import { clusterOf, mergeLink, pairsOf, valueIn } from "./link.js";
 import { DEPLOYMENT_KEYS } from "./stage/deployment.js";
 
 /** What each fault profile does. @type {Record<string, string>} */
-const PROFILES = {
+export const PROFILES = {
+  chaos: "Crashes, partitions and clogs in turn: best to watch",
   none: "Only the faults that you or a story inject",
-  light: "2% packet loss, short partitions and clogs",
-  heavy: "10% packet loss, frequent partitions and clogs",
+  light: "A poor network: 2% packet loss, brief partitions",
+  heavy: "A bad network: 10% packet loss, constant clogs",
   swarm: "The seed picks the cluster and all its faults",
 };
 
-/** The settings in which `workload-fuzz` differs from a URL's defaults, unless swarm draws them. */
+/** The settings in which `workload-fuzz` differs from a URL's defaults, unless the profile sets the workload. */
 const CLI_DEFAULTS = { load: "1", retry: "50", "offset-quorum": "0.5", serial: "yes" };
+
+/** Free play has a busy client, and links like TCP. `chaos` implies the same. */
+const FREE_PLAY = { load: "0.1", retry: "50", ordered: "yes" };
 
 /** On the command line, `swarm` is the newest swarm profile. In a URL it is the first. @param {string | number} profile */
 const asOnCommandLine = (profile) => (profile === "swarm" ? "swarm-4" : profile);
@@ -20,18 +24,14 @@ const asOnCommandLine = (profile) => (profile === "swarm" ? "swarm-4" : profile)
 /** @param {unknown} profile */
 const isSwarm = (profile) => String(profile).startsWith("swarm");
 
-/**
- * @param {string} current
- * @returns {string[]} the fault profiles to offer
- */
-export function profilesWith(current) {
-  return [...new Set([...Object.keys(PROFILES), current])];
-}
+/** @param {string} profile @returns {string} its key in `PROFILES`, which all versions of swarm share */
+export const profileKey = (profile) => (isSwarm(profile) ? "swarm" : profile);
 
-/** @param {string} profile @returns {string} what it does */
-export function profileText(profile) {
-  return PROFILES[isSwarm(profile) ? "swarm" : profile] ?? "";
-}
+/** @param {string | number} seed */
+export const freePlayLink = (seed) => mergeLink("v=1", { seed, ...FREE_PLAY });
+
+/** @param {unknown} profile */
+const setsWorkload = (profile) => isSwarm(profile) || profile === "chaos";
 
 /**
  * @param {string | number} seed
@@ -39,22 +39,15 @@ export function profileText(profile) {
  * @returns {string} the link of `workload-fuzz --seed SEED --faults PROFILE`
  */
 export function commandLink(seed, faults) {
-  return mergeLink("v=1", { seed, faults: asOnCommandLine(faults), ...(isSwarm(faults) ? {} : CLI_DEFAULTS) });
+  return mergeLink("v=1", { seed, faults: asOnCommandLine(faults), ...(setsWorkload(faults) ? {} : CLI_DEFAULTS) });
 }
 
 /**
  * @param {string} link of a run
- * @returns {{ label: string, detail: string } | null} what sets it apart besides its seed and fault profile; null if nothing does
+ * @returns {string[]} what sets it apart besides its seed and fault profile, as `key=value`
  */
 export function otherSettings(link) {
-  const pairs = pairsOf(clusterOf(link)).filter(([key]) => !["v", "seed", "faults"].includes(key));
-  if (valueIn(link, "story") ?? valueIn(link, "do")) return { label: "story settings", detail: "The story has its own settings and faults" };
-  if (pairs.length === 0) return null;
-  const isOfCli = Object.entries(CLI_DEFAULTS).every(([key, value]) => valueIn(link, key) === value);
-  const others = pairs.filter(([key]) => !isOfCli || !(key in CLI_DEFAULTS)).map((pair) => pair.join("="));
-  const plural = others.length === 1 ? "" : "s";
-  const label = others.length === 0 ? "CLI defaults" : `${isOfCli ? "CLI\u00a0" : ""}+${others.length} setting${plural}`;
-  return { label, detail: [...(isOfCli ? ["CLI defaults"] : []), ...others].join(", ") };
+  return pairsOf(clusterOf(link)).flatMap((pair) => (["v", "seed", "faults"].includes(pair[0]) ? [] : [pair.join("=")]));
 }
 
 /** @returns {string} a seed short enough to read aloud */
@@ -76,9 +69,10 @@ export function newRunLink(link, changes) {
   const drawn = isSwarm(profile) ? pairsOf(link).filter(([key]) => !kept.includes(key)) : [];
   const size = isSwarm(profile) && hasQuorums ? { replicas: valueIn(link, "replicas") ?? 3 } : {};
   const base = mergeLink(clusterOf(link), Object.fromEntries(drawn.map(([key]) => [key, null])));
-  // What swarm drew has no value in the link, so another profile starts as it does on the command line.
-  const leavesSwarm = profile !== undefined && !isSwarm(profile) && isSwarm(valueIn(link, "faults"));
-  const workload = Object.fromEntries(Object.entries(leavesSwarm ? CLI_DEFAULTS : {}).filter(([key]) => valueIn(link, key) === null));
+  // What a profile implies has no value in the link. After swarm, another profile starts as it does on the command line.
+  const old = valueIn(link, "faults");
+  const implied = profile === undefined || setsWorkload(profile) ? {} : isSwarm(old) ? CLI_DEFAULTS : old === "chaos" ? FREE_PLAY : {};
+  const workload = Object.fromEntries(Object.entries(implied).filter(([key]) => valueIn(link, key) === null));
   // The form asks for milliseconds, where a URL's bare number means ticks.
   const typed = changes["region-latency"];
   const latency = typeof typed === "string" ? { "region-latency": typed.replaceAll(" ", "").replace(/\d(?=$|-)/g, "$&ms") } : {};

@@ -17,8 +17,6 @@ import { PLANES } from "./labels.js";
 const PPM = 1_000_000;
 const TICK_MS = 10;
 
-export const RETRY_TARGETS = { next: "the next replica", all: "all replicas" };
-
 /** Words for the keywords that are not clear by themselves, by URL key. @type {Record<string, Record<string, string>>} */
 const OPTION_TEXTS = {
   "partition-mode": {
@@ -30,7 +28,7 @@ const OPTION_TEXTS = {
   "partition-symmetry": { symmetric: "both ways", asymmetric: "one-way (asymmetric)" },
   plane: PLANES,
   shell: { 0: "no", 1: "yes" },
-  "retry-to": RETRY_TARGETS,
+  "retry-to": { next: "the next replica", all: "all replicas" },
 };
 
 /** @param {string} text */

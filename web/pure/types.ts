@@ -115,6 +115,7 @@ export type Playground = {
   hash(): string;
   is_tick_open(): boolean;
   account(): Engine.AccountLine[];
+  impact(): Engine.Impact;
   latency_breakdown(number: number): Engine.Breakdown | null;
   link(): string;
   log_entries(replica: number, ops: Uint32Array): Engine.OpFrame[] | null;

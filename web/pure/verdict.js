@@ -39,7 +39,7 @@ export function verdictOf(frame, violationAhead) {
   if (kind === "excused") return { state: "suspended", label: "Expected stall", detail: "No invariant is violated, but the replicas cannot converge." };
   const { is_expected: isExpected, context, text } = frame.diagnosis;
   if (isExpected)
-    return { state: "suspended", label: "Liveness suspended", detail: `The safety invariants hold. Availability is not checked now. ${context}${text}` };
+    return { state: "suspended", label: "Safe, may stall", detail: `The safety invariants hold. Availability is not checked now. ${context}${text}` };
   if (violationAhead === undefined) return { state: "holds", label: "Invariants hold", detail: "" };
   return { state: "holds", label: "No violation yet", detail: `An invariant is violated later, at tick ${violationAhead}.` };
 }

@@ -445,6 +445,10 @@ export class Sim {
     return this.#call(() => this.#handle.account());
   }
 
+  impact() {
+    return this.#call(() => this.#handle.impact());
+  }
+
   /** @param {number} number the event in which a client accepted a reply */
   latencyBreakdown(number) {
     return this.#call(() => this.#handle.latency_breakdown(number));

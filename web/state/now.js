@@ -73,6 +73,11 @@ export class Now {
     return this.#query((sim) => sim.account());
   }
 
+  /** @returns {import("../pure/types.js").Impact | null} null while seeking */
+  impact() {
+    return this.#query((sim) => sim.impact());
+  }
+
   /** @param {number} number the event in which a client accepted a reply @returns {import("../pure/types.js").Breakdown | null} null if not known now */
   latencyBreakdown(number) {
     return this.#query((sim) => sim.latencyBreakdown(number));

@@ -94,7 +94,7 @@ import { linkOf } from "./branches.js";
  * @property {import("../pure/analysis/experiment.js").ExperimentRequest | null} experiment what the Compare view is asked to run
  * @property {import("./analysis/experimenter.js").ExperimentState | null} experimentState
  * @property {boolean} isExploring whether the page shows its other views and its secondary controls
- * @property {boolean | null} areEventsOpen the visitor's choice; until they make one, the event log is open except during a story
+ * @property {boolean} areEventsOpen whether the side column lists the events, in place of the clients' report
  * @property {Tab} tab
  * @property {boolean} isDrawerOpen
  * @property {"share" | "keys" | "shelf" | "challenges" | "members" | null} dialog
@@ -175,7 +175,7 @@ export function initialState() {
     experiment: null,
     experimentState: null,
     isExploring: false,
-    areEventsOpen: null,
+    areEventsOpen: false,
     tab: "inspector",
     isDrawerOpen: false,
     dialog: null,
@@ -445,6 +445,12 @@ export class Store {
   /** What was wrong with a run that was to start is no longer wanted. */
   dismissRunError() {
     this.change({ runError: null });
+  }
+
+  /** Shows why a run did not start, for a control that has no room for an error. */
+  notifyRunError() {
+    if (this.#state.runError !== null) this.notify(this.#state.runError, "warn");
+    this.dismissRunError();
   }
 
   /** The message about another epoch was read. */

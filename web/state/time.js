@@ -102,10 +102,12 @@ export class Time {
   /**
    * One animation frame. A hidden tab gets none and stands still.
    * @param {number} at in milliseconds
+   * @param {boolean} hasSlept the time since the last frame does not count
    */
-  animate(at) {
+  animate(at, hasSlept = false) {
     const { state } = this.#store;
-    const passed = this.#player.passed(at);
+    const elapsed = this.#player.passed(at);
+    const passed = hasSlept ? 0 : elapsed;
     const { sim, isUnderWay } = this.#travel;
     if (isUnderWay || !sim) return;
     this.#teller.pass(passed);

@@ -11,8 +11,8 @@ import { Store } from "../state/store.js";
 const { Playground } = await engine("pacing");
 const FRAME_MS = 50;
 
-/** Plays from tick 300 and returns the state at each animation frame. */
-function watch(context, settings, seconds, actsOf = () => [], speed = AUTO) {
+/** Plays a run and returns the state at each animation frame. */
+function watch(context, settings, seconds, actsOf = () => [], speed = AUTO, from = 300) {
   // The player drops ticks when a frame runs long, which would tie the result to the machine.
   context.mock.method(performance, "now", () => 0);
   const run = new Playground(`v=1&${settings}`);
@@ -24,7 +24,7 @@ function watch(context, settings, seconds, actsOf = () => [], speed = AUTO) {
     player.observe(frame, played);
     store.change({ frame, shown: { tick: frame.tick, step: 0 }, packets: packetsOf(run.packets(), frame.groups) });
   };
-  run.advance_ticks(300);
+  run.advance_ticks(from);
   read(null);
   store.setSpeed(speed);
   store.play();
@@ -91,4 +91,14 @@ test("a speed survives a URL, and nonsense means automatic", () => {
     .map((text) => speedIn(new URLSearchParams({ speed: text })))
     .map(({ isAutoPace, pace }) => isAutoPace || pace);
   assert.deepEqual(paces, [200, 50, 10_000, true, true, true]);
+});
+
+test("the first minute of chaos shows a failover, a partition and a recovery", (context) => {
+  const complete = Array.from({ length: 20 }, (_, seed) => {
+    const states = watch(context, `seed=${seed}&faults=chaos`, 60, undefined, AUTO, 0);
+    const shows = (kind) => states.some(({ milestone }) => milestone?.kind === kind);
+    return shows("start-view") && shows("recovery") && states.some(({ frame }) => frame.links.some(({ cut }) => cut));
+  }).filter(Boolean).length;
+  context.diagnostic(`${complete} of 20 seeds`);
+  assert.ok(complete >= 18, `${complete}`);
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { engine } from "../e2e/person.mjs";
 import { matches } from "../pure/filter.js";
-import { commandLink, newRunLink, otherSettings } from "../pure/new-run.js";
+import { commandLink, freePlayLink, newRunLink, otherSettings } from "../pure/new-run.js";
 import { controlOf, numberOf } from "../pure/settings.js";
 
 const { Playground, read_link: readLink } = await engine("settings");
@@ -35,7 +35,7 @@ test("a filter ignores case, hyphens and plurals, and matches ids whole", () => 
 });
 
 test("a seed and a profile give the run of the command line, also after swarm", () => {
-  for (const profile of ["none", "light", "heavy", "swarm"]) {
+  for (const profile of ["chaos", "none", "light", "heavy", "swarm"]) {
     const { settings } = readLink(`workload-fuzz --seed 42 --faults ${profile}`);
     assert.equal(readLink(commandLink(42, profile)).settings, settings);
     assert.equal(readLink(newRunLink(newRunLink(commandLink(42, "heavy"), { faults: "swarm" }), { faults: profile })).settings, settings);
@@ -43,9 +43,15 @@ test("a seed and a profile give the run of the command line, also after swarm", 
 });
 
 test("every setting besides the seed and the profile is named beside them", () => {
-  const links = ["v=1&seed=7&faults=heavy", "v=1&ordered=yes", "v=1&replicas=5&mutations=M01", "v=1&story=a5", commandLink(1, "none")];
+  const links = ["v=1&seed=7&faults=chaos", "v=1&replicas=5&mutations=M01"];
   assert.deepEqual(
-    [...links, `${links.at(-1)}&loss=0.1`].map((link) => otherSettings(readLink(link).start)?.detail),
-    [undefined, "ordered=yes", "replicas=5, mutations=M01", "The story has its own settings and faults", "CLI defaults", "CLI defaults, loss=0.1"],
+    links.map((link) => otherSettings(readLink(link).start)),
+    [[], ["replicas=5", "mutations=M01"]],
   );
+});
+
+test("free play is the same cluster with and without chaos", () => {
+  const chaos = readLink(newRunLink(freePlayLink(5), { faults: "chaos" })).settings;
+  assert.equal(chaos, "v=1&seed=5&faults=chaos");
+  assert.equal(readLink(newRunLink(chaos, { faults: "none" })).settings, readLink(freePlayLink(5)).settings);
 });

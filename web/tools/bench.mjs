@@ -11,6 +11,7 @@ import { constants, gzipSync } from "node:zlib";
 import { openSite } from "../e2e/harness.mjs";
 import { advance } from "./facade.mjs";
 import { measureFrames } from "./frames.mjs";
+import { measureMainThread } from "./main-thread.mjs";
 import { measureSeeks } from "./seeks.mjs";
 import { dist } from "./server.mjs";
 import { readLines } from "./table.mjs";
@@ -44,13 +45,14 @@ for (const [at, one] of native.entries()) {
 }
 await close();
 const frames = await measureFrames(site);
+const threads = await measureMainThread(site);
 const seeks = await measureSeeks(site);
 const visits = await measureVisit(site);
 await site.close();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...seeks, ...visits, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...visits, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -61,6 +63,8 @@ if (isJson) {
   for (const { page, what, meanMs, worstMs } of frames) {
     console.log(`${page.padEnd(28)} ${grouped(what).padStart(12)} ${meanMs.toFixed(1).padStart(10)} ${worstMs.toFixed(0).padStart(10)}`);
   }
+  console.log(`\n${"main thread".padEnd(28)} ${"CPU ms".padStart(12)}`);
+  for (const { thread, ms } of threads) console.log(`${thread.padEnd(28)} ${ms.toFixed(2).padStart(12)}`);
   console.log(`\n${"seeks in 100,000 ticks".padEnd(28)} ${"median ms".padStart(12)} ${"p95 ms".padStart(10)} ${"worst ms".padStart(10)}`);
   for (const { run, medianMs, p95Ms, worstMs } of seeks) {
     console.log(`${run.padEnd(28)} ${medianMs.toFixed(0).padStart(12)} ${p95Ms.toFixed(0).padStart(10)} ${worstMs.toFixed(0).padStart(10)}`);

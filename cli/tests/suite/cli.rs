@@ -157,7 +157,7 @@ const REFUSED: &[(&str, &str, &str)] = &[
     (
         "--faults awful",
         "--faults: awful",
-        "none, light, heavy or swarm",
+        "none, chaos, light, heavy or swarm",
     ),
     (
         "--crash-prob 1.5",

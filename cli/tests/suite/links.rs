@@ -54,8 +54,8 @@ fn replay_explains_a_stall_and_how_to_undo_its_faults() {
     assert_eq!(
         rows[1..],
         [
-            "R2–R0, R1 cut since tick 100 (undo: join.2-01)",
-            "R1 disk full since tick 110 (undo: fill.1.off)"
+            "R2 cut from R0, R1 since tick 100 (to undo it, run join.2-01)",
+            "R1 disk full since tick 110 (to undo it, run fill.1.off)"
         ]
     );
     let healed = link.replace("&at=2500", "_2500.join.2-01_2500.fill.1.off&at=3500");

@@ -125,7 +125,8 @@ flags! {
     }
     "Fault injection" {
         Faults "--faults" <PROFILE>:
-            "Fault profile: none, light, heavy, swarm-2, swarm-3, swarm-4 or swarm (the newest). Swarm derives \
+            "Fault profile: none, chaos, light, heavy, swarm-2, swarm-3, swarm-4 or swarm (the newest). Chaos injects \
+             crashes, partitions and clogs in turn. Swarm derives \
              the cluster, network, crashes, load and timeouts from the seed. Other flags override the profile [default: none, or the story's]";
         CrashProb "--crash-prob" <PROBABILITY> => ClusterCrash:
             "Probability per tick that one replica crashes, such as 0.02; `--set crash=` gives a rate per \

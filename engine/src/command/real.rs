@@ -73,12 +73,12 @@ fn check_setting(setting: Setting, value: u32) -> Result<(), String> {
 }
 
 fn check_profile(profile: Profile) -> Result<(), String> {
-    match profile.is_swarm() {
-        true => Err(format!(
+    match profile.is_network_only() {
+        false => Err(format!(
             "faults={}: only the simulator supports this profile; expected none, light or heavy",
             profile.name()
         )),
-        false => Ok(()),
+        true => Ok(()),
     }
 }
 

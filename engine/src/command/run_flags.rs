@@ -187,7 +187,7 @@ impl RunFlags {
             ..story.unwrap_or_default()
         })?;
         // These defaults match Apache Iggy's fuzzer, and so differ from a URL's defaults.
-        if !self.has(Flag::Story) && !run.faults.profile.is_swarm() {
+        if !self.has(Flag::Story) && run.faults.profile.is_network_only() {
             Setting::OffsetQuorum.write(MILLION / 2, &mut run);
             Setting::Load.write(MILLION, &mut run);
             Setting::Retry.write(RETRY_TICKS, &mut run);
@@ -356,7 +356,7 @@ fn parse_profile(name: &str) -> Result<Profile, InputError> {
         InputError::new(
             "--faults",
             excerpt_for_error(name),
-            "none, light, heavy or swarm",
+            "none, chaos, light, heavy or swarm",
         )
     })
 }

@@ -64,8 +64,8 @@ impl RunFlags {
                 warnings.push(format!("{} does nothing {reason}", flag.name()));
             }
         }
-        // Swarm and stories can turn faults on without any flag.
-        if !run.faults.profile.is_swarm() && run.story.actions().is_empty() {
+        // Other profiles, and stories, can turn faults on without any flag.
+        if run.faults.profile.is_network_only() && run.story.actions().is_empty() {
             self.warn_unused_settings(run, &mut warnings);
         }
         warnings

@@ -197,11 +197,16 @@ fn label(span: &Span, extent: Extent) -> String {
     if extent.senders == extent.receivers {
         return format!("{senders} {what}");
     }
-    let arrow = if extent.is_two_way { "–" } else { " → " };
-    format!(
-        "{senders}{arrow}{} {what}{detail}",
-        names(extent.receivers, ", ")
-    )
+    let receivers = names(extent.receivers, ", ");
+    let arrow = match kind {
+        _ if !extent.is_two_way => " → ",
+        _ if extent.senders.len() + extent.receivers.len() == 2 => "–",
+        FaultKind::Cut | FaultKind::RandomPartition => {
+            return format!("{senders} {what} from {receivers}");
+        }
+        _ => " ↔ ",
+    };
+    format!("{senders}{arrow}{receivers} {what}{detail}")
 }
 
 fn message_names(messages: KindSet) -> String {

@@ -91,7 +91,10 @@ pub fn account(sim: &Simulation) -> Vec<AccountLine> {
     }
     for fault in active_faults(simulator) {
         let (label, from, undo) = (fault.label, fault.from, fault.undo.join(" "));
-        add("fault", format!("{label} since tick {from} (undo: {undo})"));
+        add(
+            "fault",
+            format!("{label} since tick {from} (to undo it, run {undo})"),
+        );
     }
     let mut behind = Vec::new();
     for &group in simulator.group_ids() {
@@ -145,7 +148,7 @@ fn describe_change(sim: &Simulation) -> Option<String> {
 }
 
 /// Names a group, unless it is the selected one and there is only one topic partition.
-fn place(sim: &Simulation, group: GroupId) -> String {
+pub(super) fn place(sim: &Simulation, group: GroupId) -> String {
     match sim.simulator().group_name(group) {
         Some(name) if group != sim.selected_group() || sim.groups().len() > 2 => {
             format!(" in {name}")
@@ -173,12 +176,7 @@ fn lagging(sim: &Simulation, group: GroupId, texts: &mut Vec<String>) {
     let newest = running().map(|it| it.1.borrow().replica.commit_min()).max();
     for (id, state) in running() {
         let replica = &state.borrow().replica;
-        let (held, newest) = (replica.log().held_through(), newest.unwrap_or_default());
-        let held = if replica.needs_snapshot() {
-            replica.commit_min()
-        } else {
-            held
-        };
+        let (held, newest) = (replica.complete_through(), newest.unwrap_or_default());
         if newest.0 <= held.0 + u64::from(replica.knobs().pipeline_max) {
             continue;
         }

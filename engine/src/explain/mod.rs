@@ -5,6 +5,7 @@ pub(crate) mod account;
 #[cfg(test)]
 mod diagnosis_tests;
 pub(crate) mod history;
+pub(crate) mod impact;
 pub(crate) mod lookahead;
 pub(crate) mod outage;
 pub(crate) mod outlook;

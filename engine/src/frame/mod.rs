@@ -32,6 +32,7 @@ pub use crate::explain::outage::fault_history;
 #[doc(hidden)]
 pub use crate::explain::{
     account::{AccountLine, account},
+    impact::{Impact, impact},
     outage::{Outage, describe_stall, explain_outage},
 };
 pub use authoring::{Vocabulary, story_settings, vocabulary};
@@ -143,6 +144,10 @@ pub struct DiagnosedFrame {
     lost_ops: u64,
     /// The next view change is to a view above this. After a handover, no member may have entered the diagnosis's view yet.
     entered_view: View,
+    /// The view in which the newest configuration begins, without an election. Null until the members change.
+    first_view: Option<View>,
+    /// By replica, the committed ops that it lacks. Zero for a spare, and while they may still be in flight.
+    lags: Vec<u64>,
     /// The entries in the selected group's packets.
     payloads: Vec<payloads::Payload>,
     /// The entries that its replicas truncated recently.
@@ -201,7 +206,21 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
         .iter()
         .filter(|it| it.view.members(REPLICAS_MAX).contains(it.id));
     let entered = members.map(|it| it.view).max().unwrap_or_default();
+    let (progress, voters) = (
+        sim.record().progress(sim.selected_group()),
+        sim.members_in(sim.selected_group()),
+    );
+    let lags = frame
+        .replicas
+        .iter()
+        .map(|it| match simulator.group(it.id, sim.selected_group()) {
+            _ if !voters.contains(it.id) => 0,
+            Some(state) => progress.lag(state.borrow().replica.complete_through(), sim.now()),
+            None => progress.lag(it.head, sim.now()),
+        });
     DiagnosedFrame {
+        lags: lags.collect(),
+        first_view: progress.first_view,
         outlooks: reach.map_or(Vec::new(), |it| {
             it.outlooks(Some(&diagnosis), diagnosis.may_miscount, &unknown)
         }),

@@ -88,10 +88,9 @@ fn disabling_actions(verb: Verb) -> impl Iterator<Item = Action> {
             Verb::Set(setting, value) => setting == injector && value > 0,
             _ => false,
         })
-        .map(|injector| Action {
-            verb: Verb::Set(injector, 0),
-            group: None,
-        })
+        .map(|injector| Verb::Set(injector, 0))
+        .chain((verb == Verb::Profile(Profile::Chaos)).then_some(Verb::Profile(Profile::None)))
+        .map(Action::of)
 }
 
 /// Converts random packet loss and duplication up to `until` into actions on individual packets.

@@ -9,7 +9,7 @@ use super::suggest;
 use crate::ids::ReplicaId;
 use crate::prng::{Purpose, Rng};
 
-/// A preset of random faults. Only the swarm profiles include crashes.
+/// A preset of random faults. Only `chaos` and the swarm profiles include crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
@@ -31,10 +31,12 @@ pub enum Profile {
     /// Like `swarm-3`, plus process kills, partial writeback and hung disks.
     #[serde(rename = "swarm-4")]
     Swarm4,
+    /// Crashes, network partitions and clogs, mostly one at a time and with time to recover. Made for watching.
+    Chaos,
 }
 
 impl Profile {
-    /// All profiles, mildest first.
+    /// All profiles, oldest first.
     pub const EVERY: &[Self] = &[
         Self::None,
         Self::Light,
@@ -43,6 +45,7 @@ impl Profile {
         Self::Swarm2,
         Self::Swarm3,
         Self::Swarm4,
+        Self::Chaos,
     ];
 
     /// The profiles up to `swarm-3`. The array's length is part of the released API.
@@ -65,6 +68,7 @@ impl Profile {
             Self::Swarm2 => "swarm-2",
             Self::Swarm3 => "swarm-3",
             Self::Swarm4 => "swarm-4",
+            Self::Chaos => "chaos",
         }
     }
 
@@ -77,6 +81,11 @@ impl Profile {
         )
     }
 
+    /// Whether it sets only the network, and leaves the replicas and the workload alone.
+    pub(crate) fn is_network_only(self) -> bool {
+        matches!(self, Self::None | Self::Light | Self::Heavy)
+    }
+
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         Self::all()
             .find(|profile| suggest::is_name(profile.name(), text))
@@ -85,7 +94,7 @@ impl Profile {
                 let expected = suggest::closest_or(
                     text,
                     names,
-                    "none, light, heavy, swarm, swarm-2, swarm-3 or swarm-4",
+                    "none, chaos, light, heavy, swarm, swarm-2, swarm-3 or swarm-4",
                 );
                 Problem::invalid(text, expected)
             })

@@ -134,6 +134,14 @@ impl Run {
             self.faults.profile = profile;
             self.faults.network = profile.network(self.seed);
         }
+        if profile == Profile::Chaos && self.story.actions().is_empty() {
+            // Only a busy client that retries soon shows what a fault costs.
+            for (setting, value) in [(super::Setting::Load, 100_000), (super::Setting::Retry, 50)] {
+                if setting.read(self) == setting.read(&Self::default()) {
+                    setting.write(value, self);
+                }
+            }
+        }
     }
 
     /// Whether the profile draws the cluster size.

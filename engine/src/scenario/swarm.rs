@@ -141,6 +141,10 @@ impl Profile {
     pub fn network(self, seed: u64) -> NetworkOptions {
         match self {
             Self::None => NetworkOptions::none(),
+            Self::Chaos => NetworkOptions {
+                ordered: true,
+                ..NetworkOptions::none()
+            },
             Self::Light => NetworkOptions::light(),
             Self::Heavy => NetworkOptions::heavy(),
             Self::Swarm | Self::Swarm2 | Self::Swarm3 | Self::Swarm4 => draw_network(seed),
@@ -374,7 +378,7 @@ fn target_view_changes(faults: &mut Faults, rng: &SwarmRng) {
 fn draw_disk_faults(rng: &SwarmRng, profile: Profile) -> DiskFaults {
     let since_2 = |parameter, rates: [u32; 3]| match profile {
         Profile::Swarm2 | Profile::Swarm3 | Profile::Swarm4 => rng.one_of(parameter, rates),
-        Profile::None | Profile::Light | Profile::Heavy | Profile::Swarm => 0,
+        Profile::None | Profile::Light | Profile::Heavy | Profile::Swarm | Profile::Chaos => 0,
     };
     DiskFaults {
         tear_per_million: rng.one_of(Parameter::Tear, [0, 200_000, 1_000_000]),

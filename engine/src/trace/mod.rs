@@ -7,6 +7,7 @@ mod event;
 mod export;
 mod milestones;
 pub(crate) mod outage;
+pub(crate) mod reactions;
 mod recorder;
 pub mod schedule;
 mod series;

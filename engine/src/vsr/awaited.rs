@@ -67,6 +67,14 @@ impl Replica {
         })
     }
 
+    /// The last op that it could execute without fetching anything.
+    pub(crate) fn complete_through(&self) -> Op {
+        match self.needs_snapshot() {
+            true => self.commit_min,
+            false => self.log.held_through(),
+        }
+    }
+
     /// Whether it has chosen its view's log as that view's primary.
     pub(crate) fn leads(&self) -> bool {
         let is_in_view = matches!(self.status(), Status::Normal | Status::ViewChange);

@@ -12,7 +12,7 @@ import { paintTable, tableHeight } from "./table.js";
 
 /**
  * @typedef {import("../../state/clip/storyboard.js").Shot} Shot
- * @typedef {{ look: import("../../pure/stage/palette.js").Look, address: string }} ClipStyle address: the site's, for the footer
+ * @typedef {{ look: import("../../pure/stage/palette.js").Look, address: string }} ClipStyle address: the site's, unless it is local
  * @typedef {{ width: number, height: number }} Size in pixels
  * @typedef {(shots: Shot[], style: ClipStyle, isWanted: () => boolean, onProgress: (part: number) => void) =>
  *   Promise<{ file: Blob, extension: string } | null>} Encoder resolves to null if cancelled
@@ -75,7 +75,7 @@ export class Camera {
     const group = frame.group === "meta" ? groupText(frame.group) : frame.groups.length > 2 ? `topic ${groupText(frame.group)}` : "";
     const footer = [`tick ${frame.tick}`, group, state === "holds" ? "" : label].filter(Boolean).join(" · ");
     this.#write(footer, `400 14px ${SANS}`, isBad ? bad : soft, { y: HEIGHT - 11, side: "left", share: 0.5 });
-    this.#write(`VSR Playground · ${address}`, `400 14px ${SANS}`, soft, { y: HEIGHT - 11, side: "right", share: 0.48 });
+    this.#write(`VSR Playground${address && ` · ${address}`}`, `400 14px ${SANS}`, soft, { y: HEIGHT - 11, side: "right", share: 0.48 });
   }
 
   /** @returns {Int32Array} the last shot drawn, with the RGBA bytes of a pixel in each element */

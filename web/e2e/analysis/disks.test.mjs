@@ -19,7 +19,7 @@ test("each verb of a disk has its button, and its button its act", async () => {
   const person = await Person.shared(site);
   await person.open(QUIET);
   await person.replica(1, "backup").click();
-  await person.button("Disk…").click();
+  await person.button("More…").click();
   const { page } = person;
   const verbs = page.getByRole("list", { name: "Disk faults for R1" });
   const press = (/** @type {string} */ name) => person.acts(verbs.getByRole("button", { name, exact: true }));
@@ -71,7 +71,7 @@ test("a replica whose sync failed says why it stops, and is back by itself", asy
   const { page } = person;
   await person.open(QUIET.replace("load=0", "load=0.2"));
   await person.replica(1, "backup").click();
-  await person.button("Disk…").click();
+  await person.button("More…").click();
   assert.match(await person.acts(page.getByRole("button", { name: "Fail next fsync" })), /\.fail-sync\.1$/);
   await person.playUntil(person.replica(1, "exited"));
   await page.getByText(/restarts at tick \d+/).first().waitFor();
@@ -83,7 +83,7 @@ test("an act that finds nothing to do says why at once", async () => {
   const person = await Person.shared(site);
   await person.open(QUIET);
   await person.replica(1, "backup").click();
-  await person.button("Disk…").click();
+  await person.button("More…").click();
   await person.page.getByRole("spinbutton", { name: "Op", exact: true }).fill("90");
   await person.button("Erase op 90").click();
   await person.page.getByRole("status").getByText("Action rejected: R1's disk has no such block for op 90.").waitFor();
@@ -159,12 +159,9 @@ test("swarm draws everything and prints every value", async () => {
   await person.button("Start").click();
   await person.elsewhere(link);
   assert.match((await person.place()).link, /^v=1&seed=7&faults=swarm-4&at=\d+&/, "nothing given stands in the way of what is drawn");
-  await page.getByRole("button", { name: "Show settings" }).click();
-  const shown = await page.locator("vsr-faults").evaluate((panel) => panel.shadowRoot?.querySelectorAll(".drawn dt").length);
-  assert.ok(Number(shown) >= 38, `${shown} values`);
-  for (const name of ["Partition mode", "Torn writes", "Heartbeat timeout", "Client timeout"]) {
-    await page.getByRole("term").filter({ hasText: name }).waitFor();
-  }
+  const changed = page.getByRole("region", { name: "Changed settings" });
+  await changed.getByLabel("Packet loss").waitFor();
+  assert.ok((await changed.locator("label").count()) >= 20);
   await person.close();
 });
 
@@ -173,7 +170,7 @@ test("swarm chosen in a running run is an act", async () => {
   await person.open(QUIET);
   await person.tab("Faults");
   assert.equal(await person.acts(person.page.getByRole("group", { name: "Fault profile" }).getByRole("button", { name: "swarm" })), "205.profile.swarm");
-  await person.page.getByText("Swarm settings for seed 7").waitFor();
+  await person.page.getByText("changes only the network").waitFor();
   await person.close();
 });
 

@@ -108,7 +108,7 @@ test("a clock is set by hand, ahead and behind, and says how far it is off", asy
   const { page } = person;
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
   await person.replica(2, "backup").click();
-  await person.button("Disk…").click();
+  await person.button("More…").click();
   const clock = page.getByRole("region", { name: "Clock" });
   assert.equal(await person.acts(clock.getByRole("button", { name: "Set the clock of R2" })), "205.skew.2.500");
   await clock.getByText("R2: 500 ms ahead").waitFor();

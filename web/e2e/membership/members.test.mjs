@@ -39,12 +39,12 @@ test("the dialog restarts with spares, compares the quorums, and shows the engin
   const person = await Person.shared(site);
   const dialog = person.page.getByRole("dialog", { name: "Change members" });
   const openDialog = async () => {
-    await person.button("More faults").click();
     await person.button(/^Change members…/).click();
   };
   await person.open("v=1&replication-quorum=2&view-change-quorum=2&at=50");
+  await person.button("More faults").click();
   await openDialog();
-  await person.button("Restart with two spares").click();
+  await person.button("Add two spares").click();
   await dialog.getByRole("checkbox", { name: "R4 spare" }).check();
   await dialog.getByRole("row", { name: "Replication quorum 2 of 3 2 of 4" }).waitFor();
   await person.button("Change members").click();
@@ -97,7 +97,7 @@ test("no view, table or panel shows a packed view, and Settings starts a run wit
   }
   await person.view("Cluster");
   await person.tab("Settings");
-  await page.getByRole("form", { name: "New run" }).getByLabel("Members", { exact: true }).fill("234");
+  await page.getByRole("form", { name: "Run settings" }).getByLabel("Members", { exact: true }).fill("234");
   await person.button("Start").click();
   await person.replica(2, "primary, view 0").waitFor();
   await person.replica(0, "spare").waitFor();

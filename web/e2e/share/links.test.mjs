@@ -154,7 +154,7 @@ test("a link opens as people paste, save and drop it, and what was left out is t
 });
 
 /** @param {Person} person @param {string} name */
-const field = (person, name) => person.page.getByRole("form", { name: "New run" }).getByLabel(name, { exact: true });
+const field = (person, name) => person.page.getByRole("form", { name: "Run settings" }).getByLabel(name, { exact: true });
 
 test("what is edited for another run starts nothing before Start, and then one run", async () => {
   const person = await Person.calm(site);
@@ -166,13 +166,14 @@ test("what is edited for another run starts nothing before Start, and then one r
     await field(person, name).press("Tab");
   }
   await field(person, "Fault profile").selectOption("light");
-  await field(person, "Clients log in").check();
+  await person.page.locator("summary", { hasText: "Workload" }).click();
+  await person.page.locator("#shell").selectOption("yes");
   await person.seconds(1);
   assert.equal(await field(person, "Seed").inputValue(), "77", "an edit outlives what goes on meanwhile");
   assert.match((await person.place()).link, /^v=1&seed=5&at=140&/);
   await person.button("Start").click();
   await person.button("Pause").click();
-  assert.match((await person.place()).link, /^v=1&seed=77&replicas=5&clients=3&.*faults=light/);
+  assert.match((await person.place()).link, /^v=1&seed=77&replicas=5&clients=3&.*faults=light.*shell=1/);
   const branches = person.page.getByRole("button", { name: /^seed 5, as opened|^seed 77/ });
   assert.equal(await branches.count(), 2, "the run before, and this one");
   await person.page.goBack();
@@ -199,7 +200,6 @@ test("a bad number in the run panel is refused in words, and the run goes on as 
     ["Seed", "seven", /seed: seven/],
     ["Replicas, 1 to 9", "10", /replicas: 10; expected .*1 to 9/],
     ["Clients, 1 to 8", "0", /clients: 0; expected .*1 to 8/],
-    ["Crash rate, per replica and tick", "1.5", /crash: 1\.5; expected a probability/],
   ])) {
     await field(person, name).fill(value);
     await field(person, name).press("Enter");

@@ -23,7 +23,7 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await person.button("Stories").click();
     const shelf = page.getByRole("dialog", { name: "Stories" });
     await shelf.getByRole("heading", { name: "Start here" }).waitFor();
-    assert.ok((await shelf.getByRole("listitem").count()) >= 50);
+    assert.equal(await shelf.getByRole("listitem").count(), 9);
     await person.picture(`shelf-${form}`);
     // The search box has the focus, so the keyboard alone can find and open a story.
     await page.keyboard.type("unclean leader election");
@@ -44,17 +44,16 @@ test("sections, tags and sources can be browsed by touch", async () => {
   await person.button("Stories").tap();
   const library = person.page.getByRole("dialog", { name: "Stories" });
   await library.getByRole("button", { name: "Real bugs" }).tap();
-  assert.deepEqual((await library.getByRole("heading", { level: 3 }).allInnerTexts()).slice(0, 3), ["Start here", "Challenges", "Real bugs"]);
-  const heading = await library.getByRole("heading", { name: "Real bugs" }).boundingBox();
-  assert.ok(heading && heading.y > 0 && heading.y < 200, "the section is scrolled into view");
+  assert.deepEqual(await library.getByRole("heading", { level: 3 }).allInnerTexts(), ["Real bugs"]);
+  await library.getByRole("button", { name: "Storage faults", exact: true }).tap();
   await library.getByRole("button", { name: "Search for torn write" }).first().tap();
   await library.getByText("best match first").waitFor();
   const best = library.getByRole("listitem").first();
   assert.match(await best.innerText(), /Torn write or corruption/);
   assert.match((await best.getByRole("link").getAttribute("href")) ?? "", /^https:\/\/www\.usenix\.org\//);
   await person.picture("shelf-search");
-  await library.getByRole("button", { name: "Show all stories" }).tap();
-  await library.getByRole("heading", { name: "Start here" }).waitFor();
+  await library.getByRole("button", { name: "Clear the search" }).tap();
+  await library.getByRole("heading", { name: "Storage faults" }).waitFor();
   await person.close();
 });
 

@@ -1,6 +1,6 @@
 /**
  * Which group the page shows: metadata, or one of the partitions, as tabs. Hidden where there is one group alone, during a story that
- * has no `Group:` line, and outside Explore while the default group is shown.
+ * has no `Group:` line, and outside Explore while the only topic partition is shown.
  * Selecting a group does not affect the run: every group keeps running.
  */
 
@@ -62,7 +62,7 @@ export class Groups extends Panel {
     // Who is shown the first things about a log has no need of a second one.
     const isAboutGroups = branchOf(this.state)?.telling?.playback.some(({ setting }) => setting.kind === "group");
     const { caption, isExploring, group } = this.state;
-    const isWanted = caption ? isAboutGroups : isExploring || group !== null || shown !== "g0";
+    const isWanted = caption ? isAboutGroups : isExploring || groups.length > 2 || group !== null || shown !== "g0";
     if (groups.length < 2 || !isWanted) return nothing;
     return html`<nav aria-label="Groups">
       <vsr-strip role="tablist" aria-label="Shown group" @keydown=${this.#keyed}>

@@ -3,7 +3,7 @@
 import { css, html, nothing, svg } from "lit";
 import { Panel, shared } from "../panel.js";
 import "./run-controls.js";
-import { short, upright } from "./sizes.js";
+import { short } from "./sizes.js";
 import "./verdict.js";
 
 /** @typedef {import("../../state/store.js").Theme} Theme */
@@ -62,13 +62,22 @@ export class Header extends Panel {
       svg {
         width: 16px;
       }
-      @media (width < 1260px), ${short} {
+      @media (width < 1260px) {
+        hgroup p {
+          font-size: min(11px, 2.6vw);
+          line-height: 1;
+        }
+        hgroup span {
+          display: none;
+        }
+      }
+      @media ${short} {
         hgroup p {
           display: none;
         }
       }
       @media (width < 1500px) {
-        .exploring hgroup p {
+        .exploring hgroup span {
           display: none;
         }
       }
@@ -95,11 +104,6 @@ export class Header extends Panel {
         button {
           padding-inline: 9px;
           font-size: 14px;
-        }
-      }
-      @media ${upright}, ${short} {
-        .settings {
-          display: none;
         }
       }
       @media (width < 520px), (760px <= width < 900px) and (height >= 520px) {
@@ -159,21 +163,20 @@ export class Header extends Panel {
   ];
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ theme, isDrawerOpen, isExploring }) {
-    return [theme, isDrawerOpen, isExploring];
+  watched({ theme, isExploring }) {
+    return [theme, isExploring];
   }
 
   /** @override */
   render() {
-    const { isDrawerOpen, isExploring } = this.state;
+    const { isExploring } = this.state;
     const { store } = this.app;
     return html`<header class=${isExploring ? "exploring" : ""}>
       <hgroup>
         <h1>VSR Playground</h1>
-        <p>Deterministic simulation of Viewstamped Replication</p>
+        <p><span>Deterministic simulation of </span>Viewstamped Replication</p>
       </hgroup>
       <vsr-run-controls .app=${this.app}></vsr-run-controls>
-      <button class="quiet settings" ?hidden=${!isExploring} aria-expanded=${isDrawerOpen} @click=${() => (isDrawerOpen ? store.closeDrawer() : store.showTab("run"))}>Settings</button>
       <div class="tools">
         <vsr-verdict .app=${this.app}></vsr-verdict>
         ${isExploring ? this.#secondary() : nothing}

@@ -1,7 +1,7 @@
 /** The page grid in each of its layouts. */
 
 import { css } from "lit";
-import { logsHeight, logsMinHeight, short, upright } from "./sizes.js";
+import { logsHeight, logsMinHeight, short, upright, wide } from "./sizes.js";
 
 export const pageStyles = css`
   :host {
@@ -86,6 +86,15 @@ export const pageStyles = css`
     display: grid;
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     min-height: max(200px, 30dvh);
+  }
+  @media ${wide} {
+    main:not(.editing) .scene {
+      min-height: clamp(200px, 100dvh - 468px, 320px);
+    }
+  }
+  .report {
+    flex: 1 0 auto;
+    background: var(--paper);
   }
   .document {
     overflow: auto;
@@ -271,6 +280,13 @@ export const pageStyles = css`
     }
     .scene {
       min-height: max(230px, 30dvh);
+    }
+    /* The report below it grows, and must not resize it. */
+    .free .scene {
+      flex: 0 0 max(230px, 100% - 280px);
+    }
+    .exploring .free .scene {
+      flex-basis: 0;
     }
     vsr-card {
       border-top: 1px solid var(--rule);

@@ -23,7 +23,7 @@ import "./groups.js";
 import "./header.js";
 import "./overlays.js";
 import { pageStyles } from "./page-styles.js";
-import { probability } from "./secondary.js";
+import { freePlay, probability } from "./secondary.js";
 import "./side.js";
 import { short, wide } from "./sizes.js";
 import { tabList, tabStyles } from "./tab-list.js";
@@ -142,6 +142,12 @@ export class Page extends Panel {
     return html`<div class="reaction"><vsr-active-faults .app=${this.app}></vsr-active-faults><vsr-narration .app=${this.app}></vsr-narration></div>`;
   }
 
+  /** Free play's panels, for a screen without a side column. */
+  #report() {
+    const showCluster = () => this.renderRoot.querySelector(".work")?.scrollTo(0, 0);
+    return freePlay(html`<vsr-impact .app=${this.app} @replay=${showCluster}><vsr-cluster-controls .app=${this.app}></vsr-cluster-controls></vsr-impact>`);
+  }
+
   #switcher() {
     const { store } = this.app;
     const { scene, isDrawerOpen } = this.state;
@@ -194,10 +200,11 @@ export class Page extends Panel {
     const story = branchOf(this.state)?.telling;
     // Without the row of tabs, the context goes into the toolbar.
     const context = isWide && !this.state.isExploring ? this.#context(true) : nothing;
-    return html`<div class="work">
+    const isFreeScreen = hasTools && !isWide && !caption && !editor;
+    return html`<div class="work ${isFreeScreen ? "free" : ""}">
       <div class="screen ${isChallenge ? "challenge" : ""} ${tableCues(story?.cues).length > 0 ? "tables" : ""}">
         ${this.#isCompact && !this.#short.matches ? this.#card() : nothing}
-        ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${context}${isSendOnTop ? send : nothing}</div>` : context}
+        ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isSendOnTop ? send : nothing}${context}</div>` : context}
         ${isStoryScreen ? html`<vsr-groups .app=${app}></vsr-groups>` : nothing}
         <section class="scene ${this.#isCompact && this.#short.matches ? "crowded" : ""}" aria-label=${view.label}>
           ${isPair ? pair(html`<vsr-pair .app=${app}></vsr-pair>`) : view.render(app, hasTable)} ${this.#hasDock ? historyDock(app) : nothing}
@@ -211,6 +218,7 @@ export class Page extends Panel {
       ${this.#isCompact ? data : nothing}
       ${areLogsBelow ? logs : nothing}
       ${isWide ? nothing : this.#context(!isStoryScreen)}
+      ${isFreeScreen ? html`<div class="report">${this.#report()}</div>` : nothing}
       ${hasTools && !isWide && !editor && hasUsedEditor() ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
     </div>`;
   }

@@ -1,16 +1,11 @@
-/** Seed, fault profile and cluster size, editable in the header, and a summary of the other settings. Each change starts a new run. */
+/** The seed and fault profile in the header, where a change starts a new run, and the buttons for free play and the other settings. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
-import { otherSettings, profilesWith, profileText, randomSeed } from "../../pure/new-run.js";
+import { otherSettings, PROFILES, profileKey, randomSeed } from "../../pure/new-run.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { short } from "./sizes.js";
-
-const REPLICAS_MAX = 9;
-const CLIENTS_MAX = 8;
-/** Settings that take more characters than this are counted instead of named. */
-const NAMED_MAX = 32;
 
 export class RunControls extends Panel {
   /** @override */
@@ -41,43 +36,10 @@ export class RunControls extends Panel {
       select[name="faults"] {
         width: 9.5em;
       }
-      .others {
+      form > button {
         flex: none;
-        width: min-content;
         min-height: 30px;
-        padding: 0 4px;
-        font-size: 12px;
-        line-height: 13px;
-        white-space: normal;
-      }
-      .named {
-        display: none;
-      }
-      @media (width >= 1260px) {
-        form:not(.exploring) {
-          .others {
-            width: auto;
-            font-size: 13px;
-          }
-          .named {
-            display: inline;
-          }
-          .counted {
-            display: none;
-          }
-        }
-      }
-      @media (width < 480px) {
-        form.exploring {
-          flex-wrap: wrap;
-          select {
-            font-size: min(12px, 3.1vw);
-          }
-          .others {
-            width: auto;
-            min-height: 24px;
-          }
-        }
+        padding: 0 8px;
       }
       .seed {
         display: flex;
@@ -112,8 +74,13 @@ export class RunControls extends Panel {
           gap: 4px;
           font-size: 13px;
         }
-        .others {
-          padding: 0;
+        form > button {
+          padding: 0 5px;
+        }
+        small {
+          display: block;
+          margin-top: -4px;
+          line-height: 1;
         }
         .seed {
           padding-left: 6px;
@@ -123,6 +90,7 @@ export class RunControls extends Panel {
         }
         select {
           flex: auto;
+          min-width: 0;
           padding: 0 2px;
           font-size: min(1em, 3.4vw);
         }
@@ -133,42 +101,48 @@ export class RunControls extends Panel {
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     const { frame, isExploring } = state;
-    return [isExploring, branchOf(state)?.cluster, frame?.seed, frame?.faults.profile, frame?.replica_count, frame?.client_count];
+    return [isExploring, branchOf(state)?.cluster, frame?.seed, frame?.faults.profile, state.caption === null, state.isDrawerOpen, state.tab];
   }
 
   /** @override */
   render() {
-    const { frame, isExploring } = this.state;
+    const { frame, isExploring, caption } = this.state;
     if (!frame) return nothing;
-    const profile = String(frame.faults.profile);
-    const counts = (/** @type {number} */ max) => Array.from({ length: max }, (_, index) => String(index + 1));
-    const others = otherSettings(branchOf(this.state)?.cluster ?? "");
-    const explained = (/** @type {string} */ name) =>
-      html`<optgroup label=${profileText(name)}>${option(name, profile, name === "none" ? "no random faults" : `faults: ${name}`)}</optgroup>`;
-    const sizes = (/** @type {number} */ max, /** @type {number} */ current, /** @type {string} */ noun) =>
-      counts(max).map((count) => option(count, String(current), `${count} ${noun}${count === "1" ? "" : "s"}`));
-    return html`<form class=${isExploring ? "exploring" : ""} aria-label="Current run" title="Changing a value starts a new run" @submit=${(/** @type {Event} */ event) => event.preventDefault()}>
+    const profiles = Object.entries(PROFILES).map(
+      ([name, text]) => html`<optgroup label=${text}>
+        <option value=${name} .selected=${live(name === profileKey(frame.faults.profile))}>${name === "none" ? "no random faults" : `faults: ${name}`}</option>
+      </optgroup>`,
+    );
+    return html`<form aria-label="Current run" title="Changing a value starts a new run" @submit=${(/** @type {Event} */ event) => event.preventDefault()}>
       <span class="seed">
         <label for="seed" class="soft">seed</label>
         <input id="seed" name="seed" class="num" type="text" inputmode="numeric" autocomplete="off" .value=${live(String(frame.seed))} @change=${this.#changed} />
-        <button type="button" class="quiet" ?hidden=${!isExploring} aria-label="New run with a random seed" title="New run with a random seed" @click=${() => this.#start("seed", randomSeed())}>
+        <button type="button" class="quiet" ?hidden=${caption !== null} aria-label="New run with a random seed" title="New run with a random seed" @click=${() => this.#start("seed", randomSeed())}>
           <svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1 4h2c5 0 4 8 9 8h3M1 12h2c5 0 4-8 9-8h3M13 2l2 2-2 2M13 10l2 2-2 2" /></svg>
         </button>
       </span>
-      ${this.#select("faults", "Random faults", profilesWith(profile).map(explained))}
-      ${isExploring ? this.#select("replicas", "Number of replicas", sizes(REPLICAS_MAX, frame.replica_count, "replica")) : nothing}
-      ${isExploring ? this.#select("clients", "Number of clients", sizes(CLIENTS_MAX, frame.client_count, "client")) : nothing}
-      ${others ? html`<button type="button" class="quiet others" title=${others.detail} @click=${() => this.app.store.showTab("run")}><span class="counted">${others.label}</span><span class="named">${others.detail.length > NAMED_MAX ? others.label : others.detail}</span></button>` : nothing}
+      <select name="faults" aria-label="Random faults" @change=${this.#changed}>${profiles}</select>
+      ${caption ? html`<button type="button" title="Leave the story, and break a new cluster" @click=${this.#playFreely}>Free play</button>` : nothing}
+      ${caption && !isExploring ? nothing : this.#settings()}
     </form>`;
   }
 
-  /**
-   * @param {string} key its URL key
-   * @param {string} label
-   * @param {unknown[]} options
-   */
-  #select(key, label, options) {
-    return html`<select name=${key} aria-label=${label} @change=${this.#changed}>${options}</select>`;
+  #settings() {
+    const { store } = this.app;
+    const isOpen = this.state.isDrawerOpen && this.state.tab === "run";
+    const others = otherSettings(branchOf(this.state)?.cluster ?? "");
+    // A story's settings are not in its link, and so cannot be counted.
+    const count = others.some((it) => it.startsWith("story=")) ? 0 : others.length;
+    return html`<button type="button" class="quiet" title=${others.join(", ")} aria-expanded=${isOpen} @click=${() => (isOpen ? store.closeDrawer() : store.showTab("run"))}>
+      Settings ${count === 0 ? nothing : html`<small>${count} changed</small>`}
+    </button>`;
+  }
+
+  /** The button disappears, so the one in its place takes the focus. */
+  async #playFreely() {
+    await this.app.audience.playFreely();
+    await this.updateComplete;
+    /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("form > button"))?.focus();
   }
 
   /** @param {Event} event */
@@ -184,19 +158,10 @@ export class RunControls extends Panel {
   async #start(key, value) {
     const { opener, store } = this.app;
     await opener.start({ [key]: value }, { isPaused: this.state.isCalm, leavesStory: key === "seed" || key === "faults" });
-    const { runError } = this.state;
-    if (runError !== null) {
-      store.notify(runError, "warn");
-      store.dismissRunError();
-    }
+    store.notifyRunError();
     // Re-render, so that a rejected value reverts to the current one.
     this.requestUpdate();
   }
-}
-
-/** @param {string} value @param {string} current @param {string} text */
-function option(value, current, text) {
-  return html`<option value=${value} .selected=${live(value === current)}>${text}</option>`;
 }
 
 customElements.define("vsr-run-controls", RunControls);

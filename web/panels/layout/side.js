@@ -1,13 +1,13 @@
 /**
- * The side column. By default it shows the story card, the selection and the events; a panel opened on request takes its full
- * height. On small screens only that panel is shown, as a sheet.
+ * The side column. By default it shows the story card or free play's panels, and the selection; a panel opened on request takes its
+ * full height. On small screens only that panel is shown, as a sheet.
  */
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { Panel, shared } from "../panel.js";
 import "../story/card.js";
-import { historyPanel } from "./secondary.js";
+import { freePlay, historyPanel } from "./secondary.js";
 import { tabList, tabStyles } from "./tab-list.js";
 import { PANELS } from "./views.js";
 
@@ -52,6 +52,15 @@ export class Side extends Panel {
         overflow: auto;
         overscroll-behavior: contain;
         outline-offset: -2px;
+      }
+      vsr-cluster-controls {
+        flex: none;
+        padding: 10px 16px;
+        border-bottom: 1px solid var(--rule);
+      }
+      vsr-impact {
+        flex: 1 1 0;
+        border-bottom: 1px solid var(--rule);
       }
       vsr-events {
         height: 100%;
@@ -134,13 +143,15 @@ export class Side extends Panel {
       ${PANELS.inspector.render(app)}
     </section>`;
     const history = this.state.follow === null ? nothing : historyPanel(html`<vsr-history .app=${app}></vsr-history>`);
-    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : nothing} ${selection.kind === "none" ? nothing : details} ${history} ${this.#events()}`;
+    const isAlone = selection.kind === "none" && history === nothing;
+    const controls = isAlone ? freePlay(html`<vsr-cluster-controls .app=${app}></vsr-cluster-controls>`) : nothing;
+    const report = caption || this.state.areEventsOpen || history !== nothing ? nothing : freePlay(html`<vsr-impact .app=${app}></vsr-impact>`);
+    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : controls} ${selection.kind === "none" ? nothing : details} ${history} ${report} ${this.#events()}`;
   }
 
   /** The button is the same element open and closed, so that it keeps the focus. */
   #events() {
-    const { caption, areEventsOpen } = this.state;
-    const isOpen = areEventsOpen ?? caption === null;
+    const isOpen = this.state.areEventsOpen;
     return html`<div class="events ${isOpen ? "open" : ""}">
       <button class="quiet small" @click=${() => this.app.store.setEventsOpen(!isOpen)}>${isOpen ? "Hide events" : "Show events"}</button>
       ${isOpen ? PANELS.events.render(this.app) : nothing}

@@ -108,7 +108,7 @@ export class Term extends LitElement {
 }
 
 /** Words explained in running text; each once, where it stands first. */
-const IN_TEXT = /\b(views?|primary|quorum|logs?|heartbeats?|commits?|committed|nacks?|superblock|page cache|fsync|power cut|kill -9)\b/;
+const IN_TEXT = /\b(views?|primary|quorum|logs?(?! in\b)|heartbeats?|commits?|committed|nacks?|superblock|page cache|fsync|power cut|kill -9)\b/;
 
 /** @type {Record<string, string>} */
 const WORD_OF = { views: "view", logs: "log", heartbeats: "heartbeat", commits: "commit", committed: "commit", nacks: "nack" };

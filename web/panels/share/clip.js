@@ -7,6 +7,7 @@ import { copyText } from "../../browser/clipboard.js";
 import { loadFonts } from "../../browser/fonts.js";
 import { save } from "../../browser/picture-files.js";
 import { publicUrl } from "../../browser/public-address.js";
+import { isLocal } from "../../pure/share/address.js";
 import { pageUrl } from "../../browser/view-query.js";
 import { mergeLink } from "../../pure/link.js";
 import { onDemand } from "../../pure/on-demand.js";
@@ -281,8 +282,8 @@ export class ClipExport extends Panel {
   }
 
   get #style() {
-    const { host, pathname } = new URL(".", publicUrl(this.siteUrl));
-    return { look: this.#look, address: host + pathname.replace(/\/$/, "") };
+    const { host, pathname, href } = new URL(".", publicUrl(this.siteUrl));
+    return { look: this.#look, address: isLocal(href) ? "" : host + pathname.replace(/\/$/, "") };
   }
 
   /** @param {Clip} clip @param {string} extension */

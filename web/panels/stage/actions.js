@@ -8,9 +8,10 @@ import { nodeLabel, nodeNames } from "../../pure/stage/sides.js";
 import { staysClogged, wireOf } from "../../pure/wires.js";
 import { isAboutOp, packetText } from "../../pure/message-kinds.js";
 import { clogTicksFor } from "../../pure/speed.js";
+import { addSpares, MACHINES_MAX } from "../../state/resize.js";
 import { DELAY_TICKS } from "../../state/tools.js";
 import { hasPower } from "../../pure/replica-state.js";
-import { memberActions } from "../../pure/stage/membership.js";
+import { memberActions, membersAct, targetMembers } from "../../pure/stage/membership.js";
 import { wide } from "../layout/sizes.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel, icon } from "./controls.js";
@@ -123,21 +124,33 @@ export class Actions extends FaultPanel {
       ({ label, name, act }) => html`<button aria-label=${name} @click=${(/** @type {MouseEvent} */ event) => this.#act(event, act)}>${label}</button>`,
     );
     const canStepDown = only?.up && only.primary && only.status === "normal" && frame.membership.members.length > 1;
+    // The page has these in its list of faults, which acts on one replica.
+    const isListed = this.offered === null && only !== undefined;
+    const rare = (/** @type {unknown} */ button) => (isListed ? nothing : button);
     const buttons = [
-      ...(up.length > 0 ? [forAll("crash", "Crash", powered), forAll("kill", "Kill", up)] : [forAll("restart", "Restart", chosen), forAll("crash", "Cut power to", powered, "crash.#")]),
-      active.length > 0 ? forAll("pause", "Pause", active) : forAll("pause", "Resume", up),
-      rest.length > 0 ? isolate : nothing,
-      ...(rest.length > 0 ? oneWay : []),
-      hung.length > 0 ? forAll("hang", "Release disk of", hung, "hang.#.off") : forAll("hang", "Hang disk of", chosen, "hang.#"),
-      forAll("partial-writeback", "Partial writeback on", powered.filter(({ disk }) => !disk.partial_writeback), "partial-writeback.#"),
+      ...(up.length > 0 ? [forAll("crash", "Crash", powered), rare(forAll("kill", "Kill", up))] : [forAll("restart", "Restart", chosen), forAll("crash", "Cut power to", powered, "crash.#")]),
+      active.length > 0 ? rare(forAll("pause", "Pause", active)) : forAll("pause", "Resume", up),
+      ...(rest.length > 0 ? [isolate, ...oneWay.map(rare)] : []),
+      hung.length > 0 ? forAll("hang", "Release disk of", hung, "hang.#.off") : rare(forAll("hang", "Hang disk of", chosen, "hang.#")),
+      rare(forAll("partial-writeback", "Partial writeback on", powered.filter(({ disk }) => !disk.partial_writeback), "partial-writeback.#")),
+      isListed && !only.up ? this.#replacement(only.id, frame) : nothing,
       ...this.regionActions.filter(({ region }) => ids.every((id) => region.replicas.includes(id))).map(({ label, hint, act }) => html`<button title=${hint} @click=${(/** @type {MouseEvent} */ event) => this.#act(event, act)}>${label}</button>`),
       canStepDown ? this.#button("step-down", "Step down", `Step down ${title}`, `step-down.${only.id}`) : nothing,
       ...changes,
-      ids.length === 1 ? this.#opens("faults", "Disk…") : nothing,
+      ids.length === 1 ? this.#opens("faults", "More…") : nothing,
       this.#opens("inspector", "Details…"),
     ];
     const note = up.length > 0 ? "Crash cuts the power. Kill keeps the page cache." : "A power cut would lose the page cache.";
-    return { title, buttons, note: powered.length > 0 && this.allows("kill") && this.allows("crash") ? note : "" };
+    return { title, buttons, note: !isListed && powered.length > 0 && this.allows("kill") && this.allows("crash") ? note : "" };
+  }
+
+  /** Replaces a member with a new machine, unless a spare is running. @param {number} id @param {Frame} frame */
+  #replacement(id, frame) {
+    const [members, added] = [targetMembers(frame), frame.replica_count];
+    if (added === MACHINES_MAX || !members.includes(id) || frame.replicas.some((other) => other.up && !members.includes(other.id))) return nothing;
+    const { app } = this;
+    const replace = async () => (await addSpares(app, 1)) && app.hand.act(membersAct([...members.filter((other) => other !== id), added]));
+    return html`<button title="Replays the run with one more machine, and changes the members" @click=${replace}>Replace with R${added}</button>`;
   }
 
   /** @param {string} a @param {string} b @param {Frame} frame @returns {Card} */
@@ -201,13 +214,13 @@ export class Actions extends FaultPanel {
   }
 
   /**
-   * On a small screen the card would cover the cluster's reaction, so it closes. It stays for the keyboard, whose focus it holds.
+   * During playback or on a small screen, the card would cover the cluster's reaction, so it closes. It stays for the keyboard, whose focus it holds.
    * @param {MouseEvent} event
    * @param {string[]} acts
    */
-  #act(event, ...acts) {
-    void this.app.hand.act(...acts);
-    if (event.detail > 0 && !matchMedia(wide.cssText).matches) this.app.store.selectReplicas([]);
+  async #act(event, ...acts) {
+    await this.app.hand.act(...acts);
+    if (event.detail > 0 && (this.state.isPlaying || !matchMedia(wide.cssText).matches)) this.app.store.selectReplicas([]);
   }
 }
 

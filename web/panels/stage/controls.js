@@ -60,7 +60,6 @@ const ICONS = {
   partition: "M8 1.5v13M4.5 5.5 2 8l2.5 2.5M11.5 5.5 14 8l-2.5 2.5",
   clog: "M4 2h8M4 14h8M5 2c0 6 6 6 6 12M11 2c0 6-6 6-6 12",
   heal: "M6 2h4v4h4v4h-4v4H6v-4H2V6h4z",
-  more: "M4 6l4 4 4-4",
   close: "M4 4l8 8M12 4l-8 8",
 };
 
@@ -89,8 +88,7 @@ export const controlStyles = css`
     justify-content: center;
     touch-action: manipulation;
   }
-  button[aria-pressed="true"],
-  button.armed {
+  button[aria-pressed="true"] {
     background: var(--fault);
     border-color: var(--on-fault);
     color: var(--on-fault);

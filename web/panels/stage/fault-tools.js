@@ -3,19 +3,17 @@
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { figure, shared } from "../panel.js";
-import { controlStyles, FaultPanel, icon, placePopover, popoverStyles } from "./controls.js";
+import { controlStyles, FaultPanel, icon } from "./controls.js";
 
 const TOOLBAR = ["crash", "restart", "partition", "clog", "heal", "send", "read"];
 /** Hints for the tools that are only in a replica's menu. @type {Record<string, string>} */
 const MENU_HINTS = { members: "Select a replica to add, remove or replace it.", "step-down": "Select the primary to make it step down." };
-const MENU_WIDTH = 280;
 
 export class FaultTools extends FaultPanel {
   /** @override */
   static styles = [
     shared,
     controlStyles,
-    popoverStyles,
     css`
       .bar {
         display: flex;
@@ -34,15 +32,6 @@ export class FaultTools extends FaultPanel {
         background: var(--ink);
         border-color: var(--ink);
         color: var(--on);
-      }
-      [popover] button {
-        display: block;
-        width: 100%;
-        border: 0;
-        text-align: left;
-      }
-      [popover] button:hover {
-        background: var(--press);
       }
       small {
         display: block;
@@ -93,15 +82,15 @@ export class FaultTools extends FaultPanel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ tool, frame, caption }) {
-    return [tool?.name, frame, caption];
+  watched({ tool, frame, caption, isDrawerOpen, tab }) {
+    return [tool?.name, frame, caption, isDrawerOpen, tab];
   }
 
   /** @override */
   render() {
     const { tools } = this.app;
     const isNeeded = tools.faults.some(({ control }) => control !== "heal");
-    return html`<div class="bar ${this.offered?.some((name) => !TOOLBAR.includes(name)) || (!isEmbed && this.offered) ? "wraps" : ""}" role="group" aria-label="Fault tools" @keydown=${this.keepEscape}>
+    return html`<div class="bar ${this.offered?.some((name) => !TOOLBAR.includes(name)) || (!isEmbed && this.offered) ? "wraps" : ""}" role="group" aria-label="Fault tools">
       ${this.#tool("crash", "Crash", "Cut a replica’s power: unsynced writes are lost")}
       ${this.allows("more") ? nothing : this.#tool("restart", "Restart", "Restart a replica that is down")}
       ${this.#tool("partition", "Partition", "Split the network")}
@@ -143,28 +132,10 @@ export class FaultTools extends FaultPanel {
   }
 
   #more() {
-    const { tools, store } = this.app;
-    const menu = () => /** @type {HTMLElement} */ (this.renderRoot.querySelector("#menu"));
-    const listed = this.state.frame?.tools.filter(({ is_in_menu }) => is_in_menu) ?? [];
-    const item = (/** @type {string} */ label, /** @type {string} */ hint, /** @type {() => void} */ choose) =>
-      html`<button
-        @click=${() => {
-          menu().hidePopover();
-          choose();
-        }}
-      >${label} <small>${hint}</small></button>`;
-    return html`<button
-        class=${listed.some(({ name }) => name === this.state.tool?.name) ? "armed" : ""}
-        popovertarget="menu"
-        aria-label="More faults"
-        @click=${(/** @type {Event} */ event) => placePopover(menu(), /** @type {Element} */ (event.currentTarget), MENU_WIDTH)}
-      >More${icon("more")}</button>
-      <div id="menu" popover>
-        ${this.regionActions.map(({ label, hint, act }) => item(label, hint, () => this.app.hand.act(act)))}
-        ${listed.map(({ name, label, hint }) => item(label, hint, () => tools.toggle(name)))}
-        ${isEmbed ? nothing : item("Change members…", "Add, remove or replace replicas", () => store.showDialog("members"))}
-        ${isEmbed ? nothing : item("All faults…", "Random faults, corruption, clock skew", () => store.showTab("faults"))}
-      </div>`;
+    const { store } = this.app;
+    const { isDrawerOpen, tab } = this.state;
+    const isOpen = isDrawerOpen && tab === "faults";
+    return html`<button aria-label="More faults" aria-expanded=${isOpen} @click=${() => (isOpen ? store.closeDrawer() : store.showTab("faults"))}>More…</button>`;
   }
 }
 

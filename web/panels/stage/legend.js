@@ -27,6 +27,7 @@ function entries(colours) {
   return [
     ["Primary; the colour is its view", replica({ role: "primary" })],
     ["Backup; the ring is its timeout", replica({ wait: 0.7 })],
+    ["Under load, “op 9” is its commit point", replica({})],
     ["Stale primary of an old view", replica({ role: "stale primary" })],
     ["Abdicated: waits to be replaced", replica({ role: "abdicated" })],
     ["In a view change", replica({ role: "view change", view: 1 })],
@@ -43,6 +44,7 @@ function entries(colours) {
     ["Ops in memory only", entry("memory")],
     ["Ops on disk", entry("known")],
     ["Committed ops", entry("done")],
+    ["Committed, and now in a snapshot", entry("snapshot")],
     ["Missing ops, or only headers", entry("")],
     ["Truncated ops", entry("truncated")],
     ["Damaged ops", entry("done", true)],

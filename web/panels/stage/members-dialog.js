@@ -5,13 +5,13 @@ import { live } from "lit/directives/live.js";
 import { isDownRole, roleInTruth } from "../../pure/replica-state.js";
 import { membersAct, targetMembers } from "../../pure/stage/membership.js";
 import { regionOf } from "../../pure/stage/regions.js";
+import { addSpares, MACHINES_MAX } from "../../state/resize.js";
 import { branchOf, challengeOf } from "../../state/store.js";
 import { shared } from "../panel.js";
 import { Dialog } from "../share/dialogs.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 
-const MACHINES_MAX = 9;
 const SPARES = 2;
 
 /** @param {number[]} ids */
@@ -85,9 +85,9 @@ export class MembersDialog extends Dialog {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    const { frame, dialog, runError } = state;
+    const { frame, dialog } = state;
     if (dialog !== "members" || !frame) return [false];
-    return [true, branchOf(state)?.run, runError, JSON.stringify([frame.membership, frame.replicas.map((replica) => roleInTruth(replica, frame))])];
+    return [true, branchOf(state)?.run, JSON.stringify([frame.membership, frame.replicas.map((replica) => roleInTruth(replica, frame))])];
   }
 
   /** @override */
@@ -128,21 +128,19 @@ export class MembersDialog extends Dialog {
       </form>`;
   }
 
-  /** The number of machines is fixed when a run starts. @param {Frame} frame */
-  #offerSpares({ replica_count: count, membership }) {
+  /** @param {Frame} frame */
+  #offerSpares({ replica_count: count }) {
     const spares = Math.min(SPARES, MACHINES_MAX - count);
     if (spares === 0 || challengeOf(this.state)) return nothing;
-    const restart = async () => {
+    const add = async () => {
       this.#chosen = null;
-      const changes = { replicas: count + spares, members: membership.members.join(""), story: null, do: null };
-      await this.app.opener.start(changes, { isPaused: !this.state.isPlaying });
+      if (!(await addSpares(this.app, spares))) this.close();
       await this.updateComplete;
       this.renderRoot.querySelector("input")?.focus();
     };
     return html`<div class="offer">
-      <p>This run has no spares, so you can only remove members. Spares have to be there from the start.</p>
-      <button @click=${restart}>Restart with ${spares === 1 ? "a spare" : "two spares"}</button>
-      ${this.state.runError ? html`<p role="alert">${this.state.runError}</p>` : nothing}
+      <p>This run has no spares. Adding some replays it up to now, with the same actions.</p>
+      <button @click=${add}>Add ${spares === 1 ? "a spare" : "two spares"}</button>
     </div>`;
   }
 }

@@ -3,6 +3,7 @@
  * and their places come from `pure/stage/draw-packets.js`, as in exported images.
  */
 
+import { wake } from "../../browser/animation.js";
 import { compileSvg } from "../../browser/clip/paint.js";
 import { isShown } from "../../pure/groups.js";
 import { isAboutOp } from "../../pure/message-kinds.js";
@@ -35,7 +36,7 @@ import { tag } from "../../pure/stage/svg.js";
  * @property {number | null} lit the op that is pointed at
  */
 
-const BURST_MS = 900;
+export const BURST_MS = 900;
 /** Up to this pace, packets have names. */
 const LABEL_PACE = 12;
 /** Above this pace, a packet crosses its link in a frame or two, and its entry would only flash. */
@@ -82,6 +83,7 @@ export class PacketPainter {
     this.#canvas.height = Math.round(height * ratio);
     this.#context?.setTransform(ratio, 0, 0, ratio, 0, 0);
     this.#painted = null;
+    wake();
   }
 
   /** @param {Point} point @param {number} reach from a mark's centre @returns {Packet | null} */

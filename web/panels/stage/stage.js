@@ -4,6 +4,7 @@
  */
 
 import { html, nothing, svg } from "lit";
+import { onFrame, wake } from "../../browser/animation.js";
 import { followedOp } from "../../pure/analysis/history.js";
 import { primaryOf } from "../../pure/faults.js";
 import { curveOf, isFree, placeOf, pointOn, takenBoxes } from "../../pure/stage/geometry.js";
@@ -20,11 +21,10 @@ import { clusterOf, stillOf } from "../../pure/share/still.js";
 import { isPacked } from "../../pure/views.js";
 import { isStoryOnly, tableChoice } from "../../state/store.js";
 import { shared } from "../panel.js";
-import "./actions.js";
 import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./controls.js";
 import { Gestures } from "./gestures.js";
 import { lazy } from "../lazy.js";
-import { PacketPainter } from "./packets.js";
+import { BURST_MS, PacketPainter } from "./packets.js";
 import { shownMentions } from "./pointing.js";
 import { quorumPicture, quorumStyles } from "./quorums.js";
 import { stageStyles } from "./stage-styles.js";
@@ -32,11 +32,12 @@ import { linkTargets, logTargets, nodeTargets, selectedNodes } from "./targets.j
 
 /** @typedef {import("../../pure/stage/layout.js").Layout} Layout */
 
+const actions = lazy("the actions", () => import("./actions.js"));
 const legend = lazy("the legend", () => import("./legend.js"));
 
 const TRANSITION_MS = 380;
-/** From this many ticks a second, random partitions come and go too fast to move replicas for each. */
-const FAST_PACE = 200;
+/** When idle time is skipped, and from this many ticks a second, random partitions come and go too fast to move replicas for each. */
+const FAST_PACE = 20;
 const LEGEND_WIDTH = 480;
 /** How far the Legend button reaches from its corner. */
 const LEGEND_BUTTON = { x: 66, y: 25 };
@@ -64,7 +65,7 @@ export class Stage extends FaultPanel {
   #size = { width: 0, height: 0 };
   #resize = new ResizeObserver(() => this.#measure());
   #reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
-  #animation = 0;
+  #stopPainting = () => {};
   /** @type {import("../../pure/stage/palette.js").Look} */
   #look = "light";
   #cardKey = "";
@@ -85,7 +86,7 @@ export class Stage extends FaultPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.selection, state.tool, state.lit, state.isPlaying, state.forecast, isStoryOnly(state), state.caption, state.milestone, state.table, followedOp(state)];
+    return [state.frame, state.selection, state.tool, state.lit, state.isPlaying, state.forecast, isStoryOnly(state), state.caption, state.milestone, state.table, followedOp(state), listsFaults(state)];
   }
 
   /** @override */
@@ -95,12 +96,11 @@ export class Stage extends FaultPanel {
     void this.updateComplete.then(() => {
       if (this.isConnected) for (const element of [this, this.#part(".actions")]) this.#resize.observe(element);
     });
-    const loop = (/** @type {number} */ time) => {
-      this.#animation = requestAnimationFrame(loop);
+    this.#stopPainting = onFrame((time) => {
       if (this.#look !== currentLook() || this.layout?.target) this.requestUpdate();
       this.#paint(time);
-    };
-    this.#animation = requestAnimationFrame(loop);
+      return this.app.now.bursts.some(({ at }) => time - at < BURST_MS);
+    });
   }
 
   /** @override */
@@ -108,7 +108,7 @@ export class Stage extends FaultPanel {
     super.disconnectedCallback();
     window.removeEventListener("keydown", this.#cancelOnEscape, true);
     this.#resize.disconnect();
-    cancelAnimationFrame(this.#animation);
+    this.#stopPainting();
   }
 
   #cancelOnEscape = (/** @type {KeyboardEvent} */ event) => {
@@ -147,9 +147,9 @@ export class Stage extends FaultPanel {
 
   /** @override */
   willUpdate() {
-    const { frame, tool, isPlaying, pace } = this.state;
+    const { frame, tool, isPlaying, pace, isAutoPace, skipsQuiet } = this.state;
     if (!frame || this.#size.width === 0) return;
-    const isFlickering = isPlaying && pace >= FAST_PACE && frame.links.some(({ partitioned }) => partitioned);
+    const isFlickering = isPlaying && (isAutoPace || skipsQuiet || pace >= FAST_PACE);
     const cluster = clusterOf(frame);
     const lanes = isFlickering ? cluster.lanes.filter(({ block }) => block === "cut") : cluster.lanes;
     const { dragged } = this.#gestures;
@@ -206,7 +206,7 @@ export class Stage extends FaultPanel {
         ${isReady ? [nodeTargets(app, frame, cluster, layout), linkTargets(app, frame, layout), logTargets(cluster, layout, lit)] : nothing}
         ${stroke ? ["stroke", "stroke stripes"].map((kind) => svg`<path class=${kind} d="M${stroke.from.x} ${stroke.from.y}L${stroke.to.x} ${stroke.to.y}"/>`) : nothing}
       </svg>
-      <div class="actions">${selection.kind === "none" || tool ? nothing : html`<vsr-actions .app=${app} .controls=${this.controls}></vsr-actions>`}</div>
+      <div class="actions">${selection.kind === "none" || tool || listsFaults(this.state) ? nothing : actions(html`<vsr-actions .app=${app} .controls=${this.controls}></vsr-actions>`)}</div>
       ${this.isHalf || tool || this.controls?.length === 0 || isStoryOnly(this.state) ? nothing : this.#legend()}
       ${frame && !tool && hasMinorityQuorum(frame) ? this.#quorums(frame) : nothing}
     `;
@@ -244,6 +244,7 @@ export class Stage extends FaultPanel {
     }
     this.#placeActions();
     this.#moveFocus();
+    wake();
   }
 
   #placeActions() {
@@ -313,6 +314,11 @@ function legendCorner(layout) {
     return isFree(layout, taken, { left, top, right: left + LEGEND_BUTTON.x, bottom: top + LEGEND_BUTTON.y });
   };
   return ["", "left", "bottom left", "bottom"].find(isEmpty) ?? "no-room";
+}
+
+/** @param {Readonly<import("../../state/store.js").State>} state @returns {boolean} whether the list of faults stands in for a replica's menu */
+function listsFaults({ isDrawerOpen, tab, selection }) {
+  return isDrawerOpen && tab === "faults" && selection.kind === "replicas";
 }
 
 function currentLook() {

@@ -59,6 +59,7 @@ function describeNode(frame, node) {
     note ?? `view ${viewText(replica.view)}`,
     replica.up && note === undefined && `committed ${replica.commit_min} of ${replica.head}`,
     ...diskFaults(replica),
+    frame.lags[replica.id] > 0 && `${frame.lags[replica.id]} behind`,
     isClockOff(replica) && "clock skew",
     markedViolations(frame).some(({ replicas }) => replicas.includes(replica.id)) && "involved in a violation",
   ];

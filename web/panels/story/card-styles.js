@@ -212,7 +212,7 @@ export const cardStyles = css`
   @media ${upright} {
     /* Reserve space for the active faults and the status line, which the page puts in the slot. */
     .spacer {
-      min-height: 156px;
+      min-height: 164px;
     }
     /* A short screen has no space to reserve for them while the story's cards are showing. */
     @media (height < 760px) {
@@ -235,6 +235,7 @@ export const cardStyles = css`
     }
     .head span:first-child,
     .head:not(.counts),
+    .content:has(.choice) .head,
     .row .optional {
       display: none;
     }

@@ -1,4 +1,4 @@
-/** The library: a dialog that lists the built-in stories, challenges and experiments by section, or ranked by a search. */
+/** The library: a dialog that lists the built-in stories, challenges and experiments one section at a time, or ranked by a search. */
 
 import { css, html, nothing } from "lit";
 import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
@@ -66,10 +66,13 @@ export class ShelfDialog extends Dialog {
         padding: 2px 9px;
         font-size: 13.5px;
       }
+      nav button[aria-pressed="true"] {
+        background: var(--ink);
+        color: var(--on);
+      }
       h3 {
         font: 600 19px/1.3 var(--serif);
         margin: 22px 0 2px;
-        scroll-margin-top: 16px;
       }
       ol {
         list-style: none;
@@ -177,20 +180,12 @@ export class ShelfDialog extends Dialog {
   /** @type {Map<string, string>} */
   #drawn = new Map();
 
-  /** Whether the library has scrolled to the section for which it was opened. */
-  #hasJumped = false;
+  /** The section that the user chose. @type {number | null} */
+  #section = null;
 
   /** As "challenges", the library opens at that section. @override @returns {"shelf" | "challenges"} */
   get dialogName() {
     return this.state.dialog === "challenges" ? "challenges" : "shelf";
-  }
-
-  /** @override */
-  updated() {
-    super.updated();
-    const isWanted = this.state.dialog === "challenges" && this.#download === "done";
-    if (isWanted && !this.#hasJumped) this.#jumpTo(CHALLENGES_INDEX);
-    this.#hasJumped = isWanted;
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
@@ -202,6 +197,7 @@ export class ShelfDialog extends Dialog {
   render() {
     if (this.state.dialog !== this.dialogName) {
       this.#query = "";
+      this.#section = null;
       if (this.#download instanceof Error) this.#download = "idle";
       return this.frame("Stories", nothing);
     }
@@ -220,7 +216,7 @@ export class ShelfDialog extends Dialog {
           @input=${(/** @type {Event} */ event) => this.#setQuery(/** @type {HTMLInputElement} */ (event.target).value)}
         />
         <p class="soft" role="status" tabindex="-1">${found ? summaryOf(found) : nothing}</p>
-        ${found ? html`${this.#list(found.stories, false)}<p class="all"><button @click=${() => this.#replaceQuery("")}>Show all stories</button></p>` : this.#sections()}`,
+        ${found ? html`${this.#list(found.stories, false)}<p class="all"><button @click=${() => this.#replaceQuery("")}>Clear the search</button></p>` : this.#sections()}`,
     );
   }
 
@@ -254,18 +250,18 @@ export class ShelfDialog extends Dialog {
     const sections = sectionsOf(this.#stories);
     sections.splice(CHALLENGES_INDEX, 0, { ...CHALLENGES, stories: this.#challenges });
     sections.splice(3, 0, EXPERIMENTS);
-    return html`<nav aria-label="Library sections">${sections.map(({ title }, index) => html`<button @click=${() => this.#jumpTo(index)}>${title}</button>`)}</nav>
-      ${sections.map(
-        ({ title, description, stories, isNumbered }) =>
-          html`<h3 tabindex="-1">${title}</h3>${description ? html`<p class="soft">${description} ${stories === this.#challenges ? html`<a href="docs/challenges.html" target="_blank">Write your own</a>` : nothing}</p>` : nothing}${this.#list(stories, isNumbered)}`,
-      )}`;
-  }
-
-  /** @param {number} section */
-  #jumpTo(section) {
-    const heading = this.renderRoot.querySelectorAll("h3")[section];
-    heading?.focus({ preventScroll: true });
-    heading?.scrollIntoView();
+    const shown = this.#section ?? (this.dialogName === "challenges" ? CHALLENGES_INDEX : 0);
+    const { title, description, stories, isNumbered } = sections[shown];
+    const choose = (/** @type {number} */ index) => {
+      this.#section = index;
+      this.requestUpdate();
+    };
+    return html`<nav aria-label="Library sections">
+        ${sections.map((section, index) => html`<button aria-pressed=${index === shown} @click=${() => choose(index)}>${section.title}</button>`)}
+      </nav>
+      <h3>${title}</h3>
+      <p class="soft">${description} ${stories === this.#challenges ? html`<a href="docs/challenges.html" target="_blank">Write your own</a>` : nothing}</p>
+      ${this.#list(stories, isNumbered)}`;
   }
 
   /**

@@ -1,8 +1,8 @@
-/** The fields of the New run form for members, quorums, regions and client retries. */
+/** The fields of the settings form for members, quorums and regions. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
-import { latencyText, RETRY_TARGETS } from "../../pure/settings.js";
+import { latencyText } from "../../pure/settings.js";
 import { lettersOf, quorumsOf } from "../../pure/stage/deployment.js";
 import { parseMembers } from "../../pure/stage/membership.js";
 import { quorumPicture, quorumStyles } from "../stage/quorums.js";
@@ -13,6 +13,8 @@ import { quorumPicture, quorumStyles } from "../stage/quorums.js";
  *   with; `format` applies until it is edited
  * @property {(key: string, value: string) => void} edit
  */
+
+export const DEPLOYMENT_FIELDS = ["members", "replication-quorum", "view-change-quorum", "regions", "client-regions", "region-latency"];
 
 const PRESETS = { 1: "one region", 2: "two regions", 3: "three regions" };
 
@@ -52,8 +54,7 @@ export function deploymentFields(form, frame) {
     Math.min(max, Math.max(1, Math.trunc(Number(form.value(key, now))) || now));
   const replicas = size("replicas", frame.replica_count, 9);
   const members = parseMembers(form.value("members", "all"), replicas);
-  return html`${membersField(form)} ${quorumFields(form, members)} ${regionFields(form, replicas, size("clients", frame.client_count, 8))}
-    ${menu(form, "retry-to", "Clients retry on", options(RETRY_TARGETS, form.value("retry-to", "next")))}`;
+  return html`${membersField(form)} ${quorumFields(form, members)} ${regionFields(form, replicas, size("clients", frame.client_count, 8))}`;
 }
 
 /** @param {Form} form */

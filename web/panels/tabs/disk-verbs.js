@@ -6,21 +6,22 @@
 import { css, html, nothing } from "lit";
 import { inGroup } from "../../pure/acts.js";
 import { diskFaults } from "../../pure/replica-state.js";
-import { useOn } from "../../pure/stage/tools.js";
 import { shared, Panel } from "../panel.js";
+import { faultRowStyles, PROCESS_TOOLS, row, toolRow } from "./fault-row.js";
 
 /** @typedef {import("../../pure/types.js").Replica} Replica */
 
 /** The tools that have a row with fields for their arguments, or a place elsewhere in the tab. */
-const OWN_ROWS = ["corrupt", "punch", "misdirect", "corrupt-superblock", "restart", "pause", "skew"];
+const OWN_ROWS = ["corrupt", "punch", "misdirect", "corrupt-superblock", "skew", ...PROCESS_TOOLS];
 const SUPERBLOCK_COPIES = [0, 1, 2, 3];
 const PARTS = ["prepare", "header", "both"];
 
-/** Verbs of the disk of the selected replica, or of the one chosen here. */
+/** Verbs of the disk of the selected replica. */
 export class DiskVerbs extends Panel {
   /** @override */
   static styles = [
     shared,
+    faultRowStyles,
     css`
       .field {
         display: flex;
@@ -34,34 +35,6 @@ export class DiskVerbs extends Panel {
       }
       input[type="number"] {
         width: 76px;
-      }
-      ul {
-        list-style: none;
-        margin: 0;
-        padding: 0;
-      }
-      li {
-        display: grid;
-        grid-template-columns: 128px minmax(0, 1fr);
-        gap: 2px 12px;
-        align-items: center;
-        padding: 5px 0;
-        border-top: 1px solid var(--rule);
-      }
-      li button {
-        padding-inline: 4px;
-        white-space: normal;
-      }
-      li p {
-        color: var(--soft);
-        font-size: 14px;
-        text-wrap: pretty;
-      }
-      .state {
-        margin-bottom: 8px;
-      }
-      .hurt {
-        font-weight: 600;
       }
     `,
   ];
@@ -95,19 +68,8 @@ export class DiskVerbs extends Panel {
     // Damage hits the data of one group. The other faults affect the whole disk.
     const damage = (/** @type {string} */ text) => act(inGroup(text, frame));
     const tools = frame.tools.filter(({ name, needs }) => needs !== "link" && !OWN_ROWS.includes(name) && (needs !== "down" || !replica.up));
-    const rows = tools.map((tool) => {
-      const { label, acts, isUndo } = useOn(tool, replica, frame.replica_count);
-      const use = () => this.app.hand.act(...acts.map((text) => (tool.name === "corrupt-snapshot" ? inGroup(text, frame) : text)));
-      return row(label, use, `${isUndo ? "Active now. " : ""}${tool.hint}.`, acts.length === 0);
-    });
+    const rows = tools.map((tool) => toolRow(this.app, frame, tool, replica));
     return html`<div class="field">
-        <label for="replica">Replica</label>
-        <select id="replica" aria-label="Target replica" @change=${this.#choose}>
-          ${frame.replicas.map((each) => html`<option value=${each.id} ?selected=${each.id === id}>R${each.id}</option>`)}
-        </select>
-        <span class="soft">${stateOf(replica)}</span>
-      </div>
-      <div class="field">
         <label for="op">Op</label>
         <input id="op" type="number" min="1" .value=${this.#typed.op ?? String(op)} @input=${(/** @type {Event} */ event) => this.#type(event, "op")} />
         <label for="part">Part</label>
@@ -138,12 +100,6 @@ export class DiskVerbs extends Panel {
   }
 
   /** @param {Event} event */
-  #choose(event) {
-    this.#typed = { op: null, other: null };
-    this.app.store.selectReplicas([Number(/** @type {HTMLSelectElement} */ (event.target).value)]);
-  }
-
-  /** @param {Event} event */
   #chooseCopy(event) {
     this.#copy = /** @type {HTMLSelectElement} */ (event.target).value;
   }
@@ -171,19 +127,6 @@ export class DiskVerbs extends Panel {
 function opOf(typed) {
   const value = Number(typed);
   return Number.isSafeInteger(value) && value > 0 ? value : null;
-}
-
-/**
- * @param {string} label
- * @param {() => void} work
- * @param {string} text
- * @param {boolean} isOff
- */
-function row(label, work, text, isOff = false) {
-  return html`<li>
-    <button ?disabled=${isOff} @click=${work}>${label}</button>
-    <p>${text}</p>
-  </li>`;
 }
 
 /**

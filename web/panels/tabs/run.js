@@ -1,6 +1,6 @@
 /**
- * The Settings panel: the run's settings; then seed, sizes, load, fault profile and rates to start another one with, reset, undo, branches, opening a link.
- * What is edited starts nothing before Start. Must never check a value: the engine says what was wrong.
+ * The Settings panel: one form for the run's settings, then opening a link, reset, undo and branches. A setting that is fixed when a run
+ * starts waits for Start. Must never check a value: the engine says what was wrong.
  */
 
 import { css, html, nothing } from "lit";
@@ -9,11 +9,11 @@ import { countText, durationText } from "../../pure/format.js";
 import { groupText } from "../../pure/groups.js";
 import { textOfFile } from "../../browser/given.js";
 import { positionText, tickOf, valueIn } from "../../pure/link.js";
-import { newRunLink, profilesWith, randomSeed } from "../../pure/new-run.js";
+import { PROFILES, profileKey, randomSeed } from "../../pure/new-run.js";
 import { historyOf } from "../../state/branches.js";
 import { branchOf } from "../../state/store.js";
 import { hasEndedStory } from "../../state/story/exit.js";
-import { DURABILITIES, PLANES } from "../../pure/labels.js";
+import { restartWith } from "../../state/resize.js";
 import "../layout/term.js";
 import { shared, Panel } from "../panel.js";
 import { sourceLinks } from "../story/sources.js";
@@ -189,25 +189,20 @@ export class RunPanel extends Panel {
     this.#run = run;
   }
 
-  /** The settings that swarm drew. The engine cannot be read during a seek. @type {import("../../pure/types.js").SettingEntry[]} */
-  #drawn = [];
-
   /** @override */
   render() {
     const { frame, runError, branches, branch, proof, canUndo, canRedo } = this.state;
     if (!frame) return nothing;
     const { hand, opener, time } = this.app;
     const link = branchOf(this.state)?.cluster ?? "";
-    const isSwarm = String(frame.faults.profile).startsWith("swarm");
-    if (isSwarm) this.#drawn = this.app.now.catalog()?.settings ?? this.#drawn;
-    const rate = (/** @type {string} */ key) => valueIn(link, key) ?? (isSwarm ? Number(this.#drawn.find((setting) => setting.key === key)?.value ?? 0) : 0);
-    const profile = valueIn(link, "faults") ?? "none";
+    const profile = this.#value("faults", profileKey(frame.faults.profile));
+    /** @type {import("./deployment-fields.js").Form} */
+    const form = { value: (key, fallback, format = String) => this.#value(key, format(String(valueIn(link, key) ?? fallback))), edit: this.#edit };
     // The engine's total includes the groups that are not shown.
     const views = new Set(historyOf(branches, branch, frame.group).spans.flatMap(({ from, view }) => (view && from <= frame.tick ? [view] : [])));
     const isEdited = Object.keys(this.#edits).length > 0;
-    return html`<vsr-settings .app=${this.app}></vsr-settings>
-      <form class="new" aria-label="New run" novalidate @submit=${this.#start}>
-        <h2>New run</h2>
+    return html`<form class="new" aria-label="Run settings" novalidate @submit=${this.#start}>
+      <vsr-settings .app=${this.app} .edits=${this.#edits} .edit=${this.#edit}>
         <div class="field">
           <label for="seed"><vsr-term word="seed">Seed</vsr-term></label>
           <span class="seed">
@@ -217,21 +212,19 @@ export class RunPanel extends Panel {
         </div>
         ${this.#number("replicas", "Replicas", "1 to 9", frame.replica_count, 1, 9, 1)}
         ${this.#number("clients", "Clients", "1 to 8", frame.client_count, 1, 8, 1)}
-        ${deploymentFields({ value: (key, fallback, format = String) => this.#value(key, format(String(valueIn(link, key) ?? fallback))), edit: (key, value) => this.#edit(key, value) }, frame)}
-        ${this.#groups(link, frame)}
-        ${this.#number("load", "Load", "requests per idle client and tick", frame.workload.load_per_million / 1_000_000, 0, 1, 0.001)}
-        ${this.#choice("faults", "Fault profile", profilesWith(profile), profile)}
-        ${this.#hint(isSwarm)}
-        ${this.#choice("ordered", "Links", ["yes", "no"], valueIn(newRunLink(link, this.#edits), "ordered") ?? "no", { yes: "ordered, like TCP", no: "may reorder messages" })}
-        ${this.#number("slots", "WAL slots", "16 or more", frame.knobs.journal_slots, 16, 1_048_576, 1)}
-        ${this.#number("crash", "Crash rate", "per replica and tick", rate("crash"), 0, 1, 0.001)}
-        ${this.#number("restart", "Restart rate", "per replica and tick", rate("restart"), 0, 1, 0.001)}
-        ${this.#number("cluster-crash", "Cluster crash rate", "per tick, one replica", rate("cluster-crash"), 0, 1, 0.001)}
-        ${this.#number("cluster-restart", "Cluster restart rate", "per tick, one replica", rate("cluster-restart"), 0, 1, 0.001)}
-        <div class="row start">
+        ${this.#number("partitions", "Topic partitions", "1 to 8", frame.partition_count, 1, 8, 1)}
+        <div class="field">
+          <label for="faults">Fault profile</label>
+          <select id="faults" @change=${this.#on("faults")}>${Object.keys(PROFILES).map((name) => html`<option .selected=${live(name === profile)}>${name}</option>`)}</select>
+        </div>
+        <p class="small soft drawn">${PROFILES[profile]}.</p>
+        ${deploymentFields(form, frame)}
+      </vsr-settings>
+        <div class="row start" ?hidden=${!isEdited && runError === null}>
           ${runError === null ? nothing : html`<p class="bad" role="alert">${runError}</p>`}
           <button class="main">Start</button>
-          ${isEdited ? html`<button type="button" class="quiet" @click=${this.#discard}>Discard changes</button>` : nothing}
+          <button type="button" class="quiet" @click=${this.#discard}>Discard changes</button>
+          <span class="small soft">Needs a new run</span>
         </div>
       </form>
       <section>
@@ -311,33 +304,6 @@ export class RunPanel extends Panel {
   }
 
   /**
-   * Partitions and shards, and what clients ask of them.
-   * @param {string} link
-   * @param {import("../../pure/types.js").Frame} frame
-   */
-  #groups(link, frame) {
-    const { plane, durability, retention } = frame.workload;
-    const kept = this.#value("durability", durability);
-    return html`${this.#number("partitions", "Topic partitions", "1 to 8", frame.partition_count, 1, 8, 1)}
-      ${this.#number("shards", "Shards", "1 to 4 per replica", frame.shards.count, 1, 4, 1)}
-      <div class="field">
-        <label for="shell">Clients <vsr-term word="login">log in</vsr-term></label>
-        <span><input id="shell" aria-label="Clients log in" type="checkbox" .checked=${live(this.#value("shell", frame.workload.shell ? "1" : "0") === "1")} @change=${this.#tick} /></span>
-      </div>
-      ${this.#choice("plane", "Workload", Object.keys(PLANES), valueIn(link, "plane") ?? plane, PLANES)}
-      ${this.#choice("durability", "Durability", Object.keys(DURABILITIES), durability)}
-      <p class="small soft drawn">${DURABILITIES[kept]}</p>
-      ${this.#number("retention", "Retention", "messages per topic partition", retention, 1, 1_024, 1)}`;
-  }
-
-  /** @param {boolean} isSwarm */
-  #hint(isSwarm) {
-    if (this.#edits.faults?.startsWith("swarm")) return html`<p class="small soft drawn">Swarm draws every setting from the seed, except those you edit here.</p>`;
-    if (!isSwarm) return nothing;
-    return html`<p class="small soft drawn">Swarm draws every setting from the seed. <button type="button" class="link" @click=${() => this.app.store.showTab("faults")}>Show settings</button></p>`;
-  }
-
-  /**
    * @param {string} key
    * @param {unknown} now the value of the run that is shown
    * @returns {string} what the next run would start with
@@ -350,10 +316,10 @@ export class RunPanel extends Panel {
    * @param {string} key
    * @param {string} value
    */
-  #edit(key, value) {
+  #edit = (key, value) => {
     this.#edits = { ...this.#edits, [key]: value };
     this.requestUpdate();
-  }
+  };
 
   #discard = () => {
     this.#edits = {};
@@ -364,7 +330,7 @@ export class RunPanel extends Panel {
   /** @param {SubmitEvent} event */
   #start = (event) => {
     event.preventDefault();
-    void this.app.opener.start(Object.fromEntries(Object.entries(this.#edits).map(([key, value]) => [key, value.trim()])));
+    void restartWith(this.app, Object.fromEntries(Object.entries(this.#edits).map(([key, value]) => [key, value.trim()])), false);
   };
 
   /**
@@ -383,30 +349,10 @@ export class RunPanel extends Panel {
     </div>`;
   }
 
-  /**
-   * @param {string} key
-   * @param {string} name
-   * @param {string[]} choices
-   * @param {string} now
-   * @param {Record<string, string>} [words]
-   */
-  #choice(key, name, choices, now, words = {}) {
-    const chosen = this.#value(key, now);
-    return html`<div class="field">
-      <label for=${key}>${name}</label>
-      <select id=${key} @change=${this.#on(key)}>
-        ${choices.map((choice) => html`<option value=${choice} .selected=${live(choice === chosen)}>${words[choice] ?? choice}</option>`)}
-      </select>
-    </div>`;
-  }
-
   /** @param {string} key */
   #on(key) {
     return (/** @type {Event} */ event) => this.#edit(key, /** @type {HTMLInputElement} */ (event.target).value);
   }
-
-  /** @param {Event} event */
-  #tick = (event) => this.#edit("shell", /** @type {HTMLInputElement} */ (event.target).checked ? "1" : "0");
 
   /** @param {SubmitEvent} event */
   #paste(event) {

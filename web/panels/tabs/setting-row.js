@@ -1,4 +1,4 @@
-/** One setting with its control, description and URL key. A change is an action in the run. */
+/** One setting with its control, description and URL key. A change is an action in the run, or waits for a new run. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
@@ -55,7 +55,7 @@ export function filterSettings(settings, query) {
 /**
  * @param {Setting} setting
  * @param {Setting | undefined} standard the same setting in a default run
- * @param {import("../panel.js").Panel} panel
+ * @param {import("./settings.js").Settings} panel
  */
 export function settingRow(setting, standard, panel) {
   const { key } = setting;
@@ -66,8 +66,8 @@ export function settingRow(setting, standard, panel) {
   };
   return html`<div class="setting num">
     <label for=${key}>${controlOf(setting).label}</label>
-    ${setting.live ? control(setting, set) : html`<output id=${key}>${valueText(setting)}</output>`}
-    <p class="soft small" id="hint-${key}">${hintOf(setting)} ${setting.live ? nothing : "Fixed when the run starts."}
+    ${setting.live ? control(setting, set) : control({ ...setting, unit: null }, (value) => panel.edit(key, String(value)))}
+    <p class="soft small" id="hint-${key}">${hintOf(setting)} ${setting.live ? nothing : "Needs a new run."}
       ${standard && standard.value !== setting.value ? `Default: ${valueText(standard)}.` : nothing} <code class="mono">${key}=${setting.value}</code></p>
   </div>`;
 }
@@ -93,7 +93,7 @@ function control(setting, set) {
     const toggle = (/** @type {Event} */ event) => set(fieldOf(event).checked ? "yes" : "no");
     return html`<input id=${key} type="checkbox" aria-describedby="hint-${key}" .checked=${live(value === "yes")} @change=${toggle} />`;
   }
-  return html`<input id=${key} type="text" autocomplete="off" aria-describedby="hint-${key}" .value=${live(value)} @change=${change} />`;
+  return html`<input id=${key} type="text" autocomplete="off" aria-describedby="hint-${key}" .value=${live(value)} @change=${change} @input=${setting.live ? null : change} />`;
 }
 
 /**

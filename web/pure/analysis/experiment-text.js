@@ -11,7 +11,7 @@ export const CLUSTER_CHOICES = [
   ["replicas", "Replicas", "3, 5, 7"],
   ["clients", "Clients", "1, 4, 8"],
   ["partitions", "Topic partitions", "1, 2, 4"],
-  ["faults", "Fault profile", "none, light, heavy"],
+  ["faults", "Fault profile", "none, chaos, light, heavy"],
   ["mutations", "Disabled rules", "none, M01"],
   ["replication-quorum/view-change-quorum", "Both quorums", "2/2, 3/1, 1/3"],
   ["omit", "Omitted verb", "none, crash"],

@@ -5,7 +5,7 @@
 
 import { isShown } from "../groups.js";
 import { outlooksOf } from "../stage/forecast.js";
-import { carriedCells, CELLS, logsOf } from "../stage/logs.js";
+import { carriedCells, CELLS, isBusy, logsOf } from "../stage/logs.js";
 import { VERDICTS } from "../stage/sides.js";
 import { hueIndex } from "../stage/palette.js";
 import { onTheirWay } from "../stage/in-flight.js";
@@ -27,6 +27,9 @@ import { withoutMembers } from "../views.js";
  * @property {string | undefined} [standing] its membership, shown in place of its log
  * @property {StillCell[]} cells one for each of the `ops`
  * @property {number[]} [truncated] the ops that it truncated recently
+ * @property {number} [commit] its commit point, in a busy cluster
+ * @property {{ ops: number, head: number }} [lag] how many committed ops it lacks, if that is more than its log shows
+ * @property {boolean} [isInFirstView] whether no election has followed a change of members
  * @property {boolean} hasDiskTrouble
  * @property {boolean} isClockOff
  * @property {boolean} isBroken whether it is involved in an invariant violation whose cause has not been fixed
@@ -41,7 +44,7 @@ import { withoutMembers } from "../views.js";
  * @property {"" | "cut" | "partitioned"} block
  * @property {boolean} isClogged
  * @property {number} waiting
- * @property {number} ticksLeft ticks until the clog ends; 0 if it lasts until healed
+ * @property {number} ticksLeft ticks until the clog ends; 0 if it is random, or lasts until healed
  * @property {"" | "filter" | "hold"} sign
  * @property {number} delay extra latency, in ticks
  */
@@ -52,12 +55,15 @@ import { withoutMembers } from "../views.js";
  */
 
 /**
- * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], mentions?: import("../stage/mentions.js").Mentions | undefined }} Still
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], mentions?: import("../stage/mentions.js").Mentions | undefined }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes; ops: those in the
- *   logs, none in older codes; kept: the ops to show first; mentions: what to highlight
+ *   logs, none in older codes; kept: the ops to show first; idleClogs: the ends of randomly clogged links that hold nothing;
+ *   mentions: what to highlight
  */
 
 const LOCAL_READ_TICKS = 20;
+/** A smaller lag shows as missing entries. */
+const LAG_MIN = 3;
 
 /** Codes store an index into this list, so add new roles at the end. */
 const ROLES = [
@@ -122,6 +128,9 @@ export function stillOf(frame, packets, now, forecast = {}, mentions = undefined
         standing: membershipNote(replica, role, frame),
         cells: cells[replica.id],
         truncated: [...new Set(frame.truncated.flatMap((each) => (each.replica === replica.id ? [each.entry.op] : [])))].sort((a, b) => a - b),
+        ...(isBusy(frame) && { commit: replica.commit_min }),
+        ...(frame.lags[replica.id] >= LAG_MIN && { lag: { ops: frame.lags[replica.id], head: replica.head } }),
+        ...(replica.view === frame.first_view && { isInFirstView: true }),
         hasDiskTrouble: diskFaults(replica).length > 0,
         isClockOff: isClockOff(replica),
         isBroken: markedViolations(frame).some(({ replicas }) => replicas.includes(replica.id)),
@@ -137,6 +146,7 @@ export function stillOf(frame, packets, now, forecast = {}, mentions = undefined
     })),
     quorums: [frame.quorums.replication, frame.quorums.view_change],
     outlooks: outlooksOf(frame, forecast),
+    idleClogs: frame.links.filter((wire) => wire.waiting === 0 && isRandomClog(wire, frame)).map(({ from, to }) => [from, to]),
     lanes: frame.links
       .map((wire) => laneWith(wire, frame))
       .filter(({ block, isClogged, sign, delay }) => block !== "" || isClogged || sign !== "" || delay > 0),
@@ -228,17 +238,24 @@ export function idleStill(replicas, clients) {
   };
 }
 
+/** @param {import("../types.js").Wire} wire @param {import("../types.js").Frame} frame */
+function isRandomClog(wire, { tick, active_faults: spans }) {
+  return staysClogged(wire, tick) && !spans.some(({ kind, links }) => kind === "clog" && links.includes(`${wire.from}to${wire.to}`));
+}
+
 /**
  * @param {import("../types.js").Wire} wire
  * @param {import("../types.js").Frame} frame
  * @returns {StillLane}
  */
-function laneWith(wire, { tick, active_faults: spans, faults }) {
+function laneWith(wire, frame) {
+  const { tick, active_faults: spans, faults } = frame;
   const { from, to, cut, partitioned, waiting, filtered, held_kinds: held, extra_delay_ticks: extra } = wire;
   const fixed = spans.find(({ kind, links }) => kind === "fixed-delay" && links.includes(`${from}to${to}`));
   const delay = fixed ? Math.max(0, fixed.delay_ticks - faults.delay_mean_ticks) : extra;
-  const clogged = staysClogged(wire, tick);
-  const ticksLeft = clogged ? (wire.clogged_until ?? tick) - tick : 0;
+  const isRandom = isRandomClog(wire, frame);
+  const clogged = isRandom ? waiting > 0 : staysClogged(wire, tick);
+  const ticksLeft = clogged && !isRandom ? (wire.clogged_until ?? tick) - tick : 0;
   const block = cut ? "cut" : partitioned ? "partitioned" : "";
   return {
     from,

@@ -99,7 +99,13 @@ export function trayOf(layout, log, name, columns) {
  * @param {Palette} colours
  */
 export function drawLog({ replicas, mentions }, id, columns, log, colours) {
-  const { cells, role } = replicas[id];
+  const { cells, role, lag } = replicas[id];
+  const tray = { width: trayWidth(columns, log), height: log.height };
+  const isBlank = columns.every(({ index, op }) => op > (lag?.head ?? op) && !cells[index].state && !cells[index].isBroken && !mentions?.ops.includes(op));
+  if (lag && isBlank && log.height >= ONE_LINE) {
+    const label = lag.head > 0 ? `ends at op ${lag.head}` : "empty log";
+    return drawTray(tray, colours) + fitted(0, label, Math.min(14, log.height - 3), tray.width - 6, colours.ink);
+  }
   const views = new Set(columns.flatMap(({ index }) => replicas.flatMap((replica) => replica.cells[index].view ?? [])));
   const entries = columns.map((column, place) => {
     const { index, op, x, width } = column;
@@ -112,7 +118,7 @@ export function drawLog({ replicas, mentions }, id, columns, log, colours) {
     const divider = skips ? line(`M${-(width + log.gap) / 2} ${-log.height / 2}v${log.height}`, colours.ink, 1.2, { "stroke-dasharray": "1 3" }) : "";
     return at({ x, y: 0 }, divider + drawEntry(cell, column, colours, notes));
   });
-  return drawTray({ width: trayWidth(columns, log), height: log.height }, colours) + entries.join("");
+  return drawTray(tray, colours) + entries.join("");
 }
 
 /**
@@ -151,11 +157,12 @@ function box({ width, height }, outset, paint) {
  *   hasView: the logs mix views, so say which; isMissed: say so if it is a gap
  */
 export function drawEntry(cell, size, colours, notes) {
-  const { sheet, ink, faint, edge, rule, on, bad, views } = colours;
+  const { sheet, ink, faint, edge, quorum, on, bad, views } = colours;
   const { state, isDamaged, isBroken } = cell;
   const { width, height } = size;
-  const colour = state === "" ? edge : notes.isDown ? faint : (views[cell.hue] ?? ink);
-  const face = state === "done" ? on : state === "snapshot" ? ink : state === "" ? faint : colour;
+  const colour = state === "" ? edge : notes.isDown ? faint : state === "snapshot" ? quorum : (views[cell.hue] ?? ink);
+  const isCommitted = state === "done" || state === "snapshot";
+  const face = isCommitted ? on : state === "" ? faint : colour;
   const isDashed = ["", "memory", "header", "truncated"].includes(state);
   const thickness = height < ONE_LINE || state === "" ? 1 : 1.6;
   const crack = isDamaged && crackPath(width / 2 - Math.min(width, 14), -height / 2, Math.min(width, 14), height);
@@ -163,12 +170,13 @@ export function drawEntry(cell, size, colours, notes) {
   const parts = [
     notes.isNamed && box({ width, height: height + glow }, glow, { fill: ink, "fill-opacity": 0.28 }),
     box(size, -thickness / 2, {
-      fill: state === "done" ? colour : state === "snapshot" ? rule : sheet,
-      stroke: state === "snapshot" ? edge : colour,
-      "stroke-width": state === "snapshot" ? 0.5 : thickness,
+      fill: isCommitted ? colour : sheet,
+      stroke: colour,
+      "stroke-width": thickness,
       "stroke-dasharray": isDashed && (state === "memory" ? "5 2.5" : "2 2.5"),
     }),
     (state === "known" || state === "plain") && box(size, -1, { fill: colour, "fill-opacity": 0.16 }),
+    state === "snapshot" && box(size, -1.5, { fill: "none", stroke: on, "stroke-width": 0.7 }),
     cell.request && isHandover(cell.request) && line(`M${width / 2} ${-height / 2 - 1}v${height + 2}`, ink, 3),
     crack && line(crack, sheet, 3.6) + line(crack, ink, 1.4),
     height >= TWO_LINES ? twoLines(cell, size, face, colours, notes) : height >= ONE_LINE && oneLine(cell, size, face, notes.op),
@@ -200,7 +208,7 @@ function twoLines({ state, request, view, isBroken }, { width, height }, face, {
   const [triangle, mark] = alarmPaths(5.5);
   const icon = isBroken
     ? tag("path", { d: triangle, fill: bad, stroke: on }) + line(mark, on, 1.3)
-    : state === "done"
+    : state === "done" || state === "snapshot"
       ? line("M-3.5 0l2.5 2.8 4.5-5.6", face, 1.7)
       : state === "known"
         ? line(diskPaths(3.6).join(""), face, 1.1)

@@ -178,7 +178,9 @@ export function drawLinks(still, layout, { edge, ink }) {
     const isSevered = faults.filter(({ block }) => block).length === 2;
     if (isSevered || [a, b].map((node) => still.replicas[Number(node)]?.role).some((role) => isDownRole(role) || isSpareRole(role))) dead += d;
     else open += d;
-    if (faults.some(({ isClogged }) => isClogged)) marks += line(d, FAULT.fill, 18 * scale, { "stroke-opacity": 0.4, "stroke-linecap": "butt" });
+    const waiting = faults.reduce((sum, lane) => sum + lane.waiting, 0);
+    if (faults.some(({ isClogged }) => isClogged))
+      marks += line(d, FAULT.fill, (isBusy ? 9 : 18) * scale, { "stroke-opacity": waiting > 0 ? 0.4 : 0.2, "stroke-linecap": "butt" });
     for (const lane of isSevered ? faults.slice(1) : faults) {
       const curve = curveOf(layout, lane.from, lane.to);
       const queue = lane.isClogged
@@ -187,7 +189,6 @@ export function drawLinks(still, layout, { edge, ink }) {
       const obstacle = drawObstacle(lane.block ? "cut" : lane.isClogged ? "clog" : "other", !isSevered && !lane.waiting, curve.angle, ink);
       marks += at(pointOn(curve, OBSTACLE), queue + obstacle, `rotate(${curve.angle})scale(${scale})`);
     }
-    const waiting = faults.reduce((sum, lane) => sum + lane.waiting, 0);
     const label = [...new Set(faults.map((lane) => laneText({ ...lane, waiting })))].filter(Boolean).join(", ");
     if (!label || isBusy || isSevered) continue;
     addLabel(label, size, labelSpots(curveOf(layout, a, b), { width: pillWidth(label, size), height: size * 1.44 }, 14 * scale + size));
@@ -198,6 +199,12 @@ export function drawLinks(still, layout, { edge, ink }) {
     labels,
     taken,
   };
+}
+
+/** @param {string[][]} links the ends of each @param {Layout} layout */
+export function drawIdleClogs(links, layout) {
+  const shown = links.filter(([from, to]) => !isWalled(layout.split, from, to));
+  return shown.length === 0 ? "" : line(shown.map(([from, to]) => curvePath(curveOf(layout, from, to))).join(""), FAULT.fill, 4, { "stroke-opacity": 0.2 });
 }
 
 /** @param {Layout} layout @returns {Point[]} places between the arrows of a one-way wall, best first */

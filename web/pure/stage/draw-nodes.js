@@ -7,7 +7,7 @@ import { FAULT, hueIndex } from "./palette.js";
 import { alarmPaths, badgePath, clockHands, crossPath, diskPaths } from "./shapes.js";
 import { isClient } from "./sides.js";
 import { at, BOLD, fitted, halo, line, pill, pillWidth, tag, text } from "./svg.js";
-import { shortViewText } from "../views.js";
+import { configurationOf, shortViewText } from "../views.js";
 
 /** @typedef {import("./palette.js").Palette} Palette */
 /** @typedef {import("../share/still.js").StillReplica} Replica */
@@ -18,7 +18,7 @@ import { shortViewText } from "../views.js";
  * @param {Palette} colours
  * @param {number} id
  */
-export function drawReplica({ role, view }, r, { stage, sheet, ink, soft, rule, on, views }, id) {
+export function drawReplica({ role, view, commit, lag, isInFirstView }, r, { stage, sheet, ink, soft, rule, on, views }, id) {
   const isOutline = isSpareRole(role) || role === "joining";
   const hue = isSpareRole(role) ? soft : (views[hueIndex(view)] ?? ink);
   const [isDown, isPrimary] = [isDownRole(role), role === "primary"];
@@ -27,6 +27,9 @@ export function drawReplica({ role, view }, r, { stage, sheet, ink, soft, rule, 
   const badge = isDown || r < 12 ? null : badgePath(role, r * 0.2);
   const size = Math.max(11, r * 0.27);
   const below = r + 10;
+  // The number of a configuration's first view only selects its primary, and would look like a count of elections.
+  const [viewLabel, viewSuffix] = isInFirstView ? [`config ${configurationOf(view)}`, ""] : [`view ${shortViewText(view)}`, ` v${shortViewText(view)}`];
+  const suffix = commit && (isPrimary || role === "backup") ? ` · op ${commit}` : hasView || isOutline ? "" : viewSuffix;
   const parts = [
     isDown
       ? tag("circle", { r: r * 0.95, fill: FAULT.ink, stroke: FAULT.fill, "stroke-width": r * 0.1, "stroke-dasharray": role !== "crashed" && r / 4 }) +
@@ -42,14 +45,16 @@ export function drawReplica({ role, view }, r, { stage, sheet, ink, soft, rule, 
         }),
     badge && at({ x: 0, y: -r * 0.48 }, badge.isOpen ? line(badge.d, face, 2) : tag("path", { d: badge.d, fill: face })),
     text(r * (isDown ? 0.44 : badge && !hasView ? 0.15 : 0), `R${id}`, Math.max(Math.min(isDown ? 10 : 12, r), r * (isDown ? 0.44 : 0.54)), face, BOLD),
-    hasView && text(r * 0.44, `view ${shortViewText(view)}`, Math.max(10, r * 0.26), face),
+    hasView && text(r * 0.44, viewLabel, Math.max(10, r * 0.26), face),
     r >= DETAIL.role &&
       (isDown || role === "paused"
         ? pill(below, role, size, FAULT.fill, FAULT.ink)
-        : fitted(below, hasView || isOutline ? role : `${role} v${shortViewText(view)}`, size, captionWidth(r) - 2, role === "backup" ? soft : hue, {
-            ...halo(stage),
-            ...(role !== "backup" && BOLD),
-          })),
+        : lag && role === "backup"
+          ? pill(below, `${lag.ops} behind`, size, ink, stage)
+          : fitted(below, role + suffix, size, captionWidth(r) - 2, role === "backup" ? soft : hue, {
+              ...halo(stage),
+              ...(role !== "backup" && BOLD),
+            })),
   ];
   return parts.filter(Boolean).join("");
 }

@@ -2,10 +2,11 @@
 
 import { opsText } from "../table/choice.js";
 import { columnsOf, drawLog, drawStanding, trayOf } from "./draw-log.js";
-import { drawEmptySides, drawLinks, drawRegions, drawWalls } from "./draw-network.js";
+import { drawEmptySides, drawIdleClogs, drawLinks, drawRegions, drawWalls } from "./draw-network.js";
 import { drawClient, drawHighlight, drawReplica, drawTimer, drawWarnings } from "./draw-nodes.js";
 import { drawSprites, placeLabel } from "./draw-packets.js";
 import { placeOf } from "./geometry.js";
+import { isClient } from "./sides.js";
 import { at } from "./svg.js";
 
 /**
@@ -24,12 +25,19 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
     memo(inputs, () => at(placeOf(layout, `${name}`), draw()));
   const columns = log ? columnsOf(still, log) : [];
   const taken = [...links.taken];
-  const truncations = replicas.flatMap(({ truncated }, id) => {
+  const truncations = replicas.flatMap(({ truncated, cells }, id) => {
+    const isReplaced = truncated?.some((op) => cells[still.ops.indexOf(op)]?.state !== "truncated");
     const side = (layout.logs[id]?.y ?? 0) < 0 ? 2 : 3;
     return (
       (log &&
         truncated?.length &&
-        placeLabel(`truncated ${opsText(truncated)}`, { ...trayOf(layout, log, `${id}`, columns), height: log.height + 2 }, layout, taken, side)) ||
+        placeLabel(
+          `truncated ${isReplaced ? "its old " : ""}${opsText(truncated)}`,
+          { ...trayOf(layout, log, `${id}`, columns), height: log.height + 2 },
+          layout,
+          taken,
+          side,
+        )) ||
       []
     );
   });
@@ -37,6 +45,7 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
   const under = [
     drawRegions(still, layout, colours) + drawEmptySides(layout, colours),
     memo(named, () => named.map((name) => at(placeOf(layout, name), drawHighlight(name, layout, colours))).join("")),
+    drawIdleClogs(still.idleClogs?.filter((ends) => !ends.some(isClient)) ?? [], layout),
     links.lines,
     memo(0, () => drawWalls(layout)),
     links.marks,
@@ -45,7 +54,7 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
     ...replicas.flatMap((replica, id) => [
       log && replica.standing === undefined ? at(trayOf(layout, log, `${id}`, columns), drawLog(still, id, columns, log, colours)) : "",
       log && replica.standing ? drawStanding(replica.standing, layout, log, `${id}`, colours) : "",
-      node(id, [replica.role, replica.view], () => drawReplica(replica, radius, colours, id)),
+      node(id, [replica.role, replica.view, replica.commit, replica.lag, replica.isInFirstView], () => drawReplica(replica, radius, colours, id)),
       // The ring is redrawn when it has moved by about three pixels.
       node(id, [Math.ceil(replica.wait * radius * 2), replica.view], () =>
         drawTimer({ ...replica, wait: Math.ceil(replica.wait * radius * 2) / radius / 2 }, radius, colours),

@@ -40,7 +40,7 @@ export function logsOf(frame, named) {
   const isChanging = membership.roles.some((role) => role === "joining" || role === "leaving");
   const broken = replicas.map(({ id }) => brokenOps(frame, id));
   const dropped = truncated.map(({ entry }) => entry.op).sort((a, b) => a - b);
-  const newest = Math.max(...replicas.map(({ head }) => head), ...dropped);
+  const newest = Math.max(Math.min(Math.max(...replicas.map(({ head }) => head)), commonCommit(frame) + 1), ...dropped);
   // A frame lists only the end of each log.
   const isListed = (/** @type {number} */ op) =>
     op > 0 && (dropped.includes(op) || replicas.some((replica) => op <= replica.checkpoint || entryAt(replica, op)));
@@ -60,6 +60,23 @@ export function logsOf(frame, named) {
   return { ops, kept, cells };
 }
 
+/** @param {Frame} frame @returns {boolean} whether more ops can be in flight than a log has room for */
+export const isBusy = ({ client_count: clients, workload }) => clients > 1 && workload.load_per_million > 0;
+
+/**
+ * The newest ops of a busy cluster are always in flight, so its logs are drawn at the commit point instead.
+ * @param {Frame} frame
+ * @returns {number} the last op that every up-to-date member has committed; Infinity if the newest ops are the ones to show
+ */
+function commonCommit(frame) {
+  const { replicas, diagnosis, lags, membership, violations } = frame;
+  const isServing = diagnosis.quorum.length > 0 && !diagnosis.is_stalled && violations.length === 0;
+  const current = replicas.filter(
+    ({ id, status, view }) => status === "normal" && view === diagnosis.view && lags[id] === 0 && membership.members.includes(id),
+  );
+  return Math.min(...(isBusy(frame) && isServing ? current : []).map((replica) => replica.commit_min));
+}
+
 /** @param {import("../types.js").Replica} replica @param {number} op */
 function entryAt({ head, log, pinned }, op) {
   return op <= head ? (log.findLast((each) => each.op === op) ?? pinned.find((each) => each.op === op)) : undefined;
@@ -73,7 +90,9 @@ function cellOf(replica, op, truncated) {
     return { state: STATES[entry.state], hue: hueIndex(entry.view), view: entry.view, isDamaged: damaged, ...(entry.label && { request: entry.label }) };
   }
   const blank = { hue: hueIndex(replica.view), isDamaged: damaged };
-  if (op <= replica.checkpoint && !damaged) return { state: "snapshot", ...blank, ...(entry?.label && { request: entry.label }) };
+  // A snapshot that has just arrived is not yet the replica's checkpoint.
+  const isExecuted = op <= replica.commit_min && (entry !== undefined || replica.log.length === 0);
+  if ((op <= replica.checkpoint || isExecuted) && !damaged) return { state: "snapshot", ...blank, ...(entry?.label && { request: entry.label }) };
   // The op is older than the entries that the frame lists.
   if (!entry && op <= replica.held) return { state: op <= replica.commit_min ? "done" : "plain", ...blank, hue: -1 };
   const old = truncated.findLast((each) => each.replica === replica.id && each.entry.op === op)?.entry;

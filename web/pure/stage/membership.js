@@ -27,7 +27,8 @@ export function membershipNote({ id, transfer, head }, role, { membership: { rol
   if (role === "joining") return transfer ? `${transfer.have} of ${transfer.of} chunks` : head > 0 ? undefined : "";
   if (role === "spare") return "";
   const isIdle = role === "removed" || role === "paused" || isDownRole(role);
-  return isIdle && !members.includes(id) ? MEMBER_ROLES[standing] : undefined;
+  if (!isIdle || members.includes(id)) return undefined;
+  return standing === "leaving" && isDownRole(role) ? "being removed" : MEMBER_ROLES[standing];
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Decides when a user action cancels the rest of a story's script. */
 
-import { actsUpTo } from "../../pure/link.js";
+import { actsUpTo, tickOf } from "../../pure/link.js";
 import { branchOf } from "../store.js";
 
 export const END_STORY = "end-story";
@@ -11,6 +11,12 @@ const VARIATIONS = /^(mutate|luck|pick|reseed|set|profile|load)\./;
 /** @param {string[]} acts actions, each prefixed with its tick */
 export function hasEndedStory(acts) {
   return acts.some((act) => act.split(".")[1] === END_STORY);
+}
+
+/** @param {string[]} acts @returns {boolean} whether the user closed the story, as opposed to ending its script with a fault in the same tick */
+export function hasClosedStory(acts) {
+  const index = acts.findIndex((act) => hasEndedStory([act]));
+  return index >= 0 && (index + 1 === acts.length || tickOf(acts[index + 1]) > tickOf(acts[index]));
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
+import { freePlayLink } from "../../pure/new-run.js";
 import { brokenLink, isAboutExecutor, playbackSetting, storyAfter } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
@@ -117,6 +118,22 @@ export class StoryNavigation {
     if (isAboutExecutor(story)) this.#store.showScene("executor");
     else if (this.#store.state.scene === "executor") this.#store.showScene("stage");
     await this.#opener.open(link, { isCalm: this.#store.state.isCalm, isGiven: true, words: words || null });
+  }
+
+  /** Leaves the story for a new, healthy cluster. */
+  async playFreely() {
+    const { frame, isCalm } = this.#store.state;
+    this.#store.closeDrawer();
+    this.#store.showScene("stage");
+    await this.#opener.open(freePlayLink(frame?.seed ?? 0), { isCalm, isGiven: true });
+  }
+
+  /** @returns {number | null} the shown card, if an earlier one has the same tick, so that a URL must name it */
+  get laterCard() {
+    const card = this.#playback.last;
+    const { caption, shown } = this.#store.state;
+    const isUntouched = branchOf(this.#store.state)?.acts.length === 0;
+    return caption && isUntouched && this.#playback.tickOf(card - 1) === shown.tick ? card : null;
   }
 
   /** The built-in challenges, easiest first. */

@@ -12,7 +12,7 @@ import { violatedProperties } from "../../pure/violations.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 import { findOutcomes, StoryLookahead, playAhead } from "./lookahead.js";
-import { hasEndedStory } from "./exit.js";
+import { hasClosedStory, hasEndedStory } from "./exit.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 /** @typedef {import("../../pure/types.js").StoryCard} StoryCard */
@@ -128,7 +128,7 @@ export class StoryPlayback {
   begin({ telling, cluster, acts }) {
     this.#story?.lookahead.end();
     this.#story = null;
-    this.#isDismissed = false;
+    this.#isDismissed = !telling?.challenge && hasClosedStory(acts);
     this.#card = null;
     this.#read = NOTHING_READ;
     this.#seen = null;

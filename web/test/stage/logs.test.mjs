@@ -128,3 +128,33 @@ test("no view has the colour of a fault or a violation", () => {
     assert.ok(isGrey || degrees < -45 || degrees > 90, `${colour} is at ${degrees}°`);
   }
 });
+
+test("a busy cluster shows committed entries in every log, and names the replica that lags", () => {
+  for (const replicas of [3, 5, 9]) {
+    const link = `v=1&replicas=${replicas}&clients=8&load=0.3&ordered=yes&slots=128`;
+    const { still } = sceneAt(link, 1000);
+    const columns = columnsOf(still, layoutOf(SIZES.desktop, replicas, 8, null).log);
+    for (const { cells, lag } of still.replicas) assert.ok(!lag && columns.some(({ index }) => ["done", "snapshot"].includes(cells[index].state)));
+    const labels = labelsOf(sceneAt(`${link}&act=800.clog.0to2.0`, 1000));
+    assert.equal(labels.filter((label) => /^\d+ behind$|^ends at op/.test(label)).length, 2);
+  }
+});
+
+test("a write that arrives in a snapshot is not missing, and a handover is no election", () => {
+  const link = "v=1&seed=7&replicas=4&members=012&load=0&act=20.send.c0.paid_100.crash.2_120.members.013";
+  for (let tick = 120; tick < 200; tick += 1) {
+    const { frame, still } = sceneAt(link, tick);
+    if (frame.replicas[3].commit_min >= 2) assert.notEqual(statesOf(still, 2)[3], "", `tick ${tick}`);
+    assert.notEqual(still.replicas[2].standing, "still needed");
+  }
+  assert.equal(labelsOf(sceneAt(link, 400)).filter((label) => label === "config 2").length, 3);
+});
+
+test("a truncation is not mistaken for the op that replaced it, and an empty random clog is no obstacle", () => {
+  const run = start("v=1&story=rescue&act=5.end-story_357.cut.0-12_357.send.c0.pay_400.heal");
+  const labels = new Set();
+  for (run.advance_ticks(400); run.tick() < 680; run.advance_ticks(10)) for (const label of labelsOf(sceneOf(run))) labels.add(label);
+  assert.ok([...labels].some((label) => label.startsWith("truncated its old op")));
+  const { still } = sceneAt("v=1&seed=7&replicas=5&clients=3&load=1&faults=heavy", 1500);
+  assert.ok(still.idleClogs.length > 0 && still.lanes.every(({ isClogged, waiting }) => !isClogged || waiting > 0));
+});

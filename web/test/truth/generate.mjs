@@ -63,7 +63,17 @@ export async function generate(seed, { mutations, stories, packetsAt }) {
   const story = random() < 0.05 || hasOutcomes ? pick(stories.filter(({ questions }) => !hasOutcomes || questions > 0)) : null;
   const replicas = story?.replicas ?? pick([1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, pick([8, 9])]);
   const clients = story?.clients ?? pick([1, 1, 1, 2, 2, pick([3, 4, 4, 8])]);
-  const profile = pick([...Array(13).fill("none"), "light", "light", "light", "heavy", "heavy", "heavy", pick(["swarm", "swarm-2", "swarm-3", "swarm-4"])]);
+  const profile = pick([
+    ...Array(13).fill("none"),
+    "light",
+    "light",
+    "light",
+    "heavy",
+    "heavy",
+    "heavy",
+    "chaos",
+    pick(["swarm", "swarm-2", "swarm-3", "swarm-4"]),
+  ]);
   const keys = [story ? `v=1&story=${story.id}` : `v=1&seed=${seed}&replicas=${replicas}&clients=${clients}&faults=${profile}`];
   const maybe = (/** @type {number} */ chance, /** @type {string} */ key) => random() < chance && keys.push(key);
   if (!story && !profile.startsWith("swarm")) {

@@ -19,7 +19,7 @@ export function checkScreen({ frame, text, tone, labels }, caption, run, judge) 
   if (saysLost || verdict.state === "lost")
     judge("the verdict, the card and the account agree on a loss", verdict.state === "lost" && about("lost").length > 0, screen);
   if (/No quorum|evicting each other|Every snapshot/.test(text)) judge("a hopeless stall is not under “Invariants hold”", verdict.state !== "holds", screen);
-  if (tone === "ok") judge("a healthy group is not under “Liveness suspended”", verdict.label !== "Liveness suspended", screen);
+  if (tone === "ok") judge("a healthy group is not under “Safe, may stall”", verdict.label !== "Safe, may stall", screen);
   const lacksPrimary =
     /no primary is serving|Stalled, but|Without a quorum/.test(card) || /No quorum|no view can start|Timeout:|Votes:|DoViewChange:|Merge:/.test(text);
   const hasPrimary = /has a quorum/.test(card + text) || labels.some(({ detail }) => detail === "can commit");

@@ -38,11 +38,11 @@ async function posterReplicas(link, tick) {
 for (const [link, tick, label, exceptions] of /** @type {const} */ ([
   ["load=1", 500, "Invariants hold", {}],
   [LOST, 3000, "Data lost", { I4: "lost", I19: "suspended" }],
-  [TWO_DOWN, 1000, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
-  ["clients=8&sessions=1&load=1", 3000, "Liveness suspended", { I16: "suspended" }],
+  [TWO_DOWN, 1000, "Safe, may stall", { I16: "suspended", I19: "suspended" }],
+  ["clients=8&sessions=1&load=1", 3000, "Safe, may stall", { I16: "suspended" }],
   [TWO_DOWN, 4000, "Invariants hold", {}],
-  ["load=0&act=100.crash.0_100.crash.1", 600, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
-  [SHORT_TIMEOUT, 1500, "Liveness suspended", { I16: "suspended", I19: "suspended" }],
+  ["load=0&act=100.crash.0_100.crash.1", 600, "Safe, may stall", { I16: "suspended", I19: "suspended" }],
+  [SHORT_TIMEOUT, 1500, "Safe, may stall", { I16: "suspended", I19: "suspended" }],
   [THREE_OF_SEVEN, 607, "Invariants hold", {}],
   [HALTED, 600, "1 invariant violated", { I0: "violated", I19: "suspended" }],
 ])) {

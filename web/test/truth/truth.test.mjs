@@ -41,7 +41,7 @@ test("a contradiction on one screen fails the check, and so do parts that do not
     [({ card }) => Object.assign(card, { title: "You lost it" }), /agree on a loss/],
     [({ shown }) => Object.assign(shown.frame, { lost_ops: 1 }), /agree on a loss/],
     [({ shown }) => Object.assign(shown.frame.diagnosis, { is_expected: false }), /not under “Invariants hold”/],
-    [({ shown }) => Object.assign(shown, { tone: "ok" }), /not under “Liveness suspended”.*not shown as healthy/],
+    [({ shown }) => Object.assign(shown, { tone: "ok" }), /not under “Safe, may stall”.*not shown as healthy/],
     [({ shown }) => shown.labels.push({ hasQuorum: true, title: "has quorum", detail: "can commit" }), /agree on a primary/],
     [({ card }) => Object.assign(card, { text: "R0 has a quorum." }), /agree on a primary/],
     [({ shown }) => Object.assign(shown, { text: shown.text.replace("R1", "R0") }), /repeats the status line/],

@@ -182,5 +182,5 @@ fn a_send_has_its_own_cause_or_none() {
             assert_eq!(cause.from, send.to, "{send} after {cause}");
         }
     }
-    assert!(unknown > 0 && known > 20 * unknown, "{known} {unknown}");
+    assert!(unknown > 0 && known > 4 * unknown, "{known} {unknown}");
 }

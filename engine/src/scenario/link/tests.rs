@@ -117,7 +117,7 @@ const INVALID_URLS: &[(&str, &str, &str)] = &[
     (
         "v=1&faults=storm",
         "faults: storm",
-        "none, light, heavy, swarm, swarm-2, swarm-3 or swarm-4",
+        "none, chaos, light, heavy, swarm, swarm-2, swarm-3 or swarm-4",
     ),
     ("v=1&crash=1.5", "crash: 1.5", "a probability from 0 to 1"),
     ("v=1&restart=2", "restart: 2", "a probability from 0 to 1"),
@@ -318,7 +318,7 @@ const INVALID_ACTIONS: &[(&str, &str, &str)] = &[
     (
         "profile.storm",
         "storm",
-        "none, light, heavy, swarm, swarm-2, swarm-3 or swarm-4",
+        "none, chaos, light, heavy, swarm, swarm-2, swarm-3 or swarm-4",
     ),
     ("heal.1", "heal.1", "no arguments"),
     ("corrupt.1.op5", "corrupt.1.op5", "prepare, header or both"),

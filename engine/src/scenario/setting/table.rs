@@ -181,7 +181,7 @@ settings! {
     ClockDriftMax "clock-drift-max" faults.clock.drift_max_ppm: Number(0, DRIFT_PPM_MAX) [FixedAtStart, InjectsFaults]
         Clocks "Clock drift (ppm)": "maximum clock drift, in ppm";
     Plane "plane" workload.plane: Word(PLANES)
-        Workload "Request mix": "request mix" + ": `partition`, `metadata`, `mixed`, `uniform`, `lifecycle`, `consumer`, `producer`";
+        Workload "Request mix": "which kinds of request the clients send" + ": `partition`, `metadata`, `mixed`, `uniform`, `lifecycle`, `consumer`, `producer`";
     AckQuorumRatio "ack-quorum-ratio" workload.ack_quorum_ratio_per_million: Rate [OfSimulator]
         Workload "Persisted topics": "fraction of new topics with persisted durability";
     Shell "shell" workload.shell: Word(&["0", "1"]) [FixedAtStart, OfSimulator]

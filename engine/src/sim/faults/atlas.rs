@@ -286,7 +286,7 @@ pub(super) fn leaves_survivors(cluster: &Cluster, replica: ReplicaId, voting: Re
 /// Whether enough other replicas can vote, by the same limit as for random crashes. A failed fsync
 /// ends the process and loses its memory, so replicas that may already have lost ops acked from
 /// memory do not count.
-fn has_voters_without(cluster: &Cluster, replica: ReplicaId) -> bool {
+pub(super) fn has_voters_without(cluster: &Cluster, replica: ReplicaId) -> bool {
     let voters = cluster.replica_ids().filter(|&other| {
         let view = nemesis_view(cluster, other);
         let groups = cluster.node(other).host.all();

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use super::atlas::leaves_survivors;
 use super::atlas::{allows_random_fault, nemesis_view};
+use super::chaos::Chaos;
 use super::kills;
 use super::nemesis::{CrashRates, Decision, NemesisOptions, ReplicaView};
 use super::random_damage::{self, TemporaryFaults};
@@ -12,7 +13,7 @@ use crate::deployment::RegionDelays;
 use crate::ids::Tick;
 use crate::scenario::network::NetworkOptions;
 use crate::scenario::{
-    Action, ClockFaults, DiskFaults, PageCacheFaults, Run, Skew, TimedAction, Verb,
+    Action, ClockFaults, DiskFaults, PageCacheFaults, Profile, Run, Skew, TimedAction, Verb,
 };
 use crate::sim::cluster::Cluster;
 use crate::sim::network::NetworkFault;
@@ -36,6 +37,7 @@ pub(crate) struct FaultInjector {
     pub(super) disks: Vec<TemporaryFaults>,
     /// Fixed by the run's initial profile, because a `profile` action changes only the network.
     page_cache: PageCacheFaults,
+    chaos: Chaos,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -81,6 +83,7 @@ impl FaultInjector {
     pub(crate) fn is_idle(&self, cluster: &Cluster) -> bool {
         cluster.network.are_random_faults_off()
             && self.are_disks_idle(cluster)
+            && self.chaos.is_idle(cluster)
             && cluster.run.faults.has_no_crashes_or_restarts()
     }
 
@@ -106,7 +109,10 @@ impl FaultInjector {
         cluster.network.end_clogs(before);
         let network = cluster.network.draw_faults(before);
         let disks = self.draw_disk_faults(cluster);
-        let (crashes, clocks) = (self.draw_process_faults(cluster), draw_clock_skew(cluster));
+        let (mut crashes, clocks) = (self.draw_process_faults(cluster), draw_clock_skew(cluster));
+        if !self.chaos.is_idle(cluster) {
+            self.chaos.draw(cluster, &mut crashes);
+        }
         if network.is_empty() && disks.is_empty() && crashes.is_empty() && clocks.is_empty() {
             return;
         }
@@ -165,6 +171,10 @@ impl FaultInjector {
     /// Sets the run's fault rates to zero. Temporary disk faults no longer end by themselves.
     pub(crate) fn stop(&mut self, cluster: &mut Cluster) {
         self.disks.fill(TemporaryFaults::default());
+        self.chaos = Chaos::default();
+        if cluster.run.faults.profile == Profile::Chaos {
+            cluster.run.faults.profile = Profile::None;
+        }
         // Delays are exponential, and no failure detector is stable unless their tail stays below its timeout.
         let knobs = &cluster.run.knobs;
         let silence = knobs

@@ -1,6 +1,7 @@
 //! Fault injection: drawing random faults, damaging disks, the fault atlas, and healing.
 
 pub(super) mod atlas;
+mod chaos;
 mod checkpoint_corruption;
 pub(super) mod damage;
 pub(crate) mod healing;

@@ -6,12 +6,19 @@ use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent};
 use crate::vsr::events::reason::RequestDropped;
 use crate::vsr::io::Status;
 
+/// A replica that lacks an op this long after its commit is lagging, and not just waiting for a packet.
+const LAG_TICKS: u64 = 40;
+
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Progress {
     /// The tick of the last commit.
     pub(crate) committed_at: Tick,
     /// The primary that made the last commit, and the op that it committed.
     pub(crate) committed: Option<(ReplicaId, Op)>,
+    /// Two commits at least [`LAG_TICKS`] apart, the later one first.
+    sampled: [(Tick, Op); 2],
+    /// The view that the last handover names.
+    pub(crate) first_view: Option<View>,
     pub(crate) abdicated_at: Tick,
     /// The last tick in which a replica began a view change, and the highest view entered in it.
     pub(crate) entered: (Tick, View),
@@ -34,6 +41,26 @@ pub(crate) struct StartedView {
     pub(crate) tick: Tick,
     pub(crate) head: Op,
     pub(crate) first_commit: Option<Op>,
+}
+
+impl Progress {
+    /// How many committed ops a log that ends at `held` lacks. Zero if they are all recent.
+    pub(crate) fn lag(&self, held: Op, now: Tick) -> u64 {
+        let newest = self.committed.map_or(Op(0), |it| it.1);
+        let commits = [
+            (self.committed_at, newest),
+            self.sampled[0],
+            self.sampled[1],
+        ];
+        let is_late = commits
+            .iter()
+            .any(|&(at, op)| op > held && at.0 + LAG_TICKS <= now.0);
+        if is_late {
+            newest.0.saturating_sub(held.0)
+        } else {
+            0
+        }
+    }
 }
 
 impl Record {
@@ -68,6 +95,9 @@ impl Record {
         match *event {
             ProtocolEvent::CommitAdvanced { commit_max } => {
                 progress.committed_at = tick;
+                if progress.sampled[0].0.0 + LAG_TICKS <= tick.0 {
+                    progress.sampled = [(tick, commit_max), progress.sampled[0]];
+                }
                 progress.committed = Some((replica, commit_max));
                 if let Some(started) = progress.started.as_mut().filter(|it| it.primary == replica)
                 {
@@ -99,6 +129,7 @@ impl Record {
                 progress.entered = progress.entered.max((tick, view));
             }
             ProtocolEvent::HandoverPrepared { first, .. } => {
+                progress.first_view = Some(first);
                 (progress.sealed, progress.pause) = (Some((tick, first)), None)
             }
             ProtocolEvent::Merged { view, outcome }

@@ -440,8 +440,8 @@ verbs! {
     ), ".{}.{}", setting.name(), setting.text_for_action(value)
     => Configures, format!("set {} to {}", setting.name(), setting.text_for_action(value));
 
-    /// Switches to a profile's network faults.
-    "profile" +real ["profile.heavy"] "none, light, heavy, swarm, swarm-2, swarm-3 or swarm-4"
+    /// Switches to a profile's network faults, or to all the faults of `chaos`.
+    "profile" +real ["profile.heavy"] "none, chaos, light, heavy, swarm, swarm-2, swarm-3 or swarm-4"
     [profile] => Profile(profile: Profile = Profile::parse(profile)?), ".{}", profile.name()
     => Configures, format!("switch to fault profile {}", profile.name());
 

@@ -1,0 +1,88 @@
+/** Free play: reaching it, sizing the cluster, the clients' report, replacing a machine, and sleeping. */
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { isClean } from "../axe.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+const site = await openSite();
+after(() => site.close());
+
+for (const [name, options, press] of [
+  ["keyboard", {}, (control) => control.press("Enter")],
+  ["touch", { viewport: { width: 390, height: 844 }, hasTouch: true }, (control) => control.tap()],
+]) {
+  test(`by ${name}, free play is one press away, keeps its load when resized, and says what a crash cost`, async () => {
+    const person = await Person.calm(site, options);
+    const { page } = person;
+    await person.open("");
+    await press(person.button("Free play"));
+    await page.getByRole("slider", { name: "load" }).fill("6");
+    await person.lastAct("");
+    await press(person.button("More replicas"));
+    await person.replica(3).waitFor();
+    await press(person.button("More topic partitions"));
+    await page.getByRole("tab", { name: /^topic partition 1/ }).waitFor();
+    assert.match((await person.place()).link, /replicas=4&partitions=2&load=1&.*ordered=yes/);
+    await person.seconds(1);
+    await press(person.replica(0));
+    await press(person.button("Crash replica 0"));
+    await person.lastAct("");
+    await person.seconds(7);
+    await page.getByRole("heading", { name: /^[1-9]\d+ writes acknowledged, 0 lost$/ }).waitFor();
+    await isClean(person, "free play");
+    await press(person.button(/R0 \(primary\) crashed, by you R1 took over as primary\. Outage: C0 waited [45]/));
+    await person.at(101);
+    await person.close();
+  });
+}
+
+test("replacing a dead machine keeps the write and the crash", async () => {
+  const person = await Person.shared(site);
+  await person.open("v=1&story=rescue&act=37.crash.0&at=200");
+  await person.replica(0, "crashed").click();
+  await person.acts(person.button("Replace with R3"));
+  await person.seconds(3);
+  await person.replica(0, "crashed, safe to switch off").waitFor();
+  await person.logOf(3, "“hi”, in the snapshot").waitFor();
+  await person.close();
+});
+
+test("a story that was closed stays closed in its URL", async () => {
+  const person = await Person.shared(site);
+  await person.open("v=1&story=rescue&act=5.end-story_357.cut.0-12&at=450");
+  await person.button("Send").waitFor();
+  assert.equal(await person.page.getByRole("article", { name: "Story" }).count(), 0);
+  await person.close();
+});
+
+test("a paused page or embed asks for no frames, and still follows the system's theme", async () => {
+  const person = await Person.clocked(site);
+  const { page } = person;
+  const framesIn = async (ms) => {
+    await page.evaluate(() => {
+      const request = window.requestAnimationFrame;
+      window.frameCount = 0;
+      window.requestAnimationFrame = (step) => ++window.frameCount && request(step);
+    });
+    await page.clock.runFor(ms);
+    return page.evaluate(() => window.frameCount);
+  };
+  for (const query of ["", "embed.html?autoplay=1&show=cluster,clients"]) {
+    await page.emulateMedia({ colorScheme: "light" });
+    await person.open("v=1&faults=heavy&load=1", query);
+    assert.ok((await framesIn(3000)) > 20);
+    await page.getByRole("heading", { name: /acknowledged/ }).waitFor();
+    await person.button("Pause").click();
+    let tries = 0;
+    while ((await framesIn(3000)) > 0) assert.ok(++tries < 10, "it never sleeps");
+    const drawing = () => page.locator("vsr-stage .drawing").last().innerHTML();
+    const light = await drawing();
+    await page.emulateMedia({ colorScheme: "dark" });
+    await page.locator("html[data-theme=dark]").waitFor({ state: "attached" });
+    await page.clock.runFor(300);
+    assert.notEqual(await drawing(), light);
+  }
+  await person.close();
+});

@@ -1,0 +1,60 @@
+/** After random use of the visible controls, the shared URL opens the sender's screen. More seeds: pass `FIRST..LAST`. */
+
+import assert from "node:assert/strict";
+import { after } from "node:test";
+import { sized, sweep } from "../../test/soak.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+import { RandomInput } from "../random-input.mjs";
+
+const [first, last] = process.argv[2]?.split("..").map(Number) ?? [1, sized(3, 12)];
+const STARTS = ["", "v=1&story=rescue&at=36", "v=1&faults=chaos&at=700", "v=1&story=a5&at=40"];
+const PANELS = "card impact cluster-controls events inspector faults run protocol checks history matrix send stage diagram charts executor fuzz experiment";
+const STEPS = 10;
+
+const site = await openSite();
+after(() => site.close());
+
+async function screenOf(person) {
+  const { page } = person;
+  const panels = page.locator(PANELS.replace(/\S+/g, "vsr-$&").replaceAll(" ", ","));
+  return {
+    hash: (await person.place()).hash,
+    card: (await page.locator("vsr-card .words > :is(h2, .title), vsr-challenge-card h2").allInnerTexts()).join(),
+    panels: await panels.evaluateAll((all) => all.map(({ localName }) => localName)),
+  };
+}
+
+/** Returns the shared URL and the screen behind the dialog. */
+async function share(person) {
+  const { page } = person;
+  while ((await page.locator("dialog[open], vsr-presenter").count()) > 0) await page.keyboard.press("Escape");
+  // A draft is not shared.
+  if ((await page.locator("main.editing").count()) > 0) await person.button("Close the editor").click();
+  await person.stands();
+  await page.locator("vsr-header").getByRole("button", { name: "Share" }).press("Enter");
+  const url = await page.getByRole("dialog").getByRole("textbox", { name: "URL", exact: true }).inputValue();
+  await person.stands();
+  return { url, screen: await screenOf(person) };
+}
+
+for (let seed = first; seed <= last; seed += 1) {
+  sweep(`seed ${seed}: the recipient sees the sender's hash, card and panels`, async (context) => {
+    const viewport = seed % 3 === 0 ? { width: 390, height: 844 } : { width: 1366, height: 768 };
+    const person = await Person.calm(site, { viewport, hasTouch: true });
+    const { page } = person;
+    context.after(() => person.close());
+    await person.open(STARTS[seed % STARTS.length]);
+    await page.evaluate(() => addEventListener("click", (event) => event.composedPath().some((it) => it.href) && event.preventDefault(), true));
+    const [input, log] = [new RandomInput(page, seed, []), []];
+    for (let step = 0; step < STEPS; step += 1) log.push(await input.useControl());
+    const { url, screen } = await share(person);
+    await page.evaluate(() => [localStorage, sessionStorage].map((storage) => storage.clear()));
+    await page.goto("about:blank");
+    await page.goto(url);
+    await person.stands();
+    // The card and the panels follow the run.
+    for (let tries = 0; tries < 50 && JSON.stringify(await screenOf(person)) !== JSON.stringify(screen); tries += 1) await page.waitForTimeout(100);
+    assert.deepEqual({ url, log, ...(await screenOf(person)) }, { url, log, ...screen });
+  });
+}
