@@ -382,6 +382,14 @@ impl Playground {
         to_js(&engine::frame::impact(&self.sim))
     }
 
+    /// By machine, where an op of the selected group is stored.
+    pub fn copies(&self, op: u32) -> Result<JsValue, JsError> {
+        to_js(&engine::frame::copies(
+            &self.sim,
+            engine::ids::Op(op.into()),
+        ))
+    }
+
     /// Splits the latency of the reply in event `number` into phases. Null if its events are no longer kept.
     pub fn latency_breakdown(&self, number: f64) -> Result<JsValue, JsError> {
         to_js(&engine::frame::latency_breakdown(&self.sim, number as u64))

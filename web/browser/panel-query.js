@@ -9,7 +9,7 @@ const TABS = { events: "event-log", run: "settings", faults: "faults", protocol:
 export function writePanels({ isExploring, scene, areEventsOpen, isDrawerOpen, tab, selection }, query) {
   const panels = [isExploring && scene === "stage" && "explore", areEventsOpen && "events", isDrawerOpen && TABS[tab]].filter(Boolean);
   if (panels.length > 0) query.set("panels", panels.join("."));
-  if (selection.kind === "replicas") query.set("select", selection.ids.join(""));
+  if (selection.kind === "replicas") query.set("select", selection.ids.join("") + (selection.op ? `.op${selection.op}` : ""));
   if (selection.kind === "client") query.set("select", `c${selection.id}`);
   if (selection.kind === "wire") query.set("select", `${selection.a}-${selection.b}`);
   if (selection.kind === "packet") query.set("select", selection.key);
@@ -26,7 +26,9 @@ export function showPanels(store, query) {
   const name = query.get("select");
   if (!frame || !name) return;
   const link = frame.links.find(({ from, to }) => name === `${from}-${to}`);
-  if (link) store.selectWire(link.from, link.to);
+  const [, id, op] = /^(\d)\.op(\d{1,9})$/.exec(name) ?? [];
+  if (frame.replicas[Number(id)]) store.selectEntry(Number(id), Number(op));
+  else if (link) store.selectWire(link.from, link.to);
   else if (nodeNames(frame.client_count, "c").includes(name)) store.selectClient(Number(name.slice(1)));
   else if (/^c?\dtoc?\d\.\d+$/.test(name)) store.selectPacket(name);
   else if (/^\d+$/.test(name)) store.selectReplicas(frame.replicas.map(({ id }) => id).filter((id) => name.includes(String(id))));

@@ -1,6 +1,6 @@
 /**
  * How a run is being viewed, as a URL query: `view`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `idle`, `present`, `card`, `compare` with its two
- * `name`s, and an experiment's keys. Share adds `panels` and `select`. The fragment holds only the run, so the CLI and older builds read such URLs too.
+ * `name`s, and the keys of an experiment or a planted bug. Share adds `panels` and `select`. The fragment holds only the run, so the CLI and older builds read such URLs too.
  */
 
 import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analysis/experiment.js";
@@ -15,7 +15,26 @@ import { branchOf, SCENES } from "../state/store.js";
 import { cardFollow } from "../state/story/cued-history.js";
 import { hasClosedStory } from "../state/story/exit.js";
 
-const KEYS = ["view", "group", "poll", "table", "ops", "follow", "speed", "idle", "present", "card", "panels", "select", "compare", "name", ...EXPERIMENT_KEYS];
+const KEYS = [
+  "view",
+  "group",
+  "poll",
+  "table",
+  "ops",
+  "follow",
+  "speed",
+  "idle",
+  "present",
+  "bug",
+  "first",
+  "fixed",
+  "card",
+  "panels",
+  "select",
+  "compare",
+  "name",
+  ...EXPERIMENT_KEYS,
+];
 const NAME_LENGTH_MAX = 80;
 
 /**
@@ -36,6 +55,12 @@ export function viewQuery(state) {
   const branch = branchOf(state);
   if (branch?.telling && hasClosedStory(branch.acts) !== (state.caption === null)) query.set("card", state.caption ? "on" : "off");
   if (scene === "experiment" && state.experiment && branch) writeExperiment(state.experiment, linkOf(branch, null), query);
+  if (scene === "fuzz" && state.planted) {
+    const { bug, first, isFixed } = state.planted;
+    query.set("bug", bug);
+    if (first !== null) query.set("first", String(first));
+    if (isFixed) query.set("fixed", "1");
+  }
   const other = beside && branchOf(beside.app.store.state);
   if (other) {
     // Base64 keeps the parser of pasted URLs from finding two runs in one URL.
@@ -59,7 +84,8 @@ export async function showView({ store, now, beside, audience }, search, isFromS
   else if (card === "on") audience.resume();
   else if (branchOf(store.state)?.telling?.cards[Number(card) - 1]) await audience.showCard(Number(card));
   const byStory = isFromStart && isAboutExecutor(branchOf(store.state)?.telling) ? "executor" : "stage";
-  store.showScene(SCENES.find((scene) => scene === query.get("view")) ?? (query.has("vary") ? "experiment" : byStory));
+  store.showScene(SCENES.find((scene) => scene === query.get("view")) ?? (query.has("vary") ? "experiment" : query.has("bug") ? "fuzz" : byStory));
+  showPlanted(store, query);
   showExperiment(store, query);
   store.change({ poll: parseCursor(query.get("poll"), store.state.shown) });
   store.setSpeed(speedIn(query));
@@ -87,6 +113,13 @@ export function showExperiment(store, query) {
   const branch = branchOf(store.state);
   const experiment = branch && parseExperiment(query, linkOf(branch, null));
   if (experiment && JSON.stringify(experiment) !== JSON.stringify(store.state.experiment)) store.change({ experiment });
+}
+
+/** An unchanged search keeps its results. @param {import("../state/store.js").Store} store @param {URLSearchParams} query */
+export function showPlanted(store, query) {
+  const [bug, digits, old] = [query.get("bug"), query.get("first") ?? "", store.state.planted];
+  const [first, isFixed] = [/^\d{1,9}$/.test(digits) ? Number(digits) : null, query.has("fixed")];
+  if (bug && !(old?.bug === bug && old.first === first && old.isFixed === isFixed)) store.change({ planted: { bug, first, isFixed }, isPlaying: false });
 }
 
 /** @param {string} text base64; anything else is left for the engine to read or reject */

@@ -2,7 +2,8 @@
 
 import { PALETTES } from "../pure/stage/palette.js";
 import { pictureText, sketchOf } from "../pure/share/sketch.js";
-import { idleStill, readCluster } from "../pure/share/still.js";
+import { idleStill } from "../pure/share/still.js";
+import { readCluster } from "../pure/share/still-code.js";
 
 /**
  * @param {HTMLElement} box

@@ -1221,6 +1221,16 @@ export type Needs = "running"
 /** A position in a group's log, from 1. Op 0 is the root of the hash chain. */
 export type Op = number;
 
+/** One machine's copies of an op. Unstable. */
+export type OpCopies = {
+  /** In its log or its state machine. */
+  in_memory: boolean,
+  in_wal: boolean,
+  in_snapshot: boolean,
+  /** Completes a sentence that begins with the machine's name. */
+  text: string,
+};
+
 /** One op in one replica's log. */
 export type OpFrame = {
   op: Op,

@@ -115,6 +115,7 @@ export type Playground = {
   hash(): string;
   is_tick_open(): boolean;
   account(): Engine.AccountLine[];
+  copies(op: number): Engine.OpCopies[];
   impact(): Engine.Impact;
   latency_breakdown(number: number): Engine.Breakdown | null;
   link(): string;

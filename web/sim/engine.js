@@ -445,6 +445,11 @@ export class Sim {
     return this.#call(() => this.#handle.account());
   }
 
+  /** @param {number} op */
+  copies(op) {
+    return this.#call(() => this.#handle.copies(op));
+  }
+
   impact() {
     return this.#call(() => this.#handle.impact());
   }

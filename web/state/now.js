@@ -78,6 +78,11 @@ export class Now {
     return this.#query((sim) => sim.impact());
   }
 
+  /** @param {number} op @returns {import("../pure/types.js").OpCopies[] | null} by machine; null while seeking */
+  copies(op) {
+    return this.#query((sim) => sim.copies(op));
+  }
+
   /** @param {number} number the event in which a client accepted a reply @returns {import("../pure/types.js").Breakdown | null} null if not known now */
   latencyBreakdown(number) {
     return this.#query((sim) => sim.latencyBreakdown(number));

@@ -8,9 +8,7 @@ import { announceStatus } from "./announcer.js";
 import { Beside } from "./beside.js";
 import { Forecaster } from "./forecaster.js";
 import { Hand } from "./hand.js";
-import { Fuzzer } from "./analysis/fuzzer.js";
 import { Now } from "./now.js";
-import { FailureEstimator } from "./analysis/failure-estimator.js";
 import { Opener } from "./opener.js";
 import { Player } from "./player.js";
 import { Reader } from "./reader.js";
@@ -48,6 +46,5 @@ export function makeParts(clock = null) {
   /** @type {() => import("./beside.js").Parts} */
   const makeOthers = () => makeParts(player);
   const beside = new Beside(store, time, makeOthers);
-  const [hunter, oddsmaker] = [new Fuzzer(store), new FailureEstimator(store)];
-  return { app: { store, opener, time, hand, tools, now, audience, beside, hunter, oddsmaker }, travel, recorder, forecaster };
+  return { app: { store, opener, time, hand, tools, now, audience, beside }, travel, recorder, forecaster };
 }

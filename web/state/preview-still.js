@@ -1,6 +1,7 @@
 /** Replays a run that is not on screen, to get its poster at a given tick. */
 
-import { codeOf, stillOf } from "../pure/share/still.js";
+import { stillOf } from "../pure/share/still.js";
+import { codeOf } from "../pure/share/still-code.js";
 import { replayTo, startRun } from "../sim/replay.js";
 
 /**

@@ -12,7 +12,7 @@ import { linkOf } from "./branches.js";
 /**
  * @typedef {import("../pure/link.js").Position} Position
  * @typedef {import("./branches.js").Branch} Branch
- * @typedef {{ kind: "none" } | { kind: "replicas", ids: number[] } | { kind: "client", id: number }
+ * @typedef {{ kind: "none" } | { kind: "replicas", ids: number[], op?: number } | { kind: "client", id: number }
  *   | { kind: "wire", a: string, b: string } | { kind: "packet", key: string }} Selection
  * @typedef {"run" | "inspector" | "faults" | "protocol" | "checks" | "events"} Tab
  * @typedef {typeof SCENES[number]} Scene
@@ -89,6 +89,7 @@ import { linkOf } from "./branches.js";
  * @property {Scene} scene what is shown of the run
  * @property {import("./analysis/fuzzer.js").Hunt | null} hunt
  * @property {import("./analysis/fuzzer.js").Small | null} small a run that broke something, while it is made small
+ * @property {import("./analysis/planter.js").Planted | null} planted the bug that `hunt` and `small` are about
  * @property {import("./analysis/failure-estimator.js").Odds | null} odds
  * @property {import("./analysis/search.js").SearchState | null} search the latest "Search from here"
  * @property {import("../pure/analysis/experiment.js").ExperimentRequest | null} experiment what the Compare view is asked to run
@@ -170,6 +171,7 @@ export function initialState() {
     scene: "stage",
     hunt: null,
     small: null,
+    planted: null,
     odds: null,
     search: null,
     experiment: null,
@@ -241,7 +243,7 @@ export class Store {
     for (const listener of this.#listeners) listener(this.#state);
   }
 
-  /** Changes a worker job's state, unless it was discarded. @template {"hunt" | "small" | "odds"} K @param {K} key @param {Partial<NonNullable<State[K]>>} change */
+  /** Changes a worker job's state, unless it was discarded. @template {"hunt" | "planted" | "small" | "odds"} K @param {K} key @param {Partial<NonNullable<State[K]>>} change */
   update(key, change) {
     if (this.#state[key]) this.change({ [key]: { ...this.#state[key], ...change } });
   }
@@ -273,6 +275,11 @@ export class Store {
   /** @param {number[]} ids */
   selectReplicas(ids) {
     this.#select(ids.length === 0 ? { kind: "none" } : { kind: "replicas", ids });
+  }
+
+  /** @param {number} id @param {number} op an entry in that replica's log */
+  selectEntry(id, op) {
+    this.#select({ kind: "replicas", ids: [id], op });
   }
 
   /** @param {number} id */
@@ -485,7 +492,7 @@ export class Store {
  * @returns {Selection}
  */
 export function toggleReplica(selection, id, isAdded) {
-  const before = selection.kind === "replicas" ? selection.ids : [];
+  const before = selection.kind === "replicas" && !selection.op ? selection.ids : [];
   if (!isAdded) return before.length === 1 && before[0] === id ? { kind: "none" } : { kind: "replicas", ids: [id] };
   const ids = before.includes(id) ? before.filter((other) => other !== id) : [...before, id].sort((a, b) => a - b);
   return ids.length === 0 ? { kind: "none" } : { kind: "replicas", ids };
@@ -534,6 +541,14 @@ export function showsTable(state, isSteady) {
   const cues = caption ? tableCues(branchOf(state)?.telling?.cues) : [];
   const isCued = cues.some(({ card }) => isSteady || (caption && isNarrating(caption) && card <= caption.told.number));
   return state.isExploring || state.table !== null || isCued;
+}
+
+/** @param {State} state @returns {boolean} whether to offer a choice of replication groups */
+export function showsGroups(state) {
+  const { frame, caption, isExploring, group } = state;
+  if (!frame || frame.groups.length < 2) return false;
+  if (caption) return branchOf(state)?.telling?.playback.some(({ setting }) => setting.kind === "group") ?? false;
+  return isExploring || frame.groups.length > 2 || group !== null || frame.group !== "g0";
 }
 
 /**

@@ -9,7 +9,8 @@ import { PALETTES } from "../pure/stage/palette.js";
 import { pictureOf, pictureText } from "../pure/share/picture.js";
 import { splitOf } from "../pure/stage/sides.js";
 import { slideOf } from "../pure/share/slide.js";
-import { codeOf, idleStill, readStill } from "../pure/share/still.js";
+import { idleStill } from "../pure/share/still.js";
+import { codeOf, readStill } from "../pure/share/still-code.js";
 import { wrapText } from "../pure/share/wrap.js";
 
 /** Story a1, as written before codes carried quorums. */

@@ -52,6 +52,6 @@ test("every setting besides the seed and the profile is named beside them", () =
 
 test("free play is the same cluster with and without chaos", () => {
   const chaos = readLink(newRunLink(freePlayLink(5), { faults: "chaos" })).settings;
-  assert.equal(chaos, "v=1&seed=5&faults=chaos");
+  assert.match(chaos, /^v=1&seed=5&faults=chaos&epoch=/);
   assert.equal(readLink(newRunLink(chaos, { faults: "none" })).settings, readLink(freePlayLink(5)).settings);
 });

@@ -3,7 +3,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pictureOf } from "../pure/share/picture.js";
-import { readStill } from "../pure/share/still.js";
+import { readStill } from "../pure/share/still-code.js";
 import { OPENING_ID } from "../pure/story/library.js";
 import { escapeHtml } from "./manual/markdown.mjs";
 

@@ -164,7 +164,11 @@ fn title(sim: &Simulation, spans: &[Span], tick: Tick) -> (String, bool) {
     let primary = format!("R{}", leader_before(sim, tick).1);
     for fault in faults.drain(..) {
         is_by_user |= fault.by == Some(Actor::Person);
-        texts.push(fault.label.replace(&primary, &format!("{primary} (primary)")));
+        texts.push(
+            fault
+                .label
+                .replace(&primary, &format!("{primary} (primary)")),
+        );
     }
     for &(at, reaction) in &sim.record().recorder().reactions.all {
         if let Reaction::Acted(it) = reaction
@@ -271,7 +275,11 @@ fn waits(sim: &Simulation, outages: &[Wait], from: u64, until: u64) -> String {
         }
     }
     let time = duration_text(wait.ticks) + &place(sim, wait.group);
-    let part = if most == wait.ticks { "all".into() } else { duration_text(most) };
+    let part = if most == wait.ticks {
+        "all".into()
+    } else {
+        duration_text(most)
+    };
     format!("Outage: C{client} {verb} {time}, {part} of it {label}.")
 }
 

@@ -107,6 +107,12 @@ pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
     }
 }
 
+/// By machine, the copies of an op of the selected group. Unstable.
+#[must_use]
+pub fn copies(sim: &crate::run::Simulation, op: Op) -> Vec<super::OpCopies> {
+    sim.simulator().copies(sim.selected_group(), op)
+}
+
 pub(super) fn pinned_ops(simulator: &Simulator, group: GroupId) -> Vec<Op> {
     const SHOWN: usize = 3;
     let record = simulator.world().record.borrow();

@@ -57,6 +57,8 @@ pub use tables::{
     DiskTable, RecentChanges, ViewChangeTable, disk_table, recent_changes, view_change_table,
 };
 pub use violations::{ViolationFrame, violations};
+#[doc(hidden)]
+pub use {crate::sim::copies::OpCopies, data::copies};
 
 use clients::client_frames;
 use groups::group_frame;

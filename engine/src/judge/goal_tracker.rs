@@ -49,7 +49,7 @@ impl GoalTracker {
             Term::LostWrite => {
                 let record = simulator.world().record.borrow();
                 record.tracker.requests().iter().any(|request| {
-                    request.state == RequestState::Lost
+                    simulator.write_state(request) == RequestState::Lost
                         && !matches!(Command::decode(&request.body), Ok(Command::PollPinned))
                 })
             }

@@ -5,7 +5,7 @@ use crate::ids::Tick;
 use crate::scenario::challenge::CHALLENGES;
 use crate::scenario::{ParsedStory, decode, encode, parse_acts};
 
-const SOLUTIONS: [(&str, &str); 11] = [
+const SOLUTIONS: [(&str, &str); 12] = [
     ("failover", "100.crash.0"),
     (
         "view-change",
@@ -31,6 +31,10 @@ const SOLUTIONS: [(&str, &str); 11] = [
     (
         "repair-loop",
         "100.crash.2_110.send.c0.a_120.send.c0.b_130.send.c0.c_140.send.c0.d_150.send.c0.e_400.restart.2",
+    ),
+    (
+        "dare",
+        "100.crash.0_200.corrupt.0.op2.prepare_300.corrupt.1.op2.prepare_400.crash.1_500.crash.2_600.corrupt.2.op2.prepare",
     ),
 ];
 
@@ -96,7 +100,8 @@ fn no_built_in_challenge_is_solved_by_idling_or_cheating() {
             .map(|tick| format!("{tick}.{first}"))
             .collect();
         let ruling = judge(&story, &format!("{}_{solution}", waste.join("_")));
-        assert_eq!(ruling.outcome, Outcome::OverBudget, "{id}");
+        let has_budget = story.challenge().unwrap().budget.max.is_some();
+        assert_eq!(ruling.outcome == Outcome::OverBudget, has_budget, "{id}");
 
         for action in [
             "pause.1",

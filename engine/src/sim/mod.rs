@@ -6,6 +6,7 @@ pub mod client;
 mod client_pool;
 mod cluster;
 mod compat;
+pub(crate) mod copies;
 mod deleted_groups;
 pub mod disk;
 mod facade;

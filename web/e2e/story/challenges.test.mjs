@@ -27,7 +27,7 @@ const SOLUTIONS = {
   "duplicate-write": "One-way cut, R0, C0, Send",
   "disruptive-backup": "One-way cut, R0, R2",
   "stale-read": `Partition, Isolate primary, Send, ${SKIP}, ${SKIP}, from C1, Read`,
-  "lost-write": `Send, ${SKIP}, Crash, R0, Crash, R1, Crash, R2, Heal`,
+  "lost-write": `Send, ${SKIP}, Crash, R0, Crash, R1, Crash, R2`,
   "fewest-cuts": "One-way cut, R0, R1, One-way cut, R1, R2, One-way cut, R2, R0",
   "forget-view": `Kill, R1, Hang disk, R1, Restart, R1, ${SKIP}, Crash, R1`,
   "repair-loop": `Crash, R2, Send, Send, Send, Send, Send, ${SKIP}, Restart, R2`,
@@ -74,7 +74,7 @@ sweep(`${sized("the first three", "all")} built-in challenges are solved in orde
     await press(person, steps);
     await skipToSolution(person);
   }
-  await person.button(sized("Next challenge", "More challenges")).waitFor();
+  await person.button("Next challenge").waitFor();
   await person.close();
 });
 

@@ -67,10 +67,10 @@ async function crash(person, id) {
 async function isAnswered(person, title, text) {
   const card = cardOf(person);
   const skip = card.getByRole("button", { name: "Skip ahead" });
-  const last = card.getByRole("button", { name: /^(Next story|Save the clip)/ });
+  const last = card.getByRole("button", { name: /^(Try to lose it|Save the clip)/ });
   for (let presses = 0; !(await last.isVisible()); presses += 1) {
     assert.ok(presses < 100, await card.innerText());
-    // The run plays on, so the button may have become Next story since it was found.
+    // The run plays on, so the button may have become another since it was found.
     await skip.evaluateAll(([button]) => button?.textContent.includes("Skip ahead") && button.click());
     await person.page.waitForTimeout(200);
     await person.stands();
@@ -180,7 +180,7 @@ test("after the crash the answer follows a reload, a share URL, a rewind and an 
   await person.stands();
   await isAnswered(person, "It survived", survived);
   assert.equal((await person.place()).hash, hash);
-  await press(person, "Next story: VSR for people who know Raft");
+  await press(person, "Next story");
   await isAt(person, "VSR for people who know Raft");
   await person.close();
 });

@@ -1,4 +1,6 @@
-/** The panels of free play. The first screen has neither, so they are one later download. */
+/** The panels of free play. The first screen has none of them, so they are one later download. */
 
+import "../data/send.js";
+import "../layout/groups.js";
 import "./cluster-controls.js";
 import "./impact.js";

@@ -2,6 +2,7 @@
 
 import { css, html, svg } from "lit";
 import { answerOf, countsOf, QUESTIONS, samplesText, shareOf, statusOf } from "../../pure/analysis/probability.js";
+import { estimatorOf } from "../../state/analysis/failure-estimator.js";
 import { Panel, shared } from "../panel.js";
 import "../tabs/plot.js";
 import { toolStyles } from "./tool.js";
@@ -103,8 +104,8 @@ export class Probability extends Panel {
   async #submit(event) {
     event.preventDefault();
     const outcome = new FormData(/** @type {HTMLFormElement} */ (event.currentTarget)).get("outcome");
-    if (this.#odds?.isUnderWay) this.app.oddsmaker.stop();
-    else this.app.oddsmaker.ask(/** @type {Odds["of"]} */ (outcome));
+    if (this.#odds?.isUnderWay) estimatorOf(this.app.store).stop();
+    else estimatorOf(this.app.store).ask(/** @type {Odds["of"]} */ (outcome));
     this.requestUpdate();
     await this.updateComplete;
     this.scrollIntoView({ block: "nearest" });

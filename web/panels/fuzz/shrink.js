@@ -3,6 +3,7 @@
 import { css, html, nothing } from "lit";
 import { copyText } from "../../browser/clipboard.js";
 import { clusterOf, mergeLink, pairsOf } from "../../pure/link.js";
+import { fuzzerOf } from "../../state/analysis/fuzzer.js";
 import { Panel, shared } from "../panel.js";
 import { counted, openRun, toolStyles } from "./tool.js";
 
@@ -50,7 +51,7 @@ export class Shrink extends Panel {
           <h2>Shrink</h2>
           <p class="soft">Reduces a failing run to a short reproduction.</p>
         </div>
-        ${frame?.violations.length ? html`<button @click=${() => this.app.hunter.shrinkShown()}>Shrink this run</button>` : nothing}
+        ${frame?.violations.length ? html`<button @click=${() => fuzzerOf(this.app.store).shrinkShown()}>Shrink this run</button>` : nothing}
       </header>
       ${small ? this.#progress(small) : html`<p class="empty">Shrink a failing seed, or any run that violates an invariant, to get its steps, a URL and a Rust test.</p>`}
     </section>`;
@@ -61,7 +62,7 @@ export class Shrink extends Panel {
     if (trouble) return html`<p role="alert">${trouble}</p>`;
     if (result) return this.#result(seed, result);
     return html`<progress aria-label="Shrinking"></progress>
-      <p class="row"><button @click=${() => this.app.hunter.stopShrinking()}>Stop</button></p>
+      <p class="row"><button @click=${() => fuzzerOf(this.app.store).stopShrinking()}>Stop</button></p>
       <p role="status">Shrinking seed ${seed}: ${stage}${left > 0 ? `, ${counted(left, "step")} left` : ""}.</p>`;
   }
 

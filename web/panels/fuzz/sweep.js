@@ -4,6 +4,7 @@ import { css, html, nothing } from "lit";
 import { countText } from "../../pure/format.js";
 import { groupFailures, sweepText, FAULT_MODES } from "../../pure/analysis/fuzzing.js";
 import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
+import { fuzzerOf } from "../../state/analysis/fuzzer.js";
 import { Panel, shared } from "../panel.js";
 import { openRun, toolStyles } from "./tool.js";
 
@@ -103,14 +104,13 @@ export class Sweep extends Panel {
   /** @param {Event} event */
   #submit(event) {
     event.preventDefault();
-    const { hunter } = this.app;
     if (this.state.hunt?.isUnderWay) {
-      hunter.stop();
+      fuzzerOf(this.app.store).stop();
       return;
     }
     this.#selected.clear();
     const range = { first: Number(fields.first), seeds: Number(fields.seeds), ticks: Number(fields.ticks) };
-    hunter.start(/** @type {import("../../pure/analysis/fuzzing.js").FaultMode} */ (fields.faults), range, fields.rule);
+    fuzzerOf(this.app.store).start(/** @type {import("../../pure/analysis/fuzzing.js").FaultMode} */ (fields.faults), range, fields.rule);
   }
 
   /** @param {import("../../state/analysis/fuzzer.js").Hunt} hunt */
@@ -145,7 +145,7 @@ export class Sweep extends Panel {
           ${found.slice(0, SEEDS_LISTED).map(({ seed, tick }) => html`<option value=${seed} .selected=${seed === finding.seed}>seed ${seed}, tick ${tick}</option>`)}
         </select>
         ${finding.link && html`<button aria-label="Open seed ${finding.seed}" @click=${() => openRun(this.app, finding.link)}>Open</button>`}
-        ${finding.property && html`<button aria-label="Shrink seed ${finding.seed}" @click=${() => this.app.hunter.shrink(finding, finding.property?.[0])}>Shrink</button>`}
+        ${finding.property && html`<button aria-label="Shrink seed ${finding.seed}" @click=${() => fuzzerOf(this.app.store).shrink(finding, finding.property?.[0])}>Shrink</button>`}
       </div>
     </li>`;
   }

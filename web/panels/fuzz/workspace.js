@@ -1,7 +1,9 @@
-/** The Fuzz view: search from the shown position, find a failing seed, shrink it, and estimate when its failure became inevitable. */
+/** The Fuzz view: “Plant a bug”, and under it the tools to search, fuzz, shrink and estimate when a failure became inevitable. */
 
 import { css, html } from "lit";
+import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { Panel, shared } from "../panel.js";
+import "./plant.js";
 import "./probability.js";
 import "./search.js";
 import "./shrink.js";
@@ -16,11 +18,17 @@ export class Workspace extends Panel {
         container-type: size;
         overflow: auto;
       }
+      vsr-plant {
+        margin: 10px;
+      }
+      summary {
+        padding: 6px 16px;
+        cursor: pointer;
+      }
       div {
         display: grid;
         grid-template-columns: minmax(0, 1fr);
         gap: 10px;
-        min-height: 100%;
         padding: 10px;
       }
       @container (width >= 760px) {
@@ -39,7 +47,14 @@ export class Workspace extends Panel {
   /** @override */
   render() {
     const { app } = this;
-    return html`<div><vsr-search .app=${app}></vsr-search><vsr-sweep .app=${app}></vsr-sweep><vsr-shrink .app=${app}></vsr-shrink><vsr-probability .app=${app}></vsr-probability></div>`;
+    const { frame, planted, hunt, small, odds, search } = this.state;
+    // A visitor who has broken the protocol, or used a tool, has come for the tools.
+    const isBroken = frame && (frame.mutations.some(({ on }) => on) || frame.violations.length > 0 || hasUnsafeQuorums(frame));
+    return html`<vsr-plant .app=${app}></vsr-plant>
+      <details ?open=${!planted && Boolean(isBroken || hunt || small || odds || search)}>
+        <summary>All rules and options</summary>
+        <div><vsr-search .app=${app}></vsr-search><vsr-sweep .app=${app}></vsr-sweep><vsr-shrink .app=${app}></vsr-shrink><vsr-probability .app=${app}></vsr-probability></div>
+      </details>`;
   }
 }
 

@@ -7,7 +7,7 @@
 import { css, html, nothing } from "lit";
 import { groupText } from "../../pure/groups.js";
 import { shortViewText, viewText } from "../../pure/views.js";
-import { branchOf } from "../../state/store.js";
+import { showsGroups } from "../../state/store.js";
 import "./strip.js";
 import { hueOf, shared, Panel } from "../panel.js";
 
@@ -51,19 +51,15 @@ export class Groups extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    const { frame, caption } = state;
-    return [caption === null, state.isExploring, state.group, branchOf(state)?.telling, frame?.group, frame?.groups.map(({ name, view, primary, commit_max: commit }) => `${name} ${view} ${primary} ${commit}`).join()];
+    const { frame } = state;
+    return [showsGroups(state), frame?.group, frame?.groups.map(({ name, view, primary, commit_max: commit }) => `${name} ${view} ${primary} ${commit}`).join()];
   }
 
   /** @override */
   render() {
     const groups = this.state.frame?.groups ?? [];
     const shown = this.state.frame?.group;
-    // Who is shown the first things about a log has no need of a second one.
-    const isAboutGroups = branchOf(this.state)?.telling?.playback.some(({ setting }) => setting.kind === "group");
-    const { caption, isExploring, group } = this.state;
-    const isWanted = caption ? isAboutGroups : isExploring || groups.length > 2 || group !== null || shown !== "g0";
-    if (groups.length < 2 || !isWanted) return nothing;
+    if (!showsGroups(this.state)) return nothing;
     return html`<nav aria-label="Groups">
       <vsr-strip role="tablist" aria-label="Shown group" @keydown=${this.#keyed}>
         ${groups.map(

@@ -92,6 +92,9 @@ export const pageStyles = css`
       min-height: clamp(200px, 100dvh - 468px, 320px);
     }
   }
+  :is(.toolbar, .context, .data, .screen) > [aria-busy="true"] {
+    display: none;
+  }
   .report {
     flex: 1 0 auto;
     background: var(--paper);

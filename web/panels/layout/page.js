@@ -3,12 +3,11 @@
 import { html, nothing } from "lit";
 import { toggleExplore } from "../../browser/explore.js";
 import { tableCues } from "../../pure/table/choice.js";
-import { branchOf, hidesRun, isStoryOnly, showsTable } from "../../state/store.js";
+import { branchOf, hidesRun, isStoryOnly, showsGroups, showsTable } from "../../state/store.js";
 import { hasUsedEditor } from "../editor/authoring.js";
 import { dockStyles, historyDock } from "../history/dock.js";
 import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
-import "../data/send.js";
 import "../data/writes.js";
 import "../stage/active-faults.js";
 import "../stage/fault-tools.js";
@@ -19,7 +18,6 @@ import "../timeline/timeline.js";
 import "../timeline/transport.js";
 import "./dialog-host.js";
 import { editingStyles } from "./editing-styles.js";
-import "./groups.js";
 import "./header.js";
 import "./overlays.js";
 import { pageStyles } from "./page-styles.js";
@@ -61,7 +59,7 @@ export class Page extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.phase, state.isPresenting, state.isExploring, isStoryOnly(state), this.#hasTable, this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
+    return [state.phase, state.isPresenting, state.isExploring, isStoryOnly(state), showsGroups(state), this.#hasTable, this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
   }
 
   /** @override */
@@ -172,8 +170,12 @@ export class Page extends Panel {
     const label = `${rules.length === 1 ? "Rule" : "Rules"} disabled: ${rules.join(", ")}`;
     return html`<div class="context">
       ${rules.length === 0 ? nothing : html`<button class="disabled-rules" title=${label} @click=${() => this.app.store.showTab("protocol")}>${label}</button>`}
-      ${hasGroups ? html`<vsr-groups .app=${this.app}></vsr-groups>` : nothing}
+      ${hasGroups ? this.#groups() : nothing}
     </div>`;
+  }
+
+  #groups() {
+    return showsGroups(this.state) ? freePlay(html`<vsr-groups .app=${this.app}></vsr-groups>`) : nothing;
   }
 
   #view() {
@@ -188,7 +190,7 @@ export class Page extends Panel {
     const isSendOnTop = isWide || isChallenge;
     // A challenge's card and tools leave no room for the logs.
     const areLogsBelow = editor !== null || (this.#isCompact && isChallenge);
-    const send = isStoryOnly(this.state) ? nothing : html`<vsr-send .app=${app}></vsr-send>`;
+    const send = isStoryOnly(this.state) ? nothing : freePlay(html`<vsr-send .app=${app}></vsr-send>`);
     // What a card may refer to stays on its screen: the result of a read, and which group is shown.
     const isStoryScreen = this.#isStoryScreen;
     const writes = (/** @type {"read" | "writes" | null} */ only) => html`<vsr-writes .app=${app} .only=${only}></vsr-writes>`;
@@ -205,7 +207,7 @@ export class Page extends Panel {
       <div class="screen ${isChallenge ? "challenge" : ""} ${tableCues(story?.cues).length > 0 ? "tables" : ""}">
         ${this.#isCompact && !this.#short.matches ? this.#card() : nothing}
         ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isSendOnTop ? send : nothing}${context}</div>` : context}
-        ${isStoryScreen ? html`<vsr-groups .app=${app}></vsr-groups>` : nothing}
+        ${isStoryScreen ? this.#groups() : nothing}
         <section class="scene ${this.#isCompact && this.#short.matches ? "crowded" : ""}" aria-label=${view.label}>
           ${isPair ? pair(html`<vsr-pair .app=${app}></vsr-pair>`) : view.render(app, hasTable)} ${this.#hasDock ? historyDock(app) : nothing}
         </section>

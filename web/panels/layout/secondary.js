@@ -8,7 +8,7 @@ export const events = lazy("the events", () => import("../tabs/events.js"));
 export const executor = lazy("the Executor view", () => import("../executor/executor.js"));
 export const experiment = lazy("the Compare view", () => import("../experiment/experiment.js"));
 export const eventDetail = lazy("the details", () => import("../history/event-detail.js"));
-export const freePlay = lazy("the report", () => import("../free-play/index.js"));
+export const freePlay = lazy("the panel", () => import("../free-play/index.js"));
 export const fuzz = lazy("the Fuzz view", () => import("../fuzz/workspace.js"));
 export const historyPanel = lazy("the history", () => import("../history/history.js"));
 export const probability = lazy("the failure probability", () => import("../tabs/odds.js"));

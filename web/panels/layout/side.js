@@ -128,8 +128,8 @@ export class Side extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ tab, isDrawerOpen, caption, selection, follow, areEventsOpen }) {
-    return [areEventsOpen, tab, isDrawerOpen, caption === null, selection.kind, follow === null];
+  watched({ tab, isDrawerOpen, caption, selection, follow, areEventsOpen, scene }) {
+    return [scene, areEventsOpen, tab, isDrawerOpen, caption === null, selection.kind, "op" in selection, follow === null];
   }
 
   /** @override */
@@ -138,15 +138,19 @@ export class Side extends Panel {
     const { isDrawerOpen, caption, selection } = this.state;
     if (isDrawerOpen) return this.#panel();
     if (this.isSheet) return nothing;
+    // The card would narrate a run that is not on screen.
+    if (caption && this.state.scene === "fuzz") return this.#events();
     const details = html`<section class="panel selection" tabindex="0" aria-label="Selection">
       <button class="quiet close" aria-label="Clear the selection" @click=${() => app.store.clearSelection()}>×</button>
       ${PANELS.inspector.render(app)}
     </section>`;
     const history = this.state.follow === null ? nothing : historyPanel(html`<vsr-history .app=${app}></vsr-history>`);
-    const isAlone = selection.kind === "none" && history === nothing;
+    // A log entry's menu says all there is to say.
+    const hasDetails = selection.kind !== "none" && !("op" in selection);
+    const isAlone = !hasDetails && history === nothing;
     const controls = isAlone ? freePlay(html`<vsr-cluster-controls .app=${app}></vsr-cluster-controls>`) : nothing;
     const report = caption || this.state.areEventsOpen || history !== nothing ? nothing : freePlay(html`<vsr-impact .app=${app}></vsr-impact>`);
-    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : controls} ${selection.kind === "none" ? nothing : details} ${history} ${report} ${this.#events()}`;
+    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : controls} ${hasDetails ? details : nothing} ${history} ${report} ${this.#events()}`;
   }
 
   /** The button is the same element open and closed, so that it keeps the focus. */

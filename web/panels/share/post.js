@@ -14,7 +14,8 @@ import { CONTROLS, controlsIn, isFreeRun, VIEWS, viewsIn } from "../../pure/embe
 import { runOf } from "../../pure/link.js";
 import { posterCode } from "../../pure/share/poster-code.js";
 import { codeFor, FILE_KINDS } from "../../pure/share/snippets.js";
-import { codeOf, stillOf } from "../../pure/share/still.js";
+import { stillOf } from "../../pure/share/still.js";
+import { codeOf } from "../../pure/share/still-code.js";
 import { linkOf } from "../../state/branches.js";
 import { messageOf } from "../../state/errors.js";
 import { stillAt } from "../../state/preview-still.js";

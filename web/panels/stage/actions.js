@@ -1,8 +1,8 @@
-/** The actions for the selected replicas, link, client or packet. The stage places this card next to the selection. */
+/** The actions for the selected replicas, log entry, link, client or packet. The stage places this card next to the selection. */
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { restOf, sidesAct, writeAct } from "../../pure/acts.js";
+import { inGroup, restOf, sidesAct, writeAct } from "../../pure/acts.js";
 import { isShown } from "../../pure/groups.js";
 import { nodeLabel, nodeNames } from "../../pure/stage/sides.js";
 import { staysClogged, wireOf } from "../../pure/wires.js";
@@ -45,6 +45,9 @@ export class Actions extends FaultPanel {
       button {
         flex: auto;
         padding: 0 7px;
+      }
+      [aria-disabled="true"] {
+        opacity: 0.45;
       }
       small {
         flex: 100%;
@@ -89,7 +92,7 @@ export class Actions extends FaultPanel {
     const { selection } = this.state;
     switch (selection.kind) {
       case "replicas":
-        return this.#replicas(selection.ids, frame);
+        return selection.op ? this.#entry(selection.ids[0], selection.op, frame) : this.#replicas(selection.ids, frame);
       case "wire":
         return this.#link(selection.a, selection.b, frame);
       case "packet":
@@ -99,6 +102,27 @@ export class Actions extends FaultPanel {
       default:
         return null;
     }
+  }
+
+  /** The card stays open after an action, since its note says what that did. @param {number} id @param {number} op @param {Frame} frame @returns {Card | null} */
+  #entry(id, op, frame) {
+    const { hand, now, store } = this.app;
+    const copies = now.copies(op)?.[id];
+    if (!copies) return null;
+    const button = (/** @type {string} */ control, /** @type {string} */ label, /** @type {string | false} */ act) =>
+      this.allows(control) ? html`<button aria-disabled=${!act} @click=${() => (act ? hand.act(act) : store.notify(`R${id} has no intact copy on disk.`))}>${label}</button>` : nothing;
+    const follow = () => {
+      store.clearSelection();
+      store.followOp(op);
+    };
+    const buttons = [
+      button("corrupt", "Corrupt on disk", copies.in_wal && inGroup(`corrupt.${id}.op${op}.prepare`, frame)),
+      frame.replicas[id].up ? button("crash", `Crash R${id}`, `crash.${id}`) : button("restart", `Restart R${id}`, `restart.${id}`),
+      copies.in_snapshot ? button("corrupt-snapshot", "Corrupt snapshot", inGroup(`corrupt-snapshot.${id}`, frame)) : nothing,
+      this.state.caption?.step === "challenge" ? nothing : html`<button class="quiet" @click=${follow}>Follow op ${op}</button>`,
+    ];
+    if (copies.in_snapshot && !copies.in_wal) buttons[0] = nothing;
+    return { title: `Op ${op}`, buttons, note: `R${id} ${copies.text}` };
   }
 
   /** @param {number[]} ids @param {Frame} frame @returns {Card} */
@@ -126,6 +150,7 @@ export class Actions extends FaultPanel {
     const canStepDown = only?.up && only.primary && only.status === "normal" && frame.membership.members.length > 1;
     // The page has these in its list of faults, which acts on one replica.
     const isListed = this.offered === null && only !== undefined;
+    const lastOp = only?.log.at(-1)?.op;
     const rare = (/** @type {unknown} */ button) => (isListed ? nothing : button);
     const buttons = [
       ...(up.length > 0 ? [forAll("crash", "Crash", powered), rare(forAll("kill", "Kill", up))] : [forAll("restart", "Restart", chosen), forAll("crash", "Cut power to", powered, "crash.#")]),
@@ -137,7 +162,8 @@ export class Actions extends FaultPanel {
       ...this.regionActions.filter(({ region }) => ids.every((id) => region.replicas.includes(id))).map(({ label, hint, act }) => html`<button title=${hint} @click=${(/** @type {MouseEvent} */ event) => this.#act(event, act)}>${label}</button>`),
       canStepDown ? this.#button("step-down", "Step down", `Step down ${title}`, `step-down.${only.id}`) : nothing,
       ...changes,
-      ids.length === 1 ? this.#opens("faults", "More…") : nothing,
+      only && this.offered?.includes("corrupt") && lastOp ? html`<button @click=${() => this.app.store.selectEntry(only.id, lastOp)}>Op ${lastOp}…</button>` : nothing,
+      isListed ? this.#opens("faults", "More…") : nothing,
       this.#opens("inspector", "Details…"),
     ];
     const note = up.length > 0 ? "Crash cuts the power. Kill keeps the page cache." : "A power cut would lose the page cache.";

@@ -57,7 +57,7 @@ export class Gestures {
 
   move = (/** @type {PointerEvent} */ event) => {
     const press = this.#press;
-    if (event.pointerType === "mouse") this.#hover(press || this.#stage.state.tool ? null : this.#stage.opAt(this.#pointOf(event)));
+    if (event.pointerType === "mouse") this.#hover(press || this.#stage.state.tool ? null : (this.#stage.entryAt(this.#pointOf(event))?.op ?? null));
     if (!press) return;
     press.to = this.#pointOf(event);
     press.isDrag ||= distance(press.from, press.to) > TAP_SLOP;
@@ -106,9 +106,12 @@ export class Gestures {
     if (!press && event.detail === 0) this.#activate(event);
     if (!press || !layout || !state.frame) return;
     const link = linkNear(layout, visibleLinks(clusterOf(state.frame), layout), press.from, state.tool ? 22 : 13);
+    const entry = this.#stage.entryAt(press.from);
     // The entries of a strip are too small to aim at.
-    const op = state.tool || (layout.log?.cell.width ?? 0) < 20 ? null : this.#stage.opAt(press.from);
-    if (op) app.store.followOp(op);
+    const isAimed = entry && !state.tool && entry.width >= 20;
+    if (isAimed && this.#stage.allows("corrupt")) app.store.selectEntry(entry.id, entry.op);
+    else if (isAimed) app.store.followOp(entry.op);
+    else if (entry && !press.node && state.tool?.kind === "replica") app.tools.pickNode(String(entry.id));
     else if (press.node) app.tools.pickNode(press.node, event.shiftKey || event.ctrlKey || event.metaKey);
     else if (press.packet) app.store.selectPacket(press.packet);
     else if (link && !(state.tool?.kind === "link" && state.tool.isOneWay)) app.tools.pickLink(link.a, link.b);

@@ -1,6 +1,7 @@
 /** A diagram and explanation of the smallest overlap between a replication quorum and a view change quorum. */
 
-import { css, html } from "lit";
+import { css, html, LitElement } from "lit";
+import { shared } from "../panel.js";
 
 export const quorumStyles = css`
   .quorums {
@@ -74,3 +75,25 @@ export function quorumPicture(members, toCommit, toElect) {
     <figcaption>${meaning}${diskLossWarning(count, toElect)}</figcaption>
   </figure>`;
 }
+
+/** The picture as an element, for the stage, which loads it on demand. */
+class Quorums extends LitElement {
+  /** @override */
+  static properties = { sizes: { attribute: false } };
+
+  /** @override */
+  static styles = [shared, quorumStyles];
+
+  constructor() {
+    super();
+    /** @type {Parameters<typeof quorumPicture>} */
+    this.sizes = [[], 0, 0];
+  }
+
+  /** @override */
+  render() {
+    return quorumPicture(...this.sizes);
+  }
+}
+
+customElements.define("vsr-quorums", Quorums);

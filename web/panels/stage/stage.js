@@ -7,7 +7,7 @@ import { html, nothing, svg } from "lit";
 import { onFrame, wake } from "../../browser/animation.js";
 import { followedOp } from "../../pure/analysis/history.js";
 import { primaryOf } from "../../pure/faults.js";
-import { curveOf, isFree, placeOf, pointOn, takenBoxes } from "../../pure/stage/geometry.js";
+import { curveOf, isFree, logPlace, placeOf, pointOn, takenBoxes } from "../../pure/stage/geometry.js";
 import { isShown } from "../../pure/groups.js";
 import { hasMinorityQuorum, hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { drawRegionBoxes, drawRegionLetters, frameLayout } from "../../pure/stage/regions.js";
@@ -16,7 +16,7 @@ import { PALETTES } from "../../pure/stage/palette.js";
 import { layersOf } from "../../pure/stage/layers.js";
 import { outlooksOf } from "../../pure/stage/forecast.js";
 import { splitOf, splitText } from "../../pure/stage/sides.js";
-import { blend, opAt, placeCard } from "../../pure/stage/stage-motion.js";
+import { blend, entryAt, placeCard } from "../../pure/stage/stage-motion.js";
 import { clusterOf, stillOf } from "../../pure/share/still.js";
 import { isPacked } from "../../pure/views.js";
 import { isStoryOnly, tableChoice } from "../../state/store.js";
@@ -26,13 +26,13 @@ import { Gestures } from "./gestures.js";
 import { lazy } from "../lazy.js";
 import { BURST_MS, PacketPainter } from "./packets.js";
 import { shownMentions } from "./pointing.js";
-import { quorumPicture, quorumStyles } from "./quorums.js";
 import { stageStyles } from "./stage-styles.js";
 import { linkTargets, logTargets, nodeTargets, selectedNodes } from "./targets.js";
 
 /** @typedef {import("../../pure/stage/layout.js").Layout} Layout */
 
 const actions = lazy("the actions", () => import("./actions.js"));
+const quorums = lazy("the quorums", () => import("./quorums.js"));
 const legend = lazy("the legend", () => import("./legend.js"));
 
 const TRANSITION_MS = 380;
@@ -47,7 +47,7 @@ const UNSAFE_HEIGHT = 24;
 
 export class Stage extends FaultPanel {
   /** @override */
-  static styles = [shared, controlStyles, popoverStyles, quorumStyles, stageStyles];
+  static styles = [shared, controlStyles, popoverStyles, stageStyles];
 
   /** @override */
   static properties = { ...FaultPanel.properties, isHalf: { attribute: false }, hasTable: { attribute: false } };
@@ -127,9 +127,9 @@ export class Stage extends FaultPanel {
     return this.#painter?.near(point, reach);
   }
 
-  /** @param {import("../../pure/stage/geometry.js").Point} point @returns {number | null} the op of the log entry there */
-  opAt(point) {
-    return this.#drawn && this.layout && opAt(this.#drawn.still, this.layout, point);
+  /** @param {import("../../pure/stage/geometry.js").Point} point */
+  entryAt(point) {
+    return this.#drawn && this.layout && entryAt(this.#drawn.still, this.layout, point);
   }
 
   /** Presenter mode scales the stage with a transform. */
@@ -221,7 +221,7 @@ export class Stage extends FaultPanel {
     return html`<div @keydown=${this.keepEscape}>
       <button class="sizes ${isUnsafe ? "unsafe" : ""}" popovertarget="quorums" @click=${() => placePopover(this.#part("#quorums"), this.#part(".sizes"), QUORUMS_WIDTH)}>${isUnsafe ? "Unsafe quorums" : text}</button>
       <div id="quorums" popover tabindex="0">
-        ${quorumPicture(members, replication, viewChange)}
+        ${quorums(html`<vsr-quorums .sizes=${[members, replication, viewChange]}></vsr-quorums>`)}
         <a href="docs/deployment.html#quorums" target="_blank" rel="noopener">Why a quorum need not be a majority</a>
       </div>
     </div>`;
@@ -258,7 +258,8 @@ export class Stage extends FaultPanel {
     const [a, b] = selection.kind === "wire" ? [selection.a, selection.b] : [packet?.from, packet?.to];
     const anchor = a && b ? pointOn(curveOf(layout, a, b), 0.5) : placeOf(layout, selectedNodes(selection)[0] ?? "0");
     const card = this.#part(".actions");
-    const { x, y } = placeCard(layout, anchor, card.offsetWidth, card.offsetHeight);
+    const logs = "op" in selection ? Object.keys(layout.logs).map((name) => logPlace(layout, name)) : [];
+    const { x, y } = placeCard(layout, anchor, card.offsetWidth, card.offsetHeight, logs);
     card.style.translate = `${x}px ${y}px`;
   }
 

@@ -4,7 +4,7 @@ import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { keyed } from "lit/directives/keyed.js";
 import { isEmbed } from "../../browser/host.js";
-import { OPENING_ID, pathEnding } from "../../pure/story/library.js";
+import { DARE_ID, OPENING_ID, pathEnding } from "../../pure/story/library.js";
 import { isPrediction, questionAt } from "../../pure/story/outcomes.js";
 import { cardsOf, storyAfter } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
@@ -22,6 +22,7 @@ import { sourceLinks } from "./sources.js";
  *   a button. more: extra text shown if there is room; step: fixed width; optional: hidden on a phone; choice: one of several equal ones */
 
 const challengeCard = lazy("the challenge", () => import("./challenge-card.js"));
+const dareCard = lazy("the challenge", () => import("./dare-card.js"));
 
 /** Renders `state.caption`. */
 export class StoryCardBox extends Panel {
@@ -37,6 +38,8 @@ export class StoryCardBox extends Panel {
   render() {
     const { caption } = this.state;
     if (!caption) return nothing;
+    if (caption.step === "challenge" && branchOf(this.state)?.telling?.name === DARE_ID)
+      return dareCard(html`<vsr-dare-card .app=${this.app}></vsr-dare-card>`);
     if (caption.step === "challenge") return challengeCard(html`<vsr-challenge-card .app=${this.app}></vsr-challenge-card>`);
     const { told, title, text, step } = caption;
     const story = branchOf(this.state)?.telling;
@@ -99,6 +102,20 @@ export class StoryCardBox extends Panel {
     stack?.scrollTo(0, answers?.length ? stack.scrollHeight : 0);
   }
 
+  /** @param {string | undefined} title of the next story @returns {CardButton[]} where the end of this story leads */
+  #onward(title) {
+    const { audience } = this.app;
+    const story = branchOf(this.state)?.telling;
+    const next = { label: "Next story", work: () => audience.next() };
+    if (story?.words && story.words === this.state.planted?.replay) return [{ label: "Fix the bug", work: () => audience.plantBug({ isFixed: true }) }];
+    if (story?.name !== OPENING_ID) return [{ ...next, more: title }];
+    return [
+      { label: "Try to lose it", work: () => audience.dare() },
+      { label: "Plant a bug", work: () => audience.plantBug() },
+      { ...next, kind: "optional" },
+    ];
+  }
+
   /** The answers last scrolled into view. @type {Told["answers"] | undefined} */
   #answers;
 
@@ -119,7 +136,7 @@ export class StoryCardBox extends Panel {
     const mend = { label: "Restore the rule", work: () => audience.mend(), isMain: step === "broke" };
     const more = storyAfter(stories, story?.name ?? null)?.title;
     // An embed shows only its author's story, so it has no "Next story" button.
-    const next = isEmbed ? [] : [{ label: "Next story", more, work: () => audience.next() }];
+    const next = isEmbed ? [] : this.#onward(more);
     const breakIt = hasRules ? [{ label: "Break it", work: () => audience.breakIt() }] : [];
     const compare = { label: "Show side by side", more: "with and without the rule", work: () => this.app.beside.openRules(), isMain: true };
     const broke = beside ? [{ ...mend, isMain: true }, ...next] : [compare, { ...mend, isMain: false }, ...next];

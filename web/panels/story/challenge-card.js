@@ -287,7 +287,7 @@ export class ChallengeCard extends Panel {
 }
 
 /** @param {Telling} story @param {string} field */
-function valuesOf(story, field) {
+export function valuesOf(story, field) {
   return (story.challenge_fields ?? []).filter(({ name }) => name === field).map(({ value }) => value);
 }
 

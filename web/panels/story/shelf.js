@@ -3,7 +3,7 @@
 import { css, html, nothing } from "lit";
 import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
 import { pictureOf } from "../../pure/share/picture.js";
-import { readStill } from "../../pure/share/still.js";
+import { readStill } from "../../pure/share/still-code.js";
 import { sectionsOf } from "../../pure/story/library.js";
 import { StorySearch } from "../../pure/story/search.js";
 import { withSource } from "../../pure/story/url.js";
@@ -40,7 +40,7 @@ export class ShelfDialog extends Dialog {
     shared,
     Dialog.dialogStyles,
     css`
-      vsr-authoring {
+      .row:has(vsr-authoring) {
         margin-bottom: 10px;
       }
       dialog {
@@ -206,7 +206,11 @@ export class ShelfDialog extends Dialog {
     const found = this.#find();
     return this.frame(
       "Stories",
-      html`<vsr-authoring .app=${this.app}></vsr-authoring>
+      html`<div class="row">
+          <button @click=${() => this.#leave(() => this.app.audience.dare())}>Lose a write</button>
+          <button @click=${() => this.#leave(() => this.app.audience.plantBug())}>Plant a bug</button>
+          <vsr-authoring .app=${this.app}></vsr-authoring>
+        </div>
         <input
           type="search"
           aria-label="Search the stories"
@@ -322,6 +326,12 @@ export class ShelfDialog extends Dialog {
       this.#drawn.set(key, `data:image/svg+xml,${encodeURIComponent(pictureOf(still, { ...THUMB, look }))}`);
     }
     return html`<img alt="" loading="lazy" src=${this.#drawn.get(key) ?? ""} />`;
+  }
+
+  /** @param {() => unknown} open */
+  #leave(open) {
+    this.close();
+    open();
   }
 
   /** @param {Telling} story */

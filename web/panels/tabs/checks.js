@@ -8,6 +8,7 @@ import { invariantState } from "../../pure/verdict.js";
 import { violatedProperties } from "../../pure/violations.js";
 import "../history/history.js";
 import { shownVerdict, verdictIcon, verdictStyles } from "../layout/verdict.js";
+import { fuzzerOf } from "../../state/analysis/fuzzer.js";
 import { shared } from "../panel.js";
 import "./account.js";
 import { CatalogPanel, catalogStyles } from "./catalog-panel.js";
@@ -189,10 +190,10 @@ export class Checks extends CatalogPanel {
   }
 
   #shrink() {
-    const { store, hunter } = this.app;
+    const { store } = this.app;
     store.showScene("fuzz");
     store.closeDrawer();
-    hunter.shrinkShown();
+    fuzzerOf(this.app.store).shrinkShown();
   }
 }
 

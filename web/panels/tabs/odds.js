@@ -4,6 +4,7 @@ import { css, html, nothing, svg } from "lit";
 import { round } from "../../pure/stage/geometry.js";
 import { answerOf, samplesText, shareOf, statusOf } from "../../pure/analysis/probability.js";
 import { endOf } from "../../state/scale.js";
+import { estimatorOf } from "../../state/analysis/failure-estimator.js";
 import { figure, shared, Panel } from "../panel.js";
 
 /** The SVG's viewBox, which is stretched to the available width. */
@@ -95,12 +96,12 @@ export class ProbabilityStrip extends Panel {
     const { odds, branch, scene } = this.state;
     // Hidden in the Fuzz view, which has the full chart.
     if (!odds || scene === "fuzz" || odds.branch !== branch) return nothing;
-    const { oddsmaker, time } = this.app;
+    const { time } = this.app;
     const { moments, jumps, isUnderWay } = odds;
     const { at } = answerOf(odds);
     return html`<section aria-label="Failure probability">
       <p class="small" role="status">${statusOf(odds)} ${at && html`<button class="link" @click=${() => time.seek(at)}>Go to tick ${at.tick}</button>`}</p>
-      ${isUnderWay ? html`<button class="quiet" @click=${() => oddsmaker.stop()}>Stop</button>` : html`<button class="quiet" aria-label="Close the estimate" @click=${() => oddsmaker.close()}>×</button>`}
+      ${isUnderWay ? html`<button class="quiet" @click=${() => estimatorOf(this.app.store).stop()}>Stop</button>` : html`<button class="quiet" aria-label="Close the estimate" @click=${() => estimatorOf(this.app.store).close()}>×</button>`}
       <div class="strip ${(jumps[0]?.before ?? 0) > endOf(this.state) / 2 ? "left" : ""}">
         <svg viewBox="0 0 ${SIZE.width} ${SIZE.height}" preserveAspectRatio="none" role="img" aria-label=${samplesText(moments)}>${this.#strip(moments, jumps)}</svg>
         <span class="top" aria-hidden="true">100%</span><span class="bottom" aria-hidden="true">0%</span>

@@ -43,8 +43,8 @@ export function nodeNear(layout, point, reach) {
   return cheapest(Object.keys(layout.nodes), gapTo, reach);
 }
 
-/** @param {import("../share/still.js").Still} still @param {Layout} layout @param {Point} point @returns {number | null} the op of the log entry at the point */
-export function opAt(still, layout, point) {
+/** @param {import("../share/still.js").Still} still @param {Layout} layout @param {Point} point @returns {{ id: number, op: number, width: number } | null} the log entry at the point */
+export function entryAt(still, layout, point) {
   const { log } = layout;
   if (!log) return null;
   const columns = columnsOf(still, log);
@@ -52,7 +52,7 @@ export function opAt(still, layout, point) {
     if (still.replicas[Number(name)]?.standing !== undefined) continue;
     const { x, y, height } = trayOf(layout, log, name, columns);
     const column = columns.find((each) => Math.abs(point.x - x - each.x) <= (each.width + log.gap) / 2);
-    if (column && Math.abs(point.y - y) <= height / 2) return column.op;
+    if (column && Math.abs(point.y - y) <= Math.max(height, 24) / 2) return { id: Number(name), op: column.op, width: column.width };
   }
   return null;
 }
@@ -71,14 +71,16 @@ export function linkNear(layout, links, point, reach) {
  * @param {Point} anchor
  * @param {number} width
  * @param {number} height
+ * @param {Point[]} targets further points to leave uncovered
  * @returns {Point} the top left corner of a card that is near the anchor and covers as little of the nodes as possible
  */
-export function placeCard(layout, anchor, width, height) {
+export function placeCard(layout, anchor, width, height, targets = []) {
   const around = (/** @type {Point} */ { x, y }, /** @type {number} */ half) => ({ left: x - half, right: x + half, top: y - half, bottom: y + half });
   // Covering a node's label costs little; covering its centre or the selection costs a lot.
   const boxes = [
     ...takenBoxes(layout).map((box) => ({ ...box, weight: 0.2 })),
     ...Object.values(layout.nodes).map((node) => ({ ...around(node, 14), weight: 8 })),
+    ...targets.map((point) => ({ ...around(point, 20), weight: 16 })),
     { ...around(anchor, layout.radius + 6), weight: 4 },
     // Avoid covering the Legend button.
     { left: layout.width - 64, right: layout.width, top: 0, bottom: 26, weight: 2 },

@@ -5,6 +5,8 @@
 
 /** The story that the page opens by default. */
 export const OPENING_ID = "rescue";
+/** The challenge that follows it. */
+export const DARE_ID = "dare";
 
 /** @type {(Heading & { ids: string[], ending?: string })[]} A story may be on several paths. ending: shown on the last card of the last story */
 export const PATHS = [

@@ -1,5 +1,6 @@
 /** Estimates failure probability over time by reseeding copies of the shown run at many ticks, with no further actions. */
 
+import { oncePer } from "../../pure/memo.js";
 import { WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf, liveOf } from "../store.js";
@@ -21,7 +22,7 @@ import { branchOf, liveOf } from "../store.js";
 const RUNS_PER_TICK = 16;
 
 /** Runs the estimate as a worker job, and publishes its progress in `state.odds`. */
-export class FailureEstimator {
+class FailureEstimator {
   #store;
   #pool = new WorkerPool();
 
@@ -61,3 +62,5 @@ export class FailureEstimator {
     this.#store.change({ odds: null });
   }
 }
+
+export const estimatorOf = oncePer((/** @type {import("../store.js").Store} */ store) => new FailureEstimator(store));

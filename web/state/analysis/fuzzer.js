@@ -1,5 +1,6 @@
 /** Fuzzes seeds and shrinks failures in the background, without changing the shown run. Results stay until fuzzing starts again. */
 
+import { oncePer } from "../../pure/memo.js";
 import { fuzzedRun, sweepCommand } from "../../pure/analysis/fuzzing.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { poolSize, WorkerPool } from "../../sim/jobs.js";
@@ -15,6 +16,7 @@ import { branchOf } from "../store.js";
  * @property {string[]} mutations the disabled rules
  * @property {string} command the same sweep on the command line, or "" unless it uses every strategy
  * @property {number} played
+ * @property {number[]} next for each worker, the next seed that it will run. They take turns
  * @property {number} perSecond
  * @property {boolean} isUnderWay
  * @property {Finding[]} found
@@ -26,6 +28,7 @@ import { branchOf } from "../store.js";
  * @property {number | string} seed
  * @property {string} stage the current phase; empty once finished
  * @property {number} left the number of actions that remain
+ * @property {number[]} trail each new minimum of `left`
  * @property {import("../../pure/types.js").Shrunk | null} result
  * @property {string} trouble
  */
@@ -34,7 +37,7 @@ import { branchOf } from "../store.js";
 const SHRINK_SECONDS = 60;
 
 /** Runs fuzzing and shrinking as worker jobs, and publishes their progress in the store. */
-export class Fuzzer {
+class Fuzzer {
   #store;
   #sweepPool = new WorkerPool();
   #shrinkPool = new WorkerPool();
@@ -49,19 +52,30 @@ export class Fuzzer {
    * @param {{ first: number, seeds: number, ticks: number }} range
    * @param {string} [rule] a rule to disable, instead of those disabled in the shown run
    */
-  start(faultMode, { first, seeds, ticks }, rule) {
+  start(faultMode, range, rule) {
     const { frame } = this.#store.state;
     const branch = branchOf(this.#store.state);
     if (!frame || !branch) return;
-    this.stop();
-    this.stopShrinking();
     const mutations = rule ? [rule] : frame.mutations.filter(({ on }) => on).map(({ id }) => id);
     const run = fuzzedRun(branch.cluster, { replicas: frame.replica_count, clients: frame.client_count, mutations }, faultMode);
+    this.#store.change({ planted: null, small: null });
+    this.sweep(run, mutations, range, faultMode === "all");
+  }
+
+  /**
+   * @param {string} run a link without a seed
+   * @param {string[]} mutations the rules that it disables
+   * @param {{ first: number, seeds: number, ticks: number }} range
+   * @param {boolean} isAll whether to use every strategy, and keep only the run's disabled rules
+   */
+  sweep(run, mutations, { first, seeds, ticks }, isAll) {
+    this.stop();
+    this.stopShrinking();
     const began = performance.now();
     const [step, last] = [poolSize(seeds), first + seeds - 1];
-    const isAll = faultMode === "all";
+    const next = Array.from({ length: step }, (_, worker) => first + worker);
     const command = isAll ? sweepCommand(mutations, first, seeds) : "";
-    this.#store.change({ hunt: { seeds, mutations, command, played: 0, perSecond: 0, isUnderWay: true, found: [], trouble: "" }, small: null });
+    this.#store.change({ hunt: { seeds, mutations, command, played: 0, next, perSecond: 0, isUnderWay: true, found: [], trouble: "" } });
     const add = (/** @type {number} */ played, /** @type {Finding[]} */ found) => {
       const { hunt } = this.#store.state;
       if (!hunt) return;
@@ -78,6 +92,7 @@ export class Fuzzer {
       this.#sweepPool.start({ kind: "sweep", run, first: from, last, step, ticks, isAll, isSingle }, (report) => {
         if (report.kind === "played") {
           seed = report.next;
+          next[(from - first) % step] = seed;
           add(report.seeds, report.found);
         } else if (report.kind === "trapped" && seed <= last) {
           // The actions that a fuzzing strategy generated are lost when the engine crashes, so there is no link. The CLI command reproduces it.
@@ -105,6 +120,7 @@ export class Fuzzer {
     const { frame } = this.#store.state;
     const branch = branchOf(this.#store.state);
     const violation = violatedProperties(frame?.violations ?? [])[0]?.first;
+    this.#store.change({ planted: null });
     if (frame && branch && violation) this.shrink({ seed: frame.seed, link: linkOf(branch, { tick: violation.tick, step: 0 }) }, violation.property);
   }
 
@@ -115,10 +131,12 @@ export class Fuzzer {
    */
   shrink({ seed, link }, invariant = "") {
     this.#shrinkPool.cancel();
-    this.#store.change({ small: { seed, stage: "replaying", left: 0, result: null, trouble: "" } });
+    this.#store.change({ small: { seed, stage: "replaying", left: 0, trail: [], result: null, trouble: "" } });
     const change = (/** @type {Partial<Small>} */ change) => this.#store.update("small", change);
     this.#shrinkPool.start({ kind: "shrink", run: link, invariant, seconds: SHRINK_SECONDS }, (report) => {
-      if (report.kind === "shrinking") change({ stage: report.stage, left: report.left });
+      const trail = this.#store.state.small?.trail ?? [];
+      if (report.kind === "shrinking")
+        change({ stage: report.stage, left: report.left, trail: report.left < Math.min(...trail) ? [...trail, report.left] : trail });
       else if (report.kind === "shrunk") change({ stage: "", result: report });
       else if (report.kind === "refused") change({ stage: "", trouble: report.text });
       else if (report.kind === "trapped") change({ stage: "", trouble: "The engine crashed while shrinking." });
@@ -131,3 +149,5 @@ export class Fuzzer {
     if (this.#store.state.small?.stage) this.#store.change({ small: null });
   }
 }
+
+export const fuzzerOf = oncePer((/** @type {import("../store.js").Store} */ store) => new Fuzzer(store));

@@ -3,6 +3,7 @@
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { freePlayLink } from "../../pure/new-run.js";
+import { DARE_ID } from "../../pure/story/library.js";
 import { brokenLink, isAboutExecutor, playbackSetting, storyAfter } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
@@ -126,6 +127,19 @@ export class StoryNavigation {
     this.#store.closeDrawer();
     this.#store.showScene("stage");
     await this.#opener.open(freePlayLink(frame?.seed ?? 0), { isCalm, isGiven: true });
+  }
+
+  /** Opens the game that follows the opening. */
+  async dare() {
+    this.#revealCard();
+    await this.#opener.open(`challenge=${DARE_ID}`, { isCalm: true, isGiven: true });
+  }
+
+  /** Opens “Plant a bug”. @param {{ isFixed?: boolean }} change to the bug that is planted */
+  plantBug(change = {}) {
+    this.#store.change({ isPlaying: false, isDrawerOpen: false });
+    this.#store.update("planted", change);
+    this.#store.showScene("fuzz");
   }
 
   /** @returns {number | null} the shown card, if an earlier one has the same tick, so that a URL must name it */

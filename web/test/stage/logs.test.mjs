@@ -4,12 +4,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { KINDS } from "../../pure/message-kinds.js";
 import { pictureOf } from "../../pure/share/picture.js";
-import { codeOf, readStill } from "../../pure/share/still.js";
+import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { columnsOf, trayOf } from "../../pure/stage/draw-log.js";
 import { layoutOf } from "../../pure/stage/layout.js";
 import { mentionsIn } from "../../pure/stage/mentions.js";
 import { PALETTES } from "../../pure/stage/palette.js";
-import { opAt } from "../../pure/stage/stage-motion.js";
+import { entryAt } from "../../pure/stage/stage-motion.js";
 import { sendAction } from "../../pure/data.js";
 import { inspect } from "./covered.mjs";
 import { QUICK, SIZES, sceneAt, sceneOf, start } from "./scenes.mjs";
@@ -53,7 +53,7 @@ test("truncated entries are seen to leave, also where a new one took the slot", 
   const scene = sceneAt(...TRUNCATED);
   assert.deepEqual(statesOf(scene.still, 11), ["truncated", "", ""]);
   assert.equal(scene.still.replicas[0].cells[scene.still.ops.indexOf(9)].view, 1);
-  assert.ok(labelsOf(scene).includes("truncated ops 9–11"));
+  assert.ok(labelsOf(scene).includes("truncated its old ops 9–11"));
 });
 
 test("an old op keeps its label while it is named, even in a strip", () => {
@@ -101,7 +101,7 @@ test("a point in an entry finds its op", () => {
     const tray = trayOf(layout, layout.log, "2", columns);
     const points = [...columns.map(({ x }) => ({ x: tray.x + x, y: tray.y })), layout.nodes[2]];
     assert.deepEqual(
-      points.map((point) => opAt(still, layout, point)),
+      points.map((point) => entryAt(still, layout, point)?.op ?? null),
       [1, 2, null],
     );
   }

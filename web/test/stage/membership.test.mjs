@@ -7,7 +7,7 @@ import { partitionPresets, primaryOf } from "../../pure/faults.js";
 import { newRunLink } from "../../pure/new-run.js";
 import { logPictureOf } from "../../pure/share/log-picture.js";
 import { pictureText, sketchOf } from "../../pure/share/sketch.js";
-import { codeOf, readStill } from "../../pure/share/still.js";
+import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { memberActions } from "../../pure/stage/membership.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { parseTable, shownView, writeTable } from "../../pure/table/choice.js";

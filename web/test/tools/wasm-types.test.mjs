@@ -29,6 +29,7 @@ const ORDERS = {
 const ARGUMENTS = {
   action_facts: ["write.c0.meta"],
   events: [0, 20],
+  copies: [1],
   latency_breakdown: [0],
   fault_history: [0],
   log_entries: [1, Uint32Array.of(1)],

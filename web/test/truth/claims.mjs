@@ -2,7 +2,8 @@
 
 import { recognizerOf } from "../../pure/editor/stale-captions.js";
 import { activeFaults } from "../../pure/faults.js";
-import { codeOf, readStill, stillOf } from "../../pure/share/still.js";
+import { stillOf } from "../../pure/share/still.js";
+import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { questionsFor } from "../../pure/stage/forecast.js";
 import { narrate } from "../../pure/stage/narration.js";
 import { quorumsBySide, splitOf, splitText } from "../../pure/stage/sides.js";

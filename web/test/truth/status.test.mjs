@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { slideOf } from "../../pure/share/slide.js";
-import { codeOf, readStill, stillOf } from "../../pure/share/still.js";
+import { stillOf } from "../../pure/share/still.js";
+import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { invariantState, verdictOf } from "../../pure/verdict.js";
 import { brokenOps } from "../../pure/violations.js";

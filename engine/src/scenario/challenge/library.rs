@@ -2,7 +2,7 @@
 
 macro_rules! challenges {
     ($($id:literal)+) => {
-        /// The id and Markdown of each built-in challenge, easiest first.
+        /// The id and Markdown of each built-in challenge, easiest first, and then the game that follows the opening.
         pub const CHALLENGES: &[(&str, &str)] = &[
             $(($id, include_str!(concat!("../../../challenges/", $id, ".md")))),+
         ];
@@ -24,4 +24,5 @@ challenges! {
     "fewest-cuts"
     "forget-view"
     "repair-loop"
+    "dare"
 }
