@@ -2,3 +2,5 @@
 declare const LINK_KEYS: string;
 /** Set by the build: the text of `embed.css`. */
 declare const POSTER_CSS: string;
+/** The ids of the built-in stories that show the log table, separated by spaces. */
+declare const TABLE_STORIES: string;

@@ -11,8 +11,33 @@ import { contentOf, isRun } from "./content.js";
 const TAG = "vsr-playground";
 const KEYS = LINK_KEYS.split(" ");
 /** Attributes that go into the frame's query unchanged. */
-const OPTIONS = ["caption", "still", "controls", "show", "group", "compare", "poll", "table", "ops", "follow", "vary", "seeds", "ticks"];
-const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay"];
+const OPTIONS = [
+  "caption",
+  "still",
+  "controls",
+  "show",
+  "group",
+  "compare",
+  "poll",
+  "table",
+  "ops",
+  "follow",
+  "vary",
+  "seeds",
+  "ticks",
+  "figure",
+  "from",
+  "to",
+  "loop",
+  "speed",
+  "idle",
+  "hide",
+  "highlight",
+  "bug",
+  "first",
+];
+const SWITCHES = ["autoplay", "figure", "loop"];
+const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay", "poster"];
 const VISIBILITY_POLL_MS = 250;
 
 const hasDom = typeof customElements !== "undefined";
@@ -25,6 +50,19 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   #sheet = new CSSStyleSheet();
   /** Shows the author's link until the frame answers, which a blocked frame never does. */
   #fallback = Object.assign(document.createElement("slot"), { name: "fallback" });
+  /** Gives the element its size. */
+  #box = document.createElement("div");
+  /** A figure shows it until the frame has drawn, and in print. */
+  #poster = Object.assign(new Image(), { alt: "" });
+  /** A figure has a frame only near the viewport, so that a long article needs little memory. */
+  #isNear = false;
+  #nearness = new IntersectionObserver(
+    (entries) => {
+      this.#isNear = entries.at(-1)?.isIntersecting ?? true;
+      this.#update();
+    },
+    { rootMargin: "40%" },
+  );
   /** @type {HTMLIFrameElement | null} */
   #frame = null;
   /** The configuration that was last sent to the iframe. */
@@ -49,6 +87,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   constructor() {
     super();
     this.#root.adoptedStyleSheets = [this.#sheet];
+    this.#root.append(this.#box, document.createElement("slot"));
     new MutationObserver(this.#update).observe(this, { attributes: true, childList: true, characterData: true, subtree: true });
   }
 
@@ -60,6 +99,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     addEventListener("message", this.#receive);
     document.addEventListener("readystatechange", this.#update);
     this.#timer = setInterval(this.#checkVisibility, VISIBILITY_POLL_MS);
+    this.#nearness.observe(this);
     this.#update();
   }
 
@@ -67,6 +107,11 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     removeEventListener("message", this.#receive);
     document.removeEventListener("readystatechange", this.#update);
     clearInterval(this.#timer);
+    this.#nearness.disconnect();
+    this.#unload();
+  }
+
+  #unload() {
     this.#frame?.remove();
     this.#frame = null;
     // A detached iframe loses its document, so queue commands that restore the same position in the next one.
@@ -84,8 +129,9 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     return this.#state;
   }
 
-  get autoplay() {
-    return !/^(0|false|no)$/.test(this.getAttribute("autoplay") ?? "0");
+  /** @param {string} name */
+  #isOn(name) {
+    return Reflect.get(this, name) === true;
   }
 
   play() {
@@ -146,13 +192,28 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     if (!isReady) return;
     const { page, run, settings, query, theme } = this.#applied;
     const isNewRun = run !== before.run || settings !== before.settings;
+    const isFigure = this.#isOn("figure");
+    const poster = isFigure && this.getAttribute("poster");
+    if (poster && this.#poster.getAttribute("src") !== poster) this.#poster.src = poster;
+    this.#poster.alt = this.title || this.getAttribute("caption") || "VSR Playground";
+    if (poster) this.#root.append(this.#poster);
+    else this.#poster.remove();
+    // Without a poster, only the frame has something to print.
+    if (poster && !this.#isNear) {
+      this.#unload();
+      // The next frame opens with the new attributes.
+      if (before.page && (isNewRun || query !== before.query)) this.#pending = [];
+      return;
+    }
     if (!this.#frame || page !== before.page || (!this.#isStarted && (isNewRun || query !== before.query))) {
+      this.#frame?.remove();
       this.#frame = document.createElement("iframe");
+      this.#frame.className = poster ? "loading" : "";
       this.#frame.allow = "clipboard-write";
       this.#frame.src = `${page}?${query}&${new URLSearchParams({ theme, settings })}#${run.replace(/[%\s]/g, encodeURIComponent)}`;
       this.#pending ??= [];
       this.#isVisible = true;
-      this.#root.replaceChildren(this.#frame, document.createElement("slot"), this.#fallback);
+      this.#box.after(this.#frame, poster ? "" : this.#fallback);
     } else {
       if (theme !== before.theme) this.#send({ type: "theme", theme: theme === "light" || theme === "dark" ? theme : "auto" });
       if (query !== before.query) this.#send({ type: "configure", query });
@@ -162,7 +223,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       this.#position = "";
       this.#send({ type: "load", run, settings });
     }
-    this.#frame.title = this.title || this.getAttribute("caption") || "VSR Playground";
+    this.#frame.title = this.#poster.alt;
   };
 
   #read() {
@@ -172,15 +233,27 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     const isContentRun = !this.matches("[link],[story],[do]") && isRun(content);
     const source = this.getAttribute("link") ?? (isContentRun ? content : "");
     // HTML ignores the slash in `<vsr-playground />`, so the rest of the parent ends up inside the element.
-    this.#isUnclosed ??= this.#isParsed && !isContentRun && !this.nextSibling && !this.firstElementChild?.slot;
+    this.#isUnclosed ??= this.#isParsed && !this.#isOn("figure") && !isContentRun && !this.nextSibling && !this.firstElementChild?.slot;
     const site = this.getAttribute("site")?.replace(/(\/(\w+\.html|embed\.js)?)?$/, "/") ?? SCRIPT_URL;
+    const query = new URLSearchParams(pairs(OPTIONS));
+    const poster = this.getAttribute("poster");
+    if (poster && !this.#isOn("figure")) query.set("poster", Object.assign(document.createElement("a"), { href: poster }).href);
     return {
       page: new URL("embed.html", new URL(site, document.baseURI)).href,
       run: (source || (keys.length > 0 ? ["v=1", ...keys].join("&") : this.#isUnclosed ? "" : content)).slice(0, RUN_MAX),
       settings: source && keys.join("&"),
-      query: `${new URLSearchParams(pairs(OPTIONS))}${this.autoplay ? "&autoplay=1" : ""}`,
-      theme: this.getAttribute("theme") ?? "",
+      query: `${query}${this.#isOn("autoplay") ? "&autoplay=1" : ""}`,
+      theme: this.#theme,
     };
+  }
+
+  /** A figure is drawn on the host's background, so by default it goes by the colour of the host's text. */
+  get #theme() {
+    const theme = this.getAttribute("theme") ?? "";
+    if (!this.#isOn("figure") || /^(light|dark)$/.test(theme)) return theme;
+    const { color } = getComputedStyle(this);
+    // The first number is the lightness, or else the amount of red.
+    return Number(/[ (]([\d.]+)/.exec(color)?.[1]) > (/^rgb/.test(color) ? 128 : /^l/.test(color) ? 50 : 0.6) ? "dark" : "light";
   }
 
   /** The size is known before the frame loads, and the host's CSS overrides it. It only grows when the content does not fit. */
@@ -190,20 +263,25 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         ?.trim()
         .replace(/^[\d.]+$/, "$&px")
         .replace(/[;{}]/g, "");
-    const height = length("height");
-    // Reserve space for each extra view and for a challenge's card, so that Play does not change the height.
+    const isFigure = this.#isOn("figure");
+    const height = length("height") || (isFigure ? "320px" : "");
+    // Reserve space for each extra view, a story's log table and a challenge's card, so that Play does not change the height.
     const extras =
       (this.getAttribute("show")?.match(/\b(?!cl)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) +
+      1.5 * Number(!this.matches("[show],[table],[ops]") && TABLE_STORIES.split(" ").includes(/story=([\w-]+)/.exec(this.#applied.run)?.[1] ?? "")) +
       Number(/challenge=|Goal:/.test(this.#applied.run));
     const size = height
       ? `height:${height}`
-      : `aspect-ratio:5/3;max-height:520px;min-height:max(${this.#neededHeight}px,clamp(420px,1000px - 100vw,520px) + ${extras * 160}px)`;
+      : `aspect-ratio:5/3;max-height:520px;min-height:min(max(640px,100svh - 16px),max(${this.#neededHeight}px,clamp(420px,1000px - 100vw,520px) + ${extras * 160}px))`;
+    // The grid keeps `aspect-ratio` from turning the minimum height into a minimum width of the host's column.
     const layout =
       this.#isUnclosed && this.innerHTML.trim()
         ? `iframe{${size}}`
-        : `:host{height:${height || "auto"};overflow:clip;break-inside:avoid}:host::before{content:"";display:block;width:100%;${size}}iframe{position:absolute;inset:0;height:100%}slot{display:none}`;
+        : `:host{height:${height || "auto"};overflow:clip;break-inside:avoid}div{display:grid;grid-template-columns:minmax(0,1fr)}div::before{content:"";width:700px;min-width:100%;max-width:100%;${size}}iframe,img{position:absolute;inset:0;height:100%}slot{display:none}`;
+    // A frame is transparent only if it has its element's colour scheme.
+    const figure = `iframe,img{color-scheme:${this.#applied.theme}}img{width:100%;object-fit:contain}.loading{opacity:0}@media screen{iframe:not(.loading)~img{display:none}}@media print{img{color-scheme:light}iframe:has(~img){display:none}}`;
     this.#sheet.replaceSync(
-      `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]){display:none}iframe{display:block;width:100%;border:0;border-radius:8px}slot[name]{display:block;position:absolute;bottom:0;background:Canvas}${layout}`,
+      `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]){display:none}iframe{display:block;width:100%;border:0;border-radius:8px}slot[name]{display:block;position:absolute;bottom:0;background:Canvas}${layout}${isFigure ? figure : ""}`,
     );
   }
 
@@ -212,6 +290,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     const isVisible = this.checkVisibility?.({ checkOpacity: true, checkVisibilityCSS: true }) ?? true;
     if (isVisible !== this.#isVisible) this.#send({ type: "visible", isVisible });
     this.#isVisible = isVisible;
+    if (this.#isNear && this.#theme !== this.#applied.theme) this.#update();
   };
 
   /** @param {MessageEvent<import("../pure/messages.js").Report>} event */
@@ -237,7 +316,11 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         this.#state = data.link;
         emit("state", { link: data.link });
         break;
+      case "refused":
+        emit("refused", { action: data.action, reason: data.reason });
+        break;
       case "status": {
+        this.#frame.className = "";
         const { status, link } = data;
         const isNewStep = status.step !== null && status.step !== this.#status?.step;
         this.#isStarted = true;
@@ -257,10 +340,11 @@ for (const name of PROPERTIES) {
   Object.defineProperty(PlaygroundElement.prototype, name, {
     configurable: true,
     get() {
+      if (SWITCHES.includes(name)) return !/^(0|false|no)$/.test(this.getAttribute(name) ?? "0");
       return own?.value ?? own?.get?.call(this) ?? this.getAttribute(name) ?? "";
     },
     set(value) {
-      if (value === null || value === undefined || (value === false && name === "autoplay")) this.removeAttribute(name);
+      if (value === null || value === undefined || (value === false && SWITCHES.includes(name))) this.removeAttribute(name);
       else this.setAttribute(name, value === true ? "" : value === false ? "no" : value);
     },
   });

@@ -14,6 +14,15 @@ export interface PlaygroundStatus {
   title: string;
   /** An invariant has been violated. */
   isViolated: boolean;
+  /** The primary's id, or null while there is none. This and the following are missing if the embed is pinned to epoch 6 or earlier. */
+  primary?: number | null;
+  view?: number;
+  /** The number of writes that clients have had a reply to. */
+  acknowledged?: number | null;
+  /** The number of acknowledged ops that are lost. Null once an invariant is violated. */
+  lost?: number | null;
+  /** The milliseconds that the latest reply took. Null before the first. */
+  latency?: number | null;
 }
 
 /** Each is both an attribute and a property. Any other link key, such as `delay-mean`, works in the same way. */
@@ -34,7 +43,7 @@ export interface PlaygroundOptions {
   epoch: string | number;
   /** `all`, `none`, or some of `crash restart partition clog heal send reset`. */
   controls: string | boolean;
-  /** Some of `cluster logs messages charts executor compare experiment`. */
+  /** Some of `cluster logs messages charts executor compare experiment bug clients summary`. */
   show: string;
   /** The setting that an experiment varies, with its values, such as `replicas=3,5,7`. */
   vary: string;
@@ -58,7 +67,28 @@ export interface PlaygroundOptions {
   theme: "" | "auto" | "light" | "dark";
   /** The poster code from the Share dialog. */
   still: string;
+  /** The URL of an image that `vsr-playground poster` or the Share dialog has made. */
+  poster: string;
   autoplay: boolean;
+  /** Shows only the chosen view, at a fixed height, and plays it when it is scrolled into view. */
+  figure: boolean;
+  /** A figure's first tick. */
+  from: string | number;
+  /** A figure's last tick. Changing it plays on to there. */
+  to: string | number;
+  loop: boolean;
+  /** A factor of real time, such as `0.1`. */
+  speed: string | number;
+  /** `play` keeps that speed while nothing happens. */
+  idle: string;
+  /** Some of `views sessions heartbeats timers logs names`. */
+  hide: string;
+  /** What a figure highlights, such as `R1 op2`. */
+  highlight: string;
+  /** The bug to plant: `early-reply`, `own-log` or `retry`. */
+  bug: string;
+  /** The first seed to run with that bug. */
+  first: string | number;
   /** Pixels or a CSS length. */
   width: string | number;
   /** Pixels or a CSS length. Without it the element grows to fit. */
@@ -73,6 +103,8 @@ export interface PlaygroundEvents {
   status: CustomEvent<PlaygroundStatus>;
   /** The run paused at the moment that `link` describes. */
   state: CustomEvent<{ link: string }>;
+  /** `act` did nothing. */
+  refused: CustomEvent<{ action: string; reason: string }>;
 }
 
 type EventMap = HTMLElementEventMap & PlaygroundEvents;
@@ -88,7 +120,7 @@ export interface PlaygroundElement extends HTMLElement, PlaygroundOptions {
   seek(tick: number): void;
   /** Goes to a story card, by default the next one. */
   step(to?: number): void;
-  /** Performs a script action such as `crash.0` at the next tick. */
+  /** Performs actions such as `crash.primary` at the next tick, or later: `a50.restart.0`. */
   act(action: string): void;
   /** Discards the reader's actions and reopens the run. */
   reset(): void;
@@ -107,6 +139,7 @@ export interface PlaygroundAttributes extends Partial<PlaygroundOptions> {
   onstep?: (event: PlaygroundEvents["step"]) => void;
   onstatus?: (event: PlaygroundEvents["status"]) => void;
   onstate?: (event: PlaygroundEvents["state"]) => void;
+  onrefused?: (event: PlaygroundEvents["refused"]) => void;
   /** Other link keys, global attributes and children. */
   [attribute: string]: unknown;
 }

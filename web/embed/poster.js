@@ -7,10 +7,10 @@ import { readCluster } from "../pure/share/still-code.js";
 
 /**
  * @param {HTMLElement} box
- * @param {{ views: string[], still: string, look: "light" | "dark", note: string, replicas: number, clients: number }} poster
+ * @param {{ views: string[], still: string, look: "light" | "dark", note: string, replicas: number, clients: number, members: string }} poster
  *   note: shown instead of the views
  */
-export function drawPoster(box, { views, still, look, note, replicas, clients }) {
+export function drawPoster(box, { views, still, look, note, replicas, clients, members }) {
   const palette = PALETTES[look];
   const [cluster = "", ...others] = still.split("*");
   /** @type {HTMLElement} */ (box.parentElement).style.cssText = `background:${palette.stage};--ink:${palette.ink};--on:${palette.on}`;
@@ -21,7 +21,7 @@ export function drawPoster(box, { views, still, look, note, replicas, clients })
     const code = others.find((other) => other.startsWith(`${view}.`))?.slice(view.length + 1);
     let label = view;
     if (view === "cluster" || view === "compare") {
-      const shown = readCluster(code ?? cluster) ?? idleStill(replicas, clients);
+      const shown = readCluster(code ?? cluster) ?? idleStill(replicas, clients, members);
       // A frame that is off screen may have no size yet, and must still print.
       pane.innerHTML = sketchOf(shown, { width: pane.clientWidth || 640, height: pane.clientHeight || 360, look });
       label = pictureText(shown);

@@ -5,7 +5,8 @@
 
 import { openInNewTab } from "../browser/new-tab.js";
 import { LISTENING, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
-import { viewsIn } from "../pure/embed-options.js";
+import { isOn, viewsIn } from "../pure/embed-options.js";
+import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";
 
@@ -18,6 +19,10 @@ const dark = matchMedia("(prefers-color-scheme: dark)");
 
 const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const [picture, caption, play, leave] = [part("picture"), part("caption"), part("play"), /** @type {HTMLAnchorElement} */ (part("leave"))];
+
+const isFigure = isOn(query, "figure");
+/** The author's poster, which replaces ours once it has loaded. */
+const poster = new Image();
 
 let views = viewsOr();
 let still = query.get("still") ?? "";
@@ -48,12 +53,21 @@ function sizeError(key, max) {
 function draw() {
   if (!picture.isConnected) return;
   const look = theme === "dark" || (theme !== "light" && dark.matches) ? "dark" : "light";
-  const tick = Number(setting("at"));
+  const tick = Number(setting("at") || query.get("from"));
   document.documentElement.dataset.theme = look;
   // Without a poster for that tick, show a note: an idle cluster would be mistaken for the real state.
   const problem = error || (still ? "" : sizeError("replicas", 9) || sizeError("clients", 8));
   const note = !runInUrl() ? "This embed is empty" : !still && tick && !problem ? `Press Play to open tick ${tick}` : problem;
-  drawPoster(picture, { views, still, look, note, replicas: Number(setting("replicas") || 3), clients: Number(setting("clients")) });
+  drawPoster(picture, {
+    views,
+    still,
+    look,
+    note,
+    replicas: Number(setting("replicas") || 3),
+    clients: Number(setting("clients")),
+    members: setting("members"),
+  });
+  if (poster.naturalWidth && !problem) picture.replaceChildren(Object.assign(poster, { alt: caption.textContent, style: `color-scheme:${look}` }));
   report({ type: "height", height: preferredHeight() });
 }
 
@@ -70,8 +84,12 @@ async function show() {
   const kind = setting("story") ? "story" : "challenge";
   const id = setting(kind);
   error = "";
-  leave.hash = run;
-  leave.search = setting("poll") && `view=executor&poll=${setting("poll")}`;
+  const changes = query.get("settings");
+  leave.hash = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
+  const view = new URLSearchParams(/^(messages|charts|executor)$/.test(views[0]) ? { view: views[0] } : {});
+  for (const key of ["poll", "table", "ops", "group", "follow", "bug"]) if (setting(key)) view.set(key, setting(key));
+  if (views.includes("logs") && !view.has("table")) view.set("table", "logs");
+  leave.search = `${view}`;
   // A story given as Markdown has no link until the engine has parsed it.
   leave.hidden = Boolean(title);
   setCaption(title);
@@ -145,7 +163,10 @@ play.hidden = false;
 play.addEventListener("click", press);
 picture.addEventListener("click", press);
 leave.addEventListener("click", openInNewTab);
-if (query.get("autoplay") === "1" && !matchMedia("(prefers-reduced-motion: reduce)").matches) {
+document.documentElement.classList.toggle("figure", isFigure);
+if (query.get("poster")) Object.assign(poster, { onload: draw, src: query.get("poster") });
+// With reduced motion a figure still loads, and shows the end of its range.
+if (isFigure || (query.get("autoplay") === "1" && !matchMedia("(prefers-reduced-motion: reduce)").matches)) {
   new IntersectionObserver(([entry]) => entry?.isIntersecting && press(), { threshold: AUTOPLAY_VISIBLE }).observe(picture);
 }
 void show();

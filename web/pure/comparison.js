@@ -13,7 +13,8 @@ export function comparisonOf(link, compare, rules) {
   const run = runOf(link);
   const other = secondRun(run, splitStory(splitChallenge(compare.trim().replace(/^.*#/, "")).rest).rest, rules);
   const keys = [...new Set([...pairsOf(run), ...pairsOf(other)].map(([key]) => key))].filter((key) => valueIn(run, key) !== valueIn(other, key));
-  if (keys.length === 0) return null;
+  const seed = describe(run, "seed");
+  if (keys.length === 0) return compare.trim() === "" ? null : { other, names: [seed, `${seed}, again`] };
   const name = (/** @type {string} */ each) => keys.map((key) => describe(each, key)).join(", ");
   const isReadable = name(run) !== name(other) && Math.max(name(run).length, name(other).length) <= 48;
   return { other, names: isReadable ? [name(run), name(other)] : ["Run A", "Run B"] };

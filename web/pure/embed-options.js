@@ -3,7 +3,7 @@
 import { controlName } from "./stage/tools.js";
 
 /** The views in layout order. `panels/embed/views.js` has an entry for each. */
-export const VIEWS = /** @type {const} */ (["cluster", "compare", "messages", "charts", "executor", "experiment", "clients", "summary", "logs"]);
+export const VIEWS = /** @type {const} */ (["cluster", "compare", "messages", "charts", "executor", "experiment", "bug", "clients", "summary", "logs"]);
 /** The default controls. Any tool of the engine can be named too. */
 export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", "clog", "heal", "send", "reset"]);
 
@@ -61,3 +61,6 @@ export function unknownControls(controls, frame) {
   const known = [...CONTROLS, ...tools, "one-way", "read", "fail-region", "members", "step-down", "drop", "dup", "deliver", "delay-packet"];
   return controls.filter((name) => !known.includes(controlName(frame, name)));
 }
+
+/** @param {URLSearchParams} options @param {string} name a switch, which needs no value */
+export const isOn = (options, name) => !/^(0|false|no)$/.test(options.get(name) ?? "0");

@@ -760,6 +760,11 @@ export type Impact = {
   /** Such as `0 lost`. */
   lost: string,
   is_harmed: boolean,
+  writes: number,
+  /** Null after a violation, which reports its own loss. */
+  lost_ops: number | null,
+  /** The ticks that the latest reply took. */
+  latency: number | null,
   /** For each of the last 60 half seconds, the ticks of its slowest reply or longest outage. Zero if it had neither. */
   latencies: Array<number>,
   /** A longer wait is an outage. */

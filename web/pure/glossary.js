@@ -58,3 +58,26 @@ export const GLOSSARY = {
   pipeline: "The maximum number of uncommitted ops that a primary has in flight.",
   digest: "A checksum of the state machine. Replicas at the same commit number must have the same digest.",
 };
+
+/** The section that explains each glossary term. Other terms are in the protocol's table of terms. */
+const TERM_SECTIONS = {
+  "protocol.html#2-durable-state": ["journal", "superblock"],
+  "protocol.html#3-normal-operation": ["primary", "backup", "commit", "heartbeat", "pipeline"],
+  "protocol.html#4-starting-a-view-change": ["view", "view change"],
+  "protocol.html#6-crash-recovery": ["recovering", "rebuilding"],
+  "protocol.html#7-repair-checkpoints-and-state-transfer": ["checkpoint"],
+  "protocol.html#8-client-sessions": ["session"],
+  "protocol.html#10-timeouts-and-limits": ["heartbeat timeout", "heartbeat wait", "view change timeout", "view-change wait"],
+  "glossary.html#runs": ["hash", "seed", "tick"],
+  "glossary.html#the-simulated-system": ["clog", "cut", "filter", "hold", "network partition", "shard"],
+  "not-simulated.html#simulated": ["login"],
+  "disks.html#kill-and-the-page-cache": ["page cache", "fsync", "power cut", "kill -9"],
+  "disks.html#partial-writeback": ["partial writeback"],
+  "disks.html#hung-disk": ["hung disk"],
+  "disks.html": ["damaged", "fault atlas"],
+  "rules.html": ["mutation"],
+  "invariants.html": ["invariant", "digest"],
+};
+
+/** @param {string} term */
+export const termUrl = (term) => `docs/${Object.entries(TERM_SECTIONS).find(([, terms]) => terms.includes(term))?.[0] ?? "protocol.html#1-terms"}`;

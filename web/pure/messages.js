@@ -21,6 +21,11 @@ const TEXT_MAX = 4000;
  * @property {number} steps the number of cards in the story
  * @property {string} title of the current card
  * @property {boolean} isViolated whether an invariant is violated
+ * @property {number | null} primary this and the rest are missing in archived builds; `embed.d.ts` describes them
+ * @property {number} view
+ * @property {number | null} acknowledged
+ * @property {number | null} lost
+ * @property {number | null} latency
  */
 
 /**
@@ -30,7 +35,7 @@ const TEXT_MAX = 4000;
  *   | { type: "theme", theme: "auto" | "light" | "dark" }} Command a message from the host page to the embed
  * @typedef {{ type: "ready" } | { type: "height", height: number, needed?: number | null } | { type: "status", status: Status, link?: string | null }
  *   | { type: "key", key: string, code: string, keyCode: number, shiftKey: boolean, altKey: boolean, ctrlKey: boolean, metaKey: boolean }
- *   | { type: "state", link: string }} Report a message from the embed to the host page
+ *   | { type: "state", link: string } | { type: "refused", action: string, reason: string }} Report a message from the embed to the host page
  */
 
 /** @typedef {(value: unknown) => boolean} Validator */
@@ -84,6 +89,7 @@ const REPORTS = {
     ctrlKey: isBoolean,
     metaKey: isBoolean,
   },
+  refused: { action: isStringUpTo(TEXT_MAX), reason: isStringUpTo(RUN_MAX) },
   state: { link: isStringUpTo(RUN_MAX) },
 };
 

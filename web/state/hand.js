@@ -41,11 +41,12 @@ export class Hand {
    * after them, and further actions join that tick.
    * @param {string[]} acts `crash.2`
    */
-  act(...acts) {
-    return this.#apply(acts, true);
+  async act(...acts) {
+    const refusal = await this.#apply(acts, true);
+    if (refusal) this.#store.notify(refusal, "warn");
   }
 
-  /** Like `act`, but always finishes the tick. @param {string[]} acts */
+  /** Like `act`, but always finishes the tick, and returns the reason for a refusal instead of showing it. @param {string[]} acts */
   actAndFinishTick(...acts) {
     return this.#apply(acts, false);
   }
@@ -53,12 +54,12 @@ export class Hand {
   /** @param {string[]} acts @param {boolean} mayShareTick */
   async #apply(acts, mayShareTick) {
     if (this.awaitRun) await this.awaitRun();
-    if (this.#opener.isBusy || acts.length === 0) return;
+    if (this.#opener.isBusy || acts.length === 0) return "";
     this.#store.change({ hasActed: true });
     await this.#travel.settled();
     const branch = branchOf(this.#store.state);
     const { sim } = this.#travel;
-    if (!branch || !sim || this.#store.state.trap) return;
+    if (!branch || !sim || this.#store.state.trap) return "";
     const { shown } = this.#store.state;
     const isPast = comparePositions(shown, branch.live) < 0;
     const all = leavesStory(this.#store.state, acts) ? [END_STORY, ...acts] : acts;
@@ -68,6 +69,7 @@ export class Hand {
     const resumes = !isCalm && (startsAttempt || caption?.step === "card" || caption?.step === "end");
     // A challenge judges and undoes whole ticks.
     const staysOpen = mayShareTick && !isPlaying && !resumes && caption?.step !== "challenge";
+    let refusal = "";
     guarded(this.#store, () => {
       /** @type {import("../pure/types.js").Acted[]} */
       let done;
@@ -77,7 +79,7 @@ export class Hand {
       } catch (error) {
         if (error instanceof EngineTrap) throw error;
         if (isPast || all.length > 1) sim.plan(actsAfter(branch.acts, shown.tick));
-        this.#store.notify(messageOf(error), "warn");
+        refusal = messageOf(error);
         return;
       }
       this.#store.dismissWarnings();
@@ -95,6 +97,7 @@ export class Hand {
       if (resumes) this.#store.play();
       this.#travel.show(true);
     });
+    return refusal;
   }
 
   /**

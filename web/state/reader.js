@@ -83,7 +83,7 @@ export class Reader {
     if (isMoving) this.#recorder.tell(fresh, marks);
     this.#teller.watch(frame, acts, sim);
     // A challenge pauses at its verdict instead. A violation on the way to the goal would look like the end of the attempt.
-    if (this.#store.state.caption?.step === "challenge") this.#alarm.skip(frame);
+    if (this.#store.state.caption?.step === "challenge" || this.#store.state.figure) this.#alarm.skip(frame);
     else if (acts.length > 0 || !this.#teller.willExplain(frame.tick)) this.#alarm.heed(frame);
   }
 }

@@ -102,6 +102,7 @@ import { linkOf } from "./branches.js";
  * @property {import("../pure/types.js").StoryEntry[]} stories the built-in ones, in the order of the shelf
  * @property {"link" | "clip" | "post"} shareTab the tab that the Share dialog opens with
  * @property {import("./editor/session.js").EditorRequest | null} editor what the story editor was asked to open; null while it is closed
+ * @property {import("../pure/figure.js").Figure | null} figure set in an embed in figure mode. Playback stops at its `to`
  * @property {boolean} isPresenting
  * @property {Theme} theme
  * @property {boolean} hasKeys
@@ -184,6 +185,7 @@ export function initialState() {
     stories: [],
     shareTab: "link",
     editor: null,
+    figure: null,
     isPresenting: false,
     theme: "system",
     hasKeys: true,

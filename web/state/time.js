@@ -113,7 +113,7 @@ export class Time {
     this.#teller.pass(passed);
     this.#player.pass(passed);
     if (!state.isPlaying || this.#teller.isHolding) return;
-    const left = this.#teller.ticksLeft(state.shown.tick);
+    const left = Math.min(this.#teller.ticksLeft(state.shown.tick), (state.figure?.to ?? Infinity) - state.shown.tick);
     if (left < 1) return;
     const due = this.#player.due(passed, this.#teller.pace(state));
     if (due < 1) return;

@@ -16,14 +16,16 @@ import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { tableCues } from "../pure/table/choice.js";
 import { bundleApp } from "./bundle.mjs";
+import { writeArticle } from "./figures/article.mjs";
 import { writeFirstPaint } from "./first-paint.mjs";
 import { writeManual } from "./manual/build.mjs";
 import { minifyHtml, minifyInPlace } from "./minify.mjs";
 import { writePreviews } from "./previews/build.mjs";
 import { sourceUrl } from "./source-url.mjs";
 import { writeStills } from "./stills.mjs";
-import { storyParser, writeStoryFiles } from "./story-files.mjs";
+import { builtInStories, storyParser, writeStoryFiles } from "./story-files.mjs";
 import { bytesOf } from "./wat.mjs";
 import { writeXz } from "./xz.mjs";
 
@@ -36,7 +38,7 @@ const web = fileURLToPath(new URL("../", import.meta.url));
 const isRelease = flags.length === 0;
 
 const files = ["index.html", "style.css", "favicon.svg", "_headers", "THIRD-PARTY-NOTICES.txt", "../LICENSE"];
-const embedFiles = ["embed.html", "embed.d.ts", "sample-post.html"];
+const embedFiles = ["embed.html", "embed.d.ts"];
 /** The pages, and what they load by its mark. */
 const marked = { "index.html": ["style.css", "boot.js"], "embed.html": ["embed-still.js", "style.css"] };
 const fonts = [
@@ -97,11 +99,13 @@ const posterCss = (await build({ ...small, entryPoints: ["embed/embed.css"], wri
 await build({ ...small, define: { POSTER_CSS: JSON.stringify(posterCss) }, entryPoints: ["embed/still.js"], outfile: resolve(folder, "embed-still.js"), format: "iife" });
 // By these the element tells run settings from a framework's own attributes.
 const linkKeys = [...(await storyParser(folder)).tables.url_keys.filter((key) => key !== "v"), "challenge"];
-await build({ ...small, entryPoints: ["embed/element.js"], outfile: resolve(folder, "embed.js"), format: "iife", define: { LINK_KEYS: JSON.stringify(linkKeys.sort().join(" ")) } });
+const tableStories = (await builtInStories(folder)).filter(({ cues }) => tableCues(cues).length > 0).map(({ name }) => name);
+await build({ ...small, entryPoints: ["embed/element.js"], outfile: resolve(folder, "embed.js"), format: "iife", define: { LINK_KEYS: JSON.stringify(linkKeys.sort().join(" ")), TABLE_STORIES: JSON.stringify(tableStories.join(" ")) } });
 if (isRelease) for (const script of ["embed-still.js", "embed.js"]) await minifyInPlace(resolve(folder, script));
 await writeStills(folder);
 await build({ ...small, entryPoints: ["browser/forward.js"], outfile: resolve(folder, "forward.js"), format: "iife" });
 await writePreviews(folder, { script: await withHash("forward.js"), style: await withHash("style.css") });
+await writeArticle(resolve(folder));
 await writeManual(resolve(folder));
 await writeFirstPaint(folder, `./sim-glue.js?${mark}`);
 

@@ -1,19 +1,21 @@
 #!/usr/bin/env node
-/** The package's `vsr-playground` command: copies the built site, which lies beside it, into a folder of static files. */
+/** The package's `vsr-playground` command: copies the built site, which lies beside it, into a folder of static files, or renders a poster. */
 
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const USAGE = `Usage: vsr-playground copy FOLDER
+       vsr-playground poster URL FILE.svg
 
-Copies the playground into your site's static files, for example:
-
-  vsr-playground copy public/vsr`;
+copy    Copies the playground into your site's static files:
+          vsr-playground copy public/vsr
+poster  Draws a run for a figure's poster attribute:
+          vsr-playground poster "?to=90&hide=sessions#v=1&story=rescue" rescue.svg`;
 
 const site = fileURLToPath(new URL("site/", import.meta.url));
 const words = process.argv.slice(2);
-const [command, folder] = words;
+const [command, folder, file] = words;
 
 /**
  * The manual quotes template code, which a generator such as Eleventy would try to run. Archived builds have manuals too.
@@ -25,8 +27,22 @@ function escapeTemplateTags(copy) {
   }
 }
 
+/** @param {unknown} error */
+function fail(error) {
+  console.error(`error: ${error instanceof Error ? error.message : error}`);
+  process.exitCode = 1;
+}
+
 if (words.includes("--help") || words.includes("-h")) {
   console.log(USAGE);
+} else if (command === "poster" && words.length === 3 && /\.svg$/i.test(file)) {
+  try {
+    const { poster } = await import(new URL("site/poster.mjs", import.meta.url).href);
+    writeFileSync(file, poster(words[1]));
+    console.log(`Saved the poster as ${file}`);
+  } catch (error) {
+    fail(error);
+  }
 } else if (command !== "copy" || !folder || folder.startsWith("-") || words.length > 2) {
   console.error(USAGE);
   process.exitCode = 2;
@@ -39,7 +55,6 @@ if (words.includes("--help") || words.includes("-h")) {
     escapeTemplateTags(folder);
     console.log(`Copied the playground to ${folder}`);
   } catch (error) {
-    console.error(`error: ${error instanceof Error ? error.message : error}`);
-    process.exitCode = 1;
+    fail(error);
   }
 }

@@ -79,7 +79,7 @@ fn is_http_url(text: &str) -> bool {
 
 /// Makes the URLs of all preview images absolute, because link preview crawlers need that.
 fn set_preview_address(site: &Path, address: &str) -> Result<(), Failure> {
-    let mut pages = vec![site.join("index.html")];
+    let mut pages = vec![site.join("index.html"), site.join("article.html")];
     for folder in PREVIEW_FOLDERS.map(|name| site.join(name)) {
         let paths = files::names(&folder)?
             .into_iter()
@@ -118,6 +118,7 @@ mod tests {
         let meta = |url: &str| format!("<meta property=\"og:image\" content=\"{url}\" />");
         let pages = [
             ("index.html", "./", "preview.png"),
+            ("article.html", "./", "article.png"),
             ("story/a1.html", "../", "story/a1.png"),
             ("docs/page.html", "../", "preview.png"),
         ];

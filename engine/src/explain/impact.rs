@@ -30,6 +30,11 @@ pub struct Impact {
     /// Such as `0 lost`.
     lost: String,
     is_harmed: bool,
+    writes: u64,
+    /// Null after a violation, which reports its own loss.
+    lost_ops: Option<u64>,
+    /// The ticks that the latest reply took.
+    latency: Option<u64>,
     /// For each of the last 60 half seconds, the ticks of its slowest reply or longest outage. Zero if it had neither.
     latencies: Vec<u64>,
     /// A longer wait is an outage.
@@ -85,6 +90,9 @@ pub fn impact(sim: &Simulation) -> Impact {
             _ => count(lost, "acknowledged op") + " lost",
         },
         is_harmed: is_violated || lost > 0,
+        writes: record.recorder().reactions.writes,
+        lost_ops: (!is_violated).then_some(lost),
+        latency: series.latest(),
         latencies,
         outage_ticks: record
             .outages

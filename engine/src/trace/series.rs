@@ -137,6 +137,11 @@ impl TimeSeries {
         slowest
     }
 
+    pub(crate) fn latest(&self) -> Option<u64> {
+        let last = self.seconds.iter().rev().find_map(|it| it.latencies.last());
+        last.map(|&ticks| ticks.into())
+    }
+
     /// The latency of every reply, in ticks.
     pub(crate) fn latencies(&self) -> impl Iterator<Item = u32> {
         let seconds = self.seconds.iter();

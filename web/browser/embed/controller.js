@@ -2,7 +2,7 @@
 
 import { parseFollow } from "../../pure/analysis/history.js";
 import { parseTable, tableCues } from "../../pure/table/choice.js";
-import { viewsIn } from "../../pure/embed-options.js";
+import { isOn, viewsIn } from "../../pure/embed-options.js";
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
 import { speedIn } from "../../pure/speed.js";
@@ -10,12 +10,14 @@ import { branchOf, challengeOf, SCENES } from "../../state/store.js";
 import { cardFollow } from "../../state/story/cued-history.js";
 import { downloadEarly } from "../early-download.js";
 import { setHiddenByHost } from "../host.js";
-import { showExperiment } from "../view-query.js";
+import { showExperiment, showPlanted } from "../view-query.js";
+import { actForHost } from "./act.js";
 import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
 import { openComparison } from "./comparison.js";
+import { FigurePlayer } from "./figure.js";
 import { listenToEmbedKeys } from "./keys.js";
 import { isChallenge, optionsOf, posterTick, showPoll } from "./opening.js";
-import { LISTENING, runInUrl } from "./parent.js";
+import { LISTENING, report, runInUrl } from "./parent.js";
 import { storyFromHtml } from "./rendered-story.js";
 import { reportState, reportStatus } from "./reports.js";
 
@@ -33,6 +35,7 @@ export class EmbedController {
 
   #app;
   #onChange;
+  #figure;
   /** @type {Command[]} */
   #queue = [];
   #isWorking = false;
@@ -55,6 +58,7 @@ export class EmbedController {
   constructor(app, onChange) {
     this.#app = app;
     this.#onChange = onChange;
+    this.#figure = new FigurePlayer(app);
   }
 
   /**
@@ -70,9 +74,13 @@ export class EmbedController {
     return this.#source.run === "";
   }
 
+  get isFigure() {
+    return isOn(this.options, "figure");
+  }
+
   get views() {
     // A story with `Show:` directives needs the log table.
-    const byStory = tableCues(branchOf(this.#app.store.state)?.telling?.cues).length > 0 ? "cluster logs" : null;
+    const byStory = !this.isFigure && tableCues(branchOf(this.#app.store.state)?.telling?.cues).length > 0 ? "cluster logs" : null;
     return viewsIn(this.options.get("show") ?? byStory, this.options.has("compare"));
   }
 
@@ -123,17 +131,20 @@ export class EmbedController {
         const source = { run: command.run.startsWith("<h1") ? storyFromHtml(command.run) : command.run, settings: command.settings ?? "" };
         const kept = this.#source;
         this.#source = source;
+        const playsOn = store.state.isPlaying && isOn(this.options, "autoplay");
         await this.#open(source);
         if (store.state.broken?.isRunKept) this.#source = kept;
+        else if (playsOn && !(await this.#waitsForReader())) store.play();
         return this.#onChange();
       }
       case "start":
+        if (store.state.figure) return;
         if (!(await this.#waitsForReader()) && !this.#isMomentUnseen()) await this.#playFromPoster();
         this.#isFresh = false;
         this.#isPlayDeferred = Boolean(challengeOf(store.state)) && branchOf(store.state)?.acts.length === 0;
         return;
       case "restore":
-        return this.#open({ run: command.link, settings: "" });
+        return this.#open({ run: command.link, settings: "" }, true);
       case "reset": {
         const { isPlaying } = store.state;
         await this.#open(this.#source);
@@ -142,11 +153,14 @@ export class EmbedController {
       }
       case "configure": {
         const comparison = () => this.views.includes("compare") && this.options.get("compare");
-        const before = { comparison: comparison(), poll: this.options.get("poll") };
+        const before = { comparison: comparison(), poll: this.options.get("poll"), speed: JSON.stringify(speedIn(this.options)), isFigure: this.isFigure };
         this.#query = command.query;
         this.#showScene();
         this.#onChange();
-        if (comparison() !== before.comparison || this.options.get("poll") !== before.poll) return this.#open(this.#source);
+        if (comparison() !== before.comparison || this.options.get("poll") !== before.poll || this.isFigure !== before.isFigure)
+          return this.#open(this.#source);
+        if (JSON.stringify(speedIn(this.options)) !== before.speed) store.setSpeed(speedIn(this.options));
+        if (store.state.figure) await this.#figure.configure(this.options);
         break;
       }
       case "theme":
@@ -177,7 +191,7 @@ export class EmbedController {
    */
   async #waitsForReader() {
     const { state } = this.#app.store;
-    if (this.options.has("poll") || this.views.join() === "experiment") return true;
+    if (this.options.has("poll") || ["experiment", "bug"].includes(this.views.join())) return true;
     return state.earlier ? isChallenge(state.earlier.link) : Boolean(challengeOf(state));
   }
 
@@ -194,10 +208,11 @@ export class EmbedController {
     this.#app.store.showTable(parseTable(this.options));
     this.#app.store.showHistory(parseFollow(this.options) ?? cardFollow(this.#app.store.state));
     showExperiment(this.#app.store, this.options);
+    showPlanted(this.#app.store, this.options);
   }
 
-  /** @param {{ run: string, settings: string }} source */
-  async #open({ run, settings }) {
+  /** @param {{ run: string, settings: string }} source @param {boolean} isRestored */
+  async #open({ run, settings }, isRestored = false) {
     const { store, opener, beside, now } = this.#app;
     const how = { isCalm: true, isGiven: run !== "", changes: Object.fromEntries(pairsOf(settings)) };
     this.#archived?.close();
@@ -206,7 +221,9 @@ export class EmbedController {
     this.#isFresh = true;
     this.#isPlayDeferred = false;
     this.#isHostStepping = false;
-    if (!(await opener.open(run, how))) return;
+    const { figure } = store.state;
+    store.change({ figure: null });
+    if (!(await opener.open(run, how))) return store.change({ figure });
     beside.close();
     store.setSpeed(speedIn(this.options));
     const { earlier, theme } = store.state;
@@ -224,14 +241,16 @@ export class EmbedController {
       if (group) now.showGroup(group.name);
       if (this.views.includes("compare")) await openComparison(this.#app, this.options.get("compare") ?? "");
       this.#showScene();
+      if (this.isFigure) await this.#figure.open(this.options, isRestored);
       await showPoll(this.#app, this.options.get("poll"));
+      if (this.isFigure && !isRestored && !(await this.#waitsForReader())) await this.#figure.playOn();
     }
     this.#onChange();
   }
 
   /** @param {Command} command */
   async #control(command) {
-    const { store, time, audience, hand } = this.#app;
+    const { store, time, audience } = this.#app;
     const { caption, isPlaying } = store.state;
     const isAtCard = caption?.step === "card" || caption?.step === "end";
     const isFresh = this.#isFresh;
@@ -239,7 +258,8 @@ export class EmbedController {
     this.#isHostStepping = command.type === "step";
     switch (command.type) {
       case "play":
-        if (!isAtCard) store.play();
+        if (store.state.figure) await this.#figure.play();
+        else if (!isAtCard) store.play();
         else if (!isFresh) time.togglePlay();
         return;
       case "pause":
@@ -248,8 +268,11 @@ export class EmbedController {
         return;
       case "seek":
         return time.seek({ tick: command.tick, step: 0 });
-      case "act":
-        return hand.actAndFinishTick(...command.action.trim().split(/\s+/));
+      case "act": {
+        const reason = await actForHost(this.#app, command.action);
+        if (reason) report({ type: "refused", action: command.action, reason });
+        return;
+      }
       case "step":
         if (caption === null || caption.step === "challenge") return time.stepEvent();
         // Jump straight to a numbered card, because it belongs to the text that the reader is looking at now.

@@ -16,12 +16,12 @@ import { decodeCompared } from "../view-query.js";
 export function optionsOf(query, run) {
   const options = new URLSearchParams(query);
   for (const [key, value] of new URLSearchParams(/^\s*[^\s#?]*\?([^\s#]*)#/.exec(run)?.[1])) {
-    if (["view", "poll", "group", "compare", "speed", "idle", "table", "ops", "follow", ...EXPERIMENT_KEYS].includes(key) && !options.has(key))
+    if (["view", "poll", "group", "compare", "speed", "idle", "table", "ops", "follow", "bug", "first", ...EXPERIMENT_KEYS].includes(key) && !options.has(key))
       options.set(key, value);
   }
   const compared = decodeCompared(options.get("compare") ?? "");
   if (hasRun(compared)) options.set("compare", compared);
-  const view = options.has("poll") ? "executor" : options.has("vary") ? "experiment" : options.get("view");
+  const view = options.has("poll") ? "executor" : options.has("vary") ? "experiment" : options.has("bug") ? "bug" : options.get("view");
   const show = options.has("table") || options.has("ops") ? `${view ?? "cluster"} logs` : view;
   if (show && !options.has("show")) options.set("show", show);
   return options;

@@ -1,6 +1,8 @@
 /** Sends the `status` and `state` messages of a running embed to the host page. */
 
+import { viewCount } from "../../pure/views.js";
 import { branchOf } from "../../state/store.js";
+import { shownPrimary } from "./act.js";
 import { report } from "./parent.js";
 
 /** @typedef {import("../../state/parts.js").App} App */
@@ -9,6 +11,8 @@ import { report } from "./parent.js";
 const STATUS_MS = 250;
 /** The link is reported once the run has been paused for this long. */
 const STATE_MS = 400;
+const RETRY_MS = 20;
+const TICK_MS = 10;
 
 /**
  * @param {App} app
@@ -32,6 +36,8 @@ export function reportStatus({ store, now }) {
       steps: told?.count ?? 0,
       title: caption?.title ?? "",
       isViolated: (frame?.violations.length ?? 0) > 0,
+      primary: shownPrimary(frame),
+      view: viewCount(frame?.diagnosis.view ?? 0),
     };
     const current = JSON.stringify([status, branch]);
     const isDue = shown.tick !== tick && (!isPlaying || performance.now() - sentAt > STATUS_MS);
@@ -40,10 +46,17 @@ export function reportStatus({ store, now }) {
       if (shown.tick !== tick) timer = setTimeout(send, STATUS_MS);
       return;
     }
+    const impact = now.impact();
+    if (!impact && !trap) {
+      // The engine cannot be read during a seek.
+      timer = setTimeout(send, RETRY_MS);
+      return;
+    }
+    const clients = { acknowledged: impact?.writes ?? null, lost: impact?.lost_ops ?? null, latency: impact?.latency ? impact.latency * TICK_MS : null };
     known = current;
     tick = shown.tick;
     sentAt = performance.now();
-    report({ type: "status", status: { ...status, tick }, link: trap ? null : now.link() });
+    report({ type: "status", status: { ...status, ...clients, tick }, link: trap ? null : now.link() });
   };
   const stop = store.subscribe(send);
   return () => {

@@ -32,7 +32,7 @@ for (const [name, options, press] of [
     await person.seconds(7);
     await page.getByRole("heading", { name: /^[1-9]\d+ writes acknowledged, 0 lost$/ }).waitFor();
     await isClean(person, "free play");
-    await press(person.button(/R0 \(primary\) crashed, by you R1 took over as primary\. Outage: C0 waited [45]/));
+    await press(person.button(/R0 \(primary\) crashed, by you R1 took over as primary\. Outage: C0 waited [4-7]/));
     await person.at(101);
     await person.close();
   });

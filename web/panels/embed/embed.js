@@ -17,6 +17,8 @@ import { EmbedController } from "../../browser/embed/controller.js";
 import { preferredHeight, report } from "../../browser/embed/parent.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options.js";
+import { pictureText } from "../../pure/share/sketch.js";
+import { clusterOf } from "../../pure/share/still.js";
 import { branchOf } from "../../state/store.js";
 import { dockStyles, historyDock } from "../history/dock.js";
 import { Panel, shared } from "../panel.js";
@@ -24,6 +26,8 @@ import { embedStyles } from "./styles.js";
 import { EMBED_VIEWS } from "./views.js";
 
 /** @typedef {Readonly<import("../../state/store.js").State>} State */
+
+const ICONS = { Play: "M5 3l8 5-8 5z", Pause: "M5.5 3v10M10.5 3v10", Replay: "M13 9a5 5 0 1 1-1.5-4.2M12 1.5V5H8.5" };
 
 export class Embed extends Panel {
   /** @override */
@@ -48,7 +52,18 @@ export class Embed extends Panel {
   /** @override @param {State} state */
   watched(state) {
     const { phase, earlier, beside, frame, seeking } = state;
-    return [phase, earlier, beside, state.follow === null, seeking?.isLong, state.caption?.step, frame?.replica_count, branchOf(state)?.telling];
+    return [
+      phase,
+      earlier,
+      beside,
+      state.follow === null,
+      seeking?.isLong,
+      state.caption?.step,
+      frame?.replica_count,
+      branchOf(state)?.telling,
+      state.figure,
+      state.figure && figureButton(state),
+    ];
   }
 
   /** @override */
@@ -60,6 +75,7 @@ export class Embed extends Panel {
     if (state.phase === "loading" || !controller) return nothing;
     const { options, exactReplay } = controller;
     const views = this.#views();
+    if (controller.isFigure) return this.#figure(controller);
     const isFree = isFreeRun(state.caption, state.beside !== null);
     const controls = controlsIn(options.get("controls"), isFree);
     // Offer the fault tools only with the cluster view, where their targets are picked.
@@ -70,10 +86,10 @@ export class Embed extends Panel {
     const panes = views.filter(({ height }) => height);
     const dock = state.follow === null ? nothing : historyDock(app);
     const caption = options.get("caption") ?? (state.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
-    if (controller.views.join() === "experiment") {
-      // An experiment only uses the run as input, so omit the tools, the timeline and the story's title.
+    if (["experiment", "bug"].includes(controller.views.join())) {
+      // These views do not play the run, so omit the tools, the timeline and the story's title.
       return html`<vsr-banners .app=${app}></vsr-banners>
-        <main class="views">${EMBED_VIEWS.experiment.render(app, [])}</main>
+        <main class="views">${views[0].render(app, [])}</main>
         <footer><span class="credit" dir="auto">${options.get("caption")}</span><vsr-leave .app=${app}></vsr-leave></footer>`;
     }
     return html`
@@ -106,8 +122,29 @@ export class Embed extends Panel {
     `;
   }
 
+  /** @param {EmbedController} controller */
+  #figure(controller) {
+    const { app, state } = this;
+    const { options, views } = controller;
+    const controls = controlsIn(options.get("controls"), false);
+    const isPlayed = !options.has("poll") && !["experiment", "bug"].includes(views.join());
+    const label = figureButton(state);
+    // A picture takes no press, key or swipe from its host.
+    const isPicture = isPlayed && controls.length === 0;
+    const description = options.get("caption") || (state.frame ? pictureText(clusterOf(state.frame)) : "");
+    return html`<vsr-banners .app=${app}></vsr-banners>
+      ${state.figure?.error ? html`<p class="note" role="alert">This figure’s ${state.figure.error}.</p>` : nothing}
+      <p class="unseen">${isPicture ? description : nothing}</p>
+      <main class="views" ?inert=${isPicture}>${this.#views().map((view) => view.render(app, controls, views.includes("logs")))}</main>
+      <button class="toggle" ?hidden=${!isPlayed} aria-label=${label} title=${label} @click=${() => controller.enqueue({ type: state.isPlaying ? "pause" : "play" })}>
+        <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${ICONS[label]} /></svg>
+      </button>
+      <vsr-notices .app=${app}></vsr-notices>`;
+  }
+
   /** @override */
   updated() {
+    document.documentElement.classList.toggle("figure", this.#controller?.isFigure ?? false);
     const { phase, earlier, seeking } = this.state;
     if (phase !== "loading" || earlier || seeking?.isLong) document.querySelector("#still")?.remove();
     this.style.setProperty("--replicas", String(this.state.frame?.replica_count ?? 3));
@@ -131,7 +168,7 @@ export class Embed extends Panel {
   /** Reports the minimum height to the host. Within one run it never shrinks, so the host's text does not jump with each card. */
   #reportHeight() {
     const grid = this.renderRoot.querySelector(".views");
-    if (!grid || innerWidth === 0) return;
+    if (!grid || innerWidth === 0 || this.#controller?.isFigure) return;
     const rows = new Set([...grid.querySelectorAll(":scope > :not(.dock)")].map((view) => view.getBoundingClientRect().top)).size;
     const rowHeight = Math.max(...this.#views().map(({ height }) => height?.(this.state.frame?.replica_count ?? 0, innerWidth) ?? 0));
     const others = [...this.renderRoot.children].filter((child) => !child.matches(".views, vsr-notices"));
@@ -143,6 +180,11 @@ export class Embed extends Panel {
     this.#reported = { key, needed };
     report({ type: "height", height: Math.max(needed, preferredHeight()), needed });
   }
+}
+
+/** @param {State} state */
+function figureButton({ isPlaying, shown, figure }) {
+  return isPlaying ? "Pause" : figure && shown.tick >= figure.to ? "Replay" : "Play";
 }
 
 /** @param {string} link */

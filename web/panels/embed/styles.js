@@ -84,6 +84,24 @@ export const embedStyles = css`
     background: var(--paper);
     border-top: 1px solid var(--rule);
   }
+  .toggle {
+    position: fixed;
+    inset: 3px 3px auto auto;
+    width: 30px;
+    min-height: 30px;
+    padding: 6px;
+    border-radius: 50%;
+  }
+  .toggle svg {
+    display: block;
+    fill: none;
+    stroke: var(--soft);
+    stroke-width: 1.8;
+    stroke-linejoin: round;
+  }
+  vsr-plant {
+    overflow: auto;
+  }
   vsr-timeline,
   .credit {
     flex: 1;

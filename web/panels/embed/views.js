@@ -3,7 +3,7 @@
 import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import "../layout/pair.js";
-import { charts, diagram, executor, experiment, freePlay } from "../layout/secondary.js";
+import { charts, diagram, executor, experiment, freePlay, fuzz } from "../layout/secondary.js";
 import "../stage/matrix.js";
 import "../stage/stage.js";
 import "../tabs/account.js";
@@ -34,6 +34,7 @@ export const EMBED_VIEWS = {
   charts: { label: "Charts", height: () => 200, render: (app) => charts(html`<vsr-charts .app=${app}></vsr-charts>`) },
   executor: { label: "Executor", height: () => 400, render: (app) => executor(html`<vsr-executor .app=${app}></vsr-executor>`) },
   experiment: { label: "Compare results", height: () => 420, render: (app) => experiment(html`<vsr-experiment .app=${app}></vsr-experiment>`) },
+  bug: { label: "Plant a bug", height: () => 460, render: (app) => fuzz(html`<vsr-plant .app=${app}></vsr-plant>`) },
   clients: { label: "Clients", height: () => 200, render: (app) => freePlay(html`<vsr-impact .app=${app}></vsr-impact>`) },
   summary: { label: "Summary", height: () => 120, render: (app) => html`<vsr-account alone .app=${app}></vsr-account>` },
   logs: { label: "Logs", height: null, render: logs },

@@ -34,7 +34,7 @@ export class ExecutorView extends Panel {
 
   /** @override @param {Readonly<import("../panel.js").State>} state */
   watched(state) {
-    return [state.frame, state.poll, state.selection];
+    return [state.frame, state.poll, state.selection, state.figure];
   }
 
   /** @override */
@@ -88,6 +88,7 @@ export class ExecutorView extends Panel {
     const selected = stepper?.selected;
     if (!stepper || !selected) return html`<p class="soft">Replaying this tick…</p>`;
     const { schedule, moment } = selected;
+    if (this.state.figure) return pollOrder(schedule);
     const polls = moment.poll
       ? `poll ${moment.poll.number} of ${count(schedule.polls)}`
       : `${count(schedule.polls)} ${schedule.polls === 1 ? "poll" : "polls"}`;
@@ -161,6 +162,18 @@ export class ExecutorView extends Panel {
       })}
     </details>`;
   }
+}
+
+/** A figure shows only the scheduler's choices in one tick. @param {Selected["schedule"]} schedule */
+function pollOrder(schedule) {
+  const rows = schedule.moments.map(({ poll }, index) => {
+    if (!poll) return nothing;
+    const ready = tasksAfter(schedule, index - 1).filter(({ id }) => poll.ready.some((other) => isSameTask(id, other)));
+    const chip = (/** @type {typeof poll.task} */ task) =>
+      isSameTask(task.id, poll.task.id) ? html`<b>${taskLabel(task, schedule.shards)} runs</b>` : html`<span>${taskLabel(task, schedule.shards)} waits</span>`;
+    return html`<li>${ready.map(chip)}</li>`;
+  });
+  return html`<p class="num soft">Tick ${schedule.tick}: the tasks that are ready at each step</p><ol class="order">${rows}</ol>`;
 }
 
 /** @param {Selected} selected */

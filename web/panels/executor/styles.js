@@ -150,4 +150,22 @@ export const executorStyles = css`
       font-size: 13px;
     }
   }
+  .order {
+    margin: 0;
+    padding-left: 22px;
+    list-style: decimal;
+    display: block;
+  }
+  .order li > * {
+    display: inline-block;
+    margin: 4px 3px;
+    padding: 6px 8px;
+    border: 1px dashed var(--edge);
+    border-radius: 7px;
+  }
+  .order b {
+    border-color: transparent;
+    background: var(--v0);
+    color: var(--on);
+  }
 `;

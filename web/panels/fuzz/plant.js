@@ -2,11 +2,12 @@
 
 import { css, html, nothing } from "lit";
 import { restoreExplore } from "../../browser/explore.js";
+import { isEmbed } from "../../browser/host.js";
 import { BUGS, bugRun, SEEDS, TICKS } from "../../pure/analysis/bugs.js";
 import { sweepText } from "../../pure/analysis/fuzzing.js";
 import { freePlayLink } from "../../pure/new-run.js";
 import { planterOf } from "../../state/analysis/planter.js";
-import { Panel, shared } from "../panel.js";
+import { figure, Panel, shared } from "../panel.js";
 import { counted, toolStyles } from "./tool.js";
 
 /**
@@ -76,6 +77,18 @@ export class Plant extends Panel {
         align-content: start;
         min-height: 130px;
       }
+      a {
+        color: inherit;
+      }
+      @media ${figure} {
+        :host {
+          padding: 10px;
+          font-size: 14px;
+        }
+        .detail {
+          min-height: 0;
+        }
+      }
     `,
   ];
 
@@ -87,14 +100,15 @@ export class Plant extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ planted, hunt, small }) {
-    return [planted, hunt, small];
+  watched(state) {
+    return [state.figure, state.planted, state.hunt, state.small];
   }
 
   /** @override */
   render() {
     const { bug } = this.#planter;
     const { planted, hunt } = this.state;
+    if (this.state.figure && bug && planted && hunt) return this.#results(bug, planted, hunt);
     return html`<section aria-label="Plant a bug">
       <div>
         <h2>Plant a bug</h2>
@@ -113,7 +127,7 @@ export class Plant extends Panel {
     this.#pressed = null;
     this.#planter.plant(id, first);
     await this.updateComplete;
-    this.renderRoot.querySelector(".results")?.scrollIntoView({ block: "nearest" });
+    if (!isEmbed) this.renderRoot.querySelector(".results")?.scrollIntoView({ block: "nearest" });
   }
 
   /** @param {import("../../pure/analysis/bugs.js").Bug} bug @param {Planted} planted @param {Hunt} hunt */
@@ -139,13 +153,14 @@ export class Plant extends Panel {
       <p class="num" role="status" aria-busy=${isBusy}>${summary(planted, hunt)}</p>
       <p class="row">
         ${isBusy ? html`<button @click=${() => this.#planter.stop()}>Stop</button>` : nothing}
-        ${finding && small?.result && !isFixed ? html`<button class="main" @click=${this.#watch}>Watch it</button>` : nothing}
+        ${finding && small?.result && !isFixed && !isEmbed ? html`<button class="main" @click=${this.#watch}>Watch it</button>` : nothing}
         ${!isBusy && !isFixed && hunt.found.length > 0 ? html`<button @click=${fix}>Fix the bug, and run the same seeds</button>` : nothing}
         ${!isBusy && !isFixed && hunt.found.length === 0 ? html`<button class="main" @click=${() => this.#plant(bug.id, first + SEEDS)}>Try ${SEEDS} more seeds</button>` : nothing}
-        ${!isBusy && isFixed ? html`<button class="main" @click=${() => this.#open(freePlayLink(first))}>Go on to free play</button>` : nothing}
+        ${!isBusy && isFixed && !isEmbed ? html`<button class="main" @click=${() => this.#open(freePlayLink(first))}>Go on to free play</button>` : nothing}
+        ${isEmbed ? html`<a href="./?bug=${bug.id}&first=${first}" target="_blank" rel="noopener">Open in the playground</a>` : nothing}
       </p>
       <div class="detail">
-        ${seed === null ? nothing : html`<p><b>Seed ${seed}: ${outcomeOf(seed)}.</b> ${finding?.words} <button class="link" @click=${open}>Open the whole run</button></p>`}
+        ${seed === null ? nothing : html`<p><b>Seed ${seed}: ${outcomeOf(seed)}.</b> ${this.state.figure ? nothing : finding?.words} <button class="link" ?hidden=${isEmbed} @click=${open}>Open the whole run</button></p>`}
         ${finding && small ? shrinking(small) : nothing}
       </div>
     </div>`;

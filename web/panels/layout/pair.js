@@ -129,7 +129,7 @@ export class Pair extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.beside, state.scene];
+    return [state.frame, state.beside, state.scene, state.figure];
   }
 
   /** @override */
@@ -140,9 +140,9 @@ export class Pair extends Panel {
     const parted = frame.tick === other.tick ? firstDivergentOp(frame, other) : null;
     const [here, there] = beside.names;
     const { parting } = beside;
-    const close = html`<button class="quiet close" aria-label="Close the side-by-side view" @click=${() => this.app.beside.close()}>×</button>`;
+    const close = html`<button class="quiet close" ?hidden=${this.state.figure !== null} aria-label="Close the side-by-side view" @click=${() => this.app.beside.close()}>×</button>`;
     const first =
-      parting && frame.tick >= parting.tick
+      parting && !this.state.figure && frame.tick >= parting.tick
         ? html`<p class="first">The runs diverge at <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>: ${eventText(parting.here)} in the first run, ${eventText(parting.there)} in the second.</p>`
         : nothing;
     if (scene === "messages") {
@@ -157,7 +157,7 @@ export class Pair extends Panel {
       <section aria-label=${here}>
         <div class="head"><h2>${here}</h2>${stateOf(this.state, parted)}</div>
         <vsr-stage .app=${this.app} .isHalf=${true} .controls=${this.controls}></vsr-stage>
-        <vsr-matrix .app=${this.app} .parted=${parted}></vsr-matrix>
+        <vsr-matrix .app=${this.app} .parted=${parted || null}></vsr-matrix>
       </section>
       <section aria-label=${there}>
         <div class="head">
@@ -166,7 +166,7 @@ export class Pair extends Panel {
           ${close}
         </div>
         <vsr-stage .app=${beside.app} .isHalf=${true} inert></vsr-stage>
-        <vsr-matrix .app=${beside.app} .parted=${parted} inert></vsr-matrix>
+        <vsr-matrix .app=${beside.app} .parted=${parted || null} inert></vsr-matrix>
       </section>
       ${first}
     `;
@@ -178,11 +178,12 @@ export class Pair extends Panel {
  * @param {number | null} parted
  */
 function stateOf(run, parted) {
+  if (run.figure) return html`<span class="soft small mono">hash ${run.frame?.hash.slice(0, 8)}</span>`;
   const verdict = shownVerdict(run);
   if (!verdict) return nothing;
   const { state, label, detail } = verdict;
   return html`<span class="state" data-verdict=${state} title=${detail || nothing}>${verdictIcon(state)} ${label}</span>
-    ${parted === null ? nothing : html`<span class="soft small">logs diverge at op ${parted}</span>`}`;
+    ${parted === null ? nothing : html`<span class="soft small">${parted === 0 ? "logs differ" : `logs diverge at op ${parted}`}</span>`}`;
 }
 
 /** @param {string} text */

@@ -36,6 +36,11 @@ export class RunControls extends Panel {
       select[name="faults"] {
         width: 9.5em;
       }
+      a {
+        align-self: center;
+        padding: 4px;
+        color: var(--soft);
+      }
       form > button {
         flex: none;
         min-height: 30px;
@@ -123,7 +128,7 @@ export class RunControls extends Panel {
       </span>
       <select name="faults" aria-label="Random faults" @change=${this.#changed}>${profiles}</select>
       ${caption ? html`<button type="button" title="Leave the story, and break a new cluster" @click=${this.#playFreely}>Free play</button>` : nothing}
-      ${caption && !isExploring ? nothing : this.#settings()}
+      ${caption && !isExploring ? html`<a href="article.html" title="An illustrated introduction to consensus and deterministic simulation">Article</a>` : this.#settings()}
     </form>`;
   }
 

@@ -3,12 +3,13 @@
  */
 
 import { css, html, LitElement } from "lit";
-import { termUrl } from "../../pure/manual.js";
 import { onDemand } from "../../pure/on-demand.js";
 
 let terms = 0;
 /** The first screen has no terms, so the first one downloads the definitions. @type {Record<string, string>} */
 let definitions = {};
+/** @type {(term: string) => string} */
+let termUrl = () => "docs/glossary.html";
 
 /** `<vsr-term word="view">view</vsr-term>` */
 export class Term extends LitElement {
@@ -67,6 +68,7 @@ export class Term extends LitElement {
   async firstUpdated() {
     const glossary = await onDemand("the glossary", () => import("../../pure/glossary.js")).catch(() => null);
     definitions = glossary?.GLOSSARY ?? definitions;
+    termUrl = glossary?.termUrl ?? termUrl;
     this.requestUpdate();
   }
 

@@ -28,6 +28,7 @@ import { tag } from "../../pure/stage/svg.js";
  * @property {import("../../pure/share/still.js").Still} still
  * @property {import("../../pure/stage/geometry.js").Box[]} taken what packets must not cover
  * @property {Packet[]} packets
+ * @property {import("../../pure/figure.js").Figure["shows"] | undefined} shows which packets a figure shows
  * @property {Burst[]} bursts
  * @property {number} now virtual time in ticks
  * @property {number} time of the page, for bursts
@@ -111,7 +112,7 @@ export class PacketPainter {
     if (this.#painted?.length === inputs.length && this.#painted.every((value, index) => value === inputs[index])) return;
     this.#painted = inputs;
     context.clearRect(0, 0, layout.width, layout.height);
-    const seen = bursts.filter(({ row }) => isShown(row, frame));
+    const seen = bursts.filter(({ row }) => isShown(row, frame) && !(scene.shows && row.kind === "Commit"));
     for (const burst of seen) this.#locate(layout, burst);
     const taken = [...scene.taken];
     const live = onTheirWay(packets, frame.links, now).map((position) => ({
@@ -120,7 +121,7 @@ export class PacketPainter {
       source: position.packet,
       isOther: !isShown(position.packet, frame),
     }));
-    const placed = placePackets(live, layout, taken, still);
+    const placed = placePackets(scene.shows ? live.filter(scene.shows) : live, layout, taken, still);
     this.#placed = placed;
     const isSelected = (/** @type {LivePacket} */ { source, op, kind, isOther }) => source.key === selected || (op === lit && !isOther && isAboutOp(kind));
     const opacityOf = (/** @type {LivePacket} */ packet) => (isSelected(packet) ? 1 : packet.isOther ? FAINT.group : lit !== null ? FAINT.op : 1);
@@ -128,7 +129,7 @@ export class PacketPainter {
       this.#draw(context, sprite, opacityOf(packet));
       if (isSelected(packet)) this.#outline(context, sprite);
     }
-    const isNamed = pace <= LABEL_PACE;
+    const isNamed = pace <= LABEL_PACE && !still.hidesNames;
     const worthNaming = placed.filter(({ packet }) => isSelected(packet) || (isNamed && opacityOf(packet) === 1));
     const names = placeNames(worthNaming, layout, taken, { isAlwaysNamed: isSelected, sideOf: ({ source }) => this.#sides.get(source.key) });
     this.#sides = new Map(names.map(({ packet, side }) => [packet.source.key, side]));

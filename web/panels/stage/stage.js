@@ -86,7 +86,7 @@ export class Stage extends FaultPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.selection, state.tool, state.lit, state.isPlaying, state.forecast, isStoryOnly(state), state.caption, state.milestone, state.table, followedOp(state), listsFaults(state)];
+    return [state.frame, state.selection, state.tool, state.lit, state.isPlaying, state.forecast, isStoryOnly(state), state.caption, state.milestone, state.table, followedOp(state), listsFaults(state), state.figure];
   }
 
   /** @override */
@@ -159,7 +159,7 @@ export class Stage extends FaultPanel {
     const isBegun = draft && (dragged || draft !== this.#firstDraft);
     const split = isBegun ? draft : this.app.tools.arrange(splitOf({ ...cluster, lanes }));
     // The same log is never shown twice. A table without a mode shows the logs, except during a view change.
-    const hasStrips = (this.hasTable || this.isHalf) && (tableChoice(this.state).mode ?? "logs") === "logs";
+    const hasStrips = (this.hasTable || (this.isHalf && !this.state.figure)) && (tableChoice(this.state).mode ?? "logs") === "logs";
     // A change of members can bring the note on quorums, and must not move the cluster.
     const hasNote = hasMinorityQuorum(frame) || isPacked(frame.diagnosis.view);
     const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips };
@@ -181,7 +181,7 @@ export class Stage extends FaultPanel {
     const { frame, tool, selection, lit, forecast } = this.state;
     const { down, move, up, cancel, leave, click, key, stroke } = this.#gestures;
     const split = layout?.split;
-    const cluster = frame && { ...stillOf(frame, [], frame.tick, {}, shownMentions(this.state, frame)), outlooks: outlooksOf(frame, forecast, split?.isDraft) };
+    const cluster = frame && { ...(this.state.figure?.draw ?? stillOf)(frame, [], frame.tick, {}, shownMentions(this.state, frame)), outlooks: outlooksOf(frame, forecast, split?.isDraft) };
     const isReady = frame && cluster && layout;
     const colours = PALETTES[currentLook()];
     const layers = isReady && layersOf(cluster, layout, colours, this.#layers.begin(layout, currentLook()));
@@ -207,7 +207,7 @@ export class Stage extends FaultPanel {
         ${stroke ? ["stroke", "stroke stripes"].map((kind) => svg`<path class=${kind} d="M${stroke.from.x} ${stroke.from.y}L${stroke.to.x} ${stroke.to.y}"/>`) : nothing}
       </svg>
       <div class="actions">${selection.kind === "none" || tool || listsFaults(this.state) ? nothing : actions(html`<vsr-actions .app=${app} .controls=${this.controls}></vsr-actions>`)}</div>
-      ${this.isHalf || tool || this.controls?.length === 0 || isStoryOnly(this.state) ? nothing : this.#legend()}
+      ${this.isHalf || this.state.figure || tool || this.controls?.length === 0 || isStoryOnly(this.state) ? nothing : this.#legend()}
       ${frame && !tool && hasMinorityQuorum(frame) ? this.#quorums(frame) : nothing}
     `;
   }
@@ -284,13 +284,14 @@ export class Stage extends FaultPanel {
 
   /** @param {number} time */
   #paint(time) {
-    const { frame, pace, selection, lit, caption, packets } = this.state;
+    const { frame, pace, selection, lit, caption, packets, figure } = this.state;
     if (!this.layout || !frame || !this.#drawn) return;
     this.#painter?.paint({
       ...this.#drawn,
       layout: this.layout,
-      // During a story, other groups' packets would only distract.
-      packets: caption ? packets.filter((packet) => isShown(packet, frame)) : packets,
+      // In a story or a figure, other groups' packets would only distract.
+      shows: figure?.shows,
+      packets: caption || figure ? packets.filter((packet) => isShown(packet, frame)) : packets,
       frame,
       bursts: this.app.now.bursts,
       now: this.#reducedMotion.matches ? Math.floor(this.app.now.ticks) : this.app.now.ticks,

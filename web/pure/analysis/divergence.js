@@ -6,7 +6,7 @@
 /**
  * @param {Frame} one
  * @param {Frame} other
- * @returns {number | null} the first op that is committed in one run, and missing or different in the other
+ * @returns {number | null} the first op that is committed in one run, and missing or different in the other; 0 if that may be older than the frames show
  */
 export function firstDivergentOp(one, other) {
   const [here, there] = [entriesOf(one), entriesOf(other)];
@@ -15,7 +15,8 @@ export function firstDivergentOp(one, other) {
   // A frame has only the tail of each log, so compare only the ops that both tails cover.
   const first = Math.max(firstOf(here), firstOf(there));
   const ops = [...differs(here, there), ...differs(there, here)].filter((op) => op >= first);
-  return ops.length === 0 ? null : Math.min(...ops);
+  if (ops.length === 0) return null;
+  return first > 1 && ops.includes(first) ? 0 : Math.min(...ops);
 }
 
 /**

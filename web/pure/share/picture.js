@@ -33,7 +33,7 @@ export function pictureOf(still, form) {
  * Like `pictureOf`, but adds the regions, and the entries and names of packets. A `still=` code holds neither.
  * @param {import("../types.js").Frame} frame
  * @param {Still} still
- * @param {Parameters<typeof pictureOf>[1]} form
+ * @param {Parameters<typeof pictureOf>[1] & { isClear?: boolean }} form isClear: without a background
  */
 export function detailedPictureOf(frame, still, form) {
   const colours = PALETTES[form.look];
@@ -41,11 +41,11 @@ export function detailedPictureOf(frame, still, form) {
   const { under, over, taken } = layersOf(still, layout, colours);
   const packets = placePackets(still.packets, layout, taken, still);
   const isWorthNaming = (/** @type {number} */ kind) => classOf(kind) !== "heartbeat" || still.mentions?.kinds.includes(kind);
-  const worthNaming = packets.filter(({ packet }) => isWorthNaming(packet.kind));
+  const worthNaming = packets.filter(({ packet }) => !still.hidesNames && isWorthNaming(packet.kind));
   const inFlight = drawSprites([...packets, ...placeNames(worthNaming, layout, taken)], colours);
   return documentOf(
     layout,
-    colours,
+    form.isClear ? { ...colours, stage: "none" } : colours,
     [drawRegionBoxes(frame, layout, colours), ...under, inFlight, ...over, drawRegionLetters(frame, layout, colours)].join(""),
   );
 }

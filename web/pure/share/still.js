@@ -25,6 +25,7 @@ import { withoutMembers } from "../views.js";
  * @property {number} [commit] its commit point, in a busy cluster
  * @property {{ ops: number, head: number }} [lag] how many committed ops it lacks, if that is more than its log shows
  * @property {boolean} [isInFirstView] whether no election has followed a change of members
+ * @property {boolean} [hidesView]
  * @property {boolean} hasDiskTrouble
  * @property {boolean} isClockOff
  * @property {boolean} isBroken whether it is involved in an invariant violation whose cause has not been fixed
@@ -50,7 +51,7 @@ import { withoutMembers } from "../views.js";
  */
 
 /**
- * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], mentions?: import("../stage/mentions.js").Mentions | undefined }} Still
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes; ops: those in the
  *   logs, none in older codes; kept: the ops to show first; idleClogs: the ends of randomly clogged links that hold nothing;
  *   mentions: what to highlight
@@ -171,18 +172,20 @@ export function standardQuorums(count) {
 /**
  * @param {number} replicas
  * @param {number} clients
+ * @param {string} members their ids; all replicas if it has none
  * @returns {Still} a cluster before anything has happened
  */
-export function idleStill(replicas, clients) {
+export function idleStill(replicas, clients, members = "") {
+  const ids = members.match(/\d/g)?.map(Number);
   const cells = Array.from({ length: CELLS }, () => ({ state: /** @type {const} */ (""), hue: 0, isDamaged: false }));
   const within = (/** @type {number} */ count, /** @type {number} */ max) => Array.from({ length: Math.min(max, Math.max(1, Math.trunc(count) || 1)) });
   return {
     ops: cells.map((_, index) => index + 1),
     kept: [],
     replicas: within(replicas, 9).map((_, id) => ({
-      role: id === 0 ? "primary" : "backup",
+      role: ids?.includes(id) === false ? "spare" : id === Math.min(...(ids ?? [0])) ? "primary" : "backup",
       view: 0,
-      wait: 1,
+      wait: Number(ids?.includes(id) ?? true),
       cells,
       hasDiskTrouble: false,
       isClockOff: false,

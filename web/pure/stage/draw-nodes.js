@@ -18,18 +18,18 @@ import { configurationOf, shortViewText } from "../views.js";
  * @param {Palette} colours
  * @param {number} id
  */
-export function drawReplica({ role, view, commit, lag, isInFirstView }, r, { stage, sheet, ink, soft, rule, on, views }, id) {
+export function drawReplica({ role, view, commit, lag, isInFirstView, hidesView }, r, { stage, sheet, ink, soft, rule, on, views }, id) {
   const isOutline = isSpareRole(role) || role === "joining";
   const hue = isSpareRole(role) ? soft : (views[hueIndex(view)] ?? ink);
   const [isDown, isPrimary] = [isDownRole(role), role === "primary"];
   const face = isDown ? "#fff" : isPrimary ? on : hue;
-  const hasView = r >= DETAIL.view && !isDown && !isOutline;
+  const hasView = r >= DETAIL.view && !isDown && !isOutline && !hidesView;
   const badge = isDown || r < 12 ? null : badgePath(role, r * 0.2);
   const size = Math.max(11, r * 0.27);
   const below = r + 10;
   // The number of a configuration's first view only selects its primary, and would look like a count of elections.
   const [viewLabel, viewSuffix] = isInFirstView ? [`config ${configurationOf(view)}`, ""] : [`view ${shortViewText(view)}`, ` v${shortViewText(view)}`];
-  const suffix = commit && (isPrimary || role === "backup") ? ` · op ${commit}` : hasView || isOutline ? "" : viewSuffix;
+  const suffix = commit && (isPrimary || role === "backup") ? ` · op ${commit}` : hasView || isOutline || hidesView ? "" : viewSuffix;
   const parts = [
     isDown
       ? tag("circle", { r: r * 0.95, fill: FAULT.ink, stroke: FAULT.fill, "stroke-width": r * 0.1, "stroke-dasharray": role !== "crashed" && r / 4 }) +

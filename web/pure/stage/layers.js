@@ -54,7 +54,9 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
     ...replicas.flatMap((replica, id) => [
       log && replica.standing === undefined ? at(trayOf(layout, log, `${id}`, columns), drawLog(still, id, columns, log, colours)) : "",
       log && replica.standing ? drawStanding(replica.standing, layout, log, `${id}`, colours) : "",
-      node(id, [replica.role, replica.view, replica.commit, replica.lag, replica.isInFirstView], () => drawReplica(replica, radius, colours, id)),
+      node(id, [replica.role, replica.view, replica.commit, replica.lag, replica.isInFirstView, replica.hidesView], () =>
+        drawReplica(replica, radius, colours, id),
+      ),
       // The ring is redrawn when it has moved by about three pixels.
       node(id, [Math.ceil(replica.wait * radius * 2), replica.view], () =>
         drawTimer({ ...replica, wait: Math.ceil(replica.wait * radius * 2) / radius / 2 }, radius, colours),

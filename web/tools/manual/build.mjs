@@ -65,7 +65,7 @@ function publish(path, pages, folder) {
   if (page) return page.url;
   const moved = MOVED[path.replace(/^docs\/(.+)\.md$/, "$1.html")];
   if (moved) return moved.split("#")[0];
-  if (path === "web/embed/sample-post.html") return "../sample-post.html";
+  if (path === "web/article/article.html") return "../article.html";
   // Browsers display source code only if it is served as text.
   const name = path.replaceAll("/", "-") + (/\.(png|gif)$/.test(path) ? "" : ".txt");
   copyFileSync(join(root, path), join(folder, name));

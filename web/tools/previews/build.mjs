@@ -28,6 +28,7 @@ const FRONT_PAGE = {
   title: "VSR Playground",
   text: "A real Viewstamped Replication cluster in your browser. Break it, go back in time, share the run.",
 };
+const ARTICLE = { story: "a9", title: "How not to lose a write", text: "Consensus and deterministic simulation, in figures that really run." };
 /** The size that LinkedIn asks for. */
 const IMAGE = { width: 1200, height: 627 };
 /** The tick that the image of a run without actions shows. */
@@ -42,6 +43,7 @@ export async function writePreviews(folder, assets) {
   const slide = (/** @type {{ title: string, text: string }} */ { title, text }, /** @type {Drawing} */ { draw }) =>
     centred(slideOf({ title, text, look: "light", size: "post", faces: "", draw }));
   const images = new Map([[join(folder, "preview.png"), slide(FRONT_PAGE, drawStill(stills[FRONT_PAGE.story]))]]);
+  images.set(join(folder, "article.png"), slide(ARTICLE, drawStill(stills[ARTICLE.story])));
   for (const preview of await listPreviews(folder, stills)) {
     const image = preview.path.replace(/html$/, "png");
     images.set(join(folder, image), slide(preview, preview.drawing));

@@ -1,0 +1,88 @@
+/** Plays a figure's range: it starts at `from`, stops exactly at `to`, and may loop. With reduced motion it jumps to the end instead. */
+
+import { figureOf } from "../../pure/figure.js";
+import { branchOf } from "../../state/store.js";
+
+/** How long the last picture of a loop stays. */
+const LOOP_REST_MS = 2500;
+
+export class FigurePlayer {
+  #app;
+  /** As the author gave it. The one in the store plays on after an action. */
+  #given = figureOf(new URLSearchParams());
+  #from = 0;
+  #acts = "";
+  #timer = 0;
+
+  /** @param {import("../../state/parts.js").App} app */
+  constructor(app) {
+    this.#app = app;
+    app.store.subscribe(() => queueMicrotask(() => this.#follow()));
+  }
+
+  /** Call this once a run has opened. @param {URLSearchParams} options @param {boolean} isRestored keep the tick at which it opened */
+  async open(options, isRestored) {
+    const { store, audience } = this.#app;
+    audience.hide();
+    this.#acts = branchOf(store.state)?.acts.join() ?? "";
+    if (!isRestored) this.#from = store.state.shown.tick;
+    this.#apply(options);
+    if (!isRestored) await this.#seek(store.state.isCalm && Number.isFinite(this.#given.to) ? this.#given.to : this.#from);
+  }
+
+  /** @param {URLSearchParams} options */
+  async configure(options) {
+    const before = this.#given;
+    this.#apply(options);
+    const { from, to } = this.#given;
+    if (from !== before.from) await this.#seek(this.#from);
+    if (from !== before.from || to !== before.to) await this.playOn();
+  }
+
+  /** Goes to the end of the range, by playing if that is ahead. */
+  async playOn() {
+    const { figure, shown, isCalm } = this.#app.store.state;
+    if (!figure) return;
+    if (!isCalm && shown.tick < figure.to) this.#app.store.play();
+    else if (Number.isFinite(figure.to)) await this.#seek(figure.to);
+  }
+
+  /** At the end of the range, this replays it. */
+  async play() {
+    const { figure, shown } = this.#app.store.state;
+    if (figure && shown.tick >= figure.to) await this.#seek(this.#from);
+    this.#app.store.play();
+  }
+
+  /** @param {URLSearchParams} options */
+  #apply(options) {
+    const { store } = this.#app;
+    this.#given = figureOf(options);
+    this.#from = this.#given.from ?? this.#from;
+    for (const each of [store, store.state.beside?.app.store]) each?.change({ figure: this.#given });
+  }
+
+  /** @param {number} tick */
+  #seek(tick) {
+    return this.#app.time.seek({ tick, step: 0 });
+  }
+
+  #follow() {
+    const { store, now } = this.#app;
+    const { figure, shown, isPlaying, isCalm } = store.state;
+    const isAtEnd = figure !== null && isPlaying && shown.tick >= figure.to;
+    if (!isAtEnd) {
+      clearTimeout(this.#timer);
+      this.#timer = 0;
+    }
+    if (!figure || now.isBusy) return;
+    const acts = branchOf(store.state)?.acts.join() ?? "";
+    if (acts !== this.#acts) {
+      // The reader wants to see the reaction, so it gets as much time as the range has.
+      this.#acts = acts;
+      store.change({ figure: { ...figure, loops: false, to: shown.tick + this.#given.to - this.#from } });
+      void this.playOn();
+    } else if (isAtEnd && figure.loops && !isCalm) this.#timer ||= setTimeout(() => this.play(), LOOP_REST_MS);
+    else if (isAtEnd) store.takeOver();
+  }
+}

@@ -1,0 +1,66 @@
+/** The options of an embed in figure mode, and how they change the drawing. The live figure and its poster both use this. */
+
+import { isOn } from "./embed-options.js";
+import { KINDS } from "./message-kinds.js";
+import { stillOf } from "./share/still.js";
+import { mentionsIn } from "./stage/mentions.js";
+
+/**
+ * @typedef {import("./share/still.js").Still} Still
+ * @typedef {object} Figure
+ * @property {number | null} from null for the tick at which the run opens
+ * @property {number} to Infinity if it never stops
+ * @property {boolean} loops
+ * @property {typeof stillOf} draw like `stillOf`, with the author's layers and highlight
+ * @property {(packet: import("./share/still.js").StillPacket) => boolean} shows
+ * @property {string} error empty if the options are valid
+ */
+
+export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names"];
+
+/** @param {import("./stage/logs.js").Cell} cell */
+const isSession = ({ request }) => request?.request === 0 && request.hands_over_to === undefined;
+
+/** @param {URLSearchParams} options @returns {Figure} */
+export function figureOf(options) {
+  const errors = [];
+  const [from, to] = ["from", "to"].map((key) => {
+    const text = options.get(key)?.trim();
+    if (text && /^\d{1,7}$/.test(text)) return Number(text);
+    if (text) errors.push(`${key} must be a tick such as 90, not "${text}"`);
+    return null;
+  });
+  if (from !== null && to !== null && to < from) errors.push(`to (${to}) must not be before from (${from})`);
+  const hidden = [...(options.get("hide")?.toLowerCase().match(/\w+/g) ?? [])];
+  for (const name of hidden) if (!LAYERS.includes(name)) errors.push(`hide has no layer "${name}". Use ${LAYERS.join(", ")}`);
+  const sentence = (options.get("highlight") ?? "").replace(/\b(ops?)(?=\d)/gi, "$1 ").replace(/\b[rc]\d\b/g, (name) => name.toUpperCase());
+  /** @type {Figure["shows"]} */
+  const shows = ({ kind, cells }) =>
+    !(hidden.includes("heartbeats") && KINDS[kind] === "Commit") && !(hidden.includes("sessions") && cells?.length && cells.every(isSession));
+  return {
+    from,
+    to: to ?? Number.POSITIVE_INFINITY,
+    loops: isOn(options, "loop"),
+    shows,
+    draw(frame, packets, now, forecast) {
+      const still = stillOf(frame, packets, now, forecast, mentionsIn(sentence, frame));
+      return withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden);
+    },
+    error: errors[0] ?? "",
+  };
+}
+
+/** @param {Still} still @param {string[]} hidden @returns {Still} */
+function withoutLayers(still, hidden) {
+  const [views, sessions, , timers, logs, names] = LAYERS.map((layer) => hidden.includes(layer));
+  /** @param {unknown} _ @param {number} index of a column */
+  const isKept = (_, index) => !sessions || !still.replicas.some(({ cells }) => isSession(cells[index]));
+  const replicas = still.replicas.map((replica) => ({
+    ...replica,
+    cells: replica.cells.filter(isKept).map(({ view, ...cell }) => (views || view === undefined ? cell : { ...cell, view })),
+    ...(views && { hidesView: true }),
+    ...(timers && { wait: 0 }),
+    ...(logs && { standing: "", truncated: [] }),
+  }));
+  return { ...still, replicas, ops: still.ops.filter(isKept), hidesNames: names };
+}
