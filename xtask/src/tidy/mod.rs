@@ -1,11 +1,12 @@
 //! `tidy`: checks source conventions that the compiler cannot.
 //!
-//! Each rule is a pure function of a path and its text. Only this file reads the repository, and
+//! Each rule is a pure function of a path and its text. Only this file and `listing` read the repository, and
 //! nothing is written.
 
 mod citations;
 mod imports;
 mod layout;
+mod listing;
 mod rules;
 mod specification;
 #[cfg(test)]
@@ -17,13 +18,12 @@ use crate::project::Project;
 use rules::Source;
 use std::fmt;
 use std::fs;
-use std::process::Command;
 
 pub(crate) const HELP: &str = "\
 cargo xtask tidy
 
-Checks every file that git tracks or would track. It changes nothing. A line it prints names the
-file, the line, the rule, and the reason for the rule.";
+Checks every file that git tracks or would track, also in a download without git. It changes
+nothing. A line it prints names the file, the line, the rule, and the reason for the rule.";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Finding {
@@ -58,7 +58,7 @@ pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure
 
 /// Checks the whole repo and returns how many files it looked at.
 pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
-    let paths = list_files(project)?;
+    let paths = listing::files(project.root())?;
     let protocol = fs::read_to_string(project.root().join(citations::PAGE))
         .map_err(|error| Failure::work(format!("cannot read {}: {error}", citations::PAGE)))?;
     let sections = citations::sections(&protocol);
@@ -92,37 +92,4 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
         lines.len(),
         lines.join("\n")
     )))
-}
-
-/// Lists tracked files, and untracked files that are not ignored.
-fn list_files(project: &Project) -> Result<Vec<String>, Failure> {
-    let mut command = Command::new("git");
-    command.args([
-        "ls-files",
-        "-z",
-        "--cached",
-        "--others",
-        "--exclude-standard",
-        "--deduplicate",
-    ]);
-    let output = command
-        .current_dir(project.root())
-        .output()
-        .map_err(|error| {
-            Failure::work(format!(
-                "tidy asks git for the files, and git does not start: {error}"
-            ))
-        })?;
-    if !output.status.success() {
-        let message = String::from_utf8_lossy(&output.stderr).trim().to_owned();
-        return Err(Failure::work(format!(
-            "tidy asks git for the files: {message}"
-        )));
-    }
-    let text = String::from_utf8_lossy(&output.stdout);
-    Ok(text
-        .split('\0')
-        .filter(|path| !path.is_empty())
-        .map(str::to_owned)
-        .collect())
 }
