@@ -6,7 +6,7 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -148,15 +148,18 @@ async function openPage(browser, url, options) {
   };
 }
 
-/** @returns {string} the browser that `cargo xtask` found, or the first on PATH */
+/** @returns {string} the browser that `cargo xtask` found, or the first in its list of locations */
 function findChromium() {
   const named = process.env.VSR_CHROMIUM;
   if (named) return named;
-  const names = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome-stable", "google-chrome"];
-  const folders = (process.env.PATH ?? "").split(delimiter);
-  const programs = names.flatMap((name) => folders.map((folder) => join(folder, name))).filter(existsSync);
-  // On Ubuntu a program of that name may only say how to get the browser.
-  const found = programs.find((program) => spawnSync(program, ["--version"]).status === 0);
+  const family = process.platform === "win32" ? "windows" : "unix";
+  const locations = readFileSync(new URL("../../xtask/src/setup/browsers.txt", import.meta.url), "utf8");
+  const programs = [...locations.matchAll(/^(\w+) (?:\$([^/]+))?(.+)$/gm)]
+    .filter(([, system]) => system === family)
+    .flatMap(([, , variable, path]) => (variable ? (process.env[variable]?.split(delimiter) ?? []).map((folder) => join(folder, path)) : [path]))
+    .filter(existsSync);
+  // On Ubuntu a program of that name may only say how to get the browser. On Windows, `--version` opens a window.
+  const found = programs.find((program) => family === "windows" || spawnSync(program, ["--version"]).status === 0);
   if (found === undefined) throw new Error("no Chromium: install one, or name it in VSR_CHROMIUM");
   return found;
 }
