@@ -5,6 +5,7 @@
  * header or rewrite an address that such a host would not.
  */
 
+import { once } from "node:events";
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -13,7 +14,8 @@ import { fileURLToPath } from "node:url";
 import { createGzip } from "node:zlib";
 import { buildWith, epochsOnDemand } from "./epochs.mjs";
 
-const portAttempts = 50;
+/** Hyper-V reserves ports in blocks of 100, often several in a row. */
+const portAttempts = 2000;
 
 /** @type {Record<string, string>} */
 const mediaTypes = {
@@ -80,16 +82,12 @@ export async function serve({ root = dist, port = 0, bring = async () => null, c
 async function listen(server, wanted) {
   for (let attempt = 0; ; attempt++) {
     try {
-      return await new Promise((resolve, reject) => {
-        server.once("error", reject);
-        server.listen(wanted === 0 ? 0 : wanted + attempt, "127.0.0.1", () => {
-          server.off("error", reject);
-          const address = server.address();
-          resolve(typeof address === "object" && address !== null ? address.port : wanted);
-        });
-      });
+      await once(server.listen(wanted === 0 ? 0 : wanted + attempt, "127.0.0.1"), "listening");
+      const address = server.address();
+      return typeof address === "object" && address !== null ? address.port : wanted;
     } catch (error) {
-      const isTaken = /** @type {NodeJS.ErrnoException} */ (error).code === "EADDRINUSE";
+      // A reserved port gives EACCES.
+      const isTaken = ["EADDRINUSE", "EACCES"].includes(/** @type {NodeJS.ErrnoException} */ (error).code ?? "");
       if (!isTaken || wanted === 0 || attempt === portAttempts || wanted + attempt === 65535) throw error;
     }
   }
