@@ -2,6 +2,7 @@
 
 use std::io::Read;
 
+use engine::command::cut_url;
 use engine::error::InputError;
 use engine::scenario::{
     EPOCH, FoundLink, Run, TEXT_BYTES_MAX, commit_of_epoch, encode, find_link, text_from_bytes,
@@ -24,9 +25,7 @@ pub(crate) fn read_with_text(given: &str) -> Result<FoundLink, InputError> {
         out::note!("--link: {passed_over}");
     }
     if found.link == "v=1" {
-        out::note!(
-            "--link: got only v=1; put the URL in quotes, because the shell ends a command at &"
-        );
+        out::note!("--link: {}", cut_url::ONLY_VERSION);
     }
     warn_if_other_epoch(&found.run);
     for warning in found.run.quorum_warnings() {
@@ -53,10 +52,19 @@ fn warn_if_other_epoch(run: &Run) {
     }
 }
 
+/// Fails if an argument is what a shell has left of a URL.
+pub(crate) fn refuse_if_cut(given: &str) -> Result<(), InputError> {
+    match files::size(given) {
+        Ok(Some(_)) => Ok(()),
+        _ => cut_url::check(given),
+    }
+}
+
 fn find(given: &str) -> Result<FoundLink, InputError> {
     if given == STANDARD_INPUT {
         return find_in("standard input", std::io::stdin().lock());
     }
+    refuse_if_cut(given)?;
     // Try the argument as a link first, since a file may be named after its link.
     let as_text = match find_link(given) {
         Ok(found) => return Ok(found),

@@ -32,6 +32,7 @@ pub(crate) fn label(name: &str) -> &str {
 
 /// Loads a story. A file takes precedence over a built-in story with the same name.
 pub(crate) fn open(name: &str) -> Result<StagedStory, InputError> {
+    crate::links::refuse_if_cut(name)?;
     match name {
         "-" => read(label(name), std::io::stdin().lock()),
         _ if is_file(name) => read_file(name),

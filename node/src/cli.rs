@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::{Args, Parser, Subcommand, value_parser};
+use engine::command::cut_url;
 use engine::ids::{REPLICAS_MAX, TICK_MICROS};
 use engine::machine::codec::{self, Answer, PAYLOAD_BYTES_MAX, POLL_MAX, send_messages};
 use engine::scenario::{TEXT_BYTES_MAX, find_link, text_from_bytes, ticks_from_text};
@@ -448,7 +449,10 @@ fn read_link(argument: &str) -> Result<Run> {
         path if Path::new(path).is_file() => {
             Box::new(std::fs::File::open(path).with_context(|| format!("cannot open {path}"))?)
         }
-        text => Box::new(text.as_bytes()),
+        text => {
+            cut_url::check(text)?;
+            Box::new(text.as_bytes())
+        }
     };
     let mut bytes = Vec::new();
     source
@@ -457,6 +461,9 @@ fn read_link(argument: &str) -> Result<Run> {
     let found = find_link(&text_from_bytes(&bytes))?;
     if let Some(notice) = found.passed_over {
         log(format_args!("note: {notice}"));
+    }
+    if found.link == "v=1" {
+        log(format_args!("note: {}", cut_url::ONLY_VERSION));
     }
     Ok(found.run)
 }

@@ -115,3 +115,20 @@ fn probability_formats_parse_and_rounding_is_reported() {
         assert!(out.contains(pair), "{out}");
     }
 }
+
+#[test]
+fn a_visibly_cut_url_is_refused_by_every_command() {
+    let commands = "replay,shrink,search,odds,compare,trace,test,story,sweep --seeds 1 --link,challenge view-change";
+    for name in commands.split(',') {
+        for cut in [
+            "'v=1",
+            "‘v=1",
+            "http://host/#v=1",
+            "'http://host/?view=fuzz",
+        ] {
+            let output = command(name).arg(cut).output().unwrap();
+            crate::harness::assert_refused(&output, "in double quotes");
+        }
+    }
+    assert_replayed(replay(&format!("'{LINK}'"), b""), "");
+}

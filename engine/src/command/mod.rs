@@ -2,6 +2,8 @@
 //! run, so a command gives the same hash in either.
 
 mod compat;
+#[doc(hidden)]
+pub mod cut_url;
 mod flag;
 mod gates;
 mod pasted;

@@ -245,3 +245,12 @@ fn a_story_that_falls_behind_says_what_it_waits_for() {
         fs::read_to_string(&errors).unwrap().find(expected)
     });
 }
+
+#[test]
+fn a_visibly_cut_url_is_refused() {
+    for cut in ["'v=1", "http://host/#v=1"] {
+        let output = command("cluster --link").arg(cut).output().unwrap();
+        assert!(error_of(&output).contains("in double quotes"));
+        assert_eq!(output.status.code(), Some(2));
+    }
+}

@@ -118,6 +118,7 @@ fn separate_shared_emails(submissions: &mut [Submission]) {
 }
 
 fn read_list(given: &str, options: &Options) -> Result<Vec<Submission>, InputError> {
+    crate::links::refuse_if_cut(given)?;
     let source: Box<dyn Read> = match files::size(given) {
         _ if given == "-" => Box::new(std::io::stdin()),
         Ok(Some(_)) if extension(given) == "zip" => return students::read_zip(given, options),
