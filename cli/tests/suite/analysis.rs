@@ -130,6 +130,7 @@ fn shrink_that_runs_out_of_time_prints_the_best_so_far() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs signals")]
 fn interrupted_shrink_prints_best_so_far_and_exits_130() {
     let long = format!("shrink --link {HEAVY} --until r0-voted-v12 --ticks 60000 --json");
     let mut child = command(&long)
@@ -139,7 +140,7 @@ fn interrupted_shrink_prints_best_so_far_and_exits_130() {
         .unwrap();
     let mut errors = BufReader::new(child.stderr.take().unwrap());
     errors.read_line(&mut String::new()).unwrap();
-    kill(&child, "-INT");
+    kill(&mut child, "-INT");
     // Keep stderr open so that the child can report the interrupt.
     let output = child.wait_with_output().unwrap();
     drop(errors);
@@ -314,6 +315,7 @@ fn timeout_without_result_is_reported_and_exits_3() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs signals")]
 fn the_first_interrupt_stops_the_search_for_a_failure() {
     let mut child = command("odds v=1&seed=1 --ticks 100000000")
         .stdout(Stdio::piped())
@@ -322,7 +324,7 @@ fn the_first_interrupt_stops_the_search_for_a_failure() {
     let mut lines = BufReader::new(child.stdout.take().unwrap()).lines();
     // The header is printed after the signal handler is installed.
     lines.next();
-    kill(&child, "-INT");
+    kill(&mut child, "-INT");
     assert!(lines.any(|line| line.unwrap().starts_with("interrupted")));
     assert_eq!(child.wait().unwrap().code(), Some(130));
 }

@@ -168,16 +168,17 @@ fn replay_of_a_run_reports_the_same_outage() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs signals")]
 fn interrupt_abandons_long_runs_and_counts_only_finished_ones() {
     let mut command =
         command("compare --link v=1&load=1&clients=8 --vary replicas=9 --ticks 1000000");
-    let child = command
+    let mut child = command
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
     std::thread::sleep(Duration::from_secs(1));
-    kill(&child, "-INT");
+    kill(&mut child, "-INT");
     let output = child.wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(130));
     assert!(

@@ -57,11 +57,27 @@ pub(crate) fn assert_refused(output: &Output, named: &str) {
     assert!(output.stdout.is_empty(), "{}", stdout(output));
 }
 
-/// Sends a signal, such as `-INT`.
-pub(crate) fn kill(child: &Child, signal: &str) {
-    let id = child.id().to_string();
-    let killed = Command::new("kill").args([signal, &id]).status().unwrap();
-    assert!(killed.success());
+/// Sends `-INT` or `-TERM`. Windows has no signals, so there it ends the process.
+pub(crate) fn kill(child: &mut Child, signal: &str) {
+    assert!(["-INT", "-TERM"].contains(&signal));
+    #[cfg(unix)]
+    {
+        use rustix::process::{Pid, Signal, kill_process};
+        let signal = if signal == "-INT" {
+            Signal::INT
+        } else {
+            Signal::TERM
+        };
+        kill_process(Pid::from_child(child), signal).unwrap();
+    }
+    #[cfg(not(unix))]
+    child.kill().unwrap();
+}
+
+/// The shell for documented commands: `sh`, unless `VSR_SHELL` names another.
+#[cfg(unix)]
+pub(crate) fn shell() -> Command {
+    Command::new(std::env::var_os("VSR_SHELL").unwrap_or("sh".into()))
 }
 
 /// A temporary file with a unique name, removed on drop.

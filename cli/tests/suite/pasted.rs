@@ -47,7 +47,7 @@ fn every_flag_parses_the_same_in_web_ui_and_cli() {
 fn the_replay_command_survives_a_real_shell() {
     let in_shell = |link: &str, program: &str| {
         let line = engine::command::replay_command(link).replacen("workload-fuzz", "\"$0\"", 1);
-        let mut shell = std::process::Command::new("sh");
+        let mut shell = crate::harness::shell();
         stdout(&shell.args(["-c", &line, program]).output().unwrap())
     };
     let link = report_value(&stdout(&run_cli("--seed 3 --ticks 100")), "link ");

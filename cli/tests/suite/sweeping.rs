@@ -171,10 +171,11 @@ fn a_single_member_among_spares_is_not_vacuous() {
     }
 }
 
+#[cfg(unix)]
 #[test]
 fn device_files_are_rejected() {
     for arguments in [
-        "sweep --seeds 1..3 --resume /dev/full",
+        "sweep --seeds 1..3 --resume /dev/null",
         "replay --link /dev/zero",
     ] {
         assert_refused(&run_cli(arguments), "not a regular file");
@@ -466,11 +467,12 @@ fn spawn_long_sweep(file: &TempFile, flags: &str) -> Child {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs signals")]
 fn interrupted_sweep_prints_totals_and_exits_130() {
     for signal in ["-INT", "-TERM"] {
         let file = TempFile::with_content("interrupted", "");
-        let child = spawn_long_sweep(&file, SHORT);
-        kill(&child, signal);
+        let mut child = spawn_long_sweep(&file, SHORT);
+        kill(&mut child, signal);
         let output = child.wait_with_output().unwrap();
         assert_eq!(output.status.code(), Some(130), "{signal}");
         let totals = totals(&output);
@@ -484,14 +486,15 @@ fn interrupted_sweep_prints_totals_and_exits_130() {
 }
 
 #[test]
+#[cfg_attr(not(unix), ignore = "needs signals")]
 fn a_second_sweep_on_the_same_file_is_refused() {
     let file = TempFile::with_content("locked", "");
-    let child = spawn_long_sweep(&file, SHORT);
+    let mut child = spawn_long_sweep(&file, SHORT);
     let second = run_cli(&format!(
         "sweep --seeds 1..3 {SHORT} --resume {}",
         file.path()
     ));
-    kill(&child, "-INT");
+    kill(&mut child, "-INT");
     assert_refused(&second, "another sweep is writing to it");
     assert_eq!(child.wait_with_output().unwrap().status.code(), Some(130));
 }
@@ -509,7 +512,7 @@ fn json_sweep_streams_unconverged_seeds() {
         child.try_wait().unwrap().is_none(),
         "the sweep should still be running"
     );
-    kill(&child, "-INT");
+    kill(&mut child, "-INT");
     lines.read_to_string(&mut line).unwrap();
     child.wait().unwrap();
 }

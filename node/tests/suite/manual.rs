@@ -1,4 +1,4 @@
-//! Runs the commands of `docs/node.md` verbatim, in one shell.
+//! Runs the commands of `docs/node.md` verbatim, in one shell: `sh`, unless `VSR_SHELL` names another.
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -35,7 +35,7 @@ impl Shell {
         let directory = tempfile::tempdir().unwrap();
         let binaries = Path::new(env!("CARGO_BIN_EXE_vsr-node")).parent().unwrap();
         let path = format!("{}:{}", binaries.display(), std::env::var("PATH").unwrap());
-        let child = Command::new("sh")
+        let child = Command::new(std::env::var_os("VSR_SHELL").unwrap_or("sh".into()))
             .current_dir(&directory)
             .env("PATH", path)
             .env("TMPDIR", directory.path())

@@ -28,7 +28,7 @@ test("the link is copied from within the dialog, and the focus stays", async () 
   await person.tab("Settings");
   const field = page.getByRole("textbox", { name: "URL or command line" });
   await field.focus();
-  await page.keyboard.press("Control+V");
+  await page.keyboard.press("ControlOrMeta+V");
   assert.equal(await field.inputValue(), `${site.url}#${link}`);
   await person.close();
 });

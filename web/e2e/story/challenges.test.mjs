@@ -132,7 +132,7 @@ test("a teacher's file is checked, shared by URL and solved on a phone", async (
   const person = await Person.calm(host.site, { ...CLIPBOARD, viewport: { width: 390, height: 844 }, hasTouch: true });
   const paste = async (/** @type {string} */ markdown) => {
     await person.page.evaluate((text) => navigator.clipboard.writeText(text), markdown);
-    await person.page.keyboard.press("Control+v");
+    await person.page.keyboard.press("ControlOrMeta+v");
   };
   await person.open("v=1&at=1");
   await paste(homework.replace("r2-primary", "r0-primary"));
