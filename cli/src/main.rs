@@ -31,7 +31,7 @@ static ALLOCATOR: MiMalloc = MiMalloc;
 
 fn main() -> ExitCode {
     let arguments = Arguments::try_parse().unwrap_or_else(|error| add_replay_hint(error).exit());
-    ExitCode::from(run_to_exit_code(|| dispatch(arguments)))
+    ExitCode::from(run_to_exit_code(|| run(arguments)))
 }
 
 /// Suggests `replay` when a share link is given without a subcommand.
@@ -43,6 +43,16 @@ fn add_replay_hint(mut error: clap::Error) -> clap::Error {
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip]));
     }
     error
+}
+
+fn run(arguments: Arguments) -> Result<u8, InputError> {
+    if let Some(name) = arguments.output.as_deref().filter(|name| *name != "-") {
+        output::out::redirect(name, arguments.other_written_file())?;
+    }
+    let code = dispatch(arguments)?;
+    // An empty result replaces the output file too.
+    output::out::text("");
+    Ok(code)
 }
 
 fn dispatch(arguments: Arguments) -> Result<u8, InputError> {

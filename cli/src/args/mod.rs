@@ -66,7 +66,7 @@ Examples:
       Find the tick at which losing the write became inevitable
   workload-fuzz compare --link 'v=1&act=300.crash.0' --vary replicas=3,5,7 --seeds 1..=200
       Compare the failover time of three cluster sizes
-  workload-fuzz trace --link 'v=1&seed=211&at=500' --format perfetto > trace.json
+  workload-fuzz trace --link 'v=1&seed=211&at=500' --format perfetto --output trace.json
       Export a trace for ui.perfetto.dev
   workload-fuzz replay --link 'v=1&seed=211&faults=light&at=4000'
       Replay a share link, and verify its hash if it has one";
@@ -84,6 +84,15 @@ Examples:
 pub(crate) struct Arguments {
     #[command(flatten)]
     pub(crate) run: SingleArgs,
+    /// Write to this file, in UTF-8, instead of standard output
+    #[arg(
+        long,
+        short,
+        global = true,
+        value_name = "FILE",
+        help_heading = "Output"
+    )]
+    pub(crate) output: Option<String>,
     #[command(subcommand)]
     pub(crate) command: Option<Command>,
 }
@@ -254,6 +263,17 @@ fn sweep_strategies() -> impl TypedValueParser<Value = &'static SweepStrategy> {
         let mut all = SweepStrategy::all();
         all.find(|it| it.name == name).ok_or("unknown strategy")
     })
+}
+
+impl Arguments {
+    /// The file that the command writes beside its output, if any.
+    pub(crate) fn other_written_file(&self) -> Option<&str> {
+        match self.command.as_ref()? {
+            Command::Sweep(sweep) => sweep.resume.as_deref(),
+            Command::Challenge(challenge) => challenge.gradebook.as_deref(),
+            _ => None,
+        }
+    }
 }
 
 impl SingleArgs {

@@ -1,7 +1,9 @@
-//! Writes to stdout and stderr. A closed pipe, as with `| head`, is ignored so that the exit code still
+//! Writes to stdout or the `--output` file, and to stderr. A closed pipe, as with `| head`, is ignored so that the exit code still
 //! reports the verdict. Any other failure to write results, such as a full disk, is an error.
 
-use std::io::{ErrorKind, Write as _};
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use engine::error::InputError;
 
@@ -16,19 +18,72 @@ macro_rules! note {
 }
 pub(crate) use note;
 
-/// Prints to stdout without adding a newline.
+/// The file of `--output`. It is replaced at the first write, so that bad input leaves it as it was.
+struct OutputFile {
+    name: String,
+    file: Mutex<Option<File>>,
+}
+
+static OUTPUT: OnceLock<OutputFile> = OnceLock::new();
+
+impl OutputFile {
+    fn write(&self, text: &str) -> io::Result<()> {
+        let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
+        let file = match &mut *file {
+            Some(file) => file,
+            none => none.insert(File::create(&self.name)?),
+        };
+        file.write_all(text.as_bytes())
+    }
+}
+
+/// Sends all results to the file `name`. Fails now, rather than after a long run, if it is not writable or is the file `taken`.
+pub(crate) fn redirect(name: &str, taken: Option<&str>) -> Result<(), InputError> {
+    let wrong = |found: String| InputError::new("--output", found, "a writable file of its own");
+    let failed = |error: io::Error| wrong(format!("{name}: {error}"));
+    let is_new = crate::files::size(name).map_err(wrong)?.is_none();
+    File::options()
+        .append(true)
+        .create(true)
+        .open(name)
+        .map_err(failed)?;
+    let path = fs::canonicalize(name).map_err(failed)?;
+    let is_taken = taken.is_some_and(|other| fs::canonicalize(other).is_ok_and(|it| it == path));
+    if is_new {
+        fs::remove_file(path).map_err(failed)?;
+    }
+    if is_taken {
+        return Err(wrong(format!("{name}: another flag writes to it")));
+    }
+    OUTPUT.get_or_init(|| OutputFile {
+        name: name.to_owned(),
+        file: Mutex::default(),
+    });
+    Ok(())
+}
+
+/// Whether results go to a terminal.
+pub(crate) fn is_terminal() -> bool {
+    OUTPUT.get().is_none() && io::stdout().is_terminal()
+}
+
+/// Prints results without adding a newline.
 pub(crate) fn text(text: &str) {
     try_text(text);
 }
 
-/// Prints to stdout. Returns `false` if the reader has closed the pipe.
+/// Prints results. Returns `false` if the reader has closed the pipe.
 pub(crate) fn try_text(text: &str) -> bool {
-    match std::io::stdout().write_all(text.as_bytes()) {
+    let (name, written) = match OUTPUT.get() {
+        Some(output) => (output.name.as_str(), output.write(text)),
+        None => ("standard output", io::stdout().write_all(text.as_bytes())),
+    };
+    match written {
         Ok(()) => true,
         Err(error) if error.kind() == ErrorKind::BrokenPipe => false,
         Err(error) => {
             let expected = "a writable destination";
-            let error = InputError::new("standard output", error.to_string(), expected);
+            let error = InputError::new(name, error.to_string(), expected);
             note!("error: {error}");
             std::process::exit(BAD_INPUT.into());
         }
@@ -40,5 +95,5 @@ pub(crate) fn line(line: impl std::fmt::Display) {
 }
 
 pub(crate) fn error_line(line: std::fmt::Arguments<'_>) {
-    let _ = std::io::stderr().write_all(format!("{line}\n").as_bytes());
+    let _ = io::stderr().write_all(format!("{line}\n").as_bytes());
 }

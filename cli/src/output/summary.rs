@@ -1,8 +1,6 @@
 //! The short report shown on a terminal. Pipes and `--verbose` get the full one from `report`, whose
 //! lines and labels are stable because scripts read them.
 
-use std::io::IsTerminal as _;
-
 use engine::StallCounts;
 use engine::Totals;
 use engine::command::replay_command;
@@ -18,7 +16,7 @@ use crate::seeds::Seeds;
 
 /// Whether to print the summary instead of the full report.
 pub(crate) fn is_wanted(json: bool, verbose: bool) -> bool {
-    !json && !verbose && std::io::stdout().is_terminal()
+    !json && !verbose && super::out::is_terminal()
 }
 
 /// A labelled line, or nothing if the text is empty.

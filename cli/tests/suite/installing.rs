@@ -153,7 +153,7 @@ fn soak_tutorial_commands_print_what_it_shows() {
 }
 
 /// Runs each `sh` block of `tutorial` in a fresh clone, and looks for the lines of each `text` block
-/// in its output. Returns the number of lines compared.
+/// in its output or output file. Returns the number of lines compared.
 #[cfg(unix)]
 fn follow(folder: &str, tutorial: &str) -> usize {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
@@ -171,7 +171,15 @@ fn follow(folder: &str, tutorial: &str) -> usize {
     let path = format!("{}:{}", installed.display(), std::env::var("PATH").unwrap());
 
     let (mut printed, mut compared) = (String::new(), 0);
-    for block in tutorial.split("```").skip(1).step_by(2) {
+    let parts = Vec::from_iter(tutorial.split("```"));
+    for [prose, block] in parts.as_chunks().0 {
+        // The reader does this step in an editor: delete `TEXT` from `FILE`.
+        if let Some((_, edit)) = prose.split_once("delete `") {
+            let words = Vec::from_iter(edit.split('`'));
+            let file = checkout.join(words[2]);
+            let source = std::fs::read_to_string(&file).unwrap();
+            std::fs::write(file, source.replacen(words[0], "", 1)).unwrap();
+        }
         let (language, text) = block.split_once('\n').unwrap();
         if language == "text" {
             for line in text.lines() {
@@ -182,7 +190,7 @@ fn follow(folder: &str, tutorial: &str) -> usize {
         }
         // The `release-cli` step of the soak runs this command, which takes minutes.
         let script = text.replace("cargo install --path cli\n", "");
-        let mut shell = Command::new("sh");
+        let mut shell = crate::harness::shell();
         shell.args(["-c", &script]).current_dir(&checkout);
         shell
             .env("PATH", &path)
@@ -193,6 +201,10 @@ fn follow(folder: &str, tutorial: &str) -> usize {
         ]);
         let output = shell.output().unwrap();
         printed = stdout(&output) + &stderr(&output);
+        if let Some((_, rest)) = script.rsplit_once("--output ") {
+            let file = checkout.join(rest.lines().next().unwrap());
+            printed += &std::fs::read_to_string(file).unwrap();
+        }
     }
     compared
 }

@@ -16,9 +16,12 @@ mod installing;
 mod links;
 mod messages;
 mod mutants;
+mod output;
 mod pasted;
 mod released;
 mod searching;
+#[cfg(unix)]
+mod shells;
 mod shrinking;
 mod stories;
 mod sweeping;
