@@ -94,7 +94,7 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Fail
     thread::scope(|scope| {
         let target = needs
             .wasm_target
-            .then(|| scope.spawn(|| install_wasm_target(project)));
+            .then(|| scope.spawn(|| install_target(project, WASM_TARGET)));
         let packages = needs.npm.then(|| scope.spawn(|| npm::install(project)));
         let browser = needs
             .browser
@@ -133,22 +133,23 @@ fn join_job<T>(
         .ok()
 }
 
-fn install_wasm_target(project: &Project) -> Result<(), Failure> {
-    let libdir = ["--print", "target-libdir", "--target", WASM_TARGET];
-    let found = stdout_of(
-        Command::new("rustc")
-            .args(libdir)
-            .current_dir(project.root()),
-    );
-    if found.is_some_and(|dir| Path::new(&dir).is_dir()) {
+/// Whether the toolchain has the standard library of `target`.
+pub(crate) fn has_target(project: &Project, target: &str) -> bool {
+    let mut command = Command::new("rustc");
+    command.args(["--print", "target-libdir", "--target", target]);
+    stdout_of(command.current_dir(project.root())).is_some_and(|dir| Path::new(&dir).is_dir())
+}
+
+pub(crate) fn install_target(project: &Project, target: &str) -> Result<(), Failure> {
+    if has_target(project, target) {
         return Ok(());
     }
     let mut command = Command::new("rustup");
     command
-        .args(["target", "add", WASM_TARGET])
+        .args(["target", "add", target])
         .current_dir(project.root());
     let log = project.scratch().join("rustup.log");
-    process::run_logged("adding the wasm target", &mut command, &log).map(|_| ())
+    process::run_logged(&format!("adding the target {target}"), &mut command, &log).map(|_| ())
 }
 
 /// The first Node release whose test runner supports timeouts.

@@ -2,6 +2,7 @@
 
 mod native_tests;
 mod node_tests;
+mod portability;
 mod report;
 mod schedule;
 pub(crate) mod soak;

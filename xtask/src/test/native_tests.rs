@@ -9,7 +9,7 @@ use crate::program;
 use crate::project::Project;
 use crate::setup::ToolPaths;
 use crate::tally::Tally;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 pub(super) const PROFILE: &str = "--profile=ci";
@@ -46,6 +46,15 @@ pub(super) fn soak(project: &Project, _: &ToolPaths) -> Outcome {
     cargo_test(project, &["--lib", "--test=*"], &filter)
 }
 
+/// Repeats the tests that run documented commands, with `shell` in place of `sh`.
+pub(super) fn in_shell(project: &Project, shell: &Path) -> Outcome {
+    let tests = ["manual::", "shells::", "tutorial_commands", "a_real_shell"];
+    let filter = [&tests[..], &["--skip", SOAK_TESTS]].concat();
+    let mut command = cargo_in(project, "test");
+    command.env("VSR_SHELL", shell);
+    run_tests(command, &["--test=suite"], &filter)
+}
+
 /// Builds the CLI, and returns its path.
 pub(super) fn build_cli(project: &Project) -> Result<PathBuf, Failure> {
     // An example brings in the features of the dev-dependencies, so the tests reuse this build.
@@ -64,7 +73,10 @@ fn cargo_in(project: &Project, subcommand: &str) -> Command {
 }
 
 fn cargo_test(project: &Project, targets: &[&str], filter: &[&str]) -> Outcome {
-    let mut command = cargo_in(project, "test");
+    run_tests(cargo_in(project, "test"), targets, filter)
+}
+
+fn run_tests(mut command: Command, targets: &[&str], filter: &[&str]) -> Outcome {
     command.arg("--no-fail-fast").args(targets);
     // Only this format names the ignored tests.
     command.args(["--", "--format=pretty"]).args(filter);

@@ -24,6 +24,9 @@ does not list. `cargo xtask test STEP` runs one step.
   release-golden  its golden hashes
   counts          its instruction counts against the recorded ones
   install         compile the CLI from a git URL, and follow the whole tutorial in a fresh clone
+  windows         type-check the workspace and its tests for Windows
+  workflows       actionlint on the GitHub workflows
+  zsh             the manual's shell blocks in zsh, the shell of macOS
   api             the public Rust API against every release
   epochs          build the sites of all earlier epochs
   hosting         those sites, the site generators, Trunk, and the npm package built from a git URL";
@@ -49,6 +52,10 @@ fn steps() -> Vec<&'static Step> {
 
 /// Returns the checked-out commit, unless a file differs from it.
 pub(super) fn clean_commit(project: &Project) -> Option<String> {
+    // A download has no commit, even if it was unpacked in another repository.
+    if !project.root().join(".git").exists() {
+        return None;
+    }
     let git = |arguments: [&str; 2]| {
         stdout_of(
             Command::new("git")

@@ -2,6 +2,7 @@
 
 use super::native_tests::{self, PROFILE, build_cli};
 use super::node_tests::{self, Suite};
+use super::portability;
 use crate::api;
 use crate::cargo;
 use crate::counts;
@@ -114,7 +115,7 @@ const BUILT: &[&str] = &["site", "cli"];
 
 /// All steps by priority: quick checks, then long builds, then short steps that fill the gaps.
 /// Steps that take the same cargo lock are kept apart, or wait for each other.
-pub(crate) const STEPS: [Step; 28] = [
+pub(crate) const STEPS: [Step; 31] = [
     step("format", Quick, NOTHING, format),
     step("tidy", Quick, NOTHING, tidy_rules),
     step("engine", Quick, NOTHING, native_tests::engine),
@@ -143,6 +144,10 @@ pub(crate) const STEPS: [Step; 28] = [
     step("programs", Ci, NOTHING, native_tests::programs),
     step("install", Soak, NOTHING, native_tests::install),
     step("native-sweeps", Soak, NOTHING, native_tests::soak),
+    step("windows", Soak, NOTHING, portability::windows),
+    step("workflows", Soak, NOTHING, portability::workflows),
+    // Both follow the tutorial in the same folder, so one waits for the other.
+    step("zsh", Soak, NOTHING, portability::zsh).with_inputs(&["programs"]),
     step("script", Ci, NPM, |project, tools| {
         node_tests::run(project, tools, &[Suite::Script])
     })
@@ -212,7 +217,7 @@ fn format(project: &Project, _: &ToolPaths) -> Outcome {
 }
 
 /// A cargo command with its own target folder, so that it does not wait for the tests to compile.
-fn checking(project: &Project, subcommand: &str) -> Command {
+pub(super) fn checking(project: &Project, subcommand: &str) -> Command {
     let mut command = cargo::in_workspace(project);
     command.args([subcommand, PROFILE, "--quiet", "--target-dir"]);
     command.arg(project.target().join("checks"));
