@@ -16,7 +16,7 @@ jobs:
     strategy:
       matrix:
         # A binary needs at least the glibc that it was built with, so Linux uses an older image.
-        os: [ubuntu-22.04, macos-latest]
+        os: [ubuntu-24.04, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 120
     steps:
@@ -28,7 +28,13 @@ jobs:
         with:
           node-version: 22
       - name: Check that the tag names this version
+        shell: bash
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./web/package.json").version')"
+      # The soak installs Hugo, zsh and its other tools from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        if: runner.os == 'Linux'
+        with:
+          init-shell: none
       - if: runner.os == 'Linux'
         # This runs the soak first.
         run: cargo xtask release

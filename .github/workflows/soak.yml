@@ -24,6 +24,10 @@ jobs:
         with:
           path: ~/.cache/vsr-playground
           key: vsr-playground-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
+      # The soak installs Hugo, zsh and its other tools from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: cargo xtask soak
         env:
           # Ubuntu's AppArmor policy allows the sandbox of the packaged Chrome only.
