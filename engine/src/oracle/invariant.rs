@@ -63,7 +63,7 @@ invariants! {
     I7 MonotonicViews "Monotonic views"
         "A replica never acts in a view older than one it has joined, even after a restart.";
     I8 OneLogPerView "One primary, one log"
-        "View v has exactly one primary, replica v mod n, and starts with exactly one log.";
+        "Each view has exactly one primary, the member whose turn it is, and starts with exactly one log.";
     I9 EqualState "Equal state"
         "Replicas that have executed up to the same op have the same state.";
     I10 NoGaps "No gaps"

@@ -1,17 +1,6 @@
 //! The gate that every message from a replica passes before its handler sees it. The network may deliver any message
-//! at any later time, so a handler can rely on what this table says, and on nothing else about a message's age.
-//!
-//! | Message | Stale if it is |
-//! |---|---|
-//! | Prepare, PrepareOk, Commit | from another view |
-//! | StartViewChange, DoViewChange | from an older view |
-//! | StartView | from an older view, older than the snapshot with which the receiver entered its configuration, or addressed to an earlier incarnation that may have acked more since |
-//! | Repair messages, and requests for a snapshot or its chunks | from another [history](super::replicated) |
-//! | StateTransferTarget | from another history, or from a newer view |
-//! | RequestRebuild | from an incarnation that a later wipe has ended |
-//! | RebuildAnswer, ClaimAnswer | addressed to another incarnation or claim |
-//! | StateChunk | never: it counts only if a current offer lists its checksum |
-//! | RequestStartView, ClaimIncarnation, CommitSynced, Ping, Pong | never: they serve to find the view, or say what stays true |
+//! at any later time, so a handler can rely on what the table in section 9 of `docs/protocol.md` says, and on nothing else
+//! about a message's age.
 //!
 //! If the members have changed, or there are spares, a message first passes `membership/gate.rs`.
 //!

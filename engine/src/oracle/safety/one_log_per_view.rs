@@ -1,4 +1,4 @@
-//! I8, one primary and one log per view: the primary of view v is replica v mod n. Only it starts v, and with
+//! I8, one primary and one log per view: the primary of view v is the member whose turn it is. Only it starts v, and with
 //! only one head, even across restarts (Viewstamped Replication Revisited, section 4.2). There are no
 //! exceptions. View 0 starts at formatting and is not announced.
 
