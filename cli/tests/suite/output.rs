@@ -7,7 +7,7 @@ use crate::harness::{TempFile, assert_refused, run_cli, stdout};
 #[test]
 fn the_file_gets_what_a_pipe_would() {
     for arguments in [
-        "--seed 3 --ticks 100",
+        "--seed 3 --ticks 100 --summary",
         "test v=1&story=a3&mutations=M08",
         "trace v=1&at=30 --format perfetto",
         "trace v=1&load=0&at=1 --format history",
