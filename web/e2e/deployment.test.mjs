@@ -21,7 +21,7 @@ test("the Run tab starts a run with regions and unsafe quorums, and the stage ma
   await form.getByLabel("Region of R3").selectOption("C");
   await form.getByLabel("Region of C0").selectOption("B");
   await form.getByLabel("Region latency").fill("40-70");
-  await form.locator("summary", { hasText: "Deployment" }).click();
+  await form.locator("details:has(#retry-to) > summary").click();
   await form.locator("#retry-to").selectOption("all replicas");
   await person.lastAct("");
   await person.button("Start").click();

@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { openSite } from "./harness.mjs";
-import { Person, QUICK } from "./person.mjs";
+import { engine, Person, QUICK } from "./person.mjs";
 
 /** @type {import("./harness.mjs").Site} */
 let site;
@@ -102,11 +102,13 @@ test("a run starts with the partitions, shards, durability and logins that are c
   const { page } = person;
   await person.open(TWO);
   await person.tab("Settings");
-  await page.getByText("it survives a power loss on all replicas").waitFor();
+  await page.locator("vsr-settings summary", { hasText: "Workload" }).click();
   const { link } = await person.place();
   await page.getByRole("combobox", { name: "Durability" }).selectOption("replicated");
-  await page.getByRole("checkbox", { name: "Clients log in" }).click();
-  await page.getByRole("spinbutton", { name: /^Shards/ }).fill("2");
+  await page.locator("#shell").selectOption("yes");
+  await page.getByLabel("Filter settings").fill("shards");
+  await page.getByLabel("Shards", { exact: true }).fill("2");
+  await page.getByLabel("Filter settings").fill("");
   const field = page.getByRole("spinbutton", { name: /^Topic partitions/ });
   await field.fill("3");
   await field.press("Enter");
@@ -114,7 +116,6 @@ test("a run starts with the partitions, shards, durability and logins that are c
   const started = (await person.place()).link;
   for (const setting of ["partitions=3", "shards=2", "durability=replicated", "shell=1"]) assert.ok(started.includes(`&${setting}&`), started);
   await groupTab(person, "partition 2").waitFor();
-  await page.getByText("it is lost if a quorum crashes at once").waitFor();
   await person.close();
 });
 
@@ -122,12 +123,10 @@ test("the fields of a run that swarm drew have what it drew", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&seed=7&faults=swarm&plane=metadata&at=2000");
-  await person.tab("Faults");
-  const drawn = (/** @type {string} */ name) => page.locator("dt", { hasText: new RegExp(`^${name}$`) }).locator("xpath=following-sibling::dd[1]").innerText();
-  const [partitions, shards] = [await drawn("Topic partitions"), await drawn("Shards")];
+  const { groups, shards } = new (await engine()).Playground("v=1&seed=7&faults=swarm&plane=metadata").frame();
   await person.tab("Settings");
-  const field = (/** @type {RegExp} */ name) => page.getByRole("spinbutton", { name }).inputValue();
-  assert.deepEqual([await field(/^Topic partitions/), await field(/^Shards/)], [partitions, shards]);
+  const field = (/** @type {RegExp} */ name) => page.getByLabel(name).inputValue();
+  assert.deepEqual([await field(/^Topic partitions/), await field(/^Shards/)], [`${groups.length - 1}`, `${shards}`]);
   await person.close();
 });
 

@@ -169,6 +169,7 @@ test("play, step, scrub, go back and return to live", async () => {
 test("the log is one stop for Tab, and arrows go through its rows", async () => {
   const person = await Person.shared(site);
   await person.open(RUNNING);
+  await person.button("Show events").press("Enter");
   await tabTo(person, /^Event log$/);
   const tickOf = async () => Number.parseInt(await focusedName(person), 10);
   await person.page.keyboard.press("ArrowUp");
@@ -195,7 +196,7 @@ test("the log is one stop for Tab, and arrows go through its rows", async () => 
 test("a row of the log keeps the focus when earlier rows load above it", async () => {
   const person = await Person.clocked(site, { reducedMotion: "reduce" });
   const { page } = person;
-  await person.open(RUNNING);
+  await person.open(RUNNING, "?panels=events");
   const log = page.getByRole("region", { name: "Event log" });
   while ((await log.locator("li").count()) === 0) await page.clock.runFor(10);
   const heightOfRows = () => log.locator("ol").evaluate((list) => list.offsetHeight);

@@ -81,6 +81,7 @@ test("an entry in the drawing lights its op and opens its history, and the table
   await log.hover({ position });
   await page.locator("vsr-stage .lit").nth(2).waitFor();
   await log.click({ position });
+  await person.button("Follow op 3").click();
   await page.getByRole("region", { name: "History of op 3" }).waitFor();
   await person.explore();
   await person.matrix.getByText("C0 #2", { exact: true }).waitFor();

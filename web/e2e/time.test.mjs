@@ -406,7 +406,7 @@ test("earlier rows load after a scroll to the top in the same frame as the log's
       },
     });
   });
-  await person.open("v=1&seed=211&clients=8&load=1&at=3000");
+  await person.open("v=1&seed=211&clients=8&load=1&at=3000", "?panels=events");
   await person.page.waitForFunction((log) => log.scrollHeight > window.heightAtJump, await person.log.elementHandle());
   await person.close();
 });

@@ -87,6 +87,7 @@ import { linkOf } from "./branches.js";
  * @property {number} followedAt the tick at which `follow` was set
  * @property {import("../pure/types.js").History | null} history of `follow`; null while it is being built
  * @property {Scene} scene what is shown of the run
+ * @property {boolean} [wantsFuzzTools] the Fuzz view was opened for one of its tools
  * @property {import("./analysis/fuzzer.js").Hunt | null} hunt
  * @property {import("./analysis/fuzzer.js").Small | null} small a run that broke something, while it is made small
  * @property {import("./analysis/planter.js").Planted | null} planted the bug that `hunt` and `small` are about
@@ -102,7 +103,7 @@ import { linkOf } from "./branches.js";
  * @property {import("../pure/types.js").StoryEntry[]} stories the built-in ones, in the order of the shelf
  * @property {"link" | "clip" | "post"} shareTab the tab that the Share dialog opens with
  * @property {import("./editor/session.js").EditorRequest | null} editor what the story editor was asked to open; null while it is closed
- * @property {import("../pure/figure.js").Figure | null} figure set in an embed in figure mode. Playback stops at its `to`
+ * @property {import("../pure/share/figure.js").Figure | null} figure set in an embed in figure mode. Playback stops at its `to`
  * @property {boolean} isPresenting
  * @property {Theme} theme
  * @property {boolean} hasKeys

@@ -1,4 +1,4 @@
-/** A second minifier pass for the scripts that an embed loads before Play, which have a budget of 16 KiB. It saves about 7% after gzip. */
+/** A second minifier pass for the scripts that an embed loads before Play, which have a budget of 20 kB. It saves about 7% after gzip. */
 
 import { readFile, writeFile } from "node:fs/promises";
 import { minify } from "terser";

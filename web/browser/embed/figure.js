@@ -1,6 +1,6 @@
 /** Plays a figure's range: it starts at `from`, stops exactly at `to`, and may loop. With reduced motion it jumps to the end instead. */
 
-import { figureOf } from "../../pure/figure.js";
+import { figureOf } from "../../pure/share/figure.js";
 import { branchOf } from "../../state/store.js";
 
 /** How long the last picture of a loop stays. */

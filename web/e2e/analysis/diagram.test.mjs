@@ -61,7 +61,7 @@ test("only the faults that last into the visible part are labelled", async () =>
 
 test("scrolling away from the current tick stops the diagram from following playback", async () => {
   const person = await Person.calm(site);
-  await person.open("v=1&seed=7&clients=1&at=3000");
+  await person.open("v=1&seed=7&clients=1&at=3000", "?panels=events");
   await person.view("Messages");
   const diagram = person.page.getByRole("group", { name: "Messages over time" });
   const place = () => diagram.evaluate((scroll) => scroll.scrollLeft);

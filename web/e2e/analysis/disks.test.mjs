@@ -38,7 +38,7 @@ test("each verb of a disk has its button, and its button its act", async () => {
   assert.equal(await press("Slow disk"), "205.slow.1.20");
   await page.getByText("Active now. I/O takes 20 times as long.").waitFor();
   assert.equal(await press("Restore speed"), "205.slow.1.1");
-  await page.getByRole("combobox", { name: "Target replica" }).selectOption("2");
+  await page.getByRole("group", { name: "Target replica" }).getByRole("button", { name: "R2" }).click();
   const others = page.getByRole("list", { name: "Disk faults for R2" });
   await others.waitFor();
   assert.equal(await person.acts(person.button("Crash replica 2")), "205.crash.2");

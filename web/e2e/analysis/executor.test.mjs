@@ -106,6 +106,7 @@ test("the story path opens in the Executor view, which follows the cards", async
   const person = await Person.calm(host.site);
   await person.open("v=1&at=1");
   await person.button("Stories").click();
+  await person.page.getByRole("searchbox").fill("poll");
   await person.page.getByText("One tick, poll by poll").click();
   await see(person, "A poll runs one async task");
   await person.page.locator("vsr-card button.main").click();

@@ -185,6 +185,7 @@ test("two branches are compared on one time axis, with their first difference de
   // Seek back, because playback may have moved the event log past the divergence.
   await told.getByRole("button", { name: "tick 501" }).click();
   await person.stands();
+  await person.listEvents();
   await page.locator("vsr-events li.parts").waitFor();
   await person.view("Messages");
   const diagram = page.getByRole("group", { name: "Messages over time" });

@@ -113,6 +113,7 @@ test("on a phone, a write, a cell and a packet open a history over the cluster, 
   const history = (op) => page.getByRole("region", { name: `History of op ${op}` }).getByText(/^R0 prepared/);
   const place = await page.getByRole("region", { name: "Your writes" }).boundingBox();
   await person.logOf(0).tap({ position: { x: 15, y: 15 } });
+  await page.getByRole("toolbar", { name: "Actions" }).getByRole("button", { name: "Follow op 1" }).tap();
   await history(1).waitFor();
   await page.getByRole("region", { name: "Your writes" }).getByRole("button", { name: "Follow op 2" }).tap();
   await history(2).waitFor();

@@ -29,7 +29,7 @@ async function copied() {
   await dialog.getByText("Copied.").waitFor();
   const address = await person.page.evaluate(() => navigator.clipboard.readText());
   assert.equal(address, await dialog.getByRole("textbox", { name: "URL" }).inputValue());
-  assert.ok(address.startsWith(`${site.url}?speed=0.5#v=1&`), address);
+  assert.ok(address.startsWith(`${site.url}?speed=0.5&select=0#v=1&`), address);
   assert.match(address, /[A-Za-z0-9]$/);
   assert.match(await dialog.innerText(), new RegExp(`${address.length} characters`));
   await dialog.getByRole("button", { name: "Close" }).click();

@@ -11,6 +11,7 @@ import { test } from "node:test";
 import { advance } from "../../tools/facade.mjs";
 import { dist, serve } from "../../tools/server.mjs";
 import { fold } from "../../tools/table.mjs";
+import { overflowingLayouts } from "../embed/layouts.mjs";
 import { OTHER_BROWSERS } from "./launchers.mjs";
 
 /**
@@ -125,4 +126,8 @@ testEach("a URL opens verified, and an embed runs when it is pressed", async (la
     signal,
   );
   assert.equal(seen, "all");
+});
+
+testEach("an embed fits a narrow column in every layout", async (launch, signal) => {
+  assert.deepEqual(await inBrowser(launch, overflowingLayouts, "./site/embed.js", signal), []);
 });

@@ -66,6 +66,7 @@ sweep(`${sized("the first three", "all")} built-in challenges are solved in orde
   const person = await Person.calm(host.site);
   await person.open("");
   await press(person, "Stories");
+  await person.page.getByRole("dialog").getByRole("button", { name: "Challenges", exact: true }).click();
   await person.button(/Trigger a failover/).click();
   for (const [id, steps] of Object.entries(SOLUTIONS).slice(0, sized(3, undefined))) {
     if (id !== "failover") await press(person, "Next challenge");
@@ -119,8 +120,8 @@ test("the verdict follows hints, undo, rewind, reload and cheating", async () =>
 
 test("a challenge plays through a violation on the way to its goal, and pauses at the verdict", async () => {
   const person = await Person.hasty(host.site);
-  await person.open("challenge=lost-write");
-  await press(person, `${SOLUTIONS["lost-write"]}, Play`);
+  await person.open("challenge=stale-read");
+  await press(person, `${SOLUTIONS["stale-read"]}, Play`);
   await shows(person, /^Solved\.$/);
   await person.button("Play").waitFor();
   await person.close();

@@ -153,7 +153,7 @@ test("a URL that opens before its actions offers to watch them, and adds none", 
   await person.close();
 });
 
-test("after the crash the answer follows a reload, a share URL, a rewind and an undo, and offers the story for Raft users", async () => {
+test("after the crash the answer follows a reload, a share URL, a rewind and an undo, and offers the dare", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await toTheQuestion(person);
@@ -180,8 +180,8 @@ test("after the crash the answer follows a reload, a share URL, a rewind and an 
   await person.stands();
   await isAnswered(person, "It survived", survived);
   assert.equal((await person.place()).hash, hash);
-  await press(person, "Next story");
-  await isAt(person, "VSR for people who know Raft");
+  await press(person, "Try to lose it");
+  await page.getByText("6 copies left").waitFor();
   await person.close();
 });
 

@@ -1,5 +1,6 @@
 /** The Executor view: the phases and polls of one tick, every task's state, the seed streams and the executor bugs. */
 
+import { choicesIn } from "../../pure/share/poll-order.js";
 import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { effectText, isSameTask, PHASES, taskLabel, tasksAfter, taskStatus } from "../../pure/analysis/schedule.js";
@@ -166,14 +167,9 @@ export class ExecutorView extends Panel {
 
 /** A figure shows only the scheduler's choices in one tick. @param {Selected["schedule"]} schedule */
 function pollOrder(schedule) {
-  const rows = schedule.moments.map(({ poll }, index) => {
-    if (!poll) return nothing;
-    const ready = tasksAfter(schedule, index - 1).filter(({ id }) => poll.ready.some((other) => isSameTask(id, other)));
-    const chip = (/** @type {typeof poll.task} */ task) =>
-      isSameTask(task.id, poll.task.id) ? html`<b>${taskLabel(task, schedule.shards)} runs</b>` : html`<span>${taskLabel(task, schedule.shards)} waits</span>`;
-    return html`<li>${ready.map(chip)}</li>`;
-  });
-  return html`<p class="num soft">Tick ${schedule.tick}: the tasks that are ready at each step</p><ol class="order">${rows}</ol>`;
+  const { title, rows } = choicesIn(schedule);
+  const items = rows.map((row) => html`<li>${row.map(({ label, runs }) => (runs ? html`<b>${label}</b>` : html`<span>${label}</span>`))}</li>`);
+  return html`<p class="num soft">${title}</p><ol class="order">${items}</ol>`;
 }
 
 /** @param {Selected} selected */

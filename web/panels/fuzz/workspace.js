@@ -47,11 +47,11 @@ export class Workspace extends Panel {
   /** @override */
   render() {
     const { app } = this;
-    const { frame, planted, hunt, small, odds, search } = this.state;
+    const { frame, planted, hunt, small, odds, search, wantsFuzzTools } = this.state;
     // A visitor who has broken the protocol, or used a tool, has come for the tools.
     const isBroken = frame && (frame.mutations.some(({ on }) => on) || frame.violations.length > 0 || hasUnsafeQuorums(frame));
     return html`<vsr-plant .app=${app}></vsr-plant>
-      <details ?open=${!planted && Boolean(isBroken || hunt || small || odds || search)}>
+      <details ?open=${wantsFuzzTools || (!planted && Boolean(isBroken || hunt || small || odds || search))}>
         <summary>All rules and options</summary>
         <div><vsr-search .app=${app}></vsr-search><vsr-sweep .app=${app}></vsr-sweep><vsr-shrink .app=${app}></vsr-shrink><vsr-probability .app=${app}></vsr-probability></div>
       </details>`;

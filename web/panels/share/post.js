@@ -7,7 +7,7 @@ import { copyText } from "../../browser/clipboard.js";
 import { publicUrl } from "../../browser/public-address.js";
 import { shareUrl } from "../../browser/share-url.js";
 import { save, svgFile } from "../../browser/picture-files.js";
-import { figureOf, LAYERS } from "../../pure/figure.js";
+import { figureOf, LAYERS } from "../../pure/share/figure.js";
 import { POSTER_SIZE, posterOf } from "../../pure/share/figure-poster.js";
 import { speedParameters } from "../../pure/speed.js";
 import { viewQuery } from "../../browser/view-query.js";

@@ -28,7 +28,7 @@ import { tag } from "../../pure/stage/svg.js";
  * @property {import("../../pure/share/still.js").Still} still
  * @property {import("../../pure/stage/geometry.js").Box[]} taken what packets must not cover
  * @property {Packet[]} packets
- * @property {import("../../pure/figure.js").Figure["shows"] | undefined} shows which packets a figure shows
+ * @property {import("../../pure/share/figure.js").Figure["shows"] | undefined} shows which packets a figure shows
  * @property {Burst[]} bursts
  * @property {number} now virtual time in ticks
  * @property {number} time of the page, for bursts

@@ -212,7 +212,7 @@ export const cardStyles = css`
   @media ${upright} {
     /* Reserve space for the active faults and the status line, which the page puts in the slot. */
     .spacer {
-      min-height: 164px;
+      min-height: 184px;
     }
     /* A short screen has no space to reserve for them while the story's cards are showing. */
     @media (height < 760px) {

@@ -106,13 +106,11 @@ export class StoryCardBox extends Panel {
   #onward(title) {
     const { audience } = this.app;
     const story = branchOf(this.state)?.telling;
-    const next = { label: "Next story", work: () => audience.next() };
     if (story?.words && story.words === this.state.planted?.replay) return [{ label: "Fix the bug", work: () => audience.plantBug({ isFixed: true }) }];
-    if (story?.name !== OPENING_ID) return [{ ...next, more: title }];
+    if (story?.name !== OPENING_ID) return [{ label: "Next story", more: title, work: () => audience.next() }];
     return [
       { label: "Try to lose it", work: () => audience.dare() },
       { label: "Plant a bug", work: () => audience.plantBug() },
-      { ...next, kind: "optional" },
     ];
   }
 

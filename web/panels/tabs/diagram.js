@@ -278,6 +278,8 @@ export class Diagram extends Panel {
   #selected = "";
   /** The highlighted request was sent before the first loaded event. */
   #isRequestCut = false;
+  /** @type {(() => void) | undefined} */
+  #unfollowBeside;
   #resize = new ResizeObserver(([entry]) => {
     if (!entry || entry.contentRect.width === 0) return;
     this.#size = { width: entry.contentRect.width, height: entry.contentRect.height };
@@ -288,6 +290,7 @@ export class Diagram extends Panel {
   disconnectedCallback() {
     super.disconnectedCallback();
     this.#resize.disconnect();
+    this.#unfollowBeside?.();
   }
 
   /** @override */
@@ -714,6 +717,9 @@ export class Diagram extends Panel {
   updated() {
     const scroll = this.renderRoot.querySelector(".scroll");
     if (!scroll) return;
+    // After a seek, the second run arrives later than this one.
+    this.#unfollowBeside?.();
+    this.#unfollowBeside = this.state.beside?.app.store.subscribe(() => this.state.isPlaying || this.requestUpdate());
     const before = this.#scrollOffset;
     if (this.#scrollAnchor !== null) {
       const place = this.#now - this.#scrollAnchor;

@@ -9,6 +9,7 @@ import { detailedPictureOf } from "./picture.js";
 /** Readable on a phone, and as high as a figure. */
 export const POSTER_SIZE = { width: 480, height: 320 };
 const HEADING = 24;
+const SEED_COLUMNS = 20;
 const THEMES = "@media (prefers-color-scheme:dark){.light{display:none}.dark{display:inline}}";
 
 /**
@@ -26,6 +27,47 @@ export function posterOf(scenes, { width, height }, theme) {
         return at({ x: index * part, y: top }, heading + detailedPictureOf(frame, still, { width: part, height: height - top, look, isClear: true }));
       })
       .join("");
+  return themed(draw, { width, height }, theme);
+}
+
+/** @param {import("./poll-order.js").Choices} choices @param {typeof POSTER_SIZE} size @param {string | null} theme */
+export function orderPosterOf({ title, rows }, size, theme) {
+  const step = Math.min(42, (size.height - HEADING) / rows.length);
+  const width = size.width / Math.max(...rows.map(({ length }) => length));
+  const draw = (/** @type {import("../stage/palette.js").Look} */ look) => {
+    const { ink } = PALETTES[look];
+    const box = { x: 6 - width / 2, y: 4 - step / 2, width: width - 12, height: step - 8, rx: 7, fill: "none", stroke: ink };
+    const tasks = rows.flatMap((row, y) =>
+      row.map(({ label, runs }, x) => {
+        const outline = tag("rect", { ...box, ...(runs ? { "stroke-width": 2.5 } : { "stroke-dasharray": "3 4" }) });
+        return at({ x: (x + 0.5) * width, y: HEADING + (y + 0.5) * step }, outline + text(0, label, Math.min(16, width / 13, step / 2), ink));
+      }),
+    );
+    return at({ x: size.width / 2, y: HEADING / 2 }, text(0, title, 15, ink)) + tasks.join("");
+  };
+  return themed(draw, size, theme);
+}
+
+/** @param {boolean[]} failed for each seed of a planted bug @param {number} width the height follows from it @param {string | null} theme */
+export function seedsPosterOf(failed, width, theme) {
+  const step = width / SEED_COLUMNS;
+  const bottom = Math.ceil(failed.length / SEED_COLUMNS) * step;
+  const draw = (/** @type {import("../stage/palette.js").Look} */ look) => {
+    const { ink, bad, stage, edge } = PALETTES[look];
+    const box = { x: 2 - step / 2, y: 2 - step / 2, width: step - 4, height: step - 4, rx: 3, stroke: edge };
+    const cells = failed.map((isFailed, index) =>
+      at(
+        { x: ((index % SEED_COLUMNS) + 0.5) * step, y: (Math.floor(index / SEED_COLUMNS) + 0.5) * step },
+        tag("rect", { ...box, fill: isFailed ? bad : "none" }) + text(0, isFailed ? "✕" : "✓", step / 2, isFailed ? stage : ink),
+      ),
+    );
+    return cells.join("") + at({ x: width / 2, y: bottom + 16 }, text(0, `${failed.filter(Boolean).length} of ${failed.length} seeds failed`, 15, ink));
+  };
+  return themed(draw, { width, height: bottom + 30 }, theme);
+}
+
+/** @param {(look: import("../stage/palette.js").Look) => string} draw @param {typeof POSTER_SIZE} size @param {string | null} theme */
+function themed(draw, { width, height }, theme) {
   const content =
     theme === "light" || theme === "dark"
       ? draw(theme)

@@ -1,5 +1,5 @@
 /**
- * The cluster on an embed's poster, before Play. The poster's budget of 16 KiB has no room for the search that fits readable logs, so
+ * The cluster on an embed's poster, before Play. The poster's budget of 20 kB has no room for the search that fits readable logs, so
  * this places the same figures by a fixed rule, with each log as a strip. Only numbers and fixed words get into the markup.
  */
 

@@ -40,7 +40,7 @@ const ENGINE_LAYERS: [&str; 25] = [
 ];
 
 /// The layers of `web/`, lowest first.
-const PAGE_LAYERS: [&str; 8] = [
+const PAGE_LAYERS: [&str; 9] = [
     "web/pure",
     "web/sim",
     "web/state",
@@ -48,6 +48,7 @@ const PAGE_LAYERS: [&str; 8] = [
     "web/panels",
     "web/embed",
     "web/manual",
+    "web/article",
     "web/app.js",
 ];
 

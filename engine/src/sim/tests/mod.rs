@@ -1,5 +1,6 @@
 //! Tests that run the whole simulator.
 
+mod chaos;
 mod configuration;
 mod deployment;
 mod fairness;

@@ -1,24 +1,24 @@
 /** The options of an embed in figure mode, and how they change the drawing. The live figure and its poster both use this. */
 
-import { isOn } from "./embed-options.js";
-import { KINDS } from "./message-kinds.js";
-import { stillOf } from "./share/still.js";
-import { mentionsIn } from "./stage/mentions.js";
+import { isOn } from "../embed-options.js";
+import { KINDS } from "../message-kinds.js";
+import { stillOf } from "./still.js";
+import { mentionsIn } from "../stage/mentions.js";
 
 /**
- * @typedef {import("./share/still.js").Still} Still
+ * @typedef {import("./still.js").Still} Still
  * @typedef {object} Figure
  * @property {number | null} from null for the tick at which the run opens
  * @property {number} to Infinity if it never stops
  * @property {boolean} loops
  * @property {typeof stillOf} draw like `stillOf`, with the author's layers and highlight
- * @property {(packet: import("./share/still.js").StillPacket) => boolean} shows
+ * @property {(packet: import("./still.js").StillPacket) => boolean} shows
  * @property {string} error empty if the options are valid
  */
 
 export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names"];
 
-/** @param {import("./stage/logs.js").Cell} cell */
+/** @param {import("../stage/logs.js").Cell} cell */
 const isSession = ({ request }) => request?.request === 0 && request.hands_over_to === undefined;
 
 /** @param {URLSearchParams} options @returns {Figure} */

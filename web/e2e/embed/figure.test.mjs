@@ -1,0 +1,150 @@
+/** Figure mode, scripting from the host, and the article that uses both. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { gzipSync } from "node:zlib";
+import { dist } from "../../tools/server.mjs";
+import { frameOf, openEmbedTab, openHost, replica } from "../host-page.mjs";
+import { Person } from "../person.mjs";
+import { overflowingLayouts } from "./layouts.mjs";
+
+const host = await openHost();
+after(() => host.close());
+
+const CALM = { reducedMotion: "reduce" };
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
+
+async function post(attributes, options) {
+  const opened = await host.post(`<vsr-playground id="e" ${attributes}></vsr-playground><p style="height:4000px">Text</p>`, options);
+  const run = (code) => opened.page.evaluate(code);
+  return { ...opened, run, until: (condition) => opened.page.waitForFunction(`e.status && ${condition}`) };
+}
+
+test("a figure plays its range, stops exactly, plays on to a later end and loops", async () => {
+  const { run, until, embed, close } = await post('figure load="0" act="12.send.c0.hi" from="10" to="40" speed="1" idle="play" hide="sessions views"');
+  await until("e.status.tick === 40 && !e.status.isPlaying");
+  await run("e.to = 90");
+  await until("e.status.tick === 90 && !e.status.isPlaying");
+  assert.deepEqual(await run("['primary', 'view', 'acknowledged', 'lost'].map((key) => e.status[key])"), [0, 0, 1, 0]);
+  const drawn = await embed.locator("vsr-stage .drawing").last().textContent();
+  assert.match(drawn, /hi/);
+  assert.doesNotMatch(drawn, /session|view 0/);
+  await run("e.loop = true; e.to = 100");
+  await until("e.status.tick < 90");
+  await close();
+});
+
+test("the host names the primary, chains and delays actions, and hears of refusals", async () => {
+  const { run, until, close } = await post('replicas="5" load="0"', CALM);
+  await run("window.refusals = []; e.addEventListener('refused', ({ detail }) => refusals.push(detail)); e.seek(20)");
+  await run("e.act('crash.primary_crash.4'); e.act('a50.restart.4'); e.act('explode.1'); e.seek(100)");
+  await until("e.state.includes('at=100')");
+  assert.match(await run("e.state"), /act=21\.crash\.0_21\.crash\.4_72\.restart\.4&/);
+  assert.deepEqual(await run("refusals.map(({ action }) => action)"), ["explode.1"]);
+  await run("for (let step = 0; step < 900; step += 1) e.act('set.loss.100000'); e.seek(2000)");
+  await until("e.state.includes('at=2000')");
+  assert.equal((await run("e.state")).split("set.loss").length, 2);
+  await close();
+});
+
+test("an embed with autoplay plays on after a setting changes", async () => {
+  const { run, until, close } = await post('seed="7" autoplay');
+  await until("e.status.tick > 0");
+  await run("e.replicas = 1; e.act = '1.crash.0'");
+  await until("e.status.primary === null && e.status.tick > 3 && e.status.isPlaying");
+  await close();
+});
+
+test("a poster's link keeps the overrides and the view, and a spare is drawn as one", async () => {
+  const story = await post('link="v=1&amp;story=a49" mutations="M38" show="messages"');
+  assert.match(await story.embed.locator("a[href*=a49]").first().getAttribute("href"), /view=messages.*mutations=M38/);
+  await story.close();
+  const spare = await post('replicas="4" members="012"');
+  await spare.embed.getByText("spare", { exact: true }).first().waitFor();
+  await spare.close();
+});
+
+test("side by side, the diagram is drawn after a seek", async () => {
+  const { run, until, embed, close } = await post('seed="7" load="0.2" faults="light" compare="seed=8" show="compare messages"', CALM);
+  for (const tick of [400, 0, 200]) {
+    await run(`e.seek(${tick})`);
+    await until(`e.status.tick === ${tick}`);
+  }
+  await embed.getByRole("group", { name: "Messages over time" }).locator("path.commit").first().waitFor({ state: "attached" });
+  await close();
+});
+
+test("an embed fits a narrow column in every layout", async () => {
+  const { page, close } = await host.post("", { viewport: { width: 320, height: 600 } });
+  assert.deepEqual(await page.evaluate(overflowingLayouts), []);
+  await close();
+});
+
+test("a story with a table keeps its height as it plays, and fits a phone", async () => {
+  for (const options of [{}, PHONE]) {
+    const { run, until, close } = await post('story="iggy4433"', { ...options, ...CALM });
+    const height = await run("e.offsetHeight");
+    for (const step of [1, 3, 4, 7]) {
+      await run(`e.step(${step})`);
+      await until(`e.status.step === ${step}`);
+      assert.equal(await run("e.offsetHeight"), height);
+    }
+    assert.ok(height <= 844);
+    await close();
+  }
+});
+
+test("Share writes a figure, and saves the poster that the npm command renders", async () => {
+  const person = await Person.calm(host.site);
+  const link = "v=1&load=0&act=12.send.c0.hi_60.crash.2&at=130";
+  await person.open(link);
+  const code = await openEmbedTab(person.page);
+  await person.page.getByLabel(/^Figure/).check();
+  const [download] = await Promise.all([person.page.waitForEvent("download"), person.button("Save poster").click()]);
+  const { poster } = await import(pathToFileURL(`${dist}poster.mjs`));
+  assert.equal(await readFile(await download.path(), "utf8"), poster(link));
+  assert.throws(() => poster("v=1"), /names no moment/);
+  assert.throws(() => poster(`?hide=log#${link}`), /no layer "log"/);
+  const { embed, close } = await host.post((await code()).replace(/ poster="[^"]*"/, ""), CALM);
+  await replica(embed, 2, "crashed").waitFor();
+  await Promise.all([close(), person.close()]);
+});
+
+test("on a phone the article starts small, its controls work, and no figure moves the text", async () => {
+  const { page, close } = await host.site.open({ ...PHONE, ...CALM });
+  await page.goto(`${host.site.url}sample-post.html`);
+  await page.getByRole("heading", { name: "How not to lose a write" }).waitFor();
+  await page.waitForLoadState();
+  const size = () => page.evaluate(() => [document.documentElement.scrollWidth, document.documentElement.scrollHeight]);
+  const before = await size();
+  const show = async (id) => {
+    await page.locator(id).scrollIntoViewIfNeeded();
+    await page.locator(id).locator("iframe:not(.loading)").waitFor();
+    return frameOf(page, id);
+  };
+  const press = (name) => page.getByRole("button", { name }).tap();
+  const one = await show("#one");
+  await press("Cut R0’s power");
+  await replica(one, 0, "crashed").waitFor();
+  await press("Start again");
+  await replica(one, 0, "primary").waitFor();
+  await show("#timing");
+  await page.getByRole("slider").fill("15");
+  await page.getByText(/^150 ms\. C0 waited 1\d0 ms/).waitFor();
+  const twice = await show("#twice");
+  await press("Change the second seed");
+  await twice.getByText("seed 3", { exact: true }).waitFor();
+  const order = (await show("#order")).locator(".order");
+  const first = await order.textContent();
+  await press("Try another seed");
+  await order.filter({ hasNotText: first }).waitFor();
+  await show("#iggy");
+  assert.equal(await page.locator("#one iframe").count(), 0);
+  assert.deepEqual(await size(), [390, before[1]]);
+  await close();
+
+  const files = ["article.html", "article/article.css", "article/article.js", "embed.js", "article/one.svg"];
+  assert.ok(gzipSync(Buffer.concat(await Promise.all(files.map((file) => readFile(dist + file))))).length < 100_000);
+});
