@@ -5,7 +5,7 @@
 
 import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analysis/experiment.js";
 import { parseFollow } from "../pure/analysis/history.js";
-import { cursorOf, parseCursor } from "../pure/analysis/schedule.js";
+import { cursorOf, parseCursor } from "../pure/analysis/poll-cursor.js";
 import { onDemand } from "../pure/on-demand.js";
 import { speedIn, speedParameters } from "../pure/speed.js";
 import { isAboutExecutor } from "../pure/story/playback.js";

@@ -126,7 +126,7 @@ test("the fields of a run that swarm drew have what it drew", async () => {
   const { groups, shards } = new (await engine()).Playground("v=1&seed=7&faults=swarm&plane=metadata").frame();
   await person.tab("Settings");
   const field = (/** @type {RegExp} */ name) => page.getByLabel(name).inputValue();
-  assert.deepEqual([await field(/^Topic partitions/), await field(/^Shards/)], [`${groups.length - 1}`, `${shards}`]);
+  assert.deepEqual([await field(/^Topic partitions/), await field(/^Shards/)], [`${groups.length - 1}`, `${shards.count}`]);
   await person.close();
 });
 

@@ -174,7 +174,7 @@ test("a pasted command line opens verified, and Share gives one that reopens the
   const { hash } = await change(() => openText(`workload-fuzz ${flags}`));
   await page.getByText("verified", { exact: true }).waitFor();
   await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
-  assert.equal(await page.getByRole("slider", { name: /^Cluster crash rate/ }).getAttribute("aria-valuetext"), "2%");
+  assert.equal(await page.getByRole("region", { name: "Changed settings" }).locator("#slots").inputValue(), "80");
   await person.button("Share").click();
   await page.getByRole("tab", { name: "Command line" }).click();
   await person.button("Copy command").click();

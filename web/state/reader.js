@@ -4,7 +4,7 @@
  */
 
 import { actsUpTo, valueIn } from "../pure/link.js";
-import { cursorOf } from "../pure/analysis/schedule.js";
+import { cursorOf } from "../pure/analysis/poll-cursor.js";
 import { Alarm } from "./alarm.js";
 import { branchWith } from "./branches.js";
 

@@ -4,6 +4,7 @@ import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { minify } from "terser";
 
 const web = fileURLToPath(new URL("../", import.meta.url));
 /** The entry point of `embed.html`, which the full page never loads. */
@@ -85,7 +86,9 @@ export async function bundleApp(folder, { isRelease, define }) {
   // The entry stub only imports the main chunk, so write that chunk as `app.js` to save a round trip.
   for (const { path, text } of outputFiles) {
     const name = basename(path);
-    if (!name.startsWith("app-stub-")) await writeFile(join(folder, name === main ? "app.js" : name), text.replaceAll(`"./${main}"`, `"${url}"`));
+    // A second minifier picks names that compress better, which matters for the first download.
+    const { code = text } = isRelease && name === main ? await minify(text, { ecma: 2020, module: true }) : {};
+    if (!name.startsWith("app-stub-")) await writeFile(join(folder, name === main ? "app.js" : name), code.replaceAll(`"./${main}"`, `"${url}"`));
   }
   return { app: url, embed: `./${outputFiles.map(({ path }) => basename(path)).find((name) => /^app-embed-\w+\.js$/.test(name))}` };
 }

@@ -257,7 +257,7 @@ fn help_examples_with_links_succeed() {
     let help = stdout(&run_cli("--help"));
     let examples = help.lines().filter_map(|line| {
         let command = line.trim().strip_prefix("workload-fuzz ")?;
-        let command = command.split(" > ").next()?;
+        let command = command.split(" --output ").next()?;
         command
             .contains("--link")
             .then(|| command.replace('\'', ""))

@@ -47,8 +47,8 @@ fn status_says_what_a_replica_without_a_quorum_is_waiting_for() {
         (!nodes.client("status").contains("In group")).then_some(())
     });
     (0..3).for_each(|id| nodes.kill(id));
-    nodes.replace_disk(1);
-    let expected = ": R1 is waiting for a primary’s log to rebuild from";
+    nodes.start(1);
+    let expected = ": R1 is probing for a running primary after a restart.";
     wait_for(expected, || {
         let output = nodes.run(&format!("status {}", nodes.target()));
         text(&output.stdout).contains(expected).then_some(())

@@ -1,7 +1,7 @@
 /** Decides how an embed opens: its options, its selected poll, and whether it plays when the poster is clicked. */
 
 import { EXPERIMENT_KEYS } from "../../pure/analysis/experiment.js";
-import { parseCursor } from "../../pure/analysis/schedule.js";
+import { parseCursor } from "../../pure/analysis/poll-cursor.js";
 import { hasRun, valueIn } from "../../pure/link.js";
 import { splitChallenge, splitStory, unpackStory } from "../../pure/story/url.js";
 import { parseStory } from "../../sim/stories.js";

@@ -41,9 +41,9 @@ test("each verb of a disk has its button, and its button its act", async () => {
   await page.getByRole("group", { name: "Target replica" }).getByRole("button", { name: "R2" }).click();
   const others = page.getByRole("list", { name: "Disk faults for R2" });
   await others.waitFor();
-  assert.equal(await person.acts(person.button("Crash replica 2")), "205.crash.2");
+  assert.equal(await person.acts(page.locator("vsr-faults").getByRole("button", { name: /^Crash/ })), "205.crash.2");
   assert.equal(await person.acts(others.getByRole("button", { name: "Wipe disk" })), "205.wipe.2");
-  assert.equal(await person.acts(others.getByRole("button", { name: "Misconfigure" })), "205.boot.2.4");
+  assert.equal(await person.acts(person.button("Misconfigure R2")), "205.boot.2.4");
   const fails = others.getByRole("button", { name: /^Fail next/ });
   assert.equal(await person.acts(fails.first()), "205.fail-sync.2");
   assert.equal(await person.acts(fails.last()), "205.fail-read.2");
@@ -146,6 +146,7 @@ test("rates of disks are settings of the script, and say what follows from them"
   const before = (await person.place()).acts.join("_");
   await page.getByRole("combobox", { name: "Partition mode" }).selectOption("isolate-single");
   assert.equal(await person.lastAct(before), "205.set.partition-mode.isolate-single");
+  await page.getByRole("searchbox").fill("");
   await person.close();
 });
 

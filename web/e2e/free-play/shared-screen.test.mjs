@@ -26,16 +26,23 @@ async function screenOf(person) {
 }
 
 /** Returns the shared URL and the screen behind the dialog. */
-async function share(person) {
+async function share(person, loading) {
   const { page } = person;
-  while ((await page.locator("dialog[open], vsr-presenter").count()) > 0) await page.keyboard.press("Escape");
+  // The last press may have asked for a dialog whose code is still loading.
+  await page.waitForTimeout(300);
+  while (loading.size > 0 || (await page.locator("dialog[open], vsr-presenter").count()) > 0) {
+    if (loading.size === 0) await page.keyboard.press("Escape");
+    await page.waitForTimeout(200);
+  }
   // A draft is not shared.
   if ((await page.locator("main.editing").count()) > 0) await person.button("Close the editor").click();
   await person.stands();
   await page.locator("vsr-header").getByRole("button", { name: "Share" }).press("Enter");
+  await page.getByRole("dialog").getByRole("tab").first().press("Enter");
   const url = await page.getByRole("dialog").getByRole("textbox", { name: "URL", exact: true }).inputValue();
   await person.stands();
-  return { url, screen: await screenOf(person) };
+  // The visitor may have typed a public address.
+  return { url: url.replace(/^\w+:\/\/[^/]+\//, site.url), screen: await screenOf(person) };
 }
 
 for (let seed = first; seed <= last; seed += 1) {
@@ -44,11 +51,14 @@ for (let seed = first; seed <= last; seed += 1) {
     const person = await Person.calm(site, { viewport, hasTouch: true });
     const { page } = person;
     context.after(() => person.close());
+    const loading = new Set();
+    page.on("request", (request) => /\/app-/.test(request.url()) && loading.add(request));
+    for (const event of ["requestfinished", "requestfailed"]) page.on(event, (request) => loading.delete(request));
     await person.open(STARTS[seed % STARTS.length]);
     await page.evaluate(() => addEventListener("click", (event) => event.composedPath().some((it) => it.href) && event.preventDefault(), true));
     const [input, log] = [new RandomInput(page, seed, []), []];
     for (let step = 0; step < STEPS; step += 1) log.push(await input.useControl());
-    const { url, screen } = await share(person);
+    const { url, screen } = await share(person, loading);
     await page.evaluate(() => [localStorage, sessionStorage].map((storage) => storage.clear()));
     await page.goto("about:blank");
     await page.goto(url);

@@ -80,11 +80,11 @@ async function isAnswered(person, title, text) {
   if ((await person.place()).link.includes("story=rescue")) await isSmall(person);
 }
 
-/** The first screen has room for 40 words and three controls on the card. @param {Person} person */
+/** The first screen has room for 40 words and three controls on the card, besides its close button. @param {Person} person */
 async function isSmall(person) {
   const words = (await cardOf(person).innerText()).split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word));
   assert.ok(words.length <= 40, `${words.length} words: ${words.join(" ")}`);
-  assert.ok((await cardOf(person).locator("button:visible, a:visible").count()) <= 3, words.join(" "));
+  assert.ok((await cardOf(person).locator("button:visible:not(.close), a:visible").count()) <= 3, words.join(" "));
 }
 
 /** @param {Person} person @param {number} seconds @returns {Promise<Map<string, number>>} when each title was first seen */

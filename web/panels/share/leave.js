@@ -3,7 +3,7 @@
 import { css, html, svg } from "lit";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { viewQuery } from "../../browser/view-query.js";
-import { cursorOf } from "../../pure/analysis/schedule.js";
+import { cursorOf } from "../../pure/analysis/poll-cursor.js";
 import { shared, Panel } from "../panel.js";
 
 /** Its `href` is computed only when the link is about to be used. */

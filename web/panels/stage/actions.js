@@ -17,7 +17,7 @@ import { shared } from "../panel.js";
 import { controlStyles, FaultPanel, icon } from "./controls.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
-/** @typedef {{ title: string, buttons: unknown[], note?: string }} Card */
+/** @typedef {{ title: string, buttons: unknown[], note?: string, isSteady?: boolean }} Card isSteady: it keeps its size when its note changes */
 
 export class Actions extends FaultPanel {
   /** @override */
@@ -56,6 +56,12 @@ export class Actions extends FaultPanel {
         color: var(--soft);
         font-size: 12.5px;
       }
+      .steady {
+        width: 312px;
+      }
+      .steady small {
+        min-height: 2lh;
+      }
       .close {
         position: absolute;
         top: 5px;
@@ -79,7 +85,7 @@ export class Actions extends FaultPanel {
   render() {
     const card = this.state.frame && this.#card(this.state.frame);
     if (!card || card.buttons.every((button) => button === nothing)) return nothing;
-    return html`<div class="card" role="toolbar" aria-label="Actions">
+    return html`<div class="card ${card.isSteady ? "steady" : ""}" role="toolbar" aria-label="Actions">
       <b>${card.title}</b>
       ${card.buttons}
       ${card.note ? html`<small>${card.note}</small>` : nothing}
@@ -122,7 +128,7 @@ export class Actions extends FaultPanel {
       this.state.caption?.step === "challenge" ? nothing : html`<button class="quiet" @click=${follow}>Follow op ${op}</button>`,
     ];
     if (copies.in_snapshot && !copies.in_wal) buttons[0] = nothing;
-    return { title: `Op ${op}`, buttons, note: `R${id} ${copies.text}` };
+    return { title: `Op ${op}`, buttons, note: `R${id} ${copies.text}`, isSteady: true };
   }
 
   /** @param {number[]} ids @param {Frame} frame @returns {Card} */

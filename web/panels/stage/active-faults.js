@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
+import { isDamaged } from "../../pure/replica-state.js";
 import { isStoryOnly } from "../../state/store.js";
 import "../layout/strip.js";
 import { shared } from "../panel.js";
@@ -76,10 +77,11 @@ export class ActiveFaults extends FaultPanel {
     const { faults } = this.app.tools;
     // On a touch screen, dragging scrolls instead of partitioning.
     const canPartition = this.allows("partition") && !matchMedia("(pointer: coarse)").matches && (this.state.frame?.replica_count ?? 0) > 1;
+    const hasDamage = this.state.frame?.replicas.some(({ log }) => log.some(isDamaged));
     return html`<div role="group" aria-label="Active faults" tabindex="-1">
       ${
         faults.length === 0
-          ? html`<p class="soft" ?hidden=${isStoryOnly(this.state)}>No active faults.${canPartition ? " Drag across the cluster to partition it." : ""}</p>`
+          ? html`<p class="soft" ?hidden=${isStoryOnly(this.state)}>${hasDamage ? "A disk has damaged data." : "No active faults."}${canPartition ? " Drag across the cluster to partition it." : ""}</p>`
           : html`<vsr-strip>${repeat(
               faults,
               ({ split, label }) => (split ? "partition" : label),

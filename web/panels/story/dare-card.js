@@ -135,7 +135,7 @@ export class DareCard extends Panel {
     const [empty, whole] = [copies.findIndex((it) => !it.in_wal), copies.findIndex((it) => it.in_wal)];
     if (whole < 0) return "No copy is left.";
     if (empty < 0) return "All copies are there. Destroy both of each replica, and leave it down.";
-    const next = `Next, destroy both copies of R${whole}.`;
+    const next = `Next, destroy both copies on R${whole}.`;
     if (frame?.replicas[empty].up) return `R${empty} is up and may get a copy back${isPlaying ? "" : ": press Play to watch"}. Crash it to prevent that.`;
     return verbs.includes("restart") || this.#left < 4 ? next : `${next} Or restart R${empty} first, to watch a repair.`;
   }

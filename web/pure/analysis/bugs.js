@@ -42,12 +42,18 @@ const sentence = (text) => text[0].toUpperCase() + text.slice(1) + (/[.”]$/.te
  * @param {string} link of the failing run
  * @param {{ act: string, text: string }[]} faults its actions, each with its tick
  * @param {import("../types.js").History} history
+ * @param {(event: number) => number} tickOfEvent
  * @returns {string} a story's Markdown
  */
-export function replayStory(bug, link, faults, { lines, violation, op }) {
+export function replayStory(bug, link, faults, { lines, violation }, tickOfEvent) {
+  const turns = [...faults.map(({ act }) => tickOf(act) - 1), ...lines.filter((it) => it.departure || it.is_violation).map(({ tick }) => tick)];
+  let reached = 0;
   const events = [
-    ...faults.map(({ act, text }) => ({ tick: tickOf(act), title: "The simulator steps in", text, act })),
-    ...lines.map(({ tick, text, departure, is_violation: isViolation }) => {
+    ...faults.map(({ act, text }) => ({ tick: tickOf(act), title: "The simulator steps in", text: `Injected: ${text}`, act })),
+    ...lines.map(({ tick: first, events: steps, text, departure, is_violation: isViolation }) => {
+      // A line about several replicas has the first one's tick. Its card waits for the others, but not past a fault or the bug.
+      const tick = Math.min(Math.max(reached, first, ...steps.map(tickOfEvent)), ...turns.filter((turn) => turn >= first));
+      reached = tick;
       // The page pauses for a violation unless a card follows it by one tick.
       if (isViolation) return { tick: tick + 1, title: text, text: violation ?? text, act: "" };
       return { tick, title: departure ? "The bug strikes" : "", text: departure ? `${sentence(text)} The correct rule: ${departure.text}` : text, act: "" };
@@ -67,7 +73,7 @@ export function replayStory(bug, link, faults, { lines, violation, op }) {
       .join(" ")
       .trim();
     const parts = [
-      `## ${card[0].title || `Follow op ${op}`}`,
+      `## ${card[0].title || "What the cluster does"}`,
       script && `    ${script}`,
       card.map(({ text }) => sentence(text)).join(" "),
       `Wait: tick ${card.at(-1)?.tick}`,

@@ -58,24 +58,6 @@ export function positionOf(tick, { phase, step }) {
   return { tick: step === 0 ? tick - 1 : tick, step };
 }
 
-/**
- * @param {{ poll: PollCursor | null, shown: import("../link.js").Position }} state
- * @returns {PollCursor | null} the selected poll; null once the timeline has moved elsewhere
- */
-export function cursorOf({ poll, shown }) {
-  return poll?.at.tick === shown.tick && poll.at.step === shown.step ? poll : null;
-}
-
-/**
- * @param {string | null} text `65.3` or `65.deliver`
- * @param {import("../link.js").Position} at
- * @returns {PollCursor | null} null unless its tick is that of `at` or the next one
- */
-export function parseCursor(text, at) {
-  const [, tick, name] = /^([1-9]\d*)\.([\w-]+)$/.exec(text ?? "") ?? [];
-  return name && [at.tick, at.tick + 1].includes(Number(tick)) ? { tick: Number(tick), name, at } : null;
-}
-
 /** @param {Effect} effect */
 export function effectText(effect) {
   switch (effect.kind) {

@@ -29,7 +29,7 @@ export function drawReplica({ role, view, commit, lag, isInFirstView, hidesView 
   const below = r + 10;
   // The number of a configuration's first view only selects its primary, and would look like a count of elections.
   const [viewLabel, viewSuffix] = isInFirstView ? [`config ${configurationOf(view)}`, ""] : [`view ${shortViewText(view)}`, ` v${shortViewText(view)}`];
-  const suffix = commit && (isPrimary || role === "backup") ? ` · op ${commit}` : hasView || isOutline || hidesView ? "" : viewSuffix;
+  const suffix = commit && (isPrimary || role === "backup") ? ` ✓${commit}` : hasView || isOutline || hidesView ? "" : viewSuffix;
   const parts = [
     isDown
       ? tag("circle", { r: r * 0.95, fill: FAULT.ink, stroke: FAULT.fill, "stroke-width": r * 0.1, "stroke-dasharray": role !== "crashed" && r / 4 }) +

@@ -98,7 +98,10 @@ class Planter {
     for (const link of [mergeLink(shrunk, { plane: "producer", hash: null }), shrunk]) {
       const history = await resumable((engine) => engine.history(link, invariant, 0))((advance) => advance(Number(valueIn(link, "at"))), isWanted);
       if (!history?.violation) continue;
-      const replay = replayStory(bug, link, faults, history);
+      const run = await startRun(link);
+      run.advanceTicks(history.lines.at(-1)?.tick ?? 0);
+      const { groups } = run.frame();
+      const replay = replayStory(bug, link, faults, history, (event) => run.events(event, 1, groups).find(({ number }) => number === event)?.tick ?? 0);
       this.#store.update("planted", { replay });
       return replay;
     }

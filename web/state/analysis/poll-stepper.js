@@ -1,7 +1,8 @@
 /** The state and actions of an open Executor view: follows the timeline, steps by polls, picks tasks and reseeds streams. */
 
 import { tickOf } from "../../pure/link.js";
-import { cursorOf, momentName, positionOf } from "../../pure/analysis/schedule.js";
+import { cursorOf } from "../../pure/analysis/poll-cursor.js";
+import { momentName, positionOf } from "../../pure/analysis/schedule.js";
 import { messageOf } from "../errors.js";
 import { ScheduleReplay } from "./schedule-replay.js";
 import { branchOf } from "../store.js";

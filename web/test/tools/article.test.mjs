@@ -61,7 +61,7 @@ test("the partition", () => {
   claim("“jam” is acknowledged, and “tea” stays pending", [split.acks, split.clients[1].note], [1, "“jam” acked"]);
   claim(
     "truncates its log",
-    healed.events.some((text) => /R0.*truncat/.test(text)),
+    healed.events.some((text) => /truncated op 3/i.test(text)),
   );
   claim("every log reads “jam”, “tea”", healed.logs, Array(3).fill("3 jam done,4 tea done"));
 });

@@ -134,7 +134,7 @@ fn web_layers_import_only_lower_layers() {
 #[test]
 fn architecture_doc_must_list_layers_in_order() {
     let map = |layers: &str| format!("Inside `web/`, the same rule:\n\n```\n{layers}```\n");
-    let layers = "pure/ words\n  of pure\nsim/ wasm\nstate/ store\nbrowser/\npanels/\nembed/\nmanual/\napp.js in\n";
+    let layers = "pure/ words\n  of pure\nsim/ wasm\nstate/ store\nbrowser/\npanels/\nembed/\nmanual/\narticle/\napp.js in\n";
     assert_eq!(violations("ARCHITECTURE.md", &map(layers)), []);
     let swapped = layers.replace("sim/", "state/");
     assert_violates("ARCHITECTURE.md", &map(&swapped), "page layers", 1);
