@@ -59,6 +59,9 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   #nearness = new IntersectionObserver(
     (entries) => {
       this.#isNear = entries.at(-1)?.isIntersecting ?? true;
+      clearInterval(this.#timer);
+      if (this.#isNear) this.#timer = setInterval(this.#checkVisibility, VISIBILITY_POLL_MS);
+      this.#checkVisibility();
       this.#update();
     },
     { rootMargin: "40%" },
@@ -98,7 +101,6 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     }
     addEventListener("message", this.#receive);
     document.addEventListener("readystatechange", this.#update);
-    this.#timer = setInterval(this.#checkVisibility, VISIBILITY_POLL_MS);
     this.#nearness.observe(this);
     this.#update();
   }

@@ -24,11 +24,11 @@ export function checkBrowser() {
 
 /**
  * @param {string} base the URL of any file beside the engine
- * @param {RequestCache} cache
+ * @param {RequestCache} cache the URL names the content, so by default any cached copy will do, whatever the host's headers
  * @param {(fraction: number) => void} onProgress
  * @returns {Promise<Download>} resolves as soon as the response begins
  */
-export async function downloadEngine(base, cache = "default", onProgress = () => {}) {
+export async function downloadEngine(base, cache = "force-cache", onProgress = () => {}) {
   checkBrowser();
   const url = new URL(ENGINE.file, base).href;
   // An integrity fetch reports no progress, so it is used only over plain HTTP, which has no Web Crypto.

@@ -148,3 +148,18 @@ test("on a phone the article starts small, its controls work, and no figure move
   const files = ["article.html", "article/article.css", "article/article.js", "embed.js", "article/one.svg"];
   assert.ok(gzipSync(Buffer.concat(await Promise.all(files.map((file) => readFile(dist + file))))).length < 100_000);
 });
+
+test("figures share one download of the engine", async () => {
+  const { page, run, until, close } = await post('figure seed="7" to="5"', CALM);
+  await until("e.status.tick === 5");
+  await run("e.replaceWith(e.cloneNode())");
+  await until("e.status.tick === 5");
+  const sizes = await page.frames()[1].evaluate(() =>
+    performance
+      .getEntriesByType("resource")
+      .filter(({ name }) => name.includes(".wasm"))
+      .map((it) => it.transferSize),
+  );
+  assert.deepEqual(sizes, [0]);
+  await close();
+});
