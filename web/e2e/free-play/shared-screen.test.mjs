@@ -35,7 +35,10 @@ async function share(person, loading) {
     await page.waitForTimeout(200);
   }
   // A draft is not shared.
-  if ((await page.locator("main.editing").count()) > 0) await person.button("Close the editor").click();
+  if ((await page.locator("main.editing").count()) > 0) {
+    if (await person.button("Close the panel").isVisible()) await person.button("Close the panel").click();
+    await person.button("Close the editor").click();
+  }
   await person.stands();
   await page.locator("vsr-header").getByRole("button", { name: "Share" }).press("Enter");
   await page.getByRole("dialog").getByRole("tab").first().press("Enter");

@@ -99,6 +99,11 @@ export const embedStyles = css`
     stroke-width: 1.8;
     stroke-linejoin: round;
   }
+  /* A figure has no background, but the diagram's labels must cover its lines. */
+  .views:has(+ .toggle) vsr-diagram {
+    --stage: var(--sheet);
+    background: none;
+  }
   vsr-plant {
     overflow: auto;
   }

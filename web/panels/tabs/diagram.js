@@ -307,7 +307,7 @@ export class Diagram extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.rowsVersion, state.shown, state.frame?.group, state.lit, state.history, state.beside];
+    return [state.rowsVersion, state.shown, state.frame?.group, state.lit, state.history, state.beside, state.figure];
   }
 
   get #gutter() {
@@ -429,7 +429,7 @@ export class Diagram extends Panel {
         </svg>
       </div>
       ${this.#names(tracks, across, head)}
-      <div class="foot">
+      <div class="foot" ?hidden=${Boolean(this.state.figure)}>
         <p role="status">${this.#hoverText || this.#selected || (breakdown ? breakdownText(breakdown) : "Select a message to go to it and follow its op. On the axis, // skips idle time and ◆ starts or ends a fault.")}</p>
         <span class="save">Save as <button class="link" @click=${() => this.#save("png")}>PNG</button> <button class="link" @click=${() => this.#save("svg")}>SVG</button></span>
         <label class="check"><input type="checkbox" .checked=${this.#hasHeartbeats} @change=${this.#toggleHeartbeats} /><span>Heartbeats</span></label>
