@@ -70,7 +70,11 @@ export function isDisturbed(frame, later) {
 export function stopRandomFaults({ faults, step }) {
   const hasRates = Object.entries(faults).some(([key, value]) => key.endsWith("per_million") && value);
   // In the middle of a tick, a later action of that tick may still enable random faults.
-  return hasRates || step > 0 || faults.profile !== "none" ? RANDOM_RATES.map((rate) => `set.${rate}.0`) : [];
+  const rates = hasRates || step > 0 || faults.profile !== "none" ? RANDOM_RATES.map((rate) => `set.${rate}.0`) : [];
+  // No rate controls the chaos profile, and leaving it resets the network.
+  const { loss_per_million: loss, delay_mean_ticks: mean, delay_min_ticks: min } = faults;
+  const kept = [`set.loss.${loss}`, `set.delay-mean.${mean}`, `set.delay-min.${min}`];
+  return faults.profile === "chaos" ? ["profile.none", ...kept, ...rates] : rates;
 }
 
 /** @param {Frame} frame @returns {string[]} actions that keep the faults as they are */
