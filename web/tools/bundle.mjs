@@ -86,8 +86,9 @@ export async function bundleApp(folder, { isRelease, define }) {
   // The entry stub only imports the main chunk, so write that chunk as `app.js` to save a round trip.
   for (const { path, text } of outputFiles) {
     const name = basename(path);
-    // A second minifier picks names that compress better, which matters for the first download.
-    const { code = text } = isRelease && name === main ? await minify(text, { ecma: 2020, module: true }) : {};
+    // A second minifier picks names that compress better, which matters for the first download. It must not inline
+    // functions: their closures would keep the caller alive, and with it the memory of a run.
+    const { code = text } = isRelease && name === main ? await minify(text, { ecma: 2020, module: true, compress: false }) : {};
     if (!name.startsWith("app-stub-")) await writeFile(join(folder, name === main ? "app.js" : name), code.replaceAll(`"./${main}"`, `"${url}"`));
   }
   return { app: url, embed: `./${outputFiles.map(({ path }) => basename(path)).find((name) => /^app-embed-\w+\.js$/.test(name))}` };
