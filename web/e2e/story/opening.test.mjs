@@ -307,8 +307,8 @@ sweep("no card is untrue while somebody presses whatever there is", async () => 
     const count = await buttons.count();
     const one = buttons.nth(random % Math.max(1, count));
     const name = count === 0 ? "" : await one.evaluate((it) => it.getAttribute("aria-label") ?? it.textContent ?? "");
-    // A side panel hides the card.
-    if (count === 0) await person.button("Close the panel").dispatchEvent("click");
+    // A side panel hides the card, and so does the Fuzz view.
+    if (count === 0) await person.button("Close the panel").or(page.getByRole("tab", { name: "Cluster" })).last().dispatchEvent("click");
     else if (!/close/i.test(name)) await one.dispatchEvent("click");
     await page.clock.runFor(3000);
     await person.stands();
