@@ -471,7 +471,7 @@ impl Connection {
             return;
         };
         let replicas = (0..self.replica_count).map(ReplicaId);
-        for to in replicas.filter(|&it| to_all || it == self.target) {
+        for to in replicas.filter(|&it| to_all || self.is_addressed(&in_flight, it)) {
             self.transmit(&in_flight, to, out);
         }
         in_flight.last_sent = now;
@@ -479,6 +479,13 @@ impl Connection {
         in_flight.needs_login = false;
         in_flight.sends += 1;
         self.in_flight = Some(in_flight);
+    }
+
+    /// The primary that a redirect named may only be slow to start, so it gets every attempt while the others take turns.
+    fn is_addressed(&self, in_flight: &InFlight, replica: ReplicaId) -> bool {
+        replica == self.target
+            || (in_flight.redirected_at.is_some()
+                && replica == self.view.primary(self.replica_count))
     }
 
     fn transmit(&self, in_flight: &InFlight, to: ReplicaId, out: &mut Vec<ConnectionEffect>) {
@@ -502,7 +509,7 @@ impl Connection {
     /// Whether the request in flight was last sent to `replica`.
     pub(crate) fn has_sent_to(&self, replica: ReplicaId) -> bool {
         let in_flight = self.in_flight.as_ref();
-        in_flight.is_some_and(|it| it.is_broadcast || self.target == replica)
+        in_flight.is_some_and(|it| it.is_broadcast || self.is_addressed(it, replica))
     }
 
     /// Returns the next tick in which [`Self::tick`] has work to do, assuming no other input.

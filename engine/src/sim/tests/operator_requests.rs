@@ -95,6 +95,14 @@ fn no_request_makes_a_client_wait_for_a_timeout() {
     assert!(check(3, "persisted", &[(1, 3)]) > 60);
 }
 
+/// The first view takes longer to start than the client's timeout.
+#[test]
+fn a_client_keeps_trying_a_new_primary_that_is_slow_to_start() {
+    let url = "v=1&seed=1799&replicas=8&members=012345&durability=replicated&load=0.05\
+        &act=50.slow.0.20_50.slow.2.20_3500.members.012346";
+    assert!(longest_wait(url) < TIMEOUT_TICKS);
+}
+
 #[test]
 #[ignore = "soak"]
 fn soak_no_request_makes_a_client_wait_under_any_one_or_two_faults() {
