@@ -3,9 +3,8 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { after } from "node:test";
+import { after, test } from "node:test";
 import { gzipSync } from "node:zlib";
-import { test } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { frameOf, openHost } from "../host-page.mjs";
 
