@@ -76,7 +76,7 @@ export class CatalogPanel extends Panel {
   willUpdate() {
     const catalog = this.app.now.catalog();
     if (catalog) this.catalog = catalog;
-    else if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
+    if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
   }
 
   /**
