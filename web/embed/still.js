@@ -86,7 +86,8 @@ async function show() {
   error = "";
   const changes = query.get("settings");
   leave.hash = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
-  const view = new URLSearchParams(/^(messages|charts|executor)$/.test(views[0]) ? `view=${views[0]}` : "");
+  const scene = setting("poll") ? "executor" : views[0];
+  const view = new URLSearchParams(/^(messages|charts|executor)$/.test(scene) ? `view=${scene}` : "");
   for (const key of ["poll", "table", "ops", "group", "follow", "bug"]) if (setting(key)) view.set(key, setting(key));
   if (views.includes("logs") && !view.has("table")) view.set("table", "logs");
   leave.search = `${view}`;
