@@ -1,6 +1,6 @@
 /**
- * The Settings panel: one form for the run's settings, then opening a link, reset, undo and branches. A setting that is fixed when a run
- * starts waits for Start. Must never check a value: the engine says what was wrong.
+ * The Settings panel: one form for the run's settings, then opening a URL, reset, undo and branches. A setting that needs a new run
+ * takes effect when the user presses Start. The engine validates the values.
  */
 
 import { css, html, nothing } from "lit";
