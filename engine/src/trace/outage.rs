@@ -68,7 +68,7 @@ delays! {
     Disks "with too few working disks"
     FullWal "with the primary’s WAL full"
     Handover "in the handover to new members"
-    Detection "waiting for a heartbeat"
+    Detection "while backups waited for a heartbeat"
     Recovery "while replicas recovered"
     Untrusted "waiting for every log, since restarts may have lost ops"
     UndecidedOp "unable to keep or truncate an op"

@@ -129,7 +129,7 @@ export class DareCard extends Panel {
     const copies = this.#copies;
     const { frame, isPlaying } = this.state;
     if (copies.length === 0) return "Press Play: the write is not acknowledged yet.";
-    if (verbs.length === 0) return "Press a “hi” in the drawing, and corrupt it.";
+    if (verbs.length === 0) return "This is a new cluster. Press a “hi” in the drawing, and corrupt it.";
     const half = copies.findIndex((it) => it.in_memory !== it.in_wal);
     if (half >= 0) return copies[half].in_wal ? `A disk survives a crash. Corrupt R${half}’s “hi”.` : `Crash R${half} to destroy the copy in its memory.`;
     const [empty, whole] = [copies.findIndex((it) => !it.in_wal), copies.findIndex((it) => it.in_wal)];

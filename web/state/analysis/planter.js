@@ -90,10 +90,9 @@ class Planter {
     const { hunt, small } = this.#store.state;
     const invariant = hunt?.found.find(({ seed }) => seed === small?.seed)?.property?.[0];
     if (!bug || !small?.result || !invariant) return null;
-    const { link: shrunk, acts } = small.result;
+    const { link: shrunk, acts, steps } = small.result;
     const isWanted = () => this.#store.state.small === small;
-    const sim = await startRun(shrunk);
-    const faults = acts.map((act) => ({ act, text: sim.describeAction(act.slice(act.indexOf(".") + 1)) }));
+    const faults = acts.map((act, index) => ({ act, text: steps[index].replace(/^At tick \d+: /, "") }));
     // The shrinker restores the default request mix, but a lost write says more than a lost read.
     for (const link of [mergeLink(shrunk, { plane: "producer", hash: null }), shrunk]) {
       const history = await resumable((engine) => engine.history(link, invariant, 0))((advance) => advance(Number(valueIn(link, "at"))), isWanted);

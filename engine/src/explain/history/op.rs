@@ -14,6 +14,7 @@ use crate::vsr::entry::{Header, Operation};
 use crate::vsr::events::protocol::{AckDurability, MergeOutcome, ProtocolEvent, SnapshotEvent};
 use crate::vsr::message::{Frame, Message};
 use crate::vsr::mutation::Mutation;
+use crate::vsr::observed::MergeResult;
 use crate::vsr::quorum::Quorums;
 
 pub(super) const LINES_MAX: usize = 14;
@@ -644,6 +645,9 @@ fn describe_merged_logs(sim: &Simulation, group: GroupId, view: View) -> String 
     let quorum = attempt.quorums.view_change;
     if quorum < quorums_in(sim, view).view_change && view.configuration() > 1 {
         return " from the handover’s checkpoint".into();
+    }
+    if matches!(attempt.result, MergeResult::OwnLog(_)) {
+        return " from its own log alone".into();
     }
     let logs = if senders.len() == 1 { "log" } else { "logs" };
     format!(" from the {logs} of {senders} (a view change needs {quorum})")

@@ -149,6 +149,14 @@ fn a_committed_op_is_followed_through_a_view_change() {
 }
 
 #[test]
+fn a_view_that_skips_the_merge_names_no_other_log() {
+    assert_in_order(
+        &follow("v=1&story=a3&mutations=M08", 3, 600),
+        &["R1 started view 1 from its own log alone"],
+    );
+}
+
+#[test]
 fn a_replaced_op_tells_its_entries_apart() {
     assert_in_order(
         &follow("v=1&story=a1", 9, 1_700),
