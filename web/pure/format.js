@@ -1,11 +1,13 @@
 /** Numbers as people read them: times, sizes, rates, paces. Pure: must never know the page. */
 
+export const TICK_MS = 10;
+
 /**
  * @param {number} tick
  * @returns {string} `00:07.310`
  */
 export function clockText(tick) {
-  const ms = tick * 10;
+  const ms = tick * TICK_MS;
   const minutes = Math.floor(ms / 60_000);
   const seconds = Math.floor(ms / 1000) % 60;
   return `${pad(minutes, 2)}:${pad(seconds, 2)}.${pad(ms % 1000, 3)}`;

@@ -1,6 +1,6 @@
 /** How the engine's settings are presented. The engine supplies their labels, units, ranges, descriptions and values. */
 
-import { percentText } from "./format.js";
+import { percentText, TICK_MS } from "./format.js";
 import { PLANES } from "./labels.js";
 
 /** @typedef {import("./types.js").Catalog["settings"][number]} Setting */
@@ -15,7 +15,6 @@ import { PLANES } from "./labels.js";
  */
 
 const PPM = 1_000_000;
-const TICK_MS = 10;
 
 /** Words for the keywords that are not clear by themselves, by URL key. @type {Record<string, Record<string, string>>} */
 const OPTION_TEXTS = {

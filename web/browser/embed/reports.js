@@ -1,5 +1,6 @@
 /** Sends the `status` and `state` messages of a running embed to the host page. */
 
+import { TICK_MS } from "../../pure/format.js";
 import { viewCount } from "../../pure/views.js";
 import { branchOf } from "../../state/store.js";
 import { shownPrimary } from "./act.js";
@@ -12,7 +13,6 @@ const STATUS_MS = 250;
 /** The link is reported once the run has been paused for this long. */
 const STATE_MS = 400;
 const RETRY_MS = 20;
-const TICK_MS = 10;
 
 /**
  * @param {App} app
