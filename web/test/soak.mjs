@@ -1,4 +1,4 @@
-/** Marks the work that only `cargo xtask soak` does. The soak runs each test file that imports this module, with `VSR_SOAK=1`. */
+/** Marks the work that only `cargo xtask soak` does. The soak runs each test file that imports more than `test` from this module, with `VSR_SOAK=1`. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { test as sweep } from "node:test";

@@ -119,8 +119,13 @@ test("the verdict follows hints, undo, rewind, reload and cheating", async () =>
 });
 
 test("a challenge plays through a violation on the way to its goal, and pauses at the verdict", async () => {
-  const person = await Person.hasty(host.site);
-  await person.open("challenge=stale-read");
+  const builtIn = await readFile(new URL("../../../engine/challenges/stale-read.md", import.meta.url), "utf8");
+  const person = await Person.hasty(host.site, CLIPBOARD);
+  await person.open("v=1&at=1");
+  // The hold puts the verdict well after the violation.
+  await person.page.evaluate((text) => navigator.clipboard.writeText(text), builtIn.replace("Tools:", "Hold: 2 s\n\nTools:"));
+  await person.page.keyboard.press("ControlOrMeta+v");
+  await shows(person, "Read stale data");
   await press(person, `${SOLUTIONS["stale-read"]}, Play`);
   await shows(person, /^Solved\.$/);
   await person.button("Play").waitFor();

@@ -83,9 +83,14 @@ pub(super) fn run(project: &Project, tools: &ToolPaths, suites: &[Suite]) -> Out
     run_files(project, tools, suites, false)
 }
 
-/// Runs the files of `suites` that do more in the soak, which are those that import its module.
+/// Runs the files of `suites` that do more in the soak.
 pub(super) fn soak(project: &Project, tools: &ToolPaths, suites: &[Suite]) -> Outcome {
     run_files(project, tools, suites, true)
+}
+
+/// Whether a file imports more than `test` from the soak's module. A file without any test would run its `before` hook and hang.
+fn has_soak_tests(source: &str) -> bool {
+    (source.lines()).any(|it| it.ends_with("/soak.mjs\";") && !it.starts_with("import { test }"))
 }
 
 fn run_files(project: &Project, tools: &ToolPaths, suites: &[Suite], is_soak: bool) -> Outcome {
@@ -93,7 +98,7 @@ fn run_files(project: &Project, tools: &ToolPaths, suites: &[Suite], is_soak: bo
     let mut files = test_files(project, Path::new("web/e2e"))?;
     files.extend(test_files(project, Path::new("web/test"))?);
     files.retain(|file| suites.contains(&Suite::of(file)));
-    files.retain(|file| !is_soak || source(file).contains("/soak.mjs\";"));
+    files.retain(|file| !is_soak || has_soak_tests(&source(file)));
     files.sort_by_cached_key(|file| {
         let is_slow = SLOW.iter().any(|name| file.ends_with(name));
         Reverse((is_slow, source(file).len()))
