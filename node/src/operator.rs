@@ -2,10 +2,10 @@
 //!
 //! An earlier `members` command must never undo a later one. Each takes a [`Ticket`], and fails when it sees a higher one.
 //! A restarted machine has forgotten the tickets, so a command also asks for only one configuration number, and fails if
-//! other members get it.
+//! other members get it. After a suspension, it goes on only if a machine still has its ticket.
 
 use std::io::{Write, stdout};
-use std::time::{Duration, Instant, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, Result, bail, ensure};
 use engine::ids::{GROUP_METADATA, GROUP_PARTITION_0};
@@ -21,6 +21,8 @@ use crate::{log, random};
 
 /// How long a poll waits for machines that may be down. A later reply counts in the next poll.
 const POLL_LIMIT: Duration = Duration::from_millis(200);
+/// A longer time between two polls means that this process was not running.
+const SUSPENSION: Duration = Duration::from_millis(500);
 /// Shorter waits are normal, and not worth a line.
 const QUIET: Duration = Duration::from_secs(1);
 
@@ -32,6 +34,8 @@ pub(crate) struct Operator {
     ticket: Ticket,
     highest_ticket: Ticket,
     started: Instant,
+    /// When it last checked its ticket. Unlike an `Instant`, this also counts the time that a laptop sleeps.
+    polled: SystemTime,
     limit: Duration,
     /// What it last said that it waits for.
     logged: String,
@@ -45,6 +49,7 @@ impl Operator {
             run: Run::default(),
             statuses: Statuses::new(),
             started: Instant::now(),
+            polled: SystemTime::now(),
             limit,
             ticket: Ticket::default(),
             highest_ticket: Ticket::default(),
@@ -149,12 +154,37 @@ impl Operator {
 
     /// The clock also orders this command after those that only unreachable machines remember. The random part breaks ties.
     fn take_ticket(&mut self) -> Result<()> {
+        self.polled = SystemTime::now();
         let now = micros(UNIX_EPOCH.elapsed().unwrap_or_default()).saturating_mul(1_000);
         self.ticket = Ticket(
             now.max(self.highest_ticket.0)
                 .saturating_add(1 + random()? % 1_000_000),
         );
         Ok(())
+    }
+
+    /// Polls, and fails unless this is still the latest command. A poll that takes too long was suspended. Its replies may
+    /// be stale, and the machines may since have obeyed a later command and forgotten it in a restart.
+    async fn poll_for_ticket(&mut self) -> Result<()> {
+        let mut resumed: Option<Instant> = None;
+        loop {
+            self.poll().await?;
+            ensure!(
+                self.highest_ticket <= self.ticket,
+                "a later `vsr-node members` command has superseded this one. Switch off only the machines that it names"
+            );
+            let before = std::mem::replace(&mut self.polled, SystemTime::now());
+            if before.elapsed().unwrap_or_default() > SUSPENSION {
+                resumed.get_or_insert_with(Instant::now);
+            } else if resumed.is_none() || self.survey().in_group(GROUP_METADATA).next().is_some() {
+                return Ok(());
+            }
+            ensure!(
+                resumed.is_none_or(|it| it.elapsed() < 3 * QUIET),
+                "no machine remembers this command after it was suspended, so another may have superseded this one. \
+                 Switch no machine off, and repeat the command if you still want the change"
+            );
+        }
     }
 
     /// Repeats a request, which a restarted machine has forgotten, until there is no obstacle.
@@ -166,11 +196,7 @@ impl Operator {
         let order = Control::WantConfiguration(request, self.ticket);
         loop {
             (0..self.run.cluster.replicas).for_each(|id| self.client.order(ReplicaId(id), &order));
-            self.poll().await?;
-            ensure!(
-                self.highest_ticket <= self.ticket,
-                "a later `vsr-node members` command has superseded this one. Switch off only the machines that it names"
-            );
+            self.poll_for_ticket().await?;
             let Some(obstacle) = obstacle(self.survey())? else {
                 return Ok(());
             };
