@@ -66,6 +66,8 @@ pub(crate) struct Configurations {
     pub(crate) chain: Vec<Configuration>,
     /// The handovers that were prepared in the current configuration. Any of them may still commit.
     pub(crate) proposed: Vec<Proposal>,
+    /// The view that the last executed handover names.
+    first: View,
     /// The highest view that has started.
     started: View,
 }
@@ -78,12 +80,18 @@ impl Configurations {
                 handover: Op(0),
             }],
             proposed: Vec::new(),
+            first: view,
             started: view,
         }
     }
 
     pub(crate) fn current(&self) -> Configuration {
         self.chain[self.chain.len() - 1]
+    }
+
+    /// The first views of the current configuration and of those that may follow it.
+    pub(crate) fn named_views(&self) -> impl Iterator<Item = View> {
+        self.proposed.iter().map(|it| it.first).chain([self.first])
     }
 
     /// The configuration in which the op after `op` is prepared.
@@ -162,6 +170,7 @@ impl Configurations {
                 view: first.base(),
                 handover,
             });
+            self.first = first;
             self.proposed.clear();
         }
         is_new

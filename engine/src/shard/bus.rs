@@ -85,6 +85,9 @@ pub trait MessageBus: Clone + 'static {
     /// Atomically frees the blocks in a range. They are unreadable at once, but a crash before the
     /// next fsync restores all of them. No I/O may be in flight in the range.
     fn discard(&self, range: Range<u64>);
+    /// Makes a WAL block read as empty, and keeps its space. It is durable after the next fsync. Without this, a corrupt
+    /// slot outlasts a change of members, and can stall a configuration with a smaller replication quorum.
+    fn clear(&self, _address: u64) {}
     fn read(&self, addresses: Vec<u64>) -> Self::Read;
     /// Returns the addresses in a range that hold a block, whether or not it is readable or durable.
     fn addresses(&self, range: Range<u64>) -> Vec<u64>;

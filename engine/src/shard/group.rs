@@ -52,9 +52,19 @@ struct Writes {
     superblocks: u32,
     /// The prepares whose writes are queued until no superblock write is in flight.
     waiting: Vec<Rc<Prepare>>,
+    /// The last configuration for which this process has cleared the WAL's corrupt slots.
+    cleared_for: View,
 }
 
 impl Writes {
+    /// Whether a superblock is a new member's first, since it entered its configuration or restarted before joining a view.
+    fn take_wal_clearing(&mut self, superblock: &Superblock) -> bool {
+        let base = superblock.view.base();
+        superblock.has_just_entered()
+            && (base.members(superblock.replica_count)).contains(superblock.replica)
+            && std::mem::replace(&mut self.cleared_for, base) != base
+    }
+
     /// Drops any queued write to a slot, so that it cannot overwrite a newer write.
     fn cancel_queued(&mut self, slot: u32, slot_count: u32, marks: &Marks) {
         let waiting = self.waiting.len();
@@ -464,6 +474,11 @@ impl<B: MessageBus> GroupHandle<B> {
         if is_at_once {
             self.bus.note(self.id, ProtocolEvent::Mutated { mutation });
         }
+        let clears_wal = self
+            .group
+            .borrow_mut()
+            .writes
+            .take_wal_clearing(&superblock);
         let written_together = order.len() / if is_at_once { 1 } else { 2 };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let writing = self.writers.take();
@@ -479,6 +494,9 @@ impl<B: MessageBus> GroupHandle<B> {
                     write.await;
                 }
                 storage::sync(&bus, group).await;
+            }
+            if clears_wal {
+                storage::clear_corrupt_slots(&bus, group).await;
             }
             drop(writing);
             mailbox.push_completion(Completion::Superblock { group, sequence });

@@ -7,9 +7,10 @@ use std::future::pending;
 use std::ops::Range;
 
 use crate::ids::{GroupId, TICK_MICROS};
-use crate::journal::{Block, Sector};
+use crate::journal::{self, Block, Sector, Zone};
 use crate::shard::bus::{MessageBus, ReadFailed};
 use crate::vsr::events::host::{Allocation, HostEvent};
+use crate::vsr::events::mark::{Mark, Marks};
 use crate::vsr::events::protocol::ProtocolEvent;
 
 /// The retry intervals after a failed read and after a failed allocation.
@@ -44,6 +45,27 @@ pub(super) async fn read<B: MessageBus>(
                 bus.sleep(READ_RETRY_MICROS).await;
             }
         }
+    }
+}
+
+/// Empties the WAL slots whose redundant header is corrupt. Any other header shows a boot which op its slot held.
+pub(super) async fn clear_corrupt_slots<B: MessageBus>(bus: &B, group: GroupId) {
+    let headers = bus.addresses(journal::zone(group, Zone::Headers));
+    let sectors = read(bus, group, headers.clone()).await;
+    let mut has_cleared = false;
+    for (header, sector) in headers.into_iter().zip(sectors) {
+        if matches!(sector, Sector::Damaged) {
+            let slot = journal::block_index(header);
+            bus.clear(journal::address(group, Zone::Prepares, slot));
+            bus.clear(header);
+            has_cleared = true;
+        }
+    }
+    if has_cleared {
+        let marks = Marks::default();
+        marks.hit(Mark::SlotCleared);
+        bus.reached(&marks);
+        sync(bus, group).await;
     }
 }
 

@@ -47,7 +47,9 @@ impl Simulator {
             .cluster
             .damaged_slots
             .get(&(storage.replica, storage.address(op, Zone::Headers)));
-        let was_corrupt = damage.is_some_and(|it| matches!(it.1.verb, Verb::Corrupt(_, at, part) if at == op && part != WalPart::Header));
+        let was_corrupt = damage.is_some_and(
+            |it| matches!(*it, Verb::Corrupt(_, at, part) if at == op && part != WalPart::Header),
+        );
         let text = match (running.is_some(), in_memory, in_wal || in_snapshot) {
             (false, ..) if storage.node.up => "is reading its disk.",
             (false, _, true) => "is down. Its disk still has it.",

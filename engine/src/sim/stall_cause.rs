@@ -5,9 +5,7 @@ use std::ops::Add;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::ids::Tick;
 use crate::oracle::Stall;
-use crate::scenario::Action;
 
 macro_rules! stall_causes {
     ($($cause:ident $name:literal $meaning:literal;)+) => {
@@ -57,17 +55,11 @@ impl From<&Stall> for StallCause {
 pub(crate) struct ExpectedStall {
     pub(crate) cause: StallCause,
     pub(crate) proof: String,
-    /// A fault that explains the stall, and was within the atlas only for earlier members.
-    pub(crate) inherited: Option<(Tick, Action)>,
 }
 
 impl ExpectedStall {
     pub(crate) fn new(cause: StallCause, proof: String) -> Self {
-        Self {
-            cause,
-            proof,
-            inherited: None,
-        }
+        Self { cause, proof }
     }
 }
 

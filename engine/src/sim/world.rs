@@ -233,6 +233,10 @@ impl MessageBus for SimBus {
         self.world.disk(self.replica).discard(range);
     }
 
+    fn clear(&self, address: u64) {
+        self.discard(address..address + 1);
+    }
+
     fn read(&self, addresses: Vec<u64>) -> Promise<Result<Vec<Sector<Block>>, ReadFailed>> {
         self.world.disk(self.replica).read(addresses)
     }

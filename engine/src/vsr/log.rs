@@ -305,6 +305,11 @@ impl Log {
         }
     }
 
+    /// Forgets the corrupt slots above the head, which can hide no op of a new configuration.
+    pub(super) fn forget_damage_above_head(&mut self) {
+        let _ = self.damaged.split_off(&self.head().next());
+    }
+
     /// Takes the half-written entries that the hash chain has since verified, to be rewritten.
     pub fn take_proven_disputed(&mut self) -> Vec<Rc<Prepare>> {
         let proven = self.disputed.split_off(&self.proven_from);

@@ -88,7 +88,7 @@ pub struct Replica {
 
     /// The last superblock whose write completed.
     pub(super) durable: Rc<Superblock>,
-    superblock_in_flight: Option<Rc<Superblock>>,
+    pub(super) superblock_in_flight: Option<Rc<Superblock>>,
     /// The tick at which that write began.
     superblock_began_at: u64,
     /// Whether another superblock write must follow the one in flight.

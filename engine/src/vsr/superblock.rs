@@ -48,6 +48,14 @@ impl Superblock {
         last.unwrap_or_default().max(self.checkpoint.op())
     }
 
+    /// Whether the replica has entered a configuration from a snapshot, and has no log of it yet. It has then acked
+    /// nothing there, so a corrupt WAL slot hides no op.
+    pub(crate) fn has_just_entered(&self) -> bool {
+        self.view.configuration() > 1
+            && self.log_view == self.view.base()
+            && self.checkpoint.header.view_after() > self.log_view
+    }
+
     /// Returns the hash-chained headers that end at the head, without the lineage before them.
     pub(crate) fn log(&self) -> &[Rc<Header>] {
         let last = self.suffix.last().map_or(Op(0), |header| header.op);

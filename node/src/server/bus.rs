@@ -136,6 +136,10 @@ impl MessageBus for Bus {
         self.0.disk.discard(range);
     }
 
+    fn clear(&self, address: u64) {
+        self.0.disk.clear(address);
+    }
+
     fn read(&self, addresses: Vec<u64>) -> Self::Read {
         let mean = DiskOptions::default().read_mean_micros;
         self.slowed(mean, self.0.disk.read(&addresses))

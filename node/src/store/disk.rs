@@ -130,6 +130,13 @@ impl Disk {
         }
     }
 
+    /// Writes the record of an empty slot.
+    pub(crate) fn clear(&self, address: u64) {
+        let record = self.layout.codec.encode_block(address, &Sector::Empty);
+        self.written.borrow_mut().remove(&address);
+        self.submit(move |files| _ = files.write(address, &record));
+    }
+
     pub fn sync(&self) -> impl Future<Output = Result<(), SyncFailed>> + use<> {
         let (done, completion) = oneshot::channel();
         self.submit(move |files| files.syncs.push(done));

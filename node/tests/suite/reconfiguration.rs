@@ -30,6 +30,19 @@ fn a_killed_machine_is_replaced_under_load() {
 }
 
 #[test]
+fn a_single_member_inherits_no_corrupt_slot() {
+    // These ops share their slots with the ops just after the handover.
+    let damage = String::from_iter((5..=10).map(|op| format!("_a0.corrupt.0.op{op}.both")));
+    let url = format!(
+        "--link v=1&load=0&slots=16&pipeline=1&do=0.warm.18_a50.kill.0{damage}_a0.restart.0_when-r0-normal.members.0\
+        _when-reconfigured.kill.0_a0.restart.0_a0.warm.1"
+    );
+    let report = play(&url, "passed");
+    assert_eq!(report["real"]["acknowledged"], 19, "{report}");
+    assert!(!report["notes"].to_string().contains("Skipped"), "{report}");
+}
+
+#[test]
 fn a_url_makes_a_primary_step_down() {
     let report = play(
         &link("load=0&do=0.warm.1_a0.step-down.0_a0.warm.1"),
@@ -127,19 +140,23 @@ fn a_later_command_supersedes_one_that_waits() {
 
 #[test]
 fn a_suspended_command_stays_superseded_after_every_machine_has_restarted() {
-    let mut nodes = Nodes::new("members=0").format_and_start();
-    nodes.kill(2);
-    let mut earlier = nodes.spawn_client("members 02", "earlier");
-    nodes.wait_for_text("earlier", "R2");
-    let pid = Pid::from_child(&earlier.0);
-    kill_process(pid, Signal::STOP).unwrap();
-    nodes.client("members 1");
-    (0..3).for_each(|id| nodes.kill(id));
-    (0..3).for_each(|id| nodes.start(id));
-    kill_process(pid, Signal::CONT).unwrap();
-    assert_eq!(earlier.0.wait().unwrap().code(), Some(1));
-    nodes.wait_for_text("earlier", "superseded this one");
-    nodes.wait_for_configuration(1, 2);
+    // Asking for the present members leaves the next configuration number free.
+    for (member, configuration) in [(1, 2), (0, 1)] {
+        let mut nodes = Nodes::new("members=0").format_and_start();
+        nodes.kill(2);
+        let mut earlier = nodes.spawn_client("members 02", "earlier");
+        nodes.wait_for_text("earlier", "R2");
+        let pid = Pid::from_child(&earlier.0);
+        kill_process(pid, Signal::STOP).unwrap();
+        nodes.client(&format!("members {member}"));
+        (0..3).for_each(|id| nodes.kill(id));
+        (0..3).for_each(|id| nodes.start(id));
+        std::thread::sleep(std::time::Duration::from_secs(1));
+        kill_process(pid, Signal::CONT).unwrap();
+        assert_eq!(earlier.0.wait().unwrap().code(), Some(1));
+        nodes.wait_for_text("earlier", "superseded this one");
+        nodes.wait_for_configuration(member, configuration);
+    }
 }
 
 #[test]

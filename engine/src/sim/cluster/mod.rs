@@ -94,8 +94,8 @@ pub(crate) struct Cluster {
     pub(crate) wanted_members: Option<ReplicaSet>,
     /// For each group, the newest configuration that a core of its members has entered.
     settled: VecMap<GroupId, View>,
-    /// For each WAL slot that a fault has damaged, by disk and address, that fault and the configuration at the time.
-    pub(super) damaged_slots: VecMap<(ReplicaId, u64), (Tick, Action, View)>,
+    /// For each WAL slot that a fault has damaged, by disk and address, the last such fault.
+    pub(super) damaged_slots: VecMap<(ReplicaId, u64), Verb>,
 }
 
 impl Cluster {

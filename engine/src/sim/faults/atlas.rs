@@ -32,10 +32,7 @@ pub(crate) fn report_if_unsurvivable(cluster: &mut Cluster, action: Action) {
         && let Some(group) = cluster.target_group(action)
     {
         let slot = cluster.storage(replica, group).address(op, Zone::Headers);
-        let view = cluster.voters(group).view;
-        cluster
-            .damaged_slots
-            .insert((replica, slot), (cluster.tick, action, view));
+        cluster.damaged_slots.insert((replica, slot), action.verb);
     }
     // A failed fsync is only a crash. An ignored one is harmless until a crash loses the write.
     let is_harmless = matches!(
@@ -46,24 +43,6 @@ pub(crate) fn report_if_unsurvivable(cluster: &mut Cluster, action: Action) {
         let oracles = &mut cluster.record_mut().oracles;
         oracles.assumption_broken(cluster.tick, BrokenAssumption::Damage(action));
     }
-}
-
-/// The fault that damaged a member's slot for `op` in an earlier configuration, if that exceeds the present members' budget.
-/// Nothing scrubs an unused slot, and after a restart it looks like the loss of an acked op.
-pub(crate) fn inherited_damage(
-    cluster: &Cluster,
-    group: GroupId,
-    op: Op,
-) -> Option<(Tick, Action)> {
-    let voters = cluster.voters(group);
-    voters.members.iter().find_map(|replica| {
-        let storage = cluster.storage(replica, group);
-        let slot = (replica, storage.address(op, Zone::Headers));
-        let &(tick, action, view) = cluster.damaged_slots.get(&slot)?;
-        let is_excessive =
-            !storage.is_slot_healthy(op) && !is_within_budget(cluster, replica, group, op);
-        (view < voters.view && is_excessive).then_some((tick, action))
-    })
 }
 
 /// Whether the cluster must recover if this action happens now.
@@ -197,12 +176,32 @@ fn needs_every_vote(voters: Voters) -> bool {
     voters.quorums.view_change == voters.members.len()
 }
 
-/// The highest view that any disk of the group records.
-fn durable_view(cluster: &Cluster, group: GroupId) -> View {
+/// The highest view of a configuration that any disk of the group records.
+fn durable_view(cluster: &Cluster, group: GroupId, voters: Voters) -> Option<View> {
     let views = cluster
         .storages(group)
         .filter_map(|it| Some(it.superblock()?.view));
-    views.max().unwrap_or_default()
+    views.filter(|it| it.base() == voters.view).max()
+}
+
+/// Whether `replica` is a configuration's primary. Before any machine has entered, that is whichever a handover names, or
+/// would name if it were prepared now.
+fn is_primary_in(cluster: &Cluster, replica: ReplicaId, group: GroupId, voters: Voters) -> bool {
+    let leads =
+        |it: View| it.base() == voters.view && it.primary(cluster.run.cluster.replicas) == replica;
+    if let Some(view) = durable_view(cluster, group, voters) {
+        return leads(view);
+    }
+    let would_name = |machine| {
+        let running = cluster.group(machine, group)?;
+        let state = &running.borrow().replica;
+        let may_hand_over = state.is_normal_primary() && state.view() < voters.view;
+        may_hand_over.then(|| state.first_views(voters.view)[0])
+    };
+    let record = cluster.record();
+    let known = record.oracles.configurations(group);
+    known.is_some_and(|it| it.named_views().any(leads))
+        || cluster.replica_ids().filter_map(would_name).any(leads)
 }
 
 /// Whether each group has another primary that will stay, because the view change that `replica` must vote for
@@ -214,16 +213,20 @@ fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId, voters: Vo
             && it.packet.payload.frame.message.kind() == MessageKind::StartViewChange
     });
     let is_steady = |other: ReplicaId, group: GroupId| {
-        let view = durable_view(cluster, group);
         let running = cluster.group(other, group);
         nemesis_view(cluster, other).can_vote
             && running.is_some_and(|running| {
                 let state = &running.borrow().replica;
-                (state.status(), state.view()) == (Status::Normal, view)
-                    && state.primary() != replica
-                    && voters.members.contains(state.primary())
-                    && !state.is_stepping_down()
-                    && !state.leave_votes(state.timers().now()).contains(replica)
+                let view = state.view();
+                // A first view starts without votes.
+                let is_first = state.handover_at(state.log().head()) == Some(view);
+                view.base() != voters.view
+                    || (state.status() == Status::Normal
+                        || state.status() == Status::ViewChange && is_first)
+                        && Some(view) >= durable_view(cluster, group, voters)
+                        && state.primary() != replica
+                        && !state.is_stepping_down()
+                        && !state.leave_votes(state.timers().now()).contains(replica)
             })
     };
     let mut others = voters.members.iter().filter(|&it| it != replica);
@@ -232,23 +235,8 @@ fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId, voters: Vo
         && !cluster
             .groups
             .iter()
-            .any(|&it| is_named_as_primary(cluster, replica, it))
+            .any(|&it| is_primary_in(cluster, replica, it, voters))
         && others.all(|other| cluster.groups.iter().all(|&group| is_steady(other, group)))
-}
-
-/// Whether a log ends with a handover that makes `replica` the first primary of the next configuration.
-fn is_named_as_primary(cluster: &Cluster, replica: ReplicaId, group: GroupId) -> bool {
-    let mut running = cluster
-        .replica_ids()
-        .filter_map(|it| cluster.group(it, group));
-    running.any(|it| {
-        let state = &it.borrow().replica;
-        let head = state
-            .log()
-            .header(state.log().head())
-            .filter(|_| state.is_sealed());
-        head.is_some_and(|it| it.view_after().primary(cluster.run.cluster.replicas) == replica)
-    })
 }
 
 /// Whether a wiped replica can be rebuilt only from this primary, because a view change needs every vote.
@@ -257,7 +245,7 @@ fn is_irreplaceable(cluster: &Cluster, replica: ReplicaId) -> bool {
         let mut peers = peers_of(cluster, replica, group, voters);
         needs_every_vote(voters)
             && peers.any(|it| it.is_rebuilding() && cluster.node(it.replica).was_wiped)
-            && durable_view(cluster, group).primary(cluster.run.cluster.replicas) == replica
+            && is_primary_in(cluster, replica, group, voters)
     };
     let mut groups = cluster.groups.iter();
     groups.any(|&group| relying_on(cluster, replica, group).any(|it| rebuilds_a_peer(group, it)))
@@ -365,6 +353,26 @@ mod tests {
             assert!(allows(&rebuilt, "crash.0"));
             let simulation = simulate_to_convergence(&rebuilt, 1_000);
             assert!(simulation.record().oracles.is_within_atlas());
+        }
+    }
+
+    #[test]
+    fn the_backup_of_two_members_may_be_wiped_at_every_tick_of_a_change() {
+        for (old, new) in [("013", "03"), ("012", "13"), ("03", "012"), ("03", "12")] {
+            for tick in (101..200).step_by(3) {
+                let url = format!(
+                    "v=1&replicas=4&members={old}&load=0.1&act=100.members.{new}_{tick}.crash.3_{tick}.wipe.3_250.restart.3"
+                );
+                let simulation = simulate_to_convergence(&url, 400);
+                assert!(simulation.record().oracles.is_within_atlas(), "{url}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_primary_of_two_members_is_protected_with_or_without_a_change() {
+        for script in ["1.members.12_300.crash.2", "295.members.12_300.crash.2"] {
+            assert!(!allows(&format!("v=1&act={script}"), "wipe.2"));
         }
     }
 

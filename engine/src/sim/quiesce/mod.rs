@@ -9,7 +9,7 @@ pub(super) mod timeouts;
 use crate::collections::VecMap;
 use crate::digest::checksum_words;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId, ReplicaId, Tick};
-use crate::oracle::{BrokenAssumption, ClusterView, Unconverged, check_converged};
+use crate::oracle::{ClusterView, Unconverged, check_converged};
 use crate::prng::{Purpose, Rng};
 use crate::scenario::{Effect, Setting, Verb};
 use crate::sim::client_pool::ClientPool;
@@ -132,15 +132,7 @@ impl Quiesce {
             Some(Outcome::Converged)
         } else if is_overdue || self.has_stalled(cluster) {
             let stalls: Vec<_> = self.unconverged(cluster, clients).collect();
-            let proof = stall_proof::prove_stalls(cluster, &self.core, &stalls);
-            if let Ok(Some(stall)) = &proof
-                && let Some((tick, fault)) = stall.inherited
-                && self.must_recover(cluster)
-            {
-                let oracles = &mut cluster.record_mut().oracles;
-                oracles.assumption_broken(tick, BrokenAssumption::Damage(fault));
-            }
-            match proof {
+            match stall_proof::prove_stalls(cluster, &self.core, &stalls) {
                 Ok(None) => Some(Outcome::Converged),
                 // Data is provably gone although the faults were survivable, so this is a bug.
                 Ok(Some(stall)) if self.must_recover(cluster) => {

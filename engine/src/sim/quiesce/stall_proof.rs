@@ -9,7 +9,6 @@ use crate::scenario::GroupName;
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::members::Voters;
 use crate::sim::cluster::storage::Storage;
-use crate::sim::faults::atlas;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
@@ -28,7 +27,6 @@ pub(super) fn prove_stalls(
     let stalls = proofs.collect::<Result<Vec<_>, _>>()?;
     Ok(stalls.into_iter().reduce(|all, next| ExpectedStall {
         proof: format!("{}; {}", all.proof, next.proof),
-        inherited: next.inherited.and(all.inherited),
         ..all
     }))
 }
@@ -108,11 +106,7 @@ pub(super) fn prove_group(
             true => stall.to_string(),
             false => format!("{stall} ({wiped} lost all data in a disk wipe)"),
         };
-        let mut proven = expected(StallCause::from(&stall), &proof);
-        if let Stall::Undecidable { op, .. } = stall {
-            proven.inherited = atlas::inherited_damage(cluster, group, op);
-        }
-        return Ok(proven);
+        return Ok(expected(StallCause::from(&stall), &proof));
     }
     let need = quorums.blocking_view_change(count);
     if !wiped.is_empty() && voters.len() < usize::from(need) {

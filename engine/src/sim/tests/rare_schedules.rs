@@ -1,7 +1,9 @@
 //! Rare schedules that sweeps have found, most of them shrunk.
 
-use crate::run::VerdictKind;
-use crate::testing::{assert_verdict, simulate, simulate_and_quiesce, simulate_to_convergence};
+use crate::ids::{GROUP_METADATA, ReplicaId};
+use crate::run::Simulation;
+use crate::testing::{assert_reached, simulate, simulate_to_convergence};
+use crate::vsr::events::mark::Mark;
 
 #[test]
 fn a_replica_may_execute_and_then_install_a_snapshot_in_one_tick() {
@@ -104,19 +106,39 @@ fn the_deadline_allows_for_queued_requests() {
 }
 
 #[test]
-fn a_stall_names_the_corruption_that_a_single_member_has_inherited() {
-    let url = "v=1&seed=46296096&delay-mean=1&load=0.01&retry=3&heartbeat=14&heartbeat-wait=40&view-change-wait=50\
-        &vote-resend=14&vote-expiry=60&prepare-resend=8&abdicate=250&probe=26&repair-retry=26&repair-chunk=2&pipeline=1\
-        &slots=16&tear=1&state-chunk=4096&durability=replicated&regions=3&region-latency=1&act=31.members.12_641.load.0\
-        _641.create.c0_641.step-down.2_781.delete.c0_1210.join.01-2_1210.crash.0_1210.corrupt.0.op1.both.meta\
-        _1350.restart.0_1350.restart.1_1550.members.1_1580.write.c0.queued_1701.restart.2_1901.members.12_2201.create.c0\
-        _2201.members.1_2223.members.0_2224.mute.2-1_2364.join.2-1_2364.delete.c0_2564.members.02\
-        _2594.write.c0.queued.g1_2681.load.50000_2881.members.1_2911.write.c0.queued.g1_3001.create.c0_3002.members.0\
-        _3002.write.c0.to0.g1_3028.delete.c0_3228.step-down.0_3481.crash.0_3621.members.12_4185.heal_4185.settle";
-    let sim = simulate_and_quiesce(url, 4_186);
-    assert_verdict(&sim, VerdictKind::Excused);
-    let text = sim.verdict().text;
-    assert!(text.contains("corrupt.0.op1.both"), "{text}");
+fn a_single_member_inherits_no_corrupt_slot_whenever_it_restarts() {
+    // Ops 3 to 10 share their slots with the ops just after the handover.
+    let damage = String::from_iter((3..=10).map(|op| format!("_a0.corrupt.0.op{op}.both")));
+    for durability in ["persisted", "replicated"] {
+        for delay in (0..120).step_by(2) {
+            let url = format!(
+                "v=1&load=0&slots=16&pipeline=1&durability={durability}&do=0.warm.17{damage}_a50.members.0\
+                _a{delay}.crash.0_a1.restart.0_a1500.warm.1_a0.crash.0_a1.restart.0"
+            );
+            let sim = simulate_to_convergence(&url, 2_500);
+            assert!(sim.record().oracles.is_within_atlas(), "{url}");
+            assert_reached(&sim, Mark::SlotCleared);
+        }
+    }
+}
+
+#[test]
+fn a_slow_member_enters_on_disk_before_it_stores_a_views_log() {
+    for (seed, factor) in (1..=20).flat_map(|seed| [10, 20, 40].map(|it| (seed, it))) {
+        let url = format!(
+            "v=1&seed={seed}&replicas=4&load=0&delay-mean=1&probe=13&act=90.slow.2.{factor}_100.members.012"
+        );
+        let superblock = |sim: &Simulation| {
+            let storage = sim
+                .simulator()
+                .cluster
+                .storage(ReplicaId(2), GROUP_METADATA);
+            storage.superblock().unwrap()
+        };
+        let mut sim = simulate(&url, 100);
+        assert!(sim.run_until(2_000, |it| superblock(it).view.configuration() == 2));
+        assert!(superblock(&sim).has_just_entered(), "{url}");
+    }
 }
 
 #[test]

@@ -362,7 +362,7 @@ fn ignore_reason(reason: &Ignored) -> String {
         Ignored::RecoveringNotPulled => {
             "a recovering replica cannot be pulled into a view change".to_string()
         }
-        Ignored::NotDurableYet => "the state needed to reply is not durable yet".to_string(),
+        Ignored::NotDurableYet => "the state needed to handle it is not durable yet".to_string(),
         Ignored::AlreadyChosen => "this view's log is already chosen".to_string(),
         Ignored::NothingToServe => "none of the requested data is available".to_string(),
         Ignored::JournalFull { slots } => {

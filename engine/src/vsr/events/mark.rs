@@ -30,6 +30,8 @@ marks! {
     QueuedWriteOvertaken "wal.queued-write-overtaken"
     /// A WAL write completed after the log had dropped its entry.
     DroppedEntrySynced "wal.dropped-entry-synced"
+    /// A replica cleared a corrupt slot on entering a configuration.
+    SlotCleared "wal.corrupt-slot-cleared"
 
     /// A boot found unsynced writes that a killed process left in the page cache.
     DirtyPageCache "boot.dirty-page-cache"

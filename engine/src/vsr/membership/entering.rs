@@ -143,6 +143,13 @@ impl Replica {
             && head < self.checkpoint.op()
     }
 
+    /// Whether the superblock write that enters this configuration is queued behind another. It must not also record a
+    /// view's log: a crash before the WAL is cleared would leave old damage that looks like the loss of an acked op.
+    pub(in crate::vsr) fn is_entering_queued(&self) -> bool {
+        let writing = self.superblock_in_flight.as_ref();
+        writing.is_some_and(|it| it.view.base() != self.view.base()) && !self.is_rebuilding()
+    }
+
     // Entering.
 
     /// Enters the configuration of a new checkpoint, if that is a later one. The caller writes the superblock.
@@ -158,6 +165,7 @@ impl Replica {
             .fold(first, View::max);
         let dropped = self.log.install(&[], self.commit_min);
         self.emit_dropped_entries(dropped, ctx);
+        self.log.forget_damage_above_head();
         self.commit_max = self.commit_min;
         self.wal_bodies.drain(self.commit_min.next()..);
         self.lineage = Lineage::of(view.base(), &[Rc::clone(&self.checkpoint.header)]);

@@ -110,15 +110,18 @@ fn views_after(view: View, count: u8) -> Vec<View> {
 }
 
 impl Replica {
-    /// The views that this primary could continue in, best first. After a handover, that is one whose primary can start
-    /// soonest: this replica, or else one that has the log. View 0 stands for the checkpoint, as the `log_view` of a
-    /// member that has entered.
+    /// The views that this primary could continue in, best first.
     pub(super) fn candidates(&self) -> Vec<View> {
-        let count = self.config.replica_count;
-        if self.is_stepping_down() {
-            return views_after(self.view, self.member_count() - 1);
+        match self.is_stepping_down() {
+            true => views_after(self.view, self.member_count() - 1),
+            false => self.first_views(self.membership.wish.view),
         }
-        let base = self.membership.wish.view;
+    }
+
+    /// The views that a handover could name. The best is one whose primary can start soonest: this replica, or else one
+    /// that has the log. View 0 stands for the checkpoint, as the `log_view` of a member that has entered.
+    pub(crate) fn first_views(&self, base: View) -> Vec<View> {
+        let count = self.config.replica_count;
         let mut views = views_after(base, base.members(count).len());
         sort_by_key(&mut views, |&view| {
             let primary = view.primary(count);

@@ -73,7 +73,7 @@ impl Replica {
     }
 
     /// The first view that the entry at `op` names, if it is a handover.
-    pub(in crate::vsr) fn handover_at(&self, op: Op) -> Option<View> {
+    pub(crate) fn handover_at(&self, op: Op) -> Option<View> {
         self.log.header(op)?.hands_over_to()
     }
 

@@ -182,7 +182,7 @@ impl Replica {
                 self.log.insert_recovered(Rc::clone(prepare));
             }
         }
-        for slot in damaged {
+        for slot in damaged.iter().filter(|_| !durable.has_just_entered()) {
             if self.held_only_a_truncated_entry(slot) {
                 self.marks.hit(Mark::TornOverwrite);
                 continue;

@@ -67,6 +67,9 @@ impl Replica {
         if sender.view.primary(self.config.replica_count) == self.config.replica {
             return Some(Ignored::NotFromPrimary);
         }
+        if self.is_entering_queued() {
+            return Some(Ignored::NotDurableYet);
+        }
         let (head, ours) = (start.head(), self.log.head());
         let has_joined = self.status() == Status::Normal && sender.view == self.view;
         (has_joined && head <= ours).then_some(Ignored::NothingNew { head, ours })

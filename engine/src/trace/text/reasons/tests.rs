@@ -139,7 +139,7 @@ fn describes_ignored_messages_and_rejected_requests() {
             Decision | 1 ignored R0's StartView: it is not a reply to a probe from this incarnation (3)
             Decision | 1 ignored R0's StartView: it was meant for incarnation 2, and this is incarnation 3
             Decision | 1 ignored R0's StartView: a recovering replica cannot be pulled into a view change
-            Decision | 1 ignored R0's StartView: the state needed to reply is not durable yet
+            Decision | 1 ignored R0's StartView: the state needed to handle it is not durable yet
             Decision | 1 ignored R0's StartView: this view's log is already chosen
             Decision | 1 ignored R0's StartView: none of the requested data is available
             Decision | 1 ignored a client's Request: it belongs to another cluster or group
