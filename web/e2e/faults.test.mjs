@@ -35,7 +35,8 @@ test("the primary crashes by a click, the next one leads, and the dead one rejoi
 
 test("0 cut from 1 and 2: the others go on without it, and after Heal it follows them", async () => {
   const person = await Person.shared(site);
-  await person.open(RUNNING);
+  // On a slow machine, R0 would otherwise abdicate before the test has pressed Pause.
+  await person.open(RUNNING.replace("abdicate=120", "abdicate=6000"));
   await person.replica(0, "primary, view 0").click();
   assert.equal(await person.acts(person.button("Isolate R0")), "205.cut.0-12");
   await person.button("Rejoin: R0 | R1 R2").waitFor();
