@@ -305,3 +305,20 @@ fn a_redirect_is_described_as_one() {
     let redirect = "sent to C0: Redirect to R1, the primary of view 1";
     assert!(rows.iter().any(|row| row.text.contains(redirect)));
 }
+
+#[test]
+fn an_idle_primary_with_a_full_disk_hands_over_however_full_its_wal_is() {
+    for durability in ["persisted", "replicated"] {
+        for writes in 12..=15 {
+            let writes = "_a20.write.c0".repeat(writes);
+            play(
+                &format!(
+                    "replicas=4&members=012&load=0&slots=16&pipeline=2&durability={durability}"
+                ),
+                &format!(
+                    "0.warm.1_a20.fill.0_a0.crash.3_a0.members.123{writes}_a20.restart.3_a0.expect-reconfigured"
+                ),
+            );
+        }
+    }
+}

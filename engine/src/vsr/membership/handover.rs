@@ -94,7 +94,7 @@ impl Replica {
         }
         let new = self.membership.wish.view.members(self.config.replica_count);
         self.continue_survey(self.members().union(new), ctx);
-        if self.lack_of_room().is_some() {
+        if self.wait_for_room() {
             return;
         }
         let mut first = self.ready_successor();

@@ -89,16 +89,22 @@ impl Replica {
         });
     }
 
+    /// Returns whether the next op, a request or a handover, must wait for room, and times that wait. With a full WAL and no
+    /// op in flight, nothing else would reveal a disk that cannot checkpoint.
+    pub(in crate::vsr) fn wait_for_room(&mut self) -> bool {
+        let must_wait = self.lack_of_room().is_some();
+        if must_wait && !self.has_abdicated() {
+            self.ensure_abdication_timer();
+        }
+        must_wait
+    }
+
     /// Handles the oldest queued request if there is room for it, and returns whether there was.
     pub(in crate::vsr) fn dequeue_request(&mut self, ctx: &mut Context<'_>) -> bool {
         if self.phase.queued_requests.is_empty() || !self.accepts_requests() || self.is_halted() {
             return false;
         }
-        if self.lack_of_room().is_some() {
-            // With a full WAL and no op in flight, nothing else would reveal a disk that cannot checkpoint.
-            if !self.has_abdicated() {
-                self.ensure_abdication_timer();
-            }
+        if self.wait_for_room() {
             return false;
         }
         // Its session may have ended while it waited.
