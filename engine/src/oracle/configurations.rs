@@ -1,5 +1,6 @@
 //! A group's configurations, as its executed handovers define them (`docs/membership.md`). No replica is asked.
 
+use super::surveys::Surveys;
 use super::view::{ClusterConfig, MemberView};
 use crate::deployment::Deployment;
 use crate::ids::{Checksum, Op, View};
@@ -66,6 +67,7 @@ pub(crate) struct Configurations {
     pub(crate) chain: Vec<Configuration>,
     /// The handovers that were prepared in the current configuration. Any of them may still commit.
     pub(crate) proposed: Vec<Proposal>,
+    pub(crate) surveys: Surveys,
     /// The view that the last executed handover names.
     first: View,
     /// The highest view that has started.
@@ -80,6 +82,7 @@ impl Configurations {
                 handover: Op(0),
             }],
             proposed: Vec::new(),
+            surveys: Surveys::default(),
             first: view,
             started: view,
         }

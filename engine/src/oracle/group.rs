@@ -152,6 +152,9 @@ impl Group {
             .on_sent(replica, frame, &self.canonical_log);
         self.handovers
             .on_sent(replica, frame, &self.configurations, report);
+        self.configurations
+            .surveys
+            .on_sent(replica, &frame.message, self.sizes.machines);
         match (&frame.message, frame.to) {
             (Message::DoViewChange(vote), _) => {
                 self.durable_acks.on_do_view_change(frame.view);
@@ -282,6 +285,7 @@ impl Group {
                 self.durable_acks.on_entry_placed(replica, *op, *checksum);
                 self.configurations
                     .on_prepared(self.view_of(replica), (*op, *checksum), *first);
+                self.configurations.surveys.on_handover_prepared(replica);
                 self.handovers.on_prepared(replica, *first, *checksum);
             }
             ProtocolEvent::ConfigurationEntered { view, .. } => {

@@ -23,6 +23,7 @@ mod loss;
 mod prerequisites;
 mod safety;
 mod steps;
+mod surveys;
 #[cfg(test)]
 mod testing;
 mod view;
@@ -45,6 +46,7 @@ pub use liveness::suspension::Suspension;
 pub use loss::Loss;
 pub(crate) use prerequisites::SyncedDisks;
 pub use safety::linearizability::{Operation, SearchResult, Sequential, search};
+pub(crate) use surveys::SurveyRound;
 pub use view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
 pub use violation::{Violation, ViolationLog};
 

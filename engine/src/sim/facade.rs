@@ -140,9 +140,7 @@ impl Simulator {
 
     /// A group's members, and the earlier ones from which they may still need a snapshot.
     pub(crate) fn needed_to_commit(&self, group: GroupId) -> ReplicaSet {
-        let current = self.voters(group).view;
-        let needed = self.cluster.needed_in(group).into_iter();
-        let needed = needed.filter(|it| it.view <= current);
+        let needed = self.cluster.committed_in(group).into_iter();
         needed.fold(ReplicaSet::NONE, |all, it| all.union(it.members))
     }
 

@@ -140,6 +140,13 @@ impl Cluster {
         needed
     }
 
+    /// The [needed](Self::needed_in) configurations, except those that the group has yet to commit to.
+    pub(crate) fn committed_in(&self, group: GroupId) -> Vec<Voters> {
+        let (mut needed, current) = (self.needed_in(group), self.voters(group).view);
+        needed.retain(|it| it.view <= current);
+        needed
+    }
+
     /// Whether a configuration can do without the members of earlier ones. It stays so if a member is wiped later.
     fn has_settled(&self, group: GroupId, view: View) -> bool {
         let voters = self.voters_in(view);

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use super::node::Node;
 use crate::collections::sort_by_key;
-use crate::ids::{Checksum, GroupId, Op, ReplicaId};
+use crate::ids::{Checksum, GroupId, Op, ReplicaId, View};
 use crate::journal::{self, Block, Sector, Zone, open_superblock};
 use crate::oracle::{DurableSlot, DurableState, Slot};
 use crate::sim::disk::Disk;
@@ -106,6 +106,15 @@ impl Storage<'_> {
             .map(|(_, sector)| sector.and_then(Block::superblock))
             .collect();
         open_superblock(&copies).ok()
+    }
+
+    /// The highest view that the replica is in, or that a copy of its superblock has, even if only in the page cache.
+    pub(crate) fn newest_view(self) -> View {
+        let running = self.node.group(self.group);
+        let in_memory = running.map_or(View(0), |it| it.borrow().replica.view());
+        let copies = self.through(Layer::Cached).scan(Zone::Superblock);
+        let views = copies.filter_map(|(_, it)| Some(it.block()?.superblock()?.view));
+        views.fold(in_memory, View::max)
     }
 
     /// The op of the checkpoint in the superblock.

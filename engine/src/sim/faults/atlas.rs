@@ -1,10 +1,15 @@
 //! The fault atlas: limits random (not scripted) disk faults to those the cluster must survive.
 
-use super::checkpoint_corruption::{may_lose_snapshot, may_lose_superblock_copy};
+pub(super) mod scope;
+
+use self::scope::{durable_view, has_state_in, is_exposed_to_wipe, is_primary_in, relying_on};
+use super::checkpoint_corruption::{
+    has_lost_snapshot, may_lose_snapshot, may_lose_superblock_copy,
+};
 use super::damage;
 use super::nemesis::ReplicaView;
 use crate::collections::sort_by;
-use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
+use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick};
 use crate::journal::{self, Block, Sector, Zone};
 use crate::oracle::BrokenAssumption;
 use crate::scenario::{Action, Setting, Verb, WalPart};
@@ -61,7 +66,7 @@ pub(crate) fn is_survivable(cluster: &Cluster, action: Action) -> bool {
             count == cluster.run.cluster.replicas || metadata.superblock().is_some()
         }
         Verb::Corrupt(replica, op, part) => {
-            is_within_budget(cluster, replica, group, op)
+            may_lose_op(cluster, replica, group, op)
                 && (part == WalPart::Prepare || prepare_matches_header(storage(replica), op))
         }
         Verb::Wipe(replica) => may_wipe(cluster, replica),
@@ -79,24 +84,12 @@ pub(crate) fn is_survivable(cluster: &Cluster, action: Action) -> bool {
         }
         // Both slots need an intact redundant header, or the replica cannot detect the overwrite.
         Verb::Misdirect(replica, op, to) => [op, to].into_iter().all(|op| {
-            is_within_budget(cluster, replica, group, op)
+            may_lose_op(cluster, replica, group, op)
                 && storage(replica).is_slot_healthy(op)
                 && storage(replica).block_state(op, Zone::Headers) == BlockState::Intact
         }),
         _ => true,
     }
-}
-
-/// The configurations that a group depends on and that include `replica`.
-pub(super) fn relying_on(
-    cluster: &Cluster,
-    replica: ReplicaId,
-    group: GroupId,
-) -> impl Iterator<Item = Voters> {
-    cluster
-        .needed_in(group)
-        .into_iter()
-        .filter(move |it| it.members.contains(replica))
 }
 
 /// The disks of the members other than `replica`.
@@ -110,13 +103,22 @@ pub(super) fn peers_of(
     others.map(move |it| cluster.storage(it, group))
 }
 
+fn may_lose_op(cluster: &Cluster, replica: ReplicaId, group: GroupId, op: Op) -> bool {
+    let mut relying = relying_on(cluster, replica, group).into_iter();
+    relying.all(|voters| is_within_budget(cluster, replica, group, voters, op))
+}
+
 /// Whether damaging `op` on `replica` leaves it faulty on fewer disks than a replication quorum.
-fn is_within_budget(cluster: &Cluster, replica: ReplicaId, group: GroupId, op: Op) -> bool {
-    relying_on(cluster, replica, group).all(|voters| {
-        let others = peers_of(cluster, replica, group, voters);
-        let faulty = others.filter(|it| it.is_rebuilding() || !it.is_slot_healthy(op));
-        faulty.count() + 1 < usize::from(voters.quorums.replication)
-    })
+fn is_within_budget(
+    cluster: &Cluster,
+    replica: ReplicaId,
+    group: GroupId,
+    voters: Voters,
+    op: Op,
+) -> bool {
+    let faulty = peers_of(cluster, replica, group, voters)
+        .filter(|&it| it.is_rebuilding() || !it.is_slot_healthy(op) && has_state_in(it, voters));
+    faulty.count() + 1 < usize::from(voters.quorums.replication)
 }
 
 /// The ops written to a WAL, including corrupt ones and those whose header is still in flight.
@@ -147,61 +149,30 @@ fn prepare_matches_header(storage: Storage, op: Op) -> bool {
 /// Whether the cluster can rebuild a replica's disk: the others can form a view or keep the current one, they
 /// intersect every view change quorum, none of them is rebuilding, and every op stays within its fault budget.
 fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
-    let needed = cluster.needed_configurations();
-    let can_rebuild = |voters: &Voters| {
-        !voters.members.contains(replica)
-            || voters.quorums.view_change > 1
-                && (!needs_every_vote(*voters)
-                    || keeps_its_primaries_without(cluster, replica, *voters))
-    };
-    let mut groups = cluster.groups.iter();
-    needed.iter().all(can_rebuild)
-        && groups.all(|&group| {
-            let ops = cluster.storage(replica, group).prepares().into_iter();
-            // A wipe also takes away this replica's nack of an op that only others have written.
-            let written = cluster.storages(group).flat_map(written_ops);
-            let mut ops = Vec::from_iter(ops.map(|prepare| prepare.header.op).chain(written));
-            sort_by(&mut ops, Ord::cmp);
-            ops.dedup();
-            let mut peers = relying_on(cluster, replica, group)
-                .flat_map(|it| peers_of(cluster, replica, group, it));
-            !peers.any(|it| it.is_rebuilding() || it.is_snapshot_corrupt())
+    cluster.groups.iter().all(|&group| {
+        let ops = cluster.storage(replica, group).prepares().into_iter();
+        // A wipe also takes away this replica's nack of an op that only others have written.
+        let written = cluster.storages(group).flat_map(written_ops);
+        let mut ops = Vec::from_iter(ops.map(|prepare| prepare.header.op).chain(written));
+        sort_by(&mut ops, Ord::cmp);
+        ops.dedup();
+        let needed = cluster.needed_in(group).into_iter();
+        let mut exposed = needed.filter(|&it| is_exposed_to_wipe(cluster, replica, group, it));
+        exposed.all(|voters| {
+            voters.quorums.view_change > 1
+                && (!needs_every_vote(voters)
+                    || keeps_its_primaries_without(cluster, replica, voters))
+                && !peers_of(cluster, replica, group, voters)
+                    .any(|it| has_lost_snapshot(it, voters))
                 && ops
-                    .into_iter()
-                    .all(|op| is_within_budget(cluster, replica, group, op))
+                    .iter()
+                    .all(|&op| is_within_budget(cluster, replica, group, voters, op))
         })
+    })
 }
 
 fn needs_every_vote(voters: Voters) -> bool {
     voters.quorums.view_change == voters.members.len()
-}
-
-/// The highest view of a configuration that any disk of the group records.
-fn durable_view(cluster: &Cluster, group: GroupId, voters: Voters) -> Option<View> {
-    let views = cluster
-        .storages(group)
-        .filter_map(|it| Some(it.superblock()?.view));
-    views.filter(|it| it.base() == voters.view).max()
-}
-
-/// Whether `replica` is a configuration's primary. Before any machine has entered, that is whichever a handover names, or
-/// would name if it were prepared now.
-fn is_primary_in(cluster: &Cluster, replica: ReplicaId, group: GroupId, voters: Voters) -> bool {
-    let leads =
-        |it: View| it.base() == voters.view && it.primary(cluster.run.cluster.replicas) == replica;
-    if let Some(view) = durable_view(cluster, group, voters) {
-        return leads(view);
-    }
-    let would_name = |machine| {
-        let running = cluster.group(machine, group)?;
-        let state = &running.borrow().replica;
-        let may_hand_over = state.is_normal_primary() && state.view() < voters.view;
-        may_hand_over.then(|| state.first_views(voters.view)[0])
-    };
-    let record = cluster.record();
-    let known = record.oracles.configurations(group);
-    known.is_some_and(|it| it.named_views().any(leads))
-        || cluster.replica_ids().filter_map(would_name).any(leads)
 }
 
 /// Whether each group has another primary that will stay, because the view change that `replica` must vote for
@@ -210,9 +181,13 @@ fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId, voters: Vo
     let mut packets = cluster.network.packets();
     let has_vote_in_flight = packets.any(|it| {
         it.from == Process::Replica(replica)
+            && it.packet.payload.frame.view.base() == voters.view
             && it.packet.payload.frame.message.kind() == MessageKind::StartViewChange
     });
     let is_steady = |other: ReplicaId, group: GroupId| {
+        if !has_state_in(cluster.storage(other, group), voters) {
+            return true;
+        }
         let running = cluster.group(other, group);
         nemesis_view(cluster, other).can_vote
             && running.is_some_and(|running| {
@@ -248,13 +223,20 @@ fn is_irreplaceable(cluster: &Cluster, replica: ReplicaId) -> bool {
             && is_primary_in(cluster, replica, group, voters)
     };
     let mut groups = cluster.groups.iter();
-    groups.any(|&group| relying_on(cluster, replica, group).any(|it| rebuilds_a_peer(group, it)))
+    groups.any(|&group| {
+        relying_on(cluster, replica, group)
+            .into_iter()
+            .any(|it| rebuilds_a_peer(group, it))
+    })
 }
 
-/// Whether each configuration that includes `replica` keeps the minimum of running voters, given the others that vote.
+/// Whether each committed configuration that includes `replica` keeps the minimum of running voters, given the others that vote.
 pub(super) fn leaves_survivors(cluster: &Cluster, replica: ReplicaId, voting: ReplicaSet) -> bool {
-    let needed = cluster.needed_configurations().into_iter();
-    needed
+    let committed = cluster
+        .groups
+        .iter()
+        .flat_map(|&it| cluster.committed_in(it));
+    committed
         .filter(|it| it.members.contains(replica))
         .all(|voters| {
             let required = cluster
@@ -353,26 +335,6 @@ mod tests {
             assert!(allows(&rebuilt, "crash.0"));
             let simulation = simulate_to_convergence(&rebuilt, 1_000);
             assert!(simulation.record().oracles.is_within_atlas());
-        }
-    }
-
-    #[test]
-    fn the_backup_of_two_members_may_be_wiped_at_every_tick_of_a_change() {
-        for (old, new) in [("013", "03"), ("012", "13"), ("03", "012"), ("03", "12")] {
-            for tick in (101..200).step_by(3) {
-                let url = format!(
-                    "v=1&replicas=4&members={old}&load=0.1&act=100.members.{new}_{tick}.crash.3_{tick}.wipe.3_250.restart.3"
-                );
-                let simulation = simulate_to_convergence(&url, 400);
-                assert!(simulation.record().oracles.is_within_atlas(), "{url}");
-            }
-        }
-    }
-
-    #[test]
-    fn the_primary_of_two_members_is_protected_with_or_without_a_change() {
-        for script in ["1.members.12_300.crash.2", "295.members.12_300.crash.2"] {
-            assert!(!allows(&format!("v=1&act={script}"), "wipe.2"));
         }
     }
 

@@ -2,10 +2,12 @@
 
 use std::rc::Rc;
 
-use super::atlas::{peers_of, relying_on};
+use super::atlas::peers_of;
+use super::atlas::scope::{has_state_in, relying_on};
 use crate::ids::{GroupId, ReplicaId};
 use crate::journal::{self, Block, COPIES, Sector, Zone, open_superblock};
 use crate::sim::cluster::Cluster;
+use crate::sim::cluster::members::Voters;
 use crate::sim::cluster::storage::Storage;
 use crate::vsr::io::Superblock;
 
@@ -30,15 +32,19 @@ pub(super) fn corrupt_snapshot(cluster: &Cluster, storage: Storage) {
 pub(super) fn may_lose_snapshot(cluster: &Cluster, replica: ReplicaId, group: GroupId) -> bool {
     let op_of = |storage: Storage| storage.snapshot().map(|snapshot| snapshot.op);
     let own_op = op_of(cluster.storage(replica, group));
-    let current = cluster.voters(group).view;
-    relying_on(cluster, replica, group).all(|voters| {
-        let (faulty, healthy): (Vec<_>, Vec<_>) = peers_of(cluster, replica, group, voters)
-            .partition(|peer| peer.is_rebuilding() || peer.is_snapshot_corrupt());
-        // A later configuration starts from a snapshot that has yet to be taken.
-        voters.view > current
-            || faulty.len() + 1 < usize::from(voters.quorums.replication)
+    relying_on(cluster, replica, group)
+        .into_iter()
+        .all(|voters| {
+            let (faulty, healthy): (Vec<_>, Vec<_>) = peers_of(cluster, replica, group, voters)
+                .partition(|&peer| has_lost_snapshot(peer, voters));
+            faulty.len() + 1 < usize::from(voters.quorums.replication)
                 && healthy.into_iter().any(|peer| op_of(peer) >= own_op)
-    })
+        })
+}
+
+/// Whether a member is wiped, or its snapshot of this configuration is corrupt.
+pub(super) fn has_lost_snapshot(storage: Storage, voters: Voters) -> bool {
+    storage.is_rebuilding() || storage.is_snapshot_corrupt() && has_state_in(storage, voters)
 }
 
 fn superblock_copy(storage: Storage, copy: u32) -> Sector<Rc<Superblock>> {

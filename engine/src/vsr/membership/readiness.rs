@@ -120,7 +120,7 @@ impl Replica {
 
     /// The views that a handover could name. The best is one whose primary can start soonest: this replica, or else one
     /// that has the log. View 0 stands for the checkpoint, as the `log_view` of a member that has entered.
-    pub(crate) fn first_views(&self, base: View) -> Vec<View> {
+    fn first_views(&self, base: View) -> Vec<View> {
         let count = self.config.replica_count;
         let mut views = views_after(base, base.members(count).len());
         sort_by_key(&mut views, |&view| {

@@ -40,9 +40,9 @@ pub struct Health {
     pub(crate) of: ReplicaId,
     /// The primary that asked.
     pub(crate) to: ReplicaId,
-    pub(super) is_quick: bool,
+    pub(crate) is_quick: bool,
     /// Its disk has space for a snapshot.
-    pub(super) has_room: bool,
+    pub(crate) has_room: bool,
     /// It follows the primary's view, and can ack the next op.
     pub(super) can_ack: bool,
     /// Its log would count in the next view change.
