@@ -1,7 +1,9 @@
 //! Whole runs in which the members change.
 
 use crate::run::{Simulation, VerdictKind};
-use crate::testing::{assert_verdict, filter_map_events, simulation_from_url};
+use crate::testing::{
+    assert_verdict, filter_map_events, simulate_to_convergence, simulation_from_url,
+};
 use crate::trace::EventKind;
 
 /// Plays a script to its end and quiesces. No acknowledged write may be lost, and the history must be linearizable.
@@ -320,5 +322,31 @@ fn an_idle_primary_with_a_full_disk_hands_over_however_full_its_wal_is() {
                 ),
             );
         }
+    }
+}
+
+#[test]
+fn an_old_corrupt_slot_is_no_sign_of_having_acked_a_lost_handover() {
+    // R1 learns the header of the handover, op 17, but never its body. Op 3 shares its slot with op 19.
+    let script = "0.warm.15_a30.filter.0to12.Prepare-RepairPrepare.op17_a0.corrupt.1.op3.both_a0.members.013\
+        _when-sealed.crash.1_a1.restart.1_a50.expect-r1-head-17_a0.corrupt.0.op17.prepare\
+        _a0.crash.0_a0.crash.1_a1.restart.0_a0.restart.1_a0.heal";
+    for durability in ["persisted", "replicated"] {
+        let settings = "replicas=4&members=012&load=0&slots=16&pipeline=2";
+        let sim = play(&format!("{settings}&durability={durability}"), script);
+        assert!(sim.record().oracles.is_within_atlas());
+    }
+}
+
+#[test]
+fn a_removed_machine_is_rebuilt_with_the_handover_while_one_member_has_the_only_copy() {
+    // Only R2 can enter, and R1 misses the handover, op 3.
+    let script = "0.warm.1_a0.members.123_when-sealed.fill.1_a0.fill.3_a0.filter.02to1.Prepare-RepairPrepare.op3\
+        _when-r2-commit-3.crash.0_a0.wipe.0_a1.restart.0_a600.crash.2_a0.wipe.2_a0.crash.1_a0.crash.3";
+    for durability in ["persisted", "replicated"] {
+        let url = format!("v=1&replicas=4&members=012&load=0&durability={durability}&do={script}");
+        let sim = simulate_to_convergence(&url, 1_000);
+        assert_eq!(sim.story_done(), sim.run().story.actions().len());
+        assert!(sim.record().oracles.is_within_atlas(), "{durability}");
     }
 }

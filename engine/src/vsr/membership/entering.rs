@@ -31,10 +31,11 @@ pub(in crate::vsr) fn is_beyond(header: &Header, view: View) -> bool {
 impl Replica {
     // Getting the snapshot.
 
-    /// Whether this machine is fetching a snapshot of a later configuration.
+    /// Whether this machine is fetching a snapshot of a later configuration than that of its state.
     #[must_use]
     pub fn is_joining(&self) -> bool {
         self.transfer.has_offer_beyond(self.view) && !self.is_about_to_enter()
+            || self.is_restoring_handover()
     }
 
     fn is_about_to_enter(&self) -> bool {

@@ -415,9 +415,10 @@ impl Replica {
         if sender.view.configuration() > self.view.configuration() {
             return self.on_later_snapshot(sender, target, ctx);
         }
-        let is_awaited =
-            self.awaits_snapshot() && !self.snapshots.has_pending_beyond(self.commit_min);
-        if !is_awaited {
+        let is_handover =
+            target.header.hands_over_to().map(|it| it.base()) == Some(self.view.base());
+        let is_awaited = self.awaits_snapshot() || is_handover && self.is_restoring_handover();
+        if !is_awaited || self.snapshots.has_pending_beyond(self.commit_min) {
             return self.ignore(kind, from, Ignored::StateUnasked, ctx);
         }
         let (head, ours) = (target.op(), self.oldest_useful_checkpoint());

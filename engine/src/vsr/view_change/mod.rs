@@ -256,9 +256,9 @@ impl Replica {
     /// entry.
     pub(super) fn build_do_view_change(&self, head: Op, commit_max: Op) -> DoViewChange {
         let first = commit_max.0.max(1);
-        // If the head is uncertain, also list every slot up to the last corrupt one.
+        // If the head is uncertain, also list every slot up to the last corrupt one. No op follows a handover.
         let hidden = self.log.damaged_max().filter(|&damaged| damaged > head);
-        let hidden = hidden.filter(|_| self.earlier_acks.is_head_uncertain());
+        let hidden = hidden.filter(|_| self.earlier_acks.is_head_uncertain() && !self.is_sealed());
         let last = hidden.unwrap_or(head);
         let entries = (first..=last.0).map(Op).map(|op| DvcEntry {
             op,

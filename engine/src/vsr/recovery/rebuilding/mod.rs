@@ -30,7 +30,7 @@ use crate::ids::{Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
 use crate::vsr::config::ReplicaConfig;
 use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::events::reason::{Ignored, LeaveCause};
+use crate::vsr::events::reason::{Ignored, LeaveCause, TransferEnd};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
 use crate::vsr::message::{DoViewChange, Message, MinIncarnations, StartView};
@@ -250,6 +250,9 @@ impl Replica {
         merge_incarnations(&mut self.min_incarnations, &others);
         self.claim_again_if_refused(ctx);
         self.adopt_offer_if_confirmed(ctx);
+        if self.rebuild.has_target() && !self.may_hold_state_of(self.view) {
+            self.rebuild_step(ctx);
+        }
     }
 
     /// Handles a StartView during a rebuild. Only the primary's counts.
@@ -352,11 +355,35 @@ impl Replica {
         self.repair_step(ctx);
         // A vote needs a checkpoint at or after the handover, which the primary has.
         let has_handover = self.view.configuration() == 1 || self.checkpoint() >= target.checkpoint;
-        if self.is_on_disk_through(target.head()) && has_handover
-            || !self.may_hold_state_of(self.view)
-        {
+        if self.may_hold_state_of(self.view) {
+            if has_handover && self.is_on_disk_through(target.head()) {
+                self.transition_to_normal_from_rebuilding(ctx);
+            }
+        } else if has_handover || self.have_enough_members_entered() {
+            self.abandon_transfer(TransferEnd::Unneeded, ctx);
             self.transition_to_normal_from_rebuilding(ctx);
         }
+    }
+
+    /// Whether the responses show that every view-change quorum has the snapshot of the handover, or a later one.
+    fn have_enough_members_entered(&self) -> bool {
+        let answers = self.members().iter().filter_map(|it| self.answer_of(it));
+        let entered = answers.filter(|it| it.view >= self.view.base()).count();
+        entered
+            >= self
+                .quorums
+                .blocking_view_change(self.member_count())
+                .into()
+    }
+
+    /// Whether this wiped spare, which [gets no log](Self::may_hold_state_of), is fetching the snapshot of the handover.
+    /// It may have been an old member, and too few new ones have a copy to do without it.
+    pub(in crate::vsr) fn is_restoring_handover(&self) -> bool {
+        let target = self.rebuild.target.as_ref();
+        target.is_some_and(|it| self.commit_min < it.checkpoint)
+            && !self.may_hold_state_of(self.view)
+            && self.view.configuration() > 1
+            && !self.have_enough_members_entered()
     }
 
     fn is_on_disk_through(&self, head: Op) -> bool {
