@@ -68,20 +68,12 @@ pub(super) fn is_primary_in(
     if let Some(view) = durable_view(cluster, group, voters) {
         return leads(view);
     }
-    // Two members share their only link, so they are equally fit. Among more, the reports that arrive decide.
     let may_name = |round: &SurveyRound| {
-        voters.members.without(round.heard_by(replica)).is_empty()
-            && (voters.members.len() > 2 || preferred_of_two(round.view, voters, count) == replica)
+        let primary = cluster.group(round.view.primary(count), group);
+        let nominated = primary.and_then(|it| it.borrow().replica.nominated_view());
+        nominated.is_some_and(leads) && voters.members.without(round.heard_by(replica)).is_empty()
     };
     any_named_view(cluster, group, &leads) || any_open_round(cluster, group, voters, &may_name)
-}
-
-/// The primary of `old` if it stays, or else the only member that stays, or else the primary of view 1.
-fn preferred_of_two(old: View, voters: Voters, count: u8) -> ReplicaId {
-    let staying = voters.members.intersection(old.members(count));
-    let mut members = staying.iter();
-    let preferred = members.find(|&it| it == old.primary(count) || staying.len() == 1);
-    preferred.unwrap_or(View(voters.view.0 + 1).primary(count))
 }
 
 fn any_named_view(cluster: &Cluster, group: GroupId, test: &dyn Fn(View) -> bool) -> bool {

@@ -52,10 +52,10 @@ fn a_fault_that_the_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
 }
 
 #[test]
-fn a_member_that_must_lead_because_a_link_is_cut_is_protected() {
-    let settings = "members=012&replication-quorum=2&view-change-quorum=3&do=1.cut.2-4";
-    let (refused, needless) = refusals(settings, "234", "crash.3 wipe.3");
-    assert!(refused > 0 && needless == 0, "{needless} of {refused}");
+fn a_second_choice_of_primary_is_protected_only_once_it_is_nominated() {
+    let settings = "members=012&replication-quorum=2&view-change-quorum=3&probe=30";
+    let (refused, _) = refusals(&format!("{settings}&do=1.cut.2-4"), "234", "crash.3 wipe.3");
+    assert!((1..70).contains(&refused), "{refused}");
 }
 
 #[test]
