@@ -103,3 +103,22 @@ test("a URL names the bug and its seeds, the search stops, and any seed opens", 
   assert.match((await person.place()).link, /seed=619&.*mutations=M08/);
   await person.close();
 });
+
+test("a bug's replay names a dropped message by its sender and receiver", async () => {
+  const person = await Person.calm(site);
+  await person.open("", "?bug=retry&first=1");
+  await person.button("Watch it").click({ timeout: 60_000 });
+  await person.page.getByRole("heading", { name: /^Bug: / }).waitFor();
+  const main = person.page.locator("vsr-card .row button").first();
+  const dropped = person.page
+    .locator("vsr-card")
+    .getByText(/Injected: drop/)
+    .first();
+  while (!(await dropped.isVisible())) {
+    assert.notEqual(await main.innerText(), "Fix the bug");
+    await main.click();
+    await person.stands();
+  }
+  assert.match(await dropped.innerText(), /drop R\d['’]s \w+ to C\d/);
+  await person.close();
+});

@@ -81,10 +81,10 @@ export class RunControls extends Panel {
         }
         form > button {
           padding: 0 5px;
+          line-height: 1.2;
         }
         small {
           display: block;
-          margin-top: -4px;
           line-height: 1;
         }
         .seed {
