@@ -1,3 +1,5 @@
+//! The atlas against what the cluster really survives during a change of members.
+
 use crate::run::VerdictKind;
 use crate::scenario::Action;
 use crate::testing::{assert_converges, simulate, simulate_and_quiesce};
