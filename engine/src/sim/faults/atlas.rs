@@ -19,6 +19,7 @@ use crate::sim::cluster::storage::{BlockState, Storage};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 use crate::vsr::kind::MessageKind;
+use crate::vsr::message::Frame;
 
 /// Whether a random fault has an effect now, and is survivable if the fault atlas is enabled.
 pub(super) fn allows_random_fault(cluster: &Cluster, action: Action) -> bool {
@@ -175,15 +176,24 @@ fn needs_every_vote(voters: Voters) -> bool {
     voters.quorums.view_change == voters.members.len()
 }
 
+/// Whether a vote of `replica` is in the network, or waits in a peer's inbox.
+fn has_vote_in_flight(cluster: &Cluster, replica: ReplicaId, voters: Voters) -> bool {
+    let is_vote = |frame: &Frame| {
+        frame.from == Process::Replica(replica)
+            && frame.view.base() == voters.view
+            && frame.message.kind() == MessageKind::StartViewChange
+    };
+    let mut packets = cluster.network.packets();
+    let mut inboxes = cluster
+        .nodes
+        .iter()
+        .flat_map(|it| it.mesh.shards().map(|shard| it.mesh.mailbox(shard)));
+    packets.any(|it| is_vote(&it.packet.payload.frame)) || inboxes.any(|it| it.has_frame(&is_vote))
+}
+
 /// Whether each group has another primary that will stay, because the view change that `replica` must vote for
 /// cannot start. The first member is the primary of every group that is created later.
 fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId, voters: Voters) -> bool {
-    let mut packets = cluster.network.packets();
-    let has_vote_in_flight = packets.any(|it| {
-        it.from == Process::Replica(replica)
-            && it.packet.payload.frame.view.base() == voters.view
-            && it.packet.payload.frame.message.kind() == MessageKind::StartViewChange
-    });
     let is_steady = |other: ReplicaId, group: GroupId| {
         if !has_state_in(cluster.storage(other, group), voters) {
             return true;
@@ -206,7 +216,7 @@ fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId, voters: Vo
     };
     let mut others = voters.members.iter().filter(|&it| it != replica);
     voters.members.iter().next() != Some(replica)
-        && !has_vote_in_flight
+        && !has_vote_in_flight(cluster, replica, voters)
         && !cluster
             .groups
             .iter()
@@ -335,6 +345,20 @@ mod tests {
             assert!(allows(&rebuilt, "crash.0"));
             let simulation = simulate_to_convergence(&rebuilt, 1_000);
             assert!(simulation.record().oracles.is_within_atlas());
+        }
+    }
+
+    #[test]
+    fn a_vote_in_the_primarys_inbox_is_still_in_flight() {
+        // R1 votes at tick 75.
+        for (tick, is_allowed) in [(50, true), (83, false)] {
+            let url = format!(
+                "v=1&seed=55126318&replicas=2&load=0&probe=13&act=1.crash.1_3.restart.1_4.pause.0_{tick}.crash.1_100.resume.0_100.wipe.1"
+            );
+            assert_eq!(
+                simulate(&url, 101).record().oracles.is_within_atlas(),
+                is_allowed
+            );
         }
     }
 

@@ -408,3 +408,15 @@ fn a_late_request_that_overtakes_the_start_view_does_not_depose_a_rebuilt_primar
         assert_eq!(sim.primary(), Some(ReplicaId(1)), "seed {seed}");
     }
 }
+
+#[test]
+fn a_vote_to_leave_stops_counting_once_its_sender_is_known_to_be_wiped() {
+    // R0 abdicates during the rebuild. With R1's old vote, it would enter a view that can never start.
+    let url = "v=1&seed=55126318&replicas=2&clients=2&load=0&heartbeat=7&heartbeat-wait=20&view-change-wait=25\
+        &prepare-resend=4&abdicate=125&probe=13&act=1.crash.1_3.restart.1_4.pause.0_83.resume.0_83.crash.1_83.wipe.1";
+    let sim = simulate(
+        &format!("{url}_84.filter.0to1.StartView.g0_84.restart.1_150.heal_600.write.c0"),
+        700,
+    );
+    assert_eq!(sim.totals().replies, 1);
+}

@@ -424,7 +424,7 @@ impl Replica {
             }
             self.min_incarnations[index] = incarnation;
             let of = sender.replica;
-
+            self.phase.leave_votes.withdraw(of);
             ctx.emit(ProtocolEvent::LifeRecorded { of, incarnation });
             self.write_superblock(ctx);
         }
