@@ -185,6 +185,9 @@ impl Group {
             self.stable_primary.on_packet(packet, frame, executed, now);
             if packet.fate == PacketOutcome::Delivered {
                 self.steps.rebuilds[usize::from(to.0)].on_delivered(frame, packet.first_sent);
+                if matches!(frame.message, Message::Commit { .. }) {
+                    self.availability.on_heartbeat_delivered(to, packet.ticks);
+                }
             }
         }
     }

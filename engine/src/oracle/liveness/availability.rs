@@ -12,6 +12,7 @@
 //! Exceptions:
 //!
 //! - Two replicas are not connected if a timeout is too short for the latency between them.
+//! - An idle core has no log to advance. Its views do not count while they start, and the network delays heartbeats enough to end them.
 //! - A wiped replica is outside the core until it is rebuilt.
 //! - Replicas that lost ops acked from memory need to hear from all replicas, so they form no core alone.
 //! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried before reporting.
@@ -20,7 +21,7 @@ use super::active_faults::{ActiveFaults, CHECK_INTERVAL, Connectivity, two_way_d
 use super::deadlines::ShortTimeout;
 use super::repair_progress::RepairProgress;
 use super::suspension::Reason;
-use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, ReplicaId, Tick, View};
+use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::oracle::configurations::{Configuration, Sizes};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
@@ -53,6 +54,8 @@ struct Progress {
     newest: View,
     /// The views entered in the current window since a log advanced.
     failed_views: u32,
+    /// By backup, the longest delay of a heartbeat since the core last came to rest after a view change.
+    heartbeat_delays: [u64; REPLICAS_MAX as usize],
     /// Whether the core has provably been unable to continue since then.
     is_stalled: bool,
 }
@@ -105,6 +108,11 @@ impl Availability {
         }
     }
 
+    pub(in crate::oracle) fn on_heartbeat_delivered(&mut self, to: ReplicaId, delay: u64) {
+        let longest = &mut self.progress.heartbeat_delays[usize::from(to.0)];
+        *longest = delay.max(*longest);
+    }
+
     pub(in crate::oracle) fn is_waiting(&self) -> bool {
         self.clients.iter().any(Option::is_some)
     }
@@ -147,6 +155,7 @@ impl Availability {
             self.restart(now, false);
         }
         self.track_progress(members, repair, now);
+        self.forget_forced_views(members, connectivity);
         self.check_views(members, (view, connectivity), report);
         if !self.is_waiting() {
             return;
@@ -213,6 +222,24 @@ impl Availability {
                 progress.failed_views,
                 progress.is_stalled,
             ) = (now, 0, false);
+        }
+    }
+
+    /// Restarts the count of views if the core is serving with nothing to do, and heartbeats were late enough for a quorum to vote.
+    fn forget_forced_views(&mut self, members: &[MemberView], connectivity: &Connectivity) {
+        let (core, newest) = (self.core, self.progress.newest);
+        let in_core = || members.iter().filter(|it| core.contains(it.replica));
+        let head = in_core().fold(Op(0), |head, it| head.max(it.head).max(it.commit_max));
+        let is_done =
+            |it: &MemberView| (it.status, it.view, it.commit_min) == (Status::Normal, newest, head);
+        if self.progress.failed_views == 0 || self.is_waiting() || !in_core().all(is_done) {
+            return;
+        }
+        let slack = u64::from(connectivity.deadlines().silence());
+        let delays = std::mem::take(&mut self.progress.heartbeat_delays);
+        let late = delays.iter().filter(|&&it| it > slack).count();
+        if late >= usize::from(self.sizes.quorums(self.configuration).view_change) {
+            self.progress.failed_views = 0;
         }
     }
 

@@ -57,7 +57,7 @@ impl Deadlines {
     }
 
     /// The shortest silence that makes a backup vote, beyond the interval between heartbeats.
-    fn silence(&self) -> u32 {
+    pub(super) fn silence(&self) -> u32 {
         let timing = &self.timing;
         timing
             .heartbeat_wait_ticks

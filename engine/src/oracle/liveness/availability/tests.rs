@@ -4,8 +4,9 @@ use super::*;
 use crate::ids::{Checksum, Incarnation, Op, RequestNumber};
 use crate::oracle::liveness::active_faults::{IDLE_CHECK_INTERVAL, LazyConnectivity, Timing};
 use crate::oracle::testing::{FakeCluster, GROUP, chain};
-use crate::trace::EventKind;
+use crate::trace::{EventKind, PacketOutcome};
 use crate::vsr::events::protocol::{EnterCause, ProtocolEvent};
+use crate::vsr::message::Message;
 use crate::vsr::timeout::Timer;
 
 fn send_request(world: &mut FakeCluster) {
@@ -318,4 +319,35 @@ fn backoff_extends_the_bound_up_to_its_limit() {
     assert_eq!(violations(&world), 0);
     wait(&mut world, 200);
     assert_eq!(violations(&world), 1);
+}
+
+#[test]
+fn views_are_not_counted_only_if_late_heartbeats_end_them_and_nothing_is_left_to_do() {
+    let fails = |late: u8, delay: u64, prepare: fn(&mut FakeCluster)| {
+        let mut world = FakeCluster::new(3);
+        prepare(&mut world);
+        for view in 1..=40 {
+            wait(&mut world, 500);
+            for to in 1..=late {
+                let heartbeat = Message::Commit { commit_max: Op(0) };
+                world.end_packet((0, to), heartbeat, delay, PacketOutcome::Delivered);
+            }
+            enter_view(&mut world, view);
+            world.members.iter_mut().for_each(|it| it.view = View(view));
+        }
+        violations(&world) > 0
+    };
+    assert!(!fails(2, 480, |_| {}));
+    assert!(fails(2, 400, |_| {}));
+    assert!(fails(1, 480, |_| {}));
+    assert!(fails(2, 480, send_request));
+    assert!(fails(2, 480, |it| it.members[0].head = Op(1)));
+    assert!(fails(2, 480, |it| it.members[2].status = Status::ViewChange));
+}
+
+#[test]
+fn an_idle_group_may_change_views_at_every_late_heartbeat() {
+    let url = "v=1&seed=55003932&replicas=6&load=0&heartbeat=7&heartbeat-wait=20&probe=13&ordered=yes&view-change-quorum=1&members=01345&act=6700.write.c0";
+    let sim = crate::testing::simulate_to_convergence(url, 7_000);
+    assert!(sim.totals().view_changes > 31);
 }
