@@ -81,8 +81,6 @@ pub(super) struct Survey {
     pub(super) too_few: Option<ReplicaSet>,
     /// A view whose primary had enough.
     pub(super) fitter_view: Option<View>,
-    /// The best successor of that round.
-    successor: Option<View>,
     /// When to stop waiting for the preferred successor, once another one is ready.
     settle_at: Option<u64>,
 }
@@ -134,13 +132,11 @@ impl Replica {
             let fitter_view = self.fitter_view(&survey.findings);
             let in_time = last.heard.intersection(self.members());
             let is_isolated = !may_double && in_time.len() < self.quorums.replication;
-            let successor = self.successor(&survey.findings);
             next = Survey {
                 began_at: survey.began_at,
                 rounds: survey.rounds + 1,
                 doublings: survey.doublings + u32::from(doubles),
-                obstacle: successor.err(),
-                successor: successor.ok(),
+                obstacle: self.successor(&survey.findings).err(),
                 too_few: (is_isolated || fitter_view.is_some())
                     .then(|| self.ackers_for(self.config.replica, &survey.findings)),
                 fitter_view,
@@ -171,24 +167,9 @@ impl Replica {
         survey.filter(|it| it.view == self.view)
     }
 
-    /// The only view that this round may name, if the new members' view changes need every vote. They cannot survive a wipe
-    /// of their primary, and choosing it before the round exposes no second machine to that.
-    pub(crate) fn nominated_view(&self) -> Option<View> {
-        let (survey, view) = (self.survey()?, self.membership.wish.view);
-        let count = self.config.replica_count;
-        let quorums = self.mutations.deployment.quorums_in(view, count);
-        if self.is_stepping_down() || quorums.view_change < view.members(count).len() {
-            return None;
-        }
-        survey.successor.or(self.candidates().first().copied())
-    }
-
     /// The view to continue in, once its primary is ready. The preferred one gets three times as long as another took.
     pub(super) fn ready_successor(&mut self) -> Option<View> {
         let view = self.successor(&self.survey()?.findings).ok()?;
-        if let Some(nominated) = self.nominated_view() {
-            return (view == nominated).then_some(view);
-        }
         if self.candidates().first() == Some(&view) {
             return Some(view);
         }

@@ -69,11 +69,17 @@ pub(super) fn is_primary_in(
         return leads(view);
     }
     let may_name = |round: &SurveyRound| {
-        let primary = cluster.group(round.view.primary(count), group);
-        let nominated = primary.and_then(|it| it.borrow().replica.nominated_view());
-        nominated.is_some_and(leads) && voters.members.without(round.heard_by(replica)).is_empty()
+        first_primary(round.view, voters, count) == Some(replica)
+            && voters.members.without(round.heard_by(replica)).is_empty()
     };
     any_named_view(cluster, group, &leads) || any_open_round(cluster, group, voters, &may_name)
+}
+
+/// The primary of `old` if it stays, or else the first member in turn that stays, or else the first in turn.
+fn first_primary(old: View, voters: Voters, count: u8) -> Option<ReplicaId> {
+    let turns = 1..=u32::from(voters.members.len());
+    let in_turn = turns.map(|it| View(voters.view.0 + it).primary(count));
+    in_turn.min_by_key(|&it| (it != old.primary(count), !old.members(count).contains(it)))
 }
 
 fn any_named_view(cluster: &Cluster, group: GroupId, test: &dyn Fn(View) -> bool) -> bool {

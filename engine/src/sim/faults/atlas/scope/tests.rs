@@ -1,5 +1,6 @@
 //! The atlas against what the cluster really survives during a change of members.
 
+use crate::ids::{GROUP_METADATA, ReplicaId};
 use crate::run::VerdictKind;
 use crate::scenario::Action;
 use crate::testing::{assert_converges, simulate, simulate_and_quiesce};
@@ -54,10 +55,20 @@ fn a_fault_that_the_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
 }
 
 #[test]
-fn a_second_choice_of_primary_is_protected_only_once_it_is_nominated() {
-    let settings = "members=012&replication-quorum=2&view-change-quorum=3&probe=30";
-    let (refused, _) = refusals(&format!("{settings}&do=1.cut.2-4"), "234", "crash.3 wipe.3");
-    assert!((1..70).contains(&refused), "{refused}");
+fn members_that_need_every_vote_wait_for_their_first_choice_of_primary() {
+    let settings = "members=012&replication-quorum=2&view-change-quorum=3&probe=30&do=1.cut.2-4";
+    assert_eq!(refusals(settings, "234", "crash.3 wipe.3"), (0, 0));
+
+    let mut sim = simulate(&format!("{CLUSTER}&{settings}&act=100.members.234"), 500);
+    let replies = sim.totals().replies;
+    sim.advance_ticks(200);
+    assert!(sim.totals().replies > replies);
+    let primary = sim.simulator().cluster.group(ReplicaId(0), GROUP_METADATA);
+    let obstacle = primary.unwrap().borrow().replica.change_obstacle();
+    assert_eq!(
+        obstacle.unwrap().to_string(),
+        "working links between R2 and R4"
+    );
 }
 
 #[test]
