@@ -186,12 +186,6 @@ impl Mailbox {
         self.frames.len() + self.completions.borrow().len()
     }
 
-    /// Whether any queued message, from the network or from another shard, passes the test.
-    pub(crate) fn has_frame(&self, test: &dyn Fn(&Frame) -> bool) -> bool {
-        let mut queues = [&self.frames, &self.forwarded].into_iter();
-        queues.any(|it| it.frames.borrow().iter().any(test))
-    }
-
     /// Returns the number of queued messages from other shards.
     #[must_use]
     pub fn channel_len(&self) -> usize {

@@ -65,6 +65,7 @@ impl Replica {
             })),
             Message::PrepareOk { .. } => newer.or(unless(Mutation::CountStaleAcks)),
             Message::Commit { .. } => newer.or(older),
+            Message::StartViewChange if view == ours => self.sent_before_wipe(sender),
             Message::StartViewChange | Message::DoViewChange(_) => older,
             Message::StartView(start) => unless(Mutation::AdoptOlderView)
                 .or_else(|| self.for_other_incarnation(sender, start))
@@ -83,11 +84,7 @@ impl Replica {
             Message::StateTransferTarget(_) => {
                 newer.or_else(|| older.filter(|_| !self.shares_history_with(view, ctx)))
             }
-            Message::RequestRebuild => {
-                let answers = sender.incarnation;
-                let ours = self.min_incarnations[usize::from(sender.replica.0)];
-                (answers < ours).then_some(Ignored::OtherIncarnation { answers, ours })
-            }
+            Message::RequestRebuild => self.sent_before_wipe(sender),
             Message::RebuildAnswer { answers, .. } => {
                 (!self.awaits_rebuild_answer(*answers, None)).then_some(Ignored::RebuildUnasked)
             }
@@ -107,6 +104,12 @@ impl Replica {
             | Message::Login(_)
             | Message::LoginReply { .. } => Some(Ignored::Foreign),
         }
+    }
+
+    fn sent_before_wipe(&self, sender: Sender) -> Option<Ignored> {
+        let answers = sender.incarnation;
+        let ours = self.min_incarnations[usize::from(sender.replica.0)];
+        (answers < ours).then_some(Ignored::OtherIncarnation { answers, ours })
     }
 
     /// A StartView that was sent before a restart or a wipe may lack ops that the replica acked later.

@@ -49,11 +49,13 @@ pub(super) fn is_stale(step: &ReplicaStep, from: ReplicaId, frame: &Frame) -> bo
     let is_outside = is_other_configuration
         || !(is_wiped || members.contains(from) && members.contains(step.id()));
     let is_other_history = step.is_replicated() && view != ours.view;
+    let is_before_wipe = || frame.incarnation < ours.min_incarnations[usize::from(from.0)];
     match &frame.message {
         _ if frame.replica_count != step.replica.config().replica_count => true,
         M::Prepare { .. } | M::PrepareOk { .. } | M::Commit { .. } => {
             is_outside || view != ours.view
         }
+        M::StartViewChange if view == ours.view => is_outside || is_before_wipe(),
         M::StartViewChange | M::DoViewChange(_) => is_outside || view < ours.view,
         M::StartView(start) => {
             is_outside || view < ours.view || is_wiped && start.answers != ours.incarnation
@@ -68,7 +70,7 @@ pub(super) fn is_stale(step: &ReplicaStep, from: ReplicaId, frame: &Frame) -> bo
         M::StateTransferTarget(_) => {
             !is_other_configuration && (is_other_history || view > ours.view)
         }
-        M::RequestRebuild => frame.incarnation < ours.min_incarnations[usize::from(from.0)],
+        M::RequestRebuild => is_before_wipe(),
         M::RebuildAnswer { answers, .. } | M::ClaimAnswer { answers, .. } => {
             !is_wiped || *answers != ours.incarnation
         }

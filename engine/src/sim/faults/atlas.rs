@@ -19,7 +19,6 @@ use crate::sim::cluster::storage::{BlockState, Storage};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 use crate::vsr::kind::MessageKind;
-use crate::vsr::message::Frame;
 
 /// Whether a random fault has an effect now, and is survivable if the fault atlas is enabled.
 pub(super) fn allows_random_fault(cluster: &Cluster, action: Action) -> bool {
@@ -151,12 +150,6 @@ fn prepare_matches_header(storage: Storage, op: Op) -> bool {
 /// intersect every view change quorum, none of them is rebuilding, and every op stays within its fault budget.
 fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
     cluster.groups.iter().all(|&group| {
-        let ops = cluster.storage(replica, group).prepares().into_iter();
-        // A wipe also takes away this replica's nack of an op that only others have written.
-        let written = cluster.storages(group).flat_map(written_ops);
-        let mut ops = Vec::from_iter(ops.map(|prepare| prepare.header.op).chain(written));
-        sort_by(&mut ops, Ord::cmp);
-        ops.dedup();
         let needed = cluster.needed_in(group).into_iter();
         let mut exposed = needed.filter(|&it| is_exposed_to_wipe(cluster, replica, group, it));
         exposed.all(|voters| {
@@ -165,30 +158,42 @@ fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
                     || keeps_its_primaries_without(cluster, replica, voters))
                 && !peers_of(cluster, replica, group, voters)
                     .any(|it| has_lost_snapshot(it, voters))
-                && ops
+                && ops_at_stake(cluster, replica, group)
                     .iter()
                     .all(|&op| is_within_budget(cluster, replica, group, voters, op))
         })
     })
 }
 
+/// The ops that a wipe of `replica` takes a copy of, or a nack of if only others have written them.
+fn ops_at_stake(cluster: &Cluster, replica: ReplicaId, group: GroupId) -> Vec<Op> {
+    let own = cluster.storage(replica, group).prepares().into_iter();
+    let written = cluster.storages(group).flat_map(written_ops);
+    let mut ops = Vec::from_iter(own.map(|prepare| prepare.header.op).chain(written));
+    sort_by(&mut ops, Ord::cmp);
+    ops.dedup();
+    ops
+}
+
 fn needs_every_vote(voters: Voters) -> bool {
     voters.quorums.view_change == voters.members.len()
 }
 
-/// Whether a vote of `replica` is in the network, or waits in a peer's inbox.
+/// Whether a vote of `replica` is on its way to a peer that acts on votes, which a serving primary does not.
 fn has_vote_in_flight(cluster: &Cluster, replica: ReplicaId, voters: Voters) -> bool {
-    let is_vote = |frame: &Frame| {
+    cluster.network.packets().any(|it| {
+        let frame = &it.packet.payload.frame;
+        let Process::Replica(to) = frame.to else {
+            return false;
+        };
         frame.from == Process::Replica(replica)
             && frame.view.base() == voters.view
             && frame.message.kind() == MessageKind::StartViewChange
-    };
-    let mut packets = cluster.network.packets();
-    let mut inboxes = cluster
-        .nodes
-        .iter()
-        .flat_map(|it| it.mesh.shards().map(|shard| it.mesh.mailbox(shard)));
-    packets.any(|it| is_vote(&it.packet.payload.frame)) || inboxes.any(|it| it.has_frame(&is_vote))
+            && !cluster.group(to, frame.group).is_some_and(|running| {
+                let state = &running.borrow().replica;
+                state.is_normal_primary() && state.view() >= frame.view
+            })
+    })
 }
 
 /// Whether each group has another primary that will stay, because the view change that `replica` must vote for
@@ -211,7 +216,8 @@ fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId, voters: Vo
                         && Some(view) >= durable_view(cluster, group, voters)
                         && state.primary() != replica
                         && !state.is_stepping_down()
-                        && !state.leave_votes(state.timers().now()).contains(replica)
+                        && (state.is_normal_primary()
+                            || !state.leave_votes(state.timers().now()).contains(replica))
             })
     };
     let mut others = voters.members.iter().filter(|&it| it != replica);
@@ -349,16 +355,15 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_in_the_primarys_inbox_is_still_in_flight() {
-        // R1 votes at tick 75.
-        for (tick, is_allowed) in [(50, true), (83, false)] {
+    fn the_backup_of_two_may_be_wiped_after_it_has_voted() {
+        // R1 votes at tick 75, and R0 abdicates before R1 is back. The vote is in the network, in the inbox or counted.
+        let cluster = "v=1&seed=55126318&replicas=2&load=0&probe=13&abdicate=125";
+        for (hold, wipe) in [("_4.hold.1to0.StartViewChange", 100), ("", 100), ("", 110)] {
             let url = format!(
-                "v=1&seed=55126318&replicas=2&load=0&probe=13&act=1.crash.1_3.restart.1_4.pause.0_{tick}.crash.1_100.resume.0_100.wipe.1"
+                "{cluster}&act=1.crash.1_3.restart.1_4.pause.0{hold}_83.crash.1_100.resume.0_{wipe}.wipe.1_120.heal_400.restart.1_900.write.c0"
             );
-            assert_eq!(
-                simulate(&url, 101).record().oracles.is_within_atlas(),
-                is_allowed
-            );
+            let simulation = simulate_to_convergence(&url, 1_000);
+            assert!(simulation.record().oracles.is_within_atlas(), "{url}");
         }
     }
 

@@ -411,12 +411,14 @@ fn a_late_request_that_overtakes_the_start_view_does_not_depose_a_rebuilt_primar
 
 #[test]
 fn a_vote_to_leave_stops_counting_once_its_sender_is_known_to_be_wiped() {
-    // R0 abdicates during the rebuild. With R1's old vote, it would enter a view that can never start.
-    let url = "v=1&seed=55126318&replicas=2&clients=2&load=0&heartbeat=7&heartbeat-wait=20&view-change-wait=25\
-        &prepare-resend=4&abdicate=125&probe=13&act=1.crash.1_3.restart.1_4.pause.0_83.resume.0_83.crash.1_83.wipe.1";
-    let sim = simulate(
-        &format!("{url}_84.filter.0to1.StartView.g0_84.restart.1_150.heal_600.write.c0"),
-        700,
-    );
-    assert_eq!(sim.totals().replies, 1);
+    // R2 votes and is rebuilt. Its vote arrives before or after that, and has not expired when R1 votes alone.
+    let cluster = "v=1&load=0&heartbeat=7&heartbeat-wait=40&vote-expiry=2000";
+    for hold in ["", "_1.hold.2to01.StartViewChange"] {
+        let url = format!(
+            "{cluster}&act=1.cut.0-2{hold}_100.crash.2_120.wipe.2_120.join.0-2_121.restart.2_500.heal_510.cut.0-1"
+        );
+        let sim = simulate(&url, 700);
+        assert!(sim.totals().rebuilds > 0, "{url}");
+        assert_eq!(sim.totals().view_changes, 0, "{url}");
+    }
 }

@@ -357,7 +357,7 @@ fn ignore_reason(reason: &Ignored) -> String {
             ours,
         } => format!("it is not a reply to a probe from this incarnation ({ours})"),
         Ignored::OtherIncarnation { answers, ours } => {
-            format!("it was meant for incarnation {answers}, and this is incarnation {ours}")
+            format!("it belongs to incarnation {answers}, and the current one is {ours}")
         }
         Ignored::RecoveringNotPulled => {
             "a recovering replica cannot be pulled into a view change".to_string()

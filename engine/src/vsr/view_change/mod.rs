@@ -158,7 +158,7 @@ impl Replica {
         let now = self.timers.now();
         let have = self.leave_votes(now).len();
         let need = self.votes_needed_to_leave();
-        let has_quorum = have >= self.quorums.view_change
+        let has_quorum = (have >= self.quorums.view_change && !self.waits_to_be_pulled())
             || (have >= need && self.mutation_applies(Mutation::ViewChangeOnOneVote, ctx))
             || (have >= need && self.mutation_applies(Mutation::SmallViewQuorum, ctx));
         if !has_quorum {
@@ -169,6 +169,13 @@ impl Replica {
             self.record_mutation_hit(Mutation::VotesNeverExpire, ctx);
         }
         self.transition_to_view_change(self.view.next(), EnterCause::Votes { have, need }, ctx);
+    }
+
+    /// Whether this serving primary leaves its view only after a backup has. If every vote is needed and a voter has been wiped
+    /// since, no later view can start, but this one can still rebuild it. Any successor must hear every member anyway.
+    fn waits_to_be_pulled(&self) -> bool {
+        let members = self.member_count();
+        self.is_normal_primary() && members > 1 && self.quorums.view_change == members
     }
 
     /// The view-change quorum, unless a mutation lowers it.

@@ -137,7 +137,7 @@ fn describes_ignored_messages_and_rejected_requests() {
             Decision | 1 ignored R0's StartView: op 9 is not waiting for that ack
             Decision | 1 ignored R0's StartView: it ends at op 4, and the local log of that view reaches op 6
             Decision | 1 ignored R0's StartView: it is not a reply to a probe from this incarnation (3)
-            Decision | 1 ignored R0's StartView: it was meant for incarnation 2, and this is incarnation 3
+            Decision | 1 ignored R0's StartView: it belongs to incarnation 2, and the current one is 3
             Decision | 1 ignored R0's StartView: a recovering replica cannot be pulled into a view change
             Decision | 1 ignored R0's StartView: the state needed to handle it is not durable yet
             Decision | 1 ignored R0's StartView: this view's log is already chosen
