@@ -29,13 +29,31 @@ use crate::vsr::superblock::Durability;
 
 /// The incarnations in a generation, which limits how often a replica can restart from one disk.
 const GENERATION: u32 = 1_000_000;
+/// The incarnations of the first configuration. It has more than the others, because it may be the only one.
+const FIRST_RANGE: u32 = 1_200 * GENERATION;
+const LATER_RANGE: u32 = 100 * GENERATION;
+/// The second half of a later range has generations of this length, so that it allows as many rebuilds as the first.
+const SHORT_GENERATION: u32 = 40_000;
 
-/// The generations that are granted in a view's configuration. The first has more, because it may be the only one.
-fn generations(view: View) -> Range<u32> {
-    match u32::from(view.configuration()) {
-        1 => 1..1_200,
-        number => 1_000 + 100 * number..1_100 + 100 * number,
-    }
+/// The incarnations that are granted in a view's configuration.
+fn incarnations(view: View) -> Range<u32> {
+    let Some(index) = u32::from(view.configuration()).checked_sub(2) else {
+        return GENERATION..FIRST_RANGE;
+    };
+    let start = FIRST_RANGE + index * LATER_RANGE;
+    start..start + LATER_RANGE
+}
+
+/// The generation that includes an incarnation.
+fn generation(Incarnation(number): Incarnation) -> Range<u32> {
+    let is_short = number >= FIRST_RANGE && number % LATER_RANGE >= LATER_RANGE / 2;
+    let length = if is_short {
+        SHORT_GENERATION
+    } else {
+        GENERATION
+    };
+    let start = number - number % length;
+    start..start.saturating_add(length)
 }
 
 impl Replica {
@@ -73,9 +91,11 @@ impl Replica {
             return self.draw_nonce();
         }
         match self.incarnation.0.checked_add(1) {
-            Some(next) if next % GENERATION > 0 => self.incarnation = Incarnation(next),
+            Some(next) if next < generation(self.incarnation).end => {
+                self.incarnation = Incarnation(next)
+            }
             _ => {
-                let rule = "a disk must be replaced before its millionth restart";
+                let rule = "a disk must be replaced before restarts use up its incarnations";
                 self.fail_assertion(rule, Op(0), ctx);
             }
         }
@@ -83,34 +103,68 @@ impl Replica {
 
     /// Whether a claim exceeds every incarnation of the earlier configurations.
     pub(super) fn may_grant(&self, claim: Incarnation, ctx: &mut Context<'_>) -> bool {
-        claim.0 / GENERATION >= generations(self.view).start
+        claim.0 >= incarnations(self.view).start
             || self.mutation_applies(Mutation::HandoverWithoutIncarnations, ctx)
     }
 
     /// Claims a later generation once enough peers have recorded this one, and their primary has refused it.
     pub(super) fn claim_again_if_refused(&mut self, ctx: &mut Context<'_>) {
         let peers = (0..self.config.replica_count).map(ReplicaId);
-        let (mut refused_in, mut lowest, mut highest) = (None, u32::MAX, 0);
+        let (mut refused_in, mut after_lowest, mut highest) = (None, u32::MAX, 0);
         for answer in peers.filter_map(|peer| self.answer_of(peer)) {
             if answer.is_primary && !answer.is_granted && self.is_confirmed(answer.view) {
                 refused_in = refused_in.max(Some(answer.view));
             }
-            let generation = answer.recorded.0 / GENERATION;
-            (lowest, highest) = (lowest.min(generation), highest.max(generation));
+            let recorded = generation(answer.recorded);
+            after_lowest = after_lowest.min(recorded.end);
+            highest = highest.max(recorded.start);
         }
         let Some(view) = refused_in.filter(|_| self.is_claiming_incarnation()) else {
             return;
         };
         // Some replica has already claimed the highest, so claiming that again is as safe as it was then.
-        let next = highest.max(lowest + 1).max(generations(view).start);
-        if next > highest && next >= generations(view).end {
+        let next = highest.max(after_lowest).max(incarnations(view).start);
+        if next > highest && next >= incarnations(view).end {
             let rule = "a replica must not run out of incarnations";
             return self.fail_assertion(rule, Op(0), ctx);
         }
-        self.incarnation = Incarnation(next * GENERATION);
+        self.incarnation = Incarnation(next);
         self.rebuild.answers = Default::default();
         self.rebuild.offer = None;
         self.phase.probe_attempts = 0;
         self.write_superblock(ctx);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::simulate_to_convergence;
+
+    #[test]
+    fn generations_fill_each_range_without_overlap() {
+        for (start, end, expected) in [
+            (1, 1_200, 1_199),
+            (1_200, 1_300, 1_300),
+            (4_100, 4_200, 1_300),
+        ] {
+            let (mut next, mut count) = (start * GENERATION, 0);
+            while next < end * GENERATION {
+                let range = generation(Incarnation(next));
+                assert_eq!(generation(Incarnation(range.end - 1)), next..range.end);
+                (next, count) = (range.end, count + 1);
+            }
+            assert_eq!((next, count), (end * GENERATION, expected));
+        }
+    }
+
+    #[test]
+    fn a_member_can_be_rebuilt_over_a_hundred_times_after_a_change() {
+        let wipes = "_a150.crash.3_a0.wipe.3_a0.restart.3".repeat(120);
+        let url = format!(
+            "v=1&replicas=4&members=012&load=0&probe=13&do=0.warm.1_a0.members.013_a100.write.c0{wipes}"
+        );
+        let simulation = simulate_to_convergence(&url, 19_000);
+        assert_eq!(simulation.totals().wipes, 120);
     }
 }
