@@ -132,6 +132,7 @@ static MEMBERS: SweepStrategy = SweepStrategy {
     name: "members",
     weight: 45,
     packets: 12_000,
+    configure: settings::members,
     ..GENERAL
 };
 

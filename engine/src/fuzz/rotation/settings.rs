@@ -83,6 +83,37 @@ pub(super) fn general(seed: u64) -> Run {
     run
 }
 
+/// Some runs also have frequent random crashes and disk faults, so that several meet within one handover.
+pub(super) fn members(seed: u64) -> Run {
+    let mut run = general(seed);
+    let sampler = &mut Sampler::for_aim(!seed);
+    if sampler.percent(70) {
+        return run;
+    }
+    let choices = [
+        (Setting::Crash, [2_000, 5_000, 10_000]),
+        (Setting::Restart, [50_000, 200_000, 200_000]),
+        (Setting::Wipe, [20_000, 100_000, 400_000]),
+        (Setting::Rot, [0, 400_000, 400_000]),
+        (Setting::SnapshotRot, [0, 0, 50_000]),
+        (Setting::Misdirect, [0, 0, 20_000]),
+        (Setting::SyncFail, [0, 0, 2_000]),
+        (Setting::DiskFull, [0, 0, 1_000]),
+        (Setting::Slow, [0, 0, 2_000]),
+    ];
+    for (setting, rates) in choices {
+        setting.write(sampler.one_of(rates), &mut run);
+    }
+    let values = [
+        (Setting::CrashPrimary, 1),
+        (Setting::CrashStability, 2),
+        (Setting::RestartStability, 10),
+    ];
+    set(&mut run, &values);
+    run.faults.min_survivors = sampler.one_of([None, Some(0)]);
+    run
+}
+
 pub(super) fn competing_logs(seed: u64) -> Run {
     let mut run = staged(seed);
     // With fewer replicas, any entry that a backup has acked is committed.
