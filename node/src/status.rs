@@ -120,6 +120,7 @@ impl GroupStatus {
         let status = json!(self.status);
         let status = match status.as_str().unwrap_or_default() {
             _ if self.is_primary => "primary",
+            "rebuilding" => "rebuilding",
             _ if self.is_joining => "joining",
             "normal" if self.is_spare => "spare",
             "normal" => "backup",
