@@ -350,3 +350,26 @@ fn a_removed_machine_is_rebuilt_with_the_handover_while_one_member_has_the_only_
         assert!(sim.record().oracles.is_within_atlas(), "{durability}");
     }
 }
+
+#[test]
+fn a_wiped_spare_does_not_wait_for_a_snapshot_that_a_checkpoint_has_replaced() {
+    // R1 cannot enter, and R0 cannot hear that R3 has.
+    play(
+        "replicas=4&members=012&durability=replicated&load=0.1",
+        "0.warm.1_a0.members.123_when-sealed.fill.1_when-reconfigured.crash.0_a0.wipe.0_a0.cut.0-3\
+         _a600.restart.0_a300.members.02_a0.expect-reconfigured.5000",
+    );
+}
+
+#[test]
+fn a_backup_that_reaches_all_can_hand_over_to_members_that_need_every_vote() {
+    // R0 makes way if it cannot commit. Otherwise it serves until the operator moves it.
+    play(
+        "replicas=5&load=0&view-change-quorum=3",
+        "0.warm.1_a50.slow.1.60_a0.cut.01-34_a100.members.023_a0.expect-reconfigured.5000",
+    );
+    play(
+        "replicas=4&members=012&view-change-quorum=3",
+        "0.warm.1_a0.members.013_when-sealed.meta.cut.0-3_a500.step-down.0_a0.expect-reconfigured",
+    );
+}

@@ -114,19 +114,19 @@ impl Replica {
     pub(super) fn candidates(&self) -> Vec<View> {
         match self.is_stepping_down() {
             true => views_after(self.view, self.member_count() - 1),
-            false => self.first_views(self.membership.wish.view),
+            false => self.first_views(self.config.replica),
         }
     }
 
-    /// The views that a handover could name. The best is one whose primary can start soonest: this replica, or else one
+    /// The views that a handover by `author` could name. The best is one whose primary can start soonest: that replica, or else one
     /// that has the log. View 0 stands for the checkpoint, as the `log_view` of a member that has entered.
-    fn first_views(&self, base: View) -> Vec<View> {
-        let count = self.config.replica_count;
+    fn first_views(&self, author: ReplicaId) -> Vec<View> {
+        let (base, count) = (self.membership.wish.view, self.config.replica_count);
         let mut views = views_after(base, base.members(count).len());
         sort_by_key(&mut views, |&view| {
             let primary = view.primary(count);
             let is_new = !self.members().contains(primary);
-            (primary != self.config.replica, is_new, view)
+            (primary != author, is_new, view)
         });
         // Members that need every vote cannot survive a wipe of their primary, so only one machine runs that risk.
         let quorums = self.mutations.deployment.quorums_in(base, count);
@@ -144,8 +144,8 @@ impl Replica {
         }
     }
 
-    fn best_candidate(&self, can_lead: &dyn Fn(ReplicaId) -> bool) -> Option<View> {
-        let mut views = self.candidates().into_iter();
+    fn best_of(&self, views: Vec<View>, can_lead: &dyn Fn(ReplicaId) -> bool) -> Option<View> {
+        let mut views = views.into_iter();
         views.find(|it| can_lead(it.primary(self.config.replica_count)))
     }
 
@@ -161,7 +161,8 @@ impl Replica {
         }
         let (members, current) = (self.members(), found.ackers.intersection(found.voters));
         let fit = found.linked(self.config.replica, current.intersection(found.with_room));
-        self.best_candidate(&|it| fit.contains(it) && self.has_both_quorums(it, found))
+        let can_lead = |it| fit.contains(it) && self.has_both_quorums(it, found);
+        self.best_of(self.candidates(), &can_lead)
             .ok_or_else(|| found.blame(members, members.without(current), members))
     }
 
@@ -190,7 +191,8 @@ impl Replica {
         }
         let quorums = self.mutations.deployment.quorums_in(wish.view, count);
         let (ready, core) = (new.intersection(supplied), quorums.for_core(new.len()));
-        self.best_candidate(&|it| ready.contains(it) && found.linked(it, ready).len() >= core)
+        let can_lead = |it| ready.contains(it) && found.linked(it, ready).len() >= core;
+        self.best_of(self.first_views(primary), &can_lead)
             .ok_or_else(|| found.blame(new, ReplicaSet::NONE, new))
     }
 

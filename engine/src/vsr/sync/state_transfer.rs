@@ -415,6 +415,13 @@ impl Replica {
         if sender.view.configuration() > self.view.configuration() {
             return self.on_later_snapshot(sender, target, ctx);
         }
+        // An op of this configuration has committed, so enough members have entered, and none need keep the handover's snapshot.
+        if target.header.view >= self.view.base()
+            && self.is_restoring_handover()
+            && self.is_durable()
+        {
+            return self.finish_rebuild_as_spare(ctx);
+        }
         let is_handover =
             target.header.hands_over_to().map(|it| it.base()) == Some(self.view.base());
         let is_awaited = self.awaits_snapshot() || is_handover && self.is_restoring_handover();

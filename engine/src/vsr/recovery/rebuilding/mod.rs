@@ -360,9 +360,13 @@ impl Replica {
                 self.transition_to_normal_from_rebuilding(ctx);
             }
         } else if has_handover || self.have_enough_members_entered() {
-            self.abandon_transfer(TransferEnd::Unneeded, ctx);
-            self.transition_to_normal_from_rebuilding(ctx);
+            self.finish_rebuild_as_spare(ctx);
         }
+    }
+
+    pub(in crate::vsr) fn finish_rebuild_as_spare(&mut self, ctx: &mut Context<'_>) {
+        self.abandon_transfer(TransferEnd::Unneeded, ctx);
+        self.transition_to_normal_from_rebuilding(ctx);
     }
 
     /// Whether the responses show that every view-change quorum has the snapshot of the handover, or a later one.
