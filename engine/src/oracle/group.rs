@@ -376,6 +376,12 @@ impl Group {
             ProtocolEvent::LeaveVoted { view, cause } => {
                 self.stable_primary
                     .record_vote_cause(replica, *view, *cause);
+                if self
+                    .stable_primary
+                    .has_missed_heartbeats(replica, report.tick)
+                {
+                    self.availability.on_heartbeat_timeout(replica);
+                }
             }
             ProtocolEvent::Abdicated { .. } => {
                 self.stable_primary.on_abdicated(replica, report.tick);

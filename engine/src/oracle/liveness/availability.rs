@@ -12,7 +12,7 @@
 //! Exceptions:
 //!
 //! - Two replicas are not connected if a timeout is too short for the latency between them.
-//! - An idle core has no log to advance. Its views do not count while they start, and the network delays heartbeats enough to end them.
+//! - An idle core has no log to advance. Its successful view changes do not count if network delay made a quorum time out.
 //! - A wiped replica is outside the core until it is rebuilt.
 //! - Replicas that lost ops acked from memory need to hear from all replicas, so they form no core alone.
 //! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried before reporting.
@@ -54,8 +54,10 @@ struct Progress {
     newest: View,
     /// The views entered in the current window since a log advanced.
     failed_views: u32,
-    /// By backup, the longest delay of a heartbeat since the core last came to rest after a view change.
+    /// By backup, the longest delay of a heartbeat since the core last became idle after a view change.
     heartbeat_delays: [u64; REPLICAS_MAX as usize],
+    /// The backups that have voted since then, after the network delivered them no heartbeat for a whole timeout.
+    timed_out: ReplicaSet,
     /// Whether the core has provably been unable to continue since then.
     is_stalled: bool,
 }
@@ -111,6 +113,10 @@ impl Availability {
     pub(in crate::oracle) fn on_heartbeat_delivered(&mut self, to: ReplicaId, delay: u64) {
         let longest = &mut self.progress.heartbeat_delays[usize::from(to.0)];
         *longest = delay.max(*longest);
+    }
+
+    pub(in crate::oracle) fn on_heartbeat_timeout(&mut self, backup: ReplicaId) {
+        self.progress.timed_out.insert(backup);
     }
 
     pub(in crate::oracle) fn is_waiting(&self) -> bool {
@@ -225,7 +231,7 @@ impl Availability {
         }
     }
 
-    /// Restarts the count of views if the core is serving with nothing to do, and heartbeats were late enough for a quorum to vote.
+    /// Restarts the count of views if the core is serving with nothing to do, and late heartbeats made a quorum time out.
     fn forget_forced_views(&mut self, members: &[MemberView], connectivity: &Connectivity) {
         let (core, newest) = (self.core, self.progress.newest);
         let in_core = || members.iter().filter(|it| core.contains(it.replica));
@@ -237,8 +243,10 @@ impl Availability {
         }
         let slack = u64::from(connectivity.deadlines().silence());
         let delays = std::mem::take(&mut self.progress.heartbeat_delays);
-        let late = delays.iter().filter(|&&it| it > slack).count();
-        if late >= usize::from(self.sizes.quorums(self.configuration).view_change) {
+        let timed_out = std::mem::take(&mut self.progress.timed_out).iter();
+        // Without a late heartbeat, the primary caused the silence.
+        let forced = timed_out.filter(|it| delays[usize::from(it.0)] > slack);
+        if forced.count() >= usize::from(self.sizes.quorums(self.configuration).view_change) {
             self.progress.failed_views = 0;
         }
     }

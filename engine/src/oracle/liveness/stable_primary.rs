@@ -185,7 +185,7 @@ impl StablePrimary {
         self.has_timed_out && self.settled.is_empty()
     }
 
-    fn has_missed_heartbeats(&self, replica: ReplicaId, now: Tick) -> bool {
+    pub(in crate::oracle) fn has_missed_heartbeats(&self, replica: ReplicaId, now: Tick) -> bool {
         let timeout = self.timing.map_or(0, |it| it.heartbeat_wait_ticks);
         let heard = self.voters[usize::from(replica.0)].heard;
         !self.settled.contains(replica) && now.0 >= heard.0 + u64::from(timeout)

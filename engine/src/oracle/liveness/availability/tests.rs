@@ -5,7 +5,7 @@ use crate::ids::{Checksum, Incarnation, Op, RequestNumber};
 use crate::oracle::liveness::active_faults::{IDLE_CHECK_INTERVAL, LazyConnectivity, Timing};
 use crate::oracle::testing::{FakeCluster, GROUP, chain};
 use crate::trace::{EventKind, PacketOutcome};
-use crate::vsr::events::protocol::{EnterCause, ProtocolEvent};
+use crate::vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent};
 use crate::vsr::message::Message;
 use crate::vsr::timeout::Timer;
 
@@ -323,12 +323,16 @@ fn backoff_extends_the_bound_up_to_its_limit() {
 
 #[test]
 fn views_are_not_counted_only_if_late_heartbeats_end_them_and_nothing_is_left_to_do() {
-    let fails = |late: u8, delay: u64, prepare: fn(&mut FakeCluster)| {
+    let fails = |voters: u8, delay: u64, prepare: fn(&mut FakeCluster)| {
         let mut world = FakeCluster::new(3);
         prepare(&mut world);
         for view in 1..=40 {
             wait(&mut world, 500);
-            for to in 1..=late {
+            for to in 1..=2 {
+                if to <= voters {
+                    let (view, cause) = (View(view - 1), LeaveCause::PrimarySilent { ticks: 500 });
+                    world.protocol_event(to, ProtocolEvent::LeaveVoted { view, cause });
+                }
                 let heartbeat = Message::Commit { commit_max: Op(0) };
                 world.end_packet((0, to), heartbeat, delay, PacketOutcome::Delivered);
             }
