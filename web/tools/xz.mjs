@@ -5,8 +5,8 @@ import { createRequire } from "node:module";
 import xz from "xz-decompress";
 import { splitStreams } from "../sim/wasm-streams.js";
 
-/** Wasm has no alignment (`pb=0`), and a byte depends on much of the previous one (`lc=4`). The page allocates the dictionary. */
-const OPTIONS = ["-txz", "-mx=9", "-m0=LZMA2:d=2m:lc=4:pb=0:fb=273"];
+/** Wasm has no alignment (`pb=0`), and its streams compress best with little context (`lc=1`). The page allocates the dictionary. */
+const OPTIONS = ["-txz", "-mx=9", "-m0=LZMA2:d=2m:lc=1:pb=0:fb=273"];
 
 /**
  * Writes `PATH.xz`, which holds the module split into streams, unless that already has the same contents.
