@@ -12,6 +12,7 @@ mod printed_at_ec2b105;
 mod printed_by_workload_fuzz;
 mod program_at_1548e669;
 mod program_at_74866c6;
+mod program_at_98a744f2;
 mod program_at_990ed43c;
 #[cfg(feature = "encoding")]
 mod program_at_a8d6c22b;

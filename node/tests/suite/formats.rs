@@ -99,6 +99,21 @@ fn a_released_cluster_finishes_its_change_of_members_unasked() {
     assert_eq!(nodes.client("read"), messages(10));
 }
 
+/// `98a744f2` formatted four machines with the members 012, wrote 14 messages, and changed the
+/// members to 013. It replaced R1's disk, wrote two more, and was killed.
+#[test]
+fn a_cluster_of_epoch_7_opens_whole_and_changes_its_members() {
+    let mut nodes = unpack::<4>("format-2-epoch-7");
+    [1, 3].into_iter().for_each(|id| nodes.start(id));
+    assert_eq!(nodes.client("read"), messages(16));
+    nodes.client("write message 16");
+    [0, 2].into_iter().for_each(|id| nodes.start(id));
+    nodes.client("members 012");
+    (0..3).for_each(|id| nodes.wait_for_configuration(id, 3));
+    [0, 3].into_iter().for_each(|id| nodes.kill(id));
+    assert_eq!(nodes.client("read"), messages(17));
+}
+
 #[test]
 fn a_block_of_an_unknown_version_is_never_overwritten() {
     for name in ["superblock-3", "wal-prepares", "wal-headers", "snapshot-0"] {
