@@ -80,8 +80,7 @@ impl GroupStatus {
             digest: replica.digest(&group.machine),
             is_spare: replica.is_spare(),
             is_joining: replica.is_joining(),
-            has_entered: durable.view.configuration() == replica.view().configuration()
-                && !(replica.is_rebuilding() || durable.rebuilding),
+            has_entered: unstable::has_entered(replica),
             has_joined_view: replica.status() == Status::Normal
                 && durable.log_view == replica.view(),
             is_sealed: replica.is_sealed(),

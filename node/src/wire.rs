@@ -11,7 +11,7 @@ use crate::status::MachineStatus;
 use crate::store::Members;
 
 /// Increases with any change to a frame or a [`Control`], or to what one means. It does not affect data directories.
-pub const WIRE_VERSION: u16 = 3;
+pub const WIRE_VERSION: u16 = 4;
 
 #[must_use]
 pub const fn codec(cluster: u64) -> Codec {

@@ -28,7 +28,7 @@ export const KINDS = /** @type {const} */ ([
 ]);
 
 /** The messages that share another's kind. Their numbers follow those of the kinds. */
-export const SHARING = ["ClaimIncarnation", "ClaimAnswer", "CommitSynced", "Ping", "Pong"];
+export const SHARING = ["ClaimIncarnation", "ClaimAnswer", "CommitSynced", "Ping", "Pong", "RebuildOffer"];
 
 /** Message kinds from clients to replicas (`up`), and back (`down`). */
 export const CLIENT_KINDS = { up: ["Request", "Login"], down: ["Reply", "Eviction", "LoginReply"] };

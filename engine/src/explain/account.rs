@@ -389,10 +389,7 @@ mod tests {
     #[test]
     fn a_request_that_the_primary_drops_is_not_blamed_on_the_client() {
         let expected = [
-            (
-                "reason",
-                "Time spent: 19.04 s after the primary dropped the request.",
-            ),
+            ("reason", "12.16 s after the primary dropped the request"),
             ("stall", "R0, received C0’s request and dropped it"),
         ];
         assert_says("story=a47&mutations=M69", 2_000, &expected);

@@ -113,7 +113,7 @@ fn entries_in(message: &Message, record: &Record) -> Option<Vec<PayloadEntry>> {
                 }
             }
         }
-        Message::StartView(start) => {
+        Message::StartView(start) | Message::RebuildOffer { log: start, .. } => {
             for header in newest(start.log()).iter().filter(|it| it.op > Op(0)) {
                 entries.push(listed(header, false));
             }

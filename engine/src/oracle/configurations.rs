@@ -120,14 +120,10 @@ impl Configurations {
         self.end_of(member.view).is_some() || self.proposed.iter().any(|it| it.op == member.head)
     }
 
-    /// Whether a primary cannot rule out that its configuration has ended: it has, or the primary has inherited a handover
-    /// without hearing from every member.
-    pub(super) fn may_have_ended(&self, primary: &MemberView, sizes: Sizes) -> bool {
-        let view = primary.view;
-        let is_inherited = |it: &Proposal| it.op == primary.head && it.prepared_in < view;
-        self.end_of(view).is_some()
-            || self.proposed.iter().any(is_inherited)
-                && sizes.quorums(view).view_change < sizes.members(view).len()
+    /// Whether a primary cannot rule out that its configuration has ended: it has, or the primary has inherited a handover.
+    pub(super) fn may_have_ended(&self, primary: &MemberView) -> bool {
+        let is_inherited = |it: &Proposal| it.op == primary.head && it.prepared_in < primary.view;
+        self.end_of(primary.view).is_some() || self.proposed.iter().any(is_inherited)
     }
 
     pub(super) fn on_prepared(&mut self, view: View, (op, checksum): (Op, Checksum), first: View) {

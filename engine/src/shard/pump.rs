@@ -27,7 +27,7 @@ use crate::shard::task::TaskKind;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Input;
-use crate::vsr::message::Frame;
+use crate::vsr::message::{Frame, Message};
 use crate::vsr::mutation::Mutation;
 
 /// One of a replica's event loops, with its mailbox and the consensus groups that it owns.
@@ -142,7 +142,10 @@ impl<B: MessageBus> Shard<B> {
         }
         match self.group(frame.group) {
             Some(group) => self.dispatch(group, frame),
-            None => self.park(frame),
+            None => {
+                self.redirect_as_spare(&frame);
+                self.park(frame);
+            }
         }
         self.bus.step(Step::Frame);
     }
@@ -185,6 +188,22 @@ impl<B: MessageBus> Shard<B> {
                 self.bus.note(id, ProtocolEvent::Hosting(note));
                 self.bus.step(Step::Frame);
             }
+        }
+    }
+
+    /// A spare never learns of a new topic partition, but it knows whose members a client should ask.
+    fn redirect_as_spare(&self, frame: &Frame) {
+        let (Process::Client(client), Some(metadata)) = (frame.from, self.host.get(GROUP_METADATA))
+        else {
+            return;
+        };
+        let metadata = metadata.group().borrow();
+        if metadata.replica.is_spare() && !metadata.replica.is_rebuilding() {
+            self.bus.send_to_client(Frame {
+                group: frame.group,
+                view: metadata.replica.newest_known_view().base(),
+                ..metadata.client_frame(client, Message::PONG)
+            });
         }
     }
 

@@ -357,8 +357,9 @@ impl Simulator {
         }
         self.cluster.check_invariants();
         if let Some(quiesce) = &mut self.quiesce {
+            let has_load_stopped = quiesce.stop_load_if_due(&mut self.cluster, &mut self.clients);
             quiesce.check(&self.cluster, &self.clients);
-            if quiesce.is_heal_due {
+            if quiesce.is_heal_due || has_load_stopped {
                 self.wakeups.reset();
             }
         }

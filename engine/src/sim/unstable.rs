@@ -145,3 +145,9 @@ pub fn describe(event: Event, run: &Run) -> Row {
     };
     describe_with(&events[0], &context, run.quorums())
 }
+
+/// Whether a replica has durably entered the configuration that it is in.
+#[must_use]
+pub fn has_entered(replica: &Replica) -> bool {
+    replica.durable().has_entered(replica.view())
+}

@@ -67,6 +67,10 @@ impl Replica {
             Message::Commit { .. } => newer.or(older),
             Message::StartViewChange if view == ours => self.sent_before_wipe(sender),
             Message::StartViewChange | Message::DoViewChange(_) => older,
+            Message::StartView(_) if self.is_rebuilding() => {
+                let status = self.status();
+                Some(Ignored::WrongStatus { status })
+            }
             Message::StartView(start) => unless(Mutation::AdoptOlderView)
                 .or_else(|| self.for_other_incarnation(sender, start))
                 .or_else(|| {
@@ -85,13 +89,11 @@ impl Replica {
                 newer.or_else(|| older.filter(|_| !self.shares_history_with(view, ctx)))
             }
             Message::RequestRebuild => self.sent_before_wipe(sender),
-            Message::RebuildAnswer { answers, .. } => {
-                (!self.awaits_rebuild_answer(*answers, None)).then_some(Ignored::RebuildUnasked)
-            }
+            Message::RebuildAnswer { answers, .. } => self.for_other_rebuild(*answers, None),
             Message::ClaimAnswer { answers, nonce, .. } => {
-                let is_awaited = self.awaits_rebuild_answer(*answers, Some(*nonce));
-                (!is_awaited).then_some(Ignored::RebuildUnasked)
+                self.for_other_rebuild(*answers, Some(*nonce))
             }
+            Message::RebuildOffer { nonce, log, .. } => self.for_other_rebuild(log.answers, *nonce),
             Message::StateChunk { .. }
             | Message::RequestStartView { .. }
             | Message::ClaimIncarnation { .. }
@@ -112,15 +114,11 @@ impl Replica {
         (answers < ours).then_some(Ignored::OtherIncarnation { answers, ours })
     }
 
-    /// A StartView that was sent before a restart or a wipe may lack ops that the replica acked later.
+    /// A StartView that was sent before a restart may lack ops that the replica acked later.
     fn for_other_incarnation(&self, sender: Sender, start: &StartView) -> Option<Ignored> {
         let (answers, ours) = (start.answers, self.incarnation);
-        let is_stale = match self.is_rebuilding() {
-            true => answers != ours,
-            false => {
-                self.is_recovering() && answers.0 > 0 && !self.covers_all_acked(sender.view, start)
-            }
-        };
+        let is_stale =
+            self.is_recovering() && answers.0 > 0 && !self.covers_all_acked(sender.view, start);
         is_stale.then_some(Ignored::OtherIncarnation { answers, ours })
     }
 }

@@ -82,6 +82,7 @@ messages! {
     CommitSynced: Commit
     Ping: Commit
     Pong: Commit
+    RebuildOffer: StartView
 }
 
 impl MessageType {

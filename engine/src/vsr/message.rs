@@ -263,7 +263,7 @@ pub enum Message {
     RebuildAnswer {
         /// The requester's incarnation.
         answers: Incarnation,
-        /// Whether the sender is the primary of its view, in which case it also sends a StartView.
+        /// Whether the sender is the primary of its view, and may rebuild a replica.
         leads: bool,
         /// The oldest valid incarnation of each replica, from the sender's superblock.
         lives: Rc<MinIncarnations>,
@@ -324,6 +324,15 @@ pub enum Message {
         /// The committed handover whose snapshot the sender has lost.
         handover: Option<Checksum>,
     },
+    /// The response of a primary that accepts a `RequestRebuild` or a `ClaimIncarnation`.
+    #[non_exhaustive]
+    RebuildOffer {
+        /// The nonce of the claim, if it was one.
+        nonce: Option<u64>,
+        lives: Rc<MinIncarnations>,
+        /// The log to rebuild from, addressed to the requester's incarnation.
+        log: Rc<StartView>,
+    },
 }
 
 impl Message {
@@ -339,7 +348,7 @@ impl Message {
             Self::Commit { commit_max } => Some(*commit_max),
             Self::CommitSynced { synced, .. } => Some(*synced),
             Self::DoViewChange(dvc) => Some(dvc.head),
-            Self::StartView(start) => Some(start.head()),
+            Self::StartView(log) | Self::RebuildOffer { log, .. } => Some(log.head()),
             Self::RequestPrepares { from, .. } => Some(*from),
             Self::RepairDone { through, .. } => Some(*through),
             Self::RequestStateTransfer { wanted, .. } => Some(*wanted),
@@ -444,6 +453,9 @@ impl Message {
                     lives,
                     mix(mix(mix(hash, *nonce), u64::from(answers.0)), flags),
                 )
+            }
+            Self::RebuildOffer { nonce, lives, log } => {
+                log.mix_into(mix_incarnations(lives, mix(hash, nonce.unwrap_or(0))))
             }
             Self::Login(login) => login.mix_into(hash),
             Self::LoginReply { login, answer } => {

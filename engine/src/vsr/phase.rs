@@ -23,6 +23,10 @@ pub(super) struct Phase {
     pub(super) primary_vote: Option<PrimaryVote>,
     /// The highest op in a Prepare from the current primary.
     pub(super) newest_prepare: Op,
+    /// The highest op that it has announced in any heartbeat, and when.
+    pub(super) last_op: (Op, u64),
+    /// Until this tick, only a new op withdraws our vote.
+    pub(super) vote_held_until: u64,
     pub(super) catch_up: CatchUpProgress,
 
     // Choosing the log of a new view.
@@ -44,9 +48,6 @@ pub(super) struct Phase {
     // Rebuilding wiped peers.
     /// On the primary, the request that last raised each peer's incarnation in this view.
     pub(super) granted: [RebuildRequest; REPLICAS_MAX as usize],
-
-    /// The wiped members that have promised this view, and that it cannot rebuild because its handover may have committed.
-    pub(super) refused_rebuilds: ReplicaSet,
 
     // Sending and counting acks.
     pub(super) pending_acks: PendingAcks,

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use crate::collections::VecMap;
 use crate::digest::mix;
-use crate::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
+use crate::ids::{Checksum, ClientId, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
 use crate::vsr::config::ReplicaConfig;
 use crate::vsr::events::mark::Marks;
@@ -23,6 +23,7 @@ use crate::vsr::membership::Membership;
 use crate::vsr::message::{Frame, Message, Prepare};
 use crate::vsr::mutation::{Mutation, Mutations, Rules};
 use crate::vsr::normal::stable_commit::StableCommit;
+use crate::vsr::normal::unserved::Retries;
 use crate::vsr::observed::Fact;
 use crate::vsr::phase::Phase;
 use crate::vsr::quorum::Quorums;
@@ -97,6 +98,7 @@ pub struct Replica {
     /// Consecutive view changes that failed to start a view. It drives the timeout's backoff.
     pub(super) failed_views: u32,
     pub(super) phase: Phase,
+    pub(super) retries: VecMap<ClientId, Retries>,
     pub(super) earlier_acks: EarlierAcks,
     /// The tick of the last RequestStartView that a message from a newer view triggered.
     pub(super) newer_view_requested_at: Option<u64>,
@@ -160,6 +162,7 @@ impl Replica {
             superblock_dirty: false,
             failed_views: 0,
             phase: Phase::new(config.replica_count),
+            retries: VecMap::new(),
             earlier_acks: EarlierAcks::Covered,
             newer_view_requested_at: None,
             peer_in_older_view: None,
@@ -204,10 +207,13 @@ impl Replica {
             Input::StepDown => self.on_step_down(),
             Input::Wish { wish } => self.set_wish(wish, ctx),
         }
-        self.follow_orders(ctx);
-        self.send_ready_acks(ctx);
-        while self.dequeue_request(ctx) {
+        loop {
             self.send_ready_acks(ctx);
+            // An ack may make room in the pipeline, which a handover takes ahead of the queue.
+            self.follow_orders(ctx);
+            if !self.dequeue_request(ctx) {
+                break;
+            }
         }
         self.trust_nacks_if_caught_up(ctx);
         self.stabilize_commit(ctx);
@@ -299,16 +305,12 @@ impl Replica {
             Message::ClaimIncarnation { nonce } => {
                 self.on_request_rebuild(sender, Some(nonce), ctx)
             }
-            Message::ClaimAnswer {
-                granted,
-                leads,
-                lives,
-                ..
-            } => {
-                self.on_rebuild_answer(sender, (leads, granted), &lives, ctx);
+            Message::RebuildAnswer { leads, lives, .. }
+            | Message::ClaimAnswer { leads, lives, .. } => {
+                self.on_rebuild_answer(sender, (leads, None), &lives, ctx);
             }
-            Message::RebuildAnswer { leads, lives, .. } => {
-                self.on_rebuild_answer(sender, (leads, false), &lives, ctx);
+            Message::RebuildOffer { lives, log, .. } => {
+                self.on_rebuild_answer(sender, (true, Some(log)), &lives, ctx);
             }
             Message::Ping {
                 wanted,

@@ -23,6 +23,8 @@ pub(crate) struct State {
     pub(crate) has_voted: bool,
     /// The newest snapshot that is waiting to become durable: its op, the view that its state belongs to, and its checksum.
     pub(crate) pending_snapshot: Option<(Op, View, Checksum)>,
+    /// The view and head of each log that is on offer for a rebuild.
+    pub(crate) rebuild_offers: Vec<(View, Op)>,
     pub(crate) queue: Vec<Rc<Request>>,
 }
 
@@ -40,6 +42,10 @@ impl State {
             commit_max: replica.commit_max,
             has_voted: replica.phase.own_vote != OwnVote::NotCast,
             pending_snapshot: pending.map(|it| (it.op(), it.header.view_after(), it.checksum)),
+            rebuild_offers: match replica.is_rebuilding() {
+                true => replica.rebuild.offers().collect(),
+                false => Vec::new(),
+            },
             queue: replica.phase.queued_requests.iter().cloned().collect(),
         }
     }

@@ -41,6 +41,11 @@ pub struct Superblock {
 }
 
 impl Superblock {
+    /// Whether the replica has entered the configuration of `view`, or a later one. A rebuild has a view before it has the state.
+    pub(crate) fn has_entered(&self, view: View) -> bool {
+        self.view.configuration() >= view.configuration() && !self.rebuilding
+    }
+
     /// Returns the last op of the log that this superblock records.
     #[must_use]
     pub fn head(&self) -> Op {

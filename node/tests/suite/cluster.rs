@@ -254,3 +254,10 @@ fn a_visibly_cut_url_is_refused() {
         assert_eq!(output.status.code(), Some(2));
     }
 }
+
+#[test]
+fn a_primary_that_hears_nobody_is_replaced() {
+    let story = "0.warm.2_a0.mute.12c0-0_a0.write.c0_when-reply.write.c0_a0.expect-reply";
+    let report = play(&link(&format!("load=0&do={story}&at=900")), "passed");
+    println!("{report}");
+}

@@ -399,7 +399,9 @@ impl OpHistory {
             }
             Message::Request(_) => self.headers().any(|it| carries_request(frame, it)),
             Message::DoViewChange(dvc) => dvc.commit_max < op && op <= dvc.head,
-            Message::StartView(start) => start.commit_max < op && op <= start.head(),
+            Message::StartView(start) | Message::RebuildOffer { log: start, .. } => {
+                start.commit_max < op && op <= start.head()
+            }
             _ => false,
         };
         if is_about_op {

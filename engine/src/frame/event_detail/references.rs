@@ -176,6 +176,7 @@ references! { of_message, MESSAGES, MessageType {
     MessageType::StateChunk => REPAIR TRANSFER "fn on_state_chunk(";
     MessageType::RequestRebuild => RECOVERY REBUILDING "fn on_request_rebuild(" [CountPreWipeVotes];
     MessageType::RebuildAnswer => RECOVERY REBUILDING "fn on_rebuild_answer(" [SkipRebuildAfterWipe];
+    MessageType::RebuildOffer => RECOVERY REBUILDING "fn adopt_offer_if_confirmed(" [RebuildWhileSealed];
     MessageType::ClaimIncarnation => RECOVERY CLAIM "fn may_grant(" "A wiped replica claims an incarnation, since it has forgotten which ones it has used.";
     MessageType::ClaimAnswer => RECOVERY CLAIM "fn claim_again_if_refused(" "The primary grants only an incarnation above all that it has recorded.";
     MessageType::CommitSynced => RECOVERY STABLE_COMMIT "fn on_commit_synced(" "A new group opens once a quorum has fsynced the commit that created it.";

@@ -80,6 +80,7 @@ decisions! {
     "vote.nothing-commits" => E::LeaveVoted { cause: LeaveCause::NothingCommits { .. }, .. },
     "vote.probes-unanswered" => E::LeaveVoted { cause: LeaveCause::ProbesUnanswered { .. }, .. },
     "vote.primary-behind" => E::LeaveVoted { cause: LeaveCause::PrimaryBehind { .. }, .. },
+    "vote.client-unserved" => E::LeaveVoted { cause: LeaveCause::ClientUnserved { .. }, .. },
     "vote.withdrawn" => E::VoteWithdrawn { .. },
     "vote.counted" => E::LeaveCounted { .. },
     "vote.void-after-wipe" => E::VoteVoid { .. },

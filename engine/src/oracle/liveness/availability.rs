@@ -1,10 +1,10 @@
-//! I16, availability: while the faults are frozen and a healthy core holds both quorums, every client that reaches all
-//! running replicas gets its reply. It may wait for longer than one bound only while the core makes progress towards
+//! I16, availability: while the faults are frozen and a healthy core holds both quorums, every client that reaches both
+//! quorums of it gets its reply. It may wait for longer than one bound only while the core makes progress towards
 //! serving it:
 //!
 //! - A replica of the core enters or starts a view. Only a limited number of views may pass without a log advancing.
 //! - A log of the core advances, or a lagging replica is sent new data, until the ops that were ahead of the request
-//!   have been executed. Serving other clients after that is no progress.
+//!   have been executed. Serving other clients after that is no progress, unless the client cannot reach the primary.
 //!
 //! Core replicas are members of the current configuration, or can fetch its snapshot. They are running and not paused, have healthy disks, can vote or soon will, and stay connected in
 //! both directions. Other replicas may suffer any fault (stories a31 and a33 to a35).
@@ -33,7 +33,7 @@ use crate::vsr::io::Status;
 #[derive(Clone, Copy, Debug, Default)]
 struct ClientWait {
     requested_at: Tick,
-    /// Since when it has reached every running replica, and a core has existed.
+    /// Since when it has reached both quorums of a core.
     owed_since: Option<Tick>,
     /// The last op executed when its request must have reached the primary.
     executed: Op,
@@ -136,8 +136,13 @@ impl Availability {
         let usual = faults.pace().delay_mean_ticks;
         let mut clients = (0..).map(ClientId).zip(&self.clients);
         clients.any(|(id, wait)| {
-            wait.is_some()
-                && delay_to_all_replicas(id, members, faults).is_some_and(|it| it <= usual)
+            wait.is_some() && {
+                let (reached, delay) = reach_of(id, members, faults);
+                delay <= usual
+                    && members
+                        .iter()
+                        .all(|it| !it.up || reached.contains(it.replica))
+            }
         })
     }
 
@@ -167,16 +172,25 @@ impl Availability {
             return;
         }
         let mut is_owed = false;
+        let core_min = self
+            .sizes
+            .quorums(current.view)
+            .for_core(self.sizes.members(current.view).len());
         for client in (0..CLIENTS_MAX).map(ClientId) {
             let Some(wait) = &mut self.clients[usize::from(client.0)] else {
                 continue;
             };
-            let delay = delay_to_all_replicas(client, members, view.weather);
-            let Some(delay) = delay.filter(|_| !core.is_empty()) else {
+            let (reached, delay) = reach_of(client, members, view.weather);
+            if reached.intersection(core).len() < core_min {
                 wait.owed_since = None;
                 continue;
-            };
+            }
             is_owed = true;
+            // A primary that serves others stays, although this client cannot reach it.
+            let primary = self.progress.newest.primary(self.sizes.machines);
+            if !reached.contains(primary) {
+                wait.executed = executed;
+            }
             self.judge(
                 (client, delay),
                 executed,
@@ -413,17 +427,20 @@ fn is_expected_stall(core: ReplicaSet, view: &ClusterView, report: &Report) -> b
         .is_some()
 }
 
-/// The mean delay between a client and the farthest running replica, if it reaches them all.
-fn delay_to_all_replicas(
+/// The running replicas that a client reaches in both directions, and the mean delay to the farthest.
+fn reach_of(
     client: ClientId,
     members: &[MemberView],
     faults: &dyn ActiveFaults,
-) -> Option<u32> {
-    let mut running = members.iter().filter(|member| member.up);
-    running.try_fold(0, |longest: u32, member| {
+) -> (ReplicaSet, u32) {
+    let (mut reached, mut longest) = (ReplicaSet::NONE, 0);
+    for member in members.iter().filter(|it| it.up) {
         let ends = (Process::Client(client), Process::Replica(member.replica));
-        Some(longest.max(two_way_delay(faults, ends)?))
-    })
+        if let Some(delay) = two_way_delay(faults, ends) {
+            (reached, longest) = (reached.with(member.replica), longest.max(delay));
+        }
+    }
+    (reached, longest)
 }
 
 /// Whether a replica can vote in a view change, now or after its recovery probes time out.

@@ -396,7 +396,7 @@ fn can_confirm_a_view(
         let quorum = sizes
             .quorums(view)
             .blocking_view_change(sizes.members(view).len());
-        !known.may_have_ended(primary, sizes)
+        !known.may_have_ended(primary)
             && peers().filter(|it| it.view == view).count() >= usize::from(quorum)
     })
 }

@@ -5,9 +5,10 @@
 //!
 //! - A backup has a reason while it or the primary is unhealthy or outside the view, and when no heartbeat
 //!   was delivered to it for the heartbeat timeout. The next heartbeat ends the reason.
+//! - A backup also has one if a client's request was delivered to it, and then no new op for the heartbeat timeout.
 //! - The primary has a reason once it has abdicated after a whole timeout without a commit.
 //! - Silence and abdication are no reason for a replication quorum whose links to the primary have long
-//!   delivered every packet in time, because the protocol itself caused them.
+//!   delivered every packet in time, because the protocol itself caused them. Nor is a request, if the clients' links have too.
 //! - A vote that was sent with a reason counts from its delivery, however late, until it expires.
 //!
 //! Exceptions: a view that never started has no primary to replace, and I16 counts those views. Replicas
@@ -16,7 +17,7 @@
 use super::active_faults::{CHECK_INTERVAL, Connectivity, LazyConnectivity, Timing};
 use super::deadlines::{Deadlines, Transit};
 use super::suspension::Reason;
-use crate::ids::{Op, Process, ReplicaId, Tick, View};
+use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, ReplicaId, Tick, View};
 use crate::oracle::configurations::Sizes;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterView, MemberView};
@@ -41,6 +42,10 @@ struct Voter {
     heard: Tick,
     /// The highest Prepare delivered to it. Only a higher one is a heartbeat.
     newest_prepare: Op,
+    /// The highest op that any heartbeat has announced to it.
+    announced: Op,
+    /// When the first request since then was delivered to it.
+    asked: Option<Tick>,
     /// When it was last found to have a reason to vote, or `None` if that reason has ended.
     reason: Option<Tick>,
     /// When its last reason ended. Votes sent later have none.
@@ -76,6 +81,8 @@ pub(in crate::oracle) struct StablePrimary {
     last_commit: Tick,
     /// Whether it has since abdicated, after the whole timeout that was then set.
     has_timed_out: bool,
+    /// When a client's packet was last late, or did not get to or from the primary.
+    client_link_failed: Tick,
     /// Whether a replica voted in this tick, so that its reason must be looked for now.
     has_new_vote: bool,
     /// A view change to check at the end of the tick.
@@ -100,6 +107,7 @@ impl StablePrimary {
             active: Some((first, first.primary(sizes.machines))),
             last_commit: Tick(0),
             has_timed_out: false,
+            client_link_failed: Tick(0),
             has_new_vote: false,
             pending_exit: None,
         }
@@ -191,6 +199,15 @@ impl StablePrimary {
         !self.settled.contains(replica) && now.0 >= heard.0 + u64::from(timeout)
     }
 
+    fn has_unserved_client(&self, replica: ReplicaId, now: Tick) -> bool {
+        let timeout = self.timing.map_or(0, |it| it.heartbeat_wait_ticks);
+        let asked = self.voters[usize::from(replica.0)].asked;
+        asked.is_some_and(|it| {
+            now.0 >= it.0 + u64::from(timeout)
+                && (self.client_link_failed >= it || !self.settled.contains(replica))
+        })
+    }
+
     /// Called for each packet that a replica sends, with the delay that the network gave it.
     pub(in crate::oracle) fn on_sent(&mut self, frame: &Frame, delay: u64) {
         if delay > self.harmless_delay {
@@ -225,6 +242,20 @@ impl StablePrimary {
         executed: Op,
         now: Tick,
     ) {
+        let is_of_client =
+            matches!(packet.from, Process::Client(_)) || matches!(packet.to, Process::Client(_));
+        let is_primary = |it| matches!(it, Process::Replica(id) if self.is_primary(id));
+        let matters = packet.fate == PacketOutcome::Delivered
+            || is_primary(packet.from)
+            || is_primary(packet.to);
+        if is_of_client && matters && packet.failed(self.harmless_delay) {
+            self.client_link_failed = now;
+        }
+        if let (Message::Request(_), Process::Replica(to), PacketOutcome::Delivered) =
+            (&frame.message, packet.to, packet.fate)
+        {
+            self.voter(to).asked.get_or_insert(now);
+        }
         let (Process::Replica(from), Process::Replica(to), Some((view, primary))) =
             (packet.from, packet.to, self.active)
         else {
@@ -250,6 +281,12 @@ impl StablePrimary {
             }
             _ => return,
         };
+        let voter = self.voter(to);
+        let op = commit_max.max(voter.newest_prepare);
+        if op > voter.announced {
+            voter.announced = op;
+            voter.asked.take_if(|it| *it < now);
+        }
         // A backup distrusts a heartbeat that newer ones have overtaken.
         if commit_max >= executed {
             if self.has_missed_heartbeats(to, now) {
@@ -402,6 +439,13 @@ impl StablePrimary {
         let is_able = |it: &MemberView| can_participate(it) && able.contains(it.replica);
         let is_primary_able = is_able(&members[usize::from(primary.0)]);
         let settling = connectivity.deadlines().settling(self.replica_count);
+        let is_cut_off = |client| {
+            let (one, other) = (Process::Client(ClientId(client)), Process::Replica(primary));
+            !view.weather.is_free(one, other) || !view.weather.is_free(other, one)
+        };
+        if self.voters.iter().any(|it| it.asked.is_some()) && (0..CLIENTS_MAX).any(is_cut_off) {
+            self.client_link_failed = view.tick;
+        }
         let mut settled = ReplicaSet::NONE;
         for (member, voter) in members.iter().zip(&mut self.voters) {
             let (one, other) = (Process::Replica(primary), Process::Replica(member.replica));
@@ -449,7 +493,9 @@ impl StablePrimary {
         for member in members {
             let replica = member.replica;
             let is_settled = self.settled.contains(replica);
-            let is_silent = replica != primary && self.has_missed_heartbeats(replica, now);
+            let is_silent = replica != primary
+                && (self.has_missed_heartbeats(replica, now)
+                    || self.has_unserved_client(replica, now));
             let voter = self.voter(replica);
             if !is_healthy || is_silent || !is_settled && !is_in_view(member) {
                 voter.reason = Some(now);
@@ -526,6 +572,9 @@ fn describe_cause(cause: LeaveCause) -> String {
             format!("found the primary behind committed op {committed}")
         }
         LeaveCause::NothingCommits { ticks } => format!("had committed nothing for {ticks} ticks"),
+        LeaveCause::ClientUnserved { client, ticks } => {
+            format!("had seen C{client} retry for {ticks} ticks")
+        }
         LeaveCause::ProbesUnanswered { attempts } => format!("got no reply to probe #{attempts}"),
     }
 }

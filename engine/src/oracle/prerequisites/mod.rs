@@ -136,11 +136,11 @@ impl Prerequisites {
             } => Step::Probed(frame.incarnation),
             Message::CommitSynced { synced, .. } => Step::ReportedCommit(synced),
             Message::RebuildAnswer { answers, .. } | Message::ClaimAnswer { answers, .. } => {
-                let wiped = &mut self.replicas[usize::from(to.0)];
-                if wiped.requested == answers {
-                    wiped.answers[usize::from(replica.0)].get_or_insert(frame.view);
-                }
-                Step::AnsweredRebuild(to, answers)
+                self.answer_rebuild((replica, to), answers, frame.view)
+            }
+            Message::RebuildOffer { ref log, .. } => {
+                self.record(replica, Step::ActedInView(frame.view));
+                self.answer_rebuild((replica, to), log.answers, frame.view)
             }
             Message::RequestRebuild | Message::ClaimIncarnation { .. } => {
                 if std::mem::replace(&mut history.requested, frame.incarnation) != frame.incarnation
@@ -152,6 +152,19 @@ impl Prerequisites {
             _ => return,
         };
         self.record(replica, step);
+    }
+
+    fn answer_rebuild(
+        &mut self,
+        (from, to): (ReplicaId, ReplicaId),
+        answers: Incarnation,
+        view: View,
+    ) -> Step {
+        let wiped = &mut self.replicas[usize::from(to.0)];
+        if wiped.requested == answers {
+            wiped.answers[usize::from(from.0)].get_or_insert(view);
+        }
+        Step::AnsweredRebuild(to, answers)
     }
 
     pub(super) fn on_protocol_event(&mut self, replica: ReplicaId, event: &ProtocolEvent) {

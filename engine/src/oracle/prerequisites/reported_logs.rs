@@ -71,7 +71,7 @@ impl ReportedLogs {
                     self.find_foreign_entry(vote.log_view, headers)?,
                 )
             }
-            Message::StartView(start) => (
+            Message::StartView(start) | Message::RebuildOffer { log: start, .. } => (
                 frame.view,
                 self.find_foreign_entry(frame.view, start.log().iter())?,
             ),

@@ -36,6 +36,8 @@ use crate::vsr::message::{Header, Reply};
 const STARTED_KEPT: usize = 32;
 /// A bigger jump in op numbers comes from a faulty replica, so no memory is reserved for it.
 const GAP_MAX: u64 = 1 << 17;
+/// How many compacted ops keep their checksum. Older ones count as lost if no snapshot has them.
+const COMPACTED_KEPT: usize = 4_096;
 /// Marks an op that no client has a reply for.
 const NOT_REPLIED: View = View(u32::MAX);
 
@@ -144,8 +146,8 @@ pub(in crate::oracle) struct Durability {
     dropped: Loss,
     /// Acknowledged ops whose copies were all destroyed, as of the last audit.
     destroyed: Loss,
-    /// Number of acknowledged ops below `base`.
-    compacted_replies: u64,
+    /// The last acknowledged ops below `base`, which a WAL may still hold, and the number of earlier ones.
+    compacted: (VecDeque<(Op, Checksum)>, u64),
     /// The view and head of each permitted data loss. Replies for lost ops may still be in flight.
     truncations: Vec<(View, Op)>,
     /// Whether a view has lost ops to ignored fsyncs that a running replica had executed, so that no history holds.
@@ -162,7 +164,7 @@ impl Durability {
             started: VecDeque::new(),
             dropped: Loss::default(),
             destroyed: Loss::default(),
-            compacted_replies: 0,
+            compacted: Default::default(),
             truncations: Vec::new(),
             has_forked: false,
         }
@@ -439,19 +441,17 @@ impl Durability {
         state: Op,
         has_copy: &dyn Fn(Op, Checksum) -> bool,
     ) -> Loss {
-        let last_compacted = self.base.previous();
-        let uncovered = last_compacted.0.saturating_sub(state.0);
-        let mut loss = Loss::between(
-            state.next(),
-            last_compacted,
-            uncovered.min(self.compacted_replies),
-        );
-        for (op, copies) in (self.base.0..).map(Op).zip(&self.copies) {
-            if op > state
-                && copies.is_replied()
-                && !copies.is_dropped
-                && !has_copy(op, copies.checksum)
-            {
+        let (recent, older) = &self.compacted;
+        let last_older = recent.front().map_or(self.base, |it| it.0).previous();
+        let uncovered = last_older.0.saturating_sub(state.0).min(*older);
+        let mut loss = Loss::between(state.next(), last_older, uncovered);
+        let tracked = (self.base.0..).map(Op).zip(&self.copies);
+        let tracked = tracked.filter(|(_, it)| it.is_replied() && !it.is_dropped);
+        let recent = recent
+            .range(recent.partition_point(|it| it.0 <= state)..)
+            .copied();
+        for (op, checksum) in recent.chain(tracked.map(|(op, it)| (op, it.checksum))) {
+            if op > state && !has_copy(op, checksum) {
                 loss.add(op);
             }
         }
@@ -467,7 +467,7 @@ impl Durability {
         (faults, destroyed): (&DamagedOps, Option<&DestroyedCopies>),
         report: &mut Report,
     ) {
-        self.destroyed = self.without_copy(snapshot, &|_, _| true);
+        self.destroyed = self.without_copy(snapshot, has_copy);
         for (op, copies) in (self.base.0..).map(Op).zip(&self.copies) {
             if op <= snapshot || !copies.is_replied() || copies.is_dropped {
                 continue;
@@ -487,9 +487,10 @@ impl Durability {
                 None => intact.is_empty() && copies.holders.len() >= self.replication.at(op),
             };
             if is_in_corrupt_snapshot || is_destroyed {
-                self.destroyed.add(op);
                 continue;
             }
+            // The violation reports this loss.
+            self.destroyed = Loss::default();
             // Report only once: later ops are lost too, and a view change may have reported it.
             if report.violation_log.violation_count(Invariant::Durability) == 0 {
                 let text = format!(
@@ -562,7 +563,12 @@ impl Durability {
         while self.base < op
             && let Some(copies) = self.copies.pop_front()
         {
-            self.compacted_replies += u64::from(copies.is_replied());
+            let (recent, older) = &mut self.compacted;
+            recent.extend(copies.is_replied().then_some((self.base, copies.checksum)));
+            if recent.len() > COMPACTED_KEPT {
+                recent.pop_front();
+                *older += 1;
+            }
             self.base = self.base.next();
         }
     }

@@ -35,6 +35,16 @@ pub(super) fn check(step: &ReplicaStep) -> Checked {
             _ => {}
         }
     }
+    // Any entry may complete the hash chain of a committed handover. I1 and I2 check the snapshot that results.
+    if let Some(M::RepairPrepare { .. }) = step.frame.as_ref().map(|it| &it.message) {
+        let snapshot = step.after.pending_snapshot;
+        let is_of_handover = snapshot.is_some_and(|it| it.1.base() > expected.view.base());
+        expected.pending_snapshot = if is_of_handover {
+            snapshot
+        } else {
+            expected.pending_snapshot
+        };
+    }
     let is_unchanged = expected == step.after;
     let serves = |it: &Effect| matches!(it, Effect::ServePrepares { .. });
     let is_inert = is_ignored && is_unchanged && !step.effects.iter().any(serves);
@@ -57,10 +67,12 @@ pub(super) fn is_stale(step: &ReplicaStep, from: ReplicaId, frame: &Frame) -> bo
         }
         M::StartViewChange if view == ours.view => is_outside || is_before_wipe(),
         M::StartViewChange | M::DoViewChange(_) => is_outside || view < ours.view,
-        M::StartView(start) => {
-            is_outside || view < ours.view || is_wiped && start.answers != ours.incarnation
-        }
+        M::StartView(_) => is_outside || view < ours.view || is_wiped,
         M::RepairPrepare { .. } | M::RepairDone { .. } => is_outside || is_other_history,
+        // A machine that has lost its snapshot serves the entries from which an earlier configuration can compute one.
+        M::RequestPrepares { .. } if is_other_configuration && view < ours.view => {
+            ours.commit_min >= step.checkpoint()
+        }
         M::RequestPrepares { .. } => is_other_configuration || is_other_history,
         // Snapshots are how a machine gets into a configuration, and that of a handover belongs to all of its histories.
         M::StateTransferTarget(offer) if offer.header.hands_over_to().is_some() => false,
@@ -74,6 +86,7 @@ pub(super) fn is_stale(step: &ReplicaStep, from: ReplicaId, frame: &Frame) -> bo
         M::RebuildAnswer { answers, .. } | M::ClaimAnswer { answers, .. } => {
             !is_wiped || *answers != ours.incarnation
         }
+        M::RebuildOffer { log, .. } => !is_wiped || log.answers != ours.incarnation,
         _ => false,
     }
 }

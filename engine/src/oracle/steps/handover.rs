@@ -3,28 +3,26 @@
 
 use super::{Checked, require};
 use crate::ids::{GROUP_METADATA, Incarnation};
-use crate::oracle::configurations::Sizes;
 use crate::oracle::invariant::Invariant::MonotonicViews;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::Message as M;
 use crate::vsr::step::ReplicaStep;
 
 /// A primary whose handover may have committed rebuilds no wiped replica.
-pub(super) fn check_offer(step: &ReplicaStep, sizes: Sizes) -> Checked {
+pub(super) fn check_offer(step: &ReplicaStep) -> Checked {
     let offers = |it: &M| {
         matches!(
             it,
-            M::RebuildAnswer { leads: true, .. } | M::ClaimAnswer { leads: true, .. }
+            M::RebuildOffer { .. } | M::ClaimAnswer { leads: true, .. }
         )
     };
     if !step.sent().any(|it| offers(it.1)) {
         return Ok(());
     }
     let (state, view) = (&step.before, step.before.view);
-    let has_heard_all = sizes.quorums(view).view_change == sizes.members(view).len();
     let may_have_committed = step.replica.log().header(state.head).is_some_and(|last| {
         last.view_after().configuration() > view.configuration()
-            && (state.commit_max >= last.op || last.view < view && !has_heard_all)
+            && (state.commit_max >= last.op || last.view < view)
     });
     require(
         !may_have_committed,

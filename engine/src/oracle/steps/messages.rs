@@ -56,7 +56,13 @@ fn check_message(step: &ReplicaStep, message: &M) -> Checked {
             OneLogPerView,
             "sent a DoViewChange for a view whose log it already had",
         ),
-        M::StartView(start) => {
+        M::StartView(start) | M::RebuildOffer { log: start, .. } => {
+            require(
+                matches!(message, M::StartView(_))
+                    || is_primary && is_normal && durable.view == state.view,
+                MonotonicViews,
+                "offered to rebuild a peer although it is not the primary",
+            )?;
             require(
                 has_log && is_voter,
                 OneLogPerView,
@@ -70,6 +76,8 @@ fn check_message(step: &ReplicaStep, message: &M) -> Checked {
                 "presented a part of its view's log as the whole",
             )
         }
+        // The entries before a committed handover belong to no view's log, and `state.rs` checks that none is stored.
+        M::RequestPrepares { .. } if step.learns_of_handover() => Ok(()),
         M::RequestPrepares { .. } => require(
             has_log,
             OneLogPerView,

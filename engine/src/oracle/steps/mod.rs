@@ -67,7 +67,7 @@ impl Steps {
     }
 
     fn check(&mut self, step: &ReplicaStep, sizes: Sizes, has_every_rule: bool) -> Checked {
-        handover::check_offer(step, sizes)?;
+        handover::check_offer(step)?;
         self.grants.check(step)?;
         let index = usize::from(step.id().0);
         self.offers[index].check(step)?;
@@ -133,6 +133,18 @@ impl ReplicaStep<'_> {
             Process::Replica(from) => Some((from, frame)),
             Process::Client(_) => None,
         }
+    }
+
+    /// Whether the input names a committed handover whose snapshot is lost.
+    fn learns_of_handover(&self) -> bool {
+        let message = self.frame.as_ref().map(|it| &it.message);
+        matches!(
+            message,
+            Some(Message::Pong {
+                handover: Some(_),
+                ..
+            })
+        )
     }
 
     fn events(&self) -> impl Iterator<Item = &ProtocolEvent> {

@@ -41,7 +41,10 @@ impl SinceWipe {
             return;
         };
         match &frame.message {
-            Message::StartView(start) if from == frame.view.primary(frame.replica_count) => {
+            Message::RebuildOffer { log: start, .. }
+                if from == frame.view.primary(frame.replica_count) =>
+            {
+                self.responders.insert(from);
                 let known = self.offered.get(&frame.view).copied();
                 self.offered.insert(
                     frame.view,
@@ -70,7 +73,7 @@ impl SinceWipe {
             require(
                 is_fresh,
                 MonotonicViews,
-                "began to rebuild from a log that no primary had sent since the wipe",
+                "began to rebuild from a log that no primary had offered since the wipe",
             )?;
             let silent = sizes.members(view).without(self.responders);
             let is_confirmed = silent.len() < sizes.quorums(view).view_change

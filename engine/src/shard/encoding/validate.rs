@@ -8,7 +8,7 @@ use crate::digest::checksum_bytes;
 use crate::ids::{ClientId, GroupId, Incarnation, Op, Process, REPLICAS_MAX, View};
 use crate::journal::{self, Block};
 use crate::vsr::entry::{Header, Operation, Prepare};
-use crate::vsr::message::{DoViewChange, Frame, Message};
+use crate::vsr::message::{DoViewChange, Frame, Message, StartView};
 use crate::vsr::superblock::{SNAPSHOT_AREAS, Superblock};
 
 type Checked = Result<(), &'static str>;
@@ -143,9 +143,9 @@ pub(super) fn frame(frame: &Frame) -> Checked {
         Message::RepairPrepare { prepare: entry } => prepare(entry, group),
         Message::Reply(reply) => counters([reply.session.0, reply.request.0]),
         Message::DoViewChange(dvc) => do_view_change(dvc, group),
-        Message::StartView(start) => {
-            ops([start.commit_max, start.checkpoint])?;
-            suffix(&start.suffix, start.commit_max, group)
+        Message::StartView(start) => start_view(start, group),
+        Message::RebuildOffer { lives, log, .. } => {
+            incarnations(&**lives).and(start_view(log, group))
         }
         Message::CommitSynced { stable, .. } => ops([*stable]),
         Message::RequestPrepares { to, .. } => ops([*to]),
@@ -165,6 +165,11 @@ pub(super) fn frame(frame: &Frame) -> Checked {
         // The other messages hold at most the op that was checked above.
         _ => Ok(()),
     }
+}
+
+fn start_view(start: &StartView, group: GroupId) -> Checked {
+    ops([start.commit_max, start.checkpoint])?;
+    suffix(&start.suffix, start.commit_max, group)
 }
 
 fn superblock(superblock: &Superblock, group: GroupId) -> Checked {

@@ -171,8 +171,9 @@ fn is_unreadable(_: ReplicaId, event: &ProtocolEvent) -> bool {
 fn repair_server_retries_a_failed_read_without_a_second_request() {
     let script = "100.crash.1_400.crash.2_400.fail-read.0_410.restart.1";
     let sim = simulate_to_convergence(&format!("v=1&load=0.3&delay-mean=1&act={script}"), 1_500);
+    // R1 has eight ops.
     let is_asking = |replica, event: &ProtocolEvent| {
-        replica == R1 && matches!(event, ProtocolEvent::RepairRequested { .. })
+        replica == R1 && matches!(event, ProtocolEvent::RepairRequested { from, .. } if from.0 == 9)
     };
     assert_eq!(sim.totals().failed_reads, 1);
     assert_eq!(count_protocol_events(&sim, is_asking), 1);

@@ -173,6 +173,12 @@ impl Connection {
         }
     }
 
+    /// All groups have the same members, so a new connection starts with the newest that its client knows.
+    pub(super) fn adopt_members_of(&mut self, other: &Self) {
+        self.view = self.view.max(other.view.base());
+        self.target = self.view.primary(self.replica_count);
+    }
+
     pub(in crate::sim) fn defer(&mut self, request: DeferredRequest) {
         self.deferred = Some(request);
     }

@@ -67,6 +67,9 @@ impl Client {
             let (count, timeout) = (self.replica_count, self.request_timeout_ticks);
             let mut connection = Connection::new(self.id, group, count, timeout);
             connection.retries_to_all = self.retries_to_all;
+            for (_, other) in &self.connections {
+                connection.adopt_members_of(other);
+            }
             self.connections.insert(index, (group, connection));
         }
         &mut self.connections[index].1

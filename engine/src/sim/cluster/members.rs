@@ -54,6 +54,16 @@ impl Cluster {
             .filter(|_| members != now.members)
     }
 
+    /// Whether some group has yet to execute a handover that the operator has asked for.
+    pub(crate) fn is_changing_members(&self) -> bool {
+        let decided = self.configuration(GROUP_METADATA).view;
+        self.wanted_view().is_some()
+            || self
+                .groups
+                .iter()
+                .any(|&it| self.configuration(it).view < decided)
+    }
+
     /// Says why the operator cannot ask for these members. Asking for the present ones withdraws an earlier request.
     pub(crate) fn refusal_to_change(&self, members: ReplicaSet) -> Option<String> {
         let now = self.voters(GROUP_METADATA);
@@ -101,14 +111,21 @@ impl Cluster {
 
     /// The members that have durably entered a group's configuration, or a later one.
     pub(crate) fn entered(&self, group: GroupId, voters: Voters) -> ReplicaSet {
-        let number = voters.view.configuration();
-        let entered = self
+        // Reading a disk is costly.
+        let candidates = self
             .states_in(group)
-            .filter(|it| it.durable_view.configuration() >= number);
-        entered
+            .filter(|it| voters.members.contains(it.replica) && it.durable_view >= voters.view);
+        let has_entered = |&replica: &ReplicaId| match self.group(replica, group) {
+            Some(running) => running.borrow().replica.durable().has_entered(voters.view),
+            None => self
+                .storage(replica, group)
+                .superblock()
+                .is_some_and(|it| it.has_entered(voters.view)),
+        };
+        candidates
             .map(|it| it.replica)
-            .collect::<ReplicaSet>()
-            .intersection(voters.members)
+            .filter(has_entered)
+            .collect()
     }
 
     /// The configurations that a group depends on: the one that it has, those before it until a core of a later one has
@@ -150,8 +167,8 @@ impl Cluster {
     /// Whether a configuration can do without the members of earlier ones. It stays so if a member is wiped later.
     fn has_settled(&self, group: GroupId, view: View) -> bool {
         let voters = self.voters_in(view);
-        self.entered(group, voters).len() >= voters.core_size()
-            || self.settled.get(&group).is_some_and(|&it| it >= view)
+        self.settled.get(&group).is_some_and(|&it| it >= view)
+            || self.entered(group, voters).len() >= voters.core_size()
     }
 
     /// Records the configurations that have settled in this tick.

@@ -2,7 +2,7 @@
 
 pub(super) mod scope;
 
-use self::scope::{durable_view, has_state_in, is_exposed_to_wipe, is_primary_in, relying_on};
+use self::scope::{durable_view, has_state_in, is_exposed_to_wipe, relying_on};
 use super::checkpoint_corruption::{
     has_lost_snapshot, may_lose_snapshot, may_lose_superblock_copy,
 };
@@ -156,6 +156,7 @@ fn may_wipe(cluster: &Cluster, replica: ReplicaId) -> bool {
             voters.quorums.view_change > 1
                 && (!needs_every_vote(voters)
                     || keeps_its_primaries_without(cluster, replica, voters))
+                && !(has_oversized_quorum(voters) && may_hand_over(cluster, group, voters))
                 && !peers_of(cluster, replica, group, voters)
                     .any(|it| has_lost_snapshot(it, voters))
                 && ops_at_stake(cluster, replica, group)
@@ -175,68 +176,70 @@ fn ops_at_stake(cluster: &Cluster, replica: ReplicaId, group: GroupId) -> Vec<Op
     ops
 }
 
+/// Whether the members can be enough to rebuild a wiped one, but too few to commit. A primary that has inherited a handover
+/// rebuilds nobody until that has committed, so each would wait for the other.
+fn has_oversized_quorum(voters: Voters) -> bool {
+    voters.quorums.replication > voters.quorums.blocking_view_change(voters.members.len())
+}
+
+/// Whether a group that has this configuration has been asked to leave it, and is not yet done with it.
+fn may_hand_over(cluster: &Cluster, group: GroupId, voters: Voters) -> bool {
+    cluster
+        .needed_in(group)
+        .iter()
+        .any(|it| it.view > voters.view)
+}
+
 fn needs_every_vote(voters: Voters) -> bool {
     voters.quorums.view_change == voters.members.len()
 }
 
-/// Whether a vote of `replica` is on its way to a peer that acts on votes, which a serving primary does not.
-fn has_vote_in_flight(cluster: &Cluster, replica: ReplicaId, voters: Voters) -> bool {
-    cluster.network.packets().any(|it| {
-        let frame = &it.packet.payload.frame;
-        let Process::Replica(to) = frame.to else {
-            return false;
-        };
-        frame.from == Process::Replica(replica)
-            && frame.view.base() == voters.view
-            && frame.message.kind() == MessageKind::StartViewChange
-            && !cluster.group(to, frame.group).is_some_and(|running| {
-                let state = &running.borrow().replica;
-                state.is_normal_primary() && state.view() >= frame.view
-            })
-    })
+/// Whether a vote of `replica` is in the network, or may be in a peer's inbox.
+fn has_vote_in_flight(cluster: &Cluster, replica: ReplicaId) -> bool {
+    let has_mail = |it| {
+        let (node, mesh) = (cluster.node(it), &cluster.node(it).mesh);
+        node.up && mesh.shards().any(|shard| !mesh.mailbox(shard).is_empty())
+    };
+    cluster.replica_ids().any(has_mail)
+        || cluster.network.packets().any(|it| {
+            let frame = &it.packet.payload.frame;
+            frame.from == Process::Replica(replica)
+                && frame.message.kind() == MessageKind::StartViewChange
+        })
 }
 
-/// Whether each group has another primary that will stay, because the view change that `replica` must vote for
-/// cannot start. The first member is the primary of every group that is created later.
+/// Whether each group is serving with these members, and with another primary that will stay, because the view change that
+/// `replica` must vote for cannot start. The first member is the primary of every group that is created later.
 fn keeps_its_primaries_without(cluster: &Cluster, replica: ReplicaId, voters: Voters) -> bool {
     let is_steady = |other: ReplicaId, group: GroupId| {
-        if !has_state_in(cluster.storage(other, group), voters) {
-            return true;
-        }
         let running = cluster.group(other, group);
-        nemesis_view(cluster, other).can_vote
-            && running.is_some_and(|running| {
-                let state = &running.borrow().replica;
-                let view = state.view();
-                // A first view starts without votes.
-                let is_first = state.handover_at(state.log().head()) == Some(view);
-                view.base() != voters.view
-                    || (state.status() == Status::Normal
-                        || state.status() == Status::ViewChange && is_first)
-                        && Some(view) >= durable_view(cluster, group, voters)
-                        && state.primary() != replica
-                        && !state.is_stepping_down()
-                        && (state.is_normal_primary()
-                            || !state.leave_votes(state.timers().now()).contains(replica))
-            })
+        running.is_some_and(|running| {
+            let state = &running.borrow().replica;
+            state.status() == Status::Normal
+                && Some(state.view()) == durable_view(cluster, group, voters)
+                && state.primary() != replica
+                && !state.is_stepping_down()
+                && !state.leave_votes(state.timers().now()).contains(replica)
+        })
     };
     let mut others = voters.members.iter().filter(|&it| it != replica);
     voters.members.iter().next() != Some(replica)
-        && !has_vote_in_flight(cluster, replica, voters)
-        && !cluster
-            .groups
-            .iter()
-            .any(|&it| is_primary_in(cluster, replica, it, voters))
-        && others.all(|other| cluster.groups.iter().all(|&group| is_steady(other, group)))
+        && cluster.needed_configurations() == [voters]
+        && !has_vote_in_flight(cluster, replica)
+        && others.all(|other| {
+            nemesis_view(cluster, other).can_vote
+                && cluster.groups.iter().all(|&group| is_steady(other, group))
+        })
 }
 
 /// Whether a wiped replica can be rebuilt only from this primary, because a view change needs every vote.
 fn is_irreplaceable(cluster: &Cluster, replica: ReplicaId) -> bool {
     let rebuilds_a_peer = |group: GroupId, voters: Voters| {
         let mut peers = peers_of(cluster, replica, group, voters);
+        let count = cluster.run.cluster.replicas;
         needs_every_vote(voters)
             && peers.any(|it| it.is_rebuilding() && cluster.node(it.replica).was_wiped)
-            && is_primary_in(cluster, replica, group, voters)
+            && durable_view(cluster, group, voters).is_some_and(|it| it.primary(count) == replica)
     };
     let mut groups = cluster.groups.iter();
     groups.any(|&group| {
@@ -309,7 +312,8 @@ pub(super) fn nemesis_view(cluster: &Cluster, replica: ReplicaId) -> ReplicaView
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{simulate, simulate_to_convergence};
+    use crate::run::VerdictKind;
+    use crate::testing::{simulate, simulate_and_quiesce, simulate_to_convergence};
 
     fn allows(link: &str, action: &str) -> bool {
         let action = Action::from_text(action).unwrap();
@@ -355,15 +359,17 @@ mod tests {
     }
 
     #[test]
-    fn the_backup_of_two_may_be_wiped_after_it_has_voted() {
+    fn the_backup_of_two_may_not_be_wiped_while_its_vote_can_end_the_view() {
         // R1 votes at tick 75, and R0 abdicates before R1 is back. The vote is in the network, in the inbox or counted.
         let cluster = "v=1&seed=55126318&replicas=2&load=0&probe=13&abdicate=125";
         for (hold, wipe) in [("_4.hold.1to0.StartViewChange", 100), ("", 100), ("", 110)] {
             let url = format!(
                 "{cluster}&act=1.crash.1_3.restart.1_4.pause.0{hold}_83.crash.1_100.resume.0_{wipe}.wipe.1_120.heal_400.restart.1_900.write.c0"
             );
-            let simulation = simulate_to_convergence(&url, 1_000);
-            assert!(simulation.record().oracles.is_within_atlas(), "{url}");
+            let verdict = simulate_and_quiesce(&url, 1_000).verdict();
+            let is_expected = verdict.kind == VerdictKind::Excused
+                && verdict.text.contains("Outside the fault model: wipe.1");
+            assert!(is_expected, "{url}: {verdict:?}");
         }
     }
 

@@ -1,6 +1,7 @@
 //! The quiesce phase. Fault injection stops and a random core of replicas is healed, while the rest
 //! stay broken. The core must converge. If it provably cannot, everything is healed, and then the
 //! whole cluster must converge, unless a fault outside the fault atlas destroyed data that it needs.
+//! A change of members that is in progress must finish first, under the run's load.
 
 pub(super) mod final_checks;
 mod stall_proof;
@@ -58,6 +59,10 @@ pub struct Quiesce {
     stall: Option<ExpectedStall>,
     /// Whether that stall was due to a timeout that is too short for the network.
     is_livelocked: bool,
+    /// While the load goes on for a change of members, the tick at which it stops in any case.
+    load_until: Option<Tick>,
+    /// Whether the change was still waiting then, although all its machines were healed.
+    has_change_outlasted_load: bool,
     /// Whether the whole cluster must be healed in the next tick.
     pub(super) is_heal_due: bool,
 }
@@ -77,7 +82,12 @@ impl Quiesce {
             draw_core(cluster)
         };
         faults.stop(cluster);
-        settings::set(cluster, clients, Setting::Load, 0);
+        let keeps_load = stalled.is_none()
+            && cluster.is_changing_members()
+            && Setting::Load.read(&cluster.run) > 0;
+        if !keeps_load {
+            settings::set(cluster, clients, Setting::Load, 0);
+        }
         healing::heal_core(cluster, &core);
         let ticks = convergence_ticks(cluster, clients);
         let mut interval_ticks = ticks / PROGRESS_INTERVALS;
@@ -95,8 +105,33 @@ impl Quiesce {
             last_progress: None,
             is_livelocked: stalled.as_ref().is_some_and(|it| it.is_livelocked),
             stall: stalled.and_then(|it| it.stall),
+            load_until: keeps_load.then_some(Tick(cluster.tick.0 + ticks / PROGRESS_INTERVALS)),
+            has_change_outlasted_load: false,
             is_heal_due: false,
         }
+    }
+
+    /// Stops the load once the members have changed, or should have. The time to converge starts then. Returns whether it did.
+    pub(super) fn stop_load_if_due(
+        &mut self,
+        cluster: &mut Cluster,
+        clients: &mut ClientPool,
+    ) -> bool {
+        let is_due = |until: &mut Tick| cluster.tick >= *until || !cluster.is_changing_members();
+        if self.load_until.take_if(is_due).is_none() {
+            return false;
+        }
+        settings::set(cluster, clients, Setting::Load, 0);
+        self.has_change_outlasted_load = cluster.is_changing_members()
+            && unusable_timeouts(cluster).is_none()
+            && cluster
+                .needed_machines()
+                .iter()
+                .all(|it| self.core.contains(&it));
+        self.allowed_ticks = convergence_ticks(cluster, clients);
+        self.deadline = Tick(cluster.tick.0 + self.allowed_ticks);
+        self.interval_end = Tick(cluster.tick.0 + self.interval_ticks);
+        true
     }
 
     /// Describes the stall that the cluster recovered from, if there was one.
@@ -120,7 +155,7 @@ impl Quiesce {
 
     /// Checks whether the healed replicas (the core) have converged, stalled or missed the deadline.
     pub(super) fn check(&mut self, cluster: &Cluster, clients: &ClientPool) {
-        if self.outcome.is_some() {
+        if self.outcome.is_some() || self.load_until.is_some() {
             return;
         }
         let is_overdue = cluster.tick >= self.deadline;
@@ -145,8 +180,16 @@ impl Quiesce {
         } else {
             None
         };
-        if let Some(outcome) = outcome {
-            self.finish(cluster, clients, outcome);
+        match outcome {
+            Some(Outcome::Converged)
+                if self.has_change_outlasted_load && self.last_blocked.is_empty() =>
+            {
+                let text = "the members changed only once the load had stopped".into();
+                let outcome = self.report_stuck(cluster, GROUP_METADATA, text);
+                self.finish(cluster, clients, outcome);
+            }
+            Some(outcome) => self.finish(cluster, clients, outcome),
+            None => {}
         }
     }
 

@@ -117,10 +117,28 @@ pub(super) fn prove_group(
         );
         return Ok(expected(StallCause::TooFewVoters, &proof));
     }
+    let has_inherited = |&it: &ReplicaId| has_inherited_handover(cluster, it, group);
+    let (have, need) = (voters.len(), quorums.replication);
+    if !wiped.is_empty() && have < usize::from(need) && voters.iter().any(has_inherited) {
+        let proof = format!(
+            "rebuilding {wiped} after a disk wipe must wait for a handover of an earlier view, which needs {need} \
+             acks, and only {have} can ack"
+        );
+        return Ok(expected(StallCause::TooFewVoters, &proof));
+    }
     match unreachable_primary(cluster, healed, group, members) {
         Some(proof) => Ok(expected(StallCause::PrimaryUnreachable, &proof)),
         None => Err(reason),
     }
+}
+
+/// Whether a running replica's log ends with a handover of its configuration, which an earlier view prepared.
+fn has_inherited_handover(cluster: &Cluster, replica: ReplicaId, group: GroupId) -> bool {
+    cluster.group(replica, group).is_some_and(|running| {
+        let state = &running.borrow().replica;
+        let last = state.log().header(state.log().head());
+        last.is_some_and(|it| it.view < state.view() && it.view_after().base() > state.view())
+    })
 }
 
 /// The configuration that must make progress: the newest whose handover a healed machine has executed, or that one has entered.

@@ -5,7 +5,7 @@ use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::testing::{
     assert_converges, assert_reached, assert_verdict, count_protocol_events, filter_map_events,
-    simulate, simulate_to_convergence, simulation_from_url,
+    simulate, simulate_and_quiesce, simulate_to_convergence, simulation_from_url,
 };
 use crate::trace::EventKind;
 use crate::vsr::events::mark::Mark;
@@ -161,4 +161,21 @@ fn a_truncated_copy_that_a_deposed_primary_overwrites_is_no_survivor() {
         _a0.crash.2_a0.crash.3_a0.hang.2.off_a0.hang.3.off_a0.corrupt.0.op5.prepare_a0.write.c1.to1_a50.heal\
         _a0.restart.0_a0.restart.2_a0.restart.3",
     );
+}
+
+#[test]
+fn ops_in_a_wal_are_not_lost_with_every_snapshot() {
+    let script = "load=0&do=0.warm.20_a20.crash.0_a0.crash.1_a0.crash.2_a0.corrupt-snapshot.0_a0.corrupt-snapshot.1\
+        _a0.corrupt-snapshot.2_a0.restart.0_a0.restart.1_a0.restart.2";
+    // After 40 writes, the WALs have overwritten the first ops.
+    for (seed, writes) in (1..=10).flat_map(|seed| [(seed, 20), (seed, 40)]) {
+        let url = format!("v=1&seed={seed}&{script}").replace("warm.20", &format!("warm.{writes}"));
+        let sim = simulate_and_quiesce(&url, 1_500);
+        let verdict = sim.verdict().text;
+        assert_eq!(
+            verdict.contains("Acknowledged but lost"),
+            writes == 40,
+            "{url}: {verdict}"
+        );
+    }
 }

@@ -1,8 +1,13 @@
 //! Schedules that attack the promises of `docs/membership.md`, each on ten seeds.
 
 use crate::frame::account;
+use crate::ids::ReplicaId;
 use crate::run::{Simulation, VerdictKind};
-use crate::testing::simulation_from_url;
+use crate::scenario::Setting;
+use crate::testing::{
+    assert_converges, assert_reached, simulate, simulate_and_quiesce, simulation_from_url,
+};
+use crate::vsr::events::mark::Mark;
 
 /// Plays a script to its end, calls `check`, and quiesces. The run must converge with nothing lost.
 fn play_and(script: &str, check: impl Fn(&mut Simulation)) {
@@ -236,11 +241,16 @@ fn a_topic_partition_keeps_serving_until_the_new_members_have_both_quorums() {
     );
 }
 
+/// A limit: the commit and the rebuild wait for each other.
 #[test]
-fn an_inherited_handover_commits_although_its_quorum_needs_a_wiped_member() {
-    play(
-        "replicas=4&members=012&replication-quorum=3&view-change-quorum=2&load=0&do=0.warm.1\
-        _a0.filter.12to0.PrepareOk.meta_a0.members.013_when-sealed.meta.write.c0_a30.crash.0_a0.wipe.0_a0.heal_a0.restart.0",
+fn an_inherited_handover_stalls_safely_if_an_oversized_quorum_needs_a_wiped_member() {
+    let url = "v=1&replicas=4&members=012&replication-quorum=3&view-change-quorum=2&load=0&do=0.warm.1\
+        _a0.filter.12to0.PrepareOk.meta_a0.members.013_when-sealed.meta.write.c0_a30.crash.0_a0.wipe.0_a0.heal_a0.restart.0";
+    let verdict = simulate_and_quiesce(url, 1_000).verdict();
+    assert_eq!(verdict.kind, VerdictKind::Excused);
+    assert!(
+        verdict.text.contains("must wait for a handover"),
+        "{verdict:?}"
     );
 }
 
@@ -249,5 +259,108 @@ fn a_primary_makes_way_only_for_a_backup_that_can_hand_over() {
     play(
         "replicas=6&members=01234&load=0&do=0.warm.1_a50.crash.5_a0.slow.1.60_a0.cut.01-34_a100.members.01235\
         _a3000.expect-r0-primary-v0.0.meta_a0.restart.5_a0.expect-r2-primary-v2.1500.meta_a0.expect-reconfigured",
+    );
+}
+
+#[test]
+fn a_rebuilding_spare_does_not_enter_before_the_old_members() {
+    let script = "replicas=5&members=01&load=0&do=0.warm.40_a0.hold.01to01.PrepareOk.g0_a0.members.234_when-sealed.crash.3\
+        _a0.wipe.3_a0.filter.01to3.StateTransferTarget.g0_a0.restart.3_a60.hold.3to1.RequestStartView.g0\
+        _a0.filter.1to3.StartView-StateTransferTarget.g0_a0.crash.0_a0.restart.0\
+        _when-r1-primary.filter.1to3.StartView.g0_a300.filter.3to01.RequestRebuild.g0_a20.fill.0_a0.fill.1\
+        _a0.release.0to1_when-config-2.filter.01to3.none.g0_a0.release.3to1_when-r3-primary.filter.3to4.Prepare.g0\
+        _a0.write.c0.to3_when-reply.cut.01-24_a0.cut.24-3_a0.cut.2-4_a0.crash.3_a0.wipe.3_a0.crash.0_a0.crash.1\
+        _a0.fill.0.off_a0.fill.1.off_a0.hold.01to01.PrepareOk.g0_a20.restart.0_a0.restart.1\
+        _when-r0-primary.filter.3to01.none.g0_a0.restart.3_when-r3-normal.release.01to01_when-r3-primary.join.3-4\
+        _a0.filter.3to4.none.g0_a0.write.c0.to3_when-reply.heal";
+    // The rest of the script would lose a write if R3 became the primary.
+    for seed in 1..=10 {
+        let sim = simulate_and_quiesce(&format!("v=1&seed={seed}&{script}"), 5_000);
+        assert!(
+            sim.verdict().text.starts_with("when-r3-primary.filter"),
+            "{:?}",
+            sim.verdict()
+        );
+    }
+}
+
+#[test]
+fn two_members_that_have_forgotten_their_commit_rebuild_nobody() {
+    play(
+        "replicas=5&members=01&load=0&do=0.warm.1_a0.hold.01to01.PrepareOk.g0_a0.members.234_when-sealed.expect-r1-disk-3\
+        _a20.fill.0_a0.fill.1_a0.release.01to01_when-config-2.crash.0_a0.crash.1_a0.hold.01to01.PrepareOk.g0\
+        _a0.crash.3_a0.wipe.3_a0.fill.0.off_a0.fill.1.off_a20.restart.0_a0.restart.1_when-r1-primary.restart.3\
+        _a0.never-r3-normal_a600.never-r3-normal.off_a0.heal_a0.expect-reconfigured",
+    );
+}
+
+#[test]
+fn a_lost_snapshot_of_the_handover_is_computed_from_the_entries_of_several_machines() {
+    let script = "replicas=4&members=012&load=0&do=0.crash.2_a0.warm.1_a0.members.013_when-config-2.crash.1_a0.crash.3\
+        _a50.crash.0_a0.corrupt-snapshot.0_a0.corrupt.1.op2.prepare_a0.restart.0_a0.restart.1_a0.restart.3\
+        _a0.restart.2";
+    // R1 lacks an op before the handover, or the handover itself.
+    for damage in ["op2.prepare", "op3.both", "op1.both"] {
+        let script = script.replace("op2.prepare", damage);
+        play_and(&format!("{script}_a0.expect-reconfigured"), |sim| {
+            assert_reached(sim, Mark::HandoverSnapshotComputed);
+        });
+    }
+}
+
+#[test]
+fn a_member_that_is_still_rebuilding_does_not_make_a_change_complete() {
+    play(
+        "replicas=4&members=012&load=0&do=0.filter.0to1.Prepare-RepairPrepare.g0_a0.send.c0.paid_when-reply.members.013\
+        _when-sealed.fill.1_a0.crash.3_a0.wipe.3_a0.filter.012to3.StateChunk-RepairPrepare.g0_a0.restart.3\
+        _a0.never-reconfigured_a400.never-reconfigured.off_a0.heal_a0.fill.1.off_a0.expect-reconfigured",
+    );
+}
+
+#[test]
+fn load_does_not_starve_a_change() {
+    for cluster in [
+        "members=0",
+        "members=0&durability=replicated",
+        "members=013&replication-quorum=1&view-change-quorum=3",
+    ] {
+        play(&format!(
+            "replicas=4&{cluster}&clients=8&pipeline=1&load=1&do=100.members.012_a0.expect-reconfigured.300"
+        ));
+    }
+}
+
+#[test]
+fn the_load_goes_on_during_quiesce_until_the_members_have_changed() {
+    let mut sim = simulate(
+        "v=1&replicas=4&members=012&clients=3&load=1&act=100.members.123_100.settle",
+        102,
+    );
+    let load = |sim: &Simulation| Setting::Load.read(sim.simulator().current_settings());
+    assert!(load(&sim) > 0);
+    assert!(sim.run_until(1_000, |it| load(it) == 0));
+    assert!(
+        sim.groups()
+            .iter()
+            .all(|&it| sim.members_in(it).contains(ReplicaId(3)))
+    );
+    assert_converges(&mut sim);
+}
+
+#[test]
+fn a_new_topic_partition_is_found_without_a_timeout_after_a_move() {
+    let moved = "replicas=6&members=012&clients=2&load=0&do=0.warm.1_a0.members.345_when-reconfigured.create.c0";
+    // C0 has heard of the move, and C1 has not.
+    for rest in ["write.c0.g1", "write.c1.g1", "crash.0_a0.write.c0.g1"] {
+        play(&format!("{moved}_a100.{rest}_a0.expect-reply.150.g1"));
+    }
+}
+
+/// A limit: the old members have ended their configuration, and the new ones have no state.
+#[test]
+fn a_cut_between_the_old_and_new_members_after_the_seal_stops_service_until_it_heals() {
+    play(
+        "replicas=6&members=012&load=0&do=0.warm.1_a0.members.345_when-sealed.cut.012-345_a100.write.c0_a0.never-reply\
+        _a3000.never-reply.off_a0.heal_a0.expect-reply",
     );
 }

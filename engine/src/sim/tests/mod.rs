@@ -14,4 +14,5 @@ mod rare_schedules;
 mod registration;
 mod repair;
 mod targeted_faults;
+mod unserved;
 mod wipe;

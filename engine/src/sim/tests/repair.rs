@@ -3,7 +3,8 @@
 
 use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
 use crate::run::Simulation;
-use crate::testing::{assert_converges, simulate};
+use crate::testing::{assert_converges, count_protocol_events, simulate, simulate_to_convergence};
+use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use crate::vsr::log::SlotState;
 use crate::vsr::message::MessageKind;
 
@@ -149,4 +150,25 @@ fn an_entry_that_the_hash_chain_drops_no_longer_counts_as_stored() {
                &durability=replicated\
                &act=31.load.1000000_31.write.c0.to0_104.cut.0-123_121.join.0-123_194.kill.0_195.restart.0";
     assert_eq!(simulate(url, 520).violations(), []);
+}
+
+#[test]
+fn backups_repair_each_other_while_they_wait_for_a_snapshot_whose_only_holder_dies() {
+    let script = "load=0&do=0.warm.1_a0.filter.12to012.RequestPrepares.g0_a0.filter.0to1.Prepare.op3.g0\
+        _a0.filter.0to2.Prepare.op4.g0_a0.write.c0_when-reply.write.c0_when-reply.write.c0_when-reply.write.c0\
+        _when-reply.write.c0_when-reply.write.c0_when-reply.write.c0_when-reply.write.c0_when-reply.write.c0\
+        _when-reply.write.c0_when-reply.write.c0_when-reply.write.c0_when-reply.write.c0_when-reply.write.c0\
+        _when-r0-commit-16.filter.0to12.StateTransferTarget.g0_a20.misdirect.0.op3.op4_a0.filter.12to0.none.g0\
+        _a600.crash.0_a0.heal_a0.write.c0";
+    for seed in 1..=10 {
+        let url = format!("v=1&seed={seed}&{script}_a0.expect-reply");
+        let sim = simulate_to_convergence(&url, 4_000);
+        let is_start = |_, it: &ProtocolEvent| {
+            matches!(
+                it,
+                ProtocolEvent::State(SnapshotEvent::TransferStarted { .. })
+            )
+        };
+        assert!(count_protocol_events(&sim, is_start) >= 2, "{url}");
+    }
 }

@@ -196,6 +196,11 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
             let name = frame.message.own_type().name();
             format!("{name} for incarnation {answers} from view {view}{who}")
         }
+        Message::RebuildOffer { log, .. } => format!(
+            "RebuildOffer for incarnation {} from the primary of view {view} (head op {})",
+            log.answers,
+            log.head()
+        ),
         Message::Login(login) => format!(
             "Login #{} {}",
             login.number,

@@ -483,6 +483,10 @@ fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {
             "no op reached a quorum for {}",
             labels::ticks(u64::from(ticks))
         ),
+        LeaveCause::ClientUnserved { client, ticks } => format!(
+            "C{client} has retried a request for {}, and R{primary} has sent no new op",
+            labels::ticks(u64::from(ticks))
+        ),
         LeaveCause::ProbesUnanswered { attempts: 0 } => {
             "it restarted, and has no peer to ask for the view".to_string()
         }

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::ids::{Incarnation, Op, ReplicaId, View};
+use crate::ids::{ClientId, Incarnation, Op, ReplicaId, View};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::status::Status;
@@ -202,6 +202,8 @@ pub enum LeaveCause {
         /// An op that a backup has executed and the primary does not report as committed.
         committed: Op,
     },
+    /// A client has retried one request for `ticks` ticks, in which the primary had no op.
+    ClientUnserved { client: ClientId, ticks: u32 },
 }
 
 /// Why a replica began a view change.

@@ -6,9 +6,8 @@
 
 use std::rc::Rc;
 
-use crate::ids::{Checksum, ClientId, Op, ReplicaId, View};
+use crate::ids::{ClientId, Op, ReplicaId, View};
 use crate::vsr::entry::Header;
-use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, TransferEnd};
 use crate::vsr::io::Effect;
@@ -20,7 +19,7 @@ use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::replicated::lineage::Lineage;
 use crate::vsr::status::Status;
-use crate::vsr::sync::snapshot::{Snapshot, SnapshotManifest};
+use crate::vsr::sync::snapshot::SnapshotManifest;
 use crate::vsr::timeout::Timer;
 
 /// Whether the state after an entry belongs to a later configuration than that of `view`.
@@ -65,41 +64,6 @@ impl Replica {
         let offered_in = &mut self.membership.offered_in[usize::from(sender.replica.0)];
         *offered_in = sender.view.max(*offered_in);
         self.accept_offer(sender.replica, target, ctx);
-    }
-
-    /// Computes the snapshot of a handover that a peer knows to be committed, if our log has every op. It is installed
-    /// like a fetched one, because executing in place could put our state ahead of our view.
-    pub(super) fn on_handover_committed(&mut self, handover: Checksum, ctx: &mut Context<'_>) {
-        let head = self.log.head();
-        let is_possible = self.is_sealed()
-            && self.log.identity(head) == Some(handover)
-            && self.log.proven_from() <= self.commit_min.next()
-            && !self.is_rebuilding()
-            && !self.snapshots.has_pending_beyond(self.commit_min);
-        let ops = (self.commit_min.0 + 1..=head.0).map(Op);
-        if is_possible
-            && let Some(entries) = ops
-                .map(|op| self.log.prepare(op))
-                .collect::<Option<Vec<_>>>()
-            && let Some(last) = entries.last()
-            && let Ok(mut sessions) = self.sessions.decode(&self.sessions.encode())
-        {
-            let before = ctx.machine.snapshot();
-            for entry in &entries {
-                sessions.execute(entry, false, ctx.machine);
-            }
-            let header = Rc::clone(&last.header);
-            let snapshot = Snapshot::new(header, ctx.machine.snapshot(), sessions.encode());
-            if ctx.machine.restore(&before).is_err() {
-                return self.fail_assertion(
-                    "a state machine must load its own snapshot",
-                    head,
-                    ctx,
-                );
-            }
-            self.marks.hit(Mark::HandoverSnapshotComputed);
-            self.write_snapshot(Rc::new(snapshot), ctx);
-        }
     }
 
     /// Whether this is a spare whose snapshot is corrupt. It fetches another, since the metadata group's may name a
@@ -189,7 +153,7 @@ impl Replica {
         (self.log_view, self.failed_views) = (view.base(), 0);
         self.peer_in_older_view = None;
         self.earlier_acks = EarlierAcks::Covered;
-        self.membership.unconfirmed = ReplicaSet::NONE;
+        (self.membership.unconfirmed, self.membership.replay) = (ReplicaSet::NONE, None);
         let op = self.commit_min;
         ctx.emit(ProtocolEvent::ConfigurationEntered { from, view, op });
         if self.quorums != self.mutations.deployment.quorums(self.member_count()) {

@@ -2,8 +2,8 @@
 //!
 //! | The sender is | What counts, besides Ping, Pong, StateChunk and the messages of a rebuild |
 //! |---|---|
-//! | in an earlier configuration | RequestStateChunk |
-//! | in a later configuration | The offer of a snapshot of that configuration |
+//! | in an earlier configuration | RequestStateChunk. RequestPrepares, if our snapshot is corrupt |
+//! | in a later configuration | The offer of a snapshot of that configuration. An entry counts for a [replay](super::replay) |
 //! | a spare | Requests for the view, entries and snapshots, with which a wiped spare is rebuilt. The offer of a handover's snapshot |
 //! | a member, and the receiver a spare | Requests for a snapshot and its chunks. An offer, if its own snapshot is corrupt |
 //!
@@ -43,6 +43,7 @@ impl Replica {
             | M::RequestRebuild
             | M::ClaimIncarnation { .. }
             | M::RebuildAnswer { .. }
+            | M::RebuildOffer { .. }
             | M::ClaimAnswer { .. } => return None,
             M::RequestStateChunk { .. } => (theirs < ours || is_to_spare, true),
             M::RequestStateTransfer { .. } => (is_to_spare, true),
@@ -56,7 +57,12 @@ impl Replica {
                     false,
                 )
             }
-            M::RequestStartView { .. } | M::RequestPrepares { .. } => (false, true),
+            M::RequestPrepares { .. } => (theirs < ours && !self.has_checkpoint_state(), true),
+            M::RequestStartView { .. } => (false, true),
+            M::RepairPrepare { prepare } if theirs != ours || is_to_spare => {
+                self.keep_for_replay(prepare, ctx);
+                (false, false)
+            }
             M::Prepare { .. }
             | M::PrepareOk { .. }
             | M::Commit { .. }

@@ -10,6 +10,7 @@
 //! - `step_down`: it makes way for a successor among the same members.
 //! - `seal`: what keeps a committed handover final.
 //! - `entering`: a replica leaves its configuration, and brings other machines and clients along.
+//! - `replay`: it computes the handover's snapshot, if that is lost.
 //! - `gate`: which messages count between configurations, and from or to a spare.
 //! - `history`: the executed handovers, which are part of every snapshot.
 //!
@@ -22,6 +23,7 @@ mod handover;
 mod history;
 mod pings;
 mod readiness;
+mod replay;
 mod seal;
 mod step_down;
 mod survey;
@@ -43,6 +45,7 @@ pub(super) struct Membership {
     wish: Wish,
     step_down: step_down::StepDown,
     survey: Option<Box<survey::Survey>>,
+    replay: Option<Box<replay::Replay>>,
     respondent: survey::Respondent,
     /// When each machine last sent a Pong.
     responded: LastSeen,

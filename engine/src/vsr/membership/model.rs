@@ -2,10 +2,13 @@
 //!
 //! - `race`: after each single message or disk write of a handover, a view change, a power cut and damage to a disk strike.
 //! - `restore`: three view changes drop or restore one handover, and a new member is wiped before and after it commits.
+//! - `rebuild`: a machine is wiped before and after the commit, which the old members forget.
 //! - `retire`: once the new members have entered, each old one is restarted, wiped or corrupted, and they try to go on.
 //!
 //! Only one handover may ever be executed, no acknowledged write may be lost unless it was acked from memory, and the new
 //! members must in the end serve by themselves.
+
+mod rebuild;
 
 use std::collections::BTreeMap;
 
@@ -344,6 +347,7 @@ fn the_models_fail_for_the_right_reason_without_each_rule_that_they_cover() {
         (VoteWithoutSnapshot, race, "every op known to be committed"),
         (NoAnnouncement, race, "do not converge"),
         (HandoverWithoutIncarnations, restore, "before a wipe"),
+        (RebuildWhileSealed, rebuild::two_members, "had ended"),
         (AckHandoverFromMemory, retire, "serve again"),
     ];
     let wrong = cases.into_iter().filter_map(|(mutation, model, reason)| {

@@ -1,9 +1,11 @@
 //! Ping and Pong. They carry a [survey](super::survey), spread a decided change, and show who is in which configuration.
 
+use std::rc::Rc;
+
 use super::{Health, Round, Wish};
 use crate::ids::{Checksum, ReplicaId, View};
 use crate::vsr::io::Effect;
-use crate::vsr::message::Message;
+use crate::vsr::message::{Message, Prepare};
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::timeout::Timer;
@@ -63,12 +65,17 @@ impl Replica {
         }
     }
 
-    /// Without a snapshot to offer, the Pong names the handover, from which an old member can compute one.
+    /// Without a snapshot to offer, the Pong names the handover, from which a peer can [compute one](super::replay).
     pub(super) fn send_pong(&self, to: ReplicaId, ctx: &mut Context<'_>) {
         let header = &self.durable.checkpoint.header;
         let is_lost = header.hands_over_to().is_some() && !self.has_checkpoint_state();
         let pong = Message::pong(is_lost.then_some(header.checksum));
         self.send_from_durable_view(ReplicaSet::one(to), &pong, ctx);
+        if is_lost {
+            let (header, body) = (Rc::clone(header), Rc::from([]));
+            let prepare = Rc::new(Prepare { header, body });
+            self.send(to, Message::RepairPrepare { prepare }, ctx);
+        }
     }
 
     /// A wiped machine stays silent, because it is not ready and must not enter.
@@ -129,7 +136,7 @@ impl Replica {
             let heard = ReplicaSet::from_bits(heard).intersection(self.machines());
             self.on_health(nonce, heard, health, ctx);
         }
-        if let Some(handover) = handover {
+        if let Some(handover) = handover.filter(|_| sender.view.base() > self.view.base()) {
             self.on_handover_committed(handover, ctx);
         }
         self.on_configuration_reported(sender, ctx);

@@ -128,11 +128,6 @@ impl Replica {
             let is_new = !self.members().contains(primary);
             (primary != author, is_new, view)
         });
-        // Members that need every vote cannot survive a wipe of their primary, so only one machine runs that risk.
-        let quorums = self.mutations.deployment.quorums_in(base, count);
-        if usize::from(quorums.view_change) == views.len() {
-            views.truncate(1);
-        }
         views
     }
 

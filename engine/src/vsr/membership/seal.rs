@@ -1,9 +1,9 @@
 //! What keeps a committed handover final: no merge drops it, and no rebuild forgets what followed it.
 
 use crate::ids::{Op, View};
-use crate::vsr::message::{DoViewChange, StartView};
+use crate::vsr::message::DoViewChange;
 use crate::vsr::mutation::Mutation;
-use crate::vsr::replica::{Context, Replica, Sender};
+use crate::vsr::replica::{Context, Replica};
 
 /// Whether a merge that loses ops would, by ending at `head`, drop a handover that may have committed.
 ///
@@ -25,53 +25,6 @@ pub(in crate::vsr) fn may_drop_committed_handover(
 }
 
 impl Replica {
-    /// Whether a view's replication quorum is larger than intersection needs. Only then can it have enough members to
-    /// rebuild a wiped one, but too few to commit.
-    pub(in crate::vsr) fn may_need_wiped_to_commit(&self, view: View) -> bool {
-        let count = self.config.replica_count;
-        let quorums = self.mutations.quorums_in(view, count);
-        quorums.replication > quorums.blocking_view_change(view.members(count).len())
-    }
-
-    /// Whether this wiped member must promise a view whose primary [cannot rebuild it](Self::may_rebuild_peers), so that
-    /// the handover can commit.
-    pub(in crate::vsr) fn should_promise_sealed_view(&self, view: View, start: &StartView) -> bool {
-        let head = start.suffix.last();
-        view > self.view
-            && view
-                .members(self.config.replica_count)
-                .contains(self.config.replica)
-            && head.is_some_and(|it| it.view < view && super::is_beyond(it, view))
-            && self.may_need_wiped_to_commit(view)
-    }
-
-    /// Whether all ops up to the handover lack only the acks of wiped members that have promised this view. Like members
-    /// that acked and were then wiped, they can only be rebuilt from a later view's log, and so never nack these ops.
-    pub(in crate::vsr) fn may_commit_without_wiped(&self) -> bool {
-        let wiped = self.phase.refused_rebuilds;
-        !wiped.is_empty()
-            && self.acks().all(|(_, ackers)| {
-                ackers.len() >= self.quorums.blocking_view_change(self.member_count())
-                    && ackers.union(wiped).len() >= self.quorums.replication
-            })
-    }
-
-    /// Counts the promise of a wiped member that this primary must not rebuild, or sends the log that asks for it.
-    pub(in crate::vsr) fn count_wiped_member(&mut self, sender: Sender, ctx: &mut Context<'_>) {
-        let is_needed = self.accepts_requests()
-            && self.is_durable()
-            && self.commit_max < self.log.head()
-            && self.members().contains(sender.replica)
-            && self.may_need_wiped_to_commit(self.view)
-            && !self.may_rebuild_peers(ctx);
-        if is_needed && sender.view == self.view {
-            self.phase.refused_rebuilds.insert(sender.replica);
-            self.advance_commit(ctx);
-        } else if is_needed {
-            self.answer_probe(sender.replica, sender.incarnation, ctx);
-        }
-    }
-
     /// The first view that the entry at `op` names, if it is a handover.
     pub(crate) fn handover_at(&self, op: Op) -> Option<View> {
         self.log.header(op)?.hands_over_to()
@@ -118,13 +71,12 @@ impl Replica {
     /// Whether this primary knows that no machine has entered the next configuration by way of its view or an earlier
     /// one. Otherwise a wiped replica may have voted there.
     ///
-    /// An inherited handover may have committed without its knowledge, unless every member took part in the view change.
+    /// An inherited handover may have committed without its knowledge.
     pub(in crate::vsr) fn may_rebuild_peers(&self, ctx: &mut Context<'_>) -> bool {
         let head = self.log.head();
-        let would_know = self.log.header(head).is_some_and(|it| it.view == self.view)
-            || self.quorums.view_change == self.member_count();
+        let is_own = self.log.header(head).is_some_and(|it| it.view == self.view);
         !self.is_sealed()
-            || would_know && self.commit_max < head
+            || is_own && self.commit_max < head
             || self.mutation_applies(Mutation::RebuildWhileSealed, ctx)
     }
 }

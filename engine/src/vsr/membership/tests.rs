@@ -22,8 +22,16 @@ pub(super) fn set(ids: &[u8]) -> ReplicaSet {
 }
 
 /// Five machines, of which R0 to R2 are members, with a session and one write.
-pub(super) fn cluster_with(durability: Durability, mut mutations: Mutations) -> Cluster {
-    mutations.deployment.members = 0b111;
+pub(super) fn cluster_with(durability: Durability, mutations: Mutations) -> Cluster {
+    cluster_of(&[0, 1, 2], durability, mutations)
+}
+
+pub(super) fn cluster_of(
+    members: &[u8],
+    durability: Durability,
+    mut mutations: Mutations,
+) -> Cluster {
+    mutations.deployment.members = set(members).bits().into();
     let knobs = Knobs {
         state_chunk_bytes: 4_096,
         ..SHORT_TIMEOUTS

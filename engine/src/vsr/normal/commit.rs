@@ -40,8 +40,8 @@ impl Replica {
         }
     }
 
-    /// Executes every op that is committed, held and proven, in order. If that makes a state
-    /// transfer unnecessary, restarts log repair, which was suspended.
+    /// Executes every op that is committed, held and proven, in order. Ends a state transfer if
+    /// that makes it unnecessary.
     pub(in crate::vsr) fn execute(&mut self, ctx: &mut Context<'_>) {
         let needed_state = self.needs_snapshot();
         self.execute_ready(ctx);

@@ -6,6 +6,7 @@ pub(super) mod commit;
 mod forwarding;
 mod queue;
 pub(super) mod stable_commit;
+pub(super) mod unserved;
 
 use std::rc::Rc;
 
@@ -40,7 +41,8 @@ impl Replica {
                 status: self.status(),
             };
             self.redirect(request.client, ctx);
-            return Self::drop_request(request, reason, ctx);
+            Self::drop_request(request, reason, ctx);
+            return self.watch_retries(request, ctx);
         }
         match self.check_session(request, ctx) {
             Verdict::New if self.rejects_request_number_gap(request, ctx) => {
@@ -287,7 +289,6 @@ impl Replica {
 
     fn has_commit_quorum(&self, ackers: u8, ctx: &mut Context<'_>) -> bool {
         ackers >= self.quorums.replication
-            || self.may_commit_without_wiped()
             || (ackers > 0 && self.mutation_applies(Mutation::CommitWithoutQuorum, ctx))
             || self.mutation_applies(Mutation::ReplyBeforeCommit, ctx)
             || (ackers > 0 && self.skips_handover_quorum(ctx))
@@ -616,6 +617,7 @@ impl Replica {
     fn count_as_heartbeat(&mut self, commit_max: Op, ctx: &mut Context<'_>) -> bool {
         self.reset_heartbeat_timeout();
         self.phase.commit_reports.record_announced(commit_max);
+        self.record_last_op(commit_max.max(self.phase.newest_prepare));
         self.watch_primary_commit(commit_max, ctx);
         self.status() == Status::Normal
     }

@@ -317,9 +317,8 @@ impl Replica {
             self.adopt_view(sender.view, &start, ctx);
         }
         let recovering = self.is_recovering();
-        // A claimed incarnation is not unique, so the response could be accepted after another wipe.
         let may_ask = self.may_request_newer_view()
-            && !self.is_claiming_incarnation()
+            && !self.is_rebuilding()
             && (!recovering || self.is_durable());
         if may_ask {
             self.newer_view_requested_at = Some(self.timers.now());
@@ -395,12 +394,19 @@ impl Replica {
             self.log_view == self.view && self.is_durable(),
             "a view's log must be durable before it is shared"
         );
-        ctx.emit(ProtocolEvent::ProbeAnswered {
-            to,
-            head: self.log.head(),
-        });
-        let start = self.build_start_view(incarnation);
-        self.send(to, Message::StartView(Rc::new(start)), ctx);
+        let start = self.share_log(to, incarnation, ctx);
+        self.send(to, Message::StartView(start), ctx);
+    }
+
+    fn share_log(
+        &self,
+        to: ReplicaId,
+        answers: Incarnation,
+        ctx: &mut Context<'_>,
+    ) -> Rc<StartView> {
+        let head = self.log.head();
+        ctx.emit(ProtocolEvent::ProbeAnswered { to, head });
+        Rc::new(self.build_start_view(answers))
     }
 }
 

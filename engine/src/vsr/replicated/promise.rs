@@ -25,12 +25,7 @@ impl Replica {
 
     /// Abandons any rebuild in an older view, and persists the sender's view. Our log is sent once that is
     /// durable, so it cannot be outdated by anything that we fetch or ack later.
-    pub(in crate::vsr) fn promise_view(
-        &mut self,
-        sender: Sender,
-        kind: MessageKind,
-        ctx: &mut Context<'_>,
-    ) {
+    pub(in crate::vsr) fn promise_view(&mut self, sender: Sender, ctx: &mut Context<'_>) {
         precondition!(
             self,
             ctx,
@@ -42,7 +37,7 @@ impl Replica {
             view: sender.view,
             cause: EnterCause::Pulled {
                 by: sender.replica,
-                kind,
+                kind: MessageKind::DoViewChange,
             },
         });
 

@@ -66,22 +66,16 @@ impl Replica {
         self.timers.stop(Timer::RepairRetry);
     }
 
-    /// Requests the lowest bodies that are neither held nor in flight, unless a request is pending.
+    /// Advances any state transfer, and requests the lowest bodies that are neither held nor in flight. Both go on at
+    /// once, because the source of either may die.
     pub(in crate::vsr) fn repair_step(&mut self, ctx: &mut Context<'_>) {
-        // Repair goes on meanwhile, because the old members must finish the handover if the snapshot's source dies.
-        let is_joining = self.is_joining();
-        if is_joining || self.is_spare_without_state() {
+        if self.awaits_snapshot() || self.is_joining() {
             self.transfer_step(ctx);
+        } else if self.may_repair() && self.transfer.is_active() {
+            self.abandon_transfer(TransferEnd::Unneeded, ctx);
         }
         if !self.may_repair() {
             return;
-        }
-        if self.needs_snapshot() {
-            self.cancel_repair();
-            return self.transfer_step(ctx);
-        }
-        if self.transfer.is_active() && !is_joining {
-            self.abandon_transfer(TransferEnd::Unneeded, ctx);
         }
         self.repair_from_own_wal(ctx);
         if self.repair.request.is_some() {
@@ -211,6 +205,7 @@ impl Replica {
     ) {
         let kind = MessageKind::RepairPrepare;
         let from = Some(sender.replica);
+        self.keep_for_replay(prepare, ctx);
         if !self.may_repair() {
             let reason = Ignored::WrongStatus {
                 status: self.status(),
@@ -280,15 +275,14 @@ impl Replica {
             let op = through;
             return self.ignore(kind, Some(sender.replica), Ignored::StaleAck { op }, ctx);
         }
+        if let Some(checkpoint) = evicted {
+            return self.on_op_overwritten(sender.replica, from, checkpoint, ctx);
+        }
         request.through = through.min(request.through);
         request.timeout_ticks = trailing_ticks;
         request.is_answered = true;
         self.repair.trailing_ticks = trailing_ticks;
         self.timers.start(Timer::RepairRetry, trailing_ticks);
-        if let Some(checkpoint) = evicted {
-            let by = sender.replica;
-            return self.on_op_overwritten(by, from, checkpoint, ctx);
-        }
         self.continue_repair(ctx);
     }
 

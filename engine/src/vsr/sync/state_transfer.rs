@@ -152,14 +152,14 @@ impl Transfer {
 impl Replica {
     // Deciding whether a snapshot is needed.
 
-    /// Whether this replica can catch up only by state transfer.
+    /// Whether this replica is waiting for a state transfer. Log repair may still make that unnecessary.
     #[must_use]
     pub fn needs_snapshot(&self) -> bool {
         self.commit_min < self.transfer.wanted || self.commit_min < self.log.floor()
     }
 
     /// Whether it needs a snapshot of its own configuration, and may fetch one now.
-    fn awaits_snapshot(&self) -> bool {
+    pub(super) fn awaits_snapshot(&self) -> bool {
         self.may_repair() && self.needs_snapshot() || self.is_spare_without_state()
     }
 

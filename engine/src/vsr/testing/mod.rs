@@ -432,6 +432,7 @@ impl Cluster {
         let log_view = match message {
             Message::DoViewChange(dvc) => dvc.log_view,
             Message::StartView(_)
+            | Message::RebuildOffer { .. }
             | Message::Prepare { .. }
             | Message::PrepareOk { .. }
             | Message::Commit { .. }

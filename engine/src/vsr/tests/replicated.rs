@@ -255,14 +255,18 @@ fn a_wiped_replica_persists_the_view_before_it_sends_its_log() {
 }
 
 #[test]
-fn wiped_replica_ignores_start_view_older_than_its_promised_view() {
+fn wiped_replica_ignores_an_offer_older_than_its_promised_view() {
     let mut cluster = three_replicas();
     cluster.crash(2);
     cluster.wipe(2);
     cluster.block(0, 2, MessageKind::StartView);
     cluster.restart(2);
     cluster.run(50);
-    let (_, _, delayed) = cluster.start_views(0).pop().unwrap();
+    let mut sent = cluster.sent.iter().map(|it| &it.3);
+    let delayed = sent
+        .rfind(|it| matches!(it, Message::RebuildOffer { .. }))
+        .unwrap()
+        .clone();
     // R2 keeps the rebuild responses from view 0, and view 1 cannot start without R2's log.
     cluster.cut_one_way(2, 0);
     cluster.cut_one_way(2, 1);
@@ -271,7 +275,7 @@ fn wiped_replica_ignores_start_view_older_than_its_promised_view() {
     assert!(cluster.run_until(10 * TIMEOUT_TICKS, |cluster| {
         cluster.count_sent(2, MessageKind::DoViewChange) > 0
     }));
-    cluster.inject(0, 2, 0, Message::StartView(delayed));
+    cluster.inject(0, 2, 0, delayed);
     assert_eq!(cluster.replica(2).view(), View(1));
     assert_eq!(cluster.replica(2).log().head(), Op(0));
 }

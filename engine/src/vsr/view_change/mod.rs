@@ -105,7 +105,8 @@ impl Replica {
     }
 
     pub(super) fn withdraw_vote(&mut self, ctx: &mut Context<'_>) {
-        if !self.has_voted() || self.mutation_applies(Mutation::NeverWithdrawVote, ctx) {
+        let is_held = self.timers.now() < self.phase.vote_held_until;
+        if !self.has_voted() || is_held || self.mutation_applies(Mutation::NeverWithdrawVote, ctx) {
             return;
         }
         self.phase.own_vote = OwnVote::NotCast;
@@ -158,7 +159,7 @@ impl Replica {
         let now = self.timers.now();
         let have = self.leave_votes(now).len();
         let need = self.votes_needed_to_leave();
-        let has_quorum = (have >= self.quorums.view_change && !self.waits_to_be_pulled())
+        let has_quorum = have >= self.quorums.view_change
             || (have >= need && self.mutation_applies(Mutation::ViewChangeOnOneVote, ctx))
             || (have >= need && self.mutation_applies(Mutation::SmallViewQuorum, ctx));
         if !has_quorum {
@@ -169,13 +170,6 @@ impl Replica {
             self.record_mutation_hit(Mutation::VotesNeverExpire, ctx);
         }
         self.transition_to_view_change(self.view.next(), EnterCause::Votes { have, need }, ctx);
-    }
-
-    /// Whether this serving primary leaves its view only after a backup has. If every vote is needed and a voter has been wiped
-    /// since, no later view can start, but this one can still rebuild it. Any successor must hear every member anyway.
-    fn waits_to_be_pulled(&self) -> bool {
-        let members = self.member_count();
-        self.is_normal_primary() && members > 1 && self.quorums.view_change == members
     }
 
     /// The view-change quorum, unless a mutation lowers it.
@@ -336,7 +330,7 @@ impl Replica {
     ) {
         let kind = MessageKind::DoViewChange;
         if self.should_promise_view(sender.view, &dvc) {
-            return self.promise_view(sender, kind, ctx);
+            return self.promise_view(sender, ctx);
         }
         if !self.catch_up_to_sender_view(kind, sender, ctx) {
             return;

@@ -33,12 +33,9 @@ impl Replica {
     pub(in crate::vsr) fn on_start_view(
         &mut self,
         sender: Sender,
-        start: &Rc<StartView>,
+        start: &StartView,
         ctx: &mut Context<'_>,
     ) {
-        if self.is_rebuilding() {
-            return self.on_start_view_rebuilding(sender, start, ctx);
-        }
         let rejection = self.reason_to_reject_start_view(sender, start);
         if rejection.is_none() {
             if sender.view < self.view {

@@ -140,9 +140,10 @@ fn no_reply_is_required_under_exempt_conditions() {
                 block(world, from, to);
             }
         }),
-        ("the client does not reach every running replica", |world| {
-            let (client, replica) = (Process::Client(ClientId(0)), Process::Replica(ReplicaId(2)));
-            world.active_faults.blocked = vec![(client, replica)];
+        ("the client does not reach a quorum", |world| {
+            let client = Process::Client(ClientId(0));
+            world.active_faults.blocked =
+                Vec::from([1, 2].map(|it| (client, ReplicaId(it).into())));
         }),
         ("a round trip is longer than a timeout", |world| {
             world.active_faults.timing.delay_mean_ticks = 250;

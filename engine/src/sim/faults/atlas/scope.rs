@@ -55,33 +55,6 @@ pub(super) fn durable_view(cluster: &Cluster, group: GroupId, voters: Voters) ->
     views.filter(|it| it.base() == voters.view).max()
 }
 
-/// Whether `replica` is the primary of a configuration whose view changes need every vote. Before any machine has entered, that
-/// is whichever a handover names, or may name because of a report that it has sent.
-pub(super) fn is_primary_in(
-    cluster: &Cluster,
-    replica: ReplicaId,
-    group: GroupId,
-    voters: Voters,
-) -> bool {
-    let count = cluster.run.cluster.replicas;
-    let leads = |it: View| it.base() == voters.view && it.primary(count) == replica;
-    if let Some(view) = durable_view(cluster, group, voters) {
-        return leads(view);
-    }
-    let may_name = |round: &SurveyRound| {
-        first_primary(round.view, voters, count) == Some(replica)
-            && voters.members.without(round.heard_by(replica)).is_empty()
-    };
-    any_named_view(cluster, group, &leads) || any_open_round(cluster, group, voters, &may_name)
-}
-
-/// The primary of `old` if it stays, or else the first member in turn that stays, or else the first in turn.
-fn first_primary(old: View, voters: Voters, count: u8) -> Option<ReplicaId> {
-    let turns = 1..=u32::from(voters.members.len());
-    let in_turn = turns.map(|it| View(voters.view.0 + it).primary(count));
-    in_turn.min_by_key(|&it| (it != old.primary(count), !old.members(count).contains(it)))
-}
-
 fn any_named_view(cluster: &Cluster, group: GroupId, test: &dyn Fn(View) -> bool) -> bool {
     let record = cluster.record();
     let known = record.oracles.configurations(group);

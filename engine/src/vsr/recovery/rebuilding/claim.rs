@@ -112,7 +112,8 @@ impl Replica {
         let peers = (0..self.config.replica_count).map(ReplicaId);
         let (mut refused_in, mut after_lowest, mut highest) = (None, u32::MAX, 0);
         for answer in peers.filter_map(|peer| self.answer_of(peer)) {
-            if answer.is_primary && !answer.is_granted && self.is_confirmed(answer.view) {
+            let (have, need) = self.count_answers(answer.view);
+            if answer.is_refusal && have >= need {
                 refused_in = refused_in.max(Some(answer.view));
             }
             let recorded = generation(answer.recorded);
@@ -130,7 +131,6 @@ impl Replica {
         }
         self.incarnation = Incarnation(next);
         self.rebuild.answers = Default::default();
-        self.rebuild.offer = None;
         self.phase.probe_attempts = 0;
         self.write_superblock(ctx);
     }

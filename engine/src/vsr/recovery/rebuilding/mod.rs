@@ -41,14 +41,14 @@ use crate::vsr::superblock::{Durability, Superblock};
 use crate::vsr::timeout::Timer;
 
 /// A peer's response to RequestRebuild.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 struct Answer {
     incarnation: Incarnation,
     view: View,
-    /// Whether the peer is the primary of `view`, in normal status.
-    is_primary: bool,
-    /// Whether the peer accepts our incarnation. Only a claim can be refused.
-    is_granted: bool,
+    /// Whether the peer is the primary of `view`, and has refused our claim.
+    is_refusal: bool,
+    /// The log that it offers as the primary of `view`.
+    offer: Option<Rc<StartView>>,
     /// The peer's record of our incarnation.
     recorded: Incarnation,
 }
@@ -61,8 +61,6 @@ pub(in crate::vsr) type RebuildRequest = (Incarnation, Option<u64>);
 pub(in crate::vsr) struct Rebuild {
     /// The latest response from each peer.
     answers: [Option<Answer>; REPLICAS_MAX as usize],
-    /// The latest StartView from a primary, held until enough peers have responded to adopt it.
-    offer: Option<(View, Rc<StartView>)>,
     /// The adopted log. The rebuild completes once all of it is on disk.
     target: Option<Rc<StartView>>,
     /// After a rebuild, the last op whose commit may have been stable before the wipe.
@@ -91,6 +89,12 @@ impl Rebuild {
         self.target.is_some()
     }
 
+    /// The view and head of each log on offer.
+    pub(in crate::vsr) fn offers(&self) -> impl Iterator<Item = (View, Op)> {
+        let answers = self.answers.iter().flatten();
+        answers.filter_map(|it| Some((it.view, it.offer.as_ref()?.head())))
+    }
+
     /// Notes a message that no rebuilding replica sends. That stays true of its incarnation, however old the message is.
     pub(in crate::vsr) fn observe(&mut self, sender: Sender, message: &Message) {
         let is_voting = match message {
@@ -99,6 +103,7 @@ impl Rebuild {
             | Message::PrepareOk { .. }
             | Message::Commit { .. }
             | Message::Ping { .. }
+            | Message::RebuildOffer { .. }
             | Message::StartViewChange
             | Message::StartView(_) => true,
             _ => false,
@@ -114,7 +119,7 @@ impl Rebuild {
     }
 
     pub(in crate::vsr) fn abandon(&mut self) {
-        (self.target, self.offer) = (None, None);
+        self.target = None;
     }
 
     /// Ends the rebuild. The primary sent the target after the wipe, so it has every commit that was stable by then.
@@ -186,7 +191,7 @@ impl Replica {
 
     /// Whether a rebuild has a primary's log, adopted or still waiting for the responses of other peers.
     pub(crate) fn has_rebuild_log(&self) -> bool {
-        self.rebuild.has_target() || self.rebuild.offer.is_some()
+        self.rebuild.has_target() || self.rebuild.offers().any(|it| it.0 >= self.view)
     }
 
     /// The last op whose commit may have been [stable](Self::stable_commit) before the disk was wiped, once it is
@@ -215,37 +220,35 @@ impl Replica {
         self.send_to_each(self.machines(), &request, ctx);
     }
 
-    /// Whether a response is addressed to this rebuild. A response to a claim has the claim's nonce.
-    pub(in crate::vsr) fn awaits_rebuild_answer(
+    /// Refuses a response that is not addressed to this rebuild. A response to a claim has the claim's nonce.
+    pub(in crate::vsr) fn for_other_rebuild(
         &self,
         answers: Incarnation,
         nonce: Option<u64>,
-    ) -> bool {
+    ) -> Option<Ignored> {
         let is_fresh = nonce.map_or(self.knows_own_incarnation(), |it| it == self.rebuild.nonce);
-        self.is_rebuilding() && answers == self.incarnation && is_fresh
+        let is_awaited = self.is_rebuilding() && answers == self.incarnation && is_fresh;
+        (!is_awaited).then_some(Ignored::RebuildUnasked)
     }
 
-    /// Handles a peer's response, which may grant our claim.
+    /// Handles a peer's response. A primary's either offers its log or refuses our claim.
     pub(in crate::vsr) fn on_rebuild_answer(
         &mut self,
         sender: Sender,
-        (leads, granted): (bool, bool),
+        (leads, offer): (bool, Option<Rc<StartView>>),
         incarnations: &MinIncarnations,
         ctx: &mut Context<'_>,
     ) {
         // Our own entry stays as it is, because it says whether our claim was granted.
         let mut others = *incarnations;
         let recorded = std::mem::take(&mut others[usize::from(self.config.replica.0)]);
-        let is_granted = self.knows_own_incarnation() || granted;
-        if let Some(answer) = self.rebuild.answers.get_mut(usize::from(sender.replica.0)) {
-            *answer = Some(Answer {
-                incarnation: sender.incarnation,
-                view: sender.view,
-                is_primary: leads,
-                is_granted,
-                recorded,
-            });
-        }
+        self.rebuild.answers[usize::from(sender.replica.0)] = Some(Answer {
+            incarnation: sender.incarnation,
+            view: sender.view,
+            is_refusal: leads && offer.is_none(),
+            offer,
+            recorded,
+        });
         // These are persisted with the target log, before this replica sends anything in a view.
         merge_incarnations(&mut self.min_incarnations, &others);
         self.claim_again_if_refused(ctx);
@@ -255,47 +258,22 @@ impl Replica {
         }
     }
 
-    /// Handles a StartView during a rebuild. Only the primary's counts.
-    pub(in crate::vsr) fn on_start_view_rebuilding(
-        &mut self,
-        sender: Sender,
-        start: &Rc<StartView>,
-        ctx: &mut Context<'_>,
-    ) {
-        let kind = MessageKind::StartView;
-        let from = Some(sender.replica);
-        let primary = sender.view.primary(self.config.replica_count);
-        if sender.replica != primary {
-            return self.ignore(kind, from, Ignored::NotFromPrimary, ctx);
-        }
-        if let Some(reason) = self.reason_to_keep_target(sender.view, start) {
-            return self.ignore(kind, from, reason, ctx);
-        }
-        if self.should_promise_sealed_view(sender.view, start) {
-            self.promise_view(sender, kind, ctx);
-        }
-        self.rebuild.offer = Some((sender.view, Rc::clone(start)));
-        self.adopt_offer_if_confirmed(ctx);
-    }
-
-    /// Returns why a StartView does not replace the rebuild's target. It does if it is from a newer
-    /// view, or if its checkpoint is beyond our head and no state transfer would have to start over.
-    fn reason_to_keep_target(&self, view: View, start: &StartView) -> Option<Ignored> {
-        self.rebuild.target.as_ref()?;
-        let (head, ours) = (start.checkpoint, self.log.head());
-        let is_new = view != self.view || head > ours && !self.needs_snapshot();
-        (!is_new).then_some(Ignored::NothingNew { head, ours })
+    /// Whether a log replaces the rebuild's target: it is from a newer view, or its checkpoint is beyond our head and no
+    /// state transfer would have to start over.
+    fn is_better_target(&self, view: View, log: &StartView) -> bool {
+        let is_ahead = log.checkpoint > self.log.head() && !self.needs_snapshot();
+        view > self.view || view == self.view && (is_ahead || !self.rebuild.has_target())
     }
 
     /// Returns a peer's response, unless that peer has since been wiped too.
-    fn answer_of(&self, replica: ReplicaId) -> Option<Answer> {
+    fn answer_of(&self, replica: ReplicaId) -> Option<&Answer> {
         let index = usize::from(replica.0);
-        self.rebuild.answers[index]
-            .filter(|answer| answer.incarnation >= self.min_incarnations[index])
+        let answer = self.rebuild.answers[index].as_ref();
+        answer.filter(|it| it.incarnation >= self.min_incarnations[index])
     }
 
-    /// Returns how many members have responded from `view` or an older one, and how many must. A response from
-    /// a newer view is treated as lost, because its sender may be alone in a view that never starts.
+    /// Returns how many members have responded from `view` or an older one, and how many show that no later view had
+    /// started before the wipe. A response from a newer view is treated as lost, because its sender may be alone in it.
     fn count_answers(&self, view: View) -> (u8, u8) {
         let count = self.config.replica_count;
         let members = view.members(count);
@@ -305,25 +283,17 @@ impl Replica {
         (have, quorums.blocking_view_change(members.len()))
     }
 
-    /// Whether the responses show that no view after `view` had started before the wipe.
-    fn is_confirmed(&self, view: View) -> bool {
-        let (have, need) = self.count_answers(view);
-        have >= need
-    }
-
-    /// Adopts the offered log as the rebuild's target if its sender is the active primary of a confirmed
-    /// view, and accepts our incarnation.
+    /// Adopts the newest log on offer as the rebuild's target, once its view is confirmed.
     fn adopt_offer_if_confirmed(&mut self, ctx: &mut Context<'_>) {
-        let Some((view, start)) = self.rebuild.offer.take() else {
+        let answers = self.machines().iter().filter_map(|it| self.answer_of(it));
+        let offers = answers.filter_map(|it| Some((it.view, it.offer.clone()?)));
+        let newest = offers.max_by_key(|it| it.0);
+        let Some((view, start)) = newest.filter(|it| self.is_better_target(it.0, &it.1)) else {
             return;
         };
-        let primary = view.primary(self.config.replica_count);
-        let leads = self
-            .answer_of(primary)
-            .is_some_and(|answer| answer.is_primary && answer.is_granted && answer.view == view);
-        if !leads || !self.is_confirmed(view) {
-            self.rebuild.offer = Some((view, start));
-            let (have, need) = self.count_answers(view);
+        let (have, need) = self.count_answers(view);
+        if have < need {
+            let primary = view.primary(self.config.replica_count);
             let reason = Ignored::RebuildUnsure { have, need };
             return self.ignore(MessageKind::RebuildAnswer, Some(primary), reason, ctx);
         }
@@ -433,7 +403,6 @@ impl Replica {
             self.write_superblock(ctx);
         }
         self.answer_rebuild_requests(ctx);
-        self.count_wiped_member(sender, ctx);
         // The request may have been delayed until its sender was rebuilt. A view that has started shows that much of
         // any wipe that we knew of, even if we have heard of the view only through a relay.
         let may_be_rebuilding = incarnation > self.rebuild.seen_voting[index]
@@ -473,6 +442,10 @@ impl Replica {
             let granted = nonce.is_none() || self.phase.granted[index] == (answers, nonce);
             let lives = Rc::new(self.durable.lives);
             let answer = match nonce {
+                _ if leads && granted => {
+                    let log = self.share_log(to, answers, ctx);
+                    Message::RebuildOffer { nonce, lives, log }
+                }
                 Some(nonce) => Message::ClaimAnswer {
                     nonce,
                     granted,
@@ -487,9 +460,6 @@ impl Replica {
                 },
             };
             self.send(to, answer, ctx);
-            if leads && granted {
-                self.answer_probe(to, answers, ctx);
-            }
         }
         self.watch_idle_stall(ctx);
     }

@@ -110,10 +110,9 @@ fn peer_persists_the_new_incarnation_before_responding_to_a_rebuild() {
     wipe_and_restart(&mut cluster, 2);
     cluster.run(50);
     let answered = |cluster: &Cluster| {
-        cluster
-            .sent
-            .iter()
-            .any(|(from, _, _, message)| *from == 0 && message.kind() == MessageKind::RebuildAnswer)
+        cluster.sent.iter().any(|(from, _, _, message)| {
+            *from == 0 && matches!(message, Message::RebuildOffer { .. })
+        })
     };
     assert!(!answered(&cluster));
     cluster.fast_disk(0);
@@ -315,20 +314,20 @@ fn rebuild_response_is_discarded_if_its_sender_was_wiped_since() {
     cluster.restart(4);
     cluster.run(10);
     let nonce = cluster.replica(4).rebuild.nonce;
-    let answer = |leads, incarnations: MinIncarnations| Message::ClaimAnswer {
+    let mut incarnations = MinIncarnations::default();
+    let answer = Message::ClaimAnswer {
         nonce,
-        granted: leads,
+        granted: false,
         answers: generation(1),
-        leads,
+        leads: false,
         lives: incarnations.into(),
     };
-    let mut incarnations = MinIncarnations::default();
-    cluster.inject(1, 4, 0, answer(false, incarnations));
-    cluster.inject(2, 4, 0, answer(false, incarnations));
+    cluster.inject(1, 4, 0, answer.clone());
+    cluster.inject(2, 4, 0, answer);
     incarnations[1] = Incarnation(2);
-    cluster.inject(0, 4, 0, answer(true, incarnations));
-    let start = cluster.replica(0).build_start_view(generation(1));
-    cluster.inject(0, 4, 0, Message::StartView(Rc::new(start)));
+    let log = Rc::new(cluster.replica(0).build_start_view(generation(1)));
+    let (nonce, lives) = (Some(nonce), incarnations.into());
+    cluster.inject(0, 4, 0, Message::RebuildOffer { nonce, lives, log });
     let unsure = Ignored::RebuildUnsure { have: 2, need: 3 };
     assert_eq!(cluster.ignore_reasons(4), [unsure]);
 }

@@ -1,6 +1,5 @@
 //! The atlas against what the cluster really survives during a change of members.
 
-use crate::ids::{GROUP_METADATA, ReplicaId};
 use crate::run::VerdictKind;
 use crate::scenario::Action;
 use crate::testing::{assert_converges, simulate, simulate_and_quiesce};
@@ -25,23 +24,17 @@ fn refusals(settings: &str, new: &str, faults: &str) -> (u32, u32) {
 }
 
 #[test]
-fn the_backup_of_two_members_may_be_wiped_at_every_tick_of_a_change() {
-    for (old, new) in [("013", "03"), ("012", "13"), ("03", "012"), ("03", "12")] {
-        let found = refusals(&format!("members={old}"), new, "crash.3 wipe.3");
-        assert_eq!(found, (0, 0), "{old} to {new}");
+fn the_backup_of_two_members_may_be_wiped_once_they_serve() {
+    for (old, new) in [("013", "03"), ("012", "13")] {
+        let (refused, _) = refusals(&format!("members={old}"), new, "crash.3 wipe.3");
+        assert!((1..95).contains(&refused), "{old} to {new}: {refused}");
     }
 }
 
 #[test]
 fn a_fault_that_the_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
     for (new, faults) in [
-        ("13", "crash.1 wipe.1"),
-        ("12", "crash.2 wipe.2"),
-        ("34", "crash.4 wipe.4"),
         ("3", "crash.3 wipe.3"),
-        ("13", "crash.3 wipe.3 crash.1"),
-        ("13", "crash.3 wipe.3 kill.1"),
-        ("13", "kill.1 crash.3 wipe.3"),
         ("234", "crash.3 wipe.3 crash.4 wipe.4"),
         ("123", "crash.3 wipe.3 crash.1 wipe.1"),
     ] {
@@ -52,23 +45,6 @@ fn a_fault_that_the_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
             "{faults} for {new}: {needless} of {refused}"
         );
     }
-}
-
-#[test]
-fn members_that_need_every_vote_wait_for_their_first_choice_of_primary() {
-    let settings = "members=012&replication-quorum=2&view-change-quorum=3&probe=30&do=1.cut.2-4";
-    assert_eq!(refusals(settings, "234", "crash.3 wipe.3"), (0, 0));
-
-    let mut sim = simulate(&format!("{CLUSTER}&{settings}&act=100.members.234"), 500);
-    let replies = sim.totals().replies;
-    sim.advance_ticks(200);
-    assert!(sim.totals().replies > replies);
-    let primary = sim.simulator().cluster.group(ReplicaId(0), GROUP_METADATA);
-    let obstacle = primary.unwrap().borrow().replica.change_obstacle();
-    assert_eq!(
-        obstacle.unwrap().to_string(),
-        "working links between R2 and R4"
-    );
 }
 
 #[test]
