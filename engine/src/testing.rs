@@ -22,6 +22,22 @@ pub(crate) fn simulation_from_run(run: Run) -> Simulation {
     Simulation::new(run, recorder()).unwrap()
 }
 
+/// A bug that only tests can enable. Unlike a mutation, it is unknown to the checkers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PlantedBug {
+    /// The merge counts an older log as abstaining on an op whose checksum it does not know.
+    OlderLogAbstains,
+}
+
+/// Like [`simulate`], with a bug in every replica.
+pub(crate) fn simulate_with_bug(url: &str, bug: PlantedBug, ticks: u32) -> Simulation {
+    let mut run = decode(url).unwrap();
+    run.mutations.planted = Some(bug);
+    let mut sim = simulation_from_run(run);
+    sim.advance_ticks(ticks);
+    sim
+}
+
 /// Creates a bare simulator, for tests that need internals that `Simulation` does not expose.
 pub(crate) fn simulator(url: &str) -> Simulator {
     Simulator::new(decode(url).unwrap(), recorder())

@@ -441,6 +441,8 @@ const _: () = {
 pub struct Mutations {
     bits: u128,
     pub(crate) deployment: Deployment,
+    #[cfg(test)]
+    pub(crate) planted: Option<crate::testing::PlantedBug>,
 }
 
 impl Default for Mutations {
@@ -454,6 +456,8 @@ impl Mutations {
     pub const NONE: Self = Self {
         bits: 0,
         deployment: Deployment::DEFAULT,
+        #[cfg(test)]
+        planted: None,
     };
 
     /// Whether the mutation is active, so that its rule is disabled.

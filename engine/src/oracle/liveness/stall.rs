@@ -3,9 +3,9 @@
 //! independent of the protocol's merge, this counts possible acks instead of nacks.
 //!
 //! A replica may have acked an op if it holds the body, cannot read the slot, or is unreachable. It has not
-//! if it can read the slot and never wrote that body (protocol sections 2 and 5). An op that a replication
-//! quorum may have acked may be committed and must be kept. If no connected replica holds its body, the
-//! cluster can only wait.
+//! if it can read the slot and never wrote that body (protocol sections 2 and 5), or if its log is older than the
+//! entry. An op that a replication quorum may have acked may be committed and must be kept. If no connected replica
+//! holds its body, the cluster can only wait.
 
 use serde::Serialize;
 
@@ -77,14 +77,21 @@ impl DurableState {
         self.slot_state(op).map_or(Slot::Empty, |fact| fact.slot)
     }
 
-    /// Whether the disk leaves open the possibility that this replica acked the entry.
-    fn may_have_acked(&self, op: Op, expected: Option<Checksum>) -> bool {
+    /// Whether the disk leaves open the possibility that this replica acked the entry at `op` of `log`.
+    ///
+    /// The superblocks list every uncommitted entry that a view began with. So an entry whose checksum is unknown was
+    /// prepared in that log's view, which an older log never joined, and no readable body is that entry.
+    fn may_have_acked(&self, op: Op, log: &DurableLog) -> bool {
+        let expected = log.checksum_at(op);
+        let vouched = self.slot_state(op).and_then(|it| it.vouched);
+        let is_other = expected.is_none() || vouched.is_some_and(|it| Some(it.0) != expected);
         match self.slot(op) {
             _ if !self.trusted => true,
+            Slot::Damaged | Slot::Disputed { .. } if self.log_view < log.view && is_other => false,
             Slot::Damaged | Slot::Disputed { .. } => true,
             Slot::Empty => op <= self.checkpoint,
             Slot::HeaderOnly(_) => false,
-            Slot::Body { checksum, .. } => expected.is_none_or(|expected| expected == checksum),
+            Slot::Body { checksum, .. } => expected == Some(checksum),
         }
     }
 
@@ -220,7 +227,7 @@ pub fn prove_view_change_stall(
     let mut head = log.head;
     for op in (log.commit_max.0 + 1..=log.head.max(log.hidden).0).map(Op) {
         let expected = log.checksum_at(op);
-        let (may_have, never) = split_by_possible_ack(core, op, expected);
+        let (may_have, never) = split_by_possible_ack(core, op, &log);
         if may_have.len() + outside < quorums.replication {
             head = op.previous().min(log.head);
             break;
@@ -273,9 +280,9 @@ fn find_missing_data(core: &[DurableState], log: &DurableLog, head: Op) -> Optio
 fn split_by_possible_ack(
     core: &[DurableState],
     op: Op,
-    expected: Option<Checksum>,
+    log: &DurableLog,
 ) -> (ReplicaSet, ReplicaSet) {
-    let may = |disk: &&DurableState| disk.may_have_acked(op, expected);
+    let may = |disk: &&DurableState| disk.may_have_acked(op, log);
     let may_have: ReplicaSet = core.iter().filter(may).map(|disk| disk.replica).collect();
     let all: ReplicaSet = core.iter().map(|disk| disk.replica).collect();
     (may_have, all.without(may_have))
@@ -283,6 +290,7 @@ fn split_by_possible_ack(
 
 /// The log of the highest log_view, reconstructed from the disks of the reachable replicas.
 struct DurableLog {
+    view: View,
     commit_max: Op,
     head: Op,
     hidden: Op,
@@ -316,6 +324,7 @@ impl DurableLog {
                 .or_else(|| parent_of(core, op, expected));
         }
         Self {
+            view: log_view.unwrap_or_default(),
             commit_max,
             head,
             hidden: hidden.unwrap_or_default(),
@@ -547,6 +556,29 @@ mod tests {
             disk(0, 0, 1, "bo"),
         ];
         assert_eq!(op_of(find_stall(&core, 3)), Some(2));
+    }
+
+    #[test]
+    fn only_a_corrupt_slot_of_the_newest_log_may_have_held_an_unknown_entry() {
+        for (log_view, slots, stall) in [
+            (0, "bb", None),
+            (0, "bv", None),
+            (0, "bx", None),
+            (2, "bo", None),
+            (2, "bx", Some(2)),
+        ] {
+            let mut core = [
+                disk(0, log_view, 1, slots),
+                disk(1, 2, 1, "bx"),
+                disk(2, 2, 1, "b"),
+            ];
+            (core[1].head, core[1].hidden) = (Op(1), Op(2));
+            assert_eq!(
+                op_of(find_stall(&core, 3)),
+                stall,
+                "view {log_view}: {slots}"
+            );
+        }
     }
 
     #[test]

@@ -10,6 +10,7 @@ mod membership;
 mod membership_promises;
 mod operator_requests;
 mod page_cache;
+mod planted_bugs;
 mod rare_schedules;
 mod registration;
 mod repair;

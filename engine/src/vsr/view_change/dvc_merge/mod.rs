@@ -330,6 +330,12 @@ impl<'a> MergeInput<'a> {
         };
         match wanted {
             Some(wanted) if wanted == header.checksum => listed.vote,
+            #[cfg(test)]
+            None if self.mutations.planted
+                == Some(crate::testing::PlantedBug::OlderLogAbstains) =>
+            {
+                Vote::Abstain
+            }
             // Only a log from an older view can have a different entry, and then it never held the
             // wanted one. If the wanted checksum is unknown, the entry was prepared in the latest
             // view, which an older log never saw.

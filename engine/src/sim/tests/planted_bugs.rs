@@ -1,0 +1,30 @@
+//! Liveness bugs that an exception of a checker could hide. Each run passes without its bug.
+
+use crate::oracle::Invariant;
+use crate::run::Simulation;
+use crate::testing::{PlantedBug, simulate, simulate_with_bug};
+
+/// Runs `url` with and without the bug, and asserts that only the bug causes a violation, which begins with `text`.
+#[track_caller]
+fn assert_caught(url: &str, bug: PlantedBug, (invariant, text): (Invariant, &str)) -> Simulation {
+    let correct = simulate(url, 10_000);
+    assert_eq!(correct.violations(), []);
+    let broken = simulate_with_bug(url, bug, 10_000);
+    let violations = broken.violations();
+    let first = violations.first().expect("the bug went unnoticed");
+    assert_eq!(first.property, invariant, "{first:?}");
+    assert!(first.text.starts_with(text), "{first:?}");
+    correct
+}
+
+/// R0 holds an op 3 of view 0, R1's op 3 of view 1 is corrupt, and R3 is down. Only R1 and R3 can have acked the latter.
+#[test]
+fn an_older_logs_entry_is_no_possible_ack_of_an_unknown_one() {
+    let url = "v=1&replicas=4&replication-quorum=3&view-change-quorum=3&load=0&retry=20&view-change-wait=100\
+        &do=0.warm.1_a20.cut.0-123_a0.cut.c0-123_a0.write.c0_a700.cut.1-23_a0.join.c0-1\
+        _a100.crash.1_a0.crash.2_a0.crash.3_a0.corrupt.1.op3.both_a0.join.0-123_a0.join.1-23_a0.join.c0-23\
+        _a1.restart.1_a0.restart.2";
+    let expected = (Invariant::Availability, "no log advanced");
+    let correct = assert_caught(url, PlantedBug::OlderLogAbstains, expected);
+    assert_eq!(correct.totals().replies, 2);
+}
