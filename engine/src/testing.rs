@@ -27,6 +27,8 @@ pub(crate) fn simulation_from_run(run: Run) -> Simulation {
 pub(crate) enum PlantedBug {
     /// The merge counts an older log as abstaining on an op whose checksum it does not know.
     OlderLogAbstains,
+    /// No peer reports that an op is only in its checkpoint, so a lagging replica never asks for that.
+    HidesCheckpoint,
 }
 
 /// Like [`simulate`], with a bug in every replica.

@@ -516,6 +516,11 @@ impl<B: MessageBus> GroupHandle<B> {
             let group = self.group.borrow();
             (group.replica.view(), group.replica.knobs().journal_slots)
         };
+        #[cfg(test)]
+        let checkpoint = match self.group.borrow().replica.mutations().planted {
+            Some(crate::testing::PlantedBug::HidesCheckpoint) => Op(0),
+            _ => checkpoint,
+        };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let lease = self.lease();
         let task = Box::pin(async move {

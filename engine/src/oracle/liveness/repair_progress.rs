@@ -4,10 +4,11 @@
 //! request. A few repeats are allowed because responses from several peers cross, and the count resets when
 //! the replica drops the entry, installs another log or restarts.
 //!
-//! Second, while a replica lacks a committed body that a reachable peer has, it makes progress within one bound: its
-//! first gap moves, or it is sent a body or snapshot chunk that it was not sent before. That is read from its log and
-//! the network, not from its events. This applies only within the view's log, and not while a restarted replica looks
-//! for the primary. The peer must be in normal status.
+//! Second, while a replica lacks a committed op that a reachable peer has, as an entry or in a checkpoint, it makes
+//! progress within one bound: its first gap moves, or it is sent a body or snapshot chunk that it was not sent before.
+//! That is read from its log and the network, not from its events or from what it asks for. This applies only once it
+//! has its view's log, and not while a restarted replica looks for the primary. The peer must be in normal status, and
+//! a primary if the replica does not know what it lacks.
 //!
 //! Exception: the faults must be frozen, and both replicas healthy and connected. A wiped replica must also reach a
 //! primary and enough backups.
@@ -221,7 +222,9 @@ impl RepairProgress {
                 }
                 None => {
                     state.wait = None;
-                    report.suspended(Invariant::RepairProgress, Reason::NoSource);
+                    if knows_what_it_lacks(member) || member.status == Status::Rebuilding {
+                        report.suspended(Invariant::RepairProgress, Reason::NoSource);
+                    }
                 }
             }
         }
@@ -322,9 +325,15 @@ fn describe_missing(member: &MemberView, hole: Op) -> String {
         format!("all or part of a snapshot at op {hole} or later")
     } else if member.fetchable {
         format!("the body of op {hole}")
-    } else {
+    } else if member.status == Status::Rebuilding {
         "the log for its rebuild".to_string()
+    } else {
+        format!("the log from op {hole} on")
     }
+}
+
+fn knows_what_it_lacks(member: &MemberView) -> bool {
+    member.needs_state || member.fetchable
 }
 
 fn first_hole(member: &MemberView) -> Op {
@@ -335,10 +344,9 @@ fn first_hole(member: &MemberView) -> Op {
     }
 }
 
-/// Whether a replica is missing committed entries or a snapshot, and is in a state to request them.
+/// Whether a replica is missing committed ops or a snapshot, and is in a state to request them.
 fn needs_repair(member: &MemberView, canonical: &CanonicalLog) -> bool {
-    let is_missing_data =
-        member.needs_state || member.fetchable && canonical.checksum(first_hole(member)).is_some();
+    let is_missing_data = member.needs_state || first_hole(member) <= canonical.range().1;
     let is_lagging = match member.status {
         Status::Normal | Status::ViewChange => {
             is_missing_data && member.log_view == member.view && !member.is_spare()
@@ -346,8 +354,7 @@ fn needs_repair(member: &MemberView, canonical: &CanonicalLog) -> bool {
         Status::Rebuilding => true,
         Status::Recovering | Status::RecoveringHead => false,
     };
-    let waits_for_disk = member.needs_state && member.writes_pending > 0;
-    member.up && is_lagging && !waits_for_disk
+    member.up && is_lagging
 }
 
 /// The healthy members in normal status that a healthy replica is connected to. Unless it was wiped, they must be in its configuration.
@@ -410,8 +417,13 @@ fn find_repair_source(
     logs: &dyn Logs,
 ) -> Option<ReplicaId> {
     let (hole, group) = (first_hole(member), member.group);
-    let committed = canonical.checksum(hole);
-    // An older snapshot replaces a corrupt one only together with the ops between them.
+    let has_entry = |peer: &MemberView| {
+        let committed = canonical.checksum(hole);
+        // A peer rewrites a corrupt slot from memory, unless its log has skipped ahead to await a snapshot.
+        let is_stored =
+            !peer.needs_state || logs.durable_checksum(peer.replica, group, hole) == committed;
+        committed.is_some() && logs.checksum_at(peer.replica, group, hole) == committed && is_stored
+    };
     let is_within_reach = |op| {
         let holds = |it| {
             logs.stored_checksum(it, group, op)
@@ -420,23 +432,19 @@ fn find_repair_source(
         };
         peers.with(member.replica).iter().any(holds)
     };
+    let has_snapshot = |peer: &MemberView| {
+        // An older snapshot replaces a corrupt one only together with the ops between them.
+        let mut between = (peer.commit_min.0 + 1..=member.checkpoint.0).map(Op);
+        (hole..=peer.commit_min).contains(&peer.checkpoint) && between.all(is_within_reach)
+    };
     let can_serve = |peer: &&MemberView| {
-        if member.needs_state {
-            let mut between = (peer.commit_min.0 + 1..=member.checkpoint.0).map(Op);
-            (hole..=peer.commit_min).contains(&peer.checkpoint)
-                && peer.head >= member.head
-                && between.all(is_within_reach)
-        } else if member.fetchable {
-            // A peer rewrites a corrupt slot from memory, unless its log has skipped ahead to await a snapshot.
-            let is_stored =
-                !peer.needs_state || logs.durable_checksum(peer.replica, group, hole) == committed;
-            committed.is_some()
-                && logs.checksum_at(peer.replica, group, hole) == committed
-                && is_stored
-        } else {
-            // A wiped replica that knows of nothing to fetch needs a primary's log.
-            is_primary(peer, members)
+        if knows_what_it_lacks(member) {
+            return has_snapshot(peer) || !member.needs_state && has_entry(peer);
         }
+        // Only a primary is sure to tell it how far the log reaches.
+        is_primary(peer, members)
+            && (member.status == Status::Rebuilding
+                || peer.view >= member.view && peer.commit_min >= hole)
     };
     let previous = members.iter().filter(|it| Some(it.replica) == previous);
     let mut candidates = previous

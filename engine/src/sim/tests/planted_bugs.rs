@@ -1,5 +1,6 @@
 //! Liveness bugs that an exception of a checker could hide. Each run passes without its bug.
 
+use crate::ids::{Op, ReplicaId};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::testing::{PlantedBug, simulate, simulate_with_bug};
@@ -27,4 +28,17 @@ fn an_older_logs_entry_is_no_possible_ack_of_an_unknown_one() {
     let expected = (Invariant::Availability, "no log advanced");
     let correct = assert_caught(url, PlantedBug::OlderLogAbstains, expected);
     assert_eq!(correct.totals().replies, 2);
+}
+
+/// R2 lacks op 3, which its peers have only in their checkpoints.
+#[test]
+fn a_peers_checkpoint_is_a_source_for_a_replica_that_never_asks_for_it() {
+    let url = "v=1&load=0&slots=16&pipeline=4&do=0.warm.1_a20.crash.2_a0.warm.9\
+        _a50.corrupt.0.op3.both_a0.corrupt.1.op3.both_a0.restart.2";
+    let expected = (
+        Invariant::RepairProgress,
+        "R2 has been missing the body of op 3",
+    );
+    let correct = assert_caught(url, PlantedBug::HidesCheckpoint, expected);
+    assert!(correct.replica(ReplicaId(2)).unwrap().commit_min > Op(8));
 }

@@ -217,15 +217,36 @@ fn older_snapshot_counts_if_a_third_replica_holds_the_ops_after_it() {
 }
 
 #[test]
-fn snapshot_chunks_and_disk_writes_count_as_progress() {
+fn snapshot_chunks_count_as_progress_and_endless_disk_writes_do_not() {
     let mut world = cluster_needing_state_transfer();
     for index in 0..10 {
         wait(&mut world, 2_000);
         world.serve_chunk(1, index);
     }
-    world.members[1].writes_pending = 1;
-    wait(&mut world, 20_000);
     assert_eq!(world.violation_count(Invariant::RepairProgress), 0);
+    world.members[1].writes_pending = 1;
+    wait(&mut world, 4_000);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
+}
+
+#[test]
+fn a_backup_must_learn_from_its_primary_that_it_lags() {
+    for (unhealthy, violations) in [(0, 0), (2, 1)] {
+        let mut world = cluster_with_lagging_replica();
+        let member = &mut world.members[1];
+        (member.head, member.holes, member.fetchable) = (Op(3), false, false);
+        world.active_faults.unhealthy = vec![ReplicaId(unhealthy)];
+        wait(&mut world, 4_000);
+        assert_eq!(world.violation_count(Invariant::RepairProgress), violations);
+    }
+}
+
+#[test]
+fn the_snapshot_of_a_peer_with_a_shorter_log_is_a_source() {
+    let mut world = cluster_needing_state_transfer();
+    world.members[1].head = Op(40);
+    wait(&mut world, 4_000);
+    assert_eq!(world.violation_count(Invariant::RepairProgress), 1);
 }
 
 #[test]
