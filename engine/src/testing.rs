@@ -29,6 +29,8 @@ pub(crate) enum PlantedBug {
     OlderLogAbstains,
     /// No peer reports that an op is only in its checkpoint, so a lagging replica never asks for that.
     HidesCheckpoint,
+    /// A restarted replica frees only the topic partitions that it opens again.
+    ForgetsStoredGroups,
 }
 
 /// Like [`simulate`], with a bug in every replica.

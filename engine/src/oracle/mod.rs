@@ -78,6 +78,7 @@ use explain::request_owners::RequestOwners;
 use group::Group;
 use liveness::active_faults::{self, LazyConnectivity};
 use liveness::deadlines::Transit;
+use liveness::freed_partitions::FreedPartitions;
 use liveness::suspension::Reason;
 use liveness::window::Window;
 use safety::retired_machines::RetiredMachines;
@@ -146,6 +147,7 @@ pub struct Oracles {
     claimed_overflows: Vec<(ReplicaId, GroupId)>,
     window: Window,
     retired: RetiredMachines,
+    freed: FreedPartitions,
     wrong_steps: Vec<(ReplicaConfig, Invariant, String)>,
     violation_log: ViolationLog,
 }
@@ -180,6 +182,7 @@ impl Oracles {
             claimed_overflows: Vec::new(),
             window: Window::default(),
             retired: RetiredMachines::default(),
+            freed: FreedPartitions::default(),
             wrong_steps: Vec::new(),
             violation_log: ViolationLog::default(),
         }
@@ -422,12 +425,35 @@ impl Oracles {
                 self.owners_of(members[0].group).compact_below(first_kept);
             }
         }
+        if is_periodic_check && self.causes.are_assumptions_met() {
+            self.check_freed_partitions(view, &connectivity);
+        }
         self.is_idle = is_periodic_check && !self.groups.iter().any(Group::is_waiting);
         if let Some(fullest) = &view.fullest_link {
             let bounds = self.config.bounds;
             let (_, mut report) = self.group_and_report(view.tick, GROUP_PARTITION_0);
             safety::bounded_queues::check_link_capacity(fullest, &bounds, &mut report);
         }
+    }
+
+    /// A group that has checkers, and is missing from `view`, has been deleted.
+    fn check_freed_partitions(&mut self, view: &ClusterView, connectivity: &LazyConnectivity) {
+        let Some((metadata, _)) = view.groups().find(|it| it.0[0].group == GROUP_METADATA) else {
+            return;
+        };
+        let executed = self.executed_max(GROUP_METADATA);
+        for group in &self.groups {
+            if view.groups().all(|it| it.0[0].group != group.id) {
+                self.freed.on_deleted(group.id, executed);
+            }
+        }
+        if self.freed.is_empty() {
+            return;
+        }
+        let mut freed = std::mem::take(&mut self.freed);
+        let (_, mut report) = self.group_and_report(view.tick, GROUP_METADATA);
+        freed.check_periodically(metadata, (view.logs, connectivity.get()), &mut report);
+        self.freed = freed;
     }
 
     /// Runs the full durability and storage checks, once, after the cluster has converged.
@@ -748,6 +774,7 @@ impl Oracles {
 
     /// Stops tracking a group that no replica has any more. Its violations and counts are kept.
     pub fn remove_group(&mut self, id: GroupId) {
+        self.freed.forget(id);
         if let Ok(index) = self.find_group(id) {
             self.owners.remove(index);
             let gone = self.groups.remove(index);

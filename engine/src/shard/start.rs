@@ -28,7 +28,13 @@ pub fn start_pumps<B: MessageBus>(bus: &B, boot: &Rc<Boot<B>>) {
 pub async fn boot_and_run<B: MessageBus>(bus: B, boot: Rc<Boot<B>>) {
     start_pumps(&bus, &boot);
     let found = groups_on_disk(&bus);
-    boot.host.record_found_on_disk(&found);
+    let stored = &found[..];
+    #[cfg(test)]
+    let stored = match boot.rules.borrow().mutations.planted {
+        Some(crate::testing::PlantedBug::ForgetsStoredGroups) => &[],
+        _ => stored,
+    };
+    boot.host.record_found_on_disk(stored);
     sync_inherited_writes(&bus, &boot).await;
     if !open_group(&bus, &boot, GROUP_METADATA, None).await {
         return;

@@ -36,6 +36,11 @@ pub trait SyncedDisks {
 
     /// The last header of the snapshot at `op`, if one was written.
     fn snapshot_header(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Rc<Header>>;
+
+    /// Whether the disk has a block of the group that it has not been told to discard.
+    fn has_blocks(&self, _replica: ReplicaId, _group: GroupId) -> bool {
+        false
+    }
 }
 
 /// A step that relies on stored state.

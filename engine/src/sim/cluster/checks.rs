@@ -5,6 +5,7 @@ use std::rc::Rc;
 use super::Cluster;
 use super::node::INBOX_FRAMES_MAX;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op, ReplicaId};
+use crate::journal;
 use crate::oracle::{ClusterView, FullestLink, Logs, MemberView, SyncedDisks, Timers};
 use crate::shard::{Group, GroupHandle};
 use crate::sim::disk::page_cache::Layer;
@@ -292,6 +293,14 @@ impl SyncedDisks for Cluster {
     fn snapshot_header(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Rc<Header>> {
         let storage = self.storage(replica, group).through(Layer::Cached);
         storage.written_snapshots().find(|last| last.op == op)
+    }
+
+    fn has_blocks(&self, replica: ReplicaId, group: GroupId) -> bool {
+        let range = journal::group_range(group);
+        !self
+            .disk(replica)
+            .addresses_in(Layer::Cached, range)
+            .is_empty()
     }
 }
 

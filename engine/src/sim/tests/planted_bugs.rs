@@ -42,3 +42,12 @@ fn a_peers_checkpoint_is_a_source_for_a_replica_that_never_asks_for_it() {
     let correct = assert_caught(url, PlantedBug::HidesCheckpoint, expected);
     assert!(correct.replica(ReplicaId(2)).unwrap().commit_min > Op(8));
 }
+
+/// R1's second restart replays the deletion at once, so it never opens the topic partition that is still on its disk.
+#[test]
+fn a_deleted_topic_partition_must_be_freed_after_a_restart() {
+    let url = "v=1&load=0&plane=metadata&act=20.create.c0_200.delete.c0_400.crash.1_410.restart.1\
+        _700.crash.1_710.restart.1_1000.load.100000_2000.load.0";
+    let expected = (Invariant::StorageConsistency, "R1 still stores");
+    assert_caught(url, PlantedBug::ForgetsStoredGroups, expected);
+}
