@@ -264,7 +264,7 @@ impl Storage<'_> {
             log_view: superblock.log_view,
             commit_max: superblock.commit_max,
             checkpoint,
-            has_snapshot: self.has_snapshot(),
+            has_snapshot: self.has_snapshot() || !self.is_snapshot_corrupt(),
             head,
             hidden,
             slots: slots.collect(),
@@ -276,8 +276,9 @@ impl Storage<'_> {
         let running = self.node.group(self.group)?;
         let running = running.borrow();
         let log = running.replica.log();
-        let is_lost = log.is_synced(op) && self.is_op_unreadable(op);
-        log.prepare(op).filter(|_| is_lost).map(Rc::clone)
+        log.prepare(op)
+            .filter(|_| self.is_op_unreadable(op))
+            .map(Rc::clone)
     }
 
     /// Classifies the WAL slot of `op`. `held` is its prepare, if that is readable.

@@ -6,6 +6,7 @@ use crate::oracle::{
     ActiveFaults, DurableState, Stall, Unconverged, prove_missing_body, prove_view_change_stall,
 };
 use crate::scenario::GroupName;
+use crate::scenario::fault::Ability;
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::members::Voters;
 use crate::sim::cluster::storage::Storage;
@@ -194,7 +195,7 @@ fn unreachable_primary(
         cluster.network.passes(cluster.tick.0, link, kind, group)
     };
     let cut_off = voters.len() - voters.iter().filter(hears_heartbeats).count();
-    let is_outside = !core.contains(&primary) && cluster.node(primary).up;
+    let is_outside = !core.contains(&primary) && cluster.faults_of(primary).allows(Ability::Run);
     let stays_primary = cut_off < usize::from(all.quorums.view_change);
     let is_disconnected = |&it: &ReplicaId| !hears(it, primary) || !hears(primary, it);
     let wiped = wiped.into_iter().find(is_disconnected)?;

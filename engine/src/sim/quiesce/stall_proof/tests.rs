@@ -88,7 +88,7 @@ fn stall_proof_works_while_the_record_is_mutably_borrowed() {
 }
 
 #[test]
-fn backups_keep_their_primary_unless_its_heartbeats_are_held() {
+fn backups_keep_their_primary_unless_its_heartbeats_stop() {
     let is_stalled = |held: &str| {
         let wipe = "a0.crash.4_a0.wipe.4_a9.restart.4";
         let holds = format!("a0.hold.0to4.StartView_a0.hold.0to123.{held}");
@@ -102,4 +102,8 @@ fn backups_keep_their_primary_unless_its_heartbeats_are_held() {
     };
     assert!(is_stalled("StartView"));
     assert!(!is_stalled("Commit"), "the backups will change view");
+    assert!(
+        !is_stalled("StartView_a0.pause.0"),
+        "it sends no heartbeats"
+    );
 }
