@@ -76,7 +76,7 @@ pub(super) fn draw_rounds(
     let fault_percent = sampler.one_of([15, 30, 50]) + if has_operator { 0 } else { 25 };
     let write_percent = sampler.one_of([10, 50, 100]);
     let long_percent = sampler.one_of([10, 40, 80]);
-    let frozen_percent = sampler.one_of([0, 0, 0, 25]);
+    let frozen_percent = sampler.one_of([5, 5, 5, 25]);
     let load_percent = sampler.one_of([0, 20, 40]);
     // By then, no vote from before the faults froze is left.
     let calm_ticks = 2 * (run.knobs.heartbeat_wait_ticks + run.knobs.vote_expiry_ticks);
@@ -213,5 +213,24 @@ fn draw_kinds(sampler: &mut Sampler) -> KindSet {
         0..=2 => sampler.subset(MessageKind::ALL, 20),
         3 | 4 => sampler.one_of([ENTRIES, VOTES]).iter().copied().collect(),
         _ => sampler.several(&usual, count).copied().collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn most_runs_have_a_frozen_round_and_most_rounds_are_not_frozen() {
+        let (run, mut runs, mut frozen, mut all) = (Run::default(), 0, 0, 0);
+        for seed in 0..400 {
+            let rounds = draw_rounds(&run, &[], false, &mut Sampler::for_plan(seed));
+            let is_frozen = |round: &&FaultMix| matches!(round.steps[..], [Deadline]);
+            let count = rounds.iter().filter(is_frozen).count();
+            runs += usize::from(count > 0);
+            (frozen, all) = (frozen + count, all + rounds.len());
+        }
+        assert!(runs > 200, "{runs}");
+        assert!(5 * frozen < all, "{frozen} of {all}");
     }
 }

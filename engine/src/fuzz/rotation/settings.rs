@@ -194,6 +194,11 @@ pub(super) fn vary(
             draw(run, sampler);
         }
     }
+    // A login can race a change of credentials only if the background load changes users.
+    if run.workload.shell && sampler.percent(50) {
+        run.workload.plane = Plane::Metadata;
+        run.workload.load_per_million = run.workload.load_per_million.max(20_000);
+    }
 }
 
 /// Any pair of quorums that intersect, usually in exactly one replica.

@@ -3,7 +3,7 @@
 use super::*;
 use crate::command::{Flag, RunFlags};
 use crate::fuzz::FuzzRun;
-use crate::scenario::{Setting, Verb, decode, encode};
+use crate::scenario::{Plane, Setting, Verb, decode, encode};
 use crate::testing::simulation_from_url;
 use crate::trace::{Recorder, Recording};
 
@@ -39,6 +39,17 @@ fn every_strategy_draws_every_configuration_with_safe_quorums() {
             }
         }
     }
+}
+
+#[test]
+fn runs_with_logins_often_have_the_metadata_workload() {
+    let workloads = (0..3_000).map(|seed| GENERAL.plan(seed, None).run.workload);
+    let with_logins = Vec::from_iter(workloads.filter(|it| it.shell));
+    let changes_users = with_logins
+        .iter()
+        .filter(|it| it.plane == Plane::Metadata && it.load_per_million > 0);
+    let (have, all) = (changes_users.count(), with_logins.len());
+    assert!(all < 3 * have && have < all, "{have} of {all}");
 }
 
 #[test]
