@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::wording::Evidence;
 use crate::trace::outage::Delay;
-use crate::vsr::awaited::Awaited;
+use crate::vsr::awaited::{AckDelay, Awaited, Withheld};
 use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
 use crate::vsr::io::Status;
 use crate::vsr::{Replica, ReplicaSet};
@@ -132,6 +132,13 @@ blockers! {
     Fsync: Normal MissingAcks Acks "{who} {is} waiting for an fsync of op {op}.";
     Checkpoint: StartView ViewChange FullWal "{who} {is} waiting for a checkpoint before acking more ops.";
     Commit: Normal MissingAcks Acks "{who} {is} waiting for {primary} to commit op {op}.";
+    // A silent replica.
+    SilentInViewChange: DoViewChange ViewChange ViewChange "{who} {is} withholding a DoViewChange until view {view} is durable.";
+    SilentInNewView: StartView ViewChange ViewChange "{who} {is} withholding acks until the log of view {view} is durable.";
+    AckAfterCheckpoint: Normal MissingAcks Acks "{who} {is} withholding the ack of op {op} until the next checkpoint is durable.";
+    AckAfterRepair: Normal MissingAcks Acks "{who} {is} withholding the ack of op {op} until a gap in the log is repaired.";
+    AckAfterFsync: Normal MissingAcks Acks "{who} {is} withholding the ack of op {op} until an fsync completes.";
+    AckWithheld: Normal MissingAcks Acks "{who} {is} withholding the ack of op {op}.";
     // A client.
     CutOff: Normal ClientCutOff CutOff "Requests or replies between {client} and the primary, {primary}, are blocked.";
     Evicted: Normal Evictions Evictions "Clients are evicting each other: {client} lost its session, because the table holds only {need}.";
@@ -158,14 +165,60 @@ impl Blocker {
         self.evidence.fill(self.row().sentence)
     }
 
+    /// Whether it is a shortage of acks or logs, which silent replicas can explain.
+    pub(super) fn counts_replies(&self) -> bool {
+        use Kind::*;
+        matches!(
+            self.kind,
+            TooFewToCommit
+                | TooFewToElect
+                | Abdicated
+                | Logs
+                | Joining
+                | Backups
+                | Disks
+                | Acks
+                | Sealed
+        )
+    }
+
+    /// Adds it to a list in which replicas with the same blocker share a sentence.
+    pub(super) fn add_to(self, list: &mut Vec<Self>) {
+        let key = |it: &Self| (it.kind, it.evidence.op, it.evidence.view);
+        match list.iter_mut().find(|it| key(it) == key(&self)) {
+            Some(known) => known.evidence.who = known.evidence.who.union(self.evidence.who),
+            None => list.push(self),
+        }
+    }
+
+    /// What a replica is waiting for, and then why it is silent. The first is left out if the second implies it.
+    pub(super) fn all_of(replica: &Replica) -> impl Iterator<Item = Self> {
+        use Kind::{Checkpoint, Commit, Fsync, Superblock};
+        let silence = Self::of_silence(replica);
+        let awaited = Self::of_replica(replica).filter(|it| {
+            silence.is_none() || !matches!(it.kind, Superblock | Checkpoint | Fsync | Commit)
+        });
+        awaited.into_iter().chain(silence)
+    }
+
+    /// What a replica withholds from its primary, and until when.
+    pub(super) fn of_silence(replica: &Replica) -> Option<Self> {
+        let it = Evidence::of(replica);
+        Some(match replica.withheld()? {
+            Withheld::DoViewChange => it.is(Kind::SilentInViewChange),
+            Withheld::Acks => it.is(Kind::SilentInNewView),
+            Withheld::Ack(op, delay) => it.at(op).is(match delay {
+                AckDelay::Checkpoint => Kind::AckAfterCheckpoint,
+                AckDelay::Repair => Kind::AckAfterRepair,
+                AckDelay::Fsync => Kind::AckAfterFsync,
+                AckDelay::Unknown => Kind::AckWithheld,
+            }),
+        })
+    }
+
     /// What a replica says that it is waiting for.
     pub(crate) fn of_replica(replica: &Replica) -> Option<Self> {
-        let mut it = Evidence {
-            primary: replica.view().primary(replica.config().replica_count),
-            view: replica.view(),
-            who: ReplicaSet::one(replica.config().replica),
-            ..Evidence::default()
-        };
+        let mut it = Evidence::of(replica);
         let is_new_primary = replica.is_primary() && replica.status() == Status::ViewChange;
         Some(match replica.awaited()? {
             Awaited::Merge(MergeOutcome::AwaitingVotes { have, need }) => {
@@ -209,17 +262,29 @@ impl Blocker {
     }
 }
 
-/// What a replica is waiting for, for `vsr-node status`. `None` if it is serving or following without a gap. Unstable.
+/// What a replica is waiting for and why it is silent, for `vsr-node status`. `None` if it is serving or following without
+/// a gap. Unstable.
 #[must_use]
 pub fn replica_blocker(replica: &Replica) -> Option<String> {
+    use Kind::{AckAfterFsync, Acks, Commit, Fsync};
     let is_routine =
-        |kind| matches!(kind, Kind::Acks | Kind::Fsync | Kind::Commit) && !replica.has_abdicated();
-    Blocker::of_replica(replica)
+        |kind| matches!(kind, Acks | Fsync | AckAfterFsync | Commit) && !replica.has_abdicated();
+    Blocker::all_of(replica)
         .filter(|it| !is_routine(it.kind))
         .map(|it| it.text())
+        .reduce(|text, next| text + " " + &next)
 }
 
 impl Evidence {
+    fn of(replica: &Replica) -> Self {
+        Self {
+            primary: replica.view().primary(replica.config().replica_count),
+            view: replica.view(),
+            who: ReplicaSet::one(replica.config().replica),
+            ..Self::default()
+        }
+    }
+
     pub(super) fn is(self, kind: Kind) -> Blocker {
         Blocker {
             kind,

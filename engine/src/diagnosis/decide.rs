@@ -113,6 +113,18 @@ impl Members<'_> {
         }
     }
 
+    /// Why members of `view` send its primary no acks or logs.
+    pub(super) fn silences(&self, view: View) -> Vec<Blocker> {
+        let mut found = Vec::new();
+        let replicas = self.all.iter().filter_map(|id| self.replica(id));
+        for replica in replicas.filter(|it| it.view() == view) {
+            if let Some(silence) = Blocker::of_silence(&replica) {
+                silence.add_to(&mut found);
+            }
+        }
+        found
+    }
+
     /// Whether the group was created at run time, and no replica has opened it or may do so yet.
     fn is_unopened(&self) -> bool {
         self.all.iter().all(|id| {

@@ -52,6 +52,10 @@ pub(crate) const STALL_TICKS: u64 = 200;
 /// A shorter wait is a stall once it exceeds this multiple of the average latency.
 const STALL_LATENCY_FACTOR: u64 = 4;
 
+/// The most sentences about silent replicas in a diagnosis, and about anything in a violation.
+const SILENCES_MAX: usize = 2;
+const QUOTED_MAX: usize = 4;
+
 /// The state of one consensus group, as a type and in words.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
@@ -189,6 +193,9 @@ pub(crate) fn diagnose_with(
     if blocker.is_none() && !stranded.is_empty() {
         text += &only_stalled(stranded);
     }
+    if is_stalled && blocker.is_some_and(|it| it.counts_replies()) {
+        text += &sentences(&members.silences(it.view), SILENCES_MAX);
+    }
     let change = is_stalled
         .then(|| membership::pending_change(simulator, group))
         .flatten();
@@ -302,7 +309,7 @@ pub(crate) fn sample_waits(simulator: &Simulator) {
     }
 }
 
-/// Says what blocks a group and what the members in a violation are waiting for. Each sentence begins with a space.
+/// Says what blocks a group and what the members in a violation are waiting for or withholding. Each sentence begins with a space.
 pub(crate) fn quote(simulator: &Simulator, violation: &Violation) -> String {
     let (group, replicas) = (violation.group, violation.replicas);
     let Diagnosis { blocker, view, .. } = diagnose(simulator, group);
@@ -315,23 +322,25 @@ pub(crate) fn quote(simulator: &Simulator, violation: &Violation) -> String {
         }
         .by(ReplicaSet::one(id));
         let behind = (replica.view() < view).then(|| behind.is(Kind::OlderView));
-        let Some(own) = Blocker::of_replica(replica).or(behind) else {
-            return;
-        };
-        let is_implied = match own.kind {
-            Kind::Commit => blocker.is_some_and(|it| it.evidence.op == own.evidence.op),
-            Kind::Entry | Kind::Snapshot => violation.property == Invariant::RepairProgress,
-            _ => false,
-        };
-        let key = |it: &Blocker| (it.kind, it.evidence.op, it.evidence.view);
-        match blockers.iter_mut().find(|it| key(it) == key(&own)) {
-            Some(known) => known.evidence.who = known.evidence.who.union(own.evidence.who),
-            None if is_implied => {}
-            None => blockers.push(own),
+        let mut all = Blocker::all_of(replica);
+        for own in all.next().or(behind).into_iter().chain(all) {
+            let is_implied = match own.kind {
+                Kind::Commit => blocker.is_some_and(|it| it.evidence.op == own.evidence.op),
+                Kind::Entry | Kind::Snapshot => violation.property == Invariant::RepairProgress,
+                _ => false,
+            };
+            if !is_implied {
+                own.add_to(&mut blockers);
+            }
         }
     });
-    let sentences = blockers.iter().take(3);
-    sentences.fold(String::new(), |text, it| text + " " + &it.text())
+    sentences(&blockers, QUOTED_MAX)
+}
+
+/// The sentences of the first `count` blockers, each after a space.
+fn sentences(blockers: &[Blocker], count: usize) -> String {
+    let first = blockers.iter().take(count);
+    first.fold(String::new(), |text, it| text + " " + &it.text())
 }
 
 /// An example of each sentence of a diagnosis, from which the story editor recognises generated captions.

@@ -1,12 +1,16 @@
 //! Tests of the stall diagnosis, and of how the event log describes disabled rules.
 
 use crate::fuzz::MUTANTS;
+use crate::ids::ReplicaId;
 use crate::run::Simulation;
 use crate::scenario::decode;
-use crate::testing::{simulate, simulation_from_run, simulation_from_url};
+use crate::testing::{inspect_replica, simulate, simulation_from_run, simulation_from_url};
+use crate::vsr::ReplicaSet;
+use crate::vsr::awaited::{AckDelay, Withheld};
 use crate::vsr::mutation::{Mutation, Mutations};
 
-use crate::diagnosis::{diagnose, stall::why_nothing_commits};
+use crate::diagnosis::membership::inspect_running;
+use crate::diagnosis::{diagnose, replica_blocker, stall::why_nothing_commits};
 
 fn stall_text(sim: &Simulation) -> Option<String> {
     why_nothing_commits(sim.simulator(), sim.selected_group()).map(|reason| reason.text)
@@ -225,4 +229,73 @@ fn destroyed_ops_add_to_those_that_a_view_has_dropped() {
     assert_eq!(lost(&sim), [4]);
     sim.quiesce();
     assert_eq!(lost(&sim), [4]);
+}
+
+#[test]
+fn a_stall_says_why_a_replica_is_silent() {
+    for (script, expected) in [
+        (
+            "crash.2_a0.hang.1_a0.write.c0",
+            "R1 is withholding the ack of op 3 until an fsync completes.",
+        ),
+        (
+            "crash.2_a0.fill.1_a0.load.1000000",
+            "R1 is withholding the ack of op 13 until the next checkpoint is durable.",
+        ),
+        (
+            "crash.0_a0.hang.2_a0.write.c0",
+            "R2 is withholding a DoViewChange until view 1 is durable.",
+        ),
+        (
+            "crash.0_a0.hold.1to2.StartView_a0.write.c0_a600.hang.2_a0.release.1to2",
+            "R2 is withholding acks until the log of view 1 is durable.",
+        ),
+    ] {
+        let url = format!("v=1&load=0&slots=16&pipeline=4&do=0.warm.1_a20.{script}");
+        let text = stall_text(&simulate(&url, 900)).unwrap();
+        assert!(text.ends_with(expected), "{script}: {text}");
+    }
+}
+
+#[test]
+fn a_replicas_status_says_what_it_withholds_unless_that_is_routine() {
+    let status = |script: &str| {
+        let url = format!("v=1&load=0&slots=16&pipeline=4&do=0.warm.1_a20.{script}");
+        let sim = simulate(&url, 900);
+        inspect_replica(&sim, ReplicaId(2), sim.selected_group(), replica_blocker)
+    };
+    assert_eq!(
+        status("crash.0_a0.hang.2").unwrap(),
+        "R2 is withholding a DoViewChange until view 1 is durable."
+    );
+    assert_eq!(status("crash.1_a0.hang.2_a0.write.c0"), None);
+}
+
+#[test]
+fn a_correct_replica_has_a_reason_for_each_withheld_ack() {
+    let mut reasons = Vec::new();
+    for settings in [
+        "",
+        "&durability=replicated",
+        "&slots=16&pipeline=4&slow=0.01",
+    ] {
+        let url = format!(
+            "v=1&seed=7&clients=4&faults=heavy&load=0.5&crash=0.003&restart=0.02{settings}"
+        );
+        let mut sim = simulation_from_url(&url);
+        for _ in 0..3_000 {
+            sim.advance_ticks(1);
+            let (group, all) = (sim.selected_group(), ReplicaSet::first(3));
+            inspect_running(sim.simulator(), group, all, &mut |_, replica| {
+                if let Some(Withheld::Ack(_, reason)) = replica.withheld()
+                    && !reasons.contains(&reason)
+                {
+                    reasons.push(reason);
+                }
+            });
+        }
+    }
+    assert!(!reasons.contains(&AckDelay::Unknown), "{reasons:?}");
+    assert!(reasons.contains(&AckDelay::Fsync), "{reasons:?}");
+    assert!(reasons.contains(&AckDelay::Checkpoint), "{reasons:?}");
 }

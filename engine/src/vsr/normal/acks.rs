@@ -40,6 +40,10 @@ impl PendingAcks {
         }
     }
 
+    pub(in crate::vsr) fn ops(&self) -> impl Iterator<Item = Op> {
+        self.entries.iter().map(|&(op, _)| op)
+    }
+
     pub(in crate::vsr) fn add(&mut self, header: &Header) {
         self.entries.push_back((header.op, header.checksum));
     }
