@@ -2,9 +2,10 @@
 
 use serde::Serialize;
 
+use super::silence::{AckDelay, Withheld, withheld};
 use super::wording::Evidence;
 use crate::trace::outage::Delay;
-use crate::vsr::awaited::{AckDelay, Awaited, Withheld};
+use crate::vsr::awaited::Awaited;
 use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
 use crate::vsr::io::Status;
 use crate::vsr::{Replica, ReplicaSet};
@@ -204,7 +205,7 @@ impl Blocker {
     /// What a replica withholds from its primary, and until when.
     pub(super) fn of_silence(replica: &Replica) -> Option<Self> {
         let it = Evidence::of(replica);
-        Some(match replica.withheld()? {
+        Some(match withheld(replica)? {
             Withheld::DoViewChange => it.is(Kind::SilentInViewChange),
             Withheld::Acks => it.is(Kind::SilentInNewView),
             Withheld::Ack(op, delay) => it.at(op).is(match delay {

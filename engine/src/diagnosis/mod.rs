@@ -8,6 +8,7 @@ pub(crate) mod faults;
 mod members;
 pub(crate) mod membership;
 mod quorum;
+pub(crate) mod silence;
 pub(crate) mod stall;
 mod wording;
 

@@ -1,12 +1,12 @@
 //! Tests of the stall diagnosis, and of how the event log describes disabled rules.
 
+use crate::diagnosis::silence::{AckDelay, Withheld, withheld};
 use crate::fuzz::MUTANTS;
 use crate::ids::ReplicaId;
 use crate::run::Simulation;
 use crate::scenario::decode;
 use crate::testing::{inspect_replica, simulate, simulation_from_run, simulation_from_url};
 use crate::vsr::ReplicaSet;
-use crate::vsr::awaited::{AckDelay, Withheld};
 use crate::vsr::mutation::{Mutation, Mutations};
 
 use crate::diagnosis::membership::inspect_running;
@@ -287,7 +287,7 @@ fn a_correct_replica_has_a_reason_for_each_withheld_ack() {
             sim.advance_ticks(1);
             let (group, all) = (sim.selected_group(), ReplicaSet::first(3));
             inspect_running(sim.simulator(), group, all, &mut |_, replica| {
-                if let Some(Withheld::Ack(_, reason)) = replica.withheld()
+                if let Some(Withheld::Ack(_, reason)) = withheld(replica)
                     && !reasons.contains(&reason)
                 {
                     reasons.push(reason);

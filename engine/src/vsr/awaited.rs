@@ -1,4 +1,4 @@
-//! What a replica is waiting for, why it is silent, and what it can still do with a faulty disk. Only the diagnosis asks.
+//! What a replica is waiting for, and what it can still do with a faulty disk. Only the diagnosis asks.
 
 use crate::ids::{ClientId, Op};
 use crate::vsr::ReplicaSet;
@@ -28,69 +28,7 @@ pub(crate) enum Awaited {
     Commit(Op),
 }
 
-/// A message that a replica owes its primary, and has not sent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Withheld {
-    /// Its view is not durable.
-    DoViewChange,
-    /// The log of its view is not durable.
-    Acks,
-    /// It holds this op.
-    Ack(Op, AckDelay),
-}
-
-/// What must happen before an op is acked.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum AckDelay {
-    Checkpoint,
-    Repair,
-    Fsync,
-    /// No rule explains it.
-    Unknown,
-}
-
 impl Replica {
-    /// Why the primary does not hear from this member of its view. A replica that lacks an op withholds nothing.
-    pub(crate) fn withheld(&self) -> Option<Withheld> {
-        let is_backup = !self.is_primary();
-        match self.status() {
-            _ if self.is_spare() => None,
-            Status::ViewChange if is_backup && !self.is_durable() => {
-                let is_early = self
-                    .mutations
-                    .contains(Mutation::SendDoViewChangeBeforeSync);
-                match self.log_view == self.view {
-                    true => Some(Withheld::Acks),
-                    false => (!is_early).then_some(Withheld::DoViewChange),
-                }
-            }
-            Status::Normal if !self.is_durable() => Some(Withheld::Acks),
-            Status::Normal => {
-                let is_owed = |&op: &Op| op > self.commit_max && self.log.prepare(op).is_some();
-                let op = self.phase.pending_acks.ops().find(is_owed)?;
-                Some(Withheld::Ack(op, self.ack_delay(op)))
-            }
-            _ => None,
-        }
-    }
-
-    fn ack_delay(&self, op: Op) -> AckDelay {
-        let is_unsynced = |op| self.log.prepare(op).is_some() && !self.log.is_synced(op);
-        let mut ops = (self.log.floor().0 + 1..=op.0).map(Op);
-        if op > self.ack_limit() {
-            AckDelay::Checkpoint
-        } else if op < self.log.proven_from() {
-            AckDelay::Repair
-        } else if self.handover_awaits_fsync(op) || !self.acks_from_memory() && ops.any(is_unsynced)
-        {
-            AckDelay::Fsync
-        } else if self.log.held_through() < op {
-            AckDelay::Repair
-        } else {
-            AckDelay::Unknown
-        }
-    }
-
     /// The first thing that keeps this replica from being up to date in normal status.
     pub(crate) fn awaited(&self) -> Option<Awaited> {
         let (head, held) = (self.log.head(), self.log.held_through());

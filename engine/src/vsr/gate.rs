@@ -34,10 +34,9 @@ impl Replica {
         let Some(reason) = self.staleness(sender, message, ctx) else {
             return true;
         };
-        let kind = message.kind();
-        self.ignore(kind, Some(sender.replica), reason, ctx);
-        match (reason, kind) {
-            (Ignored::NewerView { .. }, _) => self.request_newer_view(kind, sender, ctx),
+        sender.ignore(reason, ctx);
+        match (reason, sender.kind) {
+            (Ignored::NewerView { .. }, _) => self.request_newer_view(sender, ctx),
             // A replica repeats these for as long as it knows of no newer view.
             (
                 Ignored::OlderView { .. },
@@ -67,10 +66,7 @@ impl Replica {
             Message::Commit { .. } => newer.or(older),
             Message::StartViewChange if view == ours => self.sent_before_wipe(sender),
             Message::StartViewChange | Message::DoViewChange(_) => older,
-            Message::StartView(_) if self.is_rebuilding() => {
-                let status = self.status();
-                Some(Ignored::WrongStatus { status })
-            }
+            Message::StartView(_) if self.is_rebuilding() => Some(self.wrong_status()),
             Message::StartView(start) => unless(Mutation::AdoptOlderView)
                 .or_else(|| self.for_other_incarnation(sender, start))
                 .or_else(|| {

@@ -55,6 +55,10 @@ impl Context<'_> {
         self.effects.push(Effect::Note(event));
     }
 
+    pub(super) fn ignore(&mut self, kind: MessageKind, from: Option<ReplicaId>, reason: Ignored) {
+        self.emit(ProtocolEvent::MessageIgnored { kind, from, reason });
+    }
+
     pub(super) fn emit_snapshot_event(&mut self, note: SnapshotEvent) {
         self.emit(ProtocolEvent::State(note));
     }
@@ -245,7 +249,7 @@ impl Replica {
                 if let Message::Request(request) = &frame.message {
                     self.on_request(request, ctx);
                 } else {
-                    self.ignore(kind, None, Ignored::Foreign, ctx);
+                    ctx.ignore(kind, None, Ignored::Foreign);
                 }
                 return;
             }
@@ -253,6 +257,7 @@ impl Replica {
         };
         self.end_backoff(ctx);
         let sender = Sender {
+            kind,
             replica: from,
             view: frame.view,
             incarnation: frame.incarnation,
@@ -477,15 +482,9 @@ impl Replica {
         });
     }
 
-    /// Emits an event that says why a message was ignored.
-    pub(super) fn ignore(
-        &self,
-        kind: MessageKind,
-        from: Option<ReplicaId>,
-        reason: Ignored,
-        ctx: &mut Context<'_>,
-    ) {
-        ctx.emit(ProtocolEvent::MessageIgnored { kind, from, reason });
+    pub(super) fn wrong_status(&self) -> Ignored {
+        let status = self.status;
+        Ignored::WrongStatus { status }
     }
 
     pub(super) fn emit_dropped_entries(
@@ -685,10 +684,18 @@ impl Replica {
     }
 }
 
-/// The sender of a message, with the view and incarnation in which it was sent.
+/// The sender of a message, with its type and the view and incarnation in which it was sent.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Sender {
+    pub(super) kind: MessageKind,
     pub(super) replica: ReplicaId,
     pub(super) view: View,
     pub(super) incarnation: Incarnation,
+}
+
+impl Sender {
+    /// Emits an event that says why the message was ignored.
+    pub(super) fn ignore(self, reason: Ignored, ctx: &mut Context<'_>) {
+        ctx.ignore(self.kind, Some(self.replica), reason);
+    }
 }

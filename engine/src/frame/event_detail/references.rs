@@ -117,7 +117,7 @@ references! { of_decision, DECISIONS, &E {
     E::SuperblockDurable { .. } => DURABLE REPLICA "Event::SuperblockDurable"
         "A replica persists a view before it acts in it.";
     E::Booted { .. } => RECOVERY RECOVERY "Event::Booted" [TruncateUnreadableTail];
-    E::Probed { .. } => RECOVERY RECOVERY "Event::Probed"
+    E::Probed { .. } => RECOVERY RECOVERY "fn on_probe_due("
         "A replica that has restarted, or does not hear from its primary, asks for the current view.";
     E::ProbeAnswered { .. } => RECOVERY RECOVERY "Event::ProbeAnswered" [IgnoreStartViewHeaders];
     E::TrustRegained { .. } => DURABILITY REPLICATED "Event::TrustRegained" [NackAfterLosingMemory];

@@ -102,6 +102,7 @@ pub(super) fn prove_group(
     if let Some(stall) = stall.filter(|stall| {
         is_caused_by_faults(cluster, stall, disks.len() < usize::from(count), group)
             && !can_a_spare_help(cluster, stall, core, group)
+            && !can_replay_handover(cluster, stall, healed, group)
     }) {
         let proof = match wiped.is_empty() {
             true => stall.to_string(),
@@ -239,6 +240,36 @@ fn can_a_spare_help(cluster: &Cluster, stall: &Stall, core: &[ReplicaId], group:
                     .iter()
                     .all(|&it| is_open(it, spare) && is_open(spare, it))
         })
+}
+
+/// Whether the lost snapshot is that of a handover, and the healed machines have an earlier state and every entry since.
+fn can_replay_handover(
+    cluster: &Cluster,
+    stall: &Stall,
+    healed: &[ReplicaId],
+    group: GroupId,
+) -> bool {
+    let op = cluster.configuration(group).handover;
+    let storages = || healed.iter().map(|&it| cluster.storage(it, group));
+    let mut checkpoints =
+        storages().filter_map(|it| Some(it.superblock()?.checkpoint.header.clone()));
+    let Some(mut lowest) =
+        checkpoints.find(|it| it.op == op && *stall == Stall::SnapshotLost { op })
+    else {
+        return false;
+    };
+    let entries = Vec::from_iter(storages().flat_map(|it| it.prepares()));
+    while let Some(parent) = entries
+        .iter()
+        .find(|it| it.header.checksum == lowest.parent)
+    {
+        lowest = parent.header.clone();
+    }
+    storages().any(|it| {
+        !it.is_rebuilding()
+            && it.has_snapshot()
+            && (lowest.op.previous()..op).contains(&it.state_op())
+    })
 }
 
 /// Whether injected faults explain the stall. A missing prepare must be on a replica outside the

@@ -108,8 +108,8 @@ impl Replica {
     }
 
     /// The machines to ask for the view. If the members stay silent, they may have handed over and been switched off.
-    pub(in crate::vsr) fn probed_machines(&self) -> ReplicaSet {
-        match self.phase.probe_attempts > self.knobs.probe_attempts_max {
+    pub(in crate::vsr) fn probed_machines(&self, attempts: u32) -> ReplicaSet {
+        match attempts > self.knobs.probe_attempts_max {
             true => self.machines(),
             false => self.members(),
         }

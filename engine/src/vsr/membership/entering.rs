@@ -11,7 +11,6 @@ use crate::vsr::entry::Header;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, TransferEnd};
 use crate::vsr::io::Effect;
-use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::recovery::earlier_acks::EarlierAcks;
@@ -51,8 +50,7 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) {
         if self.is_about_to_enter() || self.snapshots.has_pending_beyond(self.commit_min) {
-            let kind = MessageKind::StateTransferTarget;
-            return self.ignore(kind, Some(sender.replica), Ignored::StateUnasked, ctx);
+            return sender.ignore(Ignored::StateUnasked, ctx);
         }
         // A checkpoint after the handover shows that the new members no longer need the old ones.
         let needs_state =

@@ -95,7 +95,7 @@ impl Replica {
             let spare = sender.replica;
             Ignored::NotMember { spare }
         };
-        self.ignore(message.kind(), Some(sender.replica), reason, ctx);
+        sender.ignore(reason, ctx);
         Some(false)
     }
 }

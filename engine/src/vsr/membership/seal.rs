@@ -42,7 +42,7 @@ impl Replica {
     }
 
     /// Whether `op` is the handover of a `replicated` group, and is not yet in the superblock, or in the WAL with every earlier op.
-    pub(in crate::vsr) fn handover_awaits_fsync(&self, op: Op) -> bool {
+    pub(crate) fn handover_awaits_fsync(&self, op: Op) -> bool {
         self.acks_from_memory()
             && self.handover_at(op).is_some()
             && !(self.is_synced_through(op) && self.durable.head() >= op)

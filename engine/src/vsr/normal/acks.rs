@@ -40,10 +40,6 @@ impl PendingAcks {
         }
     }
 
-    pub(in crate::vsr) fn ops(&self) -> impl Iterator<Item = Op> {
-        self.entries.iter().map(|&(op, _)| op)
-    }
-
     pub(in crate::vsr) fn add(&mut self, header: &Header) {
         self.entries.push_back((header.op, header.checksum));
     }
@@ -63,6 +59,10 @@ impl Replica {
         }
         ctx.emit(ProtocolEvent::Journaled { op, checksum });
         self.rebuild_step(ctx);
+    }
+
+    pub(crate) fn unsent_acks(&self) -> impl Iterator<Item = Op> {
+        self.phase.pending_acks.entries.iter().map(|&(op, _)| op)
     }
 
     /// Whether this replica's status forbids it to ack.

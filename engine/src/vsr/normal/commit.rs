@@ -40,17 +40,8 @@ impl Replica {
         }
     }
 
-    /// Executes every op that is committed, held and proven, in order. Ends a state transfer if
-    /// that makes it unnecessary.
+    /// Executes every op that is committed, held and proven, in order.
     pub(in crate::vsr) fn execute(&mut self, ctx: &mut Context<'_>) {
-        let needed_state = self.needs_snapshot();
-        self.execute_ready(ctx);
-        if needed_state && !self.needs_snapshot() {
-            self.repair_step(ctx);
-        }
-    }
-
-    fn execute_ready(&mut self, ctx: &mut Context<'_>) {
         let sends_reply = self.is_normal_primary();
         while self.commit_min < self.commit_max {
             let next = self.commit_min.next();

@@ -15,7 +15,6 @@ use crate::vsr::entry::{Header, Prepare};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, RequestDropped};
 use crate::vsr::io::Effect;
-use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::RESEND_DOUBLINGS_MAX;
 use crate::vsr::log::{FillError, SlotState};
 use crate::vsr::message::{Message, Rejection, Reply, Request};
@@ -241,18 +240,16 @@ impl Replica {
         checksum: Checksum,
         ctx: &mut Context<'_>,
     ) {
-        let kind = MessageKind::PrepareOk;
-        let from = Some(sender.replica);
         if !self.is_primary() || self.log_view != self.view {
             let primary = self.primary();
-            return self.ignore(kind, from, Ignored::NotPrimary { primary }, ctx);
+            return sender.ignore(Ignored::NotPrimary { primary }, ctx);
         }
         let is_uncommitted = op > self.commit_max && op <= self.log.head();
         let matches_entry = sender.view == self.view && self.log.identity(op) == Some(checksum);
         let counts = is_uncommitted
             && (matches_entry || self.mutation_applies(Mutation::CountStaleAcks, ctx));
         if !counts {
-            return self.ignore(kind, from, Ignored::StaleAck { op }, ctx);
+            return sender.ignore(Ignored::StaleAck { op }, ctx);
         }
         self.count_ack(op, sender.replica, ctx);
         self.advance_commit(ctx);
@@ -415,7 +412,7 @@ impl Replica {
         commit_max: Op,
         ctx: &mut Context<'_>,
     ) {
-        if !self.accept_from_primary(MessageKind::Prepare, sender, ctx) {
+        if !self.accept_from_primary(sender, ctx) {
             return;
         }
         let op = prepare.header.op;
@@ -433,11 +430,11 @@ impl Replica {
                 self.append(sender, prepare, ctx);
             } else {
                 let reason = Ignored::BrokenChain { op };
-                self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
+                sender.ignore(reason, ctx);
             }
         } else if op > head {
             let reason = Ignored::Gap { op, head };
-            self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
+            sender.ignore(reason, ctx);
             self.record_lag(op);
         } else {
             self.fill_or_ack_again(sender, prepare, ctx);
@@ -455,7 +452,7 @@ impl Replica {
         if prepare.header.op > self.journal_limit() {
             let slots = self.knobs.journal_slots;
             let reason = Ignored::JournalFull { slots };
-            return self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
+            return sender.ignore(reason, ctx);
         }
         ctx.emit(ProtocolEvent::Appended {
             op: prepare.header.op,
@@ -509,7 +506,7 @@ impl Replica {
                 }
             }
         };
-        self.ignore(MessageKind::Prepare, Some(sender.replica), reason, ctx);
+        sender.ignore(reason, ctx);
         // A checkpointed op is committed, so it matches this view's log.
         if (is_known || op <= self.checkpoint()) && self.may_ack(op) {
             self.send_ack(op, checksum, ctx);
@@ -582,31 +579,20 @@ impl Replica {
 
     pub(super) fn on_heartbeat(&mut self, sender: Sender, commit_max: Op, ctx: &mut Context<'_>) {
         self.abdicate_if_behind(sender, commit_max, ctx);
-        if self.accept_from_primary(MessageKind::Commit, sender, ctx)
-            && self.count_as_heartbeat(commit_max, ctx)
-        {
+        if self.accept_from_primary(sender, ctx) && self.count_as_heartbeat(commit_max, ctx) {
             self.learn_commit(commit_max, ctx);
             self.forward_heartbeat(ctx);
         }
     }
 
     /// Returns whether a message is from the primary of its view and we are in normal status.
-    fn accept_from_primary(
-        &mut self,
-        kind: MessageKind,
-        sender: Sender,
-        ctx: &mut Context<'_>,
-    ) -> bool {
-        let from = Some(sender.replica);
+    fn accept_from_primary(&mut self, sender: Sender, ctx: &mut Context<'_>) -> bool {
         if sender.replica != sender.view.primary(self.config.replica_count) {
-            self.ignore(kind, from, Ignored::NotFromPrimary, ctx);
+            sender.ignore(Ignored::NotFromPrimary, ctx);
             return false;
         }
         if self.status() != Status::Normal {
-            let reason = Ignored::WrongStatus {
-                status: self.status(),
-            };
-            self.ignore(kind, from, reason, ctx);
+            sender.ignore(self.wrong_status(), ctx);
             return false;
         }
         true

@@ -10,7 +10,6 @@
 
 use crate::ids::{Op, REPLICAS_MAX};
 use crate::vsr::events::reason::Ignored;
-use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::status::Status;
@@ -116,8 +115,8 @@ impl Replica {
         if sender.view > self.view {
             let (view, ours) = (sender.view, self.view);
             let reason = Ignored::NewerView { view, ours };
-            self.ignore(MessageKind::Commit, Some(sender.replica), reason, ctx);
-            return self.request_newer_view(MessageKind::Commit, sender, ctx);
+            sender.ignore(reason, ctx);
+            return self.request_newer_view(sender, ctx);
         }
         if sender.view == self.view && self.status() == Status::Normal {
             self.phase.commit_reports.record_announced(synced);

@@ -4,6 +4,7 @@
 //! their retries saturate its links and starve the metadata repair that would delete them.
 
 use crate::vsr::events::mark::Mark;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::timeout::Timer;
 
@@ -12,11 +13,15 @@ const SILENT_PROBES_MAX: u32 = 100;
 const SLOWDOWN: u32 = 8;
 
 impl Replica {
-    /// Counts a probe that is being sent, and schedules the next.
-    pub(super) fn schedule_next_probe(&mut self) {
+    /// Counts a probe that is being sent, and schedules the next. Returns the number of earlier ones.
+    pub(super) fn count_probe(&mut self, ctx: &mut Context<'_>) -> u32 {
+        let (view, attempts) = (self.view, self.phase.probe_attempts);
+        ctx.emit(ProtocolEvent::Probed { view, attempts });
+        self.phase.probe_attempts = attempts.saturating_add(1);
         self.phase.silent_probes = self.phase.silent_probes.saturating_add(1);
         let ticks = self.retry_interval(self.knobs.probe_ticks);
         self.timers.start(Timer::Probe, ticks);
+        attempts
     }
 
     /// Schedules the next DoViewChange. A new primary sends no probes, so these count instead.

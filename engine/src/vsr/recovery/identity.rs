@@ -47,18 +47,18 @@ impl Replica {
             Process::Client(_) => None,
         };
         if frame.group != self.config.group || frame.to != Process::Replica(self.config.replica) {
-            self.ignore(kind, None, Ignored::Foreign, ctx);
+            ctx.ignore(kind, None, Ignored::Foreign);
             return None;
         }
         let (theirs, ours) = (frame.replica_count, self.config.replica_count);
         let accepts_size =
             theirs == ours || self.mutation_applies(Mutation::SkipClusterSizeCheck, ctx);
         if !accepts_size {
-            self.ignore(kind, from, Ignored::OtherRoster { theirs, ours }, ctx);
+            ctx.ignore(kind, from, Ignored::OtherRoster { theirs, ours });
             return None;
         }
         if from.is_some_and(|from| from.0 >= ours || from == self.config.replica) {
-            self.ignore(kind, from, Ignored::Foreign, ctx);
+            ctx.ignore(kind, from, Ignored::Foreign);
             return None;
         }
         Some(frame.from)

@@ -256,18 +256,12 @@ impl Replica {
     }
 
     fn probe_all(&mut self, ctx: &mut Context<'_>) {
-        ctx.emit(ProtocolEvent::Probed {
-            view: self.view,
-            attempts: self.phase.probe_attempts,
-        });
-        self.schedule_next_probe();
-        let anyone = self.phase.probe_attempts > 0;
+        let attempts = self.count_probe(ctx);
+        let anyone = attempts > 0;
         let recovering = true;
         let message = Message::RequestStartView { recovering, anyone };
-        self.send_to_each(self.probed_machines(), &message, ctx);
-        self.phase.probe_attempts += 1;
+        self.send_to_each(self.probed_machines(attempts), &message, ctx);
         if self.can_vote() {
-            let attempts = self.phase.probe_attempts - 1;
             self.vote_to_leave(LeaveCause::ProbesUnanswered { attempts }, ctx);
         } else if self.phase.probe_attempts > self.knobs.probe_attempts_max {
             self.record_mutation_hit(Mutation::RecoveringNeverVotes, ctx);
@@ -276,37 +270,26 @@ impl Replica {
 
     /// Requests the view's log from the primary, or from all replicas if it does not respond.
     fn probe_view(&mut self, ctx: &mut Context<'_>) {
-        ctx.emit(ProtocolEvent::Probed {
-            view: self.view,
-            attempts: self.phase.probe_attempts,
-        });
-        self.schedule_next_probe();
-        let is_behind =
-            self.phase.known_view_head > self.log.head() && self.phase.probe_attempts > 0;
+        let attempts = self.count_probe(ctx);
+        let is_behind = self.phase.known_view_head > self.log.head() && attempts > 0;
         let anyone = self.has_voted() || self.status() == Status::Normal && is_behind;
         let message = Message::RequestStartView {
             recovering: false,
             anyone,
         };
-        self.phase.probe_attempts += 1;
         if anyone {
-            self.send_to_each(self.probed_machines(), &message, ctx);
+            self.send_to_each(self.probed_machines(attempts), &message, ctx);
         } else {
             self.send(self.primary(), message, ctx);
         }
     }
 
     /// Asks the sender of a message from a newer view for that view, once per probe interval.
-    pub(super) fn request_newer_view(
-        &mut self,
-        kind: MessageKind,
-        sender: Sender,
-        ctx: &mut Context<'_>,
-    ) {
+    pub(super) fn request_newer_view(&mut self, sender: Sender, ctx: &mut Context<'_>) {
         if self.mutation_applies(Mutation::NewerViewIgnored, ctx) {
             return;
         }
-        let may_drop = kind == MessageKind::Prepare && self.status() == Status::Normal;
+        let may_drop = sender.kind == MessageKind::Prepare && self.status() == Status::Normal;
         if may_drop && self.mutation_applies(Mutation::TruncateOnNewerView, ctx) {
             let start = StartView {
                 commit_max: self.commit_max,
@@ -350,14 +333,12 @@ impl Replica {
         (recovering, anyone): (bool, bool),
         ctx: &mut Context<'_>,
     ) {
-        let kind = MessageKind::RequestStartView;
-        let from = Some(sender.replica);
         if sender.view > self.view {
             let reason = Ignored::NewerView {
                 view: sender.view,
                 ours: self.view,
             };
-            return self.ignore(kind, from, reason, ctx);
+            return sender.ignore(reason, ctx);
         }
         let is_from_primary = sender.view == self.view && sender.replica == self.primary();
         if recovering && is_from_primary && self.can_vote() {
@@ -365,19 +346,16 @@ impl Replica {
         }
         if !self.is_primary() {
             if anyone {
-                return self.relay_start_view(sender.replica, ctx);
+                return self.relay_start_view(sender, ctx);
             }
             let primary = self.primary();
-            return self.ignore(kind, from, Ignored::NotPrimary { primary }, ctx);
+            return sender.ignore(Ignored::NotPrimary { primary }, ctx);
         }
         if self.log_view != self.view || self.withholds_acks() {
-            let reason = Ignored::WrongStatus {
-                status: self.status(),
-            };
-            return self.ignore(kind, from, reason, ctx);
+            return sender.ignore(self.wrong_status(), ctx);
         }
         if !self.is_durable() {
-            return self.ignore(kind, from, Ignored::NotDurableYet, ctx);
+            return sender.ignore(Ignored::NotDurableYet, ctx);
         }
         self.answer_probe(sender.replica, sender.incarnation, ctx);
     }

@@ -5,7 +5,6 @@
 use crate::ids::View;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::EnterCause;
-use crate::vsr::kind::MessageKind;
 use crate::vsr::message::DoViewChange;
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
@@ -37,7 +36,7 @@ impl Replica {
             view: sender.view,
             cause: EnterCause::Pulled {
                 by: sender.replica,
-                kind: MessageKind::DoViewChange,
+                kind: sender.kind,
             },
         });
 

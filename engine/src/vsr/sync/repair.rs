@@ -10,7 +10,6 @@ use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, TransferEnd};
 use crate::vsr::io::Effect;
-use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::normal::abdication::CatchUp;
@@ -203,20 +202,15 @@ impl Replica {
         prepare: &Rc<Prepare>,
         ctx: &mut Context<'_>,
     ) {
-        let kind = MessageKind::RepairPrepare;
-        let from = Some(sender.replica);
         self.keep_for_replay(prepare, ctx);
         if !self.may_repair() {
-            let reason = Ignored::WrongStatus {
-                status: self.status(),
-            };
-            return self.ignore(kind, from, reason, ctx);
+            return sender.ignore(self.wrong_status(), ctx);
         }
         let taken = self.fill_missing_body(prepare, true, ctx);
         let first = self.repair.request.map_or(Op(0), |request| request.from);
         self.repair.made_progress |= taken.is_ok() && prepare.header.op >= first;
         if let Err(reason) = taken {
-            self.ignore(kind, from, reason, ctx);
+            sender.ignore(reason, ctx);
         }
         // The response is still arriving, so extend the timeout.
         let timeout_ticks = self.repair.request.map(|request| request.timeout_ticks);
@@ -261,19 +255,18 @@ impl Replica {
         evicted: Option<Op>,
         ctx: &mut Context<'_>,
     ) {
-        let kind = MessageKind::RepairDone;
         let asked_at = self.repair.request.map(|request| request.sent_at);
         let trailing_ticks = self.trailing_ticks(asked_at.unwrap_or_default());
         let Some(request) = &mut self.repair.request else {
             let op = through;
-            return self.ignore(kind, Some(sender.replica), Ignored::Duplicate { op }, ctx);
+            return sender.ignore(Ignored::Duplicate { op }, ctx);
         };
         let is_lacking = self.log.held_through() < from && self.log.prepare(from).is_none();
         let evicted = evicted.filter(|_| is_lacking);
         // If the timeout is shorter than a round trip, every response arrives after the next peer was asked.
         if request.from != from || request.to != sender.replica && evicted.is_none() {
             let op = through;
-            return self.ignore(kind, Some(sender.replica), Ignored::StaleAck { op }, ctx);
+            return sender.ignore(Ignored::StaleAck { op }, ctx);
         }
         if let Some(checkpoint) = evicted {
             return self.on_op_overwritten(sender.replica, from, checkpoint, ctx);
@@ -348,12 +341,7 @@ impl Replica {
             entries.truncate(executed);
         }
         if entries.is_empty() {
-            self.ignore(
-                MessageKind::RequestPrepares,
-                Some(sender.replica),
-                Ignored::NothingToServe,
-                ctx,
-            );
+            sender.ignore(Ignored::NothingToServe, ctx);
         } else {
             ctx.emit(ProtocolEvent::RepairServed {
                 to: sender.replica,

@@ -7,7 +7,6 @@ use std::rc::Rc;
 use crate::ids::{Checksum, Op, REPLICAS_MAX, ReplicaId};
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::events::snapshot::SnapshotEvent;
-use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::normal::abdication::CatchUp;
@@ -92,8 +91,7 @@ impl Replica {
         match self.pin(sender.replica, wanted, preferred, ctx) {
             Some(snapshot) => self.offer(sender.replica, &snapshot, ctx),
             None => {
-                let kind = MessageKind::RequestStateTransfer;
-                self.ignore(kind, Some(sender.replica), Ignored::NothingToServe, ctx);
+                sender.ignore(Ignored::NothingToServe, ctx);
             }
         }
     }
@@ -132,8 +130,7 @@ impl Replica {
         let snapshot = match self.pin(to, Op(0), Some(checksum), ctx) {
             Some(pinned) if pinned.checksum == checksum => pinned,
             other => {
-                let kind = MessageKind::RequestStateChunk;
-                self.ignore(kind, Some(to), Ignored::TargetGone, ctx);
+                sender.ignore(Ignored::TargetGone, ctx);
                 if let Some(other) = other {
                     self.offer(to, &other, ctx);
                 }

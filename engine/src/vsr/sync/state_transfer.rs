@@ -17,7 +17,6 @@ use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, TransferCause, TransferEnd};
 use crate::vsr::events::snapshot::SnapshotEvent;
-use crate::vsr::kind::MessageKind;
 use crate::vsr::membership::is_beyond;
 use crate::vsr::message::Message;
 use crate::vsr::mutation::Mutation;
@@ -398,8 +397,8 @@ impl Replica {
                 timer: Timer::StateRetry,
             });
             self.transfer.timeouts = self.transfer.timeouts.saturating_add(1);
-            self.transfer_step(ctx);
         }
+        self.repair_step(ctx);
     }
 
     /// Records a peer's offer. If we were waiting for an offer, or for chunks of a snapshot that this
@@ -410,8 +409,6 @@ impl Replica {
         target: Rc<SnapshotManifest>,
         ctx: &mut Context<'_>,
     ) {
-        let kind = MessageKind::StateTransferTarget;
-        let from = Some(sender.replica);
         if sender.view.configuration() > self.view.configuration() {
             return self.on_later_snapshot(sender, target, ctx);
         }
@@ -426,13 +423,13 @@ impl Replica {
             target.header.hands_over_to().map(|it| it.base()) == Some(self.view.base());
         let is_awaited = self.awaits_snapshot() || is_handover && self.is_restoring_handover();
         if !is_awaited || self.snapshots.has_pending_beyond(self.commit_min) {
-            return self.ignore(kind, from, Ignored::StateUnasked, ctx);
+            return sender.ignore(Ignored::StateUnasked, ctx);
         }
         let (head, ours) = (target.op(), self.oldest_useful_checkpoint());
         let peer = sender.replica.0;
         if head < ours {
             self.transfer.offers[usize::from(peer)] = None;
-            return self.ignore(kind, from, Ignored::NothingNew { head, ours }, ctx);
+            return sender.ignore(Ignored::NothingNew { head, ours }, ctx);
         }
         if self.forfeit_if_behind(sender.replica, head, ctx) {
             return;
@@ -470,8 +467,6 @@ impl Replica {
         bytes: Rc<[u8]>,
         ctx: &mut Context<'_>,
     ) {
-        let kind = MessageKind::StateChunk;
-        let from = Some(sender.replica);
         let is_awaited = self.needs_snapshot() || self.is_joining();
         let member_count = self.member_count();
         let sufficient = self.oldest_sufficient_checkpoint();
@@ -479,11 +474,11 @@ impl Replica {
         let mut downloads = transfer.downloads.iter_mut();
         let download = downloads.find(|it| it.target.checksum == snapshot && !it.has(index));
         let Some(download) = download.filter(|_| is_awaited) else {
-            return self.ignore(kind, from, Ignored::StateUnasked, ctx);
+            return sender.ignore(Ignored::StateUnasked, ctx);
         };
         let position = usize::try_from(index).unwrap_or(usize::MAX);
         if download.target.chunks.get(position) != Some(&checksum_bytes(&bytes)) {
-            return self.ignore(kind, from, Ignored::OtherPart { index }, ctx);
+            return sender.ignore(Ignored::OtherPart { index }, ctx);
         }
         download.chunks[position] = Some(bytes);
         download.have += 1;

@@ -133,7 +133,7 @@ impl Replica {
     }
 
     pub(super) fn on_start_view_change(&mut self, sender: Sender, ctx: &mut Context<'_>) {
-        if !self.catch_up_to_sender_view(MessageKind::StartViewChange, sender, ctx) {
+        if !self.catch_up_to_sender_view(sender, ctx) {
             return;
         }
         let now = self.timers.now();
@@ -182,24 +182,14 @@ impl Replica {
 
     /// Enters the sender's view if a StartViewChange or DoViewChange comes from a higher one.
     /// Returns whether the message belongs to our view afterwards and should be handled.
-    fn catch_up_to_sender_view(
-        &mut self,
-        kind: MessageKind,
-        sender: Sender,
-        ctx: &mut Context<'_>,
-    ) -> bool {
+    fn catch_up_to_sender_view(&mut self, sender: Sender, ctx: &mut Context<'_>) -> bool {
         if !self.can_vote() {
-            self.ignore(
-                kind,
-                Some(sender.replica),
-                Ignored::RecoveringNotPulled,
-                ctx,
-            );
+            sender.ignore(Ignored::RecoveringNotPulled, ctx);
             return false;
         }
         if sender.view > self.view {
             let by = sender.replica;
-            let mutation = if kind == MessageKind::DoViewChange {
+            let mutation = if sender.kind == MessageKind::DoViewChange {
                 Mutation::IgnoreNewerDoViewChange
             } else {
                 Mutation::IgnoreNewerStartViewChange
@@ -207,7 +197,14 @@ impl Replica {
             if self.mutation_applies(mutation, ctx) {
                 return false;
             }
-            self.transition_to_view_change(sender.view, EnterCause::Pulled { by, kind }, ctx);
+            self.transition_to_view_change(
+                sender.view,
+                EnterCause::Pulled {
+                    by,
+                    kind: sender.kind,
+                },
+                ctx,
+            );
         }
         true
     }
@@ -328,24 +325,22 @@ impl Replica {
         dvc: Rc<DoViewChange>,
         ctx: &mut Context<'_>,
     ) {
-        let kind = MessageKind::DoViewChange;
         if self.should_promise_view(sender.view, &dvc) {
             return self.promise_view(sender, ctx);
         }
-        if !self.catch_up_to_sender_view(kind, sender, ctx) {
+        if !self.catch_up_to_sender_view(sender, ctx) {
             return;
         }
-        let from = Some(sender.replica);
         if !self.is_primary() {
             let primary = self.primary();
-            return self.ignore(kind, from, Ignored::NotPrimary { primary }, ctx);
+            return sender.ignore(Ignored::NotPrimary { primary }, ctx);
         }
         // A member that has just entered may have missed the StartView, and the quorum may need it.
         if self.is_in_first_view() && self.accepts_requests() && !dvc.rebuilding {
             return self.answer_probe(sender.replica, Incarnation(0), ctx);
         }
         if self.status() != Status::ViewChange || self.phase.stage.has_chosen_log() {
-            return self.ignore(kind, from, Ignored::AlreadyChosen, ctx);
+            return sender.ignore(Ignored::AlreadyChosen, ctx);
         }
         self.record_do_view_change(sender.replica, sender.incarnation, dvc, ctx);
     }

@@ -14,12 +14,11 @@
 
 use std::rc::Rc;
 
-use crate::ids::{Incarnation, ReplicaId, View};
+use crate::ids::{Incarnation, View};
 use crate::vsr::entry::Header;
 use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
-use crate::vsr::kind::MessageKind;
 use crate::vsr::message::StartView;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::normal::acks::PendingAcks;
@@ -53,7 +52,7 @@ impl Replica {
         let Some(reason) = rejection else {
             return self.adopt_view(sender.view, start, ctx);
         };
-        self.ignore(MessageKind::StartView, Some(sender.replica), reason, ctx);
+        sender.ignore(reason, ctx);
         if is_useful {
             self.learn_commit(start.commit_max, ctx);
         }
@@ -197,14 +196,12 @@ impl Replica {
     /// Relays the view's log to a replica that the primary may not reach. It does not echo the
     /// receiver's incarnation, which would mean "this log has every op that you acked before your
     /// restart": only the primary knows that.
-    pub(in crate::vsr) fn relay_start_view(&mut self, to: ReplicaId, ctx: &mut Context<'_>) {
+    pub(in crate::vsr) fn relay_start_view(&mut self, sender: Sender, ctx: &mut Context<'_>) {
         if self.can_relay_start_view() {
             self.marks.hit(Mark::StartViewRelayed);
-            self.answer_probe(to, Incarnation(0), ctx);
+            self.answer_probe(sender.replica, Incarnation(0), ctx);
         } else {
-            let kind = MessageKind::RequestStartView;
-            let status = self.status();
-            self.ignore(kind, Some(to), Ignored::WrongStatus { status }, ctx);
+            sender.ignore(self.wrong_status(), ctx);
         }
     }
 }

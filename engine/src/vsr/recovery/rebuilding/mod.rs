@@ -31,7 +31,6 @@ use crate::prng::Rng;
 use crate::vsr::config::ReplicaConfig;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, LeaveCause, TransferEnd};
-use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
 use crate::vsr::message::{DoViewChange, Message, MinIncarnations, StartView};
 use crate::vsr::mutation::{Mutation, Rules};
@@ -205,12 +204,7 @@ impl Replica {
     /// checkpoints keep advancing. A single-replica cluster never gets a response and stalls, since
     /// starting afresh would hide the data loss.
     pub(in crate::vsr) fn send_request_rebuild(&mut self, ctx: &mut Context<'_>) {
-        ctx.emit(ProtocolEvent::Probed {
-            view: self.view,
-            attempts: self.phase.probe_attempts,
-        });
-        self.phase.probe_attempts = self.phase.probe_attempts.saturating_add(1);
-        self.schedule_next_probe();
+        self.count_probe(ctx);
         let nonce = self.rebuild.nonce;
         let request = match self.is_claiming_incarnation() {
             true => Message::ClaimIncarnation { nonce },
@@ -252,7 +246,7 @@ impl Replica {
         // These are persisted with the target log, before this replica sends anything in a view.
         merge_incarnations(&mut self.min_incarnations, &others);
         self.claim_again_if_refused(ctx);
-        self.adopt_offer_if_confirmed(ctx);
+        self.adopt_offer_if_confirmed(sender, ctx);
         if self.rebuild.has_target() && !self.may_hold_state_of(self.view) {
             self.rebuild_step(ctx);
         }
@@ -284,7 +278,7 @@ impl Replica {
     }
 
     /// Adopts the newest log on offer as the rebuild's target, once its view is confirmed.
-    fn adopt_offer_if_confirmed(&mut self, ctx: &mut Context<'_>) {
+    fn adopt_offer_if_confirmed(&mut self, sender: Sender, ctx: &mut Context<'_>) {
         let answers = self.machines().iter().filter_map(|it| self.answer_of(it));
         let offers = answers.filter_map(|it| Some((it.view, it.offer.clone()?)));
         let newest = offers.max_by_key(|it| it.0);
@@ -293,9 +287,7 @@ impl Replica {
         };
         let (have, need) = self.count_answers(view);
         if have < need {
-            let primary = view.primary(self.config.replica_count);
-            let reason = Ignored::RebuildUnsure { have, need };
-            return self.ignore(MessageKind::RebuildAnswer, Some(primary), reason, ctx);
+            return sender.ignore(Ignored::RebuildUnsure { have, need }, ctx);
         }
         ctx.emit(ProtocolEvent::RebuildAimed {
             view,
@@ -383,10 +375,8 @@ impl Replica {
         nonce: Option<u64>,
         ctx: &mut Context<'_>,
     ) {
-        let kind = MessageKind::RequestRebuild;
-        let from = Some(sender.replica);
         if !self.can_vote() {
-            return self.ignore(kind, from, Ignored::NoWitness, ctx);
+            return sender.ignore(Ignored::NoWitness, ctx);
         }
         let index = usize::from(sender.replica.0);
         let incarnation = sender.incarnation;
