@@ -190,9 +190,9 @@ fn a_lost_write_does_not_shrink_to_a_lost_session_registration() {
 
 #[test]
 fn late_failure_among_many_faults_moves_to_a_seed_that_fails_sooner() {
-    let goal = Reaches::violation_of(crate::Invariant::MonotonicCommits);
+    let goal = Reaches::violation_of(crate::Invariant::SafeTruncation);
     let input = ShrinkInput {
-        run: &decode("v=1&seed=1&faults=swarm-4&mutations=M11").unwrap(),
+        run: &decode("v=1&seed=5&faults=swarm-4&mutations=M11").unwrap(),
         goal: &goal,
         limit: Limit::At(Tick(10_000)),
         is_over: &|| false,
@@ -201,7 +201,7 @@ fn late_failure_among_many_faults_moves_to_a_seed_that_fails_sooner() {
     let note = format!("The shrunk run has seed {},", shrunk.run.seed);
     assert!(described.notes.iter().any(|it| it.starts_with(&note)));
     assert!(shrunk.faults > 400, "{}", shrunk.faults);
-    assert_ne!(shrunk.run.seed, 1);
+    assert_ne!(shrunk.run.seed, 5);
     assert!(shrunk.run.acts.len() <= 20, "{}", encode(&shrunk.run));
     assert_minimal(&shrunk, &goal);
 }

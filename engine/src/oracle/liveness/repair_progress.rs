@@ -439,7 +439,8 @@ fn find_repair_source(
     };
     let can_serve = |peer: &&MemberView| {
         if knows_what_it_lacks(member) {
-            return has_snapshot(peer) || !member.needs_state && has_entry(peer);
+            let can_use_entry = member.fetchable && member.held.next() == hole;
+            return has_snapshot(peer) || can_use_entry && has_entry(peer);
         }
         // Only a primary is sure to tell it how far the log reaches.
         is_primary(peer, members)

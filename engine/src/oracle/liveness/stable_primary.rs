@@ -8,7 +8,7 @@
 //! - A backup also has one if a client's request was delivered to it, and then no new op for the heartbeat timeout.
 //! - The primary has a reason once it has abdicated after a whole timeout without a commit.
 //! - Silence and abdication are no reason for a replication quorum whose links to the primary have long
-//!   delivered every packet in time, because the protocol itself caused them. Nor is a request, if the clients' links have too.
+//!   delivered every packet in time, because the protocol itself caused them. Nor is a request, if the primary has had one since, over such a link.
 //! - A vote that was sent with a reason counts from its delivery, however late, until it expires.
 //!
 //! Exceptions: a view that never started has no primary to replace, and I16 counts those views. Replicas
@@ -46,6 +46,8 @@ struct Voter {
     announced: Op,
     /// When the first request since then was delivered to it.
     asked: Option<Tick>,
+    /// When the primary next got a request.
+    primary_asked: Option<Tick>,
     /// When it was last found to have a reason to vote, or `None` if that reason has ended.
     reason: Option<Tick>,
     /// When its last reason ended. Votes sent later have none.
@@ -201,11 +203,16 @@ impl StablePrimary {
 
     fn has_unserved_client(&self, replica: ReplicaId, now: Tick) -> bool {
         let timeout = self.timing.map_or(0, |it| it.heartbeat_wait_ticks);
-        let asked = self.voters[usize::from(replica.0)].asked;
-        asked.is_some_and(|it| {
-            now.0 >= it.0 + u64::from(timeout)
-                && (self.client_link_failed >= it || !self.settled.contains(replica))
-        })
+        let Voter {
+            asked,
+            primary_asked,
+            ..
+        } = self.voters[usize::from(replica.0)];
+        let is_overdue = |tick: Tick| now.0 >= tick.0 + u64::from(timeout);
+        let could_serve = self.settled.contains(replica)
+            && primary_asked.is_some_and(is_overdue)
+            && Some(self.client_link_failed) < asked;
+        asked.is_some_and(is_overdue) && !could_serve
     }
 
     /// Called for each packet that a replica sends, with the delay that the network gave it.
@@ -255,6 +262,14 @@ impl StablePrimary {
             (&frame.message, packet.to, packet.fate)
         {
             self.voter(to).asked.get_or_insert(now);
+            let is_to_primary = self.is_primary(to);
+            for voter in self
+                .voters
+                .iter_mut()
+                .filter(|it| is_to_primary && it.asked.is_some())
+            {
+                voter.primary_asked.get_or_insert(now);
+            }
         }
         let (Process::Replica(from), Process::Replica(to), Some((view, primary))) =
             (packet.from, packet.to, self.active)
@@ -284,7 +299,7 @@ impl StablePrimary {
         let voter = self.voter(to);
         let op = commit_max.max(voter.newest_prepare);
         if op > voter.announced {
-            voter.announced = op;
+            (voter.announced, voter.primary_asked) = (op, None);
             voter.asked.take_if(|it| *it < now);
         }
         // A backup distrusts a heartbeat that newer ones have overtaken.

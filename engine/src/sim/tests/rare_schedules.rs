@@ -147,3 +147,13 @@ fn a_new_primary_asks_a_peer_that_has_the_op_before_one_that_is_paused() {
     let waits = simulate(url, 4_500).outages();
     assert!(waits.iter().all(|it| it.ticks < 100), "{waits:?}");
 }
+
+/// A limit: R0's older log has a corrupt slot without a header, so it abstains on an entry of a view that it never joined.
+#[test]
+fn an_op_that_is_corrupt_in_two_different_logs_waits_for_the_last_replica() {
+    let url = "v=1&replicas=4&clients=2&replication-quorum=3&view-change-quorum=3&load=0&retry=20&view-change-wait=100\
+        &do=0.warm.1_a20.cut.0-123_a0.cut.c0-123_a0.cut.c1-123_a0.write.c0_a0.write.c1_a700.cut.1-23_a0.join.c0-1\
+        _a100.crash.0_a0.crash.1_a0.crash.2_a0.crash.3_a0.corrupt.1.op5.both_a0.corrupt.0.op5.both_a0.heal\
+        _a1.restart.0_a0.restart.1_a0.restart.2_a0.never-reply_a2000.never-reply.off_a0.restart.3_a0.expect-reply.3000";
+    simulate_to_convergence(url, 4_000);
+}
