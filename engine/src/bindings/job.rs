@@ -1,7 +1,9 @@
-//! The reports of a worker job: fuzzing, shrinking or estimating a failure probability.
+//! The reports of a worker job: fuzzing, shrinking, searching, comparing, estimating a failure
+//! probability or crashing at every crash point.
 
 use serde::Serialize;
 
+use crate::fuzz::crash_points::{CaseResult, DiskOperation};
 use crate::fuzz::{Continuation, Hit};
 use crate::run::VerdictKind;
 
@@ -57,6 +59,13 @@ pub enum Report {
     Continued { continuation: Box<Continuation> },
     /// The runs of an experiment that were measured since the last report, each encoded as text.
     Measured { runs: Vec<String> },
+    /// The writes and fsyncs of a run, and the number of cases that all workers share.
+    CrashPointsListed {
+        operations: Vec<DiskOperation>,
+        cases: u32,
+    },
+    /// The crash point cases that finished since the last report.
+    CrashCasesFinished { results: Vec<CaseResult> },
     /// The job failed with this error message.
     Refused { text: String },
     /// The job has finished.

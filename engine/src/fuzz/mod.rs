@@ -9,7 +9,8 @@
 //! `mutants` pairs each mutation with a story that exposes it, `first_failure` finds a
 //! run's first failure, and `odds` estimates failure probability over time. `coverage` names the
 //! protocol decisions that a run reached. `search` finds actions that continue a run to a goal.
-//! `compare` measures variants of a run over many seeds.
+//! `compare` measures variants of a run over many seeds. `crash_points` crashes a run at each of
+//! its writes and fsyncs.
 
 mod actions;
 mod candidates;
@@ -17,6 +18,8 @@ mod caveats;
 pub mod compare;
 mod compat;
 mod coverage;
+#[doc(hidden)]
+pub mod crash_points;
 mod first_failure;
 mod fuzz_run;
 mod goal;

@@ -309,6 +309,10 @@ impl Simulator {
         self.cluster.faults_of(replica)
     }
 
+    pub(crate) fn writes_and_fsyncs(&self, replica: ReplicaId) -> Vec<(u64, Option<String>)> {
+        self.cluster.writes_and_fsyncs(replica)
+    }
+
     pub(crate) fn healing_verbs(&self) -> Vec<Verb> {
         healing::healing_verbs(&self.cluster)
     }

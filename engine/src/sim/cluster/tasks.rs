@@ -1,5 +1,5 @@
-//! Describes tasks and unsynced writes for schedule traces. What a task waits for is found by
-//! searching for its waker, so tasks need no instrumentation.
+//! Describes tasks and disk operations, for schedule traces and crash points. What a task waits for
+//! is found by searching for its waker, so tasks need no instrumentation.
 
 use super::Cluster;
 use crate::ids::{ReplicaId, TICK_MICROS};
@@ -86,6 +86,20 @@ impl Cluster {
             return "a wakeup that nothing will send".into();
         }
         waits.join(" or ")
+    }
+
+    /// The writes and fsyncs in flight on a replica's disk: each one's number, and a write's block.
+    pub(crate) fn writes_and_fsyncs(&self, replica: ReplicaId) -> Vec<(u64, Option<String>)> {
+        let disk = self.disk(replica).state.borrow();
+        let in_flight = disk.in_flight.iter();
+        let described = in_flight.filter_map(|(number, operation)| match operation {
+            Operation::Write {
+                address, content, ..
+            } => Some((*number, Some(block_name(*address, content)))),
+            Operation::Sync { .. } => Some((*number, None)),
+            Operation::Read { .. } => None,
+        });
+        described.collect()
     }
 
     /// Lists the tasks and unsynced writes that a replica would lose if it crashed now.

@@ -33,6 +33,30 @@ impl Layer {
     }
 }
 
+/// The writes and discards that a power cut would lose now. It predicts a partial writeback.
+#[derive(Clone, Debug)]
+pub(crate) struct Unsynced {
+    /// Identifies the disk and its next crash.
+    key: u64,
+    numbers: Vec<u64>,
+}
+
+impl Unsynced {
+    pub(crate) fn count(&self) -> usize {
+        self.numbers.len()
+    }
+
+    /// Whether a partial writeback would keep each of them, if the disk had this seed.
+    pub(crate) fn kept_with(&self, seed: u64) -> impl Iterator<Item = bool> {
+        let numbers = self.numbers.iter();
+        numbers.map(move |&number| is_kept(seed, self.key, number))
+    }
+}
+
+fn is_kept(seed: u64, key: u64, number: u64) -> bool {
+    Draw::keyed(seed, Purpose::Writeback, [key, number]).chance(500_000)
+}
+
 impl<B: Clone> Disk<B> {
     pub(crate) fn sector_in(&self, layer: Layer, address: u64) -> Sector<B> {
         self.state.borrow().sector(layer, address)
@@ -58,6 +82,23 @@ impl<B: Clone> Disk<B> {
     pub(crate) fn is_dirty(&self) -> bool {
         let state = self.state.borrow();
         !state.volatile.is_empty() || !state.discarded.is_empty()
+    }
+
+    pub(crate) fn unsynced_changes(&self) -> Unsynced {
+        let state = self.state.borrow();
+        let mut numbers = Vec::from_iter(state.discarded.iter().map(|it| !it.completed));
+        for write in &state.volatile {
+            if write.sync_state != SyncState::SyncFailed {
+                numbers.push(write.block.write);
+            }
+        }
+        for (number, operation) in &state.in_flight {
+            if matches!(operation, Operation::Write { .. }) {
+                numbers.push(*number);
+            }
+        }
+        let key = state.writeback_key(state.faults.crashes + 1);
+        Unsynced { key, numbers }
     }
 
     /// Simulates `kill -9`. Operations in flight never complete, and the cache stays as it is,
@@ -104,11 +145,14 @@ impl<B: Clone> Disk<B> {
 }
 
 impl<B: Clone> State<B> {
+    fn writeback_key(&self, crash: u64) -> u64 {
+        u64::from(self.replica) << 48 | crash
+    }
+
     /// Makes each unsynced write and discard durable with probability 1/2, regardless of its age.
     pub(super) fn write_back_some(&mut self) {
-        let (seed, disk) = (self.seed, u64::from(self.replica) << 48);
-        let key = disk | self.faults.crashes;
-        let is_kept = |number| Draw::keyed(seed, Purpose::Writeback, [key, number]).chance(500_000);
+        let (seed, key) = (self.seed, self.writeback_key(self.faults.crashes));
+        let is_kept = |number| is_kept(seed, key, number);
         // Discards are numbered apart from writes.
         self.discarded.retain(|freed| !is_kept(!freed.completed));
         for write in std::mem::take(&mut self.volatile) {
