@@ -3,6 +3,7 @@
 pub(crate) mod analysis;
 pub(crate) mod challenge;
 pub(crate) mod compare;
+pub(crate) mod crash_points;
 pub(crate) mod search;
 pub(crate) mod shape;
 pub(crate) mod values;
@@ -58,6 +59,8 @@ Examples:
       Randomize the cluster, network and load per seed; run it again to resume
   workload-fuzz sweep --all --seconds 600
       Look for bugs with every strategy for ten minutes, on new seeds each day
+  workload-fuzz sweep --link 'v=1&load=0&do=0.warm.1' --crash-points
+      Crash at every write and fsync of a commit, in every way, and check the recovery
   workload-fuzz shrink --link 'v=1&seed=211&faults=heavy&mutations=M23'
       Reduce a failure, here caused by a disabled rule, to a minimal script
   workload-fuzz search --link 'v=1&mutations=M01&at=100' --until lost-write
@@ -226,6 +229,8 @@ pub(crate) struct SweepArgs {
     /// Other flags override single values
     #[arg(long, visible_alias = "url", value_name = "URL|FILE", conflicts_with_all = ["all", "actions", "--story"])]
     pub(crate) link: Option<String>,
+    #[command(flatten)]
+    pub(crate) crashes: crash_points::CrashPointArgs,
     #[command(flatten)]
     pub(crate) shape: RunConfigArgs,
     /// List the protocol decisions reached, the invariants checked and the configurations drawn, with their

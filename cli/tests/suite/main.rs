@@ -6,6 +6,7 @@ mod analysis;
 mod challenges;
 mod cli;
 mod compare;
+mod crash_points;
 mod deployment;
 mod executor;
 mod grading;

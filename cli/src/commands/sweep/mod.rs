@@ -1,8 +1,10 @@
 //! `sweep`: runs many seeds in parallel. Finished results survive an interrupt or an engine panic.
 
 mod breadth;
+mod crash_points;
 mod decisions;
 mod job;
+mod progress;
 pub(crate) mod resume_file;
 pub(crate) mod totals;
 
@@ -15,7 +17,6 @@ use engine::digest::mix;
 use engine::error::InputError;
 use engine::run::VerdictKind;
 use engine::scenario::{EPOCH, Run, decode, encode};
-use indicatif::{ProgressBar, ProgressStyle};
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use serde_json::json;
 
@@ -23,6 +24,7 @@ use crate::args::SweepArgs;
 
 use crate::args::values;
 use crate::commands::sweep::job::{Job, Jobs};
+use crate::commands::sweep::progress::ProgressMeter;
 use crate::commands::sweep::resume_file::{Header, HeaderVersions, ResumeFile, Row};
 use crate::commands::sweep::totals::{End, SweepStats, Tally};
 use crate::output::out;
@@ -32,11 +34,12 @@ use crate::runner;
 use crate::seeds::Seeds;
 use crate::stop::{self, Stop};
 
-/// Interval between progress lines when there is no terminal for a progress bar.
-const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
-
 /// Runs the sweep and returns the exit code of its worst verdict.
 pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
+    arguments.crashes.refuse_stray_flags()?;
+    if arguments.crashes.crash_points {
+        return crash_points::run(arguments);
+    }
     let seeds = Seeds::read(arguments)?;
     let limit = arguments
         .seconds
@@ -96,7 +99,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     let sweep = Sweep {
         jobs,
         stop: Stop::on_signals().with_time_limit(limit),
-        progress: ProgressMeter::new(seeds.count().saturating_sub(resumed)),
+        progress: ProgressMeter::new(seeds.count().saturating_sub(resumed), "seeds"),
         results: Mutex::new(Results {
             tally,
             resume_file: file.writer,
@@ -331,49 +334,4 @@ fn print_json(row: &Row) {
         value["strategy"] = strategy.as_str().into();
     }
     out::line(value);
-}
-
-/// Shows progress as a bar on a terminal, or as periodic lines otherwise.
-struct ProgressMeter {
-    bar: ProgressBar,
-    last_printed: Mutex<Instant>,
-}
-
-impl ProgressMeter {
-    fn new(left: u64) -> Self {
-        let style = ProgressStyle::with_template(
-            "{bar:30} {pos}/{len} seeds  {per_sec}  {eta} left  {msg}",
-        );
-        let style = style.unwrap_or_else(|_| ProgressStyle::default_bar());
-        Self {
-            bar: ProgressBar::new(left).with_style(style),
-            last_printed: Mutex::new(Instant::now()),
-        }
-    }
-
-    fn print(&self, text: &str) {
-        self.bar.suspend(|| out::note!("{text}"));
-    }
-
-    fn step(&self) {
-        self.bar.inc(1);
-        if !self.bar.is_hidden() {
-            return;
-        }
-        let mut last_printed = self
-            .last_printed
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner);
-        if last_printed.elapsed() < PROGRESS_INTERVAL {
-            return;
-        }
-        *last_printed = Instant::now();
-        let left = self.bar.eta().as_secs();
-        out::note!(
-            "{}/{} seeds, {:.1} per second, {left} s left",
-            self.bar.position(),
-            self.bar.length().unwrap_or(0),
-            self.bar.per_sec()
-        );
-    }
 }

@@ -274,13 +274,7 @@ impl Tally {
     /// Returns the exit code of the worst verdict.
     pub(crate) fn exit_code(&self, end: End) -> u8 {
         let of = |verdict: VerdictKind| self.verdicts.get(&verdict).copied().unwrap_or(0);
-        let worst = [
-            VerdictKind::Violation,
-            VerdictKind::EngineFault,
-            VerdictKind::Stuck,
-            VerdictKind::StoryStuck,
-        ];
-        if let Some(verdict) = worst.into_iter().find(|&verdict| of(verdict) > 0) {
+        if let Some(verdict) = worst_failure(&self.verdicts) {
             return runner::exit_code(verdict);
         }
         let has_no_results = self.seeds == 0 && end == End::Early;
@@ -289,6 +283,17 @@ impl Tally {
         }
         0
     }
+}
+
+/// The failure that decides the exit code, given how often each verdict occurred.
+pub(super) fn worst_failure(verdicts: &BTreeMap<VerdictKind, u64>) -> Option<VerdictKind> {
+    let worst_first = [
+        VerdictKind::Violation,
+        VerdictKind::EngineFault,
+        VerdictKind::Stuck,
+        VerdictKind::StoryStuck,
+    ];
+    worst_first.into_iter().find(|it| verdicts.contains_key(it))
 }
 
 /// Labels counts that are in the order of `Invariant::CHECKED`.
