@@ -132,6 +132,29 @@ export type Card = {
   after_actions: number,
 };
 
+/** One crash, and the verdict on the recovery from it. */
+export type CaseResult = {
+  /** The case's number. Case 0 is the run without a crash. */
+  case: number,
+  /** The tick of the crash, or in case 0 of the quiesce phase. */
+  tick: number,
+  /** The replicas that crash. */
+  replicas: Array<ReplicaId>,
+  crash: CrashKind,
+  /** The writes and discards that were not durable on those replicas. */
+  unsynced: number,
+  /** How many of them reached the disk before the power cut. */
+  written_back: number,
+  /** The crash and its place, in words. */
+  description: string,
+  verdict: VerdictKind,
+  /** The id of the invariant, if the verdict is a violation. */
+  property: string | null,
+  explanation: string,
+  /** Replays the case to its end. */
+  link: string,
+};
+
 /** All rules, settings and invariants. Rules and settings are ordered by topic. */
 export type Catalog = {
   rules: Array<RuleEntry>,
@@ -257,6 +280,12 @@ export type Continuation = {
   /** Whether shrinking ran to completion. */
   minimal: boolean,
 };
+
+/** How replicas crash. */
+export type CrashKind = "none"
+  | "kill"
+  | "power-cut"
+  | "torn-power-cut";
 
 /** A `Show:` or `Follow:` line. */
 export type Cue = {
@@ -394,6 +423,17 @@ export type Difference = "lower"
   | "same"
   | "mixed"
   | "too-few-seeds";
+
+/** A write or an fsync, with its crash points. A point is absent if it is outside the chosen ticks, or if the run itself stops the replica first. */
+export type DiskOperation = {
+  replica: ReplicaId,
+  /** The block that is written, in words. An fsync has none. */
+  block: string | null,
+  /** The tick of the crashes that find it in flight. */
+  before: number | null,
+  /** The tick of the crashes that follow its completion. */
+  after: number | null,
+};
 
 export type DiskStatus = {
   /** The disk ignores fsync. */
@@ -1639,6 +1679,15 @@ export type Report = {
   | {
   "kind": "measured",
   runs: Array<string>,
+}
+  | {
+  "kind": "crash-points-listed",
+  operations: Array<DiskOperation>,
+  cases: number,
+}
+  | {
+  "kind": "crash-cases-finished",
+  results: Array<CaseResult>,
 }
   | {
   "kind": "refused",

@@ -118,6 +118,7 @@ test("no field of a worker job makes it panic", () => {
   const jobs = [
     { kind: "sweep", run: "v=1", first: 1, last: 2, step: 1, ticks: 10, isSingle: false },
     { kind: "shrink", run: "v=1&story=a3&mutations=M08&at=2000", seconds: 0 },
+    { kind: "crash-points", run: "v=1&load=1", from: 1, to: 5, together: false, first: 0, step: 1 },
     { kind: "odds", run: "v=1&load=0", of: "reply", end: 10, futures: 1 },
   ];
   for (const job of jobs) {

@@ -2,6 +2,7 @@
 //! A job's wasm memory is never restored from a snapshot, so it may refer to JavaScript values.
 
 mod compare;
+mod crash_points;
 mod estimate;
 mod protocol;
 mod search;
@@ -45,9 +46,10 @@ impl Runner {
             "search" => Box::new(search::SearchJob::new(&order)?),
             "compare" => Box::new(compare::Compare::new(&order)?),
             "odds" => Box::new(estimate::Estimate::new(&order)?),
+            "crash-points" => Box::new(crash_points::CrashPointsJob::new(&order)?),
             _ => {
                 return Err(JsError::new(
-                    "`kind` must be sweep, search, compare, shrink or odds",
+                    "`kind` must be sweep, search, compare, shrink, odds or crash-points",
                 ));
             }
         };

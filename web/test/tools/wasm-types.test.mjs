@@ -22,6 +22,7 @@ const ORDERS = {
   shrink: { kind: "shrink", run: RUN, invariant: "I1", seconds: 1 },
   compare: { kind: "compare", run: RUN, vary: "replicas=3,5", seeds: "2", ticks: "", first: 0, step: 1 },
   search: { kind: "search", run: "v=1&at=50", goal: "new-view", tools: "crash", budget: "2", worker: 0, workers: 1, seconds: 1, script: "" },
+  "crash-points": { kind: "crash-points", run: RUN, from: 1, to: 20, together: false, first: 0, step: 1 },
   odds: { kind: "odds", run: RUN, of: "new-view", end: 200, futures: 2 },
 };
 
