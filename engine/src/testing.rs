@@ -31,6 +31,8 @@ pub(crate) enum PlantedBug {
     HidesCheckpoint,
     /// A restarted replica frees only the topic partitions that it opens again.
     ForgetsStoredGroups,
+    /// A wiped replica keeps the log of an offer that was addressed to an earlier incarnation.
+    KeepsStaleOffer,
 }
 
 /// Like [`simulate`], with a bug in every replica.

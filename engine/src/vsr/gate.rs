@@ -35,6 +35,8 @@ impl Replica {
             return true;
         };
         sender.ignore(reason, ctx);
+        #[cfg(test)]
+        self.keep_stale_offer_if_planted(sender, message);
         match (reason, sender.kind) {
             (Ignored::NewerView { .. }, _) => self.request_newer_view(sender, ctx),
             // A replica repeats these for as long as it knows of no newer view.

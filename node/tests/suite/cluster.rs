@@ -257,7 +257,11 @@ fn a_visibly_cut_url_is_refused() {
 
 #[test]
 fn a_primary_that_hears_nobody_is_replaced() {
-    let story = "0.warm.2_a0.mute.12c0-0_a0.write.c0_when-reply.write.c0_a0.expect-reply";
-    let report = play(&link(&format!("load=0&do={story}&at=900")), "passed");
-    println!("{report}");
+    let story = "0.warm.2_a20.mute.12c0-0_a0.write.c0&at=1000";
+    let report = play(&link(&format!("abdicate=300&load=0&do={story}")), "passed");
+    // The faults are healed after 10 s.
+    for side in ["simulated", "real"].map(|it| &report[it]) {
+        assert!(side["final_view"].as_u64() >= Some(1), "{report}");
+        assert!(side["longest_wait_ms"].as_u64() < Some(8_000), "{report}");
+    }
 }

@@ -3,12 +3,12 @@
 use std::rc::Rc;
 
 use super::*;
-use crate::ids::{Checksum, GROUP_PARTITION_0 as GROUP, Incarnation, Tick};
+use crate::ids::{Checksum, GROUP_PARTITION_0 as GROUP, Tick};
 use crate::run::Simulation;
 use crate::testing::simulate;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
-use crate::vsr::message::{DoViewChange, Inventory, StartView};
+use crate::vsr::message::{DoViewChange, Inventory};
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::{Context, Input, ReplicaSet};
 
@@ -80,49 +80,6 @@ fn a_rebuild_uses_only_a_log_that_was_sent_after_the_wipe() {
     };
     assert_eq!(aim_at(2), "");
     assert!(aim_at(1).contains("no primary had offered since the wipe"));
-}
-
-#[test]
-fn a_wiped_replica_keeps_no_log_from_a_stale_message() {
-    let link = format!("{WARM}_a0.crash.2_a0.wipe.2_a0.filter.01to2.StartView.g0_a0.restart.2");
-    let receive = |keeps_log: bool| {
-        judge(&link, 2, |step| {
-            let log = Rc::new(StartView {
-                commit_max: Op(0),
-                suffix: Vec::new(),
-                answers: Incarnation(1),
-                checkpoint: Op(0),
-            });
-            step.frame = Some(Frame {
-                group: GROUP,
-                from: ReplicaId(0).into(),
-                to: ReplicaId(2).into(),
-                replica_count: 3,
-                view: View(0),
-                incarnation: Incarnation(1),
-                message: Message::RebuildOffer {
-                    nonce: None,
-                    lives: Rc::default(),
-                    log,
-                },
-            });
-            step.after
-                .rebuild_offers
-                .extend(keeps_log.then_some((View(0), Op(0))));
-            let (kind, from, reason) = (
-                MessageKind::StartView,
-                Some(ReplicaId(0)),
-                Ignored::RebuildUnasked,
-            );
-            vec![Effect::Note(ProtocolEvent::MessageIgnored {
-                kind,
-                from,
-                reason,
-            })]
-        })
-    };
-    assert_eq!(receive(false), "");
-    assert!(receive(true).contains("acted on a stale message"));
 }
 
 #[test]

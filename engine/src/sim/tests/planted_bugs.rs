@@ -1,4 +1,4 @@
-//! Liveness bugs that an exception of a checker could hide. Each run passes without its bug.
+//! Bugs that an exception of a checker could hide. Each run passes without its bug.
 
 use crate::ids::{Op, ReplicaId};
 use crate::oracle::Invariant;
@@ -50,4 +50,13 @@ fn a_deleted_topic_partition_must_be_freed_after_a_restart() {
         _700.crash.1_710.restart.1_1000.load.100000_2000.load.0";
     let expected = (Invariant::StorageConsistency, "R1 still stores");
     assert_caught(url, PlantedBug::ForgetsStoredGroups, expected);
+}
+
+/// R0's offers reach R2 only after it has restarted.
+#[test]
+fn a_wiped_replica_must_not_keep_the_log_of_a_stale_offer() {
+    let url = "v=1&load=0&durability=replicated&do=0.warm.1_a20.crash.2_a0.wipe.2_a0.hold.0to2.StartView.g0_a0.restart.2\
+        _a300.crash.2_a0.filter.2to0.RequestRebuild.g0_a1.restart.2_a200.release.0to2_a200.heal";
+    let expected = (Invariant::MonotonicViews, "R2 acted on a stale message");
+    assert_caught(url, PlantedBug::KeepsStaleOffer, expected);
 }
