@@ -293,6 +293,18 @@ const EARLIER: &[(u32, &str, &str, u64)] = &[
         "--ticks 600 --all",
         0,
     ),
+    (
+        7,
+        include_str!("museum/epoch-7-swarm.jsonl"),
+        "--ticks 1000 --faults swarm --replicas 4 --members 012",
+        0,
+    ),
+    (
+        7,
+        include_str!("museum/epoch-7-all.jsonl"),
+        "--ticks 600 --all",
+        0,
+    ),
 ];
 
 #[test]

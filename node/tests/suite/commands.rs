@@ -156,7 +156,7 @@ fn bad_input_closes_only_its_connection() {
         ),
         (
             Codec::new(CLUSTER).encode_frame(&request(0)),
-            "wire format version 1, but this build speaks version 3",
+            "wire format version 1, but this build speaks version 4",
         ),
         (
             with_header_field(&valid, 24, &(1_u64 << 20).to_le_bytes()),

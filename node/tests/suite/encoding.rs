@@ -215,13 +215,3 @@ proptest! {
         }
     }
 }
-
-#[test]
-fn print_golden() {
-    let value = r#"{"group":1,"from":{"replica":0},"to":{"replica":2},"replica_count":3,"view":3,"incarnation":2,"message":{"RebuildOffer":{"nonce":77,"lives":[0,0,1000000,0,0,0,0,0,0],"log":{"commit_max":0,"suffix":[],"answers":1000000,"checkpoint":0}}}}"#;
-    let record = CODEC.encode_frame(&serde_json::from_str(value).unwrap());
-    println!(
-        "GOLD {} {value}",
-        String::from_iter(record.iter().map(|it| format!("{it:02x}")))
-    );
-}
