@@ -35,7 +35,13 @@ fn assert_minimal(shrunk: &Shrunk, goal: &dyn Goal) {
         let mut fewer = run.clone();
         fewer.acts.remove(index);
         let probe = play(&fewer, None, goal, Limit::At(at)).unwrap();
-        assert_eq!(probe.found, None, "action {index} of {}", encode(&run));
+        // An action is also needed if another invariant fails first without it.
+        let is_needed = probe.found.is_none()
+            || goal.invariant().is_some_and(|wanted| {
+                let sim = crate::testing::simulate(&encode(&fewer), at.0.try_into().unwrap());
+                sim.violations()[0].property != wanted
+            });
+        assert!(is_needed, "action {index} of {}", encode(&run));
     }
 }
 

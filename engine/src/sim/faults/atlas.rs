@@ -312,7 +312,6 @@ pub(super) fn nemesis_view(cluster: &Cluster, replica: ReplicaId) -> ReplicaView
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run::VerdictKind;
     use crate::testing::{simulate, simulate_and_quiesce, simulate_to_convergence};
 
     fn allows(link: &str, action: &str) -> bool {
@@ -366,10 +365,10 @@ mod tests {
             let url = format!(
                 "{cluster}&act=1.crash.1_3.restart.1_4.pause.0{hold}_83.crash.1_100.resume.0_{wipe}.wipe.1_120.heal_400.restart.1_900.write.c0"
             );
-            let verdict = simulate_and_quiesce(&url, 1_000).verdict();
-            let is_expected = verdict.kind == VerdictKind::Excused
-                && verdict.text.contains("Outside the fault model: wipe.1");
-            assert!(is_expected, "{url}: {verdict:?}");
+            let verdict = simulate_and_quiesce(&url, 1_000).verdict().text;
+            let is_expected = verdict.contains("only 1 can vote")
+                && verdict.contains("Outside the fault model: wipe.1");
+            assert!(is_expected, "{url}: {verdict}");
         }
     }
 

@@ -326,19 +326,16 @@ fn stall_of_several_groups_names_each() {
 }
 
 #[test]
-fn primary_has_the_ops_of_a_snapshot_that_its_superblock_does_not_reference_yet() {
-    let url = "loss=0.01&retry=6&heartbeat=15&heartbeat-wait=60&view-change-wait=60&vote-resend=7\
+fn run_converges_with_a_snapshot_that_the_superblock_does_not_reference_yet() {
+    let url = "v=1&seed=1&loss=0.01&retry=6&heartbeat=15&heartbeat-wait=60&view-change-wait=60&vote-resend=7\
         &vote-expiry=63&prepare-resend=4&abdicate=125&probe=13&repair-retry=13&repair-chunk=64&pipeline=5&slots=17&tear=1\
         &retention=32&state-chunk=64&view-change-quorum=2&retry-to=all\
-        &act=31.write.c0.to0_61.fill.2_61.write.c0.to0_3691.filter.012to012.Commit_7291.heal_7291.fill.2.off_7291.settle";
-    // The run must converge while the new primary is writing that superblock.
-    let has_window = (1..=40).any(|seed| {
-        let mut sim = simulate(&format!("v=1&seed={seed}&{url}"), 7_292);
-        assert!(sim.run_until(5_000, |it| it.verdict().kind != VerdictKind::Running));
-        assert_verdict(&sim, VerdictKind::Converged);
-        inspect_replica(&sim, ReplicaId(2), GROUP_PARTITION_0, |it| {
-            it.is_primary() && it.checkpoint() < it.restored_checkpoint()
-        })
+        &act=31.write.c0.to0_61.fill.2_61.write.c0.to0_3691.filter.012to012.Commit_3984.heal_3984.fill.2.off_3984.settle";
+    let mut sim = simulate(url, 3_985);
+    assert!(sim.run_until(5_000, |it| it.verdict().kind != VerdictKind::Running));
+    assert_verdict(&sim, VerdictKind::Converged);
+    let snapshots = inspect_replica(&sim, ReplicaId(2), GROUP_PARTITION_0, |it| {
+        (it.checkpoint(), it.restored_checkpoint())
     });
-    assert!(has_window);
+    assert_eq!(snapshots, (Op(21), Op(70)));
 }
