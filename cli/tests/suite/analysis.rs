@@ -274,7 +274,7 @@ fn help_examples_with_links_succeed() {
         assert!(output.stdout.len() > 100, "{example}");
         count += 1;
     }
-    assert_eq!(count, 6);
+    assert_eq!(count, 7);
 }
 
 #[cfg(target_os = "linux")]
