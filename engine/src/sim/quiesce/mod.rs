@@ -82,12 +82,11 @@ impl Quiesce {
             draw_core(cluster)
         };
         faults.stop(cluster);
-        let keeps_load = stalled.is_none()
-            && cluster.is_changing_members()
-            && Setting::Load.read(&cluster.run) > 0;
-        if !keeps_load {
-            settings::set(cluster, clients, Setting::Load, 0);
-        }
+        let load = Setting::Load.read(&cluster.run);
+        let keeps_load = stalled.is_none() && cluster.is_changing_members() && load > 0;
+        // This also takes the fault rates, which have just been reset, to the network and the disks.
+        let load = if keeps_load { load } else { 0 };
+        settings::set(cluster, clients, Setting::Load, load);
         healing::heal_core(cluster, &core);
         let ticks = convergence_ticks(cluster, clients);
         let mut interval_ticks = ticks / PROGRESS_INTERVALS;

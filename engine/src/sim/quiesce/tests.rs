@@ -339,3 +339,9 @@ fn run_converges_with_a_snapshot_that_the_superblock_does_not_reference_yet() {
     });
     assert_eq!(snapshots, (Op(21), Op(70)));
 }
+
+#[test]
+fn network_is_healed_while_the_load_goes_on_for_a_change() {
+    let url = "v=1&seed=1&replicas=5&load=1&act=50.set.delay-mean.512_100.members.012_101.settle";
+    assert_verdict(&simulate(url, 2_500), VerdictKind::Converged);
+}
