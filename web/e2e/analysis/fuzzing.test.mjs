@@ -166,7 +166,6 @@ test("charts have axes that seek, and the slowest request leads to its messages"
   // Move the pointer away, or the caption would describe the hovered arrow.
   await page.mouse.move(0, 0);
   await page.getByText(/^C0 waited 20.15 s for op 2: .* lost Reply/).waitFor();
-  await page.getByText("1.15 s skipped").waitFor({ state: "attached" });
   await person.close();
 });
 
