@@ -17,7 +17,8 @@ pub use compat::{built_in_stories, read_story};
 
 use engine::bindings::{AppliedAction, ParsedLink, Series, StorySteps, log_rows};
 use engine::command::{read_pasted, real, replay_command};
-use engine::frame::{Lookahead, Question, diagnosed_frame, disk, fault_history, packets};
+use engine::frame::{Lookahead, Question, TrialRun, diagnosed_frame, disk, fault_history, packets};
+use engine::ids::Tick;
 use engine::run::{CardStops, Simulation, Until};
 use engine::scenario::{GroupCondition, Run, decode, encode};
 use engine::trace::{Recorder, Recording, story_step};
@@ -48,6 +49,7 @@ pub struct Playground {
     until: Option<Until>,
     card_stops: Option<CardStops>,
     lookahead: Option<Lookahead>,
+    trial_run: Option<TrialRun>,
 }
 
 #[wasm_bindgen]
@@ -70,6 +72,7 @@ impl Playground {
             until: None,
             card_stops: None,
             lookahead: None,
+            trial_run: None,
         })
     }
 
@@ -114,7 +117,7 @@ impl Playground {
     /// Advances to event number `step` of `tick`, or to the end of that tick if `step` is zero.
     pub fn advance_to(&mut self, tick: u32, step: u32) {
         self.sim.advance_to(engine::scenario::Cursor {
-            tick: engine::ids::Tick(u64::from(tick)),
+            tick: Tick(u64::from(tick)),
             step,
         });
     }
@@ -169,7 +172,7 @@ impl Playground {
 
     /// Returns the faults that were active at or after tick `since`, as spans of time.
     pub fn fault_history(&self, since: u32) -> Result<JsValue, JsError> {
-        to_js(&fault_history(&self.sim, engine::ids::Tick(since.into())))
+        to_js(&fault_history(&self.sim, Tick(since.into())))
     }
 
     /// Starts to run ahead, after applying `actions`, which are joined by `_`. `question` is `timeline`, `sides`
@@ -342,7 +345,7 @@ impl Playground {
     /// # Errors
     /// If the text is not a question's `conditions`.
     pub fn outcome(&self, conditions: &str, asked_at: u32) -> Result<JsValue, JsError> {
-        let asked_at = engine::ids::Tick(asked_at.into());
+        let asked_at = Tick(asked_at.into());
         to_js(&engine::frame::choose_outcome(
             &self.sim, conditions, asked_at,
         )?)
@@ -377,9 +380,40 @@ impl Playground {
         to_js(&engine::frame::account(&self.sim))
     }
 
-    /// Acknowledged and lost writes, recent latency, and each fault with what followed.
+    /// Acknowledged and lost writes, recent latency, and the latest outages.
     pub fn impact(&self) -> Result<JsValue, JsError> {
         to_js(&engine::frame::impact(&self.sim))
+    }
+
+    /// What the run strip draws between two ticks, at a resolution of `columns`.
+    pub fn strip(&self, from: u32, until: u32, columns: u32) -> Result<JsValue, JsError> {
+        let ticks = Tick(from.into())..Tick(until.into());
+        to_js(&engine::frame::strip(&self.sim, ticks, columns))
+    }
+
+    /// The card of the outage that began at tick `from`, or null. `results` are those of the trials that it has asked for so far.
+    pub fn outage_card(&self, from: u32, results: &[u32]) -> Result<JsValue, JsError> {
+        to_js(&engine::frame::outage_card(
+            &self.sim,
+            Tick(from.into()),
+            results,
+        ))
+    }
+
+    /// The run without a fault of the strip, or null if it cannot be left out.
+    pub fn without_fault(&self, id: u32) -> Result<JsValue, JsError> {
+        to_js(&engine::frame::without_fault(&self.sim, id))
+    }
+
+    /// Starts to measure a trial whose actions are planned. This changes the run, so call it on a copy of the instance's memory.
+    pub fn begin_trial(&mut self, from: u32, until: u32, ticks: u32, clients: &[u8]) {
+        let window = Tick(from.into())..Tick(until.into());
+        self.trial_run = Some(TrialRun::new(&self.sim, window, ticks, clients));
+    }
+
+    /// Simulates a few ticks of the trial. Returns its result once there is one.
+    pub fn advance_trial(&mut self) -> Option<u32> {
+        self.trial_run.as_mut()?.advance(&mut self.sim)
     }
 
     /// By machine, where an op of the selected group is stored.

@@ -564,6 +564,16 @@ export type ExperimentTable = {
   rows: Array<ExperimentRow>,
 };
 
+/** The kinds of fault that look different on the run strip. */
+export type FaultIcon = "down"
+  | "pause"
+  | "partition"
+  | "one-way"
+  | "link"
+  | "disk"
+  | "clock"
+  | "change";
+
 /** A fault on some replicas or links, from when it was injected until it ended. */
 export type FaultSpan = {
   kind: string,
@@ -795,11 +805,6 @@ export type HistoryLine = {
 
 /** What the clients have seen so far. Unstable. */
 export type Impact = {
-  /** Such as `412 writes acknowledged`. */
-  acknowledged: string,
-  /** Such as `0 lost`. */
-  lost: string,
-  is_harmed: boolean,
   writes: number,
   /** Null after a violation, which reports its own loss. */
   lost_ops: number | null,
@@ -809,17 +814,24 @@ export type Impact = {
   latencies: Array<number>,
   /** A longer wait is an outage. */
   outage_ticks: number,
-  /** Conditions that cost time without having entries. */
+  /** The random faults that are too brief to list. */
   notes: Array<string>,
-  /** Newest first. */
+  /** The latest outages, newest first. */
   entries: Array<ImpactEntry>,
+  /** Such as `412 writes acknowledged`. */
+  acknowledged: string,
+  /** Such as `0 lost`. */
+  lost: string,
+  /** Such as `95 reads`, or empty. */
+  reads: string,
+  is_harmed: boolean,
 };
 
-/** A tick in which faults began or ended, and what followed. */
+/** An outage and its facts. */
 export type ImpactEntry = {
   tick: Tick,
   title: string,
-  /** Whether a fault began. */
+  /** Always false, since an entry is not a fault. */
   is_fault: boolean,
   text: string,
 };
@@ -903,6 +915,15 @@ export type Knobs = {
   /** Whether retries wait for up to 100% longer, at random. */
   jitter: boolean,
 };
+
+/** What a replica does in a group. Unstable. */
+export type LaneRole = "primary"
+  | "stale-primary"
+  | "backup"
+  | "view-change"
+  | "recovering"
+  | "spare"
+  | "down";
 
 export type LatencyPhase = {
   ticks: number,
@@ -1308,10 +1329,11 @@ export type OpVerdict = "committed"
   | "awaited"
   | "pending";
 
-/** An outage with its explanation. Unstable. */
+/** One client's outage with its facts. Unstable. */
 export type Outage = {
-  /** Each part's label and ticks. They add up to the wait. */
+  /** The time before, in and after a view change, as labels and ticks. They add up to the wait. */
   parts: Array<[string, number]>,
+  /** The facts, as sentences. */
   text: string,
   client: ClientId,
   group: GroupId,
@@ -1320,6 +1342,47 @@ export type Outage = {
   /** The time until the reply, or so far. */
   ticks: number,
   is_answered: boolean,
+};
+
+/** An outage's facts, and the causes proved so far. Unstable. */
+export type OutageCard = {
+  /** Such as `No reply for 5.6 s`. */
+  title: string,
+  from: Tick,
+  /** When the longest wait began. */
+  since: Tick,
+  /** Those of the client that waited longest. */
+  facts: Array<OutageFact>,
+  /** Each is proved by itself. The one that leaves least of the outage is first. */
+  causes: Array<OutageCause>,
+  /** The next replay, or null if the search is over. */
+  trial: OutageTrial | null,
+};
+
+/** Faults without which an outage is gone, or much shorter. Unstable. */
+export type OutageCause = {
+  /** The replay that proves it. */
+  removal: Removal,
+  /** What that replay showed, as a sentence. */
+  proof: string,
+  /** The ticks of outage that it has left. */
+  left_ticks: number,
+};
+
+/** An event of the trace. Unstable. */
+export type OutageFact = {
+  tick: Tick,
+  /** Without a full stop. */
+  text: string,
+};
+
+/** A replay to run, with the arguments of [`TrialRun::new`]. Unstable. */
+export type OutageTrial = {
+  removal: Removal,
+  from: Tick,
+  until: Tick,
+  ticks: number,
+  clients: Array<number>,
 };
 
 export type Outlook = {
@@ -1549,6 +1612,18 @@ export type RegionFrame = {
   clients: Array<ClientId>,
   /** The one-way latency to regions A, B and C. */
   latency_ticks: Array<number>,
+};
+
+/** A run without some of its faults. Unstable. */
+export type Removal = {
+  /** Such as `R1 crashed`. */
+  label: string,
+  /** The ids of those that the strip lists. */
+  faults: Array<number>,
+  /** The first tick in which it differs from the run. */
+  start: Tick,
+  /** All of its actions, in script syntax. */
+  acts: string,
 };
 
 /** A replica's log repair request. `times` counts consecutive requests that started at the same op. */
@@ -2138,6 +2213,77 @@ export type StoryView = {
   steps: number,
   /** Why the script failed. The verdict omits this once an invariant is violated. */
   stuck: string | null,
+};
+
+/** What happened in a range of ticks. The roles are those of the selected group. Unstable. */
+export type Strip = {
+  /** How far the run had come. */
+  now: Tick,
+  replicas: number,
+  headline: StripHeadline,
+  /** For each column with a reply, a tick in it and its highest latency. */
+  replies: Array<[Tick, number]>,
+  /** For each column with faults that are not listed, a tick in it and their number. */
+  brief_faults: Array<[Tick, number]>,
+  /** A longer wait is an outage. */
+  outage_ticks: number,
+  /** Oldest first, like `faults`. */
+  outages: Array<StripOutage>,
+  /** By replica, and then by tick. */
+  roles: Array<StripRole>,
+  faults: Array<StripFault>,
+};
+
+/** A fault, or another action that can cause an outage. Unstable. */
+export type StripFault = {
+  id: number,
+  from: Tick,
+  /** Null if it lasts. It equals `from` if the fault blocks nothing by lasting. */
+  until: Tick | null,
+  /** The lanes on which it is drawn. Empty for the clients' lane. */
+  replicas: ReplicaSet,
+  icon: FaultIcon,
+  /** Such as `cut off`, or empty. */
+  word: string,
+  /** Such as `R2 cut from R0, R1`. */
+  label: string,
+  /** Null if a replica stopped by itself. */
+  by: Actor | null,
+};
+
+/** The totals of the whole run. */
+export type StripHeadline = {
+  /** Such as `412 writes acknowledged`. */
+  acknowledged: string,
+  /** Such as `0 lost`. */
+  lost: string,
+  /** Such as `95 reads`, or empty. */
+  reads: string,
+  is_harmed: boolean,
+};
+
+/** The outage of one or more clients. Unstable. */
+export type StripOutage = {
+  from: Tick,
+  /** Null while a client still waits. */
+  until: Tick | null,
+  /** Such as `no reply for 5.6 s`. */
+  title: string,
+  /** Such as `5.6 s`. */
+  length: string,
+};
+
+/** Unstable. */
+export type StripRole = {
+  replica: ReplicaId,
+  role: LaneRole,
+  /** Decides the colour. */
+  view: View,
+  /** Such as `view 3`. */
+  name: string,
+  from: Tick,
+  /** Null if it lasts. */
+  until: Tick | null,
 };
 
 export type SuperblockCopyView = {

@@ -25,6 +25,8 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::ActionFacts>();
     types.visit::<crate::frame::AccountLine>();
     types.visit::<crate::frame::Impact>();
+    types.visit::<crate::frame::OutageCard>();
+    types.visit::<crate::frame::Strip>();
     types.visit::<crate::frame::OpCopies>();
     types.visit::<crate::frame::Breakdown>();
     types.visit::<crate::frame::Catalog>();

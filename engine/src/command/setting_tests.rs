@@ -72,9 +72,15 @@ fn durations_parse_wherever_ticks_do() {
 fn duration_errors_use_the_unit_that_was_typed() {
     let error = |pair| decode(&format!("v=1&{pair}")).unwrap_err();
     assert_eq!(
-        error("region-latency=35ms").expected,
-        "a multiple of 10 ms from 0 ms to 1 s"
+        error("region-latency=5ms").expected,
+        "a duration from 0 ms to 1 s, in steps of 10 ms"
     );
+    assert_eq!(decode("v=1&retry=505ms"), decode("v=1&retry=50"));
+    assert_eq!(
+        decode("v=1&seed=0xDEAD_BEEF"),
+        decode("v=1&seed=3_735_928_559")
+    );
+    assert_eq!(decode("v=1&seed=0xDEAD_BEEF").unwrap().seed, 0xDEAD_BEEF);
     let conflict = error("heartbeat-wait=300ms");
     assert_eq!(conflict.found, "30 (300 ms)");
     assert_eq!(conflict.expected, "more than heartbeat, 50 (500 ms)");

@@ -102,7 +102,9 @@ impl RunFlags {
     fn warn_unused_settings(&self, run: &Run, warnings: &mut Vec<String>) {
         for (rates, settings) in DEPENDENTS {
             for &setting in settings {
+                let is_off = setting.read(run) == 0 && self.flag_that_set(rates[0]).is_some();
                 if self.flag_that_set(setting).is_some()
+                    && !is_off
                     && rates.iter().all(|rate| rate.read(run) == 0)
                 {
                     let (name, rate) = (self.flag_text(setting), self.flag_text(rates[0]));

@@ -4,7 +4,6 @@ use serde::Serialize;
 
 use super::silence::{AckDelay, Withheld, withheld};
 use super::wording::Evidence;
-use crate::trace::outage::Delay;
 use crate::vsr::awaited::Awaited;
 use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
 use crate::vsr::io::Status;
@@ -71,20 +70,17 @@ pub enum WaitCause {
 pub(super) struct Row {
     pub(super) phase: GroupPhase,
     pub(super) cause: WaitCause,
-    /// The part of an outage that it counts towards.
-    pub(super) delay: Delay,
     pub(super) sentence: &'static str,
 }
 
 macro_rules! blockers {
-    ($($kind:ident: $phase:ident $cause:ident $delay:ident $sentence:literal;)+) => {
+    ($($kind:ident: $phase:ident $cause:ident $sentence:literal;)+) => {
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub(crate) enum Kind { $($kind),+ }
 
         pub(super) static ROWS: &[Row] = &[$(Row {
             phase: GroupPhase::$phase,
             cause: WaitCause::$cause,
-            delay: Delay::$delay,
             sentence: $sentence,
         }),+];
     };
@@ -92,62 +88,62 @@ macro_rules! blockers {
 
 blockers! {
     // Lost data.
-    SnapshotLost: Merge DataLost LostData "Every snapshot of op {op} is corrupt.";
-    OpLost: Merge DataLost LostData "No replica has an intact copy of op {op}, which was acknowledged.";
+    SnapshotLost: Merge DataLost "Every snapshot of op {op} is corrupt.";
+    OpLost: Merge DataLost "No replica has an intact copy of op {op}, which was acknowledged.";
     // Too few members.
-    TooFewToCommit: NoQuorum NoQuorum NoQuorum "No quorum: a commit needs {need} of {members} and can get {only}.";
-    TooFewToElect: NoQuorum NoQuorum NoQuorum "No quorum: a view change needs {need} of {members} and can get {only}.";
-    TooFewTrusted: Merge UntrustedReplicas Untrusted "{who} may have lost ops in a restart, so no view can start while {others} cannot vote.";
-    TooFewEntered: DoViewChange ViewChange Handover "Handover: {who} cannot vote in configuration {configuration} before storing its snapshot.";
+    TooFewToCommit: NoQuorum NoQuorum "No quorum: a commit needs {need} of {members} and can get {only}.";
+    TooFewToElect: NoQuorum NoQuorum "No quorum: a view change needs {need} of {members} and can get {only}.";
+    TooFewTrusted: Merge UntrustedReplicas "{who} may have lost ops in a restart, so no view can start while {others} cannot vote.";
+    TooFewEntered: DoViewChange ViewChange "Handover: {who} cannot vote in configuration {configuration} before storing its snapshot.";
     // No primary.
-    Unopened: Recovery Recovering Recovery "No replica has opened this topic partition: none knows yet that a quorum has fsynced the commit of op {op}, which created it in the metadata group.";
-    NoPrimary: Recovery Recovering Recovery "No {member} knows of a running primary yet.";
-    OlderView: Recovery Recovering Recovery "{who} {is} in a view before view {view}.";
-    Heartbeat: Timeout PrimarySilent Detection "Timeout: {who} {is} waiting for a heartbeat from {primary}.";
-    Votes: Votes PrimarySilent ViewChange "Votes: {who} voted to leave view {view}; a view change needs {need}.";
-    Abdicated: Votes PrimarySilent ViewChange "{primary} abdicated. Votes: {who} voted to leave view {view}; a view change needs {need}.";
-    StartView: DoViewChange PrimarySilent ViewChange "DoViewChange: {who} {is} waiting for {primary} to start view {view}.";
+    Unopened: Recovery Recovering "No replica has opened this topic partition: none knows yet that a quorum has fsynced the commit of op {op}, which created it in the metadata group.";
+    NoPrimary: Recovery Recovering "No {member} knows of a running primary yet.";
+    OlderView: Recovery Recovering "{who} {is} in a view before view {view}.";
+    Heartbeat: Timeout PrimarySilent "Timeout: {who} {is} waiting for a heartbeat from {primary}.";
+    Votes: Votes PrimarySilent "Votes: {who} voted to leave view {view}; a view change needs {need}.";
+    Abdicated: Votes PrimarySilent "{primary} abdicated. Votes: {who} voted to leave view {view}; a view change needs {need}.";
+    StartView: DoViewChange PrimarySilent "DoViewChange: {who} {is} waiting for {primary} to start view {view}.";
     // A new primary.
-    Logs: DoViewChange ViewChange ViewChange "DoViewChange: {primary} has {have} of the {need} log{s} it needs for view {view}.";
-    PersistingView: DoViewChange ViewChange ViewChange "DoViewChange: {primary} is persisting view {view} before it merges the logs.";
-    TrustedLogs: Merge UntrustedReplicas Untrusted "Merge: {who} may have lost ops in a restart, so {primary} is waiting for {others}.";
-    UndecidedOp: Merge UndecidedOp UndecidedOp "Merge: {primary} needs more logs to keep or truncate op {op}.";
-    UndecidableOp: Merge UndecidedOp UndecidedOp "Merge: op {op} may have been committed, but no log has a copy.";
-    PersistingLog: Merge ViewChange ViewChange "Merge: {primary} chose the log of view {view}, up to op {op}, and is persisting it.";
-    Repairing: StartView ViewChange ViewChange "StartView: {primary} announced view {view} and is repairing its log.";
-    Joining: StartView ViewChange ViewChange "StartView: {primary} announced view {view} and is waiting for backups to join.";
+    Logs: DoViewChange ViewChange "DoViewChange: {primary} has {have} of the {need} log{s} it needs for view {view}.";
+    PersistingView: DoViewChange ViewChange "DoViewChange: {primary} is persisting view {view} before it merges the logs.";
+    TrustedLogs: Merge UntrustedReplicas "Merge: {who} may have lost ops in a restart, so {primary} is waiting for {others}.";
+    UndecidedOp: Merge UndecidedOp "Merge: {primary} needs more logs to keep or truncate op {op}.";
+    UndecidableOp: Merge UndecidedOp "Merge: op {op} may have been committed, but no log has a copy.";
+    PersistingLog: Merge ViewChange "Merge: {primary} chose the log of view {view}, up to op {op}, and is persisting it.";
+    Repairing: StartView ViewChange "StartView: {primary} announced view {view} and is repairing its log.";
+    Joining: StartView ViewChange "StartView: {primary} announced view {view} and is waiting for backups to join.";
     // A primary in normal status.
-    Backups: Normal TooFewBackups Acks "{primary} is replicating to {have} of the {need} replica{s} that a commit needs.";
-    Disks: Normal BlockedDisk Disks "{who} cannot ack new ops, and {primary} is short of a quorum.";
-    Acks: Normal MissingAcks Acks "{primary} has {have} of the {need} ack{s} that op {op} needs.";
-    FullWal: Normal FullWal FullWal "{primary}’s WAL is full until it writes a checkpoint.";
-    Sealed: Normal MissingAcks Handover "{primary} has {have} of the {need} ack{s} that op {op} needs. No request can follow its handover.";
-    FullPipeline: Normal MissingAcks FullPipeline "{client}’s request is queued behind {primary}’s full pipeline.";
+    Backups: Normal TooFewBackups "{primary} is replicating to {have} of the {need} replica{s} that a commit needs.";
+    Disks: Normal BlockedDisk "{who} cannot ack new ops, and {primary} is short of a quorum.";
+    Acks: Normal MissingAcks "{primary} has {have} of the {need} ack{s} that op {op} needs.";
+    FullWal: Normal FullWal "{primary}’s WAL is full until it writes a checkpoint.";
+    Sealed: Normal MissingAcks "{primary} has {have} of the {need} ack{s} that op {op} needs. No request can follow its handover.";
+    FullPipeline: Normal MissingAcks "{client}’s request is queued behind {primary}’s full pipeline.";
     // Any replica.
-    Superblock: Recovery Recovering Recovery "{who} {is} waiting for an fsync of the superblock.";
-    Rebuild: Recovery Recovering Recovery "{who} {is} waiting for a primary’s log to rebuild from, and for enough peers to confirm it.";
-    CurrentView: Recovery Recovering Recovery "{who} {is} probing for a running primary after a restart.";
-    Snapshot: StartView ViewChange ViewChange "{who} {is} waiting for a snapshot from a peer.";
-    Entry: Normal MissingAcks Acks "{who} {is} waiting for a peer to send op {op}.";
-    Execution: StartView ViewChange ViewChange "{who} {is} holding the committed op {op} without executing it.";
-    Fsync: Normal MissingAcks Acks "{who} {is} waiting for an fsync of op {op}.";
-    Checkpoint: StartView ViewChange FullWal "{who} {is} waiting for a checkpoint before acking more ops.";
-    Commit: Normal MissingAcks Acks "{who} {is} waiting for {primary} to commit op {op}.";
+    Superblock: Recovery Recovering "{who} {is} waiting for an fsync of the superblock.";
+    Rebuild: Recovery Recovering "{who} {is} waiting for a primary’s log to rebuild from, and for enough peers to confirm it.";
+    CurrentView: Recovery Recovering "{who} {is} probing for a running primary after a restart.";
+    Snapshot: StartView ViewChange "{who} {is} waiting for a snapshot from a peer.";
+    Entry: Normal MissingAcks "{who} {is} waiting for a peer to send op {op}.";
+    Execution: StartView ViewChange "{who} {is} holding the committed op {op} without executing it.";
+    Fsync: Normal MissingAcks "{who} {is} waiting for an fsync of op {op}.";
+    Checkpoint: StartView ViewChange "{who} {is} waiting for a checkpoint before acking more ops.";
+    Commit: Normal MissingAcks "{who} {is} waiting for {primary} to commit op {op}.";
     // A silent replica.
-    SilentInViewChange: DoViewChange ViewChange ViewChange "{who} {is} withholding a DoViewChange until view {view} is durable.";
-    SilentInNewView: StartView ViewChange ViewChange "{who} {is} withholding acks until the log of view {view} is durable.";
-    AckAfterCheckpoint: Normal MissingAcks Acks "{who} {is} withholding the ack of op {op} until the next checkpoint is durable.";
-    AckAfterRepair: Normal MissingAcks Acks "{who} {is} withholding the ack of op {op} until a gap in the log is repaired.";
-    AckAfterFsync: Normal MissingAcks Acks "{who} {is} withholding the ack of op {op} until an fsync completes.";
-    AckWithheld: Normal MissingAcks Acks "{who} {is} withholding the ack of op {op}.";
+    SilentInViewChange: DoViewChange ViewChange "{who} {is} withholding a DoViewChange until view {view} is durable.";
+    SilentInNewView: StartView ViewChange "{who} {is} withholding acks until the log of view {view} is durable.";
+    AckAfterCheckpoint: Normal MissingAcks "{who} {is} withholding the ack of op {op} until the next checkpoint is durable.";
+    AckAfterRepair: Normal MissingAcks "{who} {is} withholding the ack of op {op} until a gap in the log is repaired.";
+    AckAfterFsync: Normal MissingAcks "{who} {is} withholding the ack of op {op} until an fsync completes.";
+    AckWithheld: Normal MissingAcks "{who} {is} withholding the ack of op {op}.";
     // A client.
-    CutOff: Normal ClientCutOff CutOff "Requests or replies between {client} and the primary, {primary}, are blocked.";
-    Evicted: Normal Evictions Evictions "Clients are evicting each other: {client} lost its session, because the table holds only {need}.";
-    ReplyInFlight: Normal NoReply InFlight "A reply from {primary} to {client} is in flight.";
-    Dropped: Normal NoReply Dropped "The primary, {primary}, received {client}’s request and dropped it.";
-    RequestInFlight: Normal NoReply InFlight "A request from {client} to {primary} is in flight.";
-    Retry: Normal NoReply Retry "{client} got no reply from {primary} and is waiting to retry.";
-    AtBackup: Normal ClientAtBackup AtBackup "{client} is trying {who}, but the primary is {primary}.";
+    CutOff: Normal ClientCutOff "Requests or replies between {client} and the primary, {primary}, are blocked.";
+    Evicted: Normal Evictions "Clients are evicting each other: {client} lost its session, because the table holds only {need}.";
+    ReplyInFlight: Normal NoReply "A reply from {primary} to {client} is in flight.";
+    Dropped: Normal NoReply "The primary, {primary}, received {client}’s request and dropped it.";
+    RequestInFlight: Normal NoReply "A request from {client} to {primary} is in flight.";
+    Retry: Normal NoReply "{client} got no reply from {primary} and is waiting to retry.";
+    AtBackup: Normal ClientAtBackup "{client} is trying {who}, but the primary is {primary}.";
 }
 
 /// What a group, a replica or a client is waiting for.

@@ -5,9 +5,8 @@ use std::fmt::Display;
 use super::faults::{Extent, FaultKind, extents, names};
 use super::members::{Members, select};
 use super::wording::list;
-use crate::ids::{GroupId, Process, ReplicaId};
+use crate::ids::{Process, ReplicaId};
 use crate::scenario::fault::Impact;
-use crate::sim::Simulator;
 use crate::sim::faults::spans::Span;
 use crate::vsr::ReplicaSet;
 
@@ -28,18 +27,6 @@ pub(super) fn is_named(span: &Span, is_healthy: bool, is_stalled: bool) -> bool 
 pub(super) fn is_among(span: &Span, machines: ReplicaSet) -> bool {
     let is_in = |it: Process| it.replica().is_none_or(|id| machines.contains(id));
     is_in(span.target.0) && is_in(span.target.1)
-}
-
-/// Whether a fault can delay requests, and is on machines that have been members of this group.
-pub(crate) fn can_delay(simulator: &Simulator, group: GroupId, span: &Span) -> bool {
-    let (mut machines, count) = (
-        simulator.voters(group).members,
-        simulator.current_settings().cluster.replicas,
-    );
-    for configuration in simulator.configurations(group) {
-        machines = machines.union(configuration.view.members(count));
-    }
-    is_named(span, false, true) && is_among(span, machines)
 }
 
 const RECOVERY_STATES: [&str; 3] = ["starting", "recovering", "wiped and cannot vote"];

@@ -24,13 +24,11 @@ use crate::sim::Simulator;
 use crate::sim::client::connection::Connection;
 use crate::sim::faults::healing::undo_all;
 use crate::sim::faults::spans::Span;
-use crate::trace::outage::FIRST_SAMPLE_TICKS;
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 use crate::vsr::mutation::Mutation;
 pub(crate) use blocker::{Blocker, Kind};
 pub use blocker::{GroupPhase, WaitCause, replica_blocker};
-pub(crate) use context::can_delay;
 use faults::{action_texts, names};
 pub(crate) use members::{Members, connections, longest_wait, select};
 use wording::Evidence;
@@ -179,7 +177,7 @@ pub(crate) fn diagnose_with(
         (None, Some(op)) => {
             let outages = record.outages().into_iter();
             let ended = outages.filter(|wait| {
-                wait.is_answered && (wait.group, wait.course.view) == (group, Some(it.view))
+                wait.is_answered && (wait.group, wait.view) == (group, Some(it.view))
             });
             let time = ended.map(|it| it.ticks).max().map(duration_text);
             let resumed = time.map(|it| RESUMED.to_owned() + &it.replace(' ', "\u{a0}"));
@@ -271,43 +269,6 @@ fn stale_primaries(members: &Members) -> ReplicaSet {
         }
     });
     stale
-}
-
-/// Charges the time since the last call to what blocks each waiting client now.
-pub(crate) fn sample_waits(simulator: &Simulator) {
-    let now = simulator.tick();
-    let due = simulator.record().outages.as_ref().map(|it| it.due(now));
-    let due = due.unwrap_or_default();
-    for &group in simulator.group_ids() {
-        let is_due = due.iter().any(|it| it.1 == group);
-        let Some((_, since)) = is_due.then(|| longest_wait(simulator, group)).flatten() else {
-            continue;
-        };
-        let members = Members::new(simulator, group);
-        let serving = members
-            .serving_primary()
-            .ok_or_else(|| members.group_blocker().0);
-        let committed_at = simulator.record().progress(group).committed_at;
-        let is_clog = |it: &Span| it.fault.kind.is_frequent() && can_delay(simulator, group, it);
-        let random = [
-            simulator.current_settings().faults.network.loss_per_million > 0,
-            simulator.fault_log().frequent_since.is_some()
-                && simulator.active_faults().iter().any(is_clog),
-        ];
-        for client in connections(simulator, group).filter(|it| due.contains(&(it.client(), group)))
-        {
-            let blocker = match &serving {
-                Ok(primary) => {
-                    members.client_blocker(primary, client, now.0 > since.0 + FIRST_SAMPLE_TICKS)
-                }
-                Err(blocker) => *blocker,
-            };
-            if let Some(tracker) = &mut simulator.world().record.borrow_mut().outages {
-                let id = (client.client(), group);
-                tracker.charge(id, blocker.row().delay, random, (committed_at, now));
-            }
-        }
-    }
 }
 
 /// Says what blocks a group and what the members in a violation are waiting for or withholding. Each sentence begins with a space.

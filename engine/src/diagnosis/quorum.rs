@@ -207,7 +207,10 @@ impl Members<'_> {
         // The WAL of a `replicated` group can supply ops that the log has dropped.
         let has_op = replica.acks_from_memory()
             || ours.is_some() && (ours == theirs || can_receive(primary));
+        // Only its primary can start a view on a backup.
+        let has_joined = leader.leads() && replica.log_view() == leader.view();
         (id == primary || has_op || can_receive(id))
+            && (has_joined || self.reaches(primary, id, StartView))
             && limit.is_none_or(|last| last.max(replica.commit_max()) >= next)
             && (self.can_change_view(id) || leader.leads() && leader.view() == replica.view())
     }

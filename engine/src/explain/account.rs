@@ -3,14 +3,15 @@
 
 use serde::Serialize;
 
-use super::outage::{explain_outage, shortened};
+use super::outage::{explain_outage, shared_outages, shortened};
 use crate::diagnosis::faults::active_faults;
 use crate::diagnosis::membership::{group_name, membership_frame};
-use crate::diagnosis::{Blocker, Kind, diagnose};
+use crate::diagnosis::{Kind, diagnose};
 use crate::ids::GroupId;
 use crate::machine::codec::pinned_text;
-use crate::run::Simulation;
+use crate::run::{Simulation, VerdictKind};
 use crate::scenario::duration::duration_text;
+use crate::scenario::fault::Impact;
 use crate::sim::requests::RequestState;
 use crate::trace::labels::count;
 use crate::trace::outage::Wait;
@@ -49,9 +50,10 @@ pub fn account(sim: &Simulation) -> Vec<AccountLine> {
         add("lost", text);
     }
     let outages = sim.outages();
-    let longest = outages.iter().max_by_key(|it| it.ticks);
+    let shared = shared_outages(sim);
+    let longest = shared.iter().map(|it| &it.worst).max_by_key(|it| it.ticks);
     let open = outages.iter().max_by_key(|it| (!it.is_answered, it.ticks));
-    let mut lead = format!("{}; ", outages.len());
+    let mut lead = format!("{}; ", shared.len());
     for wait in longest
         .into_iter()
         .chain(open.filter(|it| Some(it.is_answered) != longest.map(|it| it.is_answered)))
@@ -67,6 +69,8 @@ pub fn account(sim: &Simulation) -> Vec<AccountLine> {
         let (it, place) = (diagnose(simulator, group), place(sim, group));
         let lead = match it.blocker.map(|it| it.kind) {
             _ if it.is_stalled => format!("no commit{place} for {} ticks", it.waited_ticks),
+            // The evictions ended with the load.
+            Some(Kind::Evicted) if sim.verdict().kind == VerdictKind::Converged => continue,
             Some(Kind::Evicted) => format!("a client gets no reply{place}"),
             _ => continue,
         };
@@ -180,8 +184,12 @@ fn lagging(sim: &Simulation, group: GroupId, texts: &mut Vec<String>) {
         if newest.0 <= held.0 + u64::from(replica.knobs().pipeline_max) {
             continue;
         }
-        let state =
-            Blocker::of_replica(replica).map_or(String::new(), |it| format!(". {}", it.text()));
+        let faults = simulator.faults_of(id).iter();
+        let faults = faults.filter(|it| matches!(it.impact(), Impact::Prevents(_) | Impact::Slows));
+        let state = String::from_iter(faults.map(|it| {
+            let part = if it.is_on_disk() { "’s disk" } else { "" };
+            format!(". R{id}{part} is {}", it.description().state)
+        }));
         let name = group_name(simulator, group);
         texts.push(format!(
             "R{id} has the log of {name} only up to op {held} of {newest}{state}"
@@ -247,13 +255,13 @@ mod tests {
     fn the_longest_wait_has_a_reason_while_clients_are_served() {
         let expected = [
             ("outages", "waited"),
-            ("reason", "with the primary’s WAL full"),
+            ("reason", "R0 had no room for the request in its WAL"),
             ("fault", "R0 slow disk"),
         ];
         assert_says("clients=4&load=1&act=300.slow.0.100", 3_000, &expected);
-        let evicted = [("reason", "evicted each other")];
+        let evicted = [("reason", "lost its session")];
         assert_says("clients=8&sessions=1&load=1", 2_000, &evicted);
-        let failover = [("reason", "It began with: R0 crashed. ")];
+        let failover = [("reason", "Tick 300: R0 (primary) crashed. ")];
         assert_says("load=1&act=300.crash.0_1500.restart.0", 2_000, &failover);
     }
 
@@ -261,6 +269,12 @@ mod tests {
     fn a_lagging_replica_is_named_although_nobody_waits() {
         let expected = [("fault", "cut"), ("lagging", "R2 has the log of g0 only")];
         assert_says("load=1&act=100.cut.2-01", 500, &expected);
+        let lines = account(&simulate("v=1&load=1&act=100.pause.2", 2_000));
+        let text = &lines.last().unwrap().text;
+        assert!(
+            text.ends_with(". R2 is paused") && !text.contains("waiting"),
+            "{text}"
+        );
     }
 
     #[test]
@@ -273,14 +287,7 @@ mod tests {
     fn lost_snapshots_and_evictions_are_stalls_with_their_own_cause() {
         let url = "load=1&act=800.crash.0_800.crash.1_800.crash.2_801.corrupt-snapshot.0_801.corrupt-snapshot.1\
             _801.corrupt-snapshot.2_802.restart.0_802.restart.1_802.restart.2";
-        assert_says(
-            url,
-            6_000,
-            &[
-                ("reason", "blocked by lost data"),
-                ("stall", "Every snapshot of op"),
-            ],
-        );
+        assert_says(url, 6_000, &[("stall", "Every snapshot of op")]);
         assert_says(
             "clients=8&sessions=1&load=1",
             3_000,
@@ -289,47 +296,19 @@ mod tests {
     }
 
     #[test]
-    fn an_outage_names_the_request_that_began_it() {
-        let url = "replicas=2&members=0&load=1&do=200.members.01_when-sealed.fill.1";
-        assert_says(url, 3_000, &[("reason", "a change of members. Time spent")]);
-        assert_says(url, 3_000, &[("reason", "s in the handover")]);
-        let url = "load=1&do=200.step-down.0_when-r0-view-change.crash.1";
-        assert_says(url, 3_000, &[("reason", "R1 crashed; a step-down. ")]);
+    fn replicas_that_cannot_complete_a_round_trip_are_no_quorum() {
+        for fault in ["mute.1-2", "mute.2-1", "clog.1to2.0"] {
+            let url = format!("load=1&act=100.crash.0_100.{fault}");
+            assert_says(&url, 3_000, &[("stall", "No quorum")]);
+        }
     }
 
     #[test]
-    fn an_outage_that_only_quiesce_ended_says_so() {
-        let sim =
-            crate::testing::simulate_and_quiesce("v=1&load=1&act=100.crash.1_100.crash.2", 2_000);
-        let reason = &account(&sim)[1].text;
-        assert!(
-            reason.contains("s without a quorum")
-                && reason.contains("It ended after: the quiesce phase"),
-            "{reason}"
-        );
-    }
-
-    #[test]
-    fn an_outage_is_split_by_blocker_however_the_run_was_advanced() {
-        let url = "v=1&replicas=6&regions=3&clients=4&load=1&act=200.hang.0_200.hang.3";
-        let (sim, mut stepped) = (simulate(url, 3_400), simulate(url, 0));
-        assert!(stepped.run_until(3_400, |it| it.now() == sim.now()));
-        assert_eq!(account(&sim), account(&stepped));
-        let outage = explain_outage(
-            &sim,
-            *sim.outages().iter().max_by_key(|it| it.ticks).unwrap(),
-        );
-        let ticks = |label| {
-            outage
-                .parts
-                .iter()
-                .filter(|it| it.0.contains(label))
-                .map(|it| it.1)
-                .sum::<u32>()
-        };
-        let found = ["WAL full", "view change", "client"].map(|it| (ticks(it) + 50) / 100);
-        assert_eq!(found, [10, 5, 11]);
-        assert!(outage.text.contains("full, until the primary abdicated"));
+    fn a_run_that_has_converged_has_no_stall() {
+        let url = "v=1&seed=20&faults=swarm-4&crash=0&restart=0&plane=uniform&cluster-crash=0.01&cluster-restart=0.05";
+        let sim = crate::testing::simulate_and_quiesce(url, 6_000);
+        let topics = Vec::from_iter(account(&sim).iter().map(|it| it.topic));
+        assert!(topics.contains(&"outages") && !topics.contains(&"stall"));
     }
 
     #[test]
@@ -338,7 +317,6 @@ mod tests {
         assert_says(url, 3_000, &[("stall", "no commit in g1 for")]);
         let expected = [
             ("outages", "at worst, C0 waited 6"),
-            ("reason", "cut off from the primary"),
             ("outages", "has waited 1."),
         ];
         assert_says(
@@ -358,40 +336,8 @@ mod tests {
     }
 
     #[test]
-    fn an_outage_names_only_the_random_faults_of_its_time() {
-        for (url, expected) in [
-            (
-                "loss=0.01&act=100.set.loss.0_500.crash.0",
-                "R0 crashed. Time",
-            ),
-            (
-                "clog=0.01&clog-mean=5&act=100.set.clog.0_500.crash.0",
-                "R0 crashed. Time",
-            ),
-            ("act=500.crash.0_1900.set.loss.100", "R0 crashed. Time"),
-            (
-                "act=400.set.loss.100_500.crash.0_1900.set.loss.0",
-                "R0 crashed; random packet loss. Time",
-            ),
-            (
-                "act=500.crash.0_700.set.loss.100",
-                "Later faults: random packet loss.",
-            ),
-            (
-                "clog=0.01&clog-mean=5&act=500.crash.0",
-                "random clogs or holds",
-            ),
-        ] {
-            assert_says(&format!("load=1&{url}"), 2_000, &[("reason", expected)]);
-        }
-    }
-
-    #[test]
     fn a_request_that_the_primary_drops_is_not_blamed_on_the_client() {
-        let expected = [
-            ("reason", "12.16 s after the primary dropped the request"),
-            ("stall", "R0, received C0’s request and dropped it"),
-        ];
+        let expected = [("stall", "R0, received C0’s request and dropped it")];
         assert_says("story=a47&mutations=M69", 2_000, &expected);
     }
 }

@@ -2,10 +2,15 @@
 //! What blocks a group at present is decided in `diagnosis`.
 
 pub(crate) mod account;
+pub(crate) mod cause;
+#[cfg(test)]
+mod cause_tests;
 #[cfg(test)]
 mod diagnosis_tests;
+mod footprint;
 pub(crate) mod history;
 pub(crate) mod impact;
 pub(crate) mod lookahead;
 pub(crate) mod outage;
 pub(crate) mod outlook;
+pub(crate) mod strip;

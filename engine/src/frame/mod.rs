@@ -32,8 +32,10 @@ pub use crate::explain::outage::fault_history;
 #[doc(hidden)]
 pub use crate::explain::{
     account::{AccountLine, account},
+    cause::{Cause, OutageCard, Removal, Trial, TrialRun, outage_card, prove_worst, without_fault},
     impact::{Impact, impact},
-    outage::{Outage, describe_stall, explain_outage},
+    outage::{Fact, Outage, describe_stall, explain_outage},
+    strip::{Strip, StripFault, strip},
 };
 pub use authoring::{Vocabulary, story_settings, vocabulary};
 pub use catalog::{Catalog, catalog};
@@ -58,7 +60,10 @@ pub use tables::{
 };
 pub use violations::{ViolationFrame, violations};
 #[doc(hidden)]
-pub use {crate::sim::copies::OpCopies, data::copies};
+pub use {
+    crate::sim::{copies::OpCopies, roles::Role},
+    data::copies,
+};
 
 use clients::client_frames;
 use groups::group_frame;

@@ -6,7 +6,6 @@ use crate::ids::Tick;
 use crate::oracle::Invariant;
 use crate::scenario::{Action, Baseline, Cursor, GroupCondition, Verb};
 use crate::sim::StopAt;
-use crate::trace::outage::SAMPLE_TICKS;
 use crate::trace::schedule::TickSchedule;
 
 /// # Advancing time
@@ -162,12 +161,9 @@ impl Simulation {
         }
     }
 
-    /// Keeps what only this moment shows: the blockers of waiting clients, and of a new liveness violation.
+    /// Keeps what only this moment shows: the blockers of a new liveness violation.
     #[inline]
     fn diagnose_tick(&mut self) {
-        if self.now().0.is_multiple_of(SAMPLE_TICKS) {
-            diagnosis::sample_waits(&self.simulator);
-        }
         while self.violations_seen < self.record().oracles.violations().len() {
             self.quote_diagnosis(self.violations_seen);
             self.violations_seen += 1;

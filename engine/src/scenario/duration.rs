@@ -14,7 +14,7 @@ pub(crate) fn ticks_per_unit(unit: &str) -> Option<(u64, u64)> {
     }
 }
 
-/// Returns `None` unless the text is a whole number of ticks.
+/// Rounds down to whole ticks, as Apache Iggy does, but never to zero.
 pub(crate) fn to_ticks(text: &str) -> Option<u64> {
     let digits = text.find(|it: char| !it.is_ascii_digit() && it != '.');
     let (number, unit) = text.split_at(digits.unwrap_or(text.len()));
@@ -28,7 +28,7 @@ pub(crate) fn to_ticks(text: &str) -> Option<u64> {
     }
     let scaled = format!("{whole}{decimals}").parse::<u64>().ok()?;
     let scaled = scaled.checked_mul(times)?;
-    scaled.is_multiple_of(per).then_some(scaled / per)
+    (scaled == 0 || scaled >= per).then_some(scaled / per)
 }
 
 /// Parses a duration of `low..=high` ticks. The error gives the bounds in the form that the user chose.
@@ -43,7 +43,7 @@ where
         let expected = match ticks_per_unit(unit) {
             Some(length) if length != (1, 1) => {
                 let (low, high) = (duration_text(low), duration_text(high));
-                format!("a multiple of 10 ms from {low} to {high}")
+                format!("a duration from {low} to {high}, in steps of 10 ms")
             }
             _ => format!("a whole number from {low} to {high} (ticks), or a duration such as 2s"),
         };
@@ -54,7 +54,7 @@ where
 /// Parses a duration as a number of ticks. `what` names the input in errors. Unstable: only for the CLI.
 ///
 /// # Errors
-/// If it is no whole number of ticks from `low` to `high`.
+/// If it is no duration from `low` to `high`.
 #[doc(hidden)]
 pub fn ticks_from_text<T>(what: &str, text: &str, low: T, high: T) -> Result<T, InputError>
 where

@@ -263,9 +263,16 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
 }
 
 fn parse_seed(text: &str) -> Result<u64, Problem> {
-    parse_u64(text, 0, u64::MAX).map_err(|problem| {
-        Problem::new(
-            problem.found,
+    // A seed is often copied from Rust source, such as `0xDEAD_BEEF`.
+    let digits = text.replace('_', "");
+    let (digits, radix) = match digits.strip_prefix("0x").or(digits.strip_prefix("0X")) {
+        Some(digits) => (digits, 16),
+        None => (digits.as_str(), 10),
+    };
+    let seed = u64::from_str_radix(digits, radix).ok();
+    seed.filter(|_| !text.contains('+')).ok_or_else(|| {
+        Problem::invalid(
+            text,
             "a whole number from 0 to 18446744073709551615 (2^64 - 1)",
         )
     })

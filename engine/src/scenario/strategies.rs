@@ -243,6 +243,7 @@ fn verb() -> impl Strategy<Value = Verb> {
         (1..=u32::MAX, 1..=u32::MAX).prop_map(|(poll, task)| Verb::Pick(poll, task)),
         Just(Verb::Settle),
         Just(Verb::EndStory),
+        (1..=u32::MAX).prop_map(Verb::Omit),
         (0..Mutation::EVERY.len(), any::<bool>())
             .prop_map(|(index, on)| Verb::Mutate(Mutation::EVERY[index], on)),
         (condition(), option::of(ticks())).prop_map(|(what, ticks)| Verb::Expect(what, ticks)),

@@ -18,6 +18,7 @@ mod probe;
 mod quiesce;
 pub mod record;
 pub(crate) mod requests;
+pub(crate) mod roles;
 pub mod runtime;
 mod schedule;
 mod script;

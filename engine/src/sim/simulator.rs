@@ -4,10 +4,12 @@ use crate::ids::{ReplicaId, TICK_MICROS, Tick};
 use crate::scenario::{Action, Run, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
+use crate::sim::faults::incidents::Origin;
 use crate::sim::faults::injection::{FaultInjector, Injection, inject_network_fault};
 use crate::sim::faults::spans::FaultLog;
 use crate::sim::observe::Observer;
 use crate::sim::quiesce::{Quiesce, timeouts};
+use crate::sim::roles::RoleLog;
 use crate::sim::runtime::executor::{Livelock, PollOutcome};
 use crate::sim::script::ScriptRunner;
 use crate::sim::wakeups::Wakeups;
@@ -53,6 +55,8 @@ pub struct Simulator {
     pub(super) clients: ClientPool,
     pub(super) faults: FaultInjector,
     pub(super) fault_log: FaultLog,
+    /// Empty unless the fault log is kept.
+    pub(crate) roles: RoleLog,
     pub(super) script: ScriptRunner,
     pub(super) quiesce: Option<Quiesce>,
     wakeups: Wakeups,
@@ -77,6 +81,7 @@ impl Simulator {
             clients: ClientPool::new(&cluster.run, cluster.seeds.workload),
             faults: FaultInjector::new(&cluster.run),
             fault_log,
+            roles: RoleLog::default(),
             script: ScriptRunner::default(),
             quiesce: None,
             wakeups: Wakeups::default(),
@@ -208,7 +213,9 @@ impl Simulator {
         }
         let (cluster, clients) = (&self.cluster, &self.clients);
         if let Some(action) = self.script.due_story_action(&Observer { cluster, clients }) {
-            self.execute(action, Actor::Story);
+            if !self.faults.is_next_omitted(cluster) {
+                self.execute(action, Actor::Story);
+            }
             let (cluster, clients) = (&self.cluster, &self.clients);
             self.script.story.advance(&Observer { cluster, clients });
         } else if let Some(action) = self.script.take_due_user_action(cluster) {
@@ -220,7 +227,7 @@ impl Simulator {
                 Some(Injection::Action(action)) => self.execute(action, Actor::Nemesis),
                 Some(Injection::Network(fault)) => {
                     inject_network_fault(&mut self.cluster, &fault);
-                    self.fault_log.on_network_fault(&self.cluster, &fault);
+                    (self.fault_log).on_network_fault(&self.cluster, &fault, self.faults.number);
                 }
                 None => return false,
             }
@@ -245,8 +252,17 @@ impl Simulator {
         let (cluster, clients) = (&mut self.cluster, &mut self.clients);
         let (faults, quiesce) = (&mut self.faults, &mut self.quiesce);
         let act = SourcedAction { action, by };
-        self.script.execute(act, cluster, clients, faults, quiesce);
-        self.fault_log.update(cluster, Some(by));
+        let number = if by == Actor::Person {
+            0
+        } else {
+            faults.number
+        };
+        match self.script.execute(act, cluster, clients, faults, quiesce) {
+            true => self
+                .fault_log
+                .on_action(cluster, Origin { action, by, number }),
+            false => self.fault_log.update(cluster, Some(by)),
+        }
         cluster.world.count_step();
     }
 
@@ -342,6 +358,7 @@ impl Simulator {
             if let Some(outages) = &mut self.cluster.record_mut().outages {
                 outages.retain_groups(&self.cluster.groups);
             }
+            self.roles.retain_groups(&self.cluster.groups);
             self.wakeups.reset();
         }
         if self
@@ -356,6 +373,9 @@ impl Simulator {
             deleted_groups::free_unused(&mut self.cluster);
         }
         self.cluster.check_invariants();
+        if self.fault_log.is_kept() && !self.cluster.dirty.is_empty() {
+            self.roles.update(&self.cluster);
+        }
         if let Some(quiesce) = &mut self.quiesce {
             let has_load_stopped = quiesce.stop_load_if_due(&mut self.cluster, &mut self.clients);
             quiesce.check(&self.cluster, &self.clients);

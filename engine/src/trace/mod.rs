@@ -1,13 +1,14 @@
 //! The event stream that checkers, the page and exports all read.
 
+pub(crate) mod activity;
 mod class;
 mod cluster_sizes;
 mod compat;
+pub(crate) mod course;
 mod event;
 mod export;
 mod milestones;
 pub(crate) mod outage;
-pub(crate) mod reactions;
 mod recorder;
 pub mod schedule;
 mod series;

@@ -7,18 +7,11 @@
 use serde::Serialize;
 
 use super::event::{Event, EventKind};
-use crate::collections::VecMap;
 use crate::ids::{ClientId, GroupId, Process, ReplicaId, Tick, View};
-use crate::scenario::{Values, Verb};
-use crate::vsr::events::protocol::{EnterCause, ProtocolEvent};
+use crate::scenario::Values;
+use crate::vsr::events::protocol::ProtocolEvent;
 
 const SECOND_TICKS: u32 = 100;
-
-/// The interval of the liveness checks, whose ticks are never skipped while a client waits.
-pub(crate) const SAMPLE_TICKS: u64 = 16;
-
-/// A wait is first sampled at this age, so that a healthy run pays nothing.
-pub(crate) const FIRST_SAMPLE_TICKS: u64 = 32;
 
 /// A request's four hops have exponential delays, whose sum exceeds this many means once in 10 million.
 const MEANS_MAX: u32 = 24;
@@ -47,71 +40,18 @@ pub struct Wait {
     /// Whether the client only asked for a session.
     #[serde(skip)]
     pub(crate) is_registration: bool,
+    /// The last view that started meanwhile.
     #[serde(skip)]
-    pub(crate) course: Course,
-}
-
-macro_rules! delays {
-    ($($name:ident $label:literal)+) => {
-        /// A part of a wait, in the order in which a failover goes through them.
-        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-        pub(crate) enum Delay { $($name,)+ #[default] InFlight }
-
-        pub(crate) const DELAY_LABELS: &[&str] = &[$($label,)+ "with the request or reply in flight"];
-    };
-}
-
-delays! {
-    NoQuorum "without a quorum"
-    FullPipeline "queued behind a full pipeline"
-    Acks "waiting for acks"
-    Disks "with too few working disks"
-    FullWal "with the primary’s WAL full"
-    Handover "in the handover to new members"
-    Detection "while backups waited for a heartbeat"
-    Recovery "while replicas recovered"
-    Untrusted "waiting for every log, since restarts may have lost ops"
-    UndecidedOp "unable to keep or truncate an op"
-    LostData "blocked by lost data"
-    ViewChange "in the view change"
-    Evictions "while clients evicted each other’s sessions"
-    CutOff "with the client cut off from the primary"
-    Dropped "after the primary dropped the request"
-    AtBackup "with the client trying other replicas"
-    Retry "waiting for the client’s retry"
-}
-
-/// The random faults that have no spans, so that a wait must sample them.
-pub(crate) const RANDOM_FAULTS: [&str; 2] = ["random packet loss", "random clogs or holds"];
-
-/// What happened during a wait.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Course {
-    /// The ticks that have been charged to each [`Delay`].
-    charged: [u32; DELAY_LABELS.len()],
-    pub(crate) last: Delay,
-    /// The group's last commit before the wait, or else the start of the wait.
-    pub(crate) troubled_since: Tick,
-    /// The operator's request that ended a view since then.
-    pub(crate) request: Option<&'static str>,
-    /// What the wait was charged to when a primary abdicated, unless that went on.
-    pub(crate) abdication: Option<Delay>,
-    /// The last view that started.
     pub(crate) view: Option<View>,
-    pub(crate) is_quiesced: bool,
-    /// For each of [`RANDOM_FAULTS`] that a sample found, whether the first sample did.
-    pub(crate) random: [Option<bool>; 2],
     /// How many sessions the client lost, and when it was last evicted.
+    #[serde(skip)]
     evictions: (u32, Option<Tick>),
 }
 
 impl Wait {
-    /// The ticks spent on each [`Delay`]. The time since the last sample counts towards the last.
-    pub(crate) fn parts(&self) -> [u32; DELAY_LABELS.len()] {
-        let mut parts = self.course.charged;
-        let total = u32::try_from(self.ticks).unwrap_or(u32::MAX);
-        parts[self.course.last as usize] += total.saturating_sub(parts.iter().sum());
-        parts
+    /// The tick of the reply, or the present.
+    pub(crate) fn until(&self) -> Tick {
+        Tick(self.from.0 + self.ticks)
     }
 }
 
@@ -158,8 +98,6 @@ pub(crate) struct OutageTracker {
     open: Vec<Wait>,
     /// The outages that have ended, in that order.
     ended: Vec<Wait>,
-    /// By group, the last request of the operator that ended a view.
-    requests: VecMap<GroupId, (Tick, &'static str)>,
 }
 
 impl OutageTracker {
@@ -168,8 +106,11 @@ impl OutageTracker {
             threshold_ticks: threshold_ticks(values),
             open: Vec::new(),
             ended: Vec::new(),
-            requests: VecMap::new(),
         }
+    }
+
+    pub(crate) fn is_outage(&self, wait: &Wait) -> bool {
+        wait.ticks > self.threshold_ticks.into()
     }
 
     /// Returns the wait that the event ends, whether or not it was an outage.
@@ -188,16 +129,9 @@ impl OutageTracker {
                 reply,
                 ..
             } => (*client, *group, reply.request, true),
-            EventKind::Acted(_)
-            | EventKind::SessionLost { .. }
+            EventKind::SessionLost { .. }
             | EventKind::Noted {
-                note:
-                    ProtocolEvent::SessionEvicted { .. }
-                    | ProtocolEvent::ViewEntered { .. }
-                    | ProtocolEvent::ViewStarted { .. }
-                    | ProtocolEvent::Abdicated { .. }
-                    | ProtocolEvent::ConfigurationEntered { .. }
-                    | ProtocolEvent::HandoverPrepared { .. },
+                note: ProtocolEvent::SessionEvicted { .. } | ProtocolEvent::ViewStarted { .. },
                 ..
             } => {
                 self.note(event);
@@ -210,37 +144,19 @@ impl OutageTracker {
 
     #[inline(never)]
     fn note(&mut self, event: &Event) {
-        if let EventKind::Noted { group, note, .. } = &event.kind
-            && let Some(request) = match note {
-                ProtocolEvent::ViewEntered {
-                    cause: EnterCause::StepDown,
-                    ..
-                } => Some("a step-down"),
-                ProtocolEvent::HandoverPrepared { .. }
-                | ProtocolEvent::ConfigurationEntered { .. } => Some("a change of members"),
-                _ => None,
-            }
-        {
-            self.requests.insert(*group, (event.tick, request));
-        }
         let group = event.kind.group();
-        for wait in self
-            .open
-            .iter_mut()
-            .filter(|it| group.is_none_or(|id| id == it.group))
-        {
-            let it = &mut wait.course;
+        for wait in self.open.iter_mut().filter(|it| Some(it.group) == group) {
             match event.kind {
-                EventKind::Acted(ref act) => it.is_quiesced |= act.action.verb == Verb::Settle,
                 EventKind::SessionLost { client, .. } => {
-                    it.evictions.0 += u32::from(client == wait.client)
+                    wait.evictions.0 += u32::from(client == wait.client)
                 }
                 EventKind::Noted { ref note, .. } => match *note {
                     ProtocolEvent::SessionEvicted { client, .. } if client == wait.client => {
-                        it.evictions.1 = Some(event.tick)
+                        wait.evictions.1 = Some(event.tick)
                     }
-                    ProtocolEvent::ViewStarted { view, .. } => it.view = it.view.max(Some(view)),
-                    ProtocolEvent::Abdicated { .. } => it.abdication = Some(it.last),
+                    ProtocolEvent::ViewStarted { view, .. } => {
+                        wait.view = wait.view.max(Some(view))
+                    }
                     _ => {}
                 },
                 _ => {}
@@ -248,53 +164,10 @@ impl OutageTracker {
         }
     }
 
-    /// The waits to sample in this tick, a multiple of [`SAMPLE_TICKS`]. Where requests may be slow, every other one will do.
-    pub(crate) fn due(&self, now: Tick) -> Vec<(ClientId, GroupId)> {
-        let is_due = self.threshold_ticks <= SECOND_TICKS || now.0.is_multiple_of(2 * SAMPLE_TICKS);
-        let due = self
-            .open
-            .iter()
-            .filter(|it| is_due && !it.is_answered && now.0 >= it.from.0 + FIRST_SAMPLE_TICKS);
-        due.map(|it| (it.client, it.group)).collect()
-    }
-
-    /// Charges a client's wait since the last call to `delay`. `random` says which [`RANDOM_FAULTS`] are active.
-    pub(crate) fn charge(
-        &mut self,
-        id: (ClientId, GroupId),
-        delay: Delay,
-        random: [bool; 2],
-        (committed_at, now): (Tick, Tick),
-    ) {
-        for wait in self
-            .open
-            .iter_mut()
-            .filter(|it| (it.client, it.group) == id && !it.is_answered)
-        {
-            let is_first = wait.course.charged.iter().all(|&it| it == 0);
-            for (seen, is_active) in wait.course.random.iter_mut().zip(random) {
-                *seen = seen.or(is_active.then_some(is_first));
-            }
-            (wait.ticks, wait.course.last) = (now.0 - wait.from.0, delay);
-            wait.course.charged = wait.parts();
-            let it = &mut wait.course;
-            it.abdication.take_if(|it| *it == delay);
-            it.troubled_since = it.troubled_since.min(committed_at);
-            let is_cause = |at: Tick| {
-                at >= it.troubled_since && at.0 <= wait.from.0 + u64::from(self.threshold_ticks)
-            };
-            it.request = it.request.or(self
-                .requests
-                .get(&id.1)
-                .filter(|it| is_cause(it.0))
-                .map(|it| it.1));
-        }
-    }
-
     /// Whether a client has lost several sessions without a reply to a request, and was evicted just now.
     pub(crate) fn is_being_evicted(&self, client: ClientId, group: GroupId, now: Tick) -> bool {
         self.open.iter().any(|it| {
-            let (lost, last) = it.course.evictions;
+            let (lost, last) = it.evictions;
             let is_recent = last.is_some_and(|at| now.0 <= at.0 + u64::from(self.threshold_ticks));
             (it.client, it.group) == (client, group) && lost > 1 && is_recent
         })
@@ -326,10 +199,8 @@ impl OutageTracker {
                 ticks: 0,
                 is_answered: false,
                 is_registration,
-                course: Course {
-                    troubled_since: now,
-                    ..Course::default()
-                },
+                view: None,
+                evictions: (0, None),
             }),
             Some(at) => {
                 let wait = &mut self.open[at];
@@ -340,8 +211,8 @@ impl OutageTracker {
                 }
             }
         }
-        self.ended
-            .extend(ended.filter(|it| it.ticks > self.threshold_ticks.into()));
+        let outage = ended.filter(|it| self.is_outage(it));
+        self.ended.extend(outage);
         ended
     }
 
@@ -372,10 +243,7 @@ impl OutageTracker {
     /// The outages that have ended, in that order, and then those that continue at `now`.
     pub(crate) fn outages(&self, now: Tick) -> Vec<Wait> {
         let mut outages = self.ended.clone();
-        outages.extend(
-            self.open_waits(now)
-                .filter(|it| it.ticks > self.threshold_ticks.into()),
-        );
+        outages.extend(self.open_waits(now).filter(|it| self.is_outage(it)));
         outages
     }
 }

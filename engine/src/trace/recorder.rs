@@ -7,7 +7,6 @@ use super::class::is_major;
 use super::cluster_sizes::ClusterSizeOverrides;
 use super::event::{Event, EventKind, NO_CAUSE, PacketOutcome};
 use super::milestones::Milestones;
-use super::reactions::Reactions;
 use super::series::TimeSeries;
 use super::text::{Context, Row, describe_with};
 use crate::deployment::Deployment;
@@ -42,7 +41,6 @@ pub struct Recorder {
     deployment: Deployment,
     series: TimeSeries,
     milestones: Milestones,
-    pub(crate) reactions: Reactions,
     next: u64,
     tick: Tick,
     step: u32,
@@ -61,7 +59,6 @@ impl Recorder {
             deployment: Deployment::DEFAULT,
             series: TimeSeries::default(),
             milestones: Milestones::default(),
-            reactions: Reactions::default(),
             next: 0,
             tick: Tick(0),
             step: 0,
@@ -150,7 +147,6 @@ impl Recorder {
         self.cluster_sizes.observe(&event);
         self.series.observe(&event);
         self.milestones.observe(&event);
-        self.reactions.observe(&event);
         if self.events.len() == self.kept_max {
             self.events.pop_front();
         }

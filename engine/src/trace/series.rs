@@ -16,8 +16,6 @@ struct Second {
     delivered: [u32; MessageKind::ALL.len()],
     /// The latency, in ticks, of each reply accepted in this second.
     latencies: Vec<u32>,
-    /// For each of those replies, its tick within the second.
-    offsets: Vec<u8>,
 }
 
 /// Statistics for one second of virtual time.
@@ -72,9 +70,7 @@ impl TimeSeries {
                 ..
             } if reply.request > RequestNumber(0) => {
                 let waited_ticks = u32::try_from(*latency_ticks).unwrap_or(u32::MAX);
-                let second = self.bucket_mut(event.tick);
-                second.latencies.push(waited_ticks);
-                second.offsets.push((event.tick.0 % TICKS_PER_SECOND) as u8);
+                self.bucket_mut(event.tick).latencies.push(waited_ticks);
                 self.keep_if_slow(SlowReply {
                     tick: event.tick,
                     client: *client,
@@ -119,22 +115,6 @@ impl TimeSeries {
             }
         };
         self.seconds.iter().map(summarise).collect()
-    }
-
-    /// The highest latency among the replies from tick `from` up to, but not including, `until`.
-    pub(crate) fn slowest_between(&self, from: u64, until: u64) -> Option<u64> {
-        let mut slowest = None;
-        for index in from / TICKS_PER_SECOND..=until / TICKS_PER_SECOND {
-            let Some(second) = self.seconds.get(index as usize) else {
-                break;
-            };
-            for (&offset, &ticks) in second.offsets.iter().zip(&second.latencies) {
-                if (from..until).contains(&(index * TICKS_PER_SECOND + u64::from(offset))) {
-                    slowest = slowest.max(Some(ticks.into()));
-                }
-            }
-        }
-        slowest
     }
 
     pub(crate) fn latest(&self) -> Option<u64> {

@@ -59,6 +59,7 @@ impl RandomActions {
                 // Most disk faults show only after a restart.
                 "crash" | "kill" => sampler.one_of([1, 4, 12]),
                 "fail-region" if Setting::Regions.read(run) == 1 => 0,
+                "omit" => 0,
                 _ if sampler.percent(share) => sampler.one_of([1, 1, 4]),
                 _ => 0,
             };

@@ -64,7 +64,7 @@ const SECTIONS: [&[(&str, Figure)]; 7] = [
     ],
     &[("Never recovered", Figure::NeverRecovered)],
     &[
-        ("Outage per fault", Figure::Of(Metric::OutagePerFault)),
+        ("Total wait per fault", Figure::Of(Metric::OutagePerFault)),
         ("Longest outage p50", Figure::Of(Metric::LongestOutage)),
         ("Availability", Figure::Of(Metric::Availability)),
     ],
@@ -245,8 +245,13 @@ impl Figure {
             Self::Of(Metric::Availability) => hundredths() + "%",
             Self::Of(Metric::ViewChanges) => hundredths(),
             _ if value == NEVER => "never".to_owned(),
-            Self::Of(Metric::LongestOutage | Metric::OutagePerFault) if value == 0 => {
-                "none".to_owned()
+            Self::Of(Metric::OutagePerFault) if value == 0 => "none".to_owned(),
+            // Shorter waits in failovers still add to the total above it.
+            Self::Of(Metric::LongestOutage) if value == 0 => {
+                format!(
+                    "none over {}",
+                    duration_text(it.outage_threshold_ticks.into())
+                )
             }
             _ => duration_text(value.into()),
         };

@@ -101,7 +101,7 @@ fn bad_input_says_what_is_wrong() {
             "vary replicas: 12; expected a whole number from 1 to 9",
         ),
         ("v=1", "retry=2s,200", "9", "", "retry 2 s is given twice"),
-        ("v=1", "retry=15ms,1s", "9", "", "a multiple of 10 ms"),
+        ("v=1", "retry=5ms,1s", "9", "", "in steps of 10 ms"),
         ("v=1", "retry=1,2;retry=3", "9", "", "retry is given twice"),
         (
             "v=1",
@@ -352,7 +352,7 @@ fn outage_per_fault_leads_and_does_not_depend_on_the_run_length() {
     };
     let (short, long) = (run("20s"), run("100s"));
     let table = short.table();
-    assert_eq!(table.rows[table.lead].label, "Outage per fault");
+    assert_eq!(table.rows[table.lead].label, "Total wait per fault");
     let [short, long] = [short, long].map(|it| it.summaries()[1].outage_per_fault_ticks.unwrap());
     assert!(
         short > 500 && long.abs_diff(short) < short / 10,

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use crate::ids::{ReplicaId, Tick};
-use crate::scenario::Action;
+use crate::scenario::{Action, Verb};
 
 /// At most this many damaging actions are listed in a violation. The rest are only counted.
 const NAMED_MAX: usize = 3;
@@ -42,13 +42,28 @@ impl BrokenAssumptions {
 
     /// Lists the faults in a sentence without a full stop. Returns `None` if there are none.
     pub(in crate::oracle) fn describe(&self) -> Option<String> {
-        let named = self
-            .named
-            .iter()
-            .map(|(tick, fault)| format!("{fault} at tick {tick}"));
+        let named = self.named.iter().map(|(tick, fault)| match fault {
+            BrokenAssumption::Damage(it) => format!("{it} at tick {tick} {}", harm(it.verb)),
+            BrokenAssumption::IgnoredFsync(_) => format!("{fault} at tick {tick}"),
+        });
         let more = (self.unnamed > 0).then(|| format!("and {} more", self.unnamed));
         let faults: Vec<String> = named.chain(more).collect();
         (!faults.is_empty()).then(|| format!("Outside the fault model: {}", faults.join("; ")))
+    }
+}
+
+/// Why the fault atlas forbade an action.
+fn harm(verb: Verb) -> &'static str {
+    match verb {
+        Verb::Punch(..) => "erased an op, which its replica cannot detect",
+        Verb::Boot(..) => "gave an empty disk the wrong cluster size",
+        Verb::Wipe(_) => "wiped a disk that the others may be unable to rebuild",
+        Verb::Corrupt(..) | Verb::Misdirect(..) => {
+            "left too few intact copies of an op, or damage that cannot be detected"
+        }
+        Verb::CorruptSnapshot(_) => "left too few intact snapshots",
+        Verb::CorruptSuperblock(..) => "left too few spare copies of the superblock",
+        _ => "stopped a replica that a rebuild or a change of members depends on",
     }
 }
 

@@ -148,9 +148,10 @@ impl std::fmt::Display for Stall {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::TooFewVoters { have, need } => {
+                let s = if *need == 1 { "" } else { "s" };
                 write!(
                     f,
-                    "a view change needs {need} replicas, but only {have} can vote"
+                    "a view change needs {need} replica{s}, but only {have} can vote"
                 )
             }
             Self::TooFewTrusted { have, need } => write!(

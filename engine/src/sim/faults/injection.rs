@@ -10,7 +10,8 @@ use super::nemesis::{CrashRates, Decision, NemesisOptions, ReplicaView};
 use super::random_damage::{self, TemporaryFaults};
 use crate::collections::VecMap;
 use crate::deployment::RegionDelays;
-use crate::ids::Tick;
+use crate::ids::{ReplicaId, Tick};
+use crate::process_set::ProcessSet;
 use crate::scenario::network::NetworkOptions;
 use crate::scenario::{
     Action, ClockFaults, DiskFaults, PageCacheFaults, Profile, Run, Skew, TimedAction, Verb,
@@ -31,6 +32,11 @@ pub(crate) struct FaultInjector {
     /// The faults of this tick that are drawn but not yet injected.
     pending: VecDeque<Injection>,
     has_drawn: bool,
+    /// How many story actions and random faults have come due in this tick, which is how `omit` names the last.
+    pub(crate) number: u32,
+    /// Whether each replica would be up, and since when, had its random crash not been omitted. The draws go by this, so that no
+    /// other crash takes the omitted one's place.
+    spared: VecMap<ReplicaId, (bool, Tick)>,
     /// If set, the only random faults that may be injected, by tick.
     mask: Option<VecMap<Tick, Vec<Action>>>,
     /// Indexed by replica.
@@ -77,6 +83,16 @@ impl FaultInjector {
     pub(crate) fn begin_tick(&mut self) {
         self.pending.clear();
         self.has_drawn = false;
+        self.number = 0;
+    }
+
+    /// Numbers the next story action or random fault of this tick. Returns whether an `omit` leaves it out.
+    pub(crate) fn is_next_omitted(&mut self, cluster: &Cluster) -> bool {
+        self.number += 1;
+        let acts = &cluster.run.acts;
+        let rest = acts[acts.partition_point(|it| it.tick < cluster.tick)..].iter();
+        rest.take_while(|it| it.tick == cluster.tick)
+            .any(|it| it.action.verb == Verb::Omit(self.number))
     }
 
     /// Whether drawing can be skipped: all rates are zero and no temporary fault has yet to end.
@@ -136,7 +152,7 @@ impl FaultInjector {
         if cluster.run.faults.has_no_crashes_or_restarts() {
             return verbs;
         }
-        let mut decisions = draw_crashes(cluster);
+        let mut decisions = draw_crashes(cluster, |replica| self.spared(cluster, replica));
         for replica in cluster.replica_ids() {
             if kills::is_stopped_again(cluster, self.page_cache, replica)
                 && !decisions.contains(&Decision::Crash(replica))
@@ -153,6 +169,23 @@ impl FaultInjector {
         verbs
     }
 
+    fn spared(&self, cluster: &Cluster, replica: ReplicaId) -> Option<(bool, Tick)> {
+        let spared = self.spared.get(&replica).copied();
+        spared.filter(|it| it.1 > cluster.node(replica).since)
+    }
+
+    /// Returns whether it is the omitted crash of a replica, or the restart after it.
+    fn spare(&mut self, cluster: &Cluster, verb: Verb, is_omitted: bool) -> bool {
+        let is_down = |replica| self.spared(cluster, replica).is_some_and(|it| !it.0);
+        let (replica, up) = match verb {
+            Verb::Crash(it) | Verb::Kill(it) if is_omitted && cluster.node(it).up => (it, false),
+            Verb::Restart(it) if is_down(it) => (it, true),
+            _ => return false,
+        };
+        self.spared.insert(replica, (up, cluster.tick));
+        true
+    }
+
     fn draw_disk_faults(&mut self, cluster: &Cluster) -> Vec<Action> {
         if self.are_disks_idle(cluster) || !random_damage::may_draw(cluster, &self.disks) {
             return Vec::new();
@@ -162,10 +195,24 @@ impl FaultInjector {
 
     /// Takes the next pending fault that the cluster is expected to survive.
     pub(crate) fn take_next(&mut self, cluster: &Cluster) -> Option<Injection> {
-        std::iter::from_fn(|| self.pending.pop_front()).find(|injection| match *injection {
-            Injection::Network(_) => true,
-            Injection::Action(action) => allows_random_fault(cluster, action),
-        })
+        while let Some(mut injection) = self.pending.pop_front() {
+            let is_omitted = self.is_next_omitted(cluster);
+            let is_taken = match &mut injection {
+                // An empty partition takes its place, so that the later ones keep their ticks.
+                Injection::Network(NetworkFault::PartitionBegan(partition)) if is_omitted => {
+                    partition.muted = ProcessSet::default();
+                    true
+                }
+                Injection::Action(action) if self.spare(cluster, action.verb, is_omitted) => false,
+                _ if is_omitted => false,
+                Injection::Network(_) => true,
+                Injection::Action(action) => allows_random_fault(cluster, *action),
+            };
+            if is_taken {
+                return Some(injection);
+            }
+        }
+        None
     }
 
     /// Sets the run's fault rates to zero. Temporary disk faults no longer end by themselves.
@@ -216,7 +263,10 @@ fn draw_clock_skew(cluster: &Cluster) -> Vec<Verb> {
         .collect()
 }
 
-fn draw_crashes(cluster: &Cluster) -> Vec<Decision> {
+fn draw_crashes(
+    cluster: &Cluster,
+    spared: impl Fn(ReplicaId) -> Option<(bool, Tick)>,
+) -> Vec<Decision> {
     let faults = &cluster.run.faults;
     // The nemesis counts all machines alike, so with spares the survivors are counted here.
     let survivors = faults
@@ -245,11 +295,18 @@ fn draw_crashes(cluster: &Cluster) -> Vec<Decision> {
             survivors
         })
     };
-    let up = cluster.nodes.iter().map(|node| node.up);
+    let is_up = |replica| spared(replica).map_or(cluster.node(replica).up, |it| it.0);
+    let up = cluster.replica_ids().map(is_up);
     if !options.may_decide(cluster.seeds.faults, cluster.tick.0, up) {
         return Vec::new();
     }
-    let views = cluster.replica_ids().map(|it| nemesis_view(cluster, it));
+    let views = cluster.replica_ids().map(|replica| {
+        let mut view = nemesis_view(cluster, replica);
+        if let Some((up, since)) = spared(replica) {
+            (view.up, view.since_tick) = (up, Some(since.0));
+        }
+        view
+    });
     let views: Vec<ReplicaView> = views.collect();
     let mut decisions = options.decide(cluster.seeds.faults, cluster.tick.0, &views);
     if cluster.has_membership() {

@@ -6,6 +6,7 @@ mod checkpoint_corruption;
 pub(super) mod damage;
 pub(crate) mod healing;
 pub(super) mod hold;
+pub(crate) mod incidents;
 pub(super) mod injection;
 mod kills;
 pub mod nemesis;

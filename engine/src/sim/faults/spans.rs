@@ -1,8 +1,10 @@
 //! Records when each lasting fault begins and ends. It compares link, disk and process state before
 //! and after an injection, so it need not know what any verb does.
 
+use super::incidents::{Incidents, Origin};
 use crate::deployment::Region;
 use crate::ids::{Process, ReplicaId, Tick};
+use crate::scenario::Action;
 pub use crate::scenario::fault::FaultKind;
 use crate::scenario::fault::Impact;
 use crate::sim::cluster::Cluster;
@@ -59,6 +61,7 @@ pub(crate) struct FaultLog {
     pub(crate) changed_at: Tick,
     /// The last tick with an action of the user or the story.
     pub(crate) scripted_at: Tick,
+    pub(crate) incidents: Incidents,
 }
 
 impl FaultLog {
@@ -69,16 +72,43 @@ impl FaultLog {
         }
     }
 
-    /// Records a random fault of the network. Those of a single link are the frequent ones.
-    pub(crate) fn on_network_fault(&mut self, cluster: &Cluster, fault: &NetworkFault) {
-        match fault.link() {
-            Some(_) => self.frequent_since = self.frequent_since.or(Some(cluster.tick)),
-            None => self.update(cluster, Some(Actor::Nemesis)),
+    pub(crate) fn is_kept(&self) -> bool {
+        self.is_kept
+    }
+
+    /// Records a random fault of the network, with its number for `omit`. Those of a single link are the frequent ones.
+    pub(crate) fn on_network_fault(
+        &mut self,
+        cluster: &Cluster,
+        fault: &NetworkFault,
+        number: u32,
+    ) {
+        if !self.is_kept && self.frequent_since.is_some() {
+            return;
+        }
+        let (by, verb) = (Actor::Nemesis, fault.verb());
+        if fault.link().is_some() {
+            self.frequent_since = self.frequent_since.or(Some(cluster.tick));
+            if self.is_kept && verb.is_some_and(|it| it.is_fault()) {
+                (cluster.record_mut().activity.brief_faults).add(cluster.tick, 1);
+            }
+        } else if let Some(action) = verb.map(Action::of) {
+            self.on_action(cluster, Origin { action, by, number });
         }
     }
 
-    /// Opens and closes spans to match the cluster.
+    /// Records the faults that an action has just begun or ended.
+    pub(crate) fn on_action(&mut self, cluster: &Cluster, origin: Origin) {
+        self.compare(cluster, Some(origin.by), Some(origin));
+    }
+
+    /// Records the faults that began or ended without an action.
     pub(crate) fn update(&mut self, cluster: &Cluster, by: Option<Actor>) {
+        self.compare(cluster, by, None);
+    }
+
+    /// Opens and closes spans to match the cluster.
+    fn compare(&mut self, cluster: &Cluster, by: Option<Actor>, origin: Option<Origin>) {
         if !self.is_kept {
             return;
         }
@@ -102,10 +132,12 @@ impl FaultLog {
             }
             false
         });
+        let begun = found.len();
         for (fault, target) in found {
             self.changed_at = now;
             self.open.push(new_span(fault, target, by, now));
         }
+        self.incidents.update(cluster, (&self.open, begun), origin);
         if self.ended.len() > 2 * ENDED_KEPT {
             self.ended.drain(..ENDED_KEPT);
         }
@@ -137,14 +169,6 @@ impl FaultLog {
             );
         }
         active
-    }
-
-    /// The active faults, other than the frequent ones.
-    pub(crate) fn lasting(&self, now: Tick) -> impl Iterator<Item = Span> {
-        self.open
-            .iter()
-            .copied()
-            .filter(move |it| it.until.is_none_or(|end| is_clogged(end.0, now)))
     }
 
     /// The faults that ended at or after `since`, other than the frequent ones.

@@ -715,6 +715,7 @@ impl NetworkFault {
             to: ProcessSet::from_iter([to]),
         };
         match self {
+            Self::PartitionBegan(it) | Self::PartitionEnded(it) if it.muted.is_empty() => None,
             Self::PartitionBegan(partition) if partition.both_ways => {
                 Some(Verb::Cut(sides(partition)))
             }

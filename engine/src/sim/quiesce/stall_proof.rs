@@ -112,9 +112,9 @@ pub(super) fn prove_group(
     }
     let need = quorums.blocking_view_change(count);
     if !wiped.is_empty() && voters.len() < usize::from(need) {
-        let have = voters.len();
+        let (have, s) = (voters.len(), if need == 1 { "" } else { "s" });
         let proof = format!(
-            "rebuilding {wiped} after a disk wipe takes responses from {need} replicas, to intersect every \
+            "rebuilding {wiped} after a disk wipe takes responses from {need} replica{s}, to intersect every \
              view change quorum, and only {have} can respond"
         );
         return Ok(expected(StallCause::TooFewVoters, &proof));

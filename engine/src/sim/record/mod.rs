@@ -19,6 +19,8 @@ use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::oracle::Oracles;
 use crate::shard::observed::Observed;
 use crate::trace::RejectedAction;
+use crate::trace::activity::Activity;
+use crate::trace::course::Courses;
 use crate::trace::outage::{OutageTracker, Wait};
 use crate::trace::{EventKind, Recorder};
 use crate::vsr::message::MessageKind;
@@ -63,6 +65,9 @@ pub struct Record {
     mechanisms: Option<Mechanisms>,
     /// `None` in a run that records nothing, so that fuzzing does not pay for it.
     pub(crate) outages: Option<OutageTracker>,
+    /// Empty without `outages`, like `activity`.
+    pub(crate) courses: Courses,
+    pub(crate) activity: Activity,
     /// The first few actions of the user or the script that were refused.
     pub(crate) refusals: Vec<(Tick, RejectedAction)>,
     hash: RunHash,
@@ -79,6 +84,8 @@ impl Record {
         Self {
             mechanisms: recorder.keeps_everything().then(Mechanisms::default),
             outages: None,
+            courses: Courses::default(),
+            activity: Activity::default(),
             refusals: Vec::new(),
             recorder,
             oracles,
@@ -192,7 +199,11 @@ impl Record {
             mechanisms.observe_event(&event);
         }
         if let Some(outages) = &mut self.outages {
-            outages.observe(&event);
+            if let Some(wait) = outages.observe(&event) {
+                self.courses.end(&wait, outages.is_outage(&wait));
+            }
+            self.courses.observe(&event);
+            self.activity.observe(&event);
         }
         self.recorder.keep(event);
         self.record_violations();
@@ -243,5 +254,6 @@ impl Record {
             mechanisms.drop_group(group);
         }
         self.progress.remove(&group);
+        self.courses.drop_group(group);
     }
 }

@@ -18,7 +18,7 @@ use crate::trace::{Actor, EventKind, RejectedAction, SourcedAction};
 use crate::vsr::ReplicaSet;
 
 impl ScriptRunner {
-    /// Executes one action, or records why it was rejected.
+    /// Executes one action, or records why it was rejected. Returns whether it took effect.
     pub(crate) fn execute(
         &mut self,
         act: SourcedAction,
@@ -26,7 +26,7 @@ impl ScriptRunner {
         clients: &mut ClientPool,
         faults: &mut FaultInjector,
         quiesce: &mut Option<Quiesce>,
-    ) {
+    ) -> bool {
         let SourcedAction { action, by } = act;
         let (story, verb) = (&mut self.story, action.verb);
         let accepted =
@@ -43,7 +43,7 @@ impl ScriptRunner {
                 let because = Rc::from(reason);
                 let skipped = Box::new(RejectedAction { act, because });
                 cluster.world.push(EventKind::Skipped(skipped));
-                return;
+                return false;
             }
         };
         cluster.world.push(EventKind::Acted(Box::new(act)));
@@ -58,7 +58,7 @@ impl ScriptRunner {
                 let (observer, group) = (Observer { cluster, clients }, action.group);
                 story.forbid(&observer, GroupCondition { condition, group }, on);
             }
-            Verb::Expect(..) => {}
+            Verb::Expect(..) | Verb::Omit(_) => {}
             Verb::EndStory => story.cancel(),
             Verb::Settle => {
                 story.is_over |= by == Actor::Person;
@@ -73,6 +73,7 @@ impl ScriptRunner {
         {
             cluster.raise_link_limit();
         }
+        true
     }
 }
 

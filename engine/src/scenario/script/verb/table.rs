@@ -560,4 +560,9 @@ verbs! {
     "step-down" +real ["step-down.0"] "one replica"
     [at] => StepDown(at: ReplicaId = parse_replica(at)?), ".{at}"
     => Operates, format!("make R{at} step down");
+
+    /// Leaves out the nth of this tick's story actions and random faults, counted from 1. *Watch both runs* writes it.
+    "omit" ["omit.1"] "a position among this tick's story actions and random faults"
+    [number] => Omit(number: u32 = parse_u32(number, 1, u32::MAX)?), ".{number}"
+    => Directs, format!("leave out fault {number} of this tick");
 }

@@ -1,0 +1,127 @@
+//! Where a fault is drawn, and what it is called.
+
+use serde::Serialize;
+
+use crate::diagnosis::faults::report;
+use crate::ids::{Process, ReplicaId};
+use crate::process_set::{PROCESSES_MAX, ProcessSet};
+use crate::scenario::fault::{Ability, FaultKind, Impact};
+use crate::scenario::{Effect, Verb};
+use crate::sim::faults::incidents::Incident;
+use crate::trace::action_summary;
+use crate::vsr::ReplicaSet;
+
+/// The kinds of fault that look different on the run strip.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum FaultIcon {
+    Down,
+    Pause,
+    Partition,
+    OneWay,
+    /// A link that queues, delays or filters packets.
+    Link,
+    Disk,
+    Clock,
+    /// A change of members, of the primary or of a setting.
+    Change,
+}
+
+pub(super) struct Footprint {
+    /// The replicas that it hits hardest. Empty if it singles out none.
+    pub(super) replicas: ReplicaSet,
+    pub(super) icon: FaultIcon,
+    pub(super) word: &'static str,
+    /// Whether those replicas can do nothing with the others.
+    is_total: bool,
+}
+
+impl Footprint {
+    /// `count` is the number of replicas.
+    pub(super) fn of(incident: &Incident, count: u8) -> Self {
+        let Some(kind) = incident.fault.map(|it| it.kind) else {
+            return Self::of_action(incident.origins.first().map(|it| it.action.verb));
+        };
+        if kind.is_on_link() {
+            return Self::of_links(incident, kind, count);
+        }
+        let replicas = incident.targets.iter().filter_map(|it| it.0.replica());
+        Self {
+            replicas: replicas.collect(),
+            icon: match kind {
+                FaultKind::Paused => FaultIcon::Pause,
+                FaultKind::ClockSkew => FaultIcon::Clock,
+                _ if kind.is_on_disk() => FaultIcon::Disk,
+                _ if kind.prevents(Ability::Run) => FaultIcon::Down,
+                _ => FaultIcon::Change,
+            },
+            word: kind.description().label,
+            is_total: kind.prevents(Ability::Run) || kind.prevents(Ability::Fsync),
+        }
+    }
+
+    fn of_action(verb: Option<Verb>) -> Self {
+        Self {
+            replicas: verb.and_then(Verb::victim).into_iter().collect(),
+            icon: match verb.map(Verb::effect) {
+                Some(Effect::Damages) => FaultIcon::Disk,
+                Some(Effect::Opens(kind)) if kind.is_on_disk() => FaultIcon::Disk,
+                Some(Effect::Opens(_) | Effect::Packet) => FaultIcon::Link,
+                _ => FaultIcon::Change,
+            },
+            word: "",
+            is_total: false,
+        }
+    }
+
+    /// A fault of links belongs to the ends that have the most of them. A client's links count only if there are no others.
+    fn of_links(incident: &Incident, kind: FaultKind, count: u8) -> Self {
+        let links = &incident.targets;
+        let is_inner = |it: &(Process, Process)| it.0.replica().and(it.1.replica()).is_some();
+        let has_inner = links.iter().any(is_inner);
+        let mut peers = [ProcessSet::default(); PROCESSES_MAX as usize];
+        for &(from, to) in links.iter().filter(|it| is_inner(it) || !has_inner) {
+            peers[usize::from(from.index())].insert(to);
+            peers[usize::from(to.index())].insert(from);
+        }
+        let most = peers.iter().map(|it| it.len()).fold(0, u32::max);
+        let all = ReplicaSet::first(count).iter();
+        let replicas: ReplicaSet = all
+            .filter(|it| peers[usize::from(it.0)].len() == most)
+            .collect();
+        let others = ReplicaSet::first(count).without(replicas);
+        let is_apart = |id: ReplicaId| {
+            let peers = peers[usize::from(id.0)];
+            others.iter().all(|it| peers.contains(Process::Replica(it)))
+        };
+        let is_all = has_inner && replicas.iter().all(is_apart);
+        let is_two_way = links.iter().all(|it| links.contains(&(it.1, it.0)));
+        let (icon, word) = match kind.impact() {
+            Impact::Disconnects if !is_two_way => (FaultIcon::OneWay, "one-way"),
+            Impact::Disconnects if is_all => (FaultIcon::Partition, "cut off"),
+            Impact::Disconnects => (FaultIcon::Partition, "link cut"),
+            _ => (FaultIcon::Link, kind.description().label),
+        };
+        Self {
+            replicas,
+            icon,
+            word,
+            is_total: is_all && (kind.impact() == Impact::Disconnects || kind == FaultKind::Clog),
+        }
+    }
+
+    pub(super) fn takes_out(&self, replica: ReplicaId) -> bool {
+        self.is_total && self.replicas.contains(replica)
+    }
+}
+
+/// Such as `R1 crashed`, or for an action that does not last, `wipe R1's disk`.
+pub(super) fn label(incident: &Incident) -> String {
+    let mut reported = Vec::new();
+    report(&incident.spans(), &mut reported);
+    match incident.origins.first() {
+        Some(origin) if reported.is_empty() => action_summary(origin.action),
+        _ => Vec::from_iter(reported.into_iter().map(|it| it.label)).join("; "),
+    }
+}

@@ -1,0 +1,385 @@
+//! The summary that the run strip draws, on the page and in the CLI: replies, outages, roles and faults on one time axis.
+
+use std::ops::Range;
+
+use serde::Serialize;
+
+use super::footprint::{FaultIcon, Footprint, label};
+use super::outage::{capitalised, shared_outages, tenths};
+use crate::collections::sort_by_key;
+use crate::ids::{ReplicaId, Tick, View};
+use crate::run::Simulation;
+use crate::scenario::fault::Impact;
+use crate::sim::faults::incidents::Incident;
+use crate::sim::roles::Role;
+use crate::trace::Actor;
+use crate::trace::labels::count;
+use crate::vsr::ReplicaSet;
+
+/// Of more outages or faults than this, only the longest are listed.
+const SPANS_MAX: usize = 300;
+/// A random fault that covers fewer columns is only counted.
+const FAULT_COLUMNS_MIN: u64 = 2;
+/// Up to this many ticks per column, even the briefest role is listed, so that every view change shows.
+const EXACT_COLUMN_TICKS: u64 = 20;
+
+/// What happened in a range of ticks. The roles are those of the selected group. Unstable.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct Strip {
+    /// How far the run had come.
+    pub now: Tick,
+    pub replicas: u8,
+    headline: Headline,
+    /// For each column with a reply, a tick in it and its highest latency.
+    pub replies: Vec<(Tick, u32)>,
+    /// For each column with faults that are not listed, a tick in it and their number.
+    pub brief_faults: Vec<(Tick, u32)>,
+    /// A longer wait is an outage.
+    outage_ticks: u32,
+    /// Oldest first, like `faults`.
+    pub outages: Vec<StripOutage>,
+    /// By replica, and then by tick.
+    pub roles: Vec<StripRole>,
+    pub faults: Vec<StripFault>,
+}
+
+/// The totals of the whole run.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "StripHeadline"))]
+pub(super) struct Headline {
+    /// Such as `412 writes acknowledged`.
+    acknowledged: String,
+    /// Such as `0 lost`.
+    lost: String,
+    /// Such as `95 reads`, or empty.
+    reads: String,
+    is_harmed: bool,
+}
+
+/// The outage of one or more clients. Unstable.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct StripOutage {
+    pub from: Tick,
+    /// Null while a client still waits.
+    pub until: Option<Tick>,
+    /// Such as `no reply for 5.6 s`.
+    title: String,
+    /// Such as `5.6 s`.
+    length: String,
+}
+
+/// Unstable.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct StripRole {
+    pub replica: ReplicaId,
+    pub role: Role,
+    /// Decides the colour.
+    view: View,
+    /// Such as `view 3`.
+    name: String,
+    pub from: Tick,
+    /// Null if it lasts.
+    pub until: Option<Tick>,
+}
+
+/// A fault, or another action that can cause an outage. Unstable.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct StripFault {
+    id: u32,
+    pub from: Tick,
+    /// Null if it lasts. It equals `from` if the fault blocks nothing by lasting.
+    pub until: Option<Tick>,
+    /// The lanes on which it is drawn. Empty for the clients' lane.
+    pub replicas: ReplicaSet,
+    icon: FaultIcon,
+    /// Such as `cut off`, or empty.
+    word: &'static str,
+    /// Such as `R2 cut from R0, R1`.
+    label: String,
+    /// Null if a replica stopped by itself.
+    by: Option<Actor>,
+}
+
+impl StripFault {
+    /// Whether it keeps a replica down.
+    #[must_use]
+    pub fn is_down(&self) -> bool {
+        self.icon == FaultIcon::Down
+    }
+}
+
+pub(super) fn lost_ops(sim: &Simulation) -> u64 {
+    sim.simulator().losses().iter().map(|it| it.1.count).sum()
+}
+
+impl Headline {
+    pub(super) fn of(sim: &Simulation) -> Self {
+        let (record, lost) = (sim.record(), lost_ops(sim));
+        let is_violated = !record.oracles.violations().is_empty();
+        Self {
+            acknowledged: count(record.activity.writes, "write") + " acknowledged",
+            lost: match lost {
+                // A violation reports its own loss.
+                0 if is_violated => "an invariant is violated".into(),
+                0 => "0 lost".into(),
+                _ => count(lost, "acknowledged op") + " lost",
+            },
+            reads: match record.activity.reads {
+                0 => String::new(),
+                reads => count(reads, "read"),
+            },
+            is_harmed: is_violated || lost > 0,
+        }
+    }
+}
+
+/// Summarises a range of ticks, for a drawing of this many columns. Its size does not depend on the run's length. Unstable.
+#[must_use]
+pub fn strip(sim: &Simulation, ticks: Range<Tick>, columns: u32) -> Strip {
+    let (record, now) = (sim.record(), sim.now());
+    let (from, until) = (ticks.start, ticks.end);
+    let length = until.0.saturating_sub(from.0);
+    let width = length.div_ceil(columns.max(1).into()).max(1);
+    let mut outages = shared_outages(sim);
+    outages.retain(|it| it.from <= until && it.until >= from);
+    keep_longest(&mut outages, |it| it.worst.ticks);
+    sort_by_key(&mut outages, |it| it.from);
+    let outages = outages.iter().map(|it| StripOutage {
+        from: it.from,
+        until: it.is_over.then_some(it.until),
+        title: it.title(sim),
+        length: tenths(it.worst.ticks),
+    });
+
+    let incidents = sim.simulator().fault_log().incidents.iter();
+    let mut incidents = Vec::from_iter(incidents.filter(|it| it.overlaps(from, until)));
+    let weight = |it: &&Incident| match (it.by(), drawn_until(it, now)) {
+        (Some(Actor::Person | Actor::Story), _) | (_, None) => u64::MAX,
+        (_, Some(end)) => end.0 - it.from.0,
+    };
+    let mut unlisted = keep_longest(&mut incidents, weight);
+    unlisted.extend(incidents.extract_if(.., |it| weight(&&**it) < FAULT_COLUMNS_MIN * width));
+    sort_by_key(&mut incidents, |it| it.id);
+    let after = Tick(until.0 + 1);
+    let mut brief_faults = record.activity.brief_faults.merged(from, after, width);
+    brief_faults.extend(
+        unlisted
+            .iter()
+            .filter(|it| it.from >= from)
+            .map(|it| (it.from, 1)),
+    );
+    sort_by_key(&mut brief_faults, |it| it.0);
+    brief_faults.dedup_by(|next, last| {
+        let is_same = next.0.0 / width == last.0.0 / width;
+        last.1 += if is_same { next.1 } else { 0 };
+        is_same
+    });
+
+    let replicas = sim.run().cluster.replicas;
+    Strip {
+        now,
+        replicas,
+        headline: Headline::of(sim),
+        replies: record.activity.latencies.merged(from, after, width),
+        brief_faults,
+        outage_ticks: record.outages.as_ref().map_or(0, |it| it.threshold_ticks),
+        outages: outages.collect(),
+        roles: roles(sim, &ticks, width),
+        faults: incidents
+            .iter()
+            .map(|it| fault(it, replicas, now))
+            .collect(),
+    }
+}
+
+/// Returns the others.
+fn keep_longest<T>(items: &mut Vec<T>, length: impl Fn(&T) -> u64) -> Vec<T> {
+    if items.len() <= SPANS_MAX {
+        return Vec::new();
+    }
+    sort_by_key(items, |it| u64::MAX - length(it));
+    items.split_off(SPANS_MAX)
+}
+
+fn drawn_until(incident: &Incident, now: Tick) -> Option<Tick> {
+    match incident.fault.map(|it| it.kind.impact()) {
+        Some(Impact::Harmless | Impact::Armed | Impact::Undermines) => Some(incident.from),
+        _ => incident.until.filter(|&it| it <= now),
+    }
+}
+
+fn fault(incident: &Incident, replicas: u8, now: Tick) -> StripFault {
+    let footprint = Footprint::of(incident, replicas);
+    StripFault {
+        id: incident.id,
+        from: incident.from,
+        until: drawn_until(incident, now),
+        replicas: footprint.replicas,
+        icon: footprint.icon,
+        word: footprint.word,
+        label: capitalised(label(incident)),
+        by: incident.by(),
+    }
+}
+
+fn roles(sim: &Simulation, ticks: &Range<Tick>, width: u64) -> Vec<StripRole> {
+    let shortest = if width > EXACT_COLUMN_TICKS { width } else { 0 };
+    let mut roles = Vec::new();
+    for replica in (0..sim.run().cluster.replicas).map(ReplicaId) {
+        let lane = sim.simulator().roles.lane(sim.selected_group(), replica);
+        let first = lane
+            .partition_point(|it| it.0 <= ticks.start)
+            .saturating_sub(1);
+        let changes = lane.iter().enumerate().skip(first);
+        for (index, &(from, role, view)) in changes.take_while(|it| it.1.0 <= ticks.end) {
+            let until = lane.get(index + 1).map(|it| it.0);
+            if until.is_none_or(|end| end.0 - from.0 >= shortest) {
+                let name = format!("view {view}");
+                roles.push(StripRole {
+                    replica,
+                    role,
+                    view,
+                    name,
+                    from,
+                    until,
+                });
+            }
+        }
+    }
+    roles
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{simulate, simulation_from_url};
+    use crate::vsr::io::Status;
+
+    fn whole(url: &str, ticks: u32) -> Strip {
+        let sim = simulate(&format!("v=1&{url}"), ticks);
+        strip(&sim, Tick(0)..sim.now(), 600)
+    }
+
+    #[test]
+    fn the_roles_are_those_of_the_replicas_in_every_tick() {
+        for url in [
+            "v=1&seed=20&faults=swarm-4&cluster-crash=0.01&cluster-restart=0.05",
+            "v=1&replicas=4&members=012&load=1&act=100.cut.0-123_900.heal_1000.members.013_1500.fail-sync.1",
+        ] {
+            let mut sim = simulation_from_url(url);
+            for _ in 0..2_000 {
+                sim.tick();
+                for it in strip(&sim, sim.now()..sim.now(), 1).roles {
+                    let state = sim.replica(it.replica);
+                    let status = state.map(|state| (state.status, state.view, state.is_primary));
+                    let is_true = match it.role {
+                        Role::Primary | Role::StalePrimary => {
+                            status == Some((Status::Normal, it.view, true))
+                        }
+                        Role::Backup => status == Some((Status::Normal, it.view, false)),
+                        Role::ViewChange => status == Some((Status::ViewChange, it.view, false)),
+                        Role::Recovering => {
+                            sim.is_up(it.replica) && status.is_none_or(|it| it.0 != Status::Normal)
+                        }
+                        Role::Spare => sim.is_up(it.replica),
+                        Role::Down => !sim.is_up(it.replica),
+                    };
+                    assert!(is_true, "{url} at {}: {it:?}, {state:?}", sim.now());
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_cut_off_primary_becomes_stale_when_the_next_view_starts() {
+        let roles = whole("load=1&act=100.cut.0-12", 900).roles;
+        let from = |role, replica| {
+            roles
+                .iter()
+                .find(|it| (it.role, it.replica.0) == (role, replica))
+                .unwrap()
+                .from
+        };
+        assert!(
+            from(Role::Primary, 1)
+                .0
+                .abs_diff(from(Role::StalePrimary, 0).0)
+                < 5
+        );
+    }
+
+    #[test]
+    fn each_fault_is_on_the_lanes_that_it_hits_hardest() {
+        let url = "replicas=5&act=10.cut.01-234_20.heal_30.cut.3-4_40.mute.1234-0_50.heal_60.clog.0to1.20_60.clog.1to0.20\
+            _90.cut.c0-01234_100.crash.2_101.wipe.2_110.skew.1.500_120.crash.2";
+        let faults = whole(url, 200).faults;
+        let text = |it: &StripFault| {
+            format!(
+                "{} {} {:?}",
+                String::from_iter(it.replicas.iter().map(|id| id.to_string())),
+                it.word,
+                it.until.map(|it| it.0)
+            )
+        };
+        let expected = [
+            "01 cut off Some(20)",
+            "34 link cut Some(50)",
+            "0 one-way Some(50)",
+            "01 clogged Some(80)",
+            " link cut None",
+            "2 crashed None",
+            "2  Some(101)",
+            "1 clock skew Some(110)",
+        ];
+        assert_eq!(Vec::from_iter(faults.iter().map(text)), expected);
+    }
+
+    #[test]
+    fn clients_that_wait_together_have_one_outage() {
+        let outages = whole(
+            "clients=3&load=0.1&retry=50&act=100.crash.0_1000.cut.c1-012",
+            1_500,
+        )
+        .outages;
+        let titles = Vec::from_iter(outages.iter().map(|it| it.title.replace(&it.length, "T")));
+        assert_eq!(titles, ["no reply for T", "no reply to C1 for T so far"]);
+    }
+
+    #[test]
+    fn the_summary_of_a_long_run_is_bounded_and_counts_what_it_leaves_out() {
+        let it = whole(
+            "load=0.01&crash=0.02&restart=0.2&crash-stability=1&restart-stability=1",
+            40_000,
+        );
+        assert!(
+            it.faults.len() <= SPANS_MAX
+                && it.roles.len() <= 3 * 601
+                && it.brief_faults.len() <= 601
+        );
+        assert!(it.brief_faults.iter().map(|it| it.1).sum::<u32>() > 512);
+        assert!(it.brief_faults[0].0 < Tick(1_000));
+    }
+
+    #[test]
+    fn reads_are_no_writes_and_no_loss_is_denied() {
+        let headline = |url: &str| {
+            let it = whole(url, 2_000).headline;
+            format!("{}; {}, {}", it.reads, it.acknowledged, it.lost)
+        };
+        let url = "load=0&act=20.send.c0.a_100.read.c0";
+        assert_eq!(headline(url), "1 read; 1 write acknowledged, 0 lost");
+        let wiped =
+            format!("{url}_200.crash.0_200.crash.1_200.crash.2_201.wipe.0_201.wipe.1_201.wipe.2");
+        assert!(headline(&wiped).ends_with("acknowledged ops lost"));
+        assert!(headline("story=a5&mutations=M03").ends_with("an invariant is violated"));
+        assert!(!headline("plane=metadata").contains("; 0"));
+    }
+}
