@@ -21,6 +21,7 @@ use clap::Parser as _;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use engine::error::InputError;
 use engine::run::VerdictKind;
+use engine::scenario::Setting;
 use mimalloc::MiMalloc;
 
 use args::{Arguments, Command};
@@ -30,18 +31,34 @@ use args::{Arguments, Command};
 static ALLOCATOR: MiMalloc = MiMalloc;
 
 fn main() -> ExitCode {
-    let arguments = Arguments::try_parse().unwrap_or_else(|error| add_replay_hint(error).exit());
+    let arguments = Arguments::try_parse().unwrap_or_else(|error| add_hint(error).exit());
     ExitCode::from(run_to_exit_code(|| run(arguments)))
 }
 
-/// Suggests `replay` when a share link is given without a subcommand.
-fn add_replay_hint(mut error: clap::Error) -> clap::Error {
-    let given = error.get(ContextKind::InvalidSubcommand);
-    let is_link = matches!(given, Some(ContextValue::String(word)) if word.contains("v=1"));
-    if error.kind() == ErrorKind::InvalidSubcommand && is_link {
-        let tip = "use `workload-fuzz replay` to run a share link".into();
-        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip]));
-    }
+/// Suggests `replay` for a share link without a subcommand, `--set` for a flag that names a setting, and `trace` for `--trace`.
+fn add_hint(mut error: clap::Error) -> clap::Error {
+    let given = |kind| match error.get(kind) {
+        Some(ContextValue::String(word)) => word.as_str(),
+        _ => "",
+    };
+    let flag = given(ContextKind::InvalidArg).trim_start_matches('-');
+    let name = flag.split('=').next().unwrap_or_default();
+    let tip = match error.kind() {
+        ErrorKind::InvalidSubcommand if given(ContextKind::InvalidSubcommand).contains("v=1") => {
+            "use `workload-fuzz replay` to run a share link".to_owned()
+        }
+        ErrorKind::UnknownArgument if name == "trace" => {
+            "use `workload-fuzz trace URL` to print a run's events".to_owned()
+        }
+        ErrorKind::UnknownArgument if Setting::all().any(|it| it.name() == name) => {
+            format!("use `--set {name}=VALUE`, or `{name}=VALUE` in a URL")
+        }
+        _ => return error,
+    };
+    error.insert(
+        ContextKind::Suggested,
+        ContextValue::StyledStrs(vec![tip.into()]),
+    );
     error
 }
 

@@ -19,6 +19,7 @@ use engine::vsr::message::MessageKind;
 
 use crate::output::coverage::Coverage;
 use crate::output::explanation;
+use crate::output::outage::{WorstOutage, lanes};
 
 #[derive(Debug)]
 pub(crate) struct Outcome {
@@ -57,6 +58,10 @@ pub(crate) struct Outcome {
     pub(crate) wall: Duration,
     /// Empty in a sweep.
     pub(crate) account: Vec<AccountLine>,
+    /// The run strip in text. Empty in a sweep.
+    pub(crate) lanes: String,
+    /// Only for a single run, since its proof takes several replays.
+    pub(crate) worst_outage: Option<WorstOutage>,
 }
 
 impl Outcome {
@@ -97,6 +102,11 @@ pub(crate) fn simulate(
     let began = Instant::now();
     let finish = |sim: &Simulation| {
         let mut outcome = outcome(sim, began).explained();
+        (outcome.lanes, outcome.worst_outage) = (lanes(sim), WorstOutage::prove(sim));
+        let reason = outcome.account.iter_mut().find(|it| it.topic == "reason");
+        if let Some((reason, worst)) = reason.zip(outcome.worst_outage.as_ref()) {
+            reason.text = worst.line();
+        }
         if is_json {
             outcome
                 .outages
@@ -242,6 +252,8 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
         link: sim.link(),
         wall,
         account: account(sim),
+        lanes: String::new(),
+        worst_outage: None,
     }
 }
 

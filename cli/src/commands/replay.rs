@@ -50,7 +50,7 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
             out::text(&summary::hash_check(expected, outcome.hash));
         }
     } else {
-        out::text(&report::outcome_text(&outcome));
+        out::text(&report::outcome_text(run.seed, &outcome));
         match (hash_matches, run.expected_hash) {
             (Some(true), _) => out::line("hash              verified"),
             (Some(false), Some(expected)) => out::line(format_args!(

@@ -33,7 +33,7 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
             } else if summarize {
                 out::text(&summary::outcome(&outcome));
             } else {
-                out::text(&report::outcome_text(&outcome));
+                out::text(&report::outcome_text(run.seed, &outcome));
             }
             Ok(exit_code(outcome.verdict))
         }

@@ -11,8 +11,9 @@ use engine::scenario::{Action, Run, Setting, TimedAction, Verb, encode};
 use engine::vsr::login::LoginRefusal;
 use serde_json::{Map, Value, json};
 
+use crate::output::outage::WorstOutage;
 use crate::output::{explanation, summary};
-use crate::runner::Outcome;
+use crate::runner::{Outcome, exit_code};
 
 /// Lists every setting of a run, including randomized and default values.
 pub(crate) fn header(run: &Run, ticks: u32) -> String {
@@ -47,12 +48,12 @@ pub(crate) fn header(run: &Run, ticks: u32) -> String {
 }
 
 /// Formats a run's result as the full text report.
-pub(crate) fn outcome_text(outcome: &Outcome) -> String {
+pub(crate) fn outcome_text(seed: u64, outcome: &Outcome) -> String {
     let mut text = totals_text(&outcome.totals);
     text += &counts_text("delivered by type", &outcome.delivered);
     text += &counts_text("compared", &outcome.checks);
     // `lost` is already the label of the packet counter.
-    text += &summary::account(outcome, |topic, text| {
+    text += &summary::account(outcome, &|topic, text| {
         format!(
             "{:<17} {text}\n",
             if topic == "lost" { "data loss" } else { topic }
@@ -88,6 +89,10 @@ pub(crate) fn outcome_text(outcome: &Outcome) -> String {
     text += &format!("verdict           {}\n", verdict_name(outcome.verdict));
     if !outcome.explanation.is_empty() {
         text += &format!("                  {}\n", outcome.explanation);
+    }
+    // Users of Apache Iggy's fuzzer search their logs for this line.
+    if exit_code(outcome.verdict) == 0 {
+        text += &format!("workload-fuzz: OK (seed={seed})\n");
     }
     let seconds = outcome.wall.as_secs_f64();
     text += &format!(
@@ -296,6 +301,7 @@ pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
         "checks": counts_json(&outcome.checks),
         "suspensions": outcome.suspensions,
         "outages": outcome.outages,
+        "worst_outage": outcome.worst_outage.as_ref().map(WorstOutage::json),
         "account": outcome.account,
         "unfinished_script": outcome.unfinished_script,
         "coverage": outcome.coverage,

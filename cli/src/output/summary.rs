@@ -129,13 +129,17 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
     };
     violations(&outcome.violations)
         + &explanation::text(outcome.history.as_ref(), 12)
-        + &account(outcome, row)
+        + &outcome.lanes
+        + &account(outcome, &|topic, text| match &outcome.worst_outage {
+            Some(worst) if topic == "reason" && text == worst.line() => worst.rows(),
+            _ => row(topic, text),
+        })
         + &counts(&outcome.totals)
         + &row("verdict", &verdict)
         + &replay(&outcome.link)
 }
 
-pub(crate) fn account(outcome: &Outcome, row: fn(&str, &str) -> String) -> String {
+pub(crate) fn account(outcome: &Outcome, row: &dyn Fn(&str, &str) -> String) -> String {
     let lines = outcome.account.iter();
     let mut text: String = lines.map(|it| row(it.topic, &it.text)).collect();
     text.extend(

@@ -17,6 +17,7 @@ mod installing;
 mod links;
 mod messages;
 mod mutants;
+mod outages;
 mod output;
 mod pasted;
 mod released;

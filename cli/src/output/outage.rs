@@ -1,0 +1,193 @@
+//! Draws the run strip in text, and tells the worst outage with its proved cause.
+
+use engine::Tick;
+use engine::command::replay_command;
+use engine::frame::{OutageCard, Role, Strip, prove_worst, strip};
+use engine::fuzz::compare::duration_text;
+use engine::run::Simulation;
+use engine::scenario::decode;
+use serde::Serialize;
+
+use crate::output::summary::row;
+
+/// With its label, a lane fits 80 columns.
+const COLUMNS: u32 = 66;
+const SKIPPED: &str = "The run is too long to try every fault by replay. To do so, open its URL in the page and press the outage.";
+
+/// The worst outage of a run.
+#[derive(Debug)]
+pub(crate) struct WorstOutage {
+    card: OutageCard,
+    /// For each cause, the share link of the run without it.
+    links: Vec<String>,
+}
+
+/// A proved cause in `--json`.
+#[derive(Serialize)]
+struct CauseJson<'a> {
+    faults: &'a str,
+    proof: &'a str,
+    link: &'a str,
+}
+
+impl WorstOutage {
+    /// Replays the run several times.
+    pub(crate) fn prove(sim: &Simulation) -> Option<Self> {
+        let (card, run) = (prove_worst(sim)?, decode(&sim.link()).ok()?);
+        let links = card.causes.iter().map(|it| it.removal.link(&run)).collect();
+        Some(Self { card, links })
+    }
+
+    /// What to say if no replay proved a cause.
+    fn without_cause(&self) -> Option<&'static str> {
+        let text = match self.card.trial {
+            Some(_) => SKIPPED,
+            None => "No replay showed a cause.",
+        };
+        self.card.causes.is_empty().then_some(text)
+    }
+
+    /// The account's `reason`, in one line.
+    pub(crate) fn line(&self) -> String {
+        let rest = self.without_cause().map(|it| format!(" {it}"));
+        self.card.text() + &rest.unwrap_or_default()
+    }
+
+    /// The same for the summary, with a row for each fact.
+    pub(crate) fn rows(&self) -> String {
+        let digits = self
+            .card
+            .facts
+            .last()
+            .map_or(0, |it| it.tick.to_string().len());
+        let facts = self.card.facts.iter();
+        let mut lines =
+            Vec::from_iter(facts.map(|it| format!("tick {:>digits$}  {}", it.tick.0, it.text)));
+        for (cause, link) in self.card.causes.iter().zip(&self.links) {
+            lines.push(format!("Cause: {}. {}", cause.removal.label, cause.proof));
+            lines.push(format!("To see that run: {}", replay_command(link)));
+        }
+        lines.extend(self.without_cause().map(str::to_owned));
+        let labels = std::iter::once("reason").chain(std::iter::repeat(""));
+        labels
+            .zip(&lines)
+            .map(|(label, text)| row(label, text))
+            .collect()
+    }
+
+    pub(crate) fn json(&self) -> serde_json::Value {
+        let causes = self.card.causes.iter().zip(&self.links);
+        let causes = causes.map(|(cause, link)| CauseJson {
+            faults: &cause.removal.label,
+            proof: &cause.proof,
+            link,
+        });
+        serde_json::json!({
+            "from": self.card.from,
+            "facts": self.card.facts,
+            "causes": Vec::from_iter(causes),
+            "is_complete": self.card.trial.is_none(),
+        })
+    }
+}
+
+/// One row for the clients and for each replica. Empty if the run had neither a fault nor an outage.
+pub(crate) fn lanes(sim: &Simulation) -> String {
+    let it = strip(sim, Tick(0)..sim.now(), COLUMNS);
+    if it.faults.is_empty() && it.outages.is_empty() {
+        return String::new();
+    }
+    let mut clients = Lane::new(&it);
+    for (tick, _) in strip(sim, Tick(0)..sim.now(), u32::MAX).replies {
+        clients.paint(tick, Some(tick), '.');
+    }
+    for outage in &it.outages {
+        clients.paint(outage.from, outage.until, '#');
+    }
+    let mut rows = vec![("clients".to_owned(), clients)];
+    rows.extend((0..it.replicas).map(|id| (format!("R{id}"), replica_lane(&it, id))));
+    if !it.brief_faults.is_empty() {
+        let mut brief = Lane::new(&it);
+        for &(tick, _) in &it.brief_faults {
+            brief.paint(tick, Some(tick), ':');
+        }
+        rows.push(("brief".to_owned(), brief));
+    }
+    let is_used = |mark| rows.iter().any(|it| it.1.cells.contains(&mark));
+    let key = KEY.iter().filter(|it| is_used(it.0));
+    let key = Vec::from_iter(key.map(|(mark, meaning)| format!("{mark} {meaning}")));
+    let width = COLUMNS as usize - 1;
+    let mut text = row("time", &format!("0{:>width$}", duration_text(it.now.0)));
+    for (label, lane) in &rows {
+        text += &row(label, String::from_iter(&lane.cells).trim_end());
+    }
+    text + &row("key", &key.join("  "))
+}
+
+const KEY: [(char, &str); 10] = [
+    ('.', "replies"),
+    ('#', "outage"),
+    ('P', "primary"),
+    ('p', "stale primary"),
+    ('-', "backup"),
+    ('v', "view change"),
+    ('r', "recovering"),
+    ('x', "down"),
+    ('!', "other fault"),
+    (':', "brief faults"),
+];
+
+fn replica_lane(strip: &Strip, id: u8) -> Lane {
+    let mut lane = Lane::new(strip);
+    for role in strip.roles.iter().filter(|it| it.replica.0 == id) {
+        let mark = match role.role {
+            Role::Primary => 'P',
+            Role::StalePrimary => 'p',
+            Role::Backup => '-',
+            Role::ViewChange => 'v',
+            Role::Recovering => 'r',
+            Role::Down => 'x',
+            _ => ' ',
+        };
+        // The next role paints over the rest. The strip leaves out those that are shorter than a column.
+        lane.paint(role.from, None, mark);
+    }
+    let down = lane.cells.clone();
+    let is_here = |it: &&engine::frame::StripFault| it.replicas.iter().any(|it| it.0 == id);
+    for fault in strip.faults.iter().filter(is_here) {
+        lane.paint(
+            fault.from,
+            fault.until,
+            if fault.is_down() { 'x' } else { '!' },
+        );
+    }
+    // Another fault must not hide that the replica is down.
+    for (cell, _) in lane.cells.iter_mut().zip(down).filter(|it| it.1 == 'x') {
+        *cell = 'x';
+    }
+    lane
+}
+
+struct Lane {
+    cells: Vec<char>,
+    end: Tick,
+}
+
+impl Lane {
+    fn new(strip: &Strip) -> Self {
+        let (cells, end) = (vec![' '; COLUMNS as usize], strip.now);
+        Self { cells, end }
+    }
+
+    /// Marks the columns whose middle is in the span, or else the one in which it begins.
+    fn paint(&mut self, from: Tick, until: Option<Tick>, mark: char) {
+        let count = self.cells.len();
+        let halves = |tick: Tick| (2 * tick.0 * u64::from(COLUMNS) / self.end.0.max(1)) as usize;
+        let (first, last) = (halves(from), halves(until.unwrap_or(self.end)));
+        let covered = first.div_ceil(2).min(count)..last.div_ceil(2).min(count);
+        match covered.is_empty() {
+            true => self.cells[(first / 2).min(count - 1)] = mark,
+            false => self.cells[covered].fill(mark),
+        }
+    }
+}
