@@ -1,13 +1,22 @@
 /** The open panels and the selection, as the `panels` and `select` keys of a shared URL. */
 
 import { nodeNames } from "../pure/stage/sides.js";
+import { LIST } from "../pure/strip/spans.js";
+import { inspectedOf } from "../state/store.js";
 
 /** The word for each side panel. @type {Record<import("../state/store.js").Tab, string>} */
 const TABS = { events: "event-log", run: "settings", faults: "faults", protocol: "rules", checks: "invariants", inspector: "inspector" };
 
 /** @param {Readonly<import("../state/store.js").State>} state @param {URLSearchParams} query */
-export function writePanels({ isExploring, scene, areEventsOpen, isDrawerOpen, tab, selection }, query) {
-  const panels = [isExploring && scene === "stage" && "explore", areEventsOpen && "events", isDrawerOpen && TABS[tab]].filter(Boolean);
+export function writePanels(state, query) {
+  const { isExploring, scene, areEventsOpen, isDrawerOpen, tab, selection } = state;
+  const span = inspectedOf(state);
+  const panels = [
+    isExploring && scene === "stage" && "explore",
+    areEventsOpen && "events",
+    span && (span.kind === "list" ? "list" : `${span.kind}-${span.id}-${span.tick}`),
+    isDrawerOpen && TABS[tab],
+  ].filter(Boolean);
   if (panels.length > 0) query.set("panels", panels.join("."));
   if (selection.kind === "replicas") query.set("select", selection.ids.join("") + (selection.op ? `.op${selection.op}` : ""));
   if (selection.kind === "client") query.set("select", `c${selection.id}`);
@@ -20,6 +29,11 @@ export function showPanels(store, query) {
   const panels = query.get("panels")?.split(/[., ]/) ?? [];
   if (panels.includes("explore")) store.setExploring(true);
   if (panels.includes("events")) store.setEventsOpen(true);
+  if (panels.includes("list")) store.inspect(LIST);
+  for (const word of panels) {
+    const [, kind, id, tick] = /^(outage|fault)-(\d{1,7})-(\d{1,7})$/.exec(word) ?? [];
+    if (kind === "outage" || kind === "fault") store.inspect({ kind, id: Number(id), tick: Number(tick), isOpen: true });
+  }
   for (const [tab, word] of Object.entries(TABS)) if (panels.includes(word)) store.showTab(/** @type {keyof typeof TABS} */ (tab));
 
   const { frame } = store.state;

@@ -7,11 +7,12 @@ import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analy
 import { parseFollow } from "../pure/analysis/history.js";
 import { cursorOf, parseCursor } from "../pure/analysis/poll-cursor.js";
 import { onDemand } from "../pure/on-demand.js";
+import { scenes } from "../pure/screens.js";
 import { speedIn, speedParameters } from "../pure/speed.js";
 import { isAboutExecutor } from "../pure/story/playback.js";
 import { parseTable, writeTable } from "../pure/table/choice.js";
 import { linkOf } from "../state/branches.js";
-import { branchOf, SCENES } from "../state/store.js";
+import { branchOf } from "../state/store.js";
 import { cardFollow } from "../state/story/cued-history.js";
 import { hasClosedStory } from "../state/story/exit.js";
 
@@ -84,7 +85,7 @@ export async function showView({ store, now, beside, audience }, search, isFromS
   else if (card === "on") audience.resume();
   else if (branchOf(store.state)?.telling?.cards[Number(card) - 1]) await audience.showCard(Number(card));
   const byStory = isFromStart && isAboutExecutor(branchOf(store.state)?.telling) ? "executor" : "stage";
-  store.showScene(SCENES.find((scene) => scene === query.get("view")) ?? (query.has("vary") ? "experiment" : query.has("bug") ? "fuzz" : byStory));
+  store.showScene(scenes().find((scene) => scene === query.get("view")) ?? (query.has("vary") ? "experiment" : query.has("bug") ? "fuzz" : byStory));
   showPlanted(store, query);
   showExperiment(store, query);
   store.change({ poll: parseCursor(query.get("poll"), store.state.shown) });

@@ -86,13 +86,13 @@ test("what a replica sends, or hears, is cut by one button each", async () => {
   await person.replica(2, "backup").click();
   await person.button("More…").click();
   assert.equal(await person.acts(person.button("Cut outbound")), "205.mute.2-01");
-  await person.button("Rejoin: R2 ← R0 R1").waitFor();
+  await person.button("Rejoin: R2 → R0 R1 cut").waitFor();
   await person.button("Close the panel").click();
   assert.equal(await person.acts(person.button("Rejoin R2")), "205.join.2-01");
   await person.link(0, 2, "$").waitFor();
   await person.button("More…").click();
   assert.equal(await person.acts(person.button("Cut inbound")), "205.mute.01-2");
-  await person.button("Rejoin: R2 → R0 R1").waitFor();
+  await person.button("Rejoin: R2 ← R0 R1 cut").waitFor();
   await person.close();
 });
 

@@ -242,12 +242,20 @@ export class Person {
     for (const name of ["Filter", ...filters, "Filter"]) await events.getByRole("button", { name, exact: true }).click();
   }
 
+  /** Opens the header's control for the size and load, unless it is open. */
+  async size() {
+    if (!(await this.button("All settings").isVisible())) await this.button(/^Settings: /).click();
+  }
+
   /** Opens a side panel. @param {string} name Events, Settings, Faults, Rules, Invariants or Inspector */
   async tab(name) {
     const tabs = this.page.getByRole("tablist", { name: "Panels" });
     if (!(await tabs.isVisible())) {
       await this.explore();
-      await this.page.getByRole("button", { name: /^(Settings( \d+ changed)?|Details)$/, expanded: false }).first().click();
+      const opener = this.page.getByRole("button", { name: /^(Settings(: .*)?|Details)$/, expanded: false }).last();
+      const isPopover = (await opener.getAttribute("popovertarget")) !== null;
+      await opener.click();
+      if (isPopover) await this.button("All settings").click();
     }
     await tabs.getByRole("tab", { name, exact: true }).click();
     await this.loaded();

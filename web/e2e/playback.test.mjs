@@ -50,9 +50,11 @@ sweep("at the default speed, each phase of a failover can be read, and all take 
   await watchFailover(person);
 
   for (const id of [3, 4]) {
+    await person.size();
     await person.button("More replicas").click();
     await person.replica(id).waitFor();
   }
+  await page.keyboard.press("Escape");
   await page.clock.runFor(3000);
   await watchFailover(person);
   await person.close();

@@ -46,8 +46,10 @@ test("the header starts new runs, and each control changes only what it names", 
   const { page } = person;
   await person.open("");
   await person.acts(person.button("Close the story"));
+  await person.size();
   await change(() => person.button("More replicas").click());
   const five = await change(() => person.button("More replicas").click());
+  await page.keyboard.press("Escape");
   assert.match(five.link, /^v=1&seed=211&replicas=5&.*heartbeat-wait=18&.*at=0&/, "the opening story's timeouts stay");
   assert.doesNotMatch(five.link, /story=|ordered=/);
   const seed = page.getByLabel("seed", { exact: true });
@@ -78,7 +80,8 @@ test("from a story, the seed and the profile give the command line's run, and ot
   await choose("swarm");
   assert.match((await choose("none")).link, new RegExp(`^v=1&seed=42&${workload}`));
   await navigate("v=1&seed=7&heartbeat-wait=200");
-  await header.getByRole("button", { name: "Settings 1 changed" }).click();
+  await person.size();
+  await person.button("All settings").click();
   await page.getByRole("region", { name: "Changed settings" }).waitFor();
 });
 

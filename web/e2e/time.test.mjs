@@ -203,8 +203,8 @@ sweep("where the hand stops that scrubs, the tables stop, too", async () => {
 test("the timeline of an opened link is painted with every view that led", async () => {
   const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&act=300.crash.0_500.restart.0_600.crash.1&at=900`);
-  const labels = await person.timeline.getByText(/^view \d+$/).allInnerTexts();
-  assert.deepEqual(labels, ["view 0", "view 1", "view 2"]);
+  const labels = await person.timeline.getByText(/^(primary, )?view \d+$/).allTextContents();
+  assert.deepEqual(labels.map((label) => label.replace("primary, ", "")), ["view 0", "view 1", "view 2"]);
   const before = await person.timeline.innerHTML();
   await person.page.keyboard.press("Home");
   await person.at(0);

@@ -5,7 +5,8 @@
 
 import { openInNewTab } from "../browser/new-tab.js";
 import { LISTENING, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
-import { isOn, viewsIn } from "../pure/embed-options.js";
+import { isOn } from "../pure/embed-options.js";
+import { viewsIn } from "../pure/screens.js";
 import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";

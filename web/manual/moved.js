@@ -10,6 +10,7 @@ export const MOVED = {
   "diagnosis.html": "page.html#diagnosis",
   "diagnosis.html#the-truth-test": "testing.html#the-truth-test",
   "history.html": "page.html#from-effect-to-cause",
+  "page.html#the-parts-of-an-outage": "page.html#the-cause-of-an-outage",
   "editor.html": "stories.html#story-editor",
   "editor.html#syntax": "stories.html#format",
   "editor.html#editing": "stories.html#story-editor",

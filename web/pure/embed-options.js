@@ -1,13 +1,9 @@
-/** The values of an embed's `show` and `controls` options. Unknown views are ignored, as in HTML's own token lists. */
+/** The values of an embed's `controls` option, and its switches. `screens.js` reads `show`. */
 
 import { controlName } from "./stage/tools.js";
 
-/** The views in layout order. `panels/embed/views.js` has an entry for each. */
-export const VIEWS = /** @type {const} */ (["cluster", "compare", "messages", "charts", "executor", "experiment", "bug", "clients", "summary", "logs"]);
 /** The default controls. Any tool of the engine can be named too. */
 export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", "clog", "heal", "send", "reset"]);
-
-/** @typedef {(typeof VIEWS)[number]} View */
 
 /**
  * @template {string} Name
@@ -16,16 +12,6 @@ export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", 
  */
 function namesIn(names, list) {
   return names.filter((name) => list.toLowerCase().split(/\W+/).includes(name));
-}
-
-/**
- * @param {string | null} show
- * @param {boolean} hasSecondRun
- * @returns {View[]} `compare` is the second cluster, so it always comes with the first
- */
-export function viewsIn(show, hasSecondRun) {
-  const views = namesIn(VIEWS, `${show} ${hasSecondRun ? "compare" : ""}`.replace(/compare/i, "cluster $&"));
-  return views.length > 0 ? views : ["cluster"];
 }
 
 /**

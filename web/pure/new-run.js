@@ -42,14 +42,6 @@ export function commandLink(seed, faults) {
   return mergeLink("v=1", { seed, faults: asOnCommandLine(faults), ...(setsWorkload(faults) ? {} : CLI_DEFAULTS) });
 }
 
-/**
- * @param {string} link of a run
- * @returns {string[]} what sets it apart besides its seed and fault profile, as `key=value`
- */
-export function otherSettings(link) {
-  return pairsOf(clusterOf(link)).flatMap((pair) => (["v", "seed", "faults"].includes(pair[0]) ? [] : [pair.join("=")]));
-}
-
 /** @returns {string} a seed short enough to read aloud */
 export function randomSeed() {
   return String(Math.floor(Math.random() * 1_000_000));

@@ -118,6 +118,11 @@ export type Playground = {
   account(): Engine.AccountLine[];
   copies(op: number): Engine.OpCopies[];
   impact(): Engine.Impact;
+  strip(from: number, until: number, columns: number): Engine.Strip;
+  outage_card(from: number, results: Uint32Array): Engine.OutageCard | null;
+  without_fault(id: number): Engine.Removal | null;
+  begin_trial(from: number, until: number, ticks: number, clients: Uint8Array): void;
+  advance_trial(): number | undefined;
   latency_breakdown(number: number): Engine.Breakdown | null;
   link(): string;
   log_entries(replica: number, ops: Uint32Array): Engine.OpFrame[] | null;

@@ -454,6 +454,11 @@ export class Sim {
     return this.#call(() => this.#handle.impact());
   }
 
+  /** @param {number} from @param {number} until @param {number} columns */
+  strip(from, until, columns) {
+    return this.#call(() => this.#handle.strip(from, until, columns));
+  }
+
   /** @param {number} number the event in which a client accepted a reply */
   latencyBreakdown(number) {
     return this.#call(() => this.#handle.latency_breakdown(number));
@@ -597,6 +602,25 @@ export class Sim {
     this.#last = entry;
     this.#workMs = 0;
     return entry.tick;
+  }
+
+  /**
+   * Copies the nearest checkpoint at or before a tick into another instance. This one stays where it is.
+   * @param {Fork} fork
+   * @param {number} tick
+   * @param {Ancestor[]} lineage
+   * @returns {Playground} valid until the fork's next use
+   */
+  restoreInto(fork, tick, lineage) {
+    const entry = this.#table.nearest(tick, lineage);
+    if (!entry) throw new Error("no checkpoint to start from");
+    this.#images.restore(entry.image, fork.memory);
+    return fork.adopt(this.#handle);
+  }
+
+  /** @param {Fork} fork @returns {boolean} whether it has leaked so much memory that it should be replaced */
+  isOutgrownBy(fork) {
+    return fork.isOversized(this.#memory);
   }
 
   /**

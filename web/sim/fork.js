@@ -24,7 +24,11 @@ export class Fork {
     const missing = memory.buffer.byteLength - this.memory.buffer.byteLength;
     if (missing > 0) this.memory.grow(missing / PAGE_BYTES);
     new Uint8Array(this.memory.buffer).set(new Uint8Array(memory.buffer));
-    // A handle holds only the run's address, which is the same in the copy.
+    return this.adopt(handle);
+  }
+
+  /** A handle holds only the run's address, which is the same in a copy of its memory. @param {Playground} handle @returns {Playground} */
+  adopt(handle) {
     return Object.assign(this.handle, handle);
   }
 

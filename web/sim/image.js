@@ -68,11 +68,12 @@ export class Images {
   /**
    * Restores a snapshot. Memory beyond the snapshot's size is left unchanged.
    * @param {Image} image
+   * @param {WebAssembly.Memory} memory of any instance of the same module
    */
-  restore(image) {
-    const missing = image.length * PAGE_BYTES - this.#memory.buffer.byteLength;
-    if (missing > 0) this.#memory.grow(missing / WASM_PAGE_BYTES);
-    const words = new Int32Array(this.#memory.buffer);
+  restore(image, memory = this.#memory) {
+    const missing = image.length * PAGE_BYTES - memory.buffer.byteLength;
+    if (missing > 0) memory.grow(missing / WASM_PAGE_BYTES);
+    const words = new Int32Array(memory.buffer);
     const { page } = this.#packer;
     for (const [place, slot] of image.entries()) {
       const start = place * PAGE_WORDS;

@@ -4,7 +4,7 @@
  */
 
 import { mergeLink, positionText, runOf, valueIn } from "../pure/link.js";
-import { eachTick, ignoreTrap, startRun } from "../sim/replay.js";
+import { eachTick, ignoreTrap, replayTo, startRun } from "../sim/replay.js";
 import { rowText } from "../pure/labels.js";
 import { linkOf } from "./branches.js";
 import { messageOf } from "./errors.js";
@@ -20,6 +20,7 @@ import { branchOf } from "./store.js";
  * @typedef {object} Pairing
  * @property {string} other the link of the second run
  * @property {[string, string]} names labels of the shown run and the second run
+ * @property {number} [since] the first tick in which they can differ
  * @property {number} until the last tick to search for a divergence
  * @property {() => boolean} isGood whether the comparison still applies to the shown run
  */
@@ -89,6 +90,19 @@ export class Beside {
   }
 
   /**
+   * Compares the shown run with the same run under other actions.
+   * @param {string} acts all of them, in script syntax
+   * @param {string} name
+   * @param {number} since the first tick in which the two differ
+   */
+  async openVariant(acts, name, since) {
+    const link = this.#shownLink();
+    if (link === null) return;
+    const other = mergeLink(link, { act: acts || null });
+    await this.#open({ other, names: ["This run", name], since, until: since, isGood: () => this.#shownLink() === link });
+  }
+
+  /**
    * Reopens a shared comparison at the current tick.
    * @param {string} other link of the second run
    * @param {[string, string]} names
@@ -107,14 +121,17 @@ export class Beside {
    * @param {Pairing} pairing
    * @param {boolean} replays false to stay at the current tick
    */
-  async #open({ other, names, until, isGood }, replays = true) {
+  async #open({ other, names, since = 1, until, isGood }, replays = true) {
     this.close();
     const generation = this.#generation;
     const isWanted = () => generation === this.#generation;
     const link = this.#shownLink();
     if (link === null) return;
     const parts = this.#makeParts();
-    const [parting] = await Promise.all([findDivergence(link, other, until, isWanted).catch(ignoreTrap), parts.app.opener.open(other, { isCalm: true })]);
+    const [parting] = await Promise.all([
+      findDivergence(link, other, since, until, isWanted).catch(ignoreTrap),
+      parts.app.opener.open(other, { isCalm: true }),
+    ]);
     if (!isWanted() || !isGood()) return;
     this.#store.change({ beside: { app: parts.app, names, parting } });
     this.#store.showTable(this.#store.state.table);
@@ -175,19 +192,21 @@ export class Beside {
 /**
  * @param {string} one
  * @param {string} other
+ * @param {number} first the first tick to compare
  * @param {number} ticksMax
  * @param {() => boolean} isWanted
  * @returns {Promise<Divergence | null>} the first divergence between the two runs, up to `ticksMax`
  */
-async function findDivergence(one, other, ticksMax, isWanted) {
+async function findDivergence(one, other, first, ticksMax, isWanted) {
   const [here, there] = [await startRun(one), await startRun(other)];
+  for (const sim of [here, there]) await replayTo(sim, first - 1, isWanted);
   let divergence = null;
   const step = (/** @type {number} */ tick) => {
     for (const sim of [here, there]) sim.advanceTicks(1);
     divergence = here.hash() === there.hash() ? null : differenceAt(tick, here, there);
     return !divergence;
   };
-  await eachTick(1, ticksMax, step, isWanted);
+  await eachTick(first, ticksMax, step, isWanted);
   return divergence;
 }
 

@@ -8,9 +8,7 @@ import { actsUpTo, comparePositions, mergeLink, positionText } from "../pure/lin
 /**
  * @typedef {import("../pure/link.js").Position} Position
  * @typedef {{ tick: number, step: number, kind: string, text: string, view: number | null, replica: number | null, number: number, group: string | null, latency?: number | null }} Mark
- *   something the timeline paints
- * @typedef {{ from: number, step?: number, view: number | null, group: string | null }} Span from this tick on, this view led; null: nobody did.
- *   Without a group it is about all
+ *   a major event
  * @typedef {object} Branch
  * @property {number} id
  * @property {string} name in plain words
@@ -21,8 +19,7 @@ import { actsUpTo, comparePositions, mergeLink, positionText } from "../pure/lin
  * @property {Position} fork where it left its parent
  * @property {string[]} acts all of them, from the start of the run
  * @property {Position} live the farthest place reached
- * @property {Mark[]} marks what happened after the fork; appended to in place
- * @property {Span[]} spans who led after the fork; appended to in place
+ * @property {Mark[]} marks the views and violations after the fork; appended to in place
  */
 
 /**
@@ -36,7 +33,7 @@ import { actsUpTo, comparePositions, mergeLink, positionText } from "../pure/lin
  */
 export function rootBranch(id, run, cluster, acts, name, telling = null) {
   const start = { tick: 0, step: 0 };
-  return { id, run, name, cluster, telling, parent: null, fork: start, acts, live: start, marks: [], spans: [{ from: 0, view: 0, group: null }] };
+  return { id, run, name, cluster, telling, parent: null, fork: start, acts, live: start, marks: [] };
 }
 
 /**
@@ -58,7 +55,6 @@ export function forkBranch(parent, id, at, name) {
     acts: actsUpTo(parent.acts, at.tick),
     live: at,
     marks: [],
-    spans: [],
   };
 }
 
@@ -119,27 +115,23 @@ export function lineageOf(branches, id) {
 }
 
 /**
- * Marks or spans along the line from the root, each branch until the next one leaves it.
+ * Marks along the line from the root, each branch until the next one leaves it.
  * @param {Branch[]} branches
  * @param {number} id
  * @param {string | null} group what is about another one is left out; nothing is, if none is given
- * @returns {{ marks: Mark[], spans: Span[] }}
+ * @returns {{ marks: Mark[] }}
  */
 export function historyOf(branches, id, group = null) {
   const path = pathTo(branches, id);
   /** @type {Mark[]} */
   const marks = [];
-  /** @type {Span[]} */
-  const spans = [];
   const isHere = (/** @type {{ group: string | null }} */ each) => group === null || each.group === null || each.group === group;
   path.forEach((branch, index) => {
     const fork = path[index + 1]?.fork;
     const isShared = (/** @type {Position} */ at) => !fork || comparePositions(at, fork) <= 0;
     for (const mark of branch.marks) if (isShared(mark) && isHere(mark)) marks.push(mark);
-    // The first span of a run has no step, and precedes every fork.
-    for (const span of branch.spans) if (isShared({ tick: span.from, step: span.step ?? 1 }) && isHere(span)) spans.push(span);
   });
-  return { marks, spans };
+  return { marks };
 }
 
 /**

@@ -78,6 +78,16 @@ export class Now {
     return this.#query((sim) => sim.impact());
   }
 
+  /** @param {number} from @param {number} until @param {number} columns @returns {import("../pure/types.js").Strip | null} null while seeking */
+  strip(from, until, columns) {
+    return this.#query((sim) => sim.strip(from, until, columns));
+  }
+
+  /** @returns {import("../sim/engine.js").Sim | null} only for its checkpoints, since it may be seeking */
+  get sim() {
+    return this.#travel.sim;
+  }
+
   /** @param {number} op @returns {import("../pure/types.js").OpCopies[] | null} by machine; null while seeking */
   copies(op) {
     return this.#query((sim) => sim.copies(op));

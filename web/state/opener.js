@@ -54,6 +54,7 @@ export class Opener {
    */
   async open(text, { isCalm, isGiven = false, reusesBranch = false, words = null, changes = {} }) {
     let isRejected = false;
+    const left = isGiven ? this.#runToLose() : null;
     prefetchStory(text);
     const isShown = await this.#take(text, async (isLast) => {
       const engine = await Engine.make();
@@ -97,6 +98,7 @@ export class Opener {
     });
     if (isRejected) return false;
     if (isShown) this.#store.change({ hasActed: false });
+    if (isShown) this.#offerReturn(left);
     return isShown;
   }
 
@@ -112,6 +114,7 @@ export class Opener {
     const name = Object.entries(changes).flatMap(([key, value]) => (value === null ? [] : [`${key} ${value}`]));
     const telling = challengeOf(this.#store.state) && (branch?.telling ?? null);
     let hasBegun = false;
+    const left = this.#runToLose();
     await this.#take(newRunLink(cluster, changes), async (isLast) => {
       const engine = await Engine.make();
       if (!isLast()) return;
@@ -130,7 +133,25 @@ export class Opener {
       }
     });
     if (hasBegun) this.#store.change({ hasActed: true });
+    if (hasBegun) this.#offerReturn(left);
     return hasBegun;
+  }
+
+  /** @returns {import("./branches.js").Branch | null} the shown branch, if the visitor has built it in free play */
+  #runToLose() {
+    const { state } = this.#store;
+    const branch = branchOf(state);
+    return branch && state.hasActed && state.caption === null && state.editor === null && branch.acts.length > 0 ? branch : null;
+  }
+
+  /** Says that a run was replaced, unless the new one has its actions. @param {import("./branches.js").Branch | null} left */
+  #offerReturn(left) {
+    if (!left || branchOf(this.#store.state)?.acts.join() === left.acts.join()) return;
+    const run = () => {
+      this.#store.takeOver();
+      return this.#travel.go(left.id, left.live);
+    };
+    this.#store.notify("This is a new run, without your actions.", "plain", { label: "Return to the last run", run });
   }
 
   /** After a trap: a new instance, run to the last place that was good. */

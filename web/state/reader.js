@@ -113,6 +113,7 @@ function freshRun(sim) {
     poll: null,
     follow: null,
     history: null,
+    inspected: null,
   };
 }
 

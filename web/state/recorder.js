@@ -6,10 +6,8 @@
 import { isShown } from "../pure/groups.js";
 import { comparePositions } from "../pure/link.js";
 import { rowText } from "../pure/labels.js";
-import { parseMembers } from "../pure/stage/membership.js";
-import { isPacked, packView } from "../pure/views.js";
-import { branchWith, changeBranch, historyOf, lineageOf } from "./branches.js";
-import { markOf, spansAfter } from "./marks.js";
+import { branchWith, changeBranch, lineageOf } from "./branches.js";
+import { markOf } from "./marks.js";
 
 /** @typedef {import("../pure/link.js").Position} Position */
 /** @typedef {import("../pure/types.js").EventRow} EventRow */
@@ -25,34 +23,9 @@ const ROWS_WINDOW = 1000;
 const ROWS_FIRST = 150;
 const ROWS_LEAST = 120;
 const MARKS_PAGE = 500;
-const MARKS_MAX = 3000;
 const HASHES_MAX = 20_000;
 const BURSTS_MAX = 80;
 const BURST_MS = 1500;
-
-/**
- * Replies are many and look alike: every second one goes.
- * @param {import("./branches.js").Mark[]} marks
- * @returns {import("./branches.js").Mark[]}
- */
-function thinReplies(marks) {
-  let replies = 0;
-  return marks.filter(({ kind }) => {
-    if (kind !== "reply") return true;
-    replies += 1;
-    return replies % 2 === 0;
-  });
-}
-
-/**
- * A frame has only the current members, but a crash in view 0 matters only if it hit the first of the initial ones.
- * @param {import("../sim/engine.js").Sim} sim
- * @param {import("../pure/types.js").Frame} frame
- */
-function firstViewOf(sim, { membership, replica_count: machines }) {
-  if (membership.configuration === 1) return packView(1, 0, membership.members);
-  return packView(1, 0, parseMembers(sim.catalog().settings.find(({ key }) => key === "members")?.value ?? "", machines));
-}
 
 /** One for the page. */
 export class Recorder {
@@ -117,7 +90,7 @@ export class Recorder {
   }
 
   /**
-   * Takes what the timeline paints.
+   * Takes the major events, and keeps those that the page needs from beyond the shown place.
    * @param {import("../sim/engine.js").Sim} sim
    * @param {number} id
    * @param {import("../pure/types.js").Frame} frame
@@ -137,17 +110,9 @@ export class Recorder {
     const own = fresh.filter((row) => comparePositions(row, branch.fork) > 0);
     if (fresh.length > 0) this.#marked.set(id, fresh[fresh.length - 1]?.number ?? known);
     if (own.length === 0) return own;
-    const { spans } = historyOf(this.#store.state.branches, id);
-    const firstView = isPacked(frame.diagnosis.view) && own.some((row) => row.class === "fault") ? firstViewOf(sim, frame) : 0;
-    for (const row of own) {
-      const mark = markOf(row);
-      if (mark) branch.marks.push(mark);
-      const begun = spansAfter(spans, row, frame.replica_count, frame.groups.map(({ name }) => name), firstView);
-      branch.spans.push(...begun);
-      spans.push(...begun);
-    }
-    const isFull = branch.marks.length > MARKS_MAX;
-    if (isTold || isFull) this.#change(id, { marks: isFull ? thinReplies(branch.marks) : branch.marks });
+    const kept = own.flatMap((row) => markOf(row) ?? []).filter(({ kind }) => kind === "view" || kind === "violation");
+    branch.marks.push(...kept);
+    if (isTold && kept.length > 0) this.#change(id, { marks: branch.marks });
     return own;
   }
 

@@ -4,6 +4,7 @@
  * call the engine.
  */
 
+import { VIEWS, viewOf } from "../pure/screens.js";
 import { AUTO } from "../pure/speed.js";
 import { AUTOMATIC, cuedTable, isNarrating, tableCues } from "../pure/table/choice.js";
 import { wireEnds } from "../pure/wires.js";
@@ -15,9 +16,9 @@ import { linkOf } from "./branches.js";
  * @typedef {{ kind: "none" } | { kind: "replicas", ids: number[], op?: number } | { kind: "client", id: number }
  *   | { kind: "wire", a: string, b: string } | { kind: "packet", key: string }} Selection
  * @typedef {"run" | "inspector" | "faults" | "protocol" | "checks" | "events"} Tab
- * @typedef {typeof SCENES[number]} Scene
+ * @typedef {import("../pure/screens.js").Scene} Scene
  * @typedef {"system" | "light" | "dark"} Theme
- * @typedef {{ id: number, tone: "plain" | "good" | "warn" | "bad", text: string }} Notice
+ * @typedef {{ id: number, tone: "plain" | "good" | "warn" | "bad", text: string, action?: { label: string, run: () => unknown } }} Notice
  * @typedef {"card" | "way" | "end" | "outcome" | "over" | "aside" | "stuck" | "without" | "broke" | "challenge"} CaptionStep
  *   card: time holds for it; end: for the last one; way: to the next; over: played on from the end; aside: a person took part before
  *   it; outcome: the answer to a card that waits for the reader; stuck: the next card never comes; without: rules are out; broke: that was seen
@@ -96,7 +97,8 @@ import { linkOf } from "./branches.js";
  * @property {import("../pure/analysis/experiment.js").ExperimentRequest | null} experiment what the Compare view is asked to run
  * @property {import("./analysis/experimenter.js").ExperimentState | null} experimentState
  * @property {boolean} isExploring whether the page shows its other views and its secondary controls
- * @property {boolean} areEventsOpen whether the side column lists the events, in place of the clients' report
+ * @property {boolean} areEventsOpen whether the side column lists the events
+ * @property {(import("../pure/strip/spans.js").Inspected & { branch: number }) | null} inspected the run strip's card, which belongs to one branch
  * @property {Tab} tab
  * @property {boolean} isDrawerOpen
  * @property {"share" | "keys" | "shelf" | "challenges" | "members" | null} dialog
@@ -126,15 +128,12 @@ import { linkOf } from "./branches.js";
  * @property {string} said
  */
 
-/** The views of the main column, as the `view` query parameter names them. */
-export const SCENES = /** @type {const} */ (["stage", "messages", "charts", "executor", "fuzz", "experiment"]);
-
 /**
  * @param {Scene} scene
  * @returns {boolean} whether it is about many runs, and so hides the shown one
  */
 export function hidesRun(scene) {
-  return scene === "fuzz" || scene === "experiment";
+  return VIEWS[viewOf(scene)].hidesRun === true;
 }
 
 /** @returns {State} */
@@ -180,6 +179,7 @@ export function initialState() {
     experimentState: null,
     isExploring: false,
     areEventsOpen: false,
+    inspected: null,
     tab: "inspector",
     isDrawerOpen: false,
     dialog: null,
@@ -326,11 +326,17 @@ export class Store {
     this.say(`Following op ${op}.`);
   }
 
-  /** What Escape does: closes the selection and the panel, or else the history. */
+  /** What Escape does: closes the selection and the panel, or else the run strip's card, or else the history. */
   closeTopmost() {
     const { selection, isDrawerOpen } = this.#state;
-    if (selection.kind === "none" && !isDrawerOpen) this.showHistory(null);
-    else this.clearSelection();
+    if (selection.kind !== "none" || isDrawerOpen) this.clearSelection();
+    else if (inspectedOf(this.#state)) this.inspect(null);
+    else this.showHistory(null);
+  }
+
+  /** Opens or closes the run strip's card. An open panel would hide it. @param {import("../pure/strip/spans.js").Inspected | null} inspected */
+  inspect(inspected) {
+    this.change(inspected ? { inspected: { ...inspected, branch: this.#state.branch }, isDrawerOpen: false } : { inspected });
   }
 
   /** @param {Selection} selection */
@@ -419,11 +425,12 @@ export class Store {
   /**
    * @param {string} text
    * @param {Notice["tone"]} tone
+   * @param {Notice["action"]} [action] a button beside the text
    * @returns {number} its id
    */
-  notify(text, tone = "plain") {
+  notify(text, tone = "plain", action) {
     this.#notices += 1;
-    const notice = { id: this.#notices, tone, text };
+    const notice = { id: this.#notices, tone, text, ...(action && { action }) };
     // The same message again is one message.
     const others = this.#state.notices.filter((other) => other.text !== text);
     this.change({ notices: [...others.slice(-2), notice] });
@@ -507,6 +514,11 @@ export function toggleReplica(selection, id, isAdded) {
  */
 export function branchOf(state) {
   return state.branches.find((branch) => branch.id === state.branch) ?? null;
+}
+
+/** @param {State} state @returns {State["inspected"]} the run strip's card, if it is about the shown branch. The list is about any */
+export function inspectedOf({ inspected, branch }) {
+  return inspected && (inspected.kind === "list" || inspected.branch === branch) ? inspected : null;
 }
 
 /**

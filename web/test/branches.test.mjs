@@ -32,13 +32,11 @@ test("a fork inside a tick shares only the ticks before it", () => {
 
 test("history runs along the line and leaves other futures out", () => {
   const mark = (/** @type {number} */ tick) => ({ tick, step: 0, kind: "crash", text: "", view: null, replica: 0, number: tick, group: null });
-  const led = (/** @type {number} */ from, /** @type {number} */ view) => ({ from, view, group: null });
   const child = forkBranch(root, 2, { tick: 30, step: 0 }, "");
   let branches = [root, child];
-  branches = changeBranch(branches, 1, { marks: [mark(10), mark(50)], spans: [led(0, 0), led(60, 1)] });
-  branches = changeBranch(branches, 2, { marks: [mark(35)], spans: [led(40, 2)] });
+  branches = changeBranch(branches, 1, { marks: [mark(10), mark(50)] });
+  branches = changeBranch(branches, 2, { marks: [mark(35)] });
   assert.deepEqual(historyOf(branches, 2).marks.map(({ tick }) => tick), [10, 35]);
-  assert.deepEqual(historyOf(branches, 2).spans.map(({ view }) => view), [0, 2]);
   assert.deepEqual(historyOf(branches, 1).marks.map(({ tick }) => tick), [10, 50]);
   assert.deepEqual(pathTo(branches, 2).map(({ id }) => id), [1, 2]);
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { engine } from "../e2e/person.mjs";
 import { matches } from "../pure/filter.js";
-import { commandLink, freePlayLink, newRunLink, otherSettings } from "../pure/new-run.js";
+import { commandLink, freePlayLink, newRunLink } from "../pure/new-run.js";
 import { controlOf, numberOf } from "../pure/settings.js";
 
 const { Playground, read_link: readLink } = await engine("settings");
@@ -40,14 +40,6 @@ test("a seed and a profile give the run of the command line, also after swarm", 
     assert.equal(readLink(commandLink(42, profile)).settings, settings);
     assert.equal(readLink(newRunLink(newRunLink(commandLink(42, "heavy"), { faults: "swarm" }), { faults: profile })).settings, settings);
   }
-});
-
-test("every setting besides the seed and the profile is named beside them", () => {
-  const links = ["v=1&seed=7&faults=chaos", "v=1&replicas=5&mutations=M01"];
-  assert.deepEqual(
-    links.map((link) => otherSettings(readLink(link).start)),
-    [[], ["replicas=5", "mutations=M01"]],
-  );
 });
 
 test("free play is the same cluster with and without chaos", () => {

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { restOf, sidesAct } from "../pure/acts.js";
 import { clockText, listText, offsetText, paceText, percentText } from "../pure/format.js";
 import { initialState, Store, toggleReplica } from "../state/store.js";
-import { ledAfter, markOf, spansAfter } from "../state/marks.js";
+import { markOf } from "../state/marks.js";
 import { isQuiet, signatureOf, skippableTicks } from "../state/pacing.js";
 import { Player } from "../state/player.js";
 
@@ -103,17 +103,6 @@ test("the signature changes with a replica and not with its timers", () => {
   assert.notEqual(signatureOf(b), signatureOf(frame([replica({ head: 1 })])));
 });
 
-test("a view is led from its start until it is left or its primary crashes", () => {
-  const row = (/** @type {object} */ change) =>
-    /** @type {any} */ ({ tick: 9, step: 2, class: "view-change", big: true, replica: 1, client: null, text: "", op: null, view: 1, ...change });
-  assert.equal(ledAfter(0, row({}), 3), null, "left");
-  assert.equal(ledAfter(null, row({ op: 4 }), 3), 1, "started");
-  assert.equal(ledAfter(1, row({}), 3), undefined, "as it was");
-  const crash = { class: "fault", view: null, up: false };
-  assert.equal(ledAfter(0, row({ ...crash, replica: 0 }), 3), null);
-  assert.equal(ledAfter(0, row({ ...crash, replica: 2 }), 3), undefined);
-});
-
 test("marks come from what is big, replies and violations", () => {
   const row = (/** @type {object} */ change) =>
     /** @type {any} */ ({ number: 1, tick: 1, step: 1, class: "decision", big: false, replica: null, client: null, text: "", op: null, view: null, ...change });
@@ -123,15 +112,4 @@ test("marks come from what is big, replies and violations", () => {
   assert.equal(markOf(row({ class: "fault", big: true, replica: 0, up: true }))?.kind, "restart");
   assert.equal(markOf(row({ class: "fault", big: true }))?.kind, "wire");
   assert.equal(markOf(row({ class: "violation" }))?.kind, "violation");
-});
-
-test("a view of one group begins and ends for that group alone", () => {
-  const row = (/** @type {object} */ change) =>
-    /** @type {any} */ ({ tick: 9, step: 2, class: "view-change", big: true, replica: 1, client: null, text: "", op: 4, view: 1, group: null, ...change });
-  const start = [{ from: 0, view: 0, group: null }];
-  const begun = spansAfter(start, row({ group: "g1" }), 3, ["g0", "g1"]);
-  assert.deepEqual(begun, [{ from: 9, step: 2, view: 1, group: "g1" }]);
-  const crash = row({ class: "fault", up: false, op: null, view: null, replica: 0, tick: 12 });
-  assert.deepEqual(spansAfter([...start, ...begun], crash, 3, ["g0", "g1"]), [{ from: 12, step: 2, view: null, group: "g0" }]);
-  assert.deepEqual(spansAfter(start, crash, 3, ["g0"]), [{ from: 12, step: 2, view: null, group: "g0" }]);
 });

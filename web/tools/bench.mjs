@@ -9,6 +9,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { extname, join, relative, sep } from "node:path";
 import { constants, gzipSync } from "node:zlib";
 import { openSite } from "../e2e/harness.mjs";
+import { measureCauses } from "./causes.mjs";
 import { advance } from "./facade.mjs";
 import { measureFrames } from "./frames.mjs";
 import { measureMainThread } from "./main-thread.mjs";
@@ -47,12 +48,13 @@ await close();
 const frames = await measureFrames(site);
 const threads = await measureMainThread(site);
 const seeks = await measureSeeks(site);
+const causes = await measureCauses(site);
 const visits = await measureVisit(site);
 await site.close();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...visits, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...visits, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -68,6 +70,10 @@ if (isJson) {
   console.log(`\n${"seeks in 100,000 ticks".padEnd(28)} ${"median ms".padStart(12)} ${"p95 ms".padStart(10)} ${"worst ms".padStart(10)}`);
   for (const { run, medianMs, p95Ms, worstMs } of seeks) {
     console.log(`${run.padEnd(28)} ${medianMs.toFixed(0).padStart(12)} ${p95Ms.toFixed(0).padStart(10)} ${worstMs.toFixed(0).padStart(10)}`);
+  }
+  console.log(`\n${"run strip".padEnd(28)} ${"cause ms".padStart(12)} ${"draw ms".padStart(10)} ${"bytes".padStart(10)}`);
+  for (const { strip, causeMs, drawMs, bytes } of causes) {
+    console.log(`${strip.padEnd(28)} ${causeMs.toFixed(0).padStart(12)} ${drawMs.toFixed(1).padStart(10)} ${grouped(bytes).padStart(10)}`);
   }
   console.log(`\n${"from a cold cache".padEnd(28)} ${"content ms".padStart(12)} ${"shown ms".padStart(12)} ${"moving ms".padStart(10)} ${"gzip".padStart(10)} ${"before fonts".padStart(13)}`);
   for (const { visit, contentMs, shownMs, movingMs, gzipBytes, fontBytes } of visits) {

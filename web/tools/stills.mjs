@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { comparisonOf } from "../pure/comparison.js";
-import { VIEWS } from "../pure/embed-options.js";
+import { EMBEDDABLE } from "../pure/screens.js";
 import { groupNameOf } from "../pure/groups.js";
 import { posterCode } from "../pure/share/poster-code.js";
 import { stillOf } from "../pure/share/still.js";
@@ -47,7 +47,7 @@ export async function writeStills(folder) {
       const compared = clusterCode(other);
       // One file per view and per `table` attribute, so that an embed downloads only what it shows.
       const posters = [
-        ...VIEWS.filter((view) => view !== "cluster").map((view) => [view, posterCode([view], moment, "", compared)]),
+        ...EMBEDDABLE.filter((view) => view !== "cluster").map((view) => [view, posterCode([view], moment, "", compared)]),
         ...TABLE_MODES.map((mode) => [`logs-${mode.slice(0, 4)}`, posterCode(["logs"], { ...moment, choice: { ...AUTOMATIC, mode } }, "")]),
       ];
       // The library shows the second card: the first only sets the scene.

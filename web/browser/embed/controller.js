@@ -2,11 +2,12 @@
 
 import { parseFollow } from "../../pure/analysis/history.js";
 import { parseTable, tableCues } from "../../pure/table/choice.js";
-import { isOn, viewsIn } from "../../pure/embed-options.js";
+import { isOn } from "../../pure/embed-options.js";
+import { scenes, VIEWS, viewsIn } from "../../pure/screens.js";
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
 import { speedIn } from "../../pure/speed.js";
-import { branchOf, challengeOf, SCENES } from "../../state/store.js";
+import { branchOf, challengeOf } from "../../state/store.js";
 import { cardFollow } from "../../state/story/cued-history.js";
 import { downloadEarly } from "../early-download.js";
 import { setHiddenByHost } from "../host.js";
@@ -82,6 +83,12 @@ export class EmbedController {
     // A story with `Show:` directives needs the log table.
     const byStory = !this.isFigure && tableCues(branchOf(this.#app.store.state)?.telling?.cues).length > 0 ? "cluster logs" : null;
     return viewsIn(this.options.get("show") ?? byStory, this.options.has("compare"));
+  }
+
+  /** Whether its only view is about many runs, so that it does not play the run. */
+  get hidesRun() {
+    const { views } = this;
+    return views.length === 1 && VIEWS[views[0]].hidesRun === true;
   }
 
   /** An embed runs for as long as its document exists, so nothing is unsubscribed. */
@@ -191,7 +198,7 @@ export class EmbedController {
    */
   async #waitsForReader() {
     const { state } = this.#app.store;
-    if (this.options.has("poll") || ["experiment", "bug"].includes(this.views.join())) return true;
+    if (this.options.has("poll") || this.hidesRun) return true;
     return state.earlier ? isChallenge(state.earlier.link) : Boolean(challengeOf(state));
   }
 
@@ -204,7 +211,7 @@ export class EmbedController {
 
   /** Applies the view options. The cluster takes precedence over other views, because the fault tools work only in it. */
   #showScene() {
-    this.#app.store.showScene(SCENES.find((scene) => scene === this.views[0]) ?? "stage");
+    this.#app.store.showScene(scenes().find((scene) => scene === this.views[0]) ?? "stage");
     this.#app.store.showTable(parseTable(this.options));
     this.#app.store.showHistory(parseFollow(this.options) ?? cardFollow(this.#app.store.state));
     showExperiment(this.#app.store, this.options);

@@ -1,4 +1,4 @@
-/** Free play: reaching it, sizing the cluster, the clients' report, replacing a machine, and sleeping. */
+/** Free play: reaching it, sizing the cluster, what a crash cost, replacing a machine, and sleeping. */
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -18,6 +18,7 @@ for (const [name, options, press] of [
     const { page } = person;
     await person.open("");
     await press(person.button("Free play"));
+    await press(person.button("Settings: 3 replicas, 1 client"));
     await page.getByRole("slider", { name: "load" }).fill("6");
     await person.lastAct("");
     await press(person.button("More replicas"));
@@ -25,6 +26,7 @@ for (const [name, options, press] of [
     await press(person.button("More topic partitions"));
     await page.getByRole("tab", { name: /^topic partition 1/ }).waitFor();
     assert.match((await person.place()).link, /replicas=4&partitions=2&load=1&.*ordered=yes/);
+    await press(person.button("Settings: 4 replicas, 1 client"));
     await person.seconds(1);
     await press(person.replica(0));
     await press(person.button("Crash replica 0"));
@@ -32,8 +34,9 @@ for (const [name, options, press] of [
     await person.seconds(7);
     await page.getByRole("heading", { name: /^[1-9]\d+ writes acknowledged, 0 lost$/ }).waitFor();
     await isClean(person, "free play");
-    await press(person.button(/R0 \(primary\) crashed, by you R1 took over as primary\. Outage: C0 waited [4-7]/));
-    await person.at(101);
+    await press(person.button("List outages, faults and primaries"));
+    await press(person.button(/Outage: no reply for [4-7]/));
+    await page.getByText("Cause: R0 crashed.").waitFor();
     await person.close();
   });
 }

@@ -9,7 +9,7 @@ import { RandomInput } from "../random-input.mjs";
 
 const [first, last] = process.argv[2]?.split("..").map(Number) ?? [1, sized(3, 12)];
 const STARTS = ["", "v=1&story=rescue&at=36", "v=1&faults=chaos&at=700", "v=1&story=a5&at=40"];
-const PANELS = "card impact cluster-controls events inspector faults run protocol checks history matrix send stage diagram charts executor fuzz experiment";
+const PANELS = "card span-card events inspector faults run protocol checks history matrix send stage diagram charts executor fuzz experiment";
 const STEPS = 10;
 
 const site = await openSite();

@@ -5,25 +5,29 @@ import "../data/send.js";
 import "../data/writes.js";
 import "../layout/groups.js";
 import "../layout/overlays.js";
+import "../layout/pair.js";
 import "../share/leave.js";
 import "../stage/active-faults.js";
 import "../stage/fault-tools.js";
+import "../stage/matrix.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
 import "../story/card.js";
+import "../tabs/account.js";
 import "../timeline/timeline.js";
 import "../timeline/transport.js";
 import { EmbedController } from "../../browser/embed/controller.js";
 import { preferredHeight, report } from "../../browser/embed/parent.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options.js";
+import { VIEWS } from "../../pure/screens.js";
 import { pictureText } from "../../pure/share/sketch.js";
 import { clusterOf } from "../../pure/share/still.js";
 import { branchOf } from "../../state/store.js";
 import { dockStyles, historyDock } from "../history/dock.js";
+import { RENDER } from "../layout/views.js";
 import { Panel, shared } from "../panel.js";
 import { embedStyles } from "./styles.js";
-import { EMBED_VIEWS } from "./views.js";
 
 /** @typedef {Readonly<import("../../state/store.js").State>} State */
 
@@ -86,7 +90,7 @@ export class Embed extends Panel {
     const panes = views.filter(({ height }) => height);
     const dock = state.follow === null ? nothing : historyDock(app);
     const caption = options.get("caption") ?? (state.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
-    if (["experiment", "bug"].includes(controller.views.join())) {
+    if (controller.hidesRun) {
       // These views do not play the run, so omit the tools, the timeline and the story's title.
       return html`<vsr-banners .app=${app}></vsr-banners>
         <main class="views">${views[0].render(app, [])}</main>
@@ -113,7 +117,7 @@ export class Embed extends Panel {
       <vsr-card .app=${app}></vsr-card>
       <footer>
         <vsr-transport .app=${app}></vsr-transport>
-        <vsr-timeline .app=${app}></vsr-timeline>
+        ${controller.views.includes("clients") ? html`<span class="credit"></span>` : html`<vsr-timeline .app=${app}></vsr-timeline>`}
         ${controls.includes("reset") ? html`<button @click=${() => controller.enqueue({ type: "reset" })}>Reset</button>` : nothing}
         <vsr-leave .app=${app}></vsr-leave>
       </footer>
@@ -127,7 +131,7 @@ export class Embed extends Panel {
     const { app, state } = this;
     const { options, views } = controller;
     const controls = controlsIn(options.get("controls"), false);
-    const isPlayed = !options.has("poll") && !["experiment", "bug"].includes(views.join());
+    const isPlayed = !options.has("poll") && !controller.hidesRun;
     const label = figureButton(state);
     // A picture takes no press, key or swipe from its host.
     const isPicture = isPlayed && controls.length === 0;
@@ -155,8 +159,8 @@ export class Embed extends Panel {
   /** While a comparison is open, it takes the place of the cluster. */
   #views() {
     const names = (this.#controller?.views ?? []).filter((name) => name !== "compare");
-    if (!this.state.beside) return names.map((name) => EMBED_VIEWS[name]);
-    return [EMBED_VIEWS.compare, ...names.filter((name) => name !== "cluster").map((name) => EMBED_VIEWS[name])];
+    const shown = this.state.beside ? /** @type {const} */ (["compare", ...names.filter((name) => name !== "cluster")]) : names;
+    return shown.map((name) => ({ height: VIEWS[name].height, render: RENDER[name] }));
   }
 
   #measureStickyParts() {

@@ -18,8 +18,7 @@ export class ClusterControls extends Panel {
     css`
       .grid {
         display: grid;
-        grid-template-columns: minmax(0, 5fr) minmax(0, 4fr);
-        gap: 4px 16px;
+        gap: 6px;
         font-size: 14px;
       }
       .grid > * {
@@ -45,7 +44,7 @@ export class ClusterControls extends Panel {
         text-align: center;
       }
       input {
-        width: 78px;
+        width: 130px;
         margin: 0;
       }
     `,
@@ -53,7 +52,7 @@ export class ClusterControls extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched({ frame }) {
-    return [frame?.replica_count, frame?.client_count, frame?.partition_count, frame?.workload.load_per_million];
+    return [frame?.replica_count, frame?.membership.members.length, frame?.client_count, frame?.partition_count, frame?.workload.load_per_million];
   }
 
   /** @override */
@@ -63,11 +62,12 @@ export class ClusterControls extends Panel {
     const load = frame.workload.load_per_million;
     const setLoad = (/** @type {Event} */ { target }) => this.app.hand.act(`load.${LOADS[/** @type {HTMLInputElement} */ (target).valueAsNumber]}`);
     return html`<div class="grid" role="group" aria-label="Size and load">
-      ${this.#stepper("replicas", "replicas", frame.replica_count, MACHINES_MAX)} ${this.#stepper("clients", "clients", frame.client_count, CLIENTS_MAX)}
+      ${this.#stepper("replicas", frame.membership.members.length < frame.replica_count ? "machines, with spares" : "replicas", frame.replica_count, MACHINES_MAX)} ${this.#stepper("clients", "clients", frame.client_count, CLIENTS_MAX)}
       ${this.#stepper("partitions", "topic partitions", frame.partition_count, PARTITIONS_MAX)}
       <label title="An idle client sends a request in ${percentText(load)} of ticks"><span>load</span>
         <input type="range" max=${LOADS.length - 1} aria-valuetext=${percentText(load)} .value=${live(String(LOADS.findIndex((it) => it >= load)))} @change=${setLoad} />
       </label>
+      <p class="soft small">Changing a count starts a new run.</p>
     </div>`;
   }
 
@@ -75,7 +75,7 @@ export class ClusterControls extends Panel {
   #stepper(key, noun, count, max) {
     const button = (/** @type {string} */ sign, /** @type {string} */ word, /** @type {number} */ value) => {
       const isOff = value < 1 || value > max;
-      return html`<button aria-label="${word} ${noun}" title="Starts a new run" aria-disabled=${isOff} @click=${() => isOff || this.#resize(key, value)}>${sign}</button>`;
+      return html`<button aria-label="${word} ${noun}" aria-disabled=${isOff} @click=${() => isOff || this.#resize(key, value)}>${sign}</button>`;
     };
     return html`<div><span>${noun}</span>${button("−", "Fewer", count - 1)}<b class="num" aria-live="polite">${count}</b>${button("+", "More", count + 1)}</div>`;
   }

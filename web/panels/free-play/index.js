@@ -2,5 +2,7 @@
 
 import "../data/send.js";
 import "../layout/groups.js";
+import "./clients.js";
 import "./cluster-controls.js";
-import "./impact.js";
+import "./span-card.js";
+import "./totals.js";

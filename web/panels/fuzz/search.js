@@ -4,6 +4,7 @@ import { css, html, nothing } from "lit";
 import { copyText } from "../../browser/clipboard.js";
 import { countText } from "../../pure/format.js";
 import { positionText } from "../../pure/link.js";
+import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { openResult, startSearch, stopSearch } from "../../state/analysis/search.js";
 import { Panel, shared } from "../panel.js";
 import { counted, toolStyles } from "./tool.js";
@@ -27,7 +28,8 @@ const LIMITS = [
 const GENERAL_TOOLS = Object.entries({ partition: "Partition", heal: "Heal", send: "Send", read: "Read", members: "Change members", "step-down": "Step down" });
 
 /** The form's values, which survive a switch to another view. @type {Record<string, string>} */
-const fields = { goal: "violation", condition: "", budget: "", seconds: "30" };
+const fields = { goal: "", condition: "", budget: "", seconds: "10" };
+let hasChosenGoal = false;
 const tools = new Set(["crash", "restart", "partition", "clog", "heal", "send", "read"]);
 
 export class Search extends Panel {
@@ -88,8 +90,8 @@ export class Search extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ search, shown }) {
-    return [search, shown.tick, shown.step];
+  watched({ search, shown, frame }) {
+    return [frame && isUnsafe(frame), search, shown.tick, shown.step];
   }
 
   /** Scrolls a new result into view, since on a phone it is below the fold. @override */
@@ -97,6 +99,12 @@ export class Search extends Panel {
     const result = this.state.search?.result ?? null;
     if (result && this.#shownResult === null) this.renderRoot.querySelector(".actions")?.scrollIntoView({ block: "nearest" });
     this.#shownResult = result;
+  }
+
+  /** Until the visitor chooses, the goal is one that the run can reach. @override */
+  willUpdate() {
+    const { frame } = this.state;
+    if (!hasChosenGoal) fields.goal = frame && isUnsafe(frame) ? "violation" : "two-primaries";
   }
 
   /** @returns {string[][]} the name and label of each tool */
@@ -167,6 +175,7 @@ export class Search extends Panel {
   #remember(event) {
     const { name, value } = /** @type {HTMLInputElement} */ (event.target);
     fields[name] = value;
+    hasChosenGoal ||= name === "goal";
     this.requestUpdate();
   }
 
@@ -203,6 +212,9 @@ export class Search extends Panel {
   }
 }
 
+/** @param {import("../../pure/types.js").Frame} frame @returns {boolean} whether ordinary faults can violate an invariant */
+export const isUnsafe = (frame) => frame.mutations.some(({ on }) => on) || hasUnsafeQuorums(frame);
+
 /** @param {SearchState | null} search */
 const isRunning = (search) => search?.phase === "searching" || search?.phase === "shrinking";
 
@@ -236,7 +248,7 @@ function advice({ result, from }) {
  */
 function menu(name, label, options) {
   return html`<label><span>${label}</span><select name=${name}>
-    ${options.map(([value, text]) => html`<option value=${value} ?selected=${value === fields[name]}>${text}</option>`)}
+    ${options.map(([value, text]) => html`<option value=${value} .selected=${value === fields[name]}>${text}</option>`)}
   </select></label>`;
 }
 

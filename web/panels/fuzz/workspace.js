@@ -1,11 +1,10 @@
-/** The Fuzz view: “Plant a bug”, and under it the tools to search, fuzz, shrink and estimate when a failure became inevitable. */
+/** The Fuzz view: “Plant a bug”, “Search from here”, and under them the tools to fuzz, shrink and estimate when a failure became inevitable. */
 
 import { css, html } from "lit";
-import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { Panel, shared } from "../panel.js";
 import "./plant.js";
 import "./probability.js";
-import "./search.js";
+import { isUnsafe } from "./search.js";
 import "./shrink.js";
 import "./sweep.js";
 
@@ -18,7 +17,8 @@ export class Workspace extends Panel {
         container-type: size;
         overflow: auto;
       }
-      vsr-plant {
+      vsr-plant,
+      vsr-search {
         margin: 10px;
       }
       summary {
@@ -34,9 +34,7 @@ export class Workspace extends Panel {
       @container (width >= 760px) {
         div {
           grid-template-columns: minmax(0, 6fr) minmax(0, 5fr);
-          grid-template-rows: min-content auto auto;
-        }
-        vsr-search,
+          }
         vsr-probability {
           grid-column: span 2;
         }
@@ -47,13 +45,14 @@ export class Workspace extends Panel {
   /** @override */
   render() {
     const { app } = this;
-    const { frame, planted, hunt, small, odds, search, wantsFuzzTools } = this.state;
+    const { frame, planted, hunt, small, odds, wantsFuzzTools } = this.state;
     // A visitor who has broken the protocol, or used a tool, has come for the tools.
-    const isBroken = frame && (frame.mutations.some(({ on }) => on) || frame.violations.length > 0 || hasUnsafeQuorums(frame));
+    const isBroken = frame && (isUnsafe(frame) || frame.violations.length > 0);
     return html`<vsr-plant .app=${app}></vsr-plant>
-      <details ?open=${wantsFuzzTools || (!planted && Boolean(isBroken || hunt || small || odds || search))}>
+      <vsr-search .app=${app}></vsr-search>
+      <details ?open=${wantsFuzzTools || (!planted && Boolean(isBroken || hunt || small || odds))}>
         <summary>All rules and options</summary>
-        <div><vsr-search .app=${app}></vsr-search><vsr-sweep .app=${app}></vsr-sweep><vsr-shrink .app=${app}></vsr-shrink><vsr-probability .app=${app}></vsr-probability></div>
+        <div><vsr-sweep .app=${app}></vsr-sweep><vsr-shrink .app=${app}></vsr-shrink><vsr-probability .app=${app}></vsr-probability></div>
       </details>`;
   }
 }

@@ -43,6 +43,10 @@ export class Notices extends Panel {
         width: 26px;
         min-height: 26px;
       }
+      .notice .action {
+        width: auto;
+        text-decoration: underline;
+      }
     `,
   ];
 
@@ -56,8 +60,8 @@ export class Notices extends Panel {
     const { notices, said } = this.state;
     return html`<div class="stack" role="status">
         ${notices.map(
-          ({ id, tone, text }) => html`<div class="notice ${tone}">
-            <span>${text}</span><button aria-label="Dismiss" @click=${() => this.app.store.dismiss(id)}>×</button>
+          ({ id, tone, text, action }) => html`<div class="notice ${tone}">
+            <span>${text}</span>${action ? html`<button class="action" @click=${() => [this.app.store.dismiss(id), action.run()]}>${action.label}</button>` : nothing}<button aria-label="Dismiss" @click=${() => this.app.store.dismiss(id)}>×</button>
           </div>`,
         )}
       </div>

@@ -88,16 +88,22 @@ export const pageStyles = css`
     min-height: max(200px, 30dvh);
   }
   @media ${wide} {
+    main.no-column {
+      grid-template-columns: minmax(0, 1fr) 0;
+    }
+    .no-column aside {
+      display: none;
+    }
+    main.free:not(.panel-open) aside {
+      border-left: 0;
+      background: var(--stage);
+    }
     main:not(.editing) .scene {
       min-height: clamp(200px, 100dvh - 468px, 320px);
     }
   }
-  :is(.toolbar, .context, .data, .screen) > [aria-busy="true"] {
+  :is(.toolbar, .context, .data, .screen, [slot="title"]) > [aria-busy="true"] {
     display: none;
-  }
-  .report {
-    flex: 1 0 auto;
-    background: var(--paper);
   }
   .document {
     overflow: auto;
@@ -283,13 +289,6 @@ export const pageStyles = css`
     }
     .scene {
       min-height: max(230px, 30dvh);
-    }
-    /* The report below it grows, and must not resize it. */
-    .free .scene {
-      flex: 0 0 max(230px, 100% - 280px);
-    }
-    .exploring .free .scene {
-      flex-basis: 0;
     }
     vsr-card {
       border-top: 1px solid var(--rule);

@@ -2,8 +2,10 @@
 
 import { html, nothing } from "lit";
 import { toggleExplore } from "../../browser/explore.js";
+import { SCREENS, scenes, screenOf, VIEWS, viewOf } from "../../pure/screens.js";
+import { LIST } from "../../pure/strip/spans.js";
 import { tableCues } from "../../pure/table/choice.js";
-import { branchOf, hidesRun, isStoryOnly, showsGroups, showsTable } from "../../state/store.js";
+import { branchOf, hidesRun, inspectedOf, isStoryOnly, showsGroups, showsTable } from "../../state/store.js";
 import { hasUsedEditor } from "../editor/authoring.js";
 import { dockStyles, historyDock } from "../history/dock.js";
 import { lazy } from "../lazy.js";
@@ -25,7 +27,7 @@ import { freePlay, probability } from "./secondary.js";
 import "./side.js";
 import { short, wide } from "./sizes.js";
 import { tabList, tabStyles } from "./tab-list.js";
-import { VIEWS } from "./views.js";
+import { RENDER } from "./views.js";
 
 const storyEditor = lazy("the story editor", () => import("../editor/editor.js"));
 
@@ -34,6 +36,8 @@ const logTable = lazy("the log table", () => import("../stage/matrix.js"));
 const pair = lazy("the side-by-side view", () => import("./pair.js"));
 
 const presenter = lazy("presenter mode", () => import("../presenter/presenter.js"));
+
+const TABS = Object.fromEntries(scenes().map((scene) => [scene, { label: VIEWS[viewOf(scene)].tab ?? VIEWS[viewOf(scene)].label }]));
 
 export class Page extends Panel {
   /** @override */
@@ -59,7 +63,7 @@ export class Page extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.phase, state.isPresenting, state.isExploring, isStoryOnly(state), showsGroups(state), this.#hasTable, this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
+    return [this.#hasColumn, this.#hasSheet, state.areEventsOpen, state.phase, state.isPresenting, state.isExploring, isStoryOnly(state), showsGroups(state), this.#hasTable, this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
   }
 
   /** @override */
@@ -69,25 +73,30 @@ export class Page extends Panel {
     if (phase === "failed") return html`<section class="document" role="alert"><h2>The playground cannot start.</h2><p>${this.state.failure}</p><button class="link" @click=${() => location.reload()}>Reload</button></section>`;
     if (phase !== "ready") return nothing;
     if (this.state.isPresenting) return presenter(html`<vsr-presenter .app=${app}></vsr-presenter>`);
+    const screen = screenOf(this.state);
+    // A phone in landscape has no room for the lanes.
+    const hasLanes = SCREENS[screen].hasLanes && !this.#short.matches;
     // In every layout the story card precedes the cluster in the DOM, so that Next is an early tab stop.
     return html`
       <vsr-header .app=${app} ?compact=${this.#isCompact && (this.#hasTable || !isStoryOnly(this.state))}></vsr-header>
       <vsr-banners .app=${app}></vsr-banners>
-      <main class="${isDrawerOpen ? "panel-open" : ""} ${editor ? "editing" : ""} ${this.#isCompact ? "compact" : ""} ${isExploring ? "exploring" : ""}">
+      <main class="${screen} ${this.#hasSheet ? "panel-open" : ""} ${this.#hasColumn ? "" : "no-column"} ${editor ? "editing" : ""} ${this.#isCompact ? "compact" : ""} ${isExploring ? "exploring" : ""}">
         <aside aria-label="Details">
-          ${this.#wide.matches && !isDrawerOpen && hasUsedEditor() ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
+          ${this.#wide.matches && this.#hasColumn && !isDrawerOpen && hasUsedEditor() ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
           <vsr-side .app=${app} .isSheet=${!this.#wide.matches || editor !== null}></vsr-side>
         </aside>
         ${this.#isCompact && this.#short.matches && !isDrawerOpen ? this.#card() : nothing}
         ${this.#switcher()} ${this.#view()}
         ${editor ? html`<div class="editor">${storyEditor(html`<vsr-editor .app=${app}></vsr-editor>`)}<button @click=${() => app.store.closeEditor()}>Cancel</button></div>` : nothing}
         <section class="time" aria-label="Time">
-          <vsr-transport .app=${app}>
+          <vsr-transport .app=${app} .hasLanes=${hasLanes}>
+            ${screen === "free" ? html`<div slot="title">${freePlay(html`<vsr-totals .app=${app}></vsr-totals>`)}</div>` : nothing}
             ${this.state.odds ? probability(html`<vsr-odds .app=${app}></vsr-odds>`) : nothing}
-            <vsr-timeline .app=${app} ?compact=${this.#isCompact}></vsr-timeline>
+            <vsr-timeline .app=${app} .hasLanes=${hasLanes} ?compact=${this.#isCompact}></vsr-timeline>
             <div slot="end" class="explore">
+              ${screen === "free" ? this.#lists(hasLanes) : nothing}
               <button aria-expanded=${isExploring} title="Show or hide the other views and the settings" @click=${() => toggleExplore(app.store)}>Explore</button>
-              <span class="soft small">Messages, Fuzz, Settings…</span>
+              ${screen === "free" ? nothing : html`<span class="soft small">Messages, Fuzz, Settings…</span>`}
             </div>
           </vsr-transport>
         </section>
@@ -123,7 +132,7 @@ export class Page extends Panel {
   /** Whether the history is inside the view, for lack of a side column. */
   get #hasDock() {
     const { follow, editor, isDrawerOpen, scene } = this.state;
-    return follow !== null && !isDrawerOpen && VIEWS[scene].hasLogs === true && (!this.#wide.matches || editor !== null);
+    return follow !== null && !isDrawerOpen && VIEWS[viewOf(scene)].hasLogs === true && (!this.#wide.matches || editor !== null);
   }
 
   /** Whether a story, not a challenge, fills a small screen. The faults and the narration then go inside its card, so that they move nothing. */
@@ -140,10 +149,23 @@ export class Page extends Panel {
     return html`<div class="reaction"><vsr-active-faults .app=${this.app}></vsr-active-faults><vsr-narration .app=${this.app}></vsr-narration></div>`;
   }
 
-  /** Free play's panels, for a screen without a side column. */
-  #report() {
-    const showCluster = () => this.renderRoot.querySelector(".work")?.scrollTo(0, 0);
-    return freePlay(html`<vsr-impact .app=${this.app} @replay=${showCluster}><vsr-cluster-controls .app=${this.app}></vsr-cluster-controls></vsr-impact>`);
+  /** Whether the side column has anything to show. A selection alone does not open it, since that would move the replica under the pointer. */
+  get #hasColumn() {
+    const { isDrawerOpen, areEventsOpen, follow } = this.state;
+    return SCREENS[screenOf(this.state)].hasColumn || isDrawerOpen || areEventsOpen || follow !== null || inspectedOf(this.state) !== null;
+  }
+
+  /** Whether a panel or a card covers part of a small screen. */
+  get #hasSheet() {
+    return this.state.isDrawerOpen || (!this.#wide.matches && inspectedOf(this.state) !== null);
+  }
+
+  /** Free play's buttons for the event list, and for the list of spans where the strip has no room for its own. @param {boolean} hasLanes */
+  #lists(hasLanes) {
+    const { store } = this.app;
+    const isOpen = this.state.areEventsOpen;
+    if (this.#wide.matches) return html`<button class="quiet small" @click=${() => store.setEventsOpen(!isOpen)}>${isOpen ? "Hide events" : "Show events"}</button>`;
+    return hasLanes ? nothing : html`<button class="quiet" aria-label="List outages, faults and primaries" @click=${() => store.inspect(LIST)}>List</button>`;
   }
 
   #switcher() {
@@ -153,7 +175,7 @@ export class Page extends Panel {
     if (!this.state.isExploring) return nothing;
     const toggle = () => (isDrawerOpen ? store.closeDrawer() : store.showTab(this.state.selection.kind === "none" ? "events" : "inspector"));
     return html`<div class="views">
-      ${tabList("Views", VIEWS, scene, (id) => {
+      ${tabList("Views", TABS, scene, (id) => {
         store.showScene(id);
         if (isWide) return;
         store.closeDrawer();
@@ -181,7 +203,7 @@ export class Page extends Panel {
   #view() {
     const { app } = this;
     const { scene, beside, caption, editor } = this.state;
-    const view = VIEWS[scene];
+    const view = VIEWS[viewOf(scene)];
     const isWide = this.#wide.matches;
     const isPair = beside !== null && view.canCompare;
     const hasTools = view.hasTools && !isPair;
@@ -202,14 +224,13 @@ export class Page extends Panel {
     const story = branchOf(this.state)?.telling;
     // Without the row of tabs, the context goes into the toolbar.
     const context = isWide && !this.state.isExploring ? this.#context(true) : nothing;
-    const isFreeScreen = hasTools && !isWide && !caption && !editor;
-    return html`<div class="work ${isFreeScreen ? "free" : ""}">
+    return html`<div class="work">
       <div class="screen ${isChallenge ? "challenge" : ""} ${tableCues(story?.cues).length > 0 ? "tables" : ""}">
         ${this.#isCompact && !this.#short.matches ? this.#card() : nothing}
         ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isSendOnTop ? send : nothing}${context}</div>` : context}
         ${isStoryScreen ? this.#groups() : nothing}
-        <section class="scene ${this.#isCompact && this.#short.matches ? "crowded" : ""}" aria-label=${view.label}>
-          ${isPair ? pair(html`<vsr-pair .app=${app}></vsr-pair>`) : view.render(app, hasTable)} ${this.#hasDock ? historyDock(app) : nothing}
+        <section class="scene ${this.#isCompact && this.#short.matches ? "crowded" : ""}" aria-label=${TABS[scene].label}>
+          ${isPair ? pair(RENDER.compare(app, null)) : RENDER[viewOf(scene)](app, null, hasTable)} ${this.#hasDock ? historyDock(app) : nothing}
         </section>
         ${hasTools ? html`<vsr-tool-prompt .app=${app}></vsr-tool-prompt>` : nothing}
         ${editor && caption ? this.#card() : nothing}
@@ -220,8 +241,7 @@ export class Page extends Panel {
       ${this.#isCompact ? data : nothing}
       ${areLogsBelow ? logs : nothing}
       ${isWide ? nothing : this.#context(!isStoryScreen)}
-      ${isFreeScreen ? html`<div class="report">${this.#report()}</div>` : nothing}
-      ${hasTools && !isWide && !editor && hasUsedEditor() ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
+      ${hasTools && (!isWide || !this.#hasColumn) && !editor && hasUsedEditor() ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
     </div>`;
   }
 }

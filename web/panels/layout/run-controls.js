@@ -2,16 +2,31 @@
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
-import { otherSettings, PROFILES, profileKey, randomSeed } from "../../pure/new-run.js";
+import { PROFILES, profileKey, randomSeed } from "../../pure/new-run.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
+import { placePopover, popoverStyles } from "../stage/controls.js";
+import { freePlay } from "./secondary.js";
 import { short } from "./sizes.js";
+
+const SIZE_WIDTH = 270;
 
 export class RunControls extends Panel {
   /** @override */
   static styles = [
     shared,
+    popoverStyles,
     css`
+      #size {
+        padding: 12px 14px;
+      }
+      #size > button {
+        width: 100%;
+        margin-top: 10px;
+      }
+      .size::after {
+        content: " ▾" / "";
+      }
       form {
         display: flex;
         gap: 6px;
@@ -83,10 +98,6 @@ export class RunControls extends Panel {
           padding: 0 5px;
           line-height: 1.2;
         }
-        small {
-          display: block;
-          line-height: 1;
-        }
         .seed {
           padding-left: 6px;
         }
@@ -103,10 +114,22 @@ export class RunControls extends Panel {
     `,
   ];
 
+  /** The popover's code is loaded when it first opens. */
+  #hasOpenedSize = false;
+
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     const { frame, isExploring } = state;
-    return [isExploring, branchOf(state)?.cluster, frame?.seed, frame?.faults.profile, state.caption === null, state.isDrawerOpen, state.tab];
+    return [
+      isExploring,
+      branchOf(state)?.cluster,
+      frame?.seed,
+      frame?.faults.profile,
+      state.caption === null,
+      state.isDrawerOpen,
+      state.tab,
+      frame && sizeText(frame),
+    ];
   }
 
   /** @override */
@@ -128,19 +151,37 @@ export class RunControls extends Panel {
       </span>
       <select name="faults" aria-label="Random faults" @change=${this.#changed}>${profiles}</select>
       ${caption ? html`<button type="button" title="Leave the story, and break a new cluster" @click=${this.#playFreely}>Free play</button>` : nothing}
-      ${caption && !isExploring ? html`<a href="article.html" title="An illustrated introduction to consensus and deterministic simulation">Article</a>` : this.#settings()}
+      ${caption && !isExploring ? html`<a href="article.html" title="An illustrated introduction to consensus and deterministic simulation">Article</a>` : caption ? this.#settings() : nothing}
+      ${caption ? nothing : this.#size(frame)}
     </form>`;
   }
 
   #settings() {
     const { store } = this.app;
     const isOpen = this.state.isDrawerOpen && this.state.tab === "run";
-    const others = otherSettings(branchOf(this.state)?.cluster ?? "");
-    // A story's settings are not in its link, and so cannot be counted.
-    const count = others.some((it) => it.startsWith("story=")) ? 0 : others.length;
-    return html`<button type="button" class="quiet" title=${others.join(", ")} aria-expanded=${isOpen} @click=${() => (isOpen ? store.closeDrawer() : store.showTab("run"))}>
-      Settings ${count === 0 ? nothing : html`<small>${count} changed</small>`}
-    </button>`;
+    return html`<button type="button" class="quiet" aria-expanded=${isOpen} @click=${() => (isOpen ? store.closeDrawer() : store.showTab("run"))}>Settings</button>`;
+  }
+
+  /** One control for the size, the load and the way to all other settings. @param {import("../../pure/types.js").Frame} frame */
+  #size(frame) {
+    const element = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (this.renderRoot.querySelector(selector));
+    const open = () => {
+      placePopover(element("#size"), element(".size"), SIZE_WIDTH);
+      this.#hasOpenedSize = true;
+      this.requestUpdate();
+    };
+    const showAll = () => {
+      element("#size").hidePopover();
+      element(".size").focus();
+      this.app.store.showTab("run");
+    };
+    // Escape closes the popover, and must not reach the page's shortcuts.
+    const keepEscape = (/** @type {KeyboardEvent} */ event) => event.key === "Escape" && element("#size").matches(":popover-open") && event.stopPropagation();
+    return html`<button type="button" class="quiet size" title="Size, load and settings" aria-label="Settings: ${sizeText(frame)}" popovertarget="size" @click=${open} @keydown=${keepEscape}>${sizeText(frame)}</button>
+      <div id="size" popover title="" @keydown=${keepEscape}>
+        ${this.#hasOpenedSize ? freePlay(html`<vsr-cluster-controls .app=${this.app}></vsr-cluster-controls>`) : nothing}
+        <button type="button" @click=${showAll}>All settings</button>
+      </div>`;
   }
 
   /** The button disappears, so the one in its place takes the focus. */
@@ -167,6 +208,11 @@ export class RunControls extends Panel {
     // Re-render, so that a rejected value reverts to the current one.
     this.requestUpdate();
   }
+}
+
+/** Counts the members, since a spare or a retired machine is no replica of the group. @param {import("../../pure/types.js").Frame} frame */
+function sizeText({ membership: { members }, client_count: clients }) {
+  return `${members.length} ${members.length === 1 ? "replica" : "replicas"}, ${clients} ${clients === 1 ? "client" : "clients"}`;
 }
 
 customElements.define("vsr-run-controls", RunControls);

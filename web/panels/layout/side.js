@@ -1,10 +1,12 @@
 /**
- * The side column. By default it shows the story card or free play's panels, and the selection; a panel opened on request takes its
- * full height. On small screens only that panel is shown, as a sheet.
+ * The side column. By default it shows the story card or the run strip's card, and the selection; a panel opened on request takes its
+ * full height. On small screens only that panel or the strip's card is shown, as a sheet.
  */
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
+import { screenOf } from "../../pure/screens.js";
+import { inspectedOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import "../story/card.js";
 import { freePlay, historyPanel } from "./secondary.js";
@@ -53,14 +55,21 @@ export class Side extends Panel {
         overscroll-behavior: contain;
         outline-offset: -2px;
       }
-      vsr-cluster-controls {
-        flex: none;
-        padding: 10px 16px;
-        border-bottom: 1px solid var(--rule);
-      }
-      vsr-impact {
+      vsr-span-card {
         flex: 1 1 0;
-        border-bottom: 1px solid var(--rule);
+      }
+      /* In free play the column is open on demand, and holds cards. */
+      :host(.cards) {
+        gap: 10px;
+        padding: 12px 16px 12px 0;
+      }
+      :host(.cards) > * {
+        border: 1px solid var(--rule);
+        border-radius: 10px;
+        background: var(--paper);
+      }
+      :host(.cards) vsr-span-card {
+        flex: 0 1 auto;
       }
       vsr-events {
         height: 100%;
@@ -128,8 +137,20 @@ export class Side extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ tab, isDrawerOpen, caption, selection, follow, areEventsOpen, scene }) {
-    return [scene, areEventsOpen, tab, isDrawerOpen, caption === null, selection.kind, "op" in selection, follow === null];
+  watched(state) {
+    const { tab, isDrawerOpen, caption, selection, follow, areEventsOpen, scene } = state;
+    return [
+      screenOf(state),
+      inspectedOf(state) === null,
+      scene,
+      areEventsOpen,
+      tab,
+      isDrawerOpen,
+      caption === null,
+      selection.kind,
+      "op" in selection,
+      follow === null,
+    ];
   }
 
   /** @override */
@@ -137,7 +158,9 @@ export class Side extends Panel {
     const { app } = this;
     const { isDrawerOpen, caption, selection } = this.state;
     if (isDrawerOpen) return this.#panel();
-    if (this.isSheet) return nothing;
+    const [isFree, isInspecting] = [screenOf(this.state) === "free", inspectedOf(this.state) !== null];
+    const spans = freePlay(html`<vsr-span-card .app=${app}></vsr-span-card>`);
+    if (this.isSheet) return isInspecting ? spans : nothing;
     // The card would narrate a run that is not on screen.
     if (caption && this.state.scene === "fuzz") return this.#events();
     const details = html`<section class="panel selection" tabindex="0" aria-label="Selection">
@@ -147,10 +170,12 @@ export class Side extends Panel {
     const history = this.state.follow === null ? nothing : historyPanel(html`<vsr-history .app=${app}></vsr-history>`);
     // A log entry's menu says all there is to say.
     const hasDetails = selection.kind !== "none" && !("op" in selection);
-    const isAlone = !hasDetails && history === nothing;
-    const controls = isAlone ? freePlay(html`<vsr-cluster-controls .app=${app}></vsr-cluster-controls>`) : nothing;
-    const report = caption || this.state.areEventsOpen || history !== nothing ? nothing : freePlay(html`<vsr-impact .app=${app}></vsr-impact>`);
-    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : controls} ${hasDetails ? details : nothing} ${history} ${report} ${this.#events()}`;
+    const { areEventsOpen } = this.state;
+    // The workbench always has its column, which lists the run's spans while there is nothing else to show.
+    const hasSpans = isInspecting || (!isFree && !caption && !hasDetails && history === nothing && !areEventsOpen);
+    const isOpen = !isFree || isInspecting || areEventsOpen || history !== nothing;
+    const events = isFree ? (areEventsOpen ? html`<div class="events open">${PANELS.events.render(app)}</div>` : nothing) : this.#events();
+    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : nothing} ${hasSpans ? spans : nothing} ${hasDetails && isOpen ? details : nothing} ${history} ${events}`;
   }
 
   /** The button is the same element open and closed, so that it keeps the focus. */
@@ -176,6 +201,7 @@ export class Side extends Panel {
   /** The panel is far from its triggers in tab order, so the focus follows it. @override */
   updated() {
     const { isDrawerOpen } = this.state;
+    this.classList.toggle("cards", screenOf(this.state) === "free" && !isDrawerOpen && !this.isSheet);
     if (isDrawerOpen === this.#wasOpen) return;
     this.#wasOpen = isDrawerOpen;
     let focused = document.activeElement;

@@ -1,37 +1,34 @@
-/** The views of the main column and the panels of the side column. To add one, add a row here and its id in `state/store.js`. */
+/** Renders each view of `pure/screens.js`, and the panels of the side column. An embed imports the elements that only it shows. */
 
 import { html } from "lit";
+import { keyed } from "lit/directives/keyed.js";
 import "../stage/stage.js";
-import { charts, diagram, events, executor, experiment, fuzz, sidePanel } from "./secondary.js";
+import { charts, diagram, events, executor, experiment, freePlay, fuzz, sidePanel } from "./secondary.js";
 
 /** @typedef {import("../panel.js").App} App */
 
 /**
- * @typedef {object} View
- * @property {string} label
- * @property {(app: App, hasTable?: boolean) => unknown} render
- * @property {boolean} [hasTools] shows the fault tools above it and the narration below
- * @property {boolean} [hasLogs] can have the log table below it
- * @property {boolean} [canCompare] can show two runs side by side
+ * `controls` are the fault tools that an embed allows, and `hasTable` says that the log table is shown too.
+ * @type {Record<import("../../pure/screens.js").ViewName, (app: App, controls: string[] | null, hasTable?: boolean) => unknown>}
  */
-
-/** @type {Record<import("../../state/store.js").Scene, View>} */
-export const VIEWS = {
-  stage: {
-    label: "Cluster",
-    hasTools: true,
-    hasLogs: true,
-    canCompare: true,
-    render: (app, hasTable) => html`<vsr-stage .app=${app} .hasTable=${hasTable}></vsr-stage>`,
+export const RENDER = {
+  cluster: (app, controls, hasTable) => html`<vsr-stage .app=${app} .controls=${controls} .hasTable=${hasTable}></vsr-stage>`,
+  compare: (app, controls) => html`<vsr-pair .app=${app} .controls=${controls}></vsr-pair>`,
+  messages: (app) => diagram(html`<vsr-diagram .app=${app}></vsr-diagram>`),
+  charts: (app) => charts(html`<vsr-charts .app=${app}></vsr-charts>`),
+  executor: (app) => executor(html`<vsr-executor .app=${app}></vsr-executor>`),
+  fuzz: (app) => fuzz(html`<vsr-fuzz .app=${app}></vsr-fuzz>`),
+  experiment: (app) => experiment(html`<vsr-experiment .app=${app}></vsr-experiment>`),
+  bug: (app) => fuzz(html`<vsr-plant .app=${app}></vsr-plant>`),
+  clients: (app) => freePlay(html`<vsr-clients .app=${app}></vsr-clients>`),
+  summary: (app) => html`<vsr-account alone .app=${app}></vsr-account>`,
+  logs(app) {
+    const { beside } = app.store.state;
+    return html`<vsr-matrix .app=${app}></vsr-matrix>${beside && keyed(beside, html`<vsr-matrix .app=${beside.app} inert></vsr-matrix>`)}`;
   },
-  messages: { label: "Messages", hasLogs: true, canCompare: true, render: (app) => diagram(html`<vsr-diagram .app=${app}></vsr-diagram>`) },
-  charts: { label: "Charts", render: (app) => charts(html`<vsr-charts .app=${app}></vsr-charts>`) },
-  executor: { label: "Executor", render: (app) => executor(html`<vsr-executor .app=${app}></vsr-executor>`) },
-  fuzz: { label: "Fuzz", render: (app) => fuzz(html`<vsr-fuzz .app=${app}></vsr-fuzz>`) },
-  experiment: { label: "Compare", render: (app) => experiment(html`<vsr-experiment .app=${app}></vsr-experiment>`) },
 };
 
-/** @type {Record<import("../../state/store.js").Tab, Pick<View, "label" | "render">>} */
+/** @type {Record<import("../../state/store.js").Tab, { label: string, render: (app: App) => unknown }>} */
 export const PANELS = {
   events: { label: "Events", render: (app) => events(html`<vsr-events .app=${app}></vsr-events>`) },
   run: { label: "Settings", render: (app) => sidePanel(html`<vsr-run .app=${app}></vsr-run>`) },

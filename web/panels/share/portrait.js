@@ -8,13 +8,15 @@ import { detailedPictureOf } from "../../pure/share/picture.js";
 import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
 import { stillOf } from "../../pure/share/still.js";
 import { mentionsIn } from "../../pure/stage/mentions.js";
+import { stripPictureOf } from "../../pure/strip/picture.js";
 import { verdictOf } from "../../pure/verdict.js";
+import { wholeStrip } from "../../state/strip.js";
 import { shared, Panel } from "../panel.js";
 import { exportStyles } from "./export-styles.js";
 
 /** @typedef {import("../../pure/share/slide.js").SlideSize} SlideSize */
 
-const SUBJECTS = { stage: "Cluster", logs: "Logs" };
+const SUBJECTS = { stage: "Cluster", logs: "Logs", strip: "Run strip" };
 
 /**
  * @param {Readonly<import("../../state/store.js").State>} state
@@ -71,8 +73,9 @@ export class ImageExport extends Panel {
     if (!frame) return null;
     const words = this.#hasCaption && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
     const still = stillOf(frame, packets, this.app.now.ticks, forecast, mentionsIn(`${words.title} ${words.text}`, frame));
+    const strip = this.#subject === "strip" && wholeStrip(this.app);
     /** @type {Parameters<typeof slideOf>[0]["draw"]} */
-    const draw = (form) => (this.#subject === "logs" ? logPictureOf(frame, form) : detailedPictureOf(frame, still, form));
+    const draw = (form) => (strip ? stripPictureOf(strip, form) : this.#subject === "logs" ? logPictureOf(frame, form) : detailedPictureOf(frame, still, form));
     return slideOf({ title: words.title, text: words.text, look: this.#theme, size: this.#size, verdict: verdictOf(frame), faces: this.#fontFaces, draw });
   }
 

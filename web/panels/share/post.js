@@ -14,7 +14,8 @@ import { viewQuery } from "../../browser/view-query.js";
 import { writeExperiment } from "../../pure/analysis/experiment.js";
 import { AUTOMATIC, cuedTable, tableCues, writeTable } from "../../pure/table/choice.js";
 import { comparisonOf } from "../../pure/comparison.js";
-import { CONTROLS, controlsIn, isFreeRun, VIEWS, viewsIn } from "../../pure/embed-options.js";
+import { CONTROLS, controlsIn, isFreeRun } from "../../pure/embed-options.js";
+import { EMBEDDABLE, VIEWS, viewsIn } from "../../pure/screens.js";
 import { runOf } from "../../pure/link.js";
 import { posterCode } from "../../pure/share/poster-code.js";
 import { codeFor, FILE_KINDS } from "../../pure/share/snippets.js";
@@ -24,7 +25,6 @@ import { linkOf } from "../../state/branches.js";
 import { messageOf } from "../../state/errors.js";
 import { stillAt } from "../../state/preview-still.js";
 import { branchOf } from "../../state/store.js";
-import { EMBED_VIEWS } from "../embed/views.js";
 import { Panel, shared } from "../panel.js";
 import { imageName } from "./portrait.js";
 import { exportStyles } from "./export-styles.js";
@@ -81,7 +81,7 @@ export class Post extends Panel {
   #height = null;
   /** Null until the author sets it. @type {string | null} */
   #controls = null;
-  /** @type {import("../../pure/embed-options.js").View[]} */
+  /** @type {import("../../pure/screens.js").ViewName[]} */
   #views = [];
   #compare = "";
   #second = { still: "", error: "" };
@@ -162,9 +162,9 @@ export class Post extends Panel {
       </label>
       ${this.#checkboxes(
         "Show",
-        VIEWS.filter((view) => view !== "bug" && (view !== "experiment" || this.state.experimentState)),
+        EMBEDDABLE.filter((view) => view !== "bug" && (view !== "experiment" || this.state.experimentState)),
         this.#views,
-        (view) => EMBED_VIEWS[view].label,
+        (view) => VIEWS[view].label,
         setViews,
       )}
       <label class="wide" ?hidden=${!isCompared || this.#isImage}>Second run

@@ -50,7 +50,7 @@ function entries(colours) {
     ["Damaged ops", entry("done", true)],
     ["Handover; view 2.1 is view 1 of configuration 2", drawEntry({ state: "done", hue: 0, isDamaged: false, request: HANDOVER }, { width: 26, height: 20 }, colours, { op: 2 })],
     ["Network partition", at({ x: 0, y: -15 }, drawWall(30, 0.5, "both"))],
-    ["One-way: this direction is open", at({ x: 0, y: -15 }, drawWall(30, 0.4, "right"))],
+    ["One-way: this direction is blocked", at({ x: 0, y: -15 }, drawWall(30, 0.4, "right"))],
     ["Link cut both ways", obstacle("cut", false)],
     ["Link cut in this direction", obstacle("cut")],
     ["Clog", obstacle("clog")],

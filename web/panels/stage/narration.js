@@ -185,7 +185,8 @@ export class Narration extends Panel {
         ${others.length === 0 ? nothing : html`<u>${others.length} more</u>`}
       </button>`;
     }
-    const asksWhy = !caption && this.#stalledSince !== null && performance.now() - this.#stalledSince >= STALL_MS;
+    // A primary with a quorum can commit, so the question would contradict the drawing.
+    const asksWhy = !caption && frame.diagnosis.quorum.length === 0 && this.#stalledSince !== null && performance.now() - this.#stalledSince >= STALL_MS;
     const lead = label ? html`<span class="phase">${label}:</span> ` : asksWhy ? html`<b>Why is nothing committing?</b> ` : nothing;
     return html`<p class="line num ${loss ? "lost" : tone}"><span class="text">${loss ? html`<strong>${loss}</strong> ` : nothing}${lead}${text}</span></p>`;
   }

@@ -15,8 +15,8 @@ import { controlStyles, icon } from "./controls.js";
 const CLOG_TICKS = [200, 1000, 3000];
 const FLOWS = /** @type {const} */ ([
   ["both", "Both ways", "Block both ways"],
-  ["right", "→", "One-way: only left to right gets through"],
-  ["left", "←", "One-way: only right to left gets through"],
+  ["left", "→", "One-way: block left to right"],
+  ["right", "←", "One-way: block right to left"],
 ]);
 
 export class ToolPrompt extends Panel {

@@ -145,7 +145,12 @@ export class Charts extends Panel {
         <br /><span class="soft small">${text}</span>
       </p>`,
     );
-    const count = outages.length > worst.length ? `The worst ${worst.length} of ${countText(outages.length)}.` : worst.length === 0 ? "None so far." : "";
+    const count =
+      outages.length > worst.length
+        ? `The worst ${worst.length} of ${countText(outages.length)}, counting each client separately.`
+        : worst.length === 0
+          ? "None so far."
+          : "";
     return html`<section class="outages" aria-label="Outages">
       <h2>Outages</h2>
       ${rows}

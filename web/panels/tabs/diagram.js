@@ -15,7 +15,6 @@ import { shownHistory } from "../../pure/analysis/history.js";
 import { isShown } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
 import { breakdownText } from "../../pure/analysis/latency.js";
-import { packetPath } from "../../pure/stage/shapes.js";
 import { nodeLabel } from "../../pure/stage/sides.js";
 import { rowText } from "../../pure/labels.js";
 import { classOf, isAboutOp, isAnswer, packetText } from "../../pure/message-kinds.js";
@@ -59,7 +58,8 @@ const OVERSCAN = 200;
 const LABELLED_ARROWS_MAX = 250;
 /** The fraction of its arrow at which a lost message ends. */
 const LOST_REACH = 0.62;
-const SIZE = 4.5;
+/** It points along the x axis, and ends at the origin. */
+const ARROWHEAD = "M-1 0l-9 -3.6v7.2Z";
 /** The offsets of the rows in which a view or a fault may be labelled. */
 const LABEL_ROWS = [0, 16, 32, 48, 64, 80];
 
@@ -174,6 +174,10 @@ export class Diagram extends Panel {
       text.word {
         fill: var(--ink);
         font-size: 11.5px;
+      }
+      text.word,
+      .band-text,
+      .view-text {
         paint-order: stroke;
         stroke: var(--stage);
         stroke-width: 4px;
@@ -415,13 +419,15 @@ export class Diagram extends Panel {
     const partName =
       part === null || part > last ? undefined : placeLabel("runs diverge", [at(scale.at(part) + (isDown ? -4 : 4), view.gutter + 13)], view.labels);
     const views = tracks.map((track) => this.#views(track, view));
+    const bands = tracks.flatMap((track) => this.#bands(track, scale, view));
     return html`<div class="scroll" tabindex="0" role="group" aria-label="Messages over time" @scroll=${this.#onScroll}>
         <svg class="all" width=${width} height=${height} @click=${(/** @type {MouseEvent} */ event) => this.#onClick(event, scale, head)}>
           ${tracks.map((track) => this.#lanes(track, view))}
           ${timeAxis(scale, last, view)}
-          ${tracks.map((track) => this.#bands(track, scale, view))}
-          ${views}
+          ${bands.map(({ band }) => band)}
           ${this.#arrows(tracks, breakdown, head, view)}
+          ${views}
+          ${bands.map(({ label }) => label)}
           ${tracks.map((track) => track.layout.marks.filter(({ place }) => view.isSeen(place, place)).map((mark) => this.#mark(mark, at, track.lane)))}
           ${this.#steps(own, scale, view)}
           ${part === null || !partName ? nothing : svg`${lineOf("part", scale.at(part), [view.gutter, across - 6], at)}${textAt("part-text", partName, "runs diverge")}`}
@@ -443,9 +449,9 @@ export class Diagram extends Panel {
    * @param {View} view
    */
   #bands({ layout, sides }, scale, { at, end, isSeen, labels }) {
-    return layout.bands.spans.map(({ from, until: to, label: text }) => {
+    return layout.bands.spans.flatMap(({ from, until: to, label: text }) => {
       const [start, stop] = [scale.at(from), Math.min(end + TAIL, to === null ? end + TAIL : scale.at(to))];
-      if (!isSeen(start, stop)) return nothing;
+      if (!isSeen(start, stop)) return [];
       const [a, b] = [at(start, sides[0]), at(stop, sides[1])];
       // The label follows the scroll position, but not beyond the end of its band.
       const begins = Math.max(start, this.#scrollOffset + 6);
@@ -453,7 +459,8 @@ export class Diagram extends Panel {
       const place = begins <= stop ? placeLabel(text, places, labels) : undefined;
       // Bands overlap, so a line under each label shows how long that fault lasted.
       const extent = place && !this.#isDown ? svg`<line class="band-extent" x1=${a.x} x2=${b.x} y1=${place.y + 3} y2=${place.y + 3}/>` : nothing;
-      return svg`<g><title>${text}</title><rect class="band" x=${a.x} y=${a.y} width=${Math.max(1, b.x - a.x)} height=${Math.max(1, b.y - a.y)}/>${extent}${place ? textAt("band-text", place, text) : nothing}</g>`;
+      const band = svg`<g><title>${text}</title><rect class="band" x=${a.x} y=${a.y} width=${Math.max(1, b.x - a.x)} height=${Math.max(1, b.y - a.y)}/>${extent}</g>`;
+      return { band, label: place ? textAt("band-text", place, text) : nothing };
     });
   }
 
@@ -529,6 +536,7 @@ export class Diagram extends Panel {
       ({ top, bottom, left, right }) =>
         (isDown ? top : left) < this.#scrollOffset + head || (isDown ? right > this.#size.width : places.some((place) => place > top && place < bottom)),
       labels,
+      visibleArrows,
     );
     // Keyed, so that arrows that stay visible keep their DOM elements.
     return repeat(
@@ -587,7 +595,7 @@ export class Diagram extends Panel {
     return svg`<g class=${classes.join(" ")} @click=${(/** @type {Event} */ event) => this.#go(event, arrow)} @pointerenter=${() => this.#setHoverText(words)} @pointerleave=${() => this.#setHoverText("")}>
       <path class="hit" d=${d}/>
       <path class="line" d=${d}/>
-      ${fate === "lost" ? svg`<path class="end" d="M${b.x - 4} ${b.y - 4}l8 8m0 -8l-8 8"/>` : svg`<path class="tip" d=${packetPath(form, SIZE)} transform="translate(${b.x} ${b.y})"/>`}
+      ${fate === "lost" ? svg`<path class="end" d="M${b.x - 4} ${b.y - 4}l8 8m0 -8l-8 8"/>` : svg`<path class="tip" d=${ARROWHEAD} transform="translate(${b.x} ${b.y}) rotate(${round((Math.atan2(b.y - a.y, b.x - a.x) * 180) / Math.PI)})"/>`}
       ${name ? svg`<text class="word" x=${round(name.x)} y=${round(name.y)}>${packetText(kind, sent.op ?? -1, sent.to, sent.message)}</text>` : nothing}
     </g>`;
   }

@@ -10,7 +10,7 @@ import { groupText } from "../../pure/groups.js";
 import { textOfFile } from "../../browser/given.js";
 import { positionText, tickOf, valueIn } from "../../pure/link.js";
 import { PROFILES, profileKey, randomSeed } from "../../pure/new-run.js";
-import { historyOf } from "../../state/branches.js";
+import { wholeStrip } from "../../state/strip.js";
 import { branchOf } from "../../state/store.js";
 import { hasEndedStory } from "../../state/story/exit.js";
 import { restartWith } from "../../state/resize.js";
@@ -199,7 +199,7 @@ export class RunPanel extends Panel {
     /** @type {import("./deployment-fields.js").Form} */
     const form = { value: (key, fallback, format = String) => this.#value(key, format(String(valueIn(link, key) ?? fallback))), edit: this.#edit };
     // The engine's total includes the groups that are not shown.
-    const views = new Set(historyOf(branches, branch, frame.group).spans.flatMap(({ from, view }) => (view && from <= frame.tick ? [view] : [])));
+    const views = new Set(wholeStrip(this.app)?.roles.flatMap(({ role, from, name }) => (role === "primary" && name !== "view 0" && from <= frame.tick ? [name] : [])));
     const isEdited = Object.keys(this.#edits).length > 0;
     return html`<form class="new" aria-label="Run settings" novalidate @submit=${this.#start}>
       <vsr-settings .app=${this.app} .edits=${this.#edits} .edit=${this.#edit}>

@@ -1,76 +1,80 @@
-/**
- * The scrubber, painted with who led, crashes, cuts, replies and violations; the other branches as rails below it.
- * Going to a tick is the conductor's work. Must never keep a place of its own.
- */
+/** The run strip as a scrubber. With `hasLanes` it follows the playhead in a long run, and its outages and faults open their cards. */
 
 import { css, html, nothing, svg } from "lit";
-import { guard } from "lit/directives/guard.js";
 import { shownHistory } from "../../pure/analysis/history.js";
 import { clockText } from "../../pure/format.js";
-import { round } from "../../pure/stage/geometry.js";
 import { comparePositions, positionText } from "../../pure/link.js";
-import { shortViewText, viewText } from "../../pure/views.js";
+import { round } from "../../pure/stage/geometry.js";
+import { drawStrip, gutterOf, KEY_HEIGHT, SLIM_HEIGHT, stripHeight } from "../../pure/strip/draw.js";
+import { LIST } from "../../pure/strip/spans.js";
+import { windowStart, windowTicks } from "../../pure/strip/time.js";
 import { historyOf } from "../../state/branches.js";
-import { endOf, RAILS_MAX, railsOf } from "../../state/scale.js";
-import { liveOf } from "../../state/store.js";
-import { short, upright } from "../layout/sizes.js";
-import { figure, hueOf, shared, Panel } from "../panel.js";
+import { endOf } from "../../state/scale.js";
+import { inspectedOf, liveOf } from "../../state/store.js";
+import { wholeStrip, windowStrip } from "../../state/strip.js";
+import { Panel, shared } from "../panel.js";
+import { BUTTON_WIDTH, railStyles, rails } from "./rails.js";
 
-/** @typedef {import("../../state/branches.js").Branch} Branch */
-
+/** @type {import("../../pure/strip/marks.js").Colours} */
+const COLOURS = {
+  stage: "var(--stage)",
+  sheet: "var(--sheet)",
+  ink: "var(--ink)",
+  soft: "var(--soft)",
+  edge: "var(--edge)",
+  rule: "var(--rule)",
+  on: "var(--on)",
+  views: Array.from({ length: 8 }, (_, index) => `var(--v${index})`),
+};
+/** The height of a replica's lane, and the share of the window's height that all of them aim for. */
+const LANE = { min: 13, max: 20, share: 0.15 };
+/** The width of the buttons beside the key. */
+const BUTTONS_WIDTH = 130;
 /** No letter of a label is wider. */
 const LETTER_WIDTH = 12;
-/** Room for a view with its configuration. */
-const LONG_LABEL_WIDTH = 150;
-/** What is at the right of a branch: its name leaves it free. */
-const COMPARE_WIDTH = 92;
-/** Half the width of a violation's head: it is found on a phone, however long the run. */
+/** Half the width of a violation's marker. */
 const HEAD = 6;
-/** A press so near to a violation means it, where a tick is too small to be hit. */
+/** A press this near to a violation or a fault means it. */
 const REACH = { mouse: 7, touch: 14 };
-/** A finger that moves less than this is tapping. */
+/** A pointer that moves less than this is tapping. */
 const TAP_SLOP = 10;
 
-/** Where one is, was and could be. */
 export class Timeline extends Panel {
+  /** @override */
+  static properties = { ...Panel.properties, hasLanes: { attribute: false }, room: { attribute: false } };
+
   /** @override */
   static styles = [
     shared,
+    railStyles,
     css`
-      .scrub {
+      .scrub,
+      .second {
         position: relative;
-        height: 30px;
-        border: 1px solid var(--rule);
-        border-radius: 7px;
-        overflow: hidden;
+        height: var(--height);
+        margin-left: var(--gutter);
+        user-select: none;
+        -webkit-user-select: none;
+      }
+      .scrub {
         cursor: pointer;
         touch-action: pan-y pinch-zoom;
+      }
+      .slim {
+        height: ${SLIM_HEIGHT}px;
+        border-radius: 7px;
+        overflow: hidden;
         background: var(--sheet);
+        box-shadow: 0 0 0 1px var(--rule);
       }
       svg {
         position: absolute;
         inset: 0;
         width: 100%;
         height: 100%;
-      }
-      .span {
-        fill: color-mix(in oklab, var(--h) 18%, var(--sheet));
-      }
-      .span.nobody {
-        fill: url(#hatch);
-      }
-      .span-text {
-        fill: var(--h);
-      }
-      .reply {
-        stroke: var(--soft);
-        stroke-width: 1;
-      }
-      .act {
-        fill: var(--ink);
-      }
-      .rim {
-        fill: var(--sheet);
+        overflow: visible;
+        pointer-events: none;
+        direction: ltr;
       }
       .bad {
         fill: var(--bad);
@@ -80,7 +84,7 @@ export class Timeline extends Panel {
       }
       .future {
         fill: var(--sheet);
-        fill-opacity: 0.62;
+        fill-opacity: 0.45;
       }
       .followed {
         fill: var(--mark);
@@ -89,100 +93,49 @@ export class Timeline extends Panel {
       }
       .hand {
         fill: var(--ink);
+        stroke: var(--paper);
+        paint-order: stroke;
       }
-      .labels {
-        position: absolute;
-        inset: 0;
-        pointer-events: none;
-        font-size: 12px;
-        line-height: 1;
+      .buttons {
+        display: flex;
+        justify-content: end;
+        height: ${KEY_HEIGHT}px;
       }
-      .labels span {
-        position: absolute;
-        top: 4px;
-        color: var(--h);
-        white-space: nowrap;
-      }
-      .rails {
-        display: grid;
-        margin-top: 3px;
-      }
-      .track {
-        display: grid;
-        grid-template-columns: minmax(0, 1fr);
-        position: relative;
-      }
-      .beside {
-        position: absolute;
-        right: 0;
-        top: 0;
+      .buttons button {
         min-height: 24px;
-        padding: 0 8px;
+        padding: 0 7px;
         font-size: 13px;
-        background: var(--paper);
-        border-radius: 5px;
       }
-      .rail {
-        position: relative;
-        display: block;
-        width: 100%;
-        height: 24px;
-        min-height: 24px;
-        padding: 0;
-        border: 0;
-        background: none;
-        border-radius: 5px;
-        text-align: left;
-        overflow: hidden;
-      }
-      .rail b {
-        position: absolute;
-        top: 3px;
-        font: 400 13px/18px var(--sans);
-        color: var(--soft);
-        padding: 0 6px;
-        box-sizing: border-box;
-        max-width: calc(100% - ${COMPARE_WIDTH}px);
+      .name {
+        margin-left: var(--gutter);
         overflow: hidden;
         text-overflow: ellipsis;
         white-space: nowrap;
-      }
-      .rail:hover b {
-        color: var(--ink);
-        text-decoration: underline;
-      }
-      .thread {
-        fill: none;
-        stroke: var(--edge);
-        stroke-width: 2;
-        stroke-linejoin: round;
-      }
-      @media ${upright}, ${short} {
-        .track + .track {
-          display: none;
-        }
-      }
-      :host([compact]) .rails {
-        display: none;
-      }
-      @media ${figure} {
-        .rails {
-          display: none;
-        }
       }
     `,
   ];
 
   #isDragging = false;
-  /** Where a finger landed that has not yet shown whether it taps, scrubs or scrolls. @type {{ x: number, y: number } | null} */
-  #touch = null;
-  /** In pixels, as is all that is drawn. */
+  /** Where a pointer went down that has not yet shown whether it taps, scrubs or scrolls. @type {{ x: number, y: number } | null} */
+  #down = null;
+  /** In pixels, like everything that is drawn. */
   #width = 360;
+  #isWhole = false;
+  #range = { from: 0, until: 1 };
+  /** The last drawing and its inputs, since scrubbing moves only the playhead. */
+  #drawn = { inputs: /** @type {unknown[]} */ ([]), drawing: /** @type {import("../../pure/strip/draw.js").Drawing} */ ({ markup: "", targets: [] }) };
   #resize = new ResizeObserver(([entry]) => {
-    if (!entry || entry.contentRect.width === 0) return;
+    if (!entry || entry.contentRect.width === 0 || entry.contentRect.width === this.#width) return;
     this.#width = entry.contentRect.width;
     this.requestUpdate();
   });
+
+  constructor() {
+    super();
+    this.hasLanes = false;
+    /** The height that the strip should fill. @type {number | null} */
+    this.room = null;
+  }
 
   /** @override */
   connectedCallback() {
@@ -203,158 +156,178 @@ export class Timeline extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.shown, state.branches, state.branch, state.frame?.group, state.history];
+    return [
+      state.shown,
+      state.branches,
+      state.branch,
+      state.frame?.group,
+      state.history,
+      state.inspected,
+      state.beside,
+      state.isPlaying,
+      state.seeking === null,
+    ];
   }
 
-  /** A label stands where it belongs, or as far left of it as it takes to be whole. @override */
+  get #gutter() {
+    return this.hasLanes ? gutterOf(this.#width) : 0;
+  }
+
+  get #lane() {
+    const replicas = this.state.frame?.replica_count ?? 1;
+    const room = this.room === null ? innerHeight * LANE.share : this.room - stripHeight(0, 1) - KEY_HEIGHT;
+    return this.hasLanes ? Math.max(LANE.min, Math.min(LANE.max, Math.floor(room / replicas))) : 0;
+  }
+
+  /** @param {number} tick @returns {number} its position, kept within the axis */
+  #x = (tick) => {
+    const { from, until } = this.#range;
+    return round(Math.min(1, Math.max(0, (tick - from) / (until - from))) * (this.#width - this.#gutter));
+  };
+
+  /** Moves a rail's name left until it is whole. @override */
   updated() {
+    this.style.setProperty("--gutter", `${this.#gutter}px`);
+    this.style.setProperty("--height", `${stripHeight(this.state.frame?.replica_count ?? 1, this.#lane)}px`);
+    const room = this.#width - this.#gutter - BUTTON_WIDTH;
     for (const label of this.renderRoot.querySelectorAll("[data-left]")) {
       const element = /** @type {HTMLElement} */ (label);
-      const room = this.#width - (element.closest(".rail") ? COMPARE_WIDTH : HEAD);
       const wanted = Number(element.dataset.left);
-      // To measure one costs a layout of the page, and most are far from the edge.
+      // Measuring costs a layout, and most names are far from the edge.
       const isNear = wanted + (element.textContent ?? "").length * LETTER_WIDTH > room;
-      const left = isNear ? Math.min(wanted, room - element.offsetWidth) : wanted;
-      element.style.setProperty("left", `${Math.max(0, left)}px`);
+      element.style.setProperty("left", `${Math.max(0, isNear ? Math.min(wanted, room - element.offsetWidth) : wanted)}px`);
     }
   }
 
   /** @override */
   render() {
-    const { branches, branch, shown } = this.state;
+    const { branches, shown, frame } = this.state;
     if (branches.length === 0) return nothing;
-    const live = liveOf(this.state);
-    const end = endOf(this.state);
-    const width = this.#width;
-    const x = (/** @type {number} */ tick) => round((tick / end) * width);
-    const { marks, spans } = historyOf(branches, branch, this.state.frame?.group);
-    const others = railsOf(branches, branch);
-    // Who scrubs moves the hand alone, over marks that may be thousands.
-    const painted = [width, end, branch, this.state.frame?.group, marks.length, marks[0], marks[marks.length - 1]];
+    const [live, end, length] = [liveOf(this.state).tick, endOf(this.state), windowTicks(this.#width)];
+    const isWindow = this.hasLanes && !this.#isWhole && end > length;
+    const from = isWindow ? windowStart({ end, live, shown: shown.tick }, length, this.#range.from) : 0;
+    this.#range = { from, until: isWindow ? from + length : end };
+    const [x, width] = [this.#x, this.#width - this.#gutter];
+    const bottom = this.hasLanes ? stripHeight(frame?.replica_count ?? 1, this.#lane) - 15 : SLIM_HEIGHT;
+    const steps = shownHistory(this.state)?.lines.filter(({ tick }) => tick >= from && tick <= this.#range.until) ?? [];
     return html`<div
-        class="scrub"
+        class="scrub ${this.hasLanes ? "" : "slim"}"
         role="slider"
         tabindex="0"
         aria-label="Timeline"
         aria-valuemin="0"
-        aria-valuemax=${live.tick}
+        aria-valuemax=${live}
         aria-valuenow=${shown.tick}
-        aria-valuetext="tick ${positionText(shown)}, ${clockText(shown.tick)}, of ${live.tick}"
+        aria-valuetext="tick ${positionText(shown)}, ${clockText(shown.tick)}, of ${live}"
         @pointerdown=${this.#pressed}
-        @pointermove=${this.#dragged}
+        @pointermove=${this.#moved}
         @pointerup=${this.#released}
         @pointercancel=${this.#released}
         @keydown=${this.#keyed}
       >
-        <svg viewBox="0 0 ${width} 34" preserveAspectRatio="none" aria-hidden="true">
-          <defs>
-            <pattern id="hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
-              <rect width="1.6" height="6" fill="var(--rule)" />
-            </pattern>
-          </defs>
-          ${spans.map((span, index) => {
-            const from = x(span.from);
-            const to = x(spans[index + 1]?.from ?? live.tick);
-            const hue = span.view === null ? "nobody" : hueOf(span.view);
-            return svg`<rect class="span ${hue}" x=${from} y="0" width=${Math.max(0, to - from)} height="34"/>`;
-          })}
-          ${guard(painted, () => sparse(marks, x).map(([mark, at]) => drawMark(mark, at)))}
-          <rect class="future" x=${x(shown.tick)} y="0" width=${Math.max(0, x(live.tick) - x(shown.tick))} height="34" />
-          ${guard(painted, () => this.#violations(marks, x).map(({ at }) => svg`<path class="bad" d="M${at - HEAD} 0H${at + HEAD}L${at + 2} 9V34H${at - 2}V9Z"/>`))}
-          ${shownHistory(this.state)?.lines.map(({ tick }) => (tick > end ? nothing : svg`<circle class="followed" cx=${Math.min(width - 5, Math.max(5, x(tick)))} cy="25" r="4"/>`))}
-          <rect class="hand" x=${Math.min(width - 2.5, x(shown.tick))} y="0" width="2.5" height="34" />
+        <svg aria-hidden="true"><g class="drawing" .innerHTML=${this.#drawing(live).markup}></g></svg>
+        <svg aria-hidden="true">
+          ${this.hasLanes ? nothing : svg`<rect class="future" x=${x(shown.tick)} y="0" width=${Math.max(0, x(live) - x(shown.tick))} height=${bottom} />`}
+          ${this.#violations().map(({ at }) => svg`<path class="bad" d="M${at - HEAD} 0H${at + HEAD}L${at + 2} 9V${bottom}H${at - 2}V9Z"/>`)}
+          ${steps.map(({ tick }) => svg`<circle class="followed" cx=${Math.min(width - 5, Math.max(5, x(tick)))} cy="25" r="4"/>`)}
+          <rect class="hand" x=${Math.min(width - 2.5, x(shown.tick))} y="0" width="2.5" height=${bottom} />
         </svg>
-        <div class="labels" aria-hidden="true">
-          ${spans.map((span, index) => {
-            const to = spans[index + 1]?.from ?? live.tick;
-            if (span.view === null || (to - span.from) / end < 0.07) return nothing;
-            const text = x(to) - x(span.from) > LONG_LABEL_WIDTH ? viewText : shortViewText;
-            return html`<span class=${hueOf(span.view)} data-left=${x(span.from) + 5}>view ${text(span.view)}</span>`;
-          })}
-        </div>
       </div>
-      ${
-        others.length === 0
-          ? nothing
-          : html`<div class="rails" role="group" aria-label="Other branches">
-              ${others.slice(0, RAILS_MAX).map(({ other, from }) => this.#rail(other, from, x, end))}
-            </div>`
-      }`;
+      ${this.hasLanes ? [this.#buttons(end > length), this.#secondRun()] : nothing} ${rails(this.app, x, this.#range.until)}`;
   }
 
-  /**
-   * @param {Branch} branch
-   * @param {number} start where it goes another way
-   * @param {(tick: number) => number} x
-   * @param {number} end
-   */
-  #rail(branch, start, x, end) {
-    const from = x(Math.min(start, end));
-    const to = Math.max(from + 3, x(Math.min(end, branch.live.tick)));
-    // Where it goes on beyond the scale, it says so.
-    const way = branch.live.tick > end ? `H${to - 12}l3 -3 4 6 3 -3H${to}` : `H${to}`;
-    return html`<div class="track"><button class="rail" @click=${() => this.app.time.switchBranch(branch.id)} aria-label="Go to branch ${branch.id}: ${branch.name}">
-      <svg viewBox="0 0 ${this.#width} 24" preserveAspectRatio="none" aria-hidden="true">
-        <path class="thread" d="M${from} 0V4${way}" />
-      </svg>
-      <b data-left=${from + 2}>${branch.name}, to tick ${branch.live.tick}</b>
-    </button><button class="quiet beside" aria-label="Side by side with branch ${branch.id}: ${branch.name}" @click=${() => this.app.beside.openBranch(branch.id)}>Side by side</button></div>`;
+  /** @param {number} live */
+  #drawing(live) {
+    const { from, until } = this.#range;
+    const width = this.#width - this.#gutter;
+    const strip = this.hasLanes ? windowStrip(this.app, from, until, Math.ceil(width / 2)) : wholeStrip(this.app);
+    const selected = inspectedOf(this.state);
+    const inputs = [strip, width, from, until, live, this.#lane, selected];
+    if (strip && inputs.some((value, index) => value !== this.#drawn.inputs[index])) {
+      const form = { width, from, until, live, lane: this.#lane, selected, colours: COLOURS, keyWidth: this.#width - BUTTONS_WIDTH };
+      this.#drawn = { inputs, drawing: drawStrip(strip, form) };
+    }
+    return this.#drawn.drawing;
   }
 
-  /**
-   * Never thinned away, never cut off at an edge.
-   * @param {import("../../state/branches.js").Mark[]} marks
-   * @param {(tick: number) => number} x
-   * @returns {{ tick: number, at: number }[]}
-   */
-  #violations(marks, x) {
-    const found = marks.filter(({ kind }) => kind === "violation");
-    const places = found.map(({ tick }) => ({ tick, at: Math.min(this.#width - HEAD, Math.max(HEAD, x(tick))) }));
-    // Of those that would lie on each other the first is drawn: it is where things went wrong.
-    return places.filter(({ at }, index) => index === 0 || at - (places[index - 1]?.at ?? 0) > 2);
+  /** @param {boolean} isLong */
+  #buttons(isLong) {
+    const isListed = inspectedOf(this.state)?.kind === "list";
+    const toggleWhole = () => {
+      this.#isWhole = !this.#isWhole;
+      this.requestUpdate();
+    };
+    return html`<div class="buttons">
+      ${isLong ? html`<button class="quiet" @click=${toggleWhole}>${this.#isWhole ? "Zoom in" : "Whole run"}</button>` : nothing}
+      <button class="quiet" aria-label="List outages, faults and primaries" aria-expanded=${isListed} @click=${() => this.app.store.inspect(isListed ? null : LIST)}>List</button>
+    </div>`;
+  }
+
+  /** The run that plays beside this one, on the same axis. */
+  #secondRun() {
+    const { beside } = this.state;
+    const strip = beside && wholeStrip(beside.app);
+    if (!beside || !strip) return nothing;
+    const { markup } = drawStrip(strip, { ...this.#range, width: this.#width - this.#gutter, live: strip.now, lane: 0, colours: COLOURS });
+    return html`<p class="name soft small">${beside.names[1]}</p><div class="second slim"><svg aria-hidden="true"><g .innerHTML=${markup}></g></svg></div>`;
+  }
+
+  /** @returns {{ tick: number, at: number }[]} of violations that would cover each other, only the first */
+  #violations() {
+    const { branches, branch, frame } = this.state;
+    const { from, until } = this.#range;
+    const found = historyOf(branches, branch, frame?.group).marks.filter(({ kind, tick }) => kind === "violation" && tick >= from && tick <= until);
+    const places = found.map(({ tick }) => ({ tick, at: Math.min(this.#width - this.#gutter - HEAD, Math.max(HEAD, this.#x(tick))) }));
+    return places.filter(({ at }, index) => index === 0 || at - places[index - 1].at > 2);
   }
 
   /** @param {PointerEvent} event */
   #pressed(event) {
-    const scrub = /** @type {HTMLElement} */ (event.currentTarget);
-    scrub.setPointerCapture(event.pointerId);
+    /** @type {HTMLElement} */ (event.currentTarget).setPointerCapture(event.pointerId);
+    this.#down = { x: event.clientX, y: event.clientY };
     this.#isDragging = event.pointerType === "mouse";
-    this.#touch = this.#isDragging ? null : { x: event.clientX, y: event.clientY };
-    if (this.#isDragging) this.#goTo(event, scrub, REACH.mouse);
+    if (this.#isDragging) this.#seek(event, REACH.mouse);
   }
 
   /** @param {PointerEvent} event */
-  #dragged(event) {
-    const [dx, dy] = this.#touch ? [event.clientX - this.#touch.x, event.clientY - this.#touch.y] : [0, 0];
+  #moved(event) {
+    const [dx, dy] = this.#down ? [event.clientX - this.#down.x, event.clientY - this.#down.y] : [0, 0];
     if (Math.hypot(dx, dy) > TAP_SLOP) {
-      this.#touch = null;
-      this.#isDragging = Math.abs(dx) > Math.abs(dy);
+      this.#down = null;
+      this.#isDragging ||= Math.abs(dx) > Math.abs(dy);
     }
-    if (this.#isDragging) this.#goTo(event, /** @type {HTMLElement} */ (event.currentTarget));
+    if (this.#isDragging) this.#seek(event);
   }
 
   /** @param {PointerEvent} event */
   #released(event) {
-    if (this.#touch && event.type === "pointerup") this.#goTo(event, /** @type {HTMLElement} */ (event.currentTarget), REACH.touch);
-    this.#touch = null;
+    if (this.#down && event.type === "pointerup") {
+      const isMouse = event.pointerType === "mouse";
+      const target = this.#targetAt(event, isMouse ? 2 : REACH.touch / 2);
+      if (!isMouse) this.#seek(event, REACH.touch);
+      if (target) this.app.store.inspect(target.inspected);
+    }
+    this.#down = null;
     this.#isDragging = false;
   }
 
-  /**
-   * @param {PointerEvent} event
-   * @param {HTMLElement} scrub
-   * @param {number} reach how near to a violation it means that
-   */
-  #goTo(event, scrub, reach = 0) {
-    const box = scrub.getBoundingClientRect();
-    const end = endOf(this.state);
-    const place = Math.min(box.width, Math.max(0, event.clientX - box.left));
-    const { branches, branch, frame } = this.state;
-    const { marks } = historyOf(branches, branch, frame?.group);
-    const isFine = end <= box.width;
-    const near = isFine ? [] : this.#violations(marks, (tick) => (tick / end) * box.width).filter(({ at }) => Math.abs(at - place) <= reach);
+  /** @param {PointerEvent} event @param {number} reach */
+  #targetAt({ currentTarget, clientX, clientY }, reach) {
+    const box = /** @type {HTMLElement} */ (currentTarget).getBoundingClientRect();
+    const [x, y] = [clientX - box.left, clientY - box.top];
+    const find = (/** @type {number} */ slack) =>
+      this.#drawn.drawing.targets.findLast((it) => x >= it.left - slack && x <= it.right + slack && Math.abs(y - it.y) <= it.height / 2 + 2);
+    return find(0) ?? find(reach);
+  }
+
+  /** @param {PointerEvent} event @param {number} reach how near to a violation means that violation, where a tick is less than a pixel */
+  #seek({ currentTarget, clientX }, reach = 0) {
+    const box = /** @type {HTMLElement} */ (currentTarget).getBoundingClientRect();
+    const { from, until } = this.#range;
+    const place = Math.min(box.width, Math.max(0, clientX - box.left));
+    const near = until - from <= box.width ? [] : this.#violations().filter(({ at }) => Math.abs(at - place) <= reach);
     const [nearest] = near.sort((a, b) => Math.abs(a.at - place) - Math.abs(b.at - place));
-    const tick = nearest?.tick ?? Math.min(liveOf(this.state).tick, Math.round((place / box.width) * end));
+    const tick = nearest?.tick ?? Math.min(liveOf(this.state).tick, Math.round(from + (place / box.width) * (until - from)));
     void this.app.time.seek({ tick, step: 0 });
   }
 
@@ -378,43 +351,6 @@ export class Timeline extends Panel {
       const tick = Math.min(live.tick, Math.max(0, shown.tick + step));
       void this.app.time.seek({ tick, step: 0 });
     }
-  }
-}
-
-/**
- * Marks that would lie on each other are drawn once.
- * @param {import("../../state/branches.js").Mark[]} marks
- * @param {(tick: number) => number} x
- * @returns {[import("../../state/branches.js").Mark, number][]}
- */
-function sparse(marks, x) {
-  /** @type {Map<string, [import("../../state/branches.js").Mark, number]>} */
-  const places = new Map();
-  for (const mark of marks) {
-    const at = Math.round(x(mark.tick) / 2) * 2;
-    places.set(`${mark.kind}${at}`, [mark, at]);
-  }
-  return [...places.values()];
-}
-
-/**
- * @param {import("../../state/branches.js").Mark} mark
- * @param {number} x
- */
-function drawMark(mark, x) {
-  switch (mark.kind) {
-    case "reply":
-      return svg`<line class="reply" x1=${x} x2=${x} y1="26" y2="34"/>`;
-    case "crash":
-      return svg`<rect class="act" x=${x - 1.6} y="16" width="3.2" height="12"/>`;
-    case "restart":
-      return svg`<rect class="act" x=${x - 1.6} y="16" width="3.2" height="3.4"/><rect class="act" x=${x - 1.6} y="24.6" width="3.2" height="3.4"/>`;
-    case "handover":
-      return svg`<path class="act handover" d="M${x} 15l5.5 7-5.5 7-5.5-7Z"><title>Change of members: handover at tick ${mark.tick}</title></path>`;
-    case "wire":
-      return svg`<rect class="act" x=${x - 3.2} y="20" width="6.4" height="3.4"/>`;
-    default:
-      return nothing;
   }
 }
 

@@ -4,19 +4,21 @@
 
 import { css, html, nothing, svg } from "lit";
 import { live } from "lit/directives/live.js";
-import { clockText, PACES, paceText } from "../../pure/format.js";
+import { clockText, paceText } from "../../pure/format.js";
 import { comparePositions, positionText } from "../../pure/link.js";
 import { AUTO } from "../../pure/speed.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { isStoryOnly, liveOf } from "../../state/store.js";
 import { isEmbed } from "../../browser/host.js";
-import { short, upright } from "../layout/sizes.js";
+import { short, upright, wide } from "../layout/sizes.js";
 import { lazy } from "../lazy.js";
 import { shared, Panel } from "../panel.js";
 import { placePopover, popoverStyles } from "../stage/controls.js";
 
 const runUntil = lazy("Run until", () => import("./run-until.js"));
 const UNTIL_WIDTH = 320;
+/** The speeds in the menu, in ticks per second. The keyboard has more. */
+const MENU_PACES = [2, 10, 50, 100, 1000];
 
 const ICONS = {
   play: svg`<path d="M4 2.2v11.6L13.6 8z" fill="currentColor"/>`,
@@ -29,6 +31,9 @@ const ICONS = {
 /** Playback controls and the clock, around the timeline in its slot. */
 export class Transport extends Panel {
   /** @override */
+  static properties = { ...Panel.properties, hasLanes: { attribute: false } };
+
+  /** @override */
   static styles = [
     shared,
     popoverStyles,
@@ -38,9 +43,15 @@ export class Transport extends Panel {
         grid-template: "bar where end" auto "bar track end" auto / auto minmax(0, 1fr) auto;
         gap: 0 20px;
       }
-      slot {
-        grid-area: track;
+      slot:not([name="title"]) {
         display: block;
+      }
+      slot:not([name]) {
+        grid-area: track;
+      }
+      ::slotted([slot="title"]) {
+        min-width: 0;
+        margin-inline: auto;
       }
       slot[name="end"] {
         grid-area: end;
@@ -141,6 +152,26 @@ export class Transport extends Panel {
           display: none;
         }
       }
+      @container (width < 900px) {
+        .where:has(.past) .long {
+          display: none;
+        }
+      }
+      @container (width < 700px) {
+        .where:has(.past) slot {
+          display: none;
+        }
+      }
+      @media ${wide} {
+        .lanes {
+          grid-template: "bar where end" 40px "track track track" auto / auto minmax(0, 1fr) auto;
+          align-items: center;
+        }
+        .lanes :is(.bar, slot[name="end"]) {
+          align-self: center;
+          margin-top: 0;
+        }
+      }
       @media ${short} {
         .frame {
           column-gap: 6px;
@@ -203,6 +234,12 @@ export class Transport extends Panel {
 
   #hasOpenedUntil = false;
 
+  constructor() {
+    super();
+    /** Whether the timeline has lanes, and so takes the whole width. */
+    this.hasLanes = false;
+  }
+
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     return [state.proof, state.isPlaying, state.isAutoPace, state.pace, state.speed, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking, state.caption === null, isStoryOnly(state)];
@@ -217,7 +254,7 @@ export class Transport extends Panel {
     const current = html`<output class="num ${isSkipping && !isEmbed ? "skips" : ""}" aria-live="off" aria-label="Current speed" title="Current speed, relative to real time">${paceText(isPlaying ? speed : isAutoPace ? 0 : pace)}</output>`;
     const play = icon(isPlaying ? "Pause" : "Play", isPlaying ? ICONS.pause : ICONS.play, () => time.togglePlay(), "main");
     if (isEmbed) return html`<div class="compact">${play} ${this.#until()} ${current}</div>`;
-    return html`<div class="frame ${this.state.caption ? "story" : ""}">
+    return html`<div class="frame ${this.state.caption ? "story" : ""} ${this.hasLanes ? "lanes" : ""}">
       <div class="bar" role="group" aria-label="Playback">
         ${hasSteps ? icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0) : nothing} ${play}
         ${hasSteps ? [icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet"), icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet"), this.#until()] : nothing}
@@ -229,6 +266,7 @@ export class Transport extends Panel {
         ${proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(this.state.frame)}</span>` : nothing}
         ${seeking ? html`<span class="soft long">replaying tick ${seeking.at} of ${seeking.to}</span>` : nothing}
         ${isTickOpen && !isPlaying && !isPast ? html`<span class="soft"><span class="long">Until you step or play, </span>actions share this tick</span>` : nothing}
+        <slot name="title"></slot>
         ${
           isPast
             ? html`<span class="past"><span class="long">You are in the past. </span>Acting here forks the run.</span>
@@ -241,19 +279,20 @@ export class Transport extends Panel {
     </div>`;
   }
 
-  /** Auto, then each fixed speed with and without skipping idle time. A URL may add a speed of its own. */
+  /** Auto, a few fixed speeds, and the current one with idle time played or skipped instead. A URL or a key may add a speed. */
   #speedMenu() {
     const { isAutoPace, pace, skipsQuiet } = this.state;
-    const paces = [...new Set([...PACES, pace])].sort((a, b) => a - b);
-    const fixed = (/** @type {boolean} */ skips) => paces.map((each) => ({ isAutoPace: false, pace: each, skipsQuiet: skips }));
-    const [skipping, steady] = [fixed(true), fixed(false)];
+    const paces = [...new Set([...MENU_PACES, pace])].sort((a, b) => a - b);
+    const fixed = paces.map((each) => ({ isAutoPace: false, pace: each, skipsQuiet }));
+    const other = { isAutoPace: false, pace: isAutoPace ? 100 : pace, skipsQuiet: !skipsQuiet };
     const option = (/** @type {import("../../pure/speed.js").Speed} */ speed) =>
       html`<option .selected=${live(!isAutoPace && speed.pace === pace && speed.skipsQuiet === skipsQuiet)}>${paceText(speed.pace)}${speed.skipsQuiet ? "" : " steady"}</option>`;
-    const choose = (/** @type {Event} */ event) => this.app.store.setSpeed([AUTO, ...skipping, ...steady][/** @type {HTMLSelectElement} */ (event.target).selectedIndex] ?? AUTO);
+    const choose = (/** @type {Event} */ event) => this.app.store.setSpeed([AUTO, ...fixed, other][/** @type {HTMLSelectElement} */ (event.target).selectedIndex] ?? AUTO);
+    const heading = (/** @type {boolean} */ skips) => (skips ? "Skip idle time" : "Play idle time too");
     return html`<select aria-label="Speed" title="Speed, relative to real time. Auto hurries through timeouts, and slows down for view changes and repairs" @change=${choose}>
       <option .selected=${live(isAutoPace)}>Auto</option>
-      <optgroup label="Skip idle time">${skipping.map(option)}</optgroup>
-      <optgroup label="Play idle time too">${steady.map(option)}</optgroup>
+      <optgroup label=${heading(skipsQuiet)}>${fixed.map(option)}</optgroup>
+      <optgroup label=${heading(!skipsQuiet)}>${option(other)}</optgroup>
     </select>`;
   }
 

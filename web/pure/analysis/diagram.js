@@ -225,20 +225,38 @@ export function placeLabel(text, places, taken, isTaken = () => false) {
   return undefined;
 }
 
+/** @param {{ a: Point, b: Point }} line @param {Box} box */
+export function crosses({ a, b }, { left, right, top, bottom }) {
+  if (Math.max(a.x, b.x) < left || Math.min(a.x, b.x) > right || Math.max(a.y, b.y) < top || Math.min(a.y, b.y) > bottom) return false;
+  const side = (/** @type {number} */ x, /** @type {number} */ y) => Math.sign((b.x - a.x) * (y - a.y) - (b.y - a.y) * (x - a.x));
+  return Math.abs(side(left, top) + side(right, top) + side(left, bottom) + side(right, bottom)) < 4;
+}
+
 /**
- * Places each label beside its line without overlap. Earlier lines have priority.
+ * Places each label beside its line, where it covers no other label and no line. Earlier lines have priority.
  * @template Key
  * @param {{ key: Key, text: string, a: Point, b: Point }[]} lines
  * @param {(box: Box) => boolean} isTaken whether something other than a label occupies the box
  * @param {Box[]} taken the labels that are already placed
+ * @param {{ a: Point, b: Point }[]} drawn every line, labelled or not
  * @returns {Map<Key, Point>} the start point of each label that fits
  */
-export function placeNames(lines, isTaken, taken = []) {
+export function placeNames(lines, isTaken, taken = [], drawn = lines) {
   /** @type {Map<Key, Point>} */
   const places = new Map();
   for (const { key, text, a, b } of lines) {
-    const beside = LABEL_POSITIONS.map((part) => ({ x: a.x + (b.x - a.x) * part + 6, y: a.y + (b.y - a.y) * part + 4 }));
-    const place = placeLabel(text, beside, taken, isTaken);
+    // A label goes in the corners that its own line leaves free.
+    const [width, falls] = [text.length * LABEL.letter, (b.x - a.x) * (b.y - a.y) >= 0];
+    const beside = LABEL_POSITIONS.flatMap((part) => {
+      const [x, y] = [a.x + (b.x - a.x) * part, a.y + (b.y - a.y) * part];
+      const [above, below] = [y - 5, y + LABEL.height - 3];
+      return [
+        { x: x + 6, y: y + 4 },
+        { x: x + 4, y: falls ? above : below },
+        { x: x - 2 - width, y: falls ? below : above },
+      ];
+    });
+    const place = placeLabel(text, beside, taken, (box) => isTaken(box) || drawn.some((line) => crosses(line, box)));
     if (place) places.set(key, place);
   }
   return places;

@@ -61,7 +61,7 @@ export const runsText = (count) => `${countText(count)} ${count === 1 ? "run" : 
 export const METRICS = {
   failover: { label: "Failover time", text: durationText },
   new_view: { label: "Time to new view", text: durationText },
-  outage_per_fault: { label: "Outage per fault", text: durationText },
+  outage_per_fault: { label: "Total wait per fault", text: durationText },
   longest_outage: { label: "Longest outage", text: durationText },
   normal_latency_p50: { label: "Normal latency p50", text: durationText },
   normal_latency_p99: { label: "Normal latency p99", text: durationText },

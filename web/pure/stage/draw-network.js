@@ -77,8 +77,9 @@ export function drawWall(height, scale, flow) {
   for (let top = w; top + 4 * w < height; top += 4 * w) stripes += `M${w} ${round(top)}v${2 * w}l${-2 * w} ${2 * w}v${-2 * w}z`;
   let wall = tag("rect", { x: -w, width: 2 * w, height, rx: 3, fill: FAULT.fill, stroke: FAULT.ink }) + tag("path", { d: stripes, fill: FAULT.ink });
   if (flow !== "both") {
-    const arrow = tag("path", { d: "M-26-6H6V-16L28 0 6 16V6H-26z", fill: FAULT.fill, stroke: FAULT.ink, "stroke-width": 2 });
-    for (const part of [0.3, 0.7]) wall += at({ x: 0, y: height * part }, arrow, `scale(${round(flow === "left" ? -scale : scale)} ${round(scale)})`);
+    // Like the arrow at a link's obstacle, it shows the blocked direction and ends at the wall.
+    const arrow = tag("path", { d: "M-42-5h20v-9l16 14-16 14v-9h-20z", fill: FAULT.fill, stroke: FAULT.ink, "stroke-width": 2 });
+    for (const part of [0.3, 0.7]) wall += at({ x: 0, y: height * part }, arrow, `scale(${round(flow === "left" ? scale : -scale)} ${round(scale)})`);
   }
   return wall;
 }

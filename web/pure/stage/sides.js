@@ -154,8 +154,8 @@ export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect]
   });
 }
 
-/** @param {Split} split @returns {string} `R0 R1 | R2`, with an arrow where packets still pass one way */
+/** @param {Split} split @returns {string} `R0 R1 | R2`, or `R0 → R1 R2 cut`, whose arrow is the blocked direction */
 export function splitText({ sides, flow, bridge }) {
-  const text = sides.map((side) => side.map(nodeLabel).join(" ")).join({ both: " | ", right: " → ", left: " ← " }[flow]);
+  const text = sides.map((side) => side.map(nodeLabel).join(" ")).join({ both: " | ", right: " ← ", left: " → " }[flow]) + (flow === "both" ? "" : " cut");
   return bridge ? `${text}, bridge R${bridge}` : text;
 }

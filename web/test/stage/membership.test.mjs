@@ -12,7 +12,7 @@ import { memberActions } from "../../pure/stage/membership.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { parseTable, shownView, writeTable } from "../../pure/table/choice.js";
 import { membersOfView, packView, primaryOfView, shortViewText, viewText } from "../../pure/views.js";
-import { markOf, spansAfter } from "../../state/marks.js";
+import { markOf } from "../../state/marks.js";
 import { SIZES, sceneAt, sceneOf, start } from "./scenes.mjs";
 
 const SPARES = "v=1&replicas=5&members=012&load=0.3&delay-mean=1&retry=50&state-chunk=16";
@@ -68,23 +68,16 @@ test("a replacement is drawn from spare to member, without a packed number", () 
     );
 });
 
-test("the timeline marks the handover, and shades the pause until the new view starts", () => {
+test("the run strip marks the request for new members, and has no primary until their first view starts", () => {
   const run = start(`${SPARES}&act=200.members.234_500.step-down.2`);
   run.advance_ticks(600);
   const rows = run.marks(0, 1000).filter(({ group }) => group === null || group === 1);
+  const { faults, roles } = run.strip(0, 600, 600);
   run.free();
-  const spans = [{ from: 0, view: 0, group: null }];
-  for (const row of rows) spans.push(...spansAfter(spans, { ...row, group: "g0" }, 5, ["g0"], packView(1, 0, [0, 1, 2])));
   const marks = rows.flatMap((row) => markOf(row) ?? []);
-  const handover = marks.find(({ kind }) => kind === "handover");
-  const started = rows.find(({ text }) => text.startsWith("started view"));
-  assert.deepEqual(
-    spans.slice(1, 3).map(({ from, view }) => [from, view]),
-    [
-      [handover.tick, null],
-      [started.tick, started.view],
-    ],
-  );
+  const [old, next] = roles.filter(({ role }) => role === "primary").sort((a, b) => a.from - b.from);
+  assert.deepEqual([faults[0].from, faults[0].icon, next.name], [200, "change", "view 3 of configuration 2"]);
+  assert.ok(marks.find(({ kind }) => kind === "handover").tick < old.until && old.until < next.from);
   assert.ok(!marks.some(({ kind }) => kind === "crash"));
 });
 

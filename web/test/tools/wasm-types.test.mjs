@@ -37,6 +37,9 @@ const ARGUMENTS = {
   marks: [0, 20],
   milestones: [0],
   view_change: [1],
+  strip: [0, 900, 100],
+  outage_card: [0, Uint32Array.of(0)],
+  without_fault: [0],
   act: ["restart.0"],
   act_now: ["pause.2"],
   advance_towards: [1000],
@@ -50,6 +53,7 @@ function resultChecks() {
   run.set_until("commit");
   run.begin_lookahead("timeline", "");
   const names = Object.getOwnPropertyNames(Playground.prototype).filter((name) => run[name].length === 0 && !/^(constructor|free|packets|_)/.test(name));
+  ARGUMENTS.outage_card[0] = run.strip(0, 900, 100).outages[0].from;
   const calls = [...names.map((name) => [name, []]), ...Object.entries(ARGUMENTS)];
   return calls.map(([name, values]) => `(${JSON.stringify(run[name](...values))}) satisfies Result<"${name}">;`);
 }

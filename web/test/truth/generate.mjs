@@ -35,7 +35,7 @@ const SETTINGS = [
 ];
 
 /** The mulberry32 generator. @param {number} seed */
-function randomOf(seed) {
+export function randomOf(seed) {
   let state = Math.imul(seed, 0x9e3779b1);
   return () => {
     state = (state + 0x6d2b79f5) | 0;

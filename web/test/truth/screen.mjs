@@ -2,10 +2,7 @@
 
 import { verdictOf } from "../../pure/verdict.js";
 
-const ticksIn = (text) => [...text.matchAll(/([\d.]+) (m?s) /g)].map(([, number, unit]) => Math.round(Number(number) * (unit === "s" ? 100 : 0.1)));
 const sum = (numbers) => numbers.reduce((all, each) => all + each, 0);
-/** @param {string} reason */
-const ticksSpent = (reason) => sum(ticksIn(/Time spent: .*?\.(?: |$)/.exec(reason)?.[0] ?? ""));
 
 export function checkScreen({ frame, text, tone, labels }, caption, run, judge) {
   if (frame.violations.length > 0) return;
@@ -27,11 +24,7 @@ export function checkScreen({ frame, text, tone, labels }, caption, run, judge) 
   if (frame.diagnosis.is_stalled) judge("the account repeats the status line", text.startsWith(about("stall")[0]?.replace(/^.*?ticks\. /, "")), screen);
   if (lacksPrimary) judge("a group without a primary is not shown as healthy", tone !== "ok", screen);
 
-  for (const [index, outage] of about("outages").entries()) {
-    const reason = about("reason")[index] ?? "";
-    judge("the account's outage is as long as its parts", ticksIn(outage)[0] === ticksSpent(reason), `${outage}. ${reason}`);
-  }
   for (const { ticks, parts, text: reason } of run.series().worst_outages) {
-    judge("an outage's parts add up to its length", sum(parts.map(([, each]) => each)) === ticks && ticksSpent(reason) === ticks, reason);
+    judge("an outage's parts add up to its length", sum(parts.map(([, each]) => each)) === ticks, reason);
   }
 }

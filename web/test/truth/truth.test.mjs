@@ -35,7 +35,6 @@ test("a contradiction on one screen fails the check, and so do parts that do not
   run.advance_to(1000, 0);
   const real = { shown: shownAt(run, copy), card: { step: "outcome", title: "", text: "" }, account: run.account(), outages: run.series().worst_outages };
   run.free();
-  const longer = (/** @type {{ text: string }} */ line) => Object.assign(line, { text: line.text.replace("Time spent: ", "$&10 ms in the view change; ") });
   for (const [falsify, expected] of /** @type {[(screen: typeof real) => unknown, RegExp][]} */ ([
     [() => {}, /^$/],
     [({ card }) => Object.assign(card, { title: "You lost it" }), /agree on a loss/],
@@ -46,8 +45,6 @@ test("a contradiction on one screen fails the check, and so do parts that do not
     [({ card }) => Object.assign(card, { text: "R0 has a quorum." }), /agree on a primary/],
     [({ shown }) => Object.assign(shown, { text: shown.text.replace("R1", "R0") }), /repeats the status line/],
     [({ outages }) => outages[0].parts.push(["in the view change", 1]), /parts add up/],
-    [({ outages }) => longer(outages[0]), /parts add up/],
-    [({ account }) => account.map(longer), /as long as its parts/],
   ])) {
     const screen = structuredClone(real);
     falsify(screen);

@@ -1,0 +1,119 @@
+/** The run strip and its cards, by pointer, touch and keyboard, in an embed and as an image. */
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { isClean } from "../axe.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+const CHAOS = "v=1&seed=211&faults=chaos&at=9000";
+const SCRIPT = "v=1&replicas=5&load=1&act=100.cut.3-4_200.crash.0_400.heal&at=1500";
+
+const site = await openSite();
+after(() => site.close());
+
+const cardOf = ({ page }, name = "Outage") => page.getByRole("region", { name, exact: true });
+
+async function centreOf(locator) {
+  const { x, y, width, height } = await locator.boundingBox();
+  return [x + width / 2, y + height / 2];
+}
+
+test("an outage late in a run opens with its facts and proved cause, survives sharing, and plays beside the run without it", async () => {
+  const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
+  const { page } = person;
+  await person.open(CHAOS);
+  const outages = person.timeline.locator(".outage");
+  const followed = await outages.count();
+  await person.button("Whole run").click();
+  await outages.nth(followed).waitFor();
+  await page.mouse.click(...(await centreOf(person.timeline.getByText(/5\.\d s$/).last())));
+  const cause = await cardOf(person)
+    .getByText(/^Cause: R\d/)
+    .innerText();
+  const facts = await cardOf(person).getByRole("listitem").allInnerTexts();
+  assert.match(facts.join(), /\(primary\).*voted.*change to view.*became primary.*got a reply/s);
+  assert.equal((await person.place()).live, 9000);
+  await isClean(person, "an outage's card");
+
+  await person.button("Share").click();
+  const url = await page.getByRole("dialog").getByRole("textbox", { name: "URL", exact: true }).inputValue();
+  await page.goto("about:blank");
+  await page.goto(url);
+  await cardOf(person).getByText(cause).waitFor();
+  await person.button("Watch both runs").click();
+  await page.getByRole("region", { name: /^Without “R\d/ }).waitFor();
+  await page.waitForURL(/compare=/);
+  assert.match(atob(new URL(page.url()).searchParams.get("compare")), /act=\d+\.omit\.1/);
+  await person.close();
+});
+
+test("by keyboard, the list has the same spans, and removing a fault opens a branch without its outage", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open(SCRIPT);
+  const list = person.button("List outages, faults and primaries");
+  await list.press("Enter");
+  const entries = cardOf(person, "What happened").getByRole("button", { name: /^\d:\d\d/ });
+  await entries.first().waitFor();
+  assert.match((await entries.allInnerTexts()).join(), /R0 is primary of view 0.*R3–R4 cut, for 3\.0 s.*Outage: no reply for.*R1 is primary of view 1/s);
+  await entries.filter({ hasText: "Outage" }).press("Enter");
+  await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
+  assert.doesNotMatch(await cardOf(person).innerText(), /R3–R4/);
+  await person.button("Close the card").press("Enter");
+  await entries.filter({ hasText: "R0 crashed" }).press("Enter");
+  await person.button("Remove this fault").press("Enter");
+  await person.at(1500);
+  assert.deepEqual((await person.place()).acts, ["100.cut.3-4", "400.heal"]);
+  await person.timeline.locator(".outage").waitFor({ state: "detached" });
+  await page.getByRole("button", { name: /^Go to branch/ }).click();
+  await person.timeline.locator(".outage").waitFor();
+  await person.close();
+});
+
+test("a card that was opened during an outage follows it to its end", async () => {
+  const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
+  await person.open("v=1&load=0.1&retry=50&act=100.crash.0&at=550");
+  await person.page.touchscreen.tap(...(await centreOf(person.timeline.locator(".outage"))));
+  await cardOf(person).getByRole("heading", { name: "No reply for 4.5 s so far" }).waitFor();
+  await person.seconds(5);
+  await cardOf(person)
+    .getByRole("heading", { name: /^No reply for 5\.\d s$/ })
+    .waitFor();
+  await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
+  await person.close();
+});
+
+test("an embed shows the strip with its cards, and Share saves it as an image", async () => {
+  const person = await Person.calm(site, { viewport: { width: 720, height: 420 } });
+  const { page } = person;
+  await person.open(SCRIPT, "embed.html?show=clients");
+  await page.getByRole("heading", { name: /writes acknowledged, 0 lost/ }).waitFor();
+  await page.mouse.click(...(await centreOf(person.timeline.locator(".outage"))));
+  await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await person.open(SCRIPT);
+  await person.button("Share").click();
+  await page.getByRole("dialog").getByRole("tab", { name: /image/i }).click();
+  await page.getByLabel("Content").selectOption("Run strip");
+  const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save as SVG").click()]);
+  const svg = Buffer.concat(await (await download.createReadStream()).toArray()).toString();
+  assert.match(svg, /writes acknowledged, 0 lost.*no reply for.*primary, view 1/s);
+  await person.close();
+});
+
+test("a new size says that it replaced the visitor's run, and offers it back", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&load=1&at=100");
+  await person.replica(0).click();
+  const crash = await person.acts(person.button("Crash replica 0"));
+  await person.size();
+  await person.button("More replicas").click();
+  await person.replica(3).waitFor();
+  await person.button("Return to the last run").click();
+  await person.replica(0, "crashed").waitFor();
+  assert.deepEqual((await person.place()).acts, [crash]);
+  await person.open("v=1&replicas=4&members=012&act=10.members.013&at=300");
+  await person.button("Settings: 3 replicas, 1 client").waitFor();
+  await person.close();
+});

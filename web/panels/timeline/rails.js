@@ -1,0 +1,99 @@
+/** The other branches of the run, each as a rail under the run strip, on the same time axis. */
+
+import { css, html, nothing } from "lit";
+import { RAILS_MAX, railsOf } from "../../state/scale.js";
+import { short, upright } from "../layout/sizes.js";
+import { figure } from "../panel.js";
+
+/** The room that a rail's name leaves for its button. */
+export const BUTTON_WIDTH = 92;
+
+export const railStyles = css`
+  .rails {
+    display: grid;
+    margin: 3px 0 0 var(--gutter);
+  }
+  .track {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    position: relative;
+  }
+  .beside {
+    position: absolute;
+    right: 0;
+    top: 0;
+    min-height: 24px;
+    padding: 0 8px;
+    font-size: 13px;
+    background: var(--paper);
+    border-radius: 5px;
+  }
+  .rail {
+    position: relative;
+    display: block;
+    width: 100%;
+    height: 24px;
+    min-height: 24px;
+    padding: 0;
+    border: 0;
+    background: none;
+    border-radius: 5px;
+    text-align: left;
+    overflow: hidden;
+  }
+  .rail b {
+    position: absolute;
+    top: 3px;
+    font: 400 13px/18px var(--sans);
+    color: var(--soft);
+    padding: 0 6px;
+    max-width: calc(100% - ${BUTTON_WIDTH}px);
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .rail:hover b {
+    color: var(--ink);
+    text-decoration: underline;
+  }
+  .thread {
+    fill: none;
+    stroke: var(--edge);
+    stroke-width: 2;
+    stroke-linejoin: round;
+  }
+  @media ${upright}, ${short} {
+    .track + .track {
+      display: none;
+    }
+  }
+  :host([compact]) .rails {
+    display: none;
+  }
+  @media ${figure} {
+    .rails {
+      display: none;
+    }
+  }
+`;
+
+/**
+ * @param {import("../panel.js").App} app
+ * @param {(tick: number) => number} x within the axis
+ * @param {number} end the last tick of the axis
+ */
+export function rails(app, x, end) {
+  const others = railsOf(app.store.state.branches, app.store.state.branch).slice(0, RAILS_MAX);
+  if (others.length === 0) return nothing;
+  const rail = (/** @type {(typeof others)[number]} */ { other: { id, name, live }, from: start }) => {
+    const from = x(start);
+    const to = Math.max(from + 3, x(live.tick));
+    // A zigzag says that the branch goes on beyond the axis.
+    const way = live.tick > end ? `H${to - 12}l3 -3 4 6 3 -3H${to}` : `H${to}`;
+    return html`<div class="track"><button class="rail" @click=${() => app.time.switchBranch(id)} aria-label="Go to branch ${id}: ${name}">
+      <svg aria-hidden="true"><path class="thread" d="M${from} 0V4${way}" /></svg>
+      <b data-left=${from + 2}>${name}, to tick ${live.tick}</b>
+    </button><button class="quiet beside" aria-label="Side by side with branch ${id}: ${name}" @click=${() => app.beside.openBranch(id)}>Side by side</button></div>`;
+  };
+  return html`<div class="rails" role="group" aria-label="Other branches">${others.map(rail)}</div>`;
+}

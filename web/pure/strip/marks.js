@@ -1,0 +1,139 @@
+/** The marks of the run strip, and its key. Each is SVG markup between two x positions, centred on a y. */
+
+import { FAULT } from "../stage/palette.js";
+import { badgePath, crossPath } from "../stage/shapes.js";
+import { at, BOLD, escaped, line, tag, textWidth } from "../stage/svg.js";
+
+/**
+ * @typedef {import("../types.js").Strip} Strip
+ * @typedef {import("../types.js").FaultIcon} FaultIcon
+ * @typedef {Pick<import("../stage/palette.js").Palette, "stage" | "sheet" | "ink" | "soft" | "edge" | "rule" | "on" | "views">} Colours
+ * @typedef {{ left: number, right: number, y: number, height: number }} Bar
+ */
+
+/** Stroked paths around the origin, about 9 px wide, with their words in the key. @type {Record<FaultIcon, [string, string]>} */
+const ICONS = {
+  down: [crossPath(3.2), "down"],
+  pause: ["M-2-3.5v7M2-3.5v7", "paused"],
+  partition: ["M0-4.2v8.4M-4.6 0h2M2.6 0h2", "partition"],
+  "one-way": ["M3.8-4.2v8.4M-4.4 0h5.4M-1.4-2.4 1 0l-2.4 2.4", "one-way partition"],
+  link: ["M-3-3.8h6l-6 7.6h6Z", "clog or delay"],
+  disk: ["M-3.6-2.4a3.6 1.5 0 1 1 7.2 0a3.6 1.5 0 1 1-7.2 0v4.8a3.6 1.5 0 0 0 7.2 0v-4.8", "disk fault"],
+  clock: ["M-4 0a4 4 0 1 1 8 0a4 4 0 1 1-8 0M0-2v2h2", "clock skew"],
+  change: ["M0-4 4 0 0 4-4 0Z", "planned change"],
+};
+/** The room that an icon takes before a label. */
+export const ICON_WIDTH = 15;
+
+/** @param {Bar} bar @param {import("../stage/svg.js").Attributes} attributes */
+export const box = ({ left, right, y, height }, attributes) =>
+  tag("rect", { x: left, y: y - height / 2, width: Math.max(1.5, right - left), height, rx: Math.min(3, (right - left) / 2), ...attributes });
+
+/** Text that starts at x. @param {number} x @param {number} y @param {string} words @param {number} size @param {string} fill @param {import("../stage/svg.js").Attributes} [more] */
+export const label = (x, y, words, size, fill, more) => tag("text", { x, y: y + size * 0.34, "font-size": size, fill, ...more }, escaped(words));
+
+/** @param {number} x @param {number} y @param {string} fill */
+export const crown = (x, y, fill) => at({ x, y }, tag("path", { d: badgePath("primary", 4.6)?.d ?? "", fill }));
+
+/**
+ * @param {import("../types.js").LaneRole} role
+ * @param {Bar} bar
+ * @param {string} hue
+ * @param {Colours} colours
+ */
+export function roleMark(role, bar, hue, colours) {
+  const stroke = (/** @type {string} */ colour, /** @type {number} */ width, /** @type {string | false} */ dashes, right = bar.right) =>
+    line(`M${bar.left.toFixed(1)} ${bar.y}H${right.toFixed(1)}`, colour, width, { "stroke-linecap": "butt", "stroke-dasharray": dashes });
+  switch (role) {
+    case "primary":
+      return box(bar, { fill: hue });
+    case "stale-primary":
+      return box({ ...bar, height: bar.height - 1 }, { fill: colours.sheet, stroke: hue, "stroke-width": 1.5, "stroke-dasharray": "4 2" });
+    case "backup":
+      return tag("g", { opacity: 0.6 }, stroke(hue, 3, false));
+    case "view-change":
+      return stroke(hue, bar.height - 4, "1.5 1.5", Math.max(bar.right, bar.left + 4.5));
+    case "recovering":
+      return stroke(colours.soft, 3, "2 3");
+    default:
+      return stroke(colours.rule, 1, false);
+  }
+}
+
+/** @param {FaultIcon} icon @param {Colours} colours @returns {{ fill: string, ink: string }} */
+export function faultColours(icon, colours) {
+  if (icon === "change") return { fill: colours.sheet, ink: colours.ink };
+  return icon === "down" ? { fill: FAULT.ink, ink: FAULT.fill } : FAULT;
+}
+
+/** @param {FaultIcon} icon @param {Bar} bar @param {Colours} colours */
+export const faultBox = (icon, bar, colours) =>
+  box(bar, { fill: faultColours(icon, colours).fill, stroke: icon === "down" || icon === "change" ? colours.edge : "#a8840a", "stroke-width": 0.6 });
+
+/** @param {FaultIcon} icon @param {number} x @param {number} y @param {Colours} colours */
+export const faultIcon = (icon, x, y, colours) => at({ x, y }, line(ICONS[icon][0], faultColours(icon, colours).ink, icon === "down" ? 1.8 : 1.3));
+
+/**
+ * The marks that the strip has, as far as they fit one row.
+ * @param {Strip} strip
+ * @param {Bar} row
+ * @param {Colours} colours
+ */
+export function drawKey({ roles, faults, replies }, { left, right, y }, colours) {
+  const size = 11.5;
+  const bar = (/** @type {number} */ x) => ({ left: x, right: x + 16, y, height: 13 });
+  /** @type {[import("../types.js").LaneRole, string][]} */
+  const names = [
+    ["primary", "primary"],
+    ["backup", "backup"],
+    ["stale-primary", "old primary, unaware of the new one"],
+    ["view-change", "view change"],
+    ["recovering", "recovering"],
+  ];
+  /** @type {[string, (x: number) => string][]} */
+  const entries = [];
+  // A narrow key has room for only the first few.
+  for (const icon of new Set(faults.map((it) => it.icon))) {
+    entries.push([ICONS[icon][1], (x) => faultBox(icon, bar(x), colours) + faultIcon(icon, x + 8, y, colours)]);
+  }
+  for (const [role, words] of names) {
+    const badge = (/** @type {number} */ x) => (role === "primary" ? crown(x + 8, y, colours.on) : "");
+    if (roles.some((it) => it.role === role)) entries.push([words, (x) => roleMark(role, bar(x), colours.soft, colours) + badge(x)]);
+  }
+  if (replies.length > 0) entries.push(["replies: taller is slower", (x) => line(`M${x + 4} ${y + 5}v-5m4 5v-10m4 10v-6`, colours.soft, 1.2)]);
+  let [markup, x] = ["", left];
+  for (const [words, draw] of entries) {
+    const end = x + 21 + textWidth(words, size) * 0.92;
+    if (end > right) break;
+    markup += draw(x) + label(x + 21, y, words, size, colours.soft);
+    x = end + 12;
+  }
+  return markup;
+}
+
+/**
+ * The first of the texts that fits a part of the bar which nothing covers.
+ * @param {Bar} bar
+ * @param {Bar[]} covers
+ * @param {string[]} texts longest first
+ * @param {number} size
+ * @param {number} extra the room needed beside the text
+ * @returns {{ left: number, right: number, text: string } | null}
+ */
+export function fitLabel(bar, covers, texts, size, extra) {
+  const gaps = [];
+  let left = bar.left;
+  for (const cover of covers.filter((it) => it.right > bar.left && it.left < bar.right).sort((a, b) => a.left - b.left)) {
+    gaps.push({ left, right: cover.left });
+    left = Math.max(left, cover.right);
+  }
+  gaps.push({ left, right: bar.right });
+  for (const text of texts) {
+    const gap = gaps.find((it) => it.right - it.left >= textWidth(text, size) + extra);
+    if (gap) return { ...gap, text };
+  }
+  return null;
+}
+
+/** A bold label after an icon. @param {{ left: number, text: string }} place @param {number} y @param {number} size @param {string} fill */
+export const iconLabel = ({ left, text }, y, size, fill) => (text === "" ? "" : label(left + ICON_WIDTH + 1, y, text, size, fill, BOLD));

@@ -1,0 +1,63 @@
+/**
+ * Reads the run strip's summary from the engine. A rewound engine does not know the rest of the run, so the summaries that reached farthest are
+ * kept: one of the whole run, and one of the window that is shown.
+ */
+
+import { continued } from "../pure/strip/spans.js";
+
+/**
+ * @typedef {import("../pure/types.js").Strip} Strip
+ * @typedef {{ store: import("./store.js").Store, now: import("./now.js").Now }} Source
+ * @typedef {{ from: number, columns: number, until: number, event: number, strip: Strip }} Reading
+ */
+
+const WHOLE_COLUMNS = 700;
+/** During playback, a long run's summary is read again once it has grown by this share, so that its cost per frame stays the same. */
+const GROWTH = 1 / 300;
+/** Up to this length, the summary of the whole run is as fine as a window's. */
+const FINE_TICKS = 6000;
+
+/** @type {WeakMap<object, { scope: string, whole?: Reading | undefined, window?: Reading | undefined }>} */
+const kept = new WeakMap();
+
+/** @param {Source} source */
+function keptFor({ store }) {
+  const { branch, frame } = store.state;
+  const [scope, known] = [`${branch} ${frame?.group}`, kept.get(store)];
+  if (known?.scope === scope) return known;
+  /** @type {NonNullable<typeof known>} */
+  const fresh = { scope };
+  kept.set(store, fresh);
+  return fresh;
+}
+
+/** @param {Source} source @param {number} from @param {number} until @param {number} columns @returns {Reading | undefined} nothing while seeking */
+function read({ store, now }, from, until, columns) {
+  const strip = now.strip(from, until, columns);
+  return strip ? { from, until, columns, event: store.state.frame?.next_event ?? 0, strip } : undefined;
+}
+
+/** @param {Source} source @param {Reading} reading @returns {boolean} whether the run stands beyond what was read */
+function isOutdated({ store: { state } }, { strip, event }) {
+  return state.shown.tick > strip.now || (state.frame?.next_event ?? 0) > event;
+}
+
+/** @param {Source} source @returns {Strip | undefined} the whole run, as far as it has been played */
+export function wholeStrip(source) {
+  const known = keptFor(source);
+  const { shown, isPlaying } = source.store.state;
+  const isRecent = isPlaying && shown.tick > FINE_TICKS && shown.tick < (known.whole?.strip.now ?? 0) * (1 + GROWTH);
+  if (!known.whole || (isOutdated(source, known.whole) && !isRecent)) known.whole = read(source, 0, shown.tick, WHOLE_COLUMNS) ?? known.whole;
+  return known.whole?.strip;
+}
+
+/** @param {Source} source @param {number} from @param {number} until @param {number} columns @returns {Strip | undefined} */
+export function windowStrip(source, from, until, columns) {
+  const [whole, known] = [wholeStrip(source), keptFor(source)];
+  if (!whole || (from === 0 && until >= whole.now)) return whole;
+  const last = known.window;
+  const isCovered = last && last.columns === columns && last.from <= from && last.until >= Math.min(until, last.strip.now) && !isOutdated(source, last);
+  if (!isCovered) known.window = read(source, from, until, columns);
+  const fine = known.window?.strip;
+  return !fine ? whole : fine.now >= Math.min(until, whole.now) ? fine : continued(fine, whole);
+}

@@ -1,0 +1,210 @@
+/**
+ * Checks outage cards against the trace: each fact must be an event of its tick, and each cause must hold in a replay that this file builds and
+ * measures by itself. For the full size on the last build: `node web/test/truth/outages.mjs 300 100`
+ */
+
+import { pathToFileURL } from "node:url";
+import { randomOf } from "./generate.mjs";
+import { open } from "./runs.mjs";
+
+/** The share of outages that must have a cause. */
+export const PROVED_MIN = 0.9;
+const CHAOS_TICKS = 6000;
+/** `chaos` without its faults. */
+const CALM = "load=0.1&retry=50&ordered=yes";
+/** How long a client with this load may be idle before its next request. */
+const IDLE_TICKS = 100;
+
+/** For each kind of fact, the trace row that it needs. The captures fill in `$1` and so on. */
+const FACTS = [
+  [/^C(\d) sent a request to R(\d)$/, /^C$1 (sent|resent|requested).* R$2\b/],
+  [/^C(\d) got a reply/, /^C$1 got the reply/],
+  [/^C(\d) lost its session$/, /^C$1 lost its session/],
+  [/^R(\d) voted for a view change$/, /^R$1 voted to leave/],
+  [/^R(\d) began the change to view (\d+)$/, /^R$1 .*view change.* view $2\b/],
+  [/^R(\d) stepped down in favour of R\d$/, /^R$1 .*view change/],
+  [/^R(\d) became primary of view (\d+)$/, /^R$1 started view $2\b/],
+  [/^R(\d) abdicated/, /^R$1 abdicated/],
+  [/^R(\d) had no room for the request in its (WAL|pipeline)$/, /^R$1 (queued|dropped) .*$2/],
+  [/^R(\d) began to fetch a snapshot$/, /^R$1 started state transfer/],
+  [/^R(\d) finished fetching a snapshot$/, /^R$1 finished state transfer/],
+  [/^R(\d) could neither keep nor truncate op (\d+)$/, /^R$1 cannot choose the log .* op $2\b/],
+  [/^R(\d) crashed$/, /^do crash\.$1$/],
+  [/^R(\d) killed$/, /^do kill\.$1$/],
+  [/^R(\d) paused$/, /^do pause\.$1$/],
+  [/^R(\d) disk hung$/, /^do hang\.$1$/],
+  [/^R(\d) disk full$/, /^do fill\.$1$/],
+  [/^R(\d) slow disk$/, /^do slow\.$1\./],
+  [/^Make R(\d) step down$/, /^do step-down\.$1$/],
+  [/^Wipe R(\d)/, /^do wipe\.$1$/],
+  [/^[RC](\d).* cut/, /^do (cut|mute)\..*$1/],
+  [/^[RC](\d).* clogged$/, /^do clog\..*$1/],
+  [/^[RC](\d).* delayed/, /^do delay\..*$1/],
+  [/^R(\d) restarted$/, /^do restart\.$1$/],
+  [/^R(\d) resumed$/, /^do resume\.$1$/],
+  [/^Ended: R(\d) (disk|slow)/, /^do (hang|fill|slow|crash)\.$1/],
+  [/^(?:Healed: .*cut|Ended: .*delayed)/, /^do (heal|join|delay)/],
+];
+
+/** @returns {{ link: string, acts: string[], ticks: number }} 2 to 6 actions of the page's menus, each in a tick of its own */
+export function visitorScript(seed) {
+  const random = randomOf(seed);
+  const below = (limit) => Math.floor(random() * limit);
+  const pick = (items) => items[below(items.length)];
+  const replicas = pick([3, 3, 3, 5, 5, 7]);
+  const ids = Array.from({ length: replicas }, (_, id) => id);
+  const any = () => (random() < 0.5 ? below(2) : below(replicas));
+  const others = (id) => ids.filter((other) => other !== id).join("");
+  const peer = (id) => (id + 1 + below(replicas - 1)) % replicas;
+  const faults = [
+    ...Array(3).fill((id) => [`crash.${id}`, `restart.${id}`]),
+    ...Array(2).fill((id) => [`cut.${id}-${others(id)}`, "heal"]),
+    (id) => [`kill.${id}`, `restart.${id}`],
+    (id) => [`pause.${id}`, `resume.${id}`],
+    (id) => [`cut.${id}-${peer(id)}`, "heal"],
+    (id) => [pick([`mute.${id}-${others(id)}`, `mute.${others(id)}-${id}`]), "heal"],
+    (id) => [`cut.c0-${pick([id, ids.join("")])}`, "heal"],
+    (id) => [`clog.${id}to${pick([peer(id), others(id)])}.${pick([200, 1000])}`],
+    (id) => [`delay.${id}to${peer(id)}.20`, "heal"],
+    (id) => [pick([`hang.${id}`, `fill.${id}`, `slow.${id}.20`])],
+    (id) => [`step-down.${id}`],
+  ];
+  const [acts, undos] = [[], []];
+  let tick = 50 + below(200);
+  for (let count = 2 + below(5); count > 0; count -= 1) {
+    const [act, undo] = undos.length > 0 && random() < 0.4 ? [undos.shift()] : pick(faults)(any());
+    acts.push(`${tick}.${act}`);
+    if (undo) undos.push(undo);
+    tick += 1 + below(pick([50, 400, 900]));
+  }
+  const workload = pick([CALM, CALM, "load=1", "load=0.1"]);
+  return { link: `v=1&seed=${seed}&replicas=${replicas}&clients=${pick([1, 1, 2, 3])}&${workload}`, acts, ticks: tick + 1200 };
+}
+
+const withActs = (link, acts) => (acts.length > 0 ? `${link}&act=${acts.join("_")}` : link);
+
+/** Plays a run, and returns its rows. `marks` has only replies and major events, and is much quicker than `events`. */
+function play(run, ticks, read) {
+  const rows = [];
+  while (run.tick() < ticks) {
+    run.advance_ticks(Math.min(100, ticks - run.tick()));
+    rows.push(...run[read]((rows.at(-1)?.number ?? -1) + 1, 1e6));
+  }
+  return rows;
+}
+
+/** Runs the trials that the engine asks for, as the page does. */
+async function cardOf(run, copy, link, from) {
+  for (const results = []; ; ) {
+    const card = run.outage_card(from, Uint32Array.from(results));
+    if (!card.trial) return card;
+    const { removal, until, ticks, clients } = card.trial;
+    const trial = copy(withActs(link, removal.acts.split("_").filter(Boolean)));
+    trial.begin_trial(from, until, ticks, Uint8Array.from(clients));
+    let left;
+    while (left === undefined) left = trial.advance_trial();
+    results.push(left);
+    trial.free();
+  }
+}
+
+/** @returns {number} the longest time in the window for which this client got no reply */
+function longestGap(rows, client, from, until) {
+  const replies = rows.filter((row) => row.waited_ticks !== null && row.client === client && row.tick > from && row.tick < until);
+  const ticks = [from, ...replies.map(({ tick }) => tick), until];
+  return Math.max(...ticks.slice(1).map((tick, index) => tick - ticks[index]));
+}
+
+export function isInTrace({ tick, text }, rows) {
+  const plain = text.replace(/ \((next )?primary\)/, "");
+  const subject = (row) => (row.act ? `do ${row.act}` : `${row.replica === null ? `C${row.client}` : `R${row.replica}`} ${row.text}`);
+  // A clog ends by itself, in the tick that its action named.
+  const endsClog = ({ act, tick: start }) => act?.startsWith("clog.") && start + Number(act.split(".")[2]) === tick;
+  if (/^Ended: .*clogged/.test(plain)) return rows.some((row) => endsClog(row) || (row.tick === tick && /^(heal|clog)/.test(row.act)));
+  const [fact, row] = FACTS.find(([pattern]) => pattern.test(plain)) ?? [];
+  const wanted = fact && new RegExp(row.source.replace(/\$(\d)/g, (_, index) => fact.exec(plain)[index]));
+  return Boolean(wanted) && rows.some((each) => each.tick === tick && wanted.test(subject(each)));
+}
+
+export class OutageTally {
+  outages = 0;
+  facts = 0;
+  causes = 0;
+  failures = [];
+  /** The outages without a cause. */
+  unproved = [];
+
+  get proved() {
+    return this.outages - this.unproved.length;
+  }
+
+  /** @param {string} link @param {string[]} acts @param {number} ticks @param {string} [calm] the link without its random faults */
+  async check(link, acts, ticks, calm = link) {
+    const { run } = await open(withActs(link, acts));
+    const start = (other) => new run.constructor(other);
+    const rows = play(run, ticks, "events");
+    const script = calm === link ? acts : rows.flatMap(({ tick, act }) => (act ? [`${tick}.${act}`] : []));
+    const { outages, faults, outage_ticks: threshold } = run.strip(0, ticks, 1e6);
+    const clients = Array.from({ length: run.frame().client_count }, (_, id) => id);
+    for (const { from, until, title } of outages) {
+      const card = await cardOf(run, start, link, from);
+      const place = `${withActs(link, acts)}&at=${ticks}, the outage from tick ${from} (${title})`;
+      const fail = (text) => this.failures.push(`${text}\n  ${place}`);
+      this.outages += 1;
+      this.facts += card.facts.length;
+      for (const fact of card.facts) if (!isInTrace(fact, rows)) fail(`not in the trace at tick ${fact.tick}: ${fact.text}`);
+      if (card.facts.some((fact, index) => fact.tick < card.facts[index - 1]?.tick)) fail("the facts are out of order");
+      if (card.causes.length === 0) this.unproved.push(`${place}\n  ${card.facts.map(({ text }) => text).join(". ")}`);
+      const [end, client] = [until ?? ticks, Number(/^C(\d) sent/m.exec(card.facts.map(({ text }) => text).join("\n"))?.[1] ?? clients[0])];
+      const before = longestGap(rows, client, from, end);
+      if (before <= threshold) fail(`the trace has no such outage: C${client} waited ${before} ticks`);
+      for (const { removal, proof } of card.causes) {
+        const named = faults.filter(({ id }) => removal.faults.includes(id));
+        const isNamed = (act) => named.some(({ from: tick, word }) => act.startsWith(`${tick}.`) && act.includes(".clog.") === (word === "clogged"));
+        const replay = start(
+          withActs(
+            calm,
+            script.filter((act) => !isNamed(act)),
+          ),
+        );
+        const after = longestGap(play(replay, end, "marks"), client, from, end);
+        replay.free();
+        this.causes += 1;
+        const most = (/no outage/.test(proof) ? Math.min(threshold, before / 2) : before / 2) + IDLE_TICKS;
+        if (named.length === 0 || after >= before || after > most) fail(`without “${removal.label}”, ${before} ticks become ${after}: ${proof}`);
+      }
+    }
+    run.free();
+  }
+
+  async checkScript(seed) {
+    const { link, acts, ticks } = visitorScript(seed);
+    await this.check(link, acts, ticks);
+  }
+
+  async checkChaos(seed) {
+    const cluster = `v=1&seed=${seed}&replicas=${[3, 5][seed % 2]}&clients=${1 + (seed % 3)}`;
+    await this.check(`${cluster}&faults=chaos`, [], CHAOS_TICKS, `${cluster}&${CALM}`);
+  }
+}
+
+if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
+  const [scripts, chaos, first = 1] = process.argv.slice(2).map(Number);
+  if (!(scripts >= 0 && chaos >= 0)) {
+    console.error("Usage: node web/test/truth/outages.mjs SCRIPTS CHAOS_SEEDS [FIRST_SEED]");
+    process.exit(2);
+  }
+  for (const [name, count, method] of [
+    ["scripts", scripts, "checkScript"],
+    ["chaos seeds", chaos, "checkChaos"],
+  ]) {
+    const tally = new OutageTally();
+    for (let seed = first; seed < first + count; seed += 1) await tally[method](seed);
+    for (const text of tally.failures) console.log(`FALSE: ${text}`);
+    for (const text of tally.unproved) console.log(`No cause: ${text}`);
+    console.log(
+      `${count} ${name}: ${tally.facts} facts, ${tally.causes} causes, ${tally.failures.length} false; ${tally.proved} of ${tally.outages} outages have a cause`,
+    );
+    if (tally.failures.length > 0 || tally.proved < PROVED_MIN * tally.outages) process.exitCode = 1;
+  }
+}

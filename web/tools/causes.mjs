@@ -1,0 +1,58 @@
+/** Benchmarks the run strip early and late in a run: how soon a cause appears, and what reading and drawing the strip cost. It asserts nothing. */
+
+import { Person } from "../e2e/person.mjs";
+
+/** @typedef {{ strip: string, causeMs: number, drawMs: number, bytes: number }} StripCost */
+
+const RUN = "v=1&seed=211&replicas=5&clients=3&faults=chaos";
+const LENGTHS = [10_000, 100_000];
+const OUTAGES = 3;
+const DRAWS = 100;
+
+/**
+ * @param {import("../e2e/harness.mjs").Site} site
+ * @returns {Promise<StripCost[]>} causeMs is the worst of the last few outages, and bytes the size of the summary and its drawing
+ */
+export async function measureCauses(site) {
+  const measured = [];
+  for (const ticks of LENGTHS) {
+    const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
+    const { page } = person;
+    page.setDefaultTimeout(120_000);
+    await person.open(`${RUN}&at=${ticks}`);
+    const cost = await page.locator("vsr-timeline").evaluate(redraw, DRAWS);
+    let causeMs = 0;
+    for (const band of (await person.timeline.locator("rect.outage").all()).slice(-OUTAGES)) {
+      const box = await band.boundingBox();
+      if (!box) continue;
+      const start = performance.now();
+      await page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
+      await page
+        .getByText(/^Cause: /)
+        .first()
+        .waitFor();
+      causeMs = Math.max(causeMs, performance.now() - start);
+      await person.button("Close the card").click();
+    }
+    measured.push({ strip: `tick ${ticks}`, causeMs, ...cost });
+    await person.close();
+  }
+  return measured;
+}
+
+/** Runs in the page. Each step moves the run on, so that the strip is read and drawn anew. @param {any} timeline @param {number} count */
+async function redraw(timeline, count) {
+  const { now, time } = timeline.app;
+  let [totalMs, render] = [0, timeline.performUpdate.bind(timeline)];
+  timeline.performUpdate = () => {
+    const start = performance.now();
+    render();
+    totalMs += performance.now() - start;
+  };
+  for (let step = 0; step < count; step += 1) {
+    await time.stepTicks(1);
+    await new Promise(requestAnimationFrame);
+  }
+  const { tick } = timeline.state.shown;
+  return { drawMs: totalMs / count, bytes: JSON.stringify(now.strip(tick - 6000, tick, 670)).length + timeline.renderRoot.innerHTML.length };
+}
