@@ -6,7 +6,7 @@
 import { round } from "../stage/geometry.js";
 import { FAULT, hueIndex } from "../stage/palette.js";
 import { BOLD, line, tag } from "../stage/svg.js";
-import { box, crown, drawKey, faultBox, faultColours, faultIcon, fitLabel, ICON_WIDTH, iconLabel, label, roleMark } from "./marks.js";
+import { BRIEF_FAULTS, box, crown, drawKey, faultBox, faultColours, faultIcon, fitLabel, ICON_WIDTH, iconLabel, label, roleMark } from "./marks.js";
 import { axisTicks } from "./time.js";
 
 /**
@@ -28,6 +28,7 @@ import { axisTicks } from "./time.js";
 
 export const SLIM_HEIGHT = 30;
 export const KEY_HEIGHT = 24;
+const CROWN_WIDTH = 9;
 /** The heights of the rows above and below the replicas' lanes. */
 const ROWS = { outages: 19, replies: 24, brief: 8, axis: 15 };
 
@@ -125,7 +126,7 @@ function drawDensity({ brief_faults: counts }, { x }, top, height) {
   const most = Math.max(3, ...counts.map(([, count]) => count));
   const shades = ["", "", ""];
   for (const [tick, count] of counts) shades[Math.ceil((3 * count) / most) - 1] += `M${round(x(tick))} ${top}v${height}`;
-  return shades.map((d, index) => line(d, "#d9a800", 2, { "stroke-linecap": "butt", opacity: 0.4 + 0.3 * index })).join("");
+  return shades.map((d, index) => line(d, BRIEF_FAULTS, 2, { "stroke-linecap": "butt", opacity: 0.4 + 0.3 * index })).join("");
 }
 
 /** @param {Strip} strip @param {Axis} axis @param {number} id @param {{ y: number, height: number }} row @param {Bar[]} covers */
@@ -142,7 +143,8 @@ function drawRoles({ roles }, axis, id, { y, height }, covers) {
     }
     const [texts, ink] = span.role === "primary" ? [[`primary, ${span.name}`, span.name, ""], colours.on] : [["old primary", ""], hue];
     const place = fitLabel(bar, covers, texts, size, ICON_WIDTH + 1);
-    bars += mark + (place ? crown(place.left + 8, y, ink) + iconLabel(place, y, size, ink) : "");
+    const tight = place ? null : fitLabel(bar, covers, [""], size, CROWN_WIDTH);
+    bars += mark + (place ? crown(place.left + 8, y, ink) + iconLabel(place, y, size, ink) : tight ? crown((tight.left + tight.right) / 2, y, ink) : "");
   }
   return lines + bars;
 }

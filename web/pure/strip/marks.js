@@ -22,6 +22,8 @@ const ICONS = {
   clock: ["M-4 0a4 4 0 1 1 8 0a4 4 0 1 1-8 0M0-2v2h2", "clock skew"],
   change: ["M0-4 4 0 0 4-4 0Z", "planned change"],
 };
+/** The colour of their density. */
+export const BRIEF_FAULTS = "#d9a800";
 /** The room that an icon takes before a label. */
 export const ICON_WIDTH = 15;
 
@@ -79,7 +81,7 @@ export const faultIcon = (icon, x, y, colours) => at({ x, y }, line(ICONS[icon][
  * @param {Bar} row
  * @param {Colours} colours
  */
-export function drawKey({ roles, faults, replies }, { left, right, y }, colours) {
+export function drawKey({ roles, faults, replies, brief_faults: brief }, { left, right, y }, colours) {
   const size = 11.5;
   const bar = (/** @type {number} */ x) => ({ left: x, right: x + 16, y, height: 13 });
   /** @type {[import("../types.js").LaneRole, string][]} */
@@ -100,6 +102,7 @@ export function drawKey({ roles, faults, replies }, { left, right, y }, colours)
     const badge = (/** @type {number} */ x) => (role === "primary" ? crown(x + 8, y, colours.on) : "");
     if (roles.some((it) => it.role === role)) entries.push([words, (x) => roleMark(role, bar(x), colours.soft, colours) + badge(x)]);
   }
+  if (brief.length > 0) entries.push(["lost packets and brief clogs", (x) => line(`M${x + 3} ${y - 3}v6m4 0v-6m3 0v6m4 0v-6`, BRIEF_FAULTS, 2)]);
   if (replies.length > 0) entries.push(["replies: taller is slower", (x) => line(`M${x + 4} ${y + 5}v-5m4 5v-10m4 10v-6`, colours.soft, 1.2)]);
   let [markup, x] = ["", left];
   for (const [words, draw] of entries) {
