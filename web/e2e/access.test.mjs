@@ -26,6 +26,7 @@ test("axe finds nothing serious on the wide page", async () => {
   await person.visit(TROUBLE);
   await isClean(person, "in trouble");
   await person.page.keyboard.press("2");
+  await person.button("Details…").click();
   await person.page.getByRole("region", { name: "Replica 1", exact: true }).waitFor();
   await isClean(person, "a replica inspected", PANELS);
   for (const tab of ["Settings", "Faults", "Rules", "Invariants"]) {

@@ -143,7 +143,7 @@ test("a tool accepts only valid targets, ends with its run, and passes axe", asy
   assert.equal(await person.acts(person.link(2, 3)), "301.clog.3to2.1000");
   await person.button("More faults").click();
   await person.button("Delay a link…").click();
-  assert.equal(await person.acts(person.link(0, 1)), "301.delay.1to0.20");
+  assert.equal(await person.acts(person.link(1, 2)), "301.delay.2to1.20");
   await person.replica(0).click();
   await person.button("Legend").click();
   await isClean(person, "selection and legend", { part: ".work" });

@@ -252,7 +252,10 @@ export class Person {
     const tabs = this.page.getByRole("tablist", { name: "Panels" });
     if (!(await tabs.isVisible())) {
       await this.explore();
-      const opener = this.page.getByRole("button", { name: /^(Settings(: .*)?|Details)$/, expanded: false }).last();
+      const opener = this.page
+        .getByRole("button", { name: /^(Settings|Details)$/, expanded: false })
+        .or(this.button(/^Settings: /))
+        .first();
       const isPopover = (await opener.getAttribute("popovertarget")) !== null;
       await opener.click();
       if (isPopover) await this.button("All settings").click();

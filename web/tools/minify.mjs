@@ -5,7 +5,7 @@ import { minify } from "terser";
 
 /** Property names that are safe to mangle: they never cross a script boundary and are never looked up by a string. */
 const PRIVATE_FIELDS =
-  /^(is(Broken|ClockOff|Clogged|Damaged|Draft|Open|Queued)|has(DiskTrouble|More|Quorum)|canCommit|ticksLeft|quorums|radius|regions|walls|footer|bends|sides|bridge|flow|lanes|packets|cells|nodes|control|angle|hue|ink|soft|faint|edge|within|flag|needs|waiting|queued|wait|marks|labels|half|take|request|replicas|clients?|target|views?|stage|sheet|rule|names|look|sign|faults|delay|note|lines|kind|block|scale|part|number|one|verdict|running|outlooks|layout|area|boxes|gap|unit|taken|kept|ops|logs?|bad)$/;
+  /^(is(Broken|ClockOff|Clogged|Damaged|Draft|Open|Queued)|has(DiskTrouble|More|Quorum)|canCommit|ticksLeft|quorums|radius|regions|walls|footer|bends|sides|bridge|flow|lanes|packets|cells|nodes|control|angle|hue|ink|soft|faint|edge|within|flag|needs|waiting|queued|wait|marks|labels|half|take|request|replicas|client|target|views?|stage|sheet|rule|names|look|sign|faults|delay|note|lines|kind|block|scale|part|number|one|verdict|running|outlooks|layout|area|boxes|gap|unit|taken|kept|ops|log|bad)$/;
 
 /** @param {string} path */
 export async function minifyInPlace(path) {
