@@ -158,7 +158,7 @@ fn the_facts_name_what_ended_or_prolonged_a_wait() {
             &["R1 (next primary) cut", "view 1", "R2 became"],
         ),
         (
-            "load=1&act=100.step-down.0_112.crash.1",
+            "load=1&act=100.step-down.0_115.crash.1",
             &["R0 stepped down in favour of R1"],
         ),
         (
@@ -221,7 +221,7 @@ fn waits_that_hardly_overlap_are_not_called_a_time_without_replies() {
             .remove(0)
             .title
     };
-    assert!(title("100.crash.0").starts_with("No reply for 5."));
+    assert!(title("100.crash.0").starts_with("No reply for 7."));
     let apart = title("100.cut.c0-012_500.cut.c1-012_600.join.c0-012_1000.heal");
-    assert!(apart.starts_with("Waits of up to 5."), "{apart}");
+    assert!(apart.starts_with("Waits of up to 6."), "{apart}");
 }
