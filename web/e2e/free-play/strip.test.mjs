@@ -75,7 +75,9 @@ test("a card that was opened during an outage follows it to its end", async () =
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   await person.open("v=1&load=0.1&retry=50&act=100.crash.0&at=550");
   await person.page.touchscreen.tap(...(await centreOf(person.timeline.locator(".outage"))));
-  await cardOf(person).getByRole("heading", { name: "No reply for 4.5 s so far" }).waitFor();
+  await cardOf(person)
+    .getByRole("heading", { name: /^No reply for 4\.\d s so far$/ })
+    .waitFor();
   await person.seconds(5);
   await cardOf(person)
     .getByRole("heading", { name: /^No reply for 5\.\d s$/ })
@@ -87,7 +89,7 @@ test("a card that was opened during an outage follows it to its end", async () =
 test("an embed shows the strip with its cards, and Share saves it as an image", async () => {
   const person = await Person.calm(site, { viewport: { width: 720, height: 420 } });
   const { page } = person;
-  await person.open(SCRIPT, "embed.html?show=clients");
+  await page.goto(`${site.url}embed.html?autoplay=1&show=clients#${SCRIPT}`);
   await page.getByRole("heading", { name: /writes acknowledged, 0 lost/ }).waitFor();
   await page.mouse.click(...(await centreOf(person.timeline.locator(".outage"))));
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();

@@ -129,7 +129,7 @@ test("Reload recovers from a shared chunk that failed, and keeps the latest acti
   await person.view("Charts");
   await page.getByRole("alert").getByText("Could not load the charts.").waitFor();
   await page.unroute("**/app-chunk-*.js*");
-  await person.button("Reload").click();
+  await page.getByRole("region", { name: "Charts" }).getByRole("button", { name: "Reload" }).click();
   await page.locator("vsr-charts:defined").waitFor();
   assert.equal((await person.place()).link, link);
   await page.close();
