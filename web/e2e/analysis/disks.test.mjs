@@ -74,7 +74,6 @@ test("a replica whose sync failed says why it stops, and is back by itself", asy
   await person.button("More…").click();
   assert.match(await person.acts(page.getByRole("button", { name: "Fail next fsync" })), /\.fail-sync\.1$/);
   await person.playUntil(person.replica(1, "exited"));
-  await person.tab("Inspector");
   await page.getByText(/restarts at tick \d+/).first().waitFor();
   await person.playUntil(person.replica(1, "backup"));
   await person.close();

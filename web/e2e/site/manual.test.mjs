@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
 import { MOVED } from "../../manual/moved.js";
-import { GLOSSARY, termUrl } from "../../pure/glossary.js";
+import { GLOSSARY, termUrl } from "../../pure/help/glossary.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { isClean } from "../axe.mjs";

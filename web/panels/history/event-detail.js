@@ -3,7 +3,7 @@
 import { css, html, nothing } from "lit";
 import { isShown } from "../../pure/groups.js";
 import { rowText } from "../../pure/labels.js";
-import { ruleUrl } from "../../pure/manual.js";
+import { ruleUrl } from "../../pure/help/manual.js";
 import { eventDetail } from "../../state/analysis/history-replay.js";
 import { Panel, shared } from "../panel.js";
 

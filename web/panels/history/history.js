@@ -4,7 +4,7 @@ import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { groupNameOf, groupText } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
-import { ruleUrl } from "../../pure/manual.js";
+import { ruleUrl } from "../../pure/help/manual.js";
 import { keepHistoryCurrent } from "../../state/analysis/history-replay.js";
 import { cardFollow } from "../../state/story/cued-history.js";
 import { Panel, shared } from "../panel.js";

@@ -66,7 +66,7 @@ export class Term extends LitElement {
 
   /** If the download fails, the tip still links to the manual. @override */
   async firstUpdated() {
-    const glossary = await onDemand("the glossary", () => import("../../pure/glossary.js")).catch(() => null);
+    const glossary = await onDemand("the glossary", () => import("../../pure/help/glossary.js")).catch(() => null);
     definitions = glossary?.GLOSSARY ?? definitions;
     termUrl = glossary?.termUrl ?? termUrl;
     this.requestUpdate();

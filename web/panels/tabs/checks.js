@@ -1,7 +1,7 @@
 /** The Invariants panel: violations first, then what each invariant demands and when it is checked. */
 
 import { css, html, nothing } from "lit";
-import { invariantUrl } from "../../pure/manual.js";
+import { invariantUrl } from "../../pure/help/manual.js";
 import { byTopic, matches } from "../../pure/filter.js";
 import { countText, durationText } from "../../pure/format.js";
 import { invariantState } from "../../pure/verdict.js";

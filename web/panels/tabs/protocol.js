@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
-import { ruleUrl } from "../../pure/manual.js";
+import { ruleUrl } from "../../pure/help/manual.js";
 import { matches } from "../../pure/filter.js";
 import { countText } from "../../pure/format.js";
 import { shared } from "../panel.js";

@@ -1,6 +1,6 @@
 /** Splits a story's `Source:` line into labels and URLs. Stories are untrusted text, so only HTTP(S) URLs and pages of the manual become links. */
 
-import { citationUrl } from "../manual.js";
+import { citationUrl } from "../help/manual.js";
 
 /** @typedef {{ label: string, url: string | null }} Source */
 
