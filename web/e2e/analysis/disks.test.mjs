@@ -73,7 +73,9 @@ test("a replica whose sync failed says why it stops, and is back by itself", asy
   await person.replica(1, "backup").click();
   await person.button("More…").click();
   assert.match(await person.acts(page.getByRole("button", { name: "Fail next fsync" })), /\.fail-sync\.1$/);
-  await person.playUntil(person.replica(1, "exited"));
+  // It stays down for one simulated second, which playback could miss.
+  await page.locator("body").press("ArrowRight");
+  await person.replica(1, "exited").waitFor();
   await page.getByText(/restarts at tick \d+/).first().waitFor();
   await person.playUntil(person.replica(1, "backup"));
   await person.close();

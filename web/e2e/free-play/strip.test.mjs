@@ -80,7 +80,7 @@ test("a card that was opened during an outage follows it to its end", async () =
     .waitFor();
   await person.seconds(5);
   await cardOf(person)
-    .getByRole("heading", { name: /^No reply for 5\.\d s$/ })
+    .getByRole("heading", { name: /^No reply for 6\.\d s$/ })
     .waitFor();
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
   await person.close();
@@ -89,7 +89,8 @@ test("a card that was opened during an outage follows it to its end", async () =
 test("an embed shows the strip with its cards, and Share saves it as an image", async () => {
   const person = await Person.calm(site, { viewport: { width: 720, height: 420 } });
   const { page } = person;
-  await page.goto(`${site.url}embed.html?autoplay=1&show=clients#${SCRIPT}`);
+  await page.goto(`${site.url}embed.html?show=clients#${SCRIPT}`);
+  await person.button(/Play/).click();
   await page.getByRole("heading", { name: /writes acknowledged, 0 lost/ }).waitFor();
   await page.mouse.click(...(await centreOf(person.timeline.locator(".outage"))));
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();

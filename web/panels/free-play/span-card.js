@@ -49,7 +49,7 @@ export class SpanCard extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [inspectedOf(state), state.shown, state.isPlaying, state.branch, state.frame?.group];
+    return [inspectedOf(state), state.shown, state.seeking === null, state.isPlaying, state.branch, state.frame?.group];
   }
 
   /** Asks again when the subject or the run's actions change. @override */
