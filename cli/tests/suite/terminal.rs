@@ -43,7 +43,9 @@ fn run_replay_command(summary: &str) -> (String, i32) {
 fn the_summary_shows_changed_settings_the_verdict_and_a_working_replay_command() {
     let (text, code) = on_terminal(CLEAN);
     assert_eq!(code, 0);
-    assert!(text.lines().count() <= 11, "{text}");
+    // The axis, the clients, five replicas and the key.
+    let strip = 8;
+    assert!(text.lines().count() <= 11 + strip, "{text}");
     assert_eq!(
         report_value(&text, "run"),
         "seed 211, 5 replicas, 1 client, 1000 ticks"
@@ -57,7 +59,7 @@ fn the_summary_shows_changed_settings_the_verdict_and_a_working_replay_command()
     assert!(report_value(&text, "workload").starts_with(&format!("{commits} ops committed")));
     let (replayed, _) = run_replay_command(&text);
     assert_eq!(report_value(&replayed, "hash"), "verified");
-    assert!(replayed.lines().count() <= 12, "{replayed}");
+    assert!(replayed.lines().count() <= 12 + strip, "{replayed}");
 }
 
 #[test]
