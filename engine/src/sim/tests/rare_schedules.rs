@@ -157,3 +157,13 @@ fn an_op_that_is_corrupt_in_two_different_logs_waits_for_the_last_replica() {
         _a1.restart.0_a0.restart.1_a0.restart.2_a0.never-reply_a2000.never-reply.off_a0.restart.3_a0.expect-reply.3000";
     simulate_to_convergence(url, 4_000);
 }
+
+/// The primary cannot reach R1, which votes while it fetches a snapshot, and then catches up without it.
+#[test]
+fn a_backup_that_abandons_a_transfer_goes_on_asking_its_peers_for_the_log() {
+    let url = "v=1&seed=111010350&replicas=9&faults=swarm-4&repair-chunk=8&pipeline=2&slots=24&sessions=2\
+        &ack-quorum-ratio=0.5&retention=128&state-chunk=64&durability=replicated&act=1942.write.c0.queued_1942.settle";
+    let sim = simulate(url, 21_000);
+    assert_eq!(sim.violations(), []);
+    assert_eq!(sim.verdict().kind, crate::run::VerdictKind::Converged);
+}

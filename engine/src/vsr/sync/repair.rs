@@ -72,6 +72,11 @@ impl Replica {
             self.transfer_step(ctx);
         } else if self.may_repair() && self.transfer.is_active() {
             self.abandon_transfer(TransferEnd::Unneeded, ctx);
+            // Probes stopped while it needed a snapshot. A heartbeat restarts only those for a lag.
+            if self.has_voted() || self.earlier_acks.is_unconfirmed() {
+                self.timers
+                    .start_if_stopped(Timer::Probe, self.knobs.probe_ticks);
+            }
         }
         if !self.may_repair() {
             return;
