@@ -23,7 +23,7 @@ fn the_summary_draws_a_lane_for_the_clients_and_each_replica() {
         [".#.", "Px", "-P", "-", "-!-"],
         "{text}"
     );
-    assert!(!stdout(&run_cli("--summary --ticks 300")).contains("\nR0 "));
+    assert!(!stdout(&run_cli("--summary --seed 211 --ticks 300")).contains("\nR0 "));
 }
 
 #[test]
@@ -41,7 +41,7 @@ fn the_named_cause_comes_with_a_run_that_has_no_outage() {
 
 #[test]
 fn no_other_random_crash_replaces_the_one_that_is_left_out() {
-    let flags = "--ticks 4000 --crash-prob 0.02 --restart-prob 0.08 --crash-primary";
+    let flags = "--seed 211 --ticks 4000 --crash-prob 0.02 --restart-prob 0.08 --crash-primary";
     let reason = report_value(&stdout(&run_cli(flags)), "reason");
     assert!(reason.contains("R0 (primary) crashed"), "{reason}");
     assert!(reason.contains("Cause: R0 crashed."), "{reason}");
@@ -64,6 +64,6 @@ fn a_flag_that_is_spelled_otherwise_gets_a_hint() {
     ] {
         assert!(stderr(&run_cli(arguments)).contains(hint), "{arguments}");
     }
-    let quiet = run_cli("--crash-prob 0 --restart-prob 0 --ticks 100");
+    let quiet = run_cli("--seed 211 --crash-prob 0 --restart-prob 0 --ticks 100");
     assert_eq!(stderr(&quiet), "");
 }
