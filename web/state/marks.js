@@ -1,5 +1,5 @@
 /**
- * The markers of the message diagram, read off events. Pure: must never know the store.
+ * Derives the message diagram's markers from events.
  */
 
 /** @typedef {import("../pure/types.js").EventRow} EventRow */
