@@ -39,9 +39,10 @@ How many replicas were needed?
 export const CHALLENGE =
   "# Quick\n\nMake R1 the primary.\n\nSettings: `load=0`\n\nGoal: `r1-primary`\n\nTools: crash\n\nTime limit: 10 s\n\n## Setup\n\n    0.warm.1\n";
 
-export async function openHost() {
+/** @param {{ site?: Record<string, string>, post?: Record<string, string> }} headers what each server adds to its responses */
+export async function openHost(headers = {}) {
   const root = await mkdtemp(join(tmpdir(), "vsr-host-"));
-  const [site, server] = await Promise.all([openSite(), serve({ root })]);
+  const [site, server] = await Promise.all([openSite({ headers: headers.site }), serve({ root, headers: headers.post })]);
 
   /**
    * @param {string} body

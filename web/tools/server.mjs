@@ -48,6 +48,7 @@ export const dist = fileURLToPath(new URL("../../dist/", import.meta.url));
  * @property {((path: string) => Promise<Refusal | null>) | undefined} [bring] asked where no file is, with the path below `root`: it
  *   may make the file, or say what to answer
  * @property {boolean} [compresses] gzips for clients that accept it; tests leave this off to save time
+ * @property {Record<string, string>} [headers] added to every response, as a host that reads `_headers` does
  */
 
 /**
@@ -55,8 +56,9 @@ export const dist = fileURLToPath(new URL("../../dist/", import.meta.url));
  * @param {Options} [options]
  * @returns {Promise<{url: string, port: number, close: () => Promise<void>}>}
  */
-export async function serve({ root = dist, port = 0, bring = async () => null, compresses = false } = {}) {
+export async function serve({ root = dist, port = 0, bring = async () => null, compresses = false, headers = {} } = {}) {
   const server = createServer((request, response) => {
+    response.setHeaders(new Map(Object.entries(headers)));
     answer({ root, bring, compresses }, request, response).catch((error) => {
       if (!response.headersSent) response.writeHead(500);
       response.end(String(error));

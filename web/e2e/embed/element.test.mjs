@@ -88,23 +88,19 @@ test("an embed that was never scrolled to has its poster and caption in print", 
   await close();
 });
 
-test("it plays in a cross-origin isolated page and in a sandbox, given the headers in `_headers`", async () => {
+test("it plays in a cross-origin isolated page and in a sandbox, given the headers in `_headers`", async (t) => {
   const lines = await readFile(new URL("../../_headers", import.meta.url), "utf8");
   const siteHeaders = Object.fromEntries([...lines.matchAll(/^ +([\w-]+): (.*)$/gm)].map(([, name, value]) => [name, value]));
-  const { page, close } = await host.post(
-    `<vsr-playground seed="7"></vsr-playground><p><iframe sandbox="allow-scripts" width="700" height="380" src="${host.site.url}embed.html#v=1&seed=7"></iframe></p>`,
+  // Real servers send them. A response that the test fulfils has no IP address, so Chromium may refuse that page's requests to loopback.
+  const isolated = await openHost({ site: siteHeaders, post: { "Cross-Origin-Embedder-Policy": "require-corp" } });
+  t.after(isolated.close);
+  const { page, close } = await isolated.post(
+    `<vsr-playground seed="7"></vsr-playground><p><iframe sandbox="allow-scripts" width="700" height="380" src="${isolated.site.url}embed.html#v=1&seed=7"></iframe></p>`,
   );
-  await page.route("**", async (route) => {
-    const response = await route.fetch();
-    const added = response.url().startsWith(host.site.url) ? siteHeaders : { "Cross-Origin-Embedder-Policy": "require-corp" };
-    await route.fulfill({ response, headers: { ...response.headers(), ...added } });
-  });
-  await page.reload();
   for (const embed of [frameOf(page), frameOf(page, "p")]) {
     await pressPlay(embed);
     await replica(embed, 0).waitFor();
   }
-  await page.unrouteAll({ behavior: "wait" });
   await close();
 });
 
