@@ -281,6 +281,29 @@ export type Continuation = {
   minimal: boolean,
 };
 
+/** The first commit of an op. A later primary may commit it again, with other acks. */
+export type CountedAcks = {
+  op: Op,
+  tick: Tick,
+  /** Includes the primary, if its own write had completed. */
+  from: ReplicaSet,
+};
+
+export type CountedLogs = {
+  primary: ReplicaId,
+  /** When the primary last counted them. */
+  tick: Tick,
+  from: ReplicaSet,
+  is_started: boolean,
+};
+
+export type CountedQuorums = {
+  /** Newest first. */
+  commits: Array<CountedAcks>,
+  /** The latest view change, unless it was abandoned. */
+  view_change: CountedLogs | null,
+};
+
 /** How replicas crash. */
 export type CrashKind = "none"
   | "kill"
@@ -338,6 +361,8 @@ export type DiagnosedFrame = {
   first_view: View | null,
   /** By replica, the committed ops that it lacks. Zero for a spare, and while they may still be in flight. */
   lags: Array<number>,
+  /** Whose acks and logs the selected group's primaries counted. */
+  counted: CountedQuorums,
   /** The entries in the selected group's packets. */
   payloads: Array<Payload>,
   /** The entries that its replicas truncated recently. */
@@ -2271,6 +2296,8 @@ export type StripOutage = {
   title: string,
   /** Such as `5.6 s`. */
   length: string,
+  /** Such as `C1` or `3 clients`. Null if all clients waited. */
+  who: string | null,
 };
 
 /** Unstable. */

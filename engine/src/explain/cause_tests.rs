@@ -158,6 +158,10 @@ fn the_facts_name_what_ended_or_prolonged_a_wait() {
             &["R1 (next primary) cut", "view 1", "R2 became"],
         ),
         (
+            "replicas=5&load=1&act=100.crash.0_100.filter.1toc0.Reply_700.crash.1",
+            &["R1 became primary", "R1 (primary) crashed"],
+        ),
+        (
             "load=1&act=100.step-down.0_115.crash.1",
             &["R0 stepped down in favour of R1"],
         ),

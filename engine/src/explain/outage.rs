@@ -197,6 +197,11 @@ pub(super) fn facts(sim: &Simulation, wait: &Wait, proved: &[u32]) -> Vec<Fact> 
             it.overlaps(from.min(until), until) && Footprint::of(it, count).takes_out(replica)
         });
         if let Some(it) = taken_out.min_by_key(|it| it.id) {
+            let has_started = course.steps.iter().any(|&(tick, step)| {
+                matches!(step, Step::Started(at, _) if at == replica)
+                    && (from..it.from).contains(&tick)
+            });
+            let role = if has_started { "primary" } else { role };
             faults.push((it, with_role(label(it), replica, role)));
         }
     }

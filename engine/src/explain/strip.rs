@@ -70,6 +70,8 @@ pub struct StripOutage {
     title: String,
     /// Such as `5.6 s`.
     length: String,
+    /// Such as `C1` or `3 clients`. Null if all clients waited.
+    who: Option<String>,
 }
 
 /// Unstable.
@@ -157,6 +159,7 @@ pub fn strip(sim: &Simulation, ticks: Range<Tick>, columns: u32) -> Strip {
         until: it.is_over.then_some(it.until),
         title: it.title(sim),
         length: tenths(it.worst.ticks),
+        who: it.who(sim),
     });
 
     let incidents = sim.simulator().fault_log().incidents.iter();

@@ -155,6 +155,8 @@ pub struct DiagnosedFrame {
     first_view: Option<View>,
     /// By replica, the committed ops that it lacks. Zero for a spare, and while they may still be in flight.
     lags: Vec<u64>,
+    /// Whose acks and logs the selected group's primaries counted.
+    counted: tables::CountedQuorums,
     /// The entries in the selected group's packets.
     payloads: Vec<payloads::Payload>,
     /// The entries that its replicas truncated recently.
@@ -227,6 +229,7 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
         });
     DiagnosedFrame {
         lags: lags.collect(),
+        counted: tables::counted_quorums(sim, &frame.data),
         first_view: progress.first_view,
         outlooks: reach.map_or(Vec::new(), |it| {
             it.outlooks(Some(&diagnosis), diagnosis.may_miscount, &unknown)

@@ -1,11 +1,13 @@
 //! The facts behind the log table's modes: view changes, truncated entries, repairs and disks. A
 //! simulation has them only if it records every event.
 
+mod counted;
 mod disks;
 #[cfg(test)]
 mod tests;
 mod view_change;
 
+pub(super) use counted::{CountedQuorums, counted_quorums};
 pub use disks::{DiskTable, disk_table};
 pub use view_change::{ViewChangeTable, view_change_table};
 pub(super) use view_change::{received_log, winning_log};

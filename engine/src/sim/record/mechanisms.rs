@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use serde::Serialize;
 
+use super::commits::Commits;
 use crate::ids::{GroupId, Op, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::shard::observed::{Observed, RecoveredSlot};
 use crate::trace::{Event, EventKind};
@@ -29,6 +30,7 @@ pub(crate) struct GroupMechanisms {
     pub(crate) recoveries: Vec<(ReplicaId, Tick, Vec<RecoveredSlot>)>,
     /// Each replica's last request for entries or a snapshot.
     pub(crate) fetches: Vec<Fetch>,
+    pub(crate) commits: Commits,
 }
 
 #[derive(Default)]
@@ -85,6 +87,7 @@ impl Mechanisms {
             return;
         };
         let tick = event.tick;
+        self.entry(group).commits.observe(replica, tick, note);
         let (peer, is_snapshot, from, through) = match *note {
             ProtocolEvent::ViewEntered { view, .. } => {
                 self.entry(group).view_change(view, tick);

@@ -1,6 +1,7 @@
 //! Numbers each event and passes it to the counters, the run hash, the checkers and the recorder.
 
 mod audit;
+pub(crate) mod commits;
 mod coverage;
 mod hash;
 pub(crate) mod mechanisms;
