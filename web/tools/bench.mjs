@@ -71,9 +71,9 @@ if (isJson) {
   for (const { run, medianMs, p95Ms, worstMs } of seeks) {
     console.log(`${run.padEnd(28)} ${medianMs.toFixed(0).padStart(12)} ${p95Ms.toFixed(0).padStart(10)} ${worstMs.toFixed(0).padStart(10)}`);
   }
-  console.log(`\n${"run strip".padEnd(28)} ${"cause ms".padStart(12)} ${"draw ms".padStart(10)} ${"bytes".padStart(10)}`);
-  for (const { strip, causeMs, drawMs, bytes } of causes) {
-    console.log(`${strip.padEnd(28)} ${causeMs.toFixed(0).padStart(12)} ${drawMs.toFixed(1).padStart(10)} ${grouped(bytes).padStart(10)}`);
+  console.log(`\n${"run strip".padEnd(28)} ${"cause ms".padStart(12)} ${"frame ms".padStart(10)} ${"step ms".padStart(10)} ${"bytes".padStart(10)}`);
+  for (const { strip, causeMs, frameMs, stepMs, bytes } of causes) {
+    console.log(`${strip.padEnd(28)} ${causeMs.toFixed(0).padStart(12)} ${frameMs.toFixed(1).padStart(10)} ${stepMs.toFixed(1).padStart(10)} ${grouped(bytes).padStart(10)}`);
   }
   console.log(`\n${"from a cold cache".padEnd(28)} ${"content ms".padStart(12)} ${"shown ms".padStart(12)} ${"moving ms".padStart(10)} ${"gzip".padStart(10)} ${"before fonts".padStart(13)}`);
   for (const { visit, contentMs, shownMs, movingMs, gzipBytes, fontBytes } of visits) {

@@ -2,12 +2,12 @@
 
 import { Person } from "../e2e/person.mjs";
 
-/** @typedef {{ strip: string, causeMs: number, drawMs: number, bytes: number }} StripCost */
+/** @typedef {{ strip: string, causeMs: number, frameMs: number, stepMs: number, bytes: number }} StripCost */
 
 const RUN = "v=1&seed=211&replicas=5&clients=3&faults=chaos";
 const LENGTHS = [10_000, 100_000];
 const OUTAGES = 3;
-const DRAWS = 100;
+const DRAWS = 300;
 
 /**
  * @param {import("../e2e/harness.mjs").Site} site
@@ -40,19 +40,27 @@ export async function measureCauses(site) {
   return measured;
 }
 
-/** Runs in the page. Each step moves the run on, so that the strip is read and drawn anew. @param {any} timeline @param {number} count */
+/** Runs in the page. Measures frames of playback in real time, and then single steps. @param {any} timeline @param {number} count */
 async function redraw(timeline, count) {
-  const { now, time } = timeline.app;
+  const { now, time, store } = timeline.app;
   let [totalMs, render] = [0, timeline.performUpdate.bind(timeline)];
   timeline.performUpdate = () => {
     const start = performance.now();
     render();
     totalMs += performance.now() - start;
   };
-  for (let step = 0; step < count; step += 1) {
-    await time.stepTicks(1);
-    await new Promise(requestAnimationFrame);
-  }
+  const meanMs = async (/** @type {() => unknown} */ advance) => {
+    totalMs = 0;
+    for (let frame = 0; frame < count; frame += 1) {
+      await advance();
+      await new Promise(requestAnimationFrame);
+    }
+    return totalMs / count;
+  };
+  store.setSpeed({ isAutoPace: false, pace: 100, skipsQuiet: false });
+  const frameMs = await meanMs(() => store.play());
+  store.takeOver();
+  const stepMs = await meanMs(() => time.stepTicks(1));
   const { tick } = timeline.state.shown;
-  return { drawMs: totalMs / count, bytes: JSON.stringify(now.strip(tick - 6000, tick, 670)).length + timeline.renderRoot.innerHTML.length };
+  return { frameMs, stepMs, bytes: JSON.stringify(now.strip(tick - 6000, tick, 670)).length + timeline.renderRoot.innerHTML.length };
 }

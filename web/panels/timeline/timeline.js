@@ -5,7 +5,7 @@ import { shownHistory } from "../../pure/analysis/history.js";
 import { clockText } from "../../pure/format.js";
 import { comparePositions, positionText } from "../../pure/link.js";
 import { round } from "../../pure/stage/geometry.js";
-import { drawStrip, gutterOf, KEY_HEIGHT, SLIM_HEIGHT, stripHeight } from "../../pure/strip/draw.js";
+import { drawStrip, gutterOf, KEY_HEIGHT, outageRows, SLIM_HEIGHT, stripHeight } from "../../pure/strip/draw.js";
 import { LIST } from "../../pure/strip/spans.js";
 import { windowStart, windowTicks } from "../../pure/strip/time.js";
 import { historyOf } from "../../state/branches.js";
@@ -121,6 +121,8 @@ export class Timeline extends Panel {
   /** In pixels, like everything that is drawn. */
   #width = 360;
   #isWhole = false;
+  /** Those that the whole run's outages need, so that scrubbing does not change the height. */
+  #rows = 1;
   #range = { from: 0, until: 1 };
   /** The last drawing and its inputs, since scrubbing moves only the playhead. */
   #drawn = { inputs: /** @type {unknown[]} */ ([]), drawing: /** @type {import("../../pure/strip/draw.js").Drawing} */ ({ markup: "", targets: [] }) };
@@ -173,9 +175,13 @@ export class Timeline extends Panel {
     return this.hasLanes ? gutterOf(this.#width) : 0;
   }
 
+  get #height() {
+    return stripHeight(this.state.frame?.replica_count ?? 1, this.#lane, this.#rows);
+  }
+
   get #lane() {
     const replicas = this.state.frame?.replica_count ?? 1;
-    const room = this.room === null ? innerHeight * LANE.share : this.room - stripHeight(0, 1) - KEY_HEIGHT;
+    const room = this.room === null ? innerHeight * LANE.share : this.room - stripHeight(0, 1, this.#rows) - KEY_HEIGHT;
     return this.hasLanes ? Math.max(LANE.min, Math.min(LANE.max, Math.floor(room / replicas))) : 0;
   }
 
@@ -188,7 +194,7 @@ export class Timeline extends Panel {
   /** Moves a rail's name left until it is whole. @override */
   updated() {
     this.style.setProperty("--gutter", `${this.#gutter}px`);
-    this.style.setProperty("--height", `${stripHeight(this.state.frame?.replica_count ?? 1, this.#lane)}px`);
+    this.style.setProperty("--height", `${this.#height}px`);
     const room = this.#width - this.#gutter - BUTTON_WIDTH;
     for (const label of this.renderRoot.querySelectorAll("[data-left]")) {
       const element = /** @type {HTMLElement} */ (label);
@@ -201,14 +207,15 @@ export class Timeline extends Panel {
 
   /** @override */
   render() {
-    const { branches, shown, frame } = this.state;
+    const { branches, shown } = this.state;
     if (branches.length === 0) return nothing;
+    this.#rows = outageRows(wholeStrip(this.app));
     const [live, end, length] = [liveOf(this.state).tick, endOf(this.state), windowTicks(this.#width)];
     const isWindow = this.hasLanes && !this.#isWhole && end > length;
     const from = isWindow ? windowStart({ end, live, shown: shown.tick }, length, this.#range.from) : 0;
     this.#range = { from, until: isWindow ? from + length : end };
     const [x, width] = [this.#x, this.#width - this.#gutter];
-    const bottom = this.hasLanes ? stripHeight(frame?.replica_count ?? 1, this.#lane) - 15 : SLIM_HEIGHT;
+    const bottom = this.hasLanes ? this.#height - 15 : SLIM_HEIGHT;
     const steps = shownHistory(this.state)?.lines.filter(({ tick }) => tick >= from && tick <= this.#range.until) ?? [];
     return html`<div
         class="scrub ${this.hasLanes ? "" : "slim"}"
@@ -242,9 +249,9 @@ export class Timeline extends Panel {
     const width = this.#width - this.#gutter;
     const strip = this.hasLanes ? windowStrip(this.app, from, until, Math.ceil(width / 2)) : wholeStrip(this.app);
     const selected = inspectedOf(this.state);
-    const inputs = [strip, width, from, until, live, this.#lane, selected];
+    const inputs = [strip, width, from, until, live, this.#lane, this.#rows, selected];
     if (strip && inputs.some((value, index) => value !== this.#drawn.inputs[index])) {
-      const form = { width, from, until, live, lane: this.#lane, selected, colours: COLOURS, keyWidth: this.#width - BUTTONS_WIDTH };
+      const form = { width, from, until, live, lane: this.#lane, rows: this.#rows, selected, colours: COLOURS, keyWidth: this.#width - BUTTONS_WIDTH };
       this.#drawn = { inputs, drawing: drawStrip(strip, form) };
     }
     return this.#drawn.drawing;
@@ -266,9 +273,9 @@ export class Timeline extends Panel {
   /** The run that plays beside this one, on the same axis. */
   #secondRun() {
     const { beside } = this.state;
-    const strip = beside && wholeStrip(beside.app);
-    if (!beside || !strip) return nothing;
-    const { markup } = drawStrip(strip, { ...this.#range, width: this.#width - this.#gutter, live: strip.now, lane: 0, colours: COLOURS });
+    if (!beside) return nothing;
+    const strip = wholeStrip(beside.app);
+    const markup = strip ? drawStrip(strip, { ...this.#range, width: this.#width - this.#gutter, live: strip.now, lane: 0, colours: COLOURS }).markup : "";
     return html`<p class="name soft small">${beside.names[1]}</p><div class="second slim"><svg aria-hidden="true"><g .innerHTML=${markup}></g></svg></div>`;
   }
 

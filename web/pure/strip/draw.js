@@ -5,7 +5,7 @@
 
 import { round } from "../stage/geometry.js";
 import { FAULT, hueIndex } from "../stage/palette.js";
-import { BOLD, line, tag } from "../stage/svg.js";
+import { at, BOLD, line, tag } from "../stage/svg.js";
 import { BRIEF_FAULTS, box, crown, drawKey, faultBox, faultColours, faultIcon, fitLabel, ICON_WIDTH, iconLabel, label, roleMark } from "./marks.js";
 import { axisTicks } from "./time.js";
 
@@ -20,6 +20,7 @@ import { axisTicks } from "./time.js";
  * @property {number} live where the spans that still last end
  * @property {import("./marks.js").Colours} colours
  * @property {number} lane the height of a replica's lane; 0 for the slim form
+ * @property {number} [rows] of outages; one by default
  * @property {number} [keyWidth] the room for the key
  * @property {Inspected | null} [selected]
  * @typedef {Form & { x: (tick: number) => number, bar: (span: { from: number, until: number | null }, y: number, height: number) => Bar }} Axis
@@ -29,11 +30,28 @@ import { axisTicks } from "./time.js";
 export const SLIM_HEIGHT = 30;
 export const KEY_HEIGHT = 24;
 const CROWN_WIDTH = 9;
+const SMALL_ICON_WIDTH = 7;
 /** The heights of the rows above and below the replicas' lanes. */
 const ROWS = { outages: 19, replies: 24, brief: 8, axis: 15 };
 
-/** @param {number} replicas @param {number} lane @returns {number} without the key */
-export const stripHeight = (replicas, lane) => (lane === 0 ? SLIM_HEIGHT : ROWS.outages + ROWS.replies + replicas * lane + ROWS.brief + ROWS.axis);
+/** More outages at once than this cover each other. */
+const OUTAGE_ROWS_MAX = 4;
+
+/** @param {number} replicas @param {number} lane @param {number} rows of outages @returns {number} without the key */
+export const stripHeight = (replicas, lane, rows) => (lane === 0 ? SLIM_HEIGHT : rows * ROWS.outages + ROWS.replies + replicas * lane + ROWS.brief + ROWS.axis);
+
+/** Clients can wait at overlapping times. @param {Strip["outages"]} outages @param {number} rows @returns {number[]} the row of each */
+function assignRows(outages, rows) {
+  const ends = Array(rows).fill(0);
+  return outages.map(({ from, until }) => {
+    const row = ends.findIndex((end) => end <= Math.max(from, Math.min(...ends)));
+    ends[row] = Math.max(ends[row], until ?? Number.POSITIVE_INFINITY);
+    return row;
+  });
+}
+
+/** @param {Strip | undefined} strip @returns {number} how many rows its outages need */
+export const outageRows = (strip) => 1 + Math.max(0, ...assignRows(strip?.outages ?? [], OUTAGE_ROWS_MAX));
 
 /** @param {number} width of the whole strip @returns {number} the room for the lanes' names */
 export const gutterOf = (width) => (width < 600 ? 38 : 64);
@@ -59,13 +77,14 @@ export function drawStrip(strip, form) {
 
 /** @param {Strip} strip @param {Axis} axis @returns {Drawing} */
 function drawLanes(strip, axis) {
-  const { colours, lane, width } = axis;
-  const top = ROWS.outages + ROWS.replies;
+  const { colours, lane, width, rows = 1 } = axis;
+  const top = rows * ROWS.outages + ROWS.replies;
   const bottom = top + strip.replicas * lane;
   const gutter = gutterOf(width + 40);
   const name = (/** @type {number} */ y, /** @type {string} */ text) => label(-gutter, y, text, 11.5, colours.soft);
   const parts = [drawOutages(strip, axis, bottom)];
-  let markup = name(top - 11, "clients") + drawReplies(strip, axis, top - 3, ROWS.replies - 4);
+  let markup =
+    (strip.outages.length > 0 && gutter > 50 ? name(9, "outages") : "") + name(top - 11, "clients") + drawReplies(strip, axis, top - 3, ROWS.replies - 4);
   parts.push(drawFaults(strip, axis, null, { y: top - 12, height: 14 }));
   for (let id = 0; id < strip.replicas; id += 1) {
     const row = { y: top + (id + 0.5) * lane, height: lane - (lane > 15 ? 4 : 2) };
@@ -74,7 +93,7 @@ function drawLanes(strip, axis) {
     parts.push(faults);
   }
   if (strip.brief_faults.length > 0) markup += name(bottom + 5, gutter > 50 ? "brief faults" : "brief") + drawDensity(strip, axis, bottom + 1, ROWS.brief - 2);
-  const height = stripHeight(strip.replicas, lane);
+  const height = stripHeight(strip.replicas, lane, rows);
   for (const { tick, text } of axisTicks(axis.from, axis.until, width)) {
     const anchor = axis.x(tick) < 14 ? "start" : axis.x(tick) > width - 14 ? "end" : "middle";
     markup +=
@@ -88,28 +107,41 @@ function drawLanes(strip, axis) {
 
 /** @param {Strip} strip @param {Axis} axis @param {number} bottom @returns {Drawing} */
 function drawOutages({ outages }, axis, bottom) {
-  const { colours, selected } = axis;
-  const bars = outages.map((it) => axis.bar(it, 9, 17));
+  const { colours, selected, rows = 1 } = axis;
+  const bars = assignRows(outages, rows).map((row, index) => axis.bar(outages[index], 9 + row * ROWS.outages, 17));
   let [shades, bands, labels] = ["", "", ""];
-  for (const [index, { from, until, title, length }] of outages.entries()) {
+  for (const [index, outage] of outages.entries()) {
+    const { from, until } = outage;
     const bar = bars[index];
     const isSelected = selected?.kind === "outage" && selected.id === from;
     const fill = isSelected ? colours.ink : colours.soft;
-    shades += tag("rect", { x: bar.left, y: 17, width: bar.right - bar.left, height: bottom - 17, fill: colours.ink, opacity: isSelected ? 0.17 : 0.07 });
+    shades += tag("rect", { x: bar.left, y: bar.y, width: bar.right - bar.left, height: bottom - bar.y, fill: colours.ink, opacity: isSelected ? 0.17 : 0.07 });
     // A wait that has not ended is an arrow.
     const tip = until === null ? Math.min(7, bar.right - bar.left) : 0;
     const outline = { class: "outage", fill, stroke: colours.on, "stroke-width": 1 };
     bands +=
       tip > 0
-        ? tag("path", { d: `M${round(bar.left)} .5H${round(bar.right - tip)}l${round(tip)} 8.5l${round(-tip)} 8.5H${round(bar.left)}Z`, ...outline })
+        ? tag("path", {
+            d: `M${round(bar.left)} ${bar.y - 8.5}H${round(bar.right - tip)}l${round(tip)} 8.5l${round(-tip)} 8.5H${round(bar.left)}Z`,
+            ...outline,
+          })
         : box(bar, outline);
-    const texts = until === null ? [title, `${length} so far`, length] : [title, length, length.replace(" ", ""), `${Math.round(Number.parseFloat(length))}s`];
-    const place = fitLabel(bar, bars.slice(index + 1), texts, 11.5, tip + 1);
+    const covers = bars.slice(index + 1).filter(({ y }) => y === bar.y);
+    const place = fitLabel(bar, covers, outageLabels(outage), 11.5, tip + 1);
     if (place) labels += label((place.left + place.right - tip) / 2, bar.y, place.text, 11.5, colours.on, { ...BOLD, "text-anchor": "middle" });
   }
-  const height = ROWS.outages + ROWS.replies;
-  const targets = outages.map(({ from, until }, index) => ({ ...bars[index], y: height / 2, height, inspected: inspected("outage", from, until, axis) }));
+  // The lowest row can also be pressed on the replies under it.
+  const targets = outages.map(({ from, until }, index) => {
+    const reach = bars[index].y > (rows - 1) * ROWS.outages ? ROWS.replies : 0;
+    return { ...bars[index], y: bars[index].y + reach / 2, height: bars[index].height + reach, inspected: inspected("outage", from, until, axis) };
+  });
   return { markup: shades + bands + labels, targets };
+}
+
+/** @param {Strip["outages"][number]} outage @returns {string[]} longest first */
+function outageLabels({ title, who, length, until }) {
+  const lengths = until === null ? [`${length} so far`, length] : [length, length.replace(" ", ""), `${Math.round(Number.parseFloat(length))}s`];
+  return [title, ...(who ? lengths.map((each) => `${who}: ${each}`) : []), ...lengths];
 }
 
 /** @param {"outage" | "fault"} kind @param {number} id @param {number | null} until @param {Axis} axis @returns {Inspected} */
@@ -136,6 +168,8 @@ function drawRoles({ roles }, axis, id, { y, height }, covers) {
   let [lines, bars] = ["", ""];
   for (const span of roles.filter(({ replica }) => replica === id)) {
     const [bar, hue] = [axis.bar(span, y, height), colours.views[hueIndex(span.view)]];
+    // Even the briefest primary has room for its crown.
+    if (span.role === "primary") bar.left = Math.max(0, Math.min(bar.left, bar.right - CROWN_WIDTH - 2));
     const mark = roleMark(span.role, bar, hue, colours);
     if (span.role !== "primary" && span.role !== "stale-primary") {
       lines += mark;
@@ -181,6 +215,8 @@ function drawFaults({ faults: all, roles }, axis, id, row) {
     markup += faultBox(fault.icon, bar, colours);
     if (bare) markup += label((bare.left + bare.right) / 2, bar.y, bare.text, size, ink, { ...BOLD, "text-anchor": "middle" });
     else if (place) markup += faultIcon(fault.icon, place.left + 7, bar.y, colours) + words;
+    else if (bar.right - bar.left >= SMALL_ICON_WIDTH)
+      markup += at({ x: (bar.left + bar.right) / 2, y: bar.y }, faultIcon(fault.icon, 0, 0, colours), "scale(.7)");
     // The fault hides the role, so it says where two replicas are both primary.
     for (const stale of place ? staleSince : []) {
       const rest = { ...bar, left: Math.max(stale.left, (place?.left ?? 0) + 24 + fault.word.length * 6.2), right: Math.min(stale.right, bar.right) };

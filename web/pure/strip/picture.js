@@ -2,7 +2,7 @@
 
 import { PALETTES } from "../stage/palette.js";
 import { at, BOLD } from "../stage/svg.js";
-import { drawStrip, gutterOf, KEY_HEIGHT, stripHeight } from "./draw.js";
+import { drawStrip, gutterOf, KEY_HEIGHT, outageRows, stripHeight } from "./draw.js";
 import { label } from "./marks.js";
 
 const HEADING = 44;
@@ -14,11 +14,11 @@ const LANE = { min: 12, max: 34 };
  * @returns {string} SVG markup
  */
 export function stripPictureOf(strip, { width, height, look }) {
-  const [colours, gutter] = [PALETTES[look], gutterOf(width)];
+  const [colours, gutter, rows] = [PALETTES[look], gutterOf(width), outageRows(strip)];
   const room = height - HEADING - KEY_HEIGHT;
-  const lane = Math.max(LANE.min, Math.min(LANE.max, Math.floor((room - stripHeight(0, 1)) / strip.replicas)));
-  const top = Math.max(0, (room - stripHeight(strip.replicas, lane)) / 2);
-  const { markup } = drawStrip(strip, { width: width - gutter, from: 0, until: Math.max(1, strip.now), live: strip.now, colours, lane });
+  const lane = Math.max(LANE.min, Math.min(LANE.max, Math.floor((room - stripHeight(0, 1, rows)) / strip.replicas)));
+  const top = Math.max(0, (room - stripHeight(strip.replicas, lane, rows)) / 2);
+  const { markup } = drawStrip(strip, { width: width - gutter, from: 0, until: Math.max(1, strip.now), live: strip.now, colours, lane, rows });
   const { acknowledged, lost } = strip.headline;
   return label(0, top + 14, `${acknowledged}, ${lost}`, 20, colours.ink, BOLD) + at({ x: gutter, y: top + HEADING }, markup);
 }

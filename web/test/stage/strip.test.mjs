@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { engine } from "../../e2e/person.mjs";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { textWidth } from "../../pure/stage/svg.js";
-import { drawStrip } from "../../pure/strip/draw.js";
+import { drawStrip, outageRows } from "../../pure/strip/draw.js";
 import { continued, listOf } from "../../pure/strip/spans.js";
 import { windowStart } from "../../pure/strip/time.js";
 
@@ -19,7 +19,8 @@ function stripOf(link, ticks, from = 0, columns = 600) {
   return strip;
 }
 
-const draw = (strip, width, lane = 18) => drawStrip(strip, { width, from: 0, until: strip.now, live: strip.now, colours: PALETTES.light, lane });
+const draw = (strip, width, lane = 18) =>
+  drawStrip(strip, { width, from: 0, until: strip.now, live: strip.now, colours: PALETTES.light, lane, rows: outageRows(strip) });
 
 function labelsOf({ markup }) {
   return [...markup.matchAll(/<text x="([^"]+)" y="([^"]+)" font-size="([^"]+)"([^>]*)>([^<]*)/g)].map(([, x, y, size, rest, text]) => {
@@ -56,6 +57,20 @@ test("no two labels overlap, at any width", () => {
       }
     }
   }
+});
+
+test("overlapping outages get rows of their own, and a short label still says who waited", () => {
+  const strip = stripOf("clients=3&load=0.1&retry=50&act=100.cut.c1-012_1000.crash.0_2000.crash.1_2300.restart.1", 4000);
+  const drawing = draw(strip, 500);
+  const bands = drawing.targets.filter(({ inspected }) => inspected.kind === "outage");
+  assert.ok(bands.length >= 2);
+  for (const [index, a] of bands.entries()) assert.ok(bands.slice(index + 1).every((b) => a.y !== b.y || a.right <= b.left));
+  assert.match(
+    labelsOf(drawing)
+      .map(({ text }) => text)
+      .join(),
+    /C0 and C2: /,
+  );
 });
 
 test("a partition's outage looks like a crash's, in the slim form too", () => {
