@@ -84,8 +84,12 @@ export async function showView({ store, now, beside, audience }, search, isFromS
   if (card === "off") audience.hide();
   else if (card === "on") audience.resume();
   else if (branchOf(store.state)?.telling?.cards[Number(card) - 1]) await audience.showCard(Number(card));
-  const byStory = isFromStart && isAboutExecutor(branchOf(store.state)?.telling) ? "executor" : "stage";
-  store.showScene(scenes().find((scene) => scene === query.get("view")) ?? (query.has("vary") ? "experiment" : query.has("bug") ? "fuzz" : byStory));
+  const isOfStory = isAboutExecutor(branchOf(store.state)?.telling);
+  const byStory = isFromStart && isOfStory ? "executor" : "stage";
+  const scene = scenes().find((each) => each === query.get("view")) ?? (query.has("vary") ? "experiment" : query.has("bug") ? "fuzz" : byStory);
+  // A story's own view is part of its screen, and needs no Explore.
+  if (scene === "executor" && isOfStory) store.change({ scene });
+  else store.showScene(scene);
   showPlanted(store, query);
   showExperiment(store, query);
   store.change({ poll: parseCursor(query.get("poll"), store.state.shown) });

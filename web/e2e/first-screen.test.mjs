@@ -8,8 +8,8 @@ import { Person, QUICK } from "./person.mjs";
 
 const LAPTOP = { viewport: { width: 1366, height: 768 } };
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
-const CONTROLS_MAX = 32;
-const WORDS_MAX = 170;
+const CONTROLS_MAX = 24;
+const WORDS_MAX = 100;
 
 /** @type {import("./harness.mjs").Site} */
 let site;
@@ -33,7 +33,7 @@ function recordCanvasText() {
 }
 
 /**
- * Runs in the page. Each replica, client and link is a control. The log table is one, as it is one tab stop whose cells all do the same.
+ * Runs in the page. The drawing is one control, and so is the log table, since their parts all do the same.
  * A word is any run of characters with a letter or digit in it, so `op 3` is two.
  */
 function census() {
@@ -42,7 +42,7 @@ function census() {
   const visit = (element) => {
     if (element.matches(".unseen, option, optgroup")) return;
     if (element.checkVisibility({ visibilityProperty: true }) && isOnScreen(element.getBoundingClientRect())) {
-      if (element.matches("button, a[href], input, select, textarea, summary, [role=button], [role=slider], table:has([data-op])"))
+      if (element.matches("button, a[href], input, select, textarea, summary, [role=button]:not(.targets *), .targets, [role=slider], table:has([data-op])"))
         controls.push(element.ariaLabel ?? (element.textContent.trim() || element.name));
       const own = [...element.childNodes].filter(({ nodeType }) => nodeType === Node.TEXT_NODE).map(({ data }) => data);
       const field = element.matches("input") ? element.value || element.placeholder : element.selectedOptions?.[0].text;
@@ -78,14 +78,14 @@ for (const [name, crashesFromMs] of [["crashes the primary", 15_000], ...sized([
     context.diagnostic(`${most.controls.length} controls, ${most.words.length} words`);
     assert.ok((await person.place()).tick > 0);
     assert.equal(hasCrashed, Number.isFinite(crashesFromMs));
-    assert.ok(most.words.includes("session") && most.words.includes("primary"), "the census sees the logs and the replicas");
+    assert.ok(most.words.includes("disk") && most.words.includes("primary"), "the census sees the logs and the replicas");
     assert.ok(most.controls.length <= CONTROLS_MAX, `${most.controls.length}: ${most.controls.join(" | ")}`);
     assert.ok(most.words.length <= WORDS_MAX, `${most.words.length}: ${most.words.join(" ")}`);
     await person.close();
   });
 }
 
-sweep("at every size, the first screen has the fault tools, the seed and Share, and the card is an early tab stop", async () => {
+sweep("at every size, the first screen has the fault tools and Share, a laptop has the seed, and the card is an early tab stop", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   for (const [width, height] of [
@@ -98,14 +98,15 @@ sweep("at every size, the first screen has the fault tools, the seed and Share, 
     await page.setViewportSize({ width, height });
     await person.open("");
     const buttons = ["Crash", "Partition", "Clog", "Heal", "Invariants hold", "Stories", "Share", "Explore"].map((name) => person.button(name));
-    for (const control of [...buttons, page.getByRole("textbox", { name: "seed" }), page.getByLabel("Random faults")]) {
+    const fields = width > 900 ? [page.getByRole("textbox", { name: "seed" }), page.getByLabel("Random faults")] : [];
+    for (const control of [...buttons, ...fields]) {
       const box = await control.boundingBox();
       assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, `${control} at ${width}`);
     }
     assert.deepEqual([await person.logOf(0).count(), await person.matrix.count()], [1, 0], `the logs are shown once at ${width}`);
     let stops = 0;
     for (; (await page.locator("vsr-card .row button:focus").count()) === 0; stops += 1) {
-      assert.ok(stops < 10, `tab stops at ${width}`);
+      assert.ok(stops < 13, `tab stops at ${width}`);
       await page.keyboard.press("Tab");
     }
   }
@@ -127,10 +128,10 @@ test("Explore and the events stay as the visitor left them, and a URL that names
 
   await person.open("v=1&story=a5");
   assert.deepEqual([await views.count(), await person.log.count()], [0, 0]);
+  await person.button("Explore").click();
   await person.button("Show events").click();
   await person.button("Next").click();
   await person.log.waitFor();
-  await person.button("Explore").click();
   await person.open("");
   await person.view("Fuzz");
   assert.equal(await person.button("Explore").getAttribute("aria-expanded"), "true");

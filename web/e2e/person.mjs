@@ -214,6 +214,11 @@ export class Person {
     return this.page.getByRole("img", { name: new RegExp(`^Log of R${id}: .*${has}`) });
   }
 
+  /** @returns {Locator} the slider of a story's steps */
+  get steps() {
+    return this.page.getByRole("slider", { name: "Steps" });
+  }
+
   /** @returns {Locator} the log table, which Explore shows */
   get matrix() {
     return this.page.getByRole("table", { name: "Log matrix" });
@@ -237,6 +242,7 @@ export class Person {
 
   /** Opens the event log, and adds kinds of event to it. @param {string[]} filters */
   async listEvents(...filters) {
+    if (await this.page.locator(".guided-screen").isVisible()) await this.explore();
     if (await this.button("Show events").isVisible()) await this.button("Show events").click();
     const events = this.page.locator("vsr-events");
     for (const name of ["Filter", ...filters, "Filter"]) await events.getByRole("button", { name, exact: true }).click();

@@ -54,10 +54,12 @@ const card = () => page.getByRole("article", { name: "Story" });
 test("a vertical swipe changes no run, wherever it starts", async () => {
   await person.visit("v=1&story=a5&at=40");
   const stage = page.locator("vsr-stage");
-  for (const target of [stage, person.replica(1), person.timeline, person.logOf(1), card(), person.button("Crash")]) await assertSwipesChangeNothing(target);
+  for (const target of [stage, person.replica(1), person.steps, person.logOf(1), card().locator(".words"), person.button("Crash")])
+    await assertSwipesChangeNothing(target);
 
   await person.visit("v=1&seed=7&replicas=5&at=300");
   await assertSwipesChangeNothing(person.speed, 0.9);
+  await assertSwipesChangeNothing(person.timeline);
   // With the log table, there is something to scroll to.
   await person.explore();
   const { x, y, width, height } = await stage.boundingBox();
@@ -103,21 +105,21 @@ test("arming a tool moves no replica", async () => {
   await person.button("Cancel").tap();
 });
 
-/** Runs in the page. @returns the parts of the story's screen that are cut off, and where the card's first button is */
+/** Runs in the page. @returns the parts of the story's screen that are cut off, and where the card's buttons are */
 function inspect() {
   const root = document.querySelector("vsr-page").shadowRoot;
-  const [stage, logs, card, timeline] = ["stage", "matrix", "card", "timeline"].map((name) => root.querySelector(`vsr-${name}`));
-  const work = root.querySelector(".work").getBoundingClientRect();
+  const [stage, logs, card, transport] = ["stage", "matrix", "card", "transport"].map((name) => root.querySelector(`vsr-${name}`));
+  const work = root.querySelector(".guided-screen").getBoundingClientRect();
   const stack = card.shadowRoot.querySelector(".stack");
   const isWithin = (part, { top, bottom }) => part.getBoundingClientRect().top >= top - 1 && part.getBoundingClientRect().bottom <= bottom + 1;
-  const faults = [stage, logs, card].filter((part) => part && !isWithin(part, work)).map(({ localName }) => localName);
-  if (!isWithin(timeline, { top: 0, bottom: innerHeight })) faults.push("timeline");
+  const faults = [stage, logs, stack, card.shadowRoot.querySelector(".row")].filter((part) => part && !isWithin(part, work)).map(({ localName }) => localName);
+  if (!isWithin(transport, { top: 0, bottom: innerHeight })) faults.push("transport");
   for (const part of [logs, stack]) if (part && part.scrollHeight > part.clientHeight + 1) faults.push(`${part.localName} scrolls`);
   const drawn = [...stage.shadowRoot.querySelector(".log").ariaLabel.matchAll(/op (\d+)/g)].map(([, op]) => Number(op));
   const ops = logs ? [...logs.shadowRoot.querySelectorAll("[data-op]")].map(({ dataset }) => Number(dataset.op)) : drawn;
   for (const [, op] of stack.querySelector(".words").textContent.matchAll(/\bop (\d+)/gi))
     if (op < Math.max(...ops) && !ops.includes(Number(op))) faults.push(`op ${op}`);
-  const { x, y } = card.shadowRoot.querySelector(".row button").getBoundingClientRect();
+  const { x, y } = card.shadowRoot.querySelector(".row").getBoundingClientRect();
   return { faults, places: [x, y, stage.getBoundingClientRect().height] };
 }
 
@@ -148,8 +150,7 @@ sweep("every card of the beginner path shows the cluster, the logs and its text 
       assert.deepEqual(await page.evaluate(inspect), { faults: [], places }, `${story}: ${text}`);
       if (!isLast && (await onward.count()) > 0) await page.touchscreen.tap(places[0] + 20, places[1] + 15);
     }
-    // The opening waits for the visitor at its third title.
-    assert.ok(titles.size >= (story === "rescue" ? 3 : 4), `${story}: ${[...titles]}`);
+    assert.ok(titles.size >= 4, `${story}: ${[...titles]}`);
   }
 });
 

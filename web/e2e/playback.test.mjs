@@ -40,14 +40,10 @@ sweep("at the default speed, each phase of a failover can be read, and all take 
   const { page } = person;
   await person.open("");
   await page.clock.runFor(3000);
-  await watchFailover(person);
-  if (!isSoak) return person.close();
-
-  await person.open("");
-  await page.clock.runFor(3000);
   await person.acts(page.getByRole("article", { name: "Story" }).getByRole("button", { name: /^Close/ }));
   await page.clock.runFor(1000);
   await watchFailover(person);
+  if (!isSoak) return person.close();
 
   for (const id of [3, 4]) {
     await person.size();

@@ -71,7 +71,7 @@ test("from a story, the seed and the profile give the command line's run, and ot
   const choose = (/** @type {string} */ profile) => change(() => page.getByLabel("Random faults").selectOption(profile));
   const workload = "load=1&retry=50&offset-quorum=0.5&serial=yes&at=0&";
   await person.open("");
-  await header.getByRole("button", { name: "Free play" }).waitFor();
+  await person.button("Free play").waitFor();
   await header.locator('optgroup[label*="10% packet loss"] option[value="heavy"]').waitFor({ state: "attached" });
   await choose("heavy");
   const seed = page.getByLabel("seed", { exact: true });
@@ -100,7 +100,7 @@ test("closing a story or injecting a fault cancels its script, also in the URL",
 test("a selected replica does not carry over into a smaller cluster", async () => {
   await person.open("v=1&story=a9");
   await person.replica(3).click();
-  const selection = person.page.getByRole("region", { name: "Selection", exact: true });
+  const selection = person.page.getByRole("toolbar", { name: "Actions" });
   await selection.waitFor();
   await navigate("v=1&story=a5");
   assert.equal(await selection.count(), 0);

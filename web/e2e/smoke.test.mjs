@@ -19,7 +19,7 @@ test("the page loads without a complaint", async () => {
   const loaded = page.waitForResponse((response) => response.url().includes("/sim-wasm_bg.wasm"));
   await page.goto(site.url);
   assert.equal((await loaded).status(), 200);
-  await page.locator("main > *").first().waitFor();
+  await page.locator("vsr-stage").first().waitFor();
   await picture("smoke");
   await close();
 });

@@ -213,7 +213,7 @@ sweep("in a short window the cluster, narration and playback are visible and do 
     for (const link of ["", `v=1&seed=7&${QUICK}&act=205.cut.0-12_230.cut.1-2&at=420`, `${LOSES}&at=600`]) {
       await person.open(link);
       const line = person.page.locator(link === "" ? "vsr-card .words" : "vsr-narration .line").first();
-      const parts = [person.replica(0), person.replica(1), person.replica(2), person.button("Play"), person.timeline, line];
+      const parts = [person.replica(0), person.replica(1), person.replica(2), person.button("Play"), person.timeline.or(person.steps), line];
       const boxes = await Promise.all(parts.map(boxOf));
       for (const [index, box] of boxes.entries()) {
         const where = `${viewport.width}×${viewport.height}, ${link}, ${index}: ${JSON.stringify(box)}`;
@@ -240,7 +240,7 @@ sweep("header and toolbar controls are whole and apart at every width", async ()
   const { page } = person;
   await person.open("v=1&story=opening&at=24");
   await page.waitForFunction(() => document.fonts.size > 0);
-  const controls = page.locator("vsr-header, .toolbar").locator("button:visible, a:visible, input:visible, select:visible");
+  const controls = page.locator("vsr-header, .toolbar, .guided-tools, .guided-steps, vsr-card .row").locator("button:visible, a:visible, input:visible, select:visible");
   for (const [height, isExploring] of [[390, false], [900, false], [390, true], [900, true]]) {
     if (isExploring) await person.explore();
     for (const width of sized([320, 760, 1120], [320, 360, 390, 570, 600, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440])) {

@@ -8,7 +8,7 @@
 
 /** @satisfies {Record<string, Screen>} */
 export const SCREENS = {
-  guided: { hasLanes: false, hasColumn: true },
+  guided: { hasLanes: false, hasColumn: false },
   free: { hasLanes: true, hasColumn: false },
   workbench: { hasLanes: false, hasColumn: true },
 };

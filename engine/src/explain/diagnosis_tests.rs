@@ -128,7 +128,7 @@ const MUTATION_PHRASES: &[(Mutation, &str)] = &[
         Mutation::AckBeforeSync,
         "the write has started but is not durable yet",
     ),
-    (Mutation::SkipClusterSizeCheck, "R0 = view 3 mod 3"),
+    (Mutation::SkipClusterSizeCheck, "R0's turn of 3 replicas"),
     (
         Mutation::AckOutOfOrder,
         "it is durable, but an earlier op is not",

@@ -1,10 +1,8 @@
 /** Draws the shots of a clip on a canvas: the caption, the cluster, any table and a footer. Captions are drawn as text, and never become markup. */
 
 import { groupText } from "../../pure/groups.js";
-import { detailedPictureOf } from "../../pure/share/picture.js";
-import { stillOf } from "../../pure/share/still.js";
+import { captionedStill, detailedPictureOf } from "../../pure/share/picture.js";
 import { isRightToLeft, wrapText } from "../../pure/share/wrap.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { paintSvg } from "./paint.js";
@@ -63,7 +61,7 @@ export class Camera {
     if (table) paintTable(context, table, { left: MARGIN, top: bottom, width: width - 2 * MARGIN, look, family: SANS });
     context.save();
     context.translate(INSET, this.#top);
-    const still = stillOf(frame, packets, now, {}, mentionsIn(`${caption.title} ${caption.text}`, frame));
+    const still = captionedStill(frame, packets, now, { sentence: `${caption.title} ${caption.text}` });
     paintSvg(context, detailedPictureOf(frame, still, { width: width - 2 * INSET, height: bottom - this.#top, look }));
     context.restore();
     for (const { text, font, y, isTitle, isRtl } of this.#lines(caption)) {

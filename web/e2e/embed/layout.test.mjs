@@ -56,7 +56,7 @@ test("Play starts at the poster's moment and keeps the height, and a numbered st
     const height = await page.evaluate(`${id}.offsetHeight`);
     await pressPlay(frame);
     await replica(frame, 2, id === "v0" ? "crashed" : "").waitFor();
-    await frame.locator("footer").evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+    await frame.locator("vsr-transport").evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
     await page.evaluate(`${id}.pause()`);
     assert.equal(await page.evaluate(`${id}.offsetHeight`), height, id);
   }
@@ -177,10 +177,9 @@ function showCard(step) {
 function isCardWhole() {
   const layout = document.querySelector("vsr-embed");
   const card = layout?.shadowRoot?.querySelector("vsr-card");
-  const parts = [...(card?.shadowRoot?.querySelectorAll("article, .stack, .words h2, .words p, .words .answers button, .row button") ?? [])];
+  const parts = [...(card?.shadowRoot?.querySelectorAll(".stack, .words h2, .words p, .words .answers button, .row button") ?? [])];
   if (!layout || !card || parts.length === 0) return false;
-  const { bottom } = card.getBoundingClientRect();
-  const isInside = (/** @type {DOMRect} */ box) => box.height > 0 && box.left >= 0 && box.right <= innerWidth && box.bottom <= bottom + 1;
+  const isInside = (/** @type {DOMRect} */ box) => box.height > 0 && box.left >= 0 && box.right <= innerWidth && box.bottom <= innerHeight + 1;
   const overflows = (/** @type {Element} */ part) => part.scrollHeight > part.clientHeight + 1 || part.scrollWidth > part.clientWidth + 1;
   return parts.every((part) => isInside(part.getBoundingClientRect())) && ![layout, ...parts].some(overflows);
 }

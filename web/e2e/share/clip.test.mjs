@@ -65,7 +65,7 @@ test("from the bare page, three presses save a looping GIF of the crash and the 
   const { name, bytes } = await save(person, "GIF");
   assert.ok(bytes.length < 300 * 1024, `${bytes.length} bytes`);
   const drawn = (await page.evaluate(() => [...window.drawn])).join("\n");
-  for (const caption of [/^Can a crash lose/m, /^Crash R0: is/m, /^R1 learns of/m, /^It survived$/m, /^VSR Playground$/m]) {
+  for (const caption of [/^Can a crash lose/m, /^Crash R0: is/m, /^R2 is in both/m, /^It survived$/m, /^VSR Playground$/m]) {
     assert.match(drawn, caption);
   }
 

@@ -127,7 +127,7 @@ test("the tutorial's first steps work in its embeds, with the buttons that it na
   const frame = await start(crash);
   await stepToAndPress(frame, "Survives");
   await frame.getByRole("heading", { name: "It survived" }).waitFor();
-  await frame.getByRole("slider", { name: "Timeline" }).click({ position: { x: 10, y: 10 } });
+  await frame.getByRole("slider", { name: "Steps" }).click({ position: { x: 10, y: 10 } });
   await frame.getByRole("button", { name: /^Replica 0, primary/ }).waitFor();
 
   await stepToAndPress(await start(rule), "Break it");
@@ -143,6 +143,7 @@ test("the header, glossary terms, invariants and rules link to the manual", asyn
     await tab.waitForURL(url);
     await tab.close();
   };
+  await page.getByRole("button", { name: "Explore" }).click();
   await follow(page.getByRole("link", { name: "Docs", exact: true }), `${base}docs/index.html`);
   await page.locator("vsr-card vsr-term button").first().hover();
   await follow(page.getByRole("link", { name: "Read more" }), /protocol\.html#/);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
-import { isClean, PANELS } from "../axe.mjs";
+import { isClean } from "../axe.mjs";
 import { openHost, pressPlay, replica } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 
@@ -88,7 +88,7 @@ test("the verdict follows hints, undo, rewind, reload and cheating", async () =>
   assert.equal(await page.getByText("Hint 2.").or(person.button("Partition")).or(person.button("Send")).count(), 0);
   await press(person, "Crash, R0, Crash, R1");
   await shows(person, /Not solved\. Over budget .* 2 actions used, 1 allowed/);
-  await isClean(person, "a failed challenge", PANELS);
+  await isClean(person, "a failed challenge", { part: "vsr-card" });
   await press(person, "Undo, Play");
   await shows(person, /^Solved\.$/);
   await person.button("Play").waitFor();

@@ -46,7 +46,7 @@ const press = (person, name) => cardOf(person).getByRole("button", { name }).cli
 /** @param {Person} person */
 async function toTheQuestion(person) {
   await person.open("");
-  for (const title of ["You write “hi”", QUESTION]) {
+  for (const title of ["You write “hi”", "Two of three is enough", QUESTION]) {
     await press(person, "Next");
     await isAt(person, title);
   }
@@ -102,16 +102,16 @@ async function watch(person, seconds) {
 test("it asks within 15 seconds, waits while R1 lacks the write, and shows the rescue under the prediction", async (context) => {
   const person = await timed();
   const before = await watch(person, 20);
-  assert.deepEqual([...before.keys()], [TITLE, "You write “hi”", QUESTION]);
+  assert.deepEqual([...before.keys()], [TITLE, "You write “hi”", "Two of three is enough", QUESTION]);
   context.diagnostic(`the question is first seen after ${before.get(QUESTION)} s`);
   assert.ok(before.get(QUESTION) <= 15, [...before].join("; "));
   assert.equal(await person.page.evaluate(() => location.hash), "");
   assert.equal(await person.acts(cardOf(person).getByRole("button", { name: "Lost" })), "28.crash.0");
   const after = await watch(person, 22);
-  assert.deepEqual([...after.keys()], ["R0 is down", "R1 learns of “hi”", "It survived"]);
-  const [down, learns, survived] = after.values();
-  assert.ok(learns - down >= 3 && survived - learns >= 4, [...after].join("; "));
-  for (const text of ["You predicted: Lost", "Now try to lose it."]) await cardOf(person).getByText(text).waitFor();
+  assert.deepEqual([...after.keys()], ["R0 is down", "R1 must first hear from a majority", "R2 is in both majorities", "It survived"]);
+  const [down, hears, learns, survived] = after.values();
+  assert.ok(hears - down >= 3 && learns - hears >= 3 && survived - learns >= 4, [...after].join("; "));
+  for (const text of ["You predicted: Lost", "Try to lose it"]) await cardOf(person).getByText(text).waitFor();
   await person.close();
 });
 
@@ -159,7 +159,7 @@ test("after the crash the answer follows a reload, a share URL, a rewind and an 
   await toTheQuestion(person);
   await person.acts(cardOf(person).getByRole("button", { name: "Survives" }));
   await isAt(person, "R0 is down");
-  const survived = "so one voter always has it.";
+  const survived = "always share a replica.";
   await isAnswered(person, "It survived", survived);
   await person.replica(1, "primary, view 1").waitFor();
   const { link, hash } = await person.place();
@@ -198,7 +198,7 @@ test("two crashes, a restart, a partition and a crashed backup each get their ow
   await isAt(person, QUESTION);
   await person.replica(0).click();
   await person.acts(person.button("Isolate R0"));
-  await isAnswered(person, "It survived", "Now try to lose it.");
+  await isAnswered(person, "It survived", /“hi”/);
   await person.replica(0, "stale primary").waitFor();
 
   await press(person, "Try again");

@@ -90,7 +90,16 @@ test("Page Down alone presents the opening to its answer, and Page Up returns to
   const { page } = person;
   await person.open("", "?present=1");
   await heading(page, "Can a crash lose your write?");
-  for (const title of ["You write “hi”", "Crash R0: is “hi” lost?", "R0 is down", "R1 learns of “hi”", "It survived", "It survived"]) {
+  for (const title of [
+    "You write “hi”",
+    "Two of three is enough",
+    "Crash R0: is “hi” lost?",
+    "R0 is down",
+    "R1 must first hear from a majority",
+    "R2 is in both majorities",
+    "It survived",
+    "It survived",
+  ]) {
     await page.keyboard.press("PageDown");
     await heading(page, title);
     await person.stands();

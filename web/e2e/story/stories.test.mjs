@@ -155,7 +155,11 @@ test("a real bug is narrated past its violation, card by card, and leads back to
     await card.getByRole("button", { name: "Next", exact: true }).click();
     if (title !== "How Iggy differed") await card.getByRole("button", { name: "Skip ahead" }).click();
     await heading(title);
-    if (title === "R0 repeats the first chunk") await person.matrix.getByText("repairing 1–16 ×5").waitFor();
+    if (title === "R0 repeats the first chunk")
+      await person.page
+        .locator("vsr-matrix")
+        .getByText(/for ops 1–16 \(5 times/)
+        .waitFor();
   }
   await person.replica(2, "crashed").waitFor();
   await card.getByRole("button", { name: "Restore the rule" }).click();

@@ -12,7 +12,6 @@ import "../stage/fault-tools.js";
 import "../stage/matrix.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
-import "../story/card.js";
 import "../tabs/account.js";
 import "../timeline/timeline.js";
 import "../timeline/transport.js";
@@ -24,6 +23,7 @@ import { VIEWS } from "../../pure/screens.js";
 import { pictureText } from "../../pure/share/sketch.js";
 import { clusterOf } from "../../pure/share/still.js";
 import { branchOf } from "../../state/store.js";
+import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
 import { dockStyles, historyDock } from "../history/dock.js";
 import { RENDER } from "../layout/views.js";
 import { Panel, shared } from "../panel.js";
@@ -35,14 +35,11 @@ const ICONS = { Play: "M5 3l8 5-8 5z", Pause: "M5.5 3v10M10.5 3v10", Replay: "M1
 
 export class Embed extends Panel {
   /** @override */
-  static styles = [shared, embedStyles, dockStyles];
+  static styles = [shared, embedStyles, dockStyles, guidedStyles];
 
   /** @type {EmbedController | null} */
   #controller = null;
-  #sizes = new ResizeObserver(() => {
-    this.#measureStickyParts();
-    this.#reportHeight();
-  });
+  #sizes = new ResizeObserver(() => this.#reportHeight());
   #reported = { key: "", needed: 0 };
 
   /** @override */
@@ -96,31 +93,33 @@ export class Embed extends Panel {
         <main class="views">${views[0].render(app, [])}</main>
         <footer><span class="credit" dir="auto">${options.get("caption")}</span><vsr-leave .app=${app}></vsr-leave></footer>`;
     }
+    const hasNarration = (isFree || (state.caption?.step === "broke" && !state.beside)) && hasCluster;
+    const parts = {
+      tools: html`${faults.length > 0 ? html`<vsr-fault-tools .app=${app} .controls=${faults}></vsr-fault-tools>` : nothing}
+        ${hasSend ? html`<vsr-send .app=${app}></vsr-send>` : nothing}`,
+      picture: html`<main class="views ${panes.length > 1 || state.beside ? "crowded" : ""}" ?hidden=${panes.length === 0}>${panes.map((view) => view.render(app, faults, controller.views.includes("logs")))}${panes.length > 0 ? dock : nothing}</main>`,
+      table: html`<div class="rows" ?hidden=${views.every(({ height }) => height)}>${views.map((view) => (view.height ? nothing : view.render(app, faults)))}${panes.length === 0 ? dock : nothing}</div>`,
+      reaction: html`<div class="reaction" ?hidden=${state.caption?.step === "end"}>
+        ${faults.length > 0 ? html`<vsr-active-faults .app=${app} .controls=${faults}></vsr-active-faults>` : nothing}
+        ${hasNarration ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
+      </div>`,
+      writes: hasSend || state.caption ? html`<vsr-writes .app=${app} .only=${hasSend ? null : "read"}></vsr-writes>` : nothing,
+      steps: html`<vsr-transport .app=${app}></vsr-transport>
+        ${controller.views.includes("clients") ? html`<span class="credit"></span>` : scrubber(app)}
+        ${controls.includes("reset") ? html`<button @click=${() => controller.enqueue({ type: "reset" })}>Reset</button>` : nothing}
+        <vsr-leave .app=${app}></vsr-leave>`,
+    };
+    const screen = state.caption
+      ? guidedScreen(app, "embed", { ...parts, status: html`<vsr-groups .app=${app}></vsr-groups>${parts.reaction}${parts.writes}` })
+      : html`<div class="tools" ?hidden=${faults.length === 0 && !hasSend}>${parts.tools}</div>
+          ${parts.picture}<vsr-tool-prompt .app=${app}></vsr-tool-prompt>${parts.reaction}${parts.table}${parts.writes}
+          <footer>${parts.steps}</footer>`;
     return html`
       <vsr-banners .app=${app}></vsr-banners>
       ${exactReplay ? olderVersionNote(exactReplay) : nothing}
       ${controller.isEmpty ? html`<p class="note" role="note">This embed is empty: it has no link, story or settings, so it shows the built-in introduction.</p>` : nothing}
       ${unknown.length > 0 ? html`<p class="note" role="note">This embed has no control named ${unknown.join(" or ")}. Use a tool such as crash, kill, partition or send.</p>` : nothing}
-      <div class="tools" ?hidden=${faults.length === 0 && !hasSend}>
-        ${faults.length > 0 ? html`<vsr-fault-tools .app=${app} .controls=${faults}></vsr-fault-tools>` : nothing}
-        ${hasSend ? html`<vsr-send .app=${app}></vsr-send>` : nothing}
-      </div>
-      ${state.caption ? html`<vsr-groups .app=${app}></vsr-groups>` : nothing}
-      <main class="views ${panes.length > 1 || state.beside ? "crowded" : ""}" ?hidden=${panes.length === 0}>${panes.map((view) => view.render(app, faults, controller.views.includes("logs")))}${panes.length > 0 ? dock : nothing}</main>
-      <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
-      <div class="reaction" ?hidden=${state.caption?.step === "end"}>
-        ${faults.length > 0 ? html`<vsr-active-faults .app=${app} .controls=${faults}></vsr-active-faults>` : nothing}
-        ${(isFree || (state.caption?.step === "broke" && !state.beside)) && hasCluster ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
-      </div>
-      <div class="rows" ?hidden=${views.every(({ height }) => height)}>${views.map((view) => (view.height ? nothing : view.render(app, faults)))}${panes.length === 0 ? dock : nothing}</div>
-      ${hasSend || state.caption ? html`<vsr-writes .app=${app} .only=${hasSend ? null : "read"}></vsr-writes>` : nothing}
-      <vsr-card .app=${app}></vsr-card>
-      <footer>
-        <vsr-transport .app=${app}></vsr-transport>
-        ${controller.views.includes("clients") ? html`<span class="credit"></span>` : html`<vsr-timeline .app=${app}></vsr-timeline>`}
-        ${controls.includes("reset") ? html`<button @click=${() => controller.enqueue({ type: "reset" })}>Reset</button>` : nothing}
-        <vsr-leave .app=${app}></vsr-leave>
-      </footer>
+      ${screen}
       ${caption ? html`<p class="caption" dir="auto">${caption}</p>` : nothing}
       <vsr-notices .app=${app}></vsr-notices>
     `;
@@ -153,7 +152,7 @@ export class Embed extends Panel {
     if (phase !== "loading" || earlier || seeking?.isLong) document.querySelector("#still")?.remove();
     this.style.setProperty("--replicas", String(this.state.frame?.replica_count ?? 3));
     this.#sizes.disconnect();
-    for (const child of this.renderRoot.children) this.#sizes.observe(child);
+    for (const child of [...this.renderRoot.children, ...this.renderRoot.querySelectorAll(".guided-picture")]) this.#sizes.observe(child);
   }
 
   /** While a comparison is open, it takes the place of the cluster. */
@@ -163,22 +162,18 @@ export class Embed extends Panel {
     return shown.map((name) => ({ height: VIEWS[name].height, render: RENDER[name] }));
   }
 
-  #measureStickyParts() {
-    for (const [name, selector] of Object.entries({ "--card-height": "vsr-card", "--footer-height": "footer" })) {
-      this.style.setProperty(name, `${this.renderRoot.querySelector(selector)?.getBoundingClientRect().height ?? 0}px`);
-    }
-  }
-
   /** Reports the minimum height to the host. Within one run it never shrinks, so the host's text does not jump with each card. */
   #reportHeight() {
     const grid = this.renderRoot.querySelector(".views");
     if (!grid || innerWidth === 0 || this.#controller?.isFigure) return;
     const rows = new Set([...grid.querySelectorAll(":scope > :not(.dock)")].map((view) => view.getBoundingClientRect().top)).size;
     const rowHeight = Math.max(...this.#views().map(({ height }) => height?.(this.state.frame?.replica_count ?? 0, innerWidth) ?? 0));
-    const others = [...this.renderRoot.children].filter((child) => !child.matches(".views, vsr-notices"));
-    const leastOf = (/** @type {Element} */ child) =>
-      child.matches(".rows:not([hidden])") ? Number.parseFloat(getComputedStyle(child).minHeight) : child.getBoundingClientRect().height;
-    const needed = Math.ceil(others.reduce((sum, child) => sum + leastOf(child), rows * rowHeight));
+    const table = this.renderRoot.querySelector(".rows:not([hidden])");
+    const heightOf = (/** @type {Element | null} */ element) => element?.getBoundingClientRect().height ?? 0;
+    const whole = [...this.renderRoot.children].reduce((sum, child) => sum + (child.matches("vsr-notices") ? 0 : heightOf(child)), 0);
+    const fixed = whole - heightOf(grid) - heightOf(table);
+    // Fractions of a pixel must not round the sum up.
+    const needed = Math.ceil(fixed - 0.1 + rows * rowHeight + (table ? Number.parseFloat(getComputedStyle(table).minHeight) : 0));
     const key = [innerWidth, branchOf(this.state)?.cluster, this.#controller?.options].join();
     if (key === this.#reported.key && needed <= this.#reported.needed) return;
     this.#reported = { key, needed };

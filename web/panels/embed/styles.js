@@ -36,6 +36,7 @@ export const embedStyles = css`
   }
   .views[hidden] ~ .rows {
     flex-grow: 1;
+    max-height: none;
   }
   .tools {
     display: flex;
@@ -69,10 +70,24 @@ export const embedStyles = css`
     z-index: 5;
     pointer-events: none;
   }
-  /* In a frame that is too short, the top of the card stays above the footer, and the card keeps its buttons there. */
-  vsr-card {
-    position: sticky;
-    bottom: calc(var(--footer-height) + min(0px, 104px - var(--card-height)));
+  :host > .guided-screen {
+    flex: 1 0 auto;
+  }
+  .embed.guided-screen .guided-picture > .views {
+    flex: 1 1 0;
+    grid-template-rows: none;
+    min-height: auto;
+  }
+  .guided-picture > .rows {
+    flex: 1 1 0;
+    max-height: ${logsHeight};
+    contain: size;
+  }
+  .guided-picture > [hidden] {
+    display: none !important;
+  }
+  .guided-status > * {
+    padding: 0;
   }
   footer {
     position: sticky;

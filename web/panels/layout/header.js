@@ -1,7 +1,9 @@
-/** The page header: title, run controls, invariant status and the page-wide buttons. */
+/** The page header: title, path, run controls, invariant status and the page-wide buttons. */
 
 import { css, html, nothing, svg } from "lit";
+import { screenOf } from "../../pure/screens.js";
 import { Panel, shared } from "../panel.js";
+import "./path.js";
 import "./run-controls.js";
 import { short } from "./sizes.js";
 import "./verdict.js";
@@ -38,6 +40,9 @@ export class Header extends Panel {
         color: var(--soft);
         font-size: 12.5px;
       }
+      vsr-path {
+        align-self: stretch;
+      }
       .tools {
         display: flex;
         gap: inherit;
@@ -67,17 +72,9 @@ export class Header extends Panel {
           font-size: min(11px, 2.6vw);
           line-height: 1;
         }
-        hgroup span {
-          display: none;
-        }
       }
       @media ${short} {
         hgroup p {
-          display: none;
-        }
-      }
-      @media (width < 1500px) {
-        .exploring hgroup span {
           display: none;
         }
       }
@@ -133,14 +130,29 @@ export class Header extends Panel {
         }
       }
       @media (width < 760px) {
-        vsr-run-controls {
+        vsr-run-controls,
+        .exploring vsr-path {
           order: 1;
-          width: 100%;
+        }
+        vsr-run-controls {
+          flex: 1 1 75%;
+          min-width: 0;
+        }
+      }
+      /* A story needs the room. Explore has them all. */
+      @media (width < 900px) {
+        .guided vsr-run-controls {
+          display: none;
+        }
+      }
+      @media (width < 480px) {
+        .guided a {
+          display: none;
         }
       }
       /* Beside a card and a full table, a small screen has no room for a second row. The Settings panel has the same fields. */
       @media (width < 600px) and (height < 760px) {
-        :host([compact]) vsr-run-controls {
+        :host([compact]) :is(vsr-run-controls, vsr-path) {
           display: none;
         }
       }
@@ -153,7 +165,7 @@ export class Header extends Panel {
         }
         vsr-run-controls {
           order: 0;
-          width: auto;
+          flex: 0 1 auto;
         }
         .exploring vsr-run-controls {
           display: none;
@@ -163,24 +175,29 @@ export class Header extends Panel {
   ];
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ theme, isExploring }) {
-    return [theme, isExploring];
+  watched(state) {
+    return [state.theme, state.isExploring, screenOf(state)];
   }
 
   /** @override */
   render() {
-    const { isExploring } = this.state;
+    const [{ isExploring }, screen] = [this.state, screenOf(this.state)];
     const { store } = this.app;
-    return html`<header class=${isExploring ? "exploring" : ""}>
+    return html`<header class="${screen} ${isExploring ? "exploring" : ""}">
       <hgroup>
         <h1>VSR Playground</h1>
-        <p><span>Deterministic simulation of </span>Viewstamped Replication</p>
+        <p>Viewstamped Replication</p>
       </hgroup>
+      <vsr-path .app=${this.app}></vsr-path>
       <vsr-run-controls .app=${this.app}></vsr-run-controls>
       <div class="tools">
         <vsr-verdict .app=${this.app}></vsr-verdict>
         ${isExploring ? this.#secondary() : nothing}
-        <a href="docs/index.html" target="_blank">Docs</a>
+        ${
+          screen === "guided"
+            ? html`<a href="article.html" title="An illustrated introduction to consensus and deterministic simulation">Article</a>`
+            : html`<a href="docs/index.html" target="_blank">Docs</a>`
+        }
         <button @click=${() => store.showDialog("shelf")}>Stories</button>
         <button class="main" @click=${() => store.showDialog("share")}>Share</button>
       </div>

@@ -64,6 +64,22 @@ export const pageStyles = css`
   .screen {
     display: contents;
   }
+  .guided-screen {
+    grid-area: work;
+  }
+  .guided-screen .scene {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  .guided-screen .explore button {
+    padding-inline: 7px;
+    border-color: transparent;
+    background: none;
+    color: var(--soft);
+  }
+  .guided-screen .context {
+    padding: 0;
+    background: none;
+  }
   .toolbar {
     display: flex;
     flex-wrap: wrap;
@@ -94,15 +110,15 @@ export const pageStyles = css`
     .no-column aside {
       display: none;
     }
-    main.free:not(.panel-open) aside {
+    main:is(.free, .guided):not(.panel-open) aside {
       border-left: 0;
       background: var(--stage);
     }
-    main:not(.editing) .scene {
+    main:not(.editing, .guided) .scene {
       min-height: clamp(200px, 100dvh - 468px, 320px);
     }
   }
-  :is(.toolbar, .context, .data, .screen, [slot="title"]) > [aria-busy="true"] {
+  :is(.toolbar, .guided-tools, .context, .data, .screen, [slot="title"]) > [aria-busy="true"] {
     display: none;
   }
   .document {
@@ -158,17 +174,15 @@ export const pageStyles = css`
     border-color: var(--edge);
     background: var(--press);
   }
-  @media (width < 1100px) {
-    .explore span {
-      display: none;
-    }
-  }
   vsr-notices {
     grid-area: work;
     align-self: end;
     margin-bottom: 8px;
     z-index: 8;
     pointer-events: none;
+  }
+  .guided vsr-notices {
+    margin-bottom: 88px;
   }
   @media ${upright}, ${short} {
     .toolbar {
@@ -290,7 +304,7 @@ export const pageStyles = css`
     .scene {
       min-height: max(230px, 30dvh);
     }
-    vsr-card {
+    .screen vsr-card {
       border-top: 1px solid var(--rule);
     }
     /* A fixed height, so that the layout does not shift when a hint or the verdict appears. */
@@ -318,6 +332,17 @@ export const pageStyles = css`
       height: 64%;
       border-top: 1px solid var(--edge);
       border-left: 0;
+    }
+  }
+  @media ${upright} {
+    .panel-open .guided-screen {
+      grid-template: "picture" minmax(0, 1fr) / minmax(0, 1fr);
+      height: 36%;
+    }
+    .panel-open .guided-screen > :not(.guided-picture),
+    .panel-open .guided-screen::before,
+    .panel-open .guided-table {
+      display: none !important;
     }
   }
   @media ${short} {
@@ -355,7 +380,7 @@ export const pageStyles = css`
     main:not(.compact) .work:has(.reaction) .scene {
       min-height: calc(100% - 118px);
     }
-    vsr-card {
+    main > vsr-card {
       grid-area: side;
       width: 34vw;
       border-left: 1px solid var(--rule);

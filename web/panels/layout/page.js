@@ -5,8 +5,9 @@ import { toggleExplore } from "../../browser/explore.js";
 import { SCREENS, scenes, screenOf, VIEWS, viewOf } from "../../pure/screens.js";
 import { LIST } from "../../pure/strip/spans.js";
 import { tableCues } from "../../pure/table/choice.js";
-import { branchOf, hidesRun, inspectedOf, isStoryOnly, showsGroups, showsTable } from "../../state/store.js";
+import { branchOf, hidesRun, inspectedOf, showsGroups, showsTable } from "../../state/store.js";
 import { hasUsedEditor } from "../editor/authoring.js";
+import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
 import { dockStyles, historyDock } from "../history/dock.js";
 import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
@@ -41,10 +42,12 @@ const TABS = Object.fromEntries(scenes().map((scene) => [scene, { label: VIEWS[v
 
 export class Page extends Panel {
   /** @override */
-  static styles = [shared, tabStyles, pageStyles, editingStyles, dockStyles];
+  static styles = [shared, tabStyles, pageStyles, editingStyles, dockStyles, guidedStyles];
 
   #wide = matchMedia(wide.cssText);
   #short = matchMedia(short.cssText);
+  /** Whether the guided screen's bar fits into one row beside the side column. */
+  #roomy = matchMedia("(width >= 1240px)");
   #wasEditing = false;
   #wasPanelOpen = false;
   #resized = () => this.requestUpdate();
@@ -52,18 +55,18 @@ export class Page extends Panel {
   /** @override */
   connectedCallback() {
     super.connectedCallback();
-    for (const query of [this.#wide, this.#short]) query.addEventListener("change", this.#resized);
+    for (const query of [this.#wide, this.#short, this.#roomy]) query.addEventListener("change", this.#resized);
   }
 
   /** @override */
   disconnectedCallback() {
     super.disconnectedCallback();
-    for (const query of [this.#wide, this.#short]) query.removeEventListener("change", this.#resized);
+    for (const query of [this.#wide, this.#short, this.#roomy]) query.removeEventListener("change", this.#resized);
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [this.#hasColumn, this.#hasSheet, state.areEventsOpen, state.phase, state.isPresenting, state.isExploring, isStoryOnly(state), showsGroups(state), this.#hasTable, this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step === "challenge", isNarrated(state), state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
+    return [this.#hasColumn, this.#hasSheet, state.areEventsOpen, state.phase, state.isPresenting, state.isExploring, showsGroups(state), this.#hasTable, this.#hasDock, branchOf(state)?.telling, state.editor === null, state.isDrawerOpen, state.caption === null, state.caption?.step, state.beside, !state.odds, state.scene, state.frame?.replica_count, disabledRules(state).join()];
   }
 
   /** @override */
@@ -74,36 +77,78 @@ export class Page extends Panel {
     if (phase !== "ready") return nothing;
     if (this.state.isPresenting) return presenter(html`<vsr-presenter .app=${app}></vsr-presenter>`);
     const screen = screenOf(this.state);
-    // A phone in landscape has no room for the lanes.
-    const hasLanes = SCREENS[screen].hasLanes && !this.#short.matches;
     // In every layout the story card precedes the cluster in the DOM, so that Next is an early tab stop.
     return html`
-      <vsr-header .app=${app} ?compact=${this.#isCompact && (this.#hasTable || !isStoryOnly(this.state))}></vsr-header>
+      <vsr-header .app=${app} ?compact=${this.#isCompact}></vsr-header>
       <vsr-banners .app=${app}></vsr-banners>
       <main class="${screen} ${this.#hasSheet ? "panel-open" : ""} ${this.#hasColumn ? "" : "no-column"} ${editor ? "editing" : ""} ${this.#isCompact ? "compact" : ""} ${isExploring ? "exploring" : ""}">
         <aside aria-label="Details">
           ${this.#wide.matches && this.#hasColumn && !isDrawerOpen && hasUsedEditor() ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
           <vsr-side .app=${app} .isSheet=${!this.#wide.matches || editor !== null}></vsr-side>
         </aside>
-        ${this.#isCompact && this.#short.matches && !isDrawerOpen ? this.#card() : nothing}
-        ${this.#switcher()} ${this.#view()}
-        ${editor ? html`<div class="editor">${storyEditor(html`<vsr-editor .app=${app}></vsr-editor>`)}<button @click=${() => app.store.closeEditor()}>Cancel</button></div>` : nothing}
-        <section class="time" aria-label="Time">
-          <vsr-transport .app=${app} .hasLanes=${hasLanes}>
-            ${screen === "free" ? html`<div slot="title">${freePlay(html`<vsr-totals .app=${app}></vsr-totals>`)}</div>` : nothing}
-            ${this.state.odds ? probability(html`<vsr-odds .app=${app}></vsr-odds>`) : nothing}
-            <vsr-timeline .app=${app} .hasLanes=${hasLanes} ?compact=${this.#isCompact}></vsr-timeline>
-            <div slot="end" class="explore">
-              ${screen === "free" ? this.#lists(hasLanes) : nothing}
-              <button aria-expanded=${isExploring} title="Show or hide the other views and the settings" @click=${() => toggleExplore(app.store)}>Explore</button>
-              ${screen === "free" ? nothing : html`<span class="soft small">Messages, Fuzz, Settings…</span>`}
-            </div>
-          </vsr-transport>
-        </section>
+        ${screen === "guided" ? this.#guided() : this.#workspace(screen)}
         <vsr-notices .app=${app}></vsr-notices>
       </main>
       <vsr-dialog-host .app=${app}></vsr-dialog-host>
     `;
+  }
+
+  #guided() {
+    const { app } = this;
+    const { scene, beside, caption } = this.state;
+    const isChallenge = caption?.step === "challenge";
+    const hasTools = scene === "stage" && beside === null;
+    const hasTable = hasTools && this.#hasTable;
+    const isWide = this.#wide.matches && (!this.#hasColumn || this.#roomy.matches);
+    return guidedScreen(app, isWide ? "wide" : this.#short.matches ? "short" : "upright", {
+      picture: this.#scene(beside !== null, hasTable),
+      table: hasTable ? html`<div class="guided-table">${logTable(html`<vsr-matrix .app=${app}></vsr-matrix>`)}</div>` : nothing,
+      status: html`<vsr-active-faults class=${isNarrated(this.state) ? "narrated" : ""} .app=${app}></vsr-active-faults><vsr-narration .app=${app}></vsr-narration>
+        <vsr-writes .app=${app} .only=${"read"}></vsr-writes>${this.#context(true)}${this.#authoring()}`,
+      tools: hasTools
+        ? html`<vsr-fault-tools .app=${app}></vsr-fault-tools>${isChallenge ? freePlay(html`<vsr-send .app=${app}></vsr-send>`) : nothing}`
+        : nothing,
+      steps: html`<vsr-transport .app=${app} .isBrief=${!isChallenge || !isWide}>${scrubber(app)}<div slot="end" class="explore">${this.#explore()}</div></vsr-transport>`,
+    });
+  }
+
+  /** Free play and Explore. @param {"free" | "workbench"} screen */
+  #workspace(screen) {
+    const { app } = this;
+    const { isDrawerOpen, editor } = this.state;
+    // A phone in landscape has no room for the lanes.
+    const hasLanes = SCREENS[screen].hasLanes && !this.#short.matches;
+    return html`${this.#isCompact && this.#short.matches && !isDrawerOpen ? this.#card() : nothing}
+      ${this.#switcher()} ${this.#view()}
+      ${editor ? html`<div class="editor">${storyEditor(html`<vsr-editor .app=${app}></vsr-editor>`)}<button @click=${() => app.store.closeEditor()}>Cancel</button></div>` : nothing}
+      <section class="time" aria-label="Time">
+        <vsr-transport .app=${app} .hasLanes=${hasLanes}>
+          ${screen === "free" ? html`<div slot="title">${freePlay(html`<vsr-totals .app=${app}></vsr-totals>`)}</div>` : nothing}
+          ${this.state.odds ? probability(html`<vsr-odds .app=${app}></vsr-odds>`) : nothing}
+          <vsr-timeline .app=${app} .hasLanes=${hasLanes} ?compact=${this.#isCompact}></vsr-timeline>
+          <div slot="end" class="explore">${screen === "free" ? this.#lists(hasLanes) : nothing}${this.#explore()}</div>
+        </vsr-transport>
+      </section>`;
+  }
+
+  /** Each screen has its own button, so the focus is passed on. */
+  #explore() {
+    const toggle = async () => {
+      toggleExplore(this.app.store);
+      await this.updateComplete;
+      await /** @type {Panel | null} */ (this.renderRoot.querySelector("vsr-transport"))?.updateComplete;
+      /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(".explore [aria-expanded]"))?.focus({ preventScroll: true });
+    };
+    return html`<button aria-expanded=${this.state.isExploring} title="Show or hide the other views and the settings" @click=${toggle}>Explore</button>`;
+  }
+
+  /** @param {boolean} isPair @param {boolean | undefined} hasTable */
+  #scene(isPair, hasTable) {
+    const { app } = this;
+    const { scene } = this.state;
+    return html`<section class="scene ${this.#short.matches && this.state.caption ? "crowded" : ""}" aria-label=${TABS[scene].label}>
+      ${isPair ? pair(RENDER.compare(app, null)) : RENDER[viewOf(scene)](app, null, hasTable)} ${this.#hasDock ? historyDock(app) : nothing}
+    </section>`;
   }
 
   /** Closing the editor returns the focus to the button that opens it. @override */
@@ -118,10 +163,10 @@ export class Page extends Panel {
     this.#wasPanelOpen = isDrawerOpen;
   }
 
-  /** Whether a story shares a small screen with the cluster, the logs and the timeline. */
+  /** Whether a story shares a small screen with Explore's views, the logs and the timeline. */
   get #isCompact() {
-    const { caption, editor, scene } = this.state;
-    return caption !== null && editor === null && !hidesRun(scene) && !this.#wide.matches;
+    const { caption, editor, scene, isExploring } = this.state;
+    return caption !== null && isExploring && editor === null && !hidesRun(scene) && !this.#wide.matches;
   }
 
   /** On a small screen, nothing may move under the finger. */
@@ -152,7 +197,8 @@ export class Page extends Panel {
   /** Whether the side column has anything to show. A selection alone does not open it, since that would move the replica under the pointer. */
   get #hasColumn() {
     const { isDrawerOpen, areEventsOpen, follow } = this.state;
-    return SCREENS[screenOf(this.state)].hasColumn || isDrawerOpen || areEventsOpen || follow !== null || inspectedOf(this.state) !== null;
+    const screen = screenOf(this.state);
+    return SCREENS[screen].hasColumn || isDrawerOpen || (areEventsOpen && screen === "free") || follow !== null || inspectedOf(this.state) !== null;
   }
 
   /** Whether a panel or a card covers part of a small screen. */
@@ -212,7 +258,7 @@ export class Page extends Panel {
     const isSendOnTop = isWide || isChallenge;
     // A challenge's card and tools leave no room for the logs.
     const areLogsBelow = editor !== null || (this.#isCompact && isChallenge);
-    const send = isStoryOnly(this.state) ? nothing : freePlay(html`<vsr-send .app=${app}></vsr-send>`);
+    const send = freePlay(html`<vsr-send .app=${app}></vsr-send>`);
     // What a card may refer to stays on its screen: the result of a read, and which group is shown.
     const isStoryScreen = this.#isStoryScreen;
     const writes = (/** @type {"read" | "writes" | null} */ only) => html`<vsr-writes .app=${app} .only=${only}></vsr-writes>`;
@@ -229,9 +275,7 @@ export class Page extends Panel {
         ${this.#isCompact && !this.#short.matches ? this.#card() : nothing}
         ${hasTools ? html`<div class="toolbar"><vsr-fault-tools .app=${app}></vsr-fault-tools>${isSendOnTop ? send : nothing}${context}</div>` : context}
         ${isStoryScreen ? this.#groups() : nothing}
-        <section class="scene ${this.#isCompact && this.#short.matches ? "crowded" : ""}" aria-label=${TABS[scene].label}>
-          ${isPair ? pair(RENDER.compare(app, null)) : RENDER[viewOf(scene)](app, null, hasTable)} ${this.#hasDock ? historyDock(app) : nothing}
-        </section>
+        ${this.#scene(Boolean(isPair), hasTable)}
         ${hasTools ? html`<vsr-tool-prompt .app=${app}></vsr-tool-prompt>` : nothing}
         ${editor && caption ? this.#card() : nothing}
         ${isWide && hasLogs ? html`<div class="status ${hasTable ? "" : "with-writes"}">${reaction}${hasTable ? nothing : beneath}</div>` : reaction}
@@ -241,8 +285,13 @@ export class Page extends Panel {
       ${this.#isCompact ? data : nothing}
       ${areLogsBelow ? logs : nothing}
       ${isWide ? nothing : this.#context(!isStoryScreen)}
-      ${hasTools && (!isWide || !this.#hasColumn) && !editor && hasUsedEditor() ? html`<vsr-authoring .app=${app}></vsr-authoring>` : nothing}
+      ${hasTools && !editor ? this.#authoring() : nothing}
     </div>`;
+  }
+
+  /** The buttons that lead back to the editor, unless the side column has them. */
+  #authoring() {
+    return (!this.#wide.matches || !this.#hasColumn) && hasUsedEditor() ? html`<vsr-authoring .app=${this.app}></vsr-authoring>` : nothing;
   }
 }
 

@@ -1,4 +1,4 @@
-/** The seed and fault profile in the header, where a change starts a new run, and the buttons for free play and the other settings. */
+/** The seed and fault profile in the header, where a change starts a new run, and the button for the other settings. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
@@ -51,11 +51,6 @@ export class RunControls extends Panel {
       select[name="faults"] {
         width: 9.5em;
       }
-      a {
-        align-self: center;
-        padding: 4px;
-        color: var(--soft);
-      }
       form > button {
         flex: none;
         min-height: 30px;
@@ -88,6 +83,16 @@ export class RunControls extends Panel {
         stroke-width: 1.5;
         stroke-linecap: round;
         stroke-linejoin: round;
+      }
+      /* Beside a story they are only for reference. */
+      .quiet-fields :is(.seed, select):not(:hover, :focus-within) {
+        border-color: transparent;
+        background: none;
+        color: var(--soft);
+      }
+      .quiet-fields input {
+        background: none;
+        color: inherit;
       }
       @media (width < 960px), ${short} {
         form {
@@ -141,7 +146,7 @@ export class RunControls extends Panel {
         <option value=${name} .selected=${live(name === profileKey(frame.faults.profile))}>${name === "none" ? "no random faults" : `faults: ${name}`}</option>
       </optgroup>`,
     );
-    return html`<form aria-label="Current run" title="Changing a value starts a new run" @submit=${(/** @type {Event} */ event) => event.preventDefault()}>
+    return html`<form class=${caption && !isExploring ? "quiet-fields" : ""} aria-label="Current run" title="Changing a value starts a new run" @submit=${(/** @type {Event} */ event) => event.preventDefault()}>
       <span class="seed">
         <label for="seed" class="soft">seed</label>
         <input id="seed" name="seed" class="num" type="text" inputmode="numeric" autocomplete="off" .value=${live(String(frame.seed))} @change=${this.#changed} />
@@ -150,9 +155,7 @@ export class RunControls extends Panel {
         </button>
       </span>
       <select name="faults" aria-label="Random faults" @change=${this.#changed}>${profiles}</select>
-      ${caption ? html`<button type="button" title="Leave the story, and break a new cluster" @click=${this.#playFreely}>Free play</button>` : nothing}
-      ${caption && !isExploring ? html`<a href="article.html" title="An illustrated introduction to consensus and deterministic simulation">Article</a>` : caption ? this.#settings() : nothing}
-      ${caption ? nothing : this.#size(frame)}
+      ${caption ? (isExploring ? this.#settings() : nothing) : this.#size(frame)}
     </form>`;
   }
 
@@ -182,13 +185,6 @@ export class RunControls extends Panel {
         ${this.#hasOpenedSize ? freePlay(html`<vsr-cluster-controls .app=${this.app}></vsr-cluster-controls>`) : nothing}
         <button type="button" @click=${showAll}>All settings</button>
       </div>`;
-  }
-
-  /** The button disappears, so the one in its place takes the focus. */
-  async #playFreely() {
-    await this.app.audience.playFreely();
-    await this.updateComplete;
-    /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("form > button"))?.focus();
   }
 
   /** @param {Event} event */

@@ -5,7 +5,7 @@
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
-import { screenOf } from "../../pure/screens.js";
+import { SCREENS, screenOf } from "../../pure/screens.js";
 import { inspectedOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import "../story/card.js";
@@ -58,7 +58,7 @@ export class Side extends Panel {
       vsr-span-card {
         flex: 1 1 0;
       }
-      /* In free play the column is open on demand, and holds cards. */
+      /* Outside Explore, the column is open on demand, and holds cards. */
       :host(.cards) {
         gap: 10px;
         padding: 12px 16px 12px 0;
@@ -158,7 +158,8 @@ export class Side extends Panel {
     const { app } = this;
     const { isDrawerOpen, caption, selection } = this.state;
     if (isDrawerOpen) return this.#panel();
-    const [isFree, isInspecting] = [screenOf(this.state) === "free", inspectedOf(this.state) !== null];
+    const screen = screenOf(this.state);
+    const [isFree, isInspecting] = [!SCREENS[screen].hasColumn, inspectedOf(this.state) !== null];
     const spans = freePlay(html`<vsr-span-card .app=${app}></vsr-span-card>`);
     if (this.isSheet) return isInspecting ? spans : nothing;
     // The card would narrate a run that is not on screen.
@@ -170,12 +171,12 @@ export class Side extends Panel {
     const history = this.state.follow === null ? nothing : historyPanel(html`<vsr-history .app=${app}></vsr-history>`);
     // A log entry's menu says all there is to say.
     const hasDetails = selection.kind !== "none" && !("op" in selection);
-    const { areEventsOpen } = this.state;
+    const areEventsOpen = this.state.areEventsOpen && screen !== "guided";
     // The workbench always has its column, which lists the run's spans while there is nothing else to show.
     const hasSpans = isInspecting || (!isFree && !caption && !hasDetails && history === nothing && !areEventsOpen);
     const isOpen = !isFree || isInspecting || areEventsOpen || history !== nothing;
     const events = isFree ? (areEventsOpen ? html`<div class="events open">${PANELS.events.render(app)}</div>` : nothing) : this.#events();
-    return html`${caption ? html`<vsr-card .app=${app}></vsr-card>` : nothing} ${hasSpans ? spans : nothing} ${hasDetails && isOpen ? details : nothing} ${history} ${events}`;
+    return html`${caption && !isFree ? html`<vsr-card .app=${app}></vsr-card>` : nothing} ${hasSpans ? spans : nothing} ${hasDetails && isOpen ? details : nothing} ${history} ${events}`;
   }
 
   /** The button is the same element open and closed, so that it keeps the focus. */
@@ -201,7 +202,7 @@ export class Side extends Panel {
   /** The panel is far from its triggers in tab order, so the focus follows it. @override */
   updated() {
     const { isDrawerOpen } = this.state;
-    this.classList.toggle("cards", screenOf(this.state) === "free" && !isDrawerOpen && !this.isSheet);
+    this.classList.toggle("cards", !SCREENS[screenOf(this.state)].hasColumn && !isDrawerOpen && !this.isSheet);
     if (isDrawerOpen === this.#wasOpen) return;
     this.#wasOpen = isDrawerOpen;
     let focused = document.activeElement;

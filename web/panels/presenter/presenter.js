@@ -1,4 +1,4 @@
-/** Presenter mode: the cluster, the logs and one narrator, magnified to fill the screen, and stepped with Page Down and Page Up. */
+/** Presenter mode: the guided screen, magnified to fill the window, and stepped with Page Down and Page Up. */
 
 import { html, nothing } from "lit";
 import { groupText } from "../../pure/groups.js";
@@ -6,24 +6,22 @@ import { comparePositions } from "../../pure/link.js";
 import { MilestoneSteps } from "../../state/milestone-steps.js";
 import { showsTable } from "../../state/store.js";
 import "../executor/executor.js";
+import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
 import "../layout/pair.js";
 import { Panel, shared } from "../panel.js";
 import "../stage/matrix.js";
 import { presenterStyles } from "./styles.js";
 
-/** The smallest screen that the layout fits, before it is magnified and without the logs. */
-const LANDSCAPE = { width: 780, height: 400 };
-const PORTRAIT = { width: 390, height: 600 };
-const LOGS = { height: 95, perReplica: 21 };
-/** The card's text gets the largest of these sizes at which it fits. */
-const CARD_FONT_SIZES = [21, 20, 19, 18, 17, 16, 15, 14, 13, 12];
+/** The smallest window that the screen fits, before it is magnified. */
+const LANDSCAPE = { width: 1000, height: 560 };
+const PORTRAIT = { width: 390, height: 720 };
 /** The caption steps from which a card lies ahead, and those from which one lies behind. */
 const BEFORE_CARD = ["card", "way", "outcome"];
 const AFTER_CARD = [...BEFORE_CARD, "end", "over", "aside", "stuck"];
 
 export class Presenter extends Panel {
   /** @override */
-  static styles = [shared, presenterStyles];
+  static styles = [shared, guidedStyles, presenterStyles];
 
   /** @type {MilestoneSteps | null} */
   #steps = null;
@@ -88,25 +86,24 @@ export class Presenter extends Panel {
       : scene === "executor"
         ? html`<vsr-executor .app=${app}></vsr-executor>`
         : html`<vsr-stage .app=${app} .hasTable=${this.#hasTable}></vsr-stage>`;
-    return html`<main class=${caption ? "" : "alone"} tabindex="-1" aria-label="Presenter mode">
-        <div class="bar">
-          <vsr-verdict labelled .app=${app}></vsr-verdict>
-          ${group === null ? nothing : html`<span class="soft small">${group === "meta" ? "" : "topic "}${groupText(group)}</span>`}
-          <nav aria-label="Presenter controls">
-            ${caption && BEFORE_CARD.includes(caption.step) ? nothing : html`${this.#button("Back", () => this.#press(-1))}${this.#button("Next", () => this.#press(1))}`}
-            ${this.#button("Keys", () => app.store.showDialog("keys"))}
-            ${document.fullscreenEnabled && !document.fullscreenElement ? this.#button("Full screen", enterFullScreen) : nothing}
-            ${this.#button("Exit", () => this.#leave())}
-          </nav>
-        </div>
-        ${caption ? html`<vsr-card slide .app=${app}></vsr-card>` : nothing}
-        <div class="view">${view}</div>
-        <div class="line">
-          <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
-          <vsr-writes .app=${app} .only=${"read"}></vsr-writes>
-          <vsr-narration .app=${app} .milestone=${this.#milestone}></vsr-narration>
-        </div>
-        ${beside || scene === "executor" || !this.#hasTable ? nothing : html`<vsr-matrix .app=${app}></vsr-matrix>`}
+    const narration = html`<vsr-narration .app=${app} .milestone=${this.#milestone}></vsr-narration>`;
+    const screen = guidedScreen(app, innerWidth < innerHeight ? "upright" : "wide", {
+      words: narration,
+      picture: html`<div class="view">${view}</div>`,
+      table: beside || scene === "executor" || !this.#hasTable ? nothing : html`<div class="guided-table"><vsr-matrix .app=${app}></vsr-matrix></div>`,
+      status: html`<vsr-verdict labelled .app=${app}></vsr-verdict>
+        ${group === null ? nothing : html`<span class="soft small">${group === "meta" ? "" : "topic "}${groupText(group)}</span>`}
+        <vsr-writes .app=${app} .only=${"read"}></vsr-writes>${caption ? narration : nothing}`,
+      tools: html`<nav aria-label="Presenter controls">
+        ${caption && BEFORE_CARD.includes(caption.step) ? nothing : html`${this.#button("Back", () => this.#press(-1))}${this.#button("Next", () => this.#press(1))}`}
+        ${this.#button("Keys", () => app.store.showDialog("keys"))}
+        ${document.fullscreenEnabled && !document.fullscreenElement ? this.#button("Full screen", enterFullScreen) : nothing}
+        ${this.#button("Exit", () => this.#leave())}
+      </nav>`,
+      steps: caption && [...BEFORE_CARD, "end"].includes(caption.step) ? scrubber(app) : nothing,
+    });
+    return html`<main tabindex="-1" aria-label="Presenter mode">
+        ${screen}
         <div class="messages"><vsr-banners .app=${app}></vsr-banners><vsr-notices .app=${app}></vsr-notices></div>
       </main>
       <vsr-dialog-host .app=${app}></vsr-dialog-host>`;
@@ -126,26 +123,18 @@ export class Presenter extends Panel {
   updated() {
     // A button asked for a side panel, which only the page has.
     if (this.state.isDrawerOpen) this.#leave();
-    const logs = LOGS.height + (this.state.frame?.replica_count ?? 0) * LOGS.perReplica;
     const { width, height } = innerWidth < innerHeight ? PORTRAIT : LANDSCAPE;
-    this.style.setProperty("--logs", `${logs}px`);
-    this.style.setProperty("--scale", String(Math.min(innerWidth / width, innerHeight / (height + logs))));
-    // Observing anew reports the size at once, and so fits each new card.
+    this.style.setProperty("--replicas", String(this.state.frame?.replica_count ?? 3));
+    this.style.setProperty("--scale", String(Math.min(innerWidth / width, innerHeight / height)));
+    // Observing anew reports the size at once.
     this.#sizes.disconnect();
-    for (const part of this.renderRoot.querySelectorAll("vsr-card, vsr-executor")) this.#sizes.observe(part);
+    for (const part of this.renderRoot.querySelectorAll(".view, vsr-executor")) this.#sizes.observe(part);
   }
 
   #fit() {
     const executor = /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("vsr-executor"));
     const view = executor?.parentElement;
     if (executor && view) executor.style.scale = String(Math.min(view.clientWidth / executor.offsetWidth, view.clientHeight / executor.offsetHeight));
-    const card = /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("vsr-card"));
-    const text = card?.shadowRoot?.querySelector(".stack");
-    if (!card || !text) return;
-    for (const size of CARD_FONT_SIZES) {
-      card.style.fontSize = `${size}px`;
-      if (text.scrollHeight <= text.clientHeight) break;
-    }
   }
 
   #onKey = (/** @type {KeyboardEvent} */ event) => {

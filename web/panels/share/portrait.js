@@ -4,10 +4,8 @@ import { css, html, nothing } from "lit";
 import { facesInline } from "../../browser/fonts.js";
 import { pngOf, save, svgFile } from "../../browser/picture-files.js";
 import { logPictureOf } from "../../pure/share/log-picture.js";
-import { detailedPictureOf } from "../../pure/share/picture.js";
+import { captionedStill, detailedPictureOf } from "../../pure/share/picture.js";
 import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
-import { stillOf } from "../../pure/share/still.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
 import { stripPictureOf } from "../../pure/strip/picture.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { wholeStrip } from "../../state/strip.js";
@@ -72,7 +70,7 @@ export class ImageExport extends Panel {
     const { frame, packets, caption, forecast } = this.state;
     if (!frame) return null;
     const words = this.#hasCaption && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
-    const still = stillOf(frame, packets, this.app.now.ticks, forecast, mentionsIn(`${words.title} ${words.text}`, frame));
+    const still = captionedStill(frame, packets, this.app.now.ticks, { sentence: `${words.title} ${words.text}`, forecast });
     const strip = this.#subject === "strip" && wholeStrip(this.app);
     /** @type {Parameters<typeof slideOf>[0]["draw"]} */
     const draw = (form) => (strip ? stripPictureOf(strip, form) : this.#subject === "logs" ? logPictureOf(frame, form) : detailedPictureOf(frame, still, form));

@@ -210,9 +210,9 @@ export class Post extends Panel {
   }
 
   #savePoster() {
-    const { frame, packets, forecast } = this.state;
+    const { frame, packets } = this.state;
     if (!frame) return;
-    const still = figureOf(new URLSearchParams(this.#figure ?? {})).draw(frame, packets, frame.tick, forecast);
+    const still = figureOf(new URLSearchParams(this.#figure ?? {})).draw(frame, packets, frame.tick);
     this.#poster = imageName(this.state, "svg");
     save(svgFile(posterOf([{ frame, still }], POSTER_SIZE, this.#theme)), this.#poster);
     this.#message = `Put ${this.#poster} beside your page. The format “HTML element” shows it.`;

@@ -21,7 +21,7 @@ function entries(colours) {
     const shown = { ...BACKUP, ...change };
     return drawReplica(shown, 14, colours, 0) + drawTimer(shown, 14, colours) + drawWarnings(shown, 14, colours);
   };
-  const packet = (/** @type {import("../../pure/message-kinds.js").PacketClass} */ kind, fill = ink) => tag("path", { d: packetPath(kind, 5), fill, stroke: ink, "stroke-width": 1.5 });
+  const packet = (/** @type {string} */ fill, opacity = 1) => tag("path", { d: packetPath(6), fill, stroke: ink, "stroke-width": 1.5, opacity });
   const entry = (/** @type {import("../../pure/stage/logs.js").Cell["state"]} */ state, isDamaged = false) => drawEntry({ state, hue: 0, isDamaged }, { width: 26, height: 20 }, colours, { op: 2 });
   const obstacle = (/** @type {Parameters<typeof drawObstacle>[0]} */ kind, hasArrow = true) => at({ x: hasArrow ? 9 : 0, y: 0 }, drawObstacle(kind, hasArrow, 0, ink), "scale(.8)");
   return [
@@ -55,12 +55,9 @@ function entries(colours) {
     ["Link cut in this direction", obstacle("cut")],
     ["Clog", obstacle("clog")],
     ["Filter, hold or delay", obstacle("other")],
-    ["Prepare", packet("replication")],
-    ["PrepareOk", packet("replication", "none")],
-    ["Request or reply", packet("client", "none")],
-    ["View change message", packet("view-change")],
-    ["Repair or state transfer", packet("repair", "none")],
-    ["Heartbeat", packet("heartbeat")],
+    ["Message, pointing at its receiver", packet(ink)],
+    ["Ack or reply", packet("none")],
+    ["Heartbeat, or a message that cannot arrive", packet(ink, 0.35)],
   ];
 }
 

@@ -91,7 +91,7 @@ export class Narration extends Panel {
       @media (min-height: 420px) {
         @container (width < 560px) {
           .line {
-            --height: 58px;
+            --height: var(--narrow-height, 58px);
           }
         }
       }

@@ -112,7 +112,8 @@ export class PacketPainter {
     if (this.#painted?.length === inputs.length && this.#painted.every((value, index) => value === inputs[index])) return;
     this.#painted = inputs;
     context.clearRect(0, 0, layout.width, layout.height);
-    const seen = bursts.filter(({ row }) => isShown(row, frame) && !(scene.shows && row.kind === "Commit"));
+    // In a guided frame, only the loss of the followed write is news.
+    const seen = bursts.filter(({ row }) => isShown(row, frame) && (!still.subject || (row.op === still.subject.op && row.fate !== "target-down")));
     for (const burst of seen) this.#locate(layout, burst);
     const taken = [...scene.taken];
     const live = onTheirWay(packets, frame.links, now).map((position) => ({
@@ -125,7 +126,8 @@ export class PacketPainter {
     this.#placed = placed;
     const isSelected = (/** @type {LivePacket} */ { source, op, kind, isOther }) => source.key === selected || (op === lit && !isOther && isAboutOp(kind));
     const opacityOf = (/** @type {LivePacket} */ packet) => (isSelected(packet) ? 1 : packet.isOther ? FAINT.group : lit !== null ? FAINT.op : 1);
-    for (const { packet, sprite } of placed) {
+    for (const { packet, sprite, arrow } of placed) {
+      if (arrow) this.#draw(context, arrow, opacityOf(packet));
       this.#draw(context, sprite, opacityOf(packet));
       if (isSelected(packet)) this.#outline(context, sprite);
     }
@@ -143,7 +145,7 @@ export class PacketPainter {
       if (!spot || age >= 1) continue;
       this.#drawBurst(context, spot, age);
       if (!isNamed || last.get(keyOf(burst)) !== burst || row.kind === null || row.kind === "Commit") continue;
-      const name = placeLabel(`${row.message ?? row.kind}${row.op === null ? "" : ` ${row.op}`} lost`, { ...spot, width: 28, height: 28 }, layout, taken, 0);
+      const name = placeLabel(still.subject ? "dropped" : `${row.message ?? row.kind}${row.op === null ? "" : ` ${row.op}`} lost`, { ...spot, width: 28, height: 28 }, layout, taken, 0);
       if (name) this.#draw(context, name.sprite, 1 - age);
     }
   }
@@ -159,15 +161,16 @@ export class PacketPainter {
   }
 
   /** @param {CanvasRenderingContext2D} context @param {Sprite} sprite @param {number} opacity */
-  #draw(context, { key, draw, x, y }, opacity) {
+  #draw(context, { key, draw, x, y, angle = 0, opacity: own = 1 }, opacity) {
     if (this.#figures.size > FIGURES_MAX) this.#figures.clear();
     const figure = this.#figures.get(key) ?? compileSvg(tag("g", { "font-family": this.#font }, draw(this.#colours)));
     this.#figures.set(key, figure);
-    context.globalAlpha = opacity;
+    context.save();
+    context.globalAlpha = opacity * own;
     context.translate(x, y);
+    context.rotate((angle * Math.PI) / 180);
     figure(context);
-    context.translate(-x, -y);
-    context.globalAlpha = 1;
+    context.restore();
   }
 
   /** @param {CanvasRenderingContext2D} context @param {Sprite} sprite */

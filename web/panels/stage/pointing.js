@@ -1,8 +1,10 @@
-/** What the stage highlights: whatever the story card and the status line name, and the op that is followed. */
+/** What the stage shows of a frame, given the story card, the status line and the op that is followed. */
 
 import { followedOp } from "../../pure/analysis/history.js";
+import { stillOf } from "../../pure/share/still.js";
 import { mentionsIn } from "../../pure/stage/mentions.js";
 import { statusLine } from "../../pure/stage/status-line.js";
+import { guidedStill } from "../../pure/stage/subject.js";
 import { cardsOf } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 
@@ -12,19 +14,24 @@ const SILENT = ["challenge", "over", "aside"];
 /**
  * @param {Readonly<import("../../state/store.js").State>} state
  * @param {import("../../pure/types.js").Frame} frame
- * @returns {import("../../pure/stage/mentions.js").Mentions}
+ * @param {boolean} isGuided
+ * @returns {import("../../pure/share/still.js").Still} without its packets
  */
-export function shownMentions(state, frame) {
-  const { caption, milestone, forecast } = state;
+export function shownStill(state, frame, isGuided) {
+  const { caption, milestone, forecast, figure } = state;
+  if (figure) return figure.draw(frame, [], frame.tick);
+  const op = followedOp(state);
+  if (isGuided) return guidedStill(frame, [], frame.tick, { sentence: cardSentence(state), op });
   const line = statusLine(frame, { forecast, milestone, caption });
-  // The line of a healthy cluster names most of it all the time, and that of a busy one changes too fast to follow.
-  const isNews = line && (line.label !== "" || line.tone === "stalled");
+  // The line of a busy cluster changes too fast to follow.
+  const mentions = mentionsIn(line && (line.label !== "" || line.tone === "stalled") ? line.text : "", frame);
+  return stillOf(frame, [], frame.tick, {}, mentions, op ?? 0);
+}
+
+/** On the way to the next card, the last one stays. @param {Readonly<import("../../state/store.js").State>} state */
+function cardSentence(state) {
+  const { caption } = state;
   const story = branchOf(state)?.telling;
-  // On the way to the next card, the last one stays.
   const words = caption?.step === "way" && caption.title === "" && story ? cardsOf(story)[caption.told.number] : caption;
-  const card = caption && words && !SILENT.includes(caption.step) ? `${words.title}. ${words.text}` : "";
-  // Between two cards, a milestone is newer than the last card.
-  const mentions = mentionsIn(isNews && (card === "" || caption?.step !== "card") ? `${line.label}. ${line.text}` : card, frame);
-  const followed = followedOp(state);
-  return followed ? { ...mentions, ops: [followed, ...mentions.ops] } : mentions;
+  return caption && words && !SILENT.includes(caption.step) ? `${words.title}. ${words.text}` : "";
 }

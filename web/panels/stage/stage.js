@@ -17,7 +17,7 @@ import { layersOf } from "../../pure/stage/layers.js";
 import { outlooksOf } from "../../pure/stage/forecast.js";
 import { splitOf, splitText } from "../../pure/stage/sides.js";
 import { blend, entryAt, placeCard } from "../../pure/stage/stage-motion.js";
-import { clusterOf, stillOf } from "../../pure/share/still.js";
+import { clusterOf } from "../../pure/share/still.js";
 import { isPacked } from "../../pure/views.js";
 import { isStoryOnly, tableChoice } from "../../state/store.js";
 import { shared } from "../panel.js";
@@ -25,7 +25,7 @@ import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./contro
 import { Gestures } from "./gestures.js";
 import { lazy } from "../lazy.js";
 import { BURST_MS, PacketPainter } from "./packets.js";
-import { shownMentions } from "./pointing.js";
+import { shownStill } from "./pointing.js";
 import { stageStyles } from "./stage-styles.js";
 import { linkTargets, logTargets, nodeTargets, selectedNodes } from "./targets.js";
 
@@ -137,6 +137,11 @@ export class Stage extends FaultPanel {
     return this.getBoundingClientRect().width / this.offsetWidth || 1;
   }
 
+  /** Only the first of two runs side by side has cards, and both must look alike. */
+  get #isGuided() {
+    return this.state.figure?.isGuided ?? (this.state.caption !== null && !this.isHalf);
+  }
+
   #measure() {
     const { clientWidth: width, clientHeight: height } = this;
     if (width !== this.#size.width || height !== this.#size.height) this.#painter?.resize(width, height, this.magnification);
@@ -162,7 +167,7 @@ export class Stage extends FaultPanel {
     const hasStrips = (this.hasTable || (this.isHalf && !this.state.figure)) && (tableChoice(this.state).mode ?? "logs") === "logs";
     // A change of members can bring the note on quorums, and must not move the cluster.
     const hasNote = hasMinorityQuorum(frame) || isPacked(frame.diagnosis.view);
-    const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips };
+    const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips, isGuided: this.#isGuided };
     const key = JSON.stringify([size, frame.replica_count, frame.client_count, frame.regions, split]);
     const now = performance.now();
     if (key !== this.#transition?.key) {
@@ -181,7 +186,7 @@ export class Stage extends FaultPanel {
     const { frame, tool, selection, lit, forecast } = this.state;
     const { down, move, up, cancel, leave, click, key, stroke } = this.#gestures;
     const split = layout?.split;
-    const cluster = frame && { ...(this.state.figure?.draw ?? stillOf)(frame, [], frame.tick, {}, shownMentions(this.state, frame)), outlooks: outlooksOf(frame, forecast, split?.isDraft) };
+    const cluster = frame && { ...shownStill(this.state, frame, this.#isGuided), outlooks: outlooksOf(frame, forecast, split?.isDraft) };
     const isReady = frame && cluster && layout;
     const colours = PALETTES[currentLook()];
     const layers = isReady && layersOf(cluster, layout, colours, this.#layers.begin(layout, currentLook()));

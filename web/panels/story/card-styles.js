@@ -1,8 +1,7 @@
-/** The story card's styles: in the side column, on a phone and in an embed. */
+/** The story card's styles: in Explore's side column, and on a phone. The guided screen overrides some. */
 
 import { css } from "lit";
 import { short, upright } from "../layout/sizes.js";
-import { figure } from "../panel.js";
 
 export const cardStyles = css`
   /* As tall as its text. When space runs out, the text scrolls and the buttons stay visible. */
@@ -127,12 +126,16 @@ export const cardStyles = css`
     position: relative;
     overflow: hidden;
   }
-  .row .choice {
+  .choices {
+    display: flex;
+  }
+  .choices button {
     flex: 1 1 0;
     min-width: fit-content;
     max-width: 12em;
     border-color: var(--ink);
     font-weight: 600;
+    text-align: center;
   }
   .row .step {
     min-width: 7.2em;
@@ -140,16 +143,6 @@ export const cardStyles = css`
   .row .long {
     flex: 0 1 auto;
     text-overflow: ellipsis;
-  }
-  /* Presenter mode fits each card's text to the box, and needs the buttons only as a fallback for keys. */
-  :host([slide]) :is(.spacer, .more) {
-    display: none;
-  }
-  :host([slide]) :is(h2, .title) {
-    font-size: 1.15em;
-  }
-  :host([slide]) .row {
-    font-size: 12px;
   }
   /* The progress bar of the auto-advance countdown. */
   i {
@@ -176,7 +169,7 @@ export const cardStyles = css`
     width: 28px;
     min-height: 28px;
   }
-  @media ${upright}, ${short}, ${figure} {
+  @media ${upright}, ${short} {
     article {
       padding: 7px 12px 2px;
       font-size: 14px;
@@ -235,7 +228,6 @@ export const cardStyles = css`
     }
     .head span:first-child,
     .head:not(.counts),
-    .content:has(.choice) .head,
     .row .optional {
       display: none;
     }
@@ -248,48 +240,6 @@ export const cardStyles = css`
     }
     .row button {
       padding-inline: 9px;
-    }
-  }
-  @media ${figure} {
-    article {
-      border-top: 1px solid var(--rule);
-    }
-    .head,
-    .close {
-      display: none;
-    }
-    .row {
-      position: sticky;
-      bottom: var(--footer-height);
-      background: var(--sheet);
-    }
-    .spacer {
-      min-height: 0;
-    }
-    .words {
-      display: block;
-      contain: none;
-    }
-    h2,
-    .title {
-      display: inline;
-      font-size: 15px;
-      margin: 0 4px 0 0;
-    }
-    p {
-      display: inline;
-    }
-    @media (width > 560px) {
-      .content {
-        display: grid;
-        grid-template: minmax(0, 1fr) / minmax(0, 1fr) 212px;
-        gap: 14px;
-        padding-bottom: 5px;
-      }
-      .row {
-        align-self: start;
-        padding: 0;
-      }
     }
   }
 `;

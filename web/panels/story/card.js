@@ -13,21 +13,33 @@ import { explain } from "../layout/term.js";
 import { lazy } from "../lazy.js";
 import { shared, Panel } from "../panel.js";
 import { cardStyles } from "./card-styles.js";
+import { guidedCardStyles } from "./guided-card-styles.js";
 import { proseOf } from "./prose.js";
 import { sourceLinks } from "./sources.js";
 
 /** @typedef {import("../../state/store.js").Told} Told */
 /** @typedef {{ spans: import("../../pure/types.js").Span[] }[]} Formatted */
 /** @typedef {{ label: string, work: () => unknown, isMain?: boolean, isOff?: boolean, kind?: "step" | "optional" | "choice", more?: string | undefined }} CardButton
- *   a button. more: extra text shown if there is room; step: fixed width; optional: hidden on a phone; choice: one of several equal ones */
+ *   a button. more: extra text shown if there is room; step: fixed width; optional: hidden on a phone; choice: one of several equal ones, under the text */
 
 const challengeCard = lazy("the challenge", () => import("./challenge-card.js"));
 const dareCard = lazy("the challenge", () => import("./dare-card.js"));
 
-/** Renders `state.caption`. */
+/** The last control that was pressed, if it leads to a card. @type {Element | null} */
+let pressed = null;
+addEventListener(
+  "click",
+  (event) => {
+    const path = event.composedPath().filter((node) => node instanceof Element);
+    pressed = path.some((node) => node.matches("vsr-card, vsr-plant")) ? (path.find((node) => node.matches("button, a")) ?? null) : null;
+  },
+  true,
+);
+
+/** Renders `state.caption`. With the attribute `guided`, its parts are laid out by the guided screen of that size. */
 export class StoryCardBox extends Panel {
   /** @override */
-  static styles = [shared, cardStyles];
+  static styles = [shared, cardStyles, guidedCardStyles];
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
@@ -46,6 +58,8 @@ export class StoryCardBox extends Panel {
     const formatted = told.outcome?.formatted ?? story?.formatted?.filter(({ card }) => card === told.number) ?? [];
     // Each glossary term is a button, and the first screen has no room for more.
     const seen = story?.name === OPENING_ID ? null : new Set();
+    const buttons = this.#buttons(step, told);
+    const choices = buttons.filter(({ kind }) => kind === "choice");
     const last = step === "way" && title === "" && story ? cardsOf(story)[told.number] : undefined;
     return html`<article aria-label="Story">
       <div class="content">
@@ -56,13 +70,14 @@ export class StoryCardBox extends Panel {
             ${step === "end" && endingOf(story) ? html`<p><strong>${endingOf(story)}</strong></p>` : nothing}
             ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
             ${answersOf(told.answers, formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
+            ${predictions(choices)}
             ${this.#offers(caption)}
             <slot></slot>
             ${this.#sources(caption)}
           </div>
           ${guard([story], () => story && spacers(story))}
         </div>
-        ${row(this.#buttons(caption.step, told), told)}
+        ${choices.length > 0 ? html`<div class="row soft">Choose an answer above.</div>` : row(buttons, told)}
       </div>
       <button class="quiet close" aria-label="Close the story" @click=${() => this.app.audience.dismiss()}>×</button>
     </article>`;
@@ -93,6 +108,7 @@ export class StoryCardBox extends Panel {
 
   /** @override */
   updated() {
+    void this.#takeLostFocus();
     this.style.setProperty("--rest", `${this.state.caption?.told.restMs ?? 0}ms`);
     const answers = this.state.caption?.told.answers;
     if (answers === this.#answers || (answers?.length === 0 && this.#answers?.length === 0)) return;
@@ -100,6 +116,19 @@ export class StoryCardBox extends Panel {
     // A long quiz overflows a small screen. Only the card scrolls, so that the cluster stays in place.
     const stack = this.renderRoot.querySelector(".stack");
     stack?.scrollTo(0, answers?.length ? stack.scrollHeight : 0);
+  }
+
+  /** When the button that led here is gone, the focus goes to the next step. A challenge's card may still have to load. */
+  async #takeLostFocus() {
+    if (!pressed || pressed.isConnected) return;
+    const name = this.renderRoot.querySelector("article") ? null : branchOf(this.state)?.telling?.name === DARE_ID ? "vsr-dare-card" : "vsr-challenge-card";
+    if (name) await customElements.whenDefined(name);
+    await new Promise(requestAnimationFrame);
+    const root = (name && this.renderRoot.querySelector(name)?.shadowRoot) || this.renderRoot;
+    const next = root.querySelector(".choices:not(.spacer *) button, .row button, .text");
+    if (!(next instanceof HTMLElement) || !pressed || document.activeElement !== document.body || !document.hasFocus()) return;
+    pressed = next;
+    next.focus({ preventScroll: true });
   }
 
   /** @param {string | undefined} title of the next story @returns {CardButton[]} where the end of this story leads */
@@ -189,8 +218,8 @@ function endingOf(story) {
 
 /** @param {import("../../state/store.js").Caption} caption */
 function head({ title, step, told: { story, number, count, prediction } }) {
-  if (prediction) return html`<div class="head"><span>You predicted: <bdi>${prediction}</bdi></span></div>`;
-  return html`<div class="head ${step === "card" || step === "way" ? "counts" : ""}"><span>${title === story ? "Story" : story}</span>${number === 0 || step === "outcome" ? nothing : html`<span class="num">${number} of ${count}</span>`}</div>`;
+  if (step === "outcome" || prediction) return html`<div class="head">${prediction && html`<span>You predicted: <bdi>${prediction}</bdi></span>`}</div>`;
+  return html`<div class="head ${step === "card" || step === "way" ? "counts" : ""}"><span>${title === story ? "Story" : story}</span>${number === 0 ? nothing : html`<span class="num">${number} of ${count}</span>`}</div>`;
 }
 
 /**
@@ -232,11 +261,12 @@ function spacers(story) {
   return [...cards, ...story.questions.flatMap(({ outcomes }) => outcomes)].map(({ title, text, answers, invites }, index) => {
     const isInRow = index >= cards.length || questionAt(story, index) !== undefined;
     const isLast = index === cards.length - 1 && !isInRow;
-    const buttons = [answers, isInRow ? [] : invites].filter(({ length }) => length > 0);
+    const arePredictions = index < cards.length && isPrediction(invites);
+    const buttons = [answers, isInRow && !arePredictions ? [] : invites].filter(({ length }) => length > 0);
     return html`<div class="spacer" dir="auto">
       <div class="title" data-text=${title}></div> ${text.split("\n").map((line) => html`<p data-text=${line}></p> `)}
       ${isLast && endingOf(story) ? html`<p><strong data-text=${endingOf(story)}></strong></p>` : nothing}
-      ${buttons.map((each) => html`<div class="answers">${each.map(({ text }) => html`<button data-text=${text}></button>`)}</div>`)}
+      ${buttons.map((each) => html`<div class="answers ${isInRow && arePredictions ? "choices" : ""}">${each.map(({ text }) => html`<button data-text=${text}></button>`)}</div>`)}
       ${story.sources.length > 0 && (isLast || (index === 0 && !isEmbed)) ? html`<p class="sources" data-text=${sources}></p>` : nothing}
     </div>`;
   });
@@ -253,6 +283,14 @@ function answersOf(answers, formatted, chosen, take = () => {}) {
   const markOf = (/** @type {number} */ index) => (answers[index]?.is_right ? "right" : index === chosen ? "wrong" : "");
   return html`<div class="answers" role="group" aria-label="Answers">
     ${answers.map(({ text }, index) => html`<button class=${chosen === null ? "" : markOf(index)} aria-disabled=${chosen !== null} @click=${() => take(index)}>${proseOf(text, formatted, null)}</button>`)}
+  </div>`;
+}
+
+/** @param {CardButton[]} choices */
+function predictions(choices) {
+  if (choices.length === 0) return nothing;
+  return html`<div class="answers choices" role="group" aria-label="Predictions">
+    ${choices.map(({ label, work }) => html`<button @click=${work}>${label}</button>`)}
   </div>`;
 }
 

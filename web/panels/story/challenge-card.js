@@ -38,7 +38,8 @@ export class ChallengeCard extends Panel {
         position: relative;
         gap: var(--gap);
         padding: 12px 18px 16px;
-        background: var(--sheet);
+        container-type: inline-size;
+        background: var(--card-background, var(--sheet));
         overflow-wrap: anywhere;
       }
       .text {
@@ -114,22 +115,16 @@ export class ChallengeCard extends Panel {
           padding-inline: 8px;
         }
       }
-      @media ${figure} {
-        article {
-          border-top: 1px solid var(--rule);
+      @container (width > 560px) {
+        dl {
+          grid-template-columns: repeat(6, auto);
+          justify-content: start;
         }
-        .row {
-          position: sticky;
-          bottom: var(--footer-height);
-          margin: -4px 0;
-          padding: 4px 0;
-          background: var(--sheet);
+        .kind {
+          display: none;
         }
-        @media (width > 560px) {
-          dl {
-            grid-template-columns: repeat(6, auto);
-            justify-content: start;
-          }
+        h2 {
+          font-size: min(28px, var(--title-size, 21px));
         }
       }
     `,

@@ -30,6 +30,13 @@ export class DareCard extends Panel {
         padding: 0;
         list-style: none;
       }
+      @container (width > 560px) {
+        ul {
+          display: grid;
+          grid-template-columns: repeat(3, 1fr);
+          gap: 10px;
+        }
+      }
       li button {
         display: grid;
         grid-template-columns: auto auto minmax(0, 1fr);

@@ -8,7 +8,7 @@ import { clockText, paceText } from "../../pure/format.js";
 import { comparePositions, positionText } from "../../pure/link.js";
 import { AUTO } from "../../pure/speed.js";
 import { verdictOf } from "../../pure/verdict.js";
-import { isStoryOnly, liveOf } from "../../state/store.js";
+import { liveOf } from "../../state/store.js";
 import { isEmbed } from "../../browser/host.js";
 import { short, upright, wide } from "../layout/sizes.js";
 import { lazy } from "../lazy.js";
@@ -31,7 +31,7 @@ const ICONS = {
 /** Playback controls and the clock, around the timeline in its slot. */
 export class Transport extends Panel {
   /** @override */
-  static properties = { ...Panel.properties, hasLanes: { attribute: false } };
+  static properties = { ...Panel.properties, hasLanes: { attribute: false }, isBrief: { attribute: false } };
 
   /** @override */
   static styles = [
@@ -101,6 +101,26 @@ export class Transport extends Panel {
       }
       output {
         width: 44px;
+      }
+      .brief {
+        display: flex;
+        gap: 8px;
+        align-items: center;
+        font-size: 14px;
+      }
+      .brief slot:not([name]) {
+        flex: 1;
+        min-width: 0;
+      }
+      .brief slot[name="end"] {
+        align-self: center;
+        margin: 0;
+      }
+      .brief .icon.main {
+        flex: none;
+        width: 34px;
+        min-height: 34px;
+        border-radius: 50%;
       }
       .compact {
         display: flex;
@@ -238,32 +258,35 @@ export class Transport extends Panel {
     super();
     /** Whether the timeline has lanes, and so takes the whole width. */
     this.hasLanes = false;
+    /** Whether it is only Play beside a story's steps. */
+    this.isBrief = false;
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.proof, state.isPlaying, state.isAutoPace, state.pace, state.speed, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking, state.caption === null, isStoryOnly(state)];
+    return [state.proof, state.isPlaying, state.isAutoPace, state.pace, state.speed, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking, state.caption === null];
   }
 
   /** @override */
   render() {
     const { isPlaying, isAutoPace, pace, speed, isSkipping, isTickOpen, shown, seeking, proof } = this.state;
     const { time } = this.app;
-    const hasSteps = !isStoryOnly(this.state);
     const isPast = comparePositions(shown, liveOf(this.state)) < 0;
     const current = html`<output class="num ${isSkipping && !isEmbed ? "skips" : ""}" aria-live="off" aria-label="Current speed" title="Current speed, relative to real time">${paceText(isPlaying ? speed : isAutoPace ? 0 : pace)}</output>`;
     const play = icon(isPlaying ? "Pause" : "Play", isPlaying ? ICONS.pause : ICONS.play, () => time.togglePlay(), "main");
     if (isEmbed) return html`<div class="compact">${play} ${this.#until()} ${current}</div>`;
+    const verified = proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(this.state.frame)}</span>` : nothing;
+    if (this.isBrief) return html`<div class="brief">${play}<slot></slot>${verified}<slot name="end"></slot></div>`;
     return html`<div class="frame ${this.state.caption ? "story" : ""} ${this.hasLanes ? "lanes" : ""}">
       <div class="bar" role="group" aria-label="Playback">
-        ${hasSteps ? icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0) : nothing} ${play}
-        ${hasSteps ? [icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet"), icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet"), this.#until()] : nothing}
-        <span class="speed">${this.#speedMenu()} ${hasSteps ? current : nothing}</span>
+        ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)} ${play}
+        ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")} ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet")} ${this.#until()}
+        <span class="speed">${this.#speedMenu()} ${current}</span>
       </div>
       <div class="where num">
         <span class="clock">${clockText(shown.tick)}</span>
         <span class="soft">tick <span>${positionText(shown)}</span></span>
-        ${proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(this.state.frame)}</span>` : nothing}
+        ${verified}
         ${seeking ? html`<span class="soft long">replaying tick ${seeking.at} of ${seeking.to}</span>` : nothing}
         ${isTickOpen && !isPlaying && !isPast ? html`<span class="soft"><span class="long">Until you step or play, </span>actions share this tick</span>` : nothing}
         <slot name="title"></slot>

@@ -3,7 +3,7 @@
 import { isOn } from "../embed-options.js";
 import { KINDS } from "../message-kinds.js";
 import { stillOf } from "./still.js";
-import { mentionsIn } from "../stage/mentions.js";
+import { guidedStill, isSession, withColumns } from "../stage/subject.js";
 
 /**
  * @typedef {import("./still.js").Still} Still
@@ -11,15 +11,13 @@ import { mentionsIn } from "../stage/mentions.js";
  * @property {number | null} from null for the tick at which the run opens
  * @property {number} to Infinity if it never stops
  * @property {boolean} loops
- * @property {typeof stillOf} draw like `stillOf`, with the author's layers and highlight
+ * @property {boolean} isGuided whether it follows one write, which needs the logs
+ * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number) => Still} draw with the author's layers and highlight
  * @property {(packet: import("./still.js").StillPacket) => boolean} shows
  * @property {string} error empty if the options are valid
  */
 
 export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names"];
-
-/** @param {import("../stage/logs.js").Cell} cell */
-const isSession = ({ request }) => request?.request === 0 && request.hands_over_to === undefined;
 
 /** @param {URLSearchParams} options @returns {Figure} */
 export function figureOf(options) {
@@ -37,13 +35,15 @@ export function figureOf(options) {
   /** @type {Figure["shows"]} */
   const shows = ({ kind, cells }) =>
     !(hidden.includes("heartbeats") && KINDS[kind] === "Commit") && !(hidden.includes("sessions") && cells?.length && cells.every(isSession));
+  const isGuided = !hidden.includes("logs");
   return {
+    isGuided,
     from,
     to: to ?? Number.POSITIVE_INFINITY,
     loops: isOn(options, "loop"),
     shows,
-    draw(frame, packets, now, forecast) {
-      const still = stillOf(frame, packets, now, forecast, mentionsIn(sentence, frame));
+    draw(frame, packets, now) {
+      const still = isGuided ? guidedStill(frame, packets, now, { sentence }) : stillOf(frame, packets, now);
       return withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden);
     },
     error: errors[0] ?? "",
@@ -53,14 +53,12 @@ export function figureOf(options) {
 /** @param {Still} still @param {string[]} hidden @returns {Still} */
 function withoutLayers(still, hidden) {
   const [views, sessions, , timers, logs, names] = LAYERS.map((layer) => hidden.includes(layer));
-  /** @param {unknown} _ @param {number} index of a column */
-  const isKept = (_, index) => !sessions || !still.replicas.some(({ cells }) => isSession(cells[index]));
-  const replicas = still.replicas.map((replica) => ({
+  const shown = sessions ? withColumns(still, (op, cells) => op === still.subject?.op || !cells.some(isSession)) : still;
+  const replicas = shown.replicas.map((replica) => ({
     ...replica,
-    cells: replica.cells.filter(isKept).map(({ view, ...cell }) => (views || view === undefined ? cell : { ...cell, view })),
     ...(views && { hidesView: true }),
     ...(timers && { wait: 0 }),
     ...(logs && { standing: "", truncated: [] }),
   }));
-  return { ...still, replicas, ops: still.ops.filter(isKept), hidesNames: names };
+  return { ...shown, replicas, hidesNames: names };
 }

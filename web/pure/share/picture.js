@@ -6,11 +6,14 @@
 import { drawMarks, drawSprites, placeNames, placePackets } from "../stage/draw-packets.js";
 import { layersOf } from "../stage/layers.js";
 import { layoutOf } from "../stage/layout.js";
+import { mentionsIn } from "../stage/mentions.js";
 import { PALETTES } from "../stage/palette.js";
 import { drawRegionBoxes, drawRegionLetters, frameLayout } from "../stage/regions.js";
 import { splitOf } from "../stage/sides.js";
+import { guidedStill } from "../stage/subject.js";
 import { classOf } from "../message-kinds.js";
 import { documentOf } from "./sketch.js";
+import { stillOf } from "./still.js";
 
 export { pictureText } from "./sketch.js";
 
@@ -30,6 +33,18 @@ export function pictureOf(still, form) {
 }
 
 /**
+ * What a clip or an image shows. A run with a script is guided, as on the page.
+ * @param {import("../types.js").Frame} frame
+ * @param {import("../types.js").Packet[]} packets
+ * @param {number} now virtual time in ticks, with a fraction
+ * @param {Parameters<typeof guidedStill>[3]} context
+ */
+export function captionedStill(frame, packets, now, context) {
+  if (frame.story.steps > 0) return guidedStill(frame, packets, now, context);
+  return stillOf(frame, packets, now, context.forecast, mentionsIn(context.sentence, frame));
+}
+
+/**
  * Like `pictureOf`, but adds the regions, and the entries and names of packets. A `still=` code holds neither.
  * @param {import("../types.js").Frame} frame
  * @param {Still} still
@@ -37,7 +52,7 @@ export function pictureOf(still, form) {
  */
 export function detailedPictureOf(frame, still, form) {
   const colours = PALETTES[form.look];
-  const layout = frameLayout(form, frame, splitOf(still));
+  const layout = frameLayout({ ...form, isGuided: still.subject !== undefined }, frame, splitOf(still));
   const { under, over, taken } = layersOf(still, layout, colours);
   const packets = placePackets(still.packets, layout, taken, still);
   const isWorthNaming = (/** @type {number} */ kind) => classOf(kind) !== "heartbeat" || still.mentions?.kinds.includes(kind);

@@ -26,12 +26,14 @@ import { withoutMembers } from "../views.js";
  * @property {{ ops: number, head: number }} [lag] how many committed ops it lacks, if that is more than its log shows
  * @property {boolean} [isInFirstView] whether no election has followed a change of members
  * @property {boolean} [hidesView]
+ * @property {boolean} [isNext] whether it is to be the primary of the view that it is changing to
  * @property {boolean} hasDiskTrouble
  * @property {boolean} isClockOff
  * @property {boolean} isBroken whether it is involved in an invariant violation whose cause has not been fixed
  */
 
-/** @typedef {{ state: "idle" | "registers" | "asks", request: number, target: number, queued: number, note?: string }} StillClient */
+/** @typedef {{ state: "idle" | "registers" | "asks", request: number, target: number, queued: number, note?: string, hasRead?: boolean, result?: WriteResult }} StillClient */
+/** @typedef {{ name: string, state: "pending" | "acknowledged" | "lost" }} WriteResult what became of a client's last write */
 
 /**
  * @typedef {object} StillLane one direction of a network link that has a fault
@@ -46,15 +48,15 @@ import { withoutMembers } from "../views.js";
  */
 
 /**
- * @typedef {{ from: string, to: string, kind: number, message?: string | undefined, hue: number, op: number, part: number, isQueued: boolean, isStopped?: boolean, cells?: import("../stage/logs.js").CarriedCell[] | undefined }} StillPacket
- *   part: progress along its link, 0 to 1; op: -1 for none; cells: the entries that it carries
+ * @typedef {{ from: string, to: string, kind: number, message?: string | undefined, hue: number, op: number, part: number, isQueued: boolean, isStopped?: boolean, isLost?: boolean, cells?: import("../stage/logs.js").CarriedCell[] | undefined }} StillPacket
+ *   part: progress along its link, 0 to 1; op: -1 for none; isLost: a cut or a filter will drop it; cells: the entries that it carries
  */
 
 /**
- * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined }} Still
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes; ops: those in the
  *   logs, none in older codes; kept: the ops to show first; idleClogs: the ends of randomly clogged links that hold nothing;
- *   mentions: what to highlight
+ *   mentions: what the sentence names; subject: what a guided frame is about
  */
 
 const LOCAL_READ_TICKS = 20;
@@ -67,10 +69,11 @@ const LAG_MIN = 3;
  * @param {number} now virtual time in ticks, with a fraction
  * @param {import("../stage/forecast.js").Forecast} [forecast]
  * @param {import("../stage/mentions.js").Mentions} [mentions] what the shown sentence names
+ * @param {number} [followed] an op to show even if no log has it
  * @returns {Still}
  */
-export function stillOf(frame, packets, now, forecast = {}, mentions = undefined) {
-  const { ops, kept, cells } = logsOf(frame, mentions?.ops ?? []);
+export function stillOf(frame, packets, now, forecast = {}, mentions = undefined, followed = 0) {
+  const { ops, kept, cells } = logsOf(frame, mentions?.ops ?? [], followed);
   const seen = packets.length === 0 ? [] : onTheirWay(packets, frame.links, now).filter(({ packet }) => isShown(packet, frame));
   return {
     ops,
@@ -114,7 +117,7 @@ export function stillOf(frame, packets, now, forecast = {}, mentions = undefined
 }
 
 /** @param {import("../types.js").Frame} frame @param {import("../stage/in-flight.js").PacketPosition} position @returns {StillPacket} */
-export function stillPacket(frame, { packet, part, isQueued, isStopped }) {
+export function stillPacket(frame, { packet, part, isQueued, isStopped, isLost }) {
   const { from, to, kind, message, view, op } = packet;
   return {
     from,
@@ -126,6 +129,7 @@ export function stillPacket(frame, { packet, part, isQueued, isStopped }) {
     part,
     isQueued,
     isStopped,
+    isLost,
     cells: carriedCells(frame, packet),
   };
 }
@@ -150,7 +154,7 @@ function writeNote({ data: { writes } }, client, isIdle) {
  */
 function localRead({ data: { read }, tick }, client) {
   if (read?.client !== client || read.replica === null || tick > read.tick + LOCAL_READ_TICKS) return {};
-  return { target: read.replica, note: read.texts ? `read: ${read.texts.length || "empty"}` : "read failed" };
+  return { target: read.replica, hasRead: true, note: read.texts ? `read: ${read.texts.length || "empty"}` : "read failed" };
 }
 
 /** @type {WeakMap<import("../types.js").Frame, Still>} */

@@ -18,20 +18,22 @@ export const captionHeight = (radius) => (radius >= DETAIL.role ? 19 : 0);
 export const captionWidth = (radius) => Math.max(2 * radius + 5, captionHeight(radius) && 68);
 
 /**
- * @param {{ width: number, height: number }} size
+ * @param {{ width: number, height: number, isGuided?: boolean }} size isGuided: a client needs room for the result of its write
  * @param {number} replicaCount
  * @param {number} clientCount
  * @param {import("./sides.js").Split | null} split
  * @returns {{ layout: Layout, area: Rect }} area: inside the margins
  */
-export function emptyLayout({ width, height }, replicaCount, clientCount, split) {
+export function emptyLayout({ width, height, isGuided }, replicaCount, clientCount, split) {
   const room = Math.min(width, height * 1.7);
   const scale = clamp(room / 500, 0.6, 1.2);
   const margin = clamp(room / 50, 4, 16);
   const innerWidth = Math.min(1200, width - 2 * margin);
   const area = { x: (width - innerWidth) / 2, y: margin, width: innerWidth, height: Math.max(40, height - 2 * margin) };
   const isRoomy = clientCount <= 4 && (room > 480 || (room > 340 && clientCount === 1 && replicaCount <= 3 && !split));
-  const client = isRoomy ? { x: 36, y: 19 } : room > 280 ? { x: 17, y: 13 } : { x: 13, y: 9 };
+  const small = room > 280 ? { x: 17, y: 13 } : { x: 13, y: 9 };
+  const guided = isRoomy ? { x: room > 480 ? 62 : 42, y: 21 } : clientCount <= 2 && room > 280 ? { x: 29, y: 16 } : { x: small.x + 4, y: small.y };
+  const client = isGuided ? guided : isRoomy ? { x: 36, y: 19 } : small;
   const footer = area.height > 215 ? 44 : 22;
   /** @type {Layout} */
   const layout = { width, height, radius: 0, client, nodes: {}, log: null, logs: {}, split, regions: [], walls: [], scale, footer, bends: new Map() };

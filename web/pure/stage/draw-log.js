@@ -2,6 +2,7 @@
 
 import { entryName, isHandover } from "../data.js";
 import { isDownRole } from "../replica-state.js";
+import { DIMMED } from "./palette.js";
 import { logPlace, round } from "./geometry.js";
 import { alarmPaths, crackPath, diskPaths } from "./shapes.js";
 import { at, BOLD, fitted, halo, line, tag, textWidth } from "./svg.js";
@@ -45,11 +46,11 @@ export function entrySize({ cell }, op, isKept, isMessage) {
 
 /**
  * Picks as many ops as fit: the most important one, the newest, the other kept ones, and then the rest from the end.
- * @param {Pick<Still, "ops" | "kept" | "replicas">} still
+ * @param {Pick<Still, "ops" | "kept" | "replicas" | "subject">} still
  * @param {LogSize} log
  * @returns {Column[]} from left to right
  */
-export function columnsOf({ ops, kept, replicas }, log) {
+export function columnsOf({ ops, kept, replicas, subject }, log) {
   const isUsed = (/** @type {number} */ index) => replicas.some(({ cells }) => cells[index]?.state || cells[index]?.isDamaged || cells[index]?.isBroken);
   const indexes = [...(replicas[0]?.cells.keys() ?? [])];
   const newestFirst = indexes.slice(0, indexes.findLastIndex(isUsed) + 1).reverse();
@@ -59,7 +60,7 @@ export function columnsOf({ ops, kept, replicas }, log) {
   for (const index of new Set([...keptIndexes.slice(0, 1), ...newestFirst.slice(0, 1), ...keptIndexes, ...newestFirst])) {
     const op = ops[index] ?? 0;
     const isMessage = replicas.some(({ cells }) => cells[index]?.request?.text);
-    const size = entrySize(log, op, kept.includes(op), isMessage);
+    const size = (op === subject?.op && log.tile) || entrySize(log, op, kept.includes(op), isMessage);
     room -= size.width + log.gap;
     if (room < 0) break;
     chosen.push({ index, op, ...size });
@@ -113,12 +114,34 @@ export function drawLog({ replicas, mentions }, id, columns, log, colours) {
     const isMissed = replicas.some(
       ({ cells: { [index]: other } }) => other.state === "done" || other.state === "snapshot" || (other.request?.text && other.state !== "truncated"),
     );
-    const notes = { op, isNamed: mentions?.ops.includes(op) ?? false, isDown: isDownRole(role), hasView: views.size > 1, isMissed };
+    const notes = { op, isDown: isDownRole(role), hasView: views.size > 1, isMissed };
     const skips = place > 0 && op > columns[place - 1].op + 1;
     const divider = skips ? line(`M${-(width + log.gap) / 2} ${-log.height / 2}v${log.height}`, colours.ink, 1.2, { "stroke-dasharray": "1 3" }) : "";
     return at({ x, y: 0 }, divider + drawEntry(cell, column, colours, notes));
   });
   return drawTray(tray, colours) + entries.join("");
+}
+
+/**
+ * A replica's log in a guided frame: a tile for the followed write, and a small cell for each other op that it has.
+ * @param {Pick<Still, "replicas" | "mentions">} still
+ * @param {import("./subject.js").Subject} subject
+ * @param {number} id
+ * @param {Column[]} columns
+ * @param {Palette} colours
+ */
+export function drawTiles({ replicas, mentions }, subject, id, columns, colours) {
+  const { cells, role } = replicas[id];
+  const entries = columns.map((column) => {
+    const { index, op, x } = column;
+    const [cell, tile] = [cells[index], op === subject.op ? subject.tiles[id] : undefined];
+    const isMarked = tile !== undefined || cell.isBroken || cell.isDamaged;
+    if (!isMarked && cell.state === "") return "";
+    const isNamed = isMarked || mentions?.ops.includes(op);
+    const entry = drawEntry(cell, column, colours, { op, isDown: isDownRole(role), tile });
+    return at({ x, y: 0 }, isNamed || subject.op === 0 ? entry : tag("g", { opacity: DIMMED }, entry));
+  });
+  return entries.join("");
 }
 
 /**
@@ -138,7 +161,7 @@ export function drawStanding(note, layout, log, name, { stage, ink, quorum }) {
 }
 
 /** The background of a log, centred on the origin. @param {{ width: number, height: number }} size @param {Palette} colours */
-export function drawTray(size, { sheet, rule }) {
+function drawTray(size, { sheet, rule }) {
   return box(size, 0, { fill: sheet, stroke: rule, "stroke-width": 1.2 });
 }
 
@@ -153,8 +176,8 @@ function box({ width, height }, outset, paint) {
  * @param {Cell} cell
  * @param {{ width: number, height: number }} size
  * @param {Palette} colours
- * @param {{ op: number, isNamed?: boolean, isDown?: boolean, hasView?: boolean, isMissed?: boolean }} notes isNamed: highlight it;
- *   hasView: the logs mix views, so say which; isMissed: say so if it is a gap
+ * @param {{ op: number, isDown?: boolean, hasView?: boolean, isMissed?: boolean, tile?: import("./subject.js").Tile | undefined }} notes
+ *   hasView: the logs mix views, so say which; isMissed: say so if it is a gap; tile: its words, if it is the followed write
  */
 export function drawEntry(cell, size, colours, notes) {
   const { sheet, ink, faint, edge, quorum, on, bad, views } = colours;
@@ -166,9 +189,12 @@ export function drawEntry(cell, size, colours, notes) {
   const isDashed = ["", "memory", "header", "truncated"].includes(state);
   const thickness = height < ONE_LINE || state === "" ? 1 : 1.6;
   const crack = isDamaged && crackPath(width / 2 - Math.min(width, 14), -height / 2, Math.min(width, 14), height);
-  const glow = height < TWO_LINES ? 2 : 4;
+  const words = notes.tile
+    ? tileLines(notes.tile, size, face, isCommitted)
+    : height >= TWO_LINES
+      ? twoLines(cell, size, face, colours, notes)
+      : height >= ONE_LINE && oneLine(cell, size, face, notes.op);
   const parts = [
-    notes.isNamed && box({ width, height: height + glow }, glow, { fill: ink, "fill-opacity": 0.28 }),
     box(size, -thickness / 2, {
       fill: isCommitted ? colour : sheet,
       stroke: colour,
@@ -179,13 +205,27 @@ export function drawEntry(cell, size, colours, notes) {
     state === "snapshot" && box(size, -1.5, { fill: "none", stroke: on, "stroke-width": 0.7 }),
     cell.request && isHandover(cell.request) && line(`M${width / 2} ${-height / 2 - 1}v${height + 2}`, ink, 3),
     crack && line(crack, sheet, 3.6) + line(crack, ink, 1.4),
-    height >= TWO_LINES ? twoLines(cell, size, face, colours, notes) : height >= ONE_LINE && oneLine(cell, size, face, notes.op),
+    words,
     state === "truncated" && line(`M${2 - width / 2} ${height / 2 - 2}L${width / 2 - 2} ${2 - height / 2}`, ink, 1.2),
-    isBroken && box(size, glow / 2.5, { fill: "none", stroke: bad, "stroke-width": 2.6 }),
+    isBroken && box(size, height < TWO_LINES ? 0.8 : 1.6, { fill: "none", stroke: bad, "stroke-width": 2.6 }),
   ];
   const markup = parts.filter(Boolean).join("");
   // A truncated entry tips out of its slot.
   return state === "truncated" ? at({ x: 0, y: height / 12 }, markup, "rotate(7)scale(.9)") : markup;
+}
+
+/**
+ * A tile of one line shows its status only by its outline, fill and check mark.
+ * @param {import("./subject.js").Tile} tile
+ * @param {{ width: number, height: number }} size
+ * @param {string} face
+ * @param {boolean} isCommitted
+ */
+function tileLines({ word, status }, { width, height }, face, isCommitted) {
+  if (height < TWO_LINES) return fitted(0, isCommitted ? `${word} ✓` : word, Math.min(13, height - 4), width - 4, face, BOLD);
+  const size = Math.max(12, Math.min(height * (status ? 0.44 : 0.55), (width * 0.78) / textWidth(word, 1)));
+  const heading = fitted(status ? -height * 0.17 : 0, word, size, width - 6, face, BOLD);
+  return heading + (status && fitted(height * 0.27, status, Math.max(10, height * 0.24), width - 6, face));
 }
 
 /** @param {Cell} cell @param {{ width: number, height: number }} size @param {string} face @param {number} op */
@@ -200,7 +240,7 @@ function twoLines({ state, request, view, isBroken }, { width, height }, face, {
   const isMessage = Boolean(request?.text) && state !== "header";
   const [small, large] = [Math.max(10, height * 0.26), Math.max(11.5, height * (isMessage ? 0.42 : 0.28))];
   const word = {
-    header: width > 60 ? "header only" : "header",
+    header: width > 60 ? "not fetched" : "missing",
     snapshot: isMessage || (request && isHandover(request)) ? "" : "snapshot",
     "": isMissed ? "missing" : "",
   }[/** @type {string} */ (state)];
@@ -215,7 +255,7 @@ function twoLines({ state, request, view, isBroken }, { width, height }, face, {
         : "";
   const zoom = Math.max(1, height / 40);
   const room = width - 6 - (icon ? 11 * zoom : 0);
-  const headings = [...(hasView && view !== undefined ? [`op ${op} v${shortViewText(view)}`, `${op} v${shortViewText(view)}`] : []), `op ${op}`];
+  const headings = [...(hasView && view !== undefined ? [`op ${op} v${shortViewText(view)}`] : []), `op ${op}`];
   const heading = op === 0 ? "" : (headings.find((each) => textWidth(each, small) <= room) ?? `${op}`);
   const top = -height * 0.22;
   return (

@@ -5,12 +5,18 @@ import { arcPath } from "./geometry.js";
 import { captionWidth, DETAIL } from "./areas.js";
 import { FAULT, hueIndex } from "./palette.js";
 import { alarmPaths, badgePath, clockHands, crossPath, diskPaths } from "./shapes.js";
-import { isClient } from "./sides.js";
-import { at, BOLD, fitted, halo, line, pill, pillWidth, tag, text } from "./svg.js";
+import { at, BOLD, fitted, halo, line, pill, pillWidth, tag, text, textWidth } from "./svg.js";
 import { configurationOf, shortViewText } from "../views.js";
 
 /** @typedef {import("./palette.js").Palette} Palette */
 /** @typedef {import("../share/still.js").StillReplica} Replica */
+
+/** What a client's box says of its write, and the mark that stands for it in a small box. */
+const RESULTS = {
+  pending: { words: ["pending"], mark: " …" },
+  acknowledged: { words: ["acknowledged", "acked"], mark: " ✓" },
+  lost: { words: ["lost"], mark: " ×" },
+};
 
 /**
  * @param {Replica} replica
@@ -18,7 +24,7 @@ import { configurationOf, shortViewText } from "../views.js";
  * @param {Palette} colours
  * @param {number} id
  */
-export function drawReplica({ role, view, commit, lag, isInFirstView, hidesView }, r, { stage, sheet, ink, soft, rule, on, views }, id) {
+export function drawReplica({ role, view, commit, lag, isInFirstView, hidesView, isNext }, r, { stage, sheet, ink, soft, rule, on, views }, id) {
   const isOutline = isSpareRole(role) || role === "joining";
   const hue = isSpareRole(role) ? soft : (views[hueIndex(view)] ?? ink);
   const [isDown, isPrimary] = [isDownRole(role), role === "primary"];
@@ -51,7 +57,7 @@ export function drawReplica({ role, view, commit, lag, isInFirstView, hidesView 
         ? pill(below, role, size, FAULT.fill, FAULT.ink)
         : lag && role === "backup"
           ? pill(below, `${lag.ops} behind`, size, ink, stage)
-          : fitted(below, role + suffix, size, captionWidth(r) - 2, role === "backup" ? soft : hue, {
+          : fitted(below, isNext ? "next primary" : role + suffix, size, captionWidth(r) - 2, role === "backup" ? soft : hue, {
               ...halo(stage),
               ...(role !== "backup" && BOLD),
             })),
@@ -79,25 +85,24 @@ export function drawTimer({ wait, view }, r, { views, ink }) {
   return wait > 0 ? line(arcPath({ x: 0, y: 0 }, r * 0.96, wait), views[hueIndex(view)] ?? ink, r * 0.08) : "";
 }
 
-/** A glow behind a node that the shown sentence names. @param {string} name @param {import("./layout.js").Layout} layout @param {Palette} colours */
-export function drawHighlight(name, { radius, client }, { ink }) {
-  const reach = Math.min(10, 3 + radius / 7);
-  const [x, y] = isClient(name) ? [client.x + reach * 0.7, client.y + reach * 0.7] : [radius + reach, radius + reach];
-  return tag("rect", { x: -x, y: -y, width: 2 * x, height: 2 * y, rx: isClient(name) ? y * 0.55 : y, fill: ink, "fill-opacity": 0.15 });
-}
-
 /**
  * @param {import("../share/still.js").StillClient} client
  * @param {number} id
  * @param {import("./geometry.js").Point} half half the width and height of its box
  * @param {Palette} colours
  */
-export function drawClient({ state, request, queued, note }, id, { x, y }, { sheet, edge, ink, soft, on }) {
-  const [isIdle, isLarge] = [state === "idle" && !note, y > 15];
+export function drawClient({ state, request, queued, note, result }, id, { x, y }, { sheet, edge, ink, soft, on, bad }) {
+  const [isIdle, isLarge] = [state === "idle" && !note && !result, y > 15];
+  const colour = result?.state === "lost" ? bad : ink;
+  const isWide = x > 40;
+  const size = isWide ? 12.5 : 11;
+  const results = result ? [`${result.name} `, ""].flatMap((name) => RESULTS[result.state].words.map((word) => name + word)) : [];
+  const status = results.find((each) => textWidth(each, size) <= 2.1 * x) ?? note;
+  const detail = isLarge ? (status ?? (isIdle ? (isWide ? "" : "client") : state === "asks" ? `request #${request}` : "registering")) : "";
   return (
-    tag("rect", { x: -x, y: -y, width: 2 * x, height: 2 * y, rx: y * 0.45, fill: sheet, stroke: isIdle ? edge : ink, "stroke-width": isIdle ? 1.2 : 1.8 }) +
-    text(isLarge ? -7 : 0, `C${id}`, Math.min(14, y + 1), ink, BOLD) +
-    (isLarge ? fitted(8, note ?? (isIdle ? "client" : state === "asks" ? `request #${request}` : "registering"), 11, 2 * x - 6, note ? ink : soft) : "") +
+    tag("rect", { x: -x, y: -y, width: 2 * x, height: 2 * y, rx: y * 0.45, fill: sheet, stroke: isIdle ? edge : colour, "stroke-width": isIdle ? 1.2 : 1.8 }) +
+    text(detail ? -7 : 0, `${isWide ? "Client " : ""}C${id}${result && !isLarge ? RESULTS[result.state].mark : ""}`, Math.min(14, y + 1), colour, BOLD) +
+    (detail && fitted(8, detail, size, 2 * x - 6, status ? colour : soft)) +
     (queued > 0 ? at({ x: Math.max(x, 9 + pillWidth(`+${queued}`, 11) / 2), y: 4 - y }, pill(0, `+${queued}`, 11, ink, on)) : "")
   );
 }

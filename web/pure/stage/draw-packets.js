@@ -1,13 +1,14 @@
 /**
- * Draws packets in flight. One that carries an op is drawn as that entry, a DoViewChange or StartView as the end of its log, and any other
- * as a small mark. Entries and names are placed so that they cover no label; an entry that finds no room becomes a mark.
+ * Draws packets in flight. One that carries an op is drawn as that entry, and any other as an arrowhead. Entries and names are placed so that they
+ * cover no label; an entry that finds no room becomes an arrowhead too.
  */
 
-import { classOf, isAnswer, KINDS, packetText } from "../message-kinds.js";
-import { drawEntry, drawTray, entrySize, trayWidth } from "./draw-log.js";
-import { boxAround, hasPacketNames, isFree, OBSTACLE, packetPoint, packetSize, placeName, placeOf } from "./geometry.js";
+import { classOf, isAnswer, packetText } from "../message-kinds.js";
+import { drawEntry, entrySize } from "./draw-log.js";
+import { boxAround, curveOf, hasPacketNames, isFree, OBSTACLE, packetPoint, packetSize, placeName } from "./geometry.js";
 import { packetPath } from "./shapes.js";
-import { at, BOLD, fitted, halo, tag, text, textWidth } from "./svg.js";
+import { shownPacket, tileWord } from "./subject.js";
+import { at, escaped, halo, tag, text, textWidth } from "./svg.js";
 
 /** @typedef {import("./geometry.js").Box} Box */
 /** @typedef {import("./geometry.js").Point} Point */
@@ -16,7 +17,8 @@ import { at, BOLD, fitted, halo, tag, text, textWidth } from "./svg.js";
 /** @typedef {import("../share/still.js").StillPacket} Packet */
 /** @typedef {{ width: number, height: number }} Size */
 /** @typedef {{ key: string, draw: (colours: Palette) => string }} Figure markup centred on the origin. Figures with equal keys look the same */
-/** @typedef {Figure & Point & Size} Sprite */
+/** @typedef {Figure & Point & Size & { angle?: number, opacity?: number }} Sprite angle: in degrees */
+/** @template P @typedef {{ packet: P & ReturnType<typeof shownPacket>, sprite: Sprite, arrow?: Sprite }} Placed arrow: leads an entry */
 
 const NAMES_MAX = 9;
 const NAME = { size: 12, height: 15 };
@@ -24,40 +26,49 @@ const NAME = { size: 12, height: 15 };
 const ENTRIES_MAX = 8;
 /** The places along a link at which an entry may wait for room. They are fixed, so that it does not jitter. */
 const STOPS = 24;
-/** The height of the line that says whose log a packet carries. */
-const HEADING = 14;
+/** The opacity of a routine packet, and of one that cannot arrive. */
+const FAINT = { mark: 0.35, entry: 0.6 };
 
 /**
  * @template {Packet} P
  * @param {P[]} packets those that come first get room first
  * @param {Layout} layout
  * @param {Box[]} taken what must stay uncovered. The entries are added to it
- * @param {Pick<import("../share/still.js").Still, "kept" | "mentions">} still
- * @returns {{ packet: P, sprite: Sprite, isEntry: boolean }[]} marks first, since they lie under the entries
+ * @param {Pick<import("../share/still.js").Still, "kept" | "mentions" | "subject" | "replicas">} still
+ * @returns {Placed<P>[]} marks first, since they lie under the entries
  */
-export function placePackets(packets, layout, taken, { kept, mentions }) {
-  const isKept = (/** @type {import("./logs.js").CarriedCell} */ { op, request }) => kept.includes(op) || Boolean(request?.text);
-  const rank = (/** @type {P} */ { cells, isQueued }) => (cells?.some(isKept) ? 0 : 2) + Number(isQueued);
-  const [marks, entries] = /** @type {{ packet: P, sprite: Sprite, isEntry: boolean }[][]} */ ([[], []]);
+export function placePackets(packets, layout, taken, still) {
+  const isKept = (/** @type {import("./logs.js").CarriedCell} */ { op, request }) => still.kept.includes(op) || Boolean(request?.text);
+  const rank = (/** @type {Packet} */ { cells, isQueued, isLost }) => (cells?.some(isKept) ? 0 : 3) + Number(isQueued) + Number(isLost ?? false);
+  const [marks, entries] = /** @type {Placed<P>[][]} */ ([[], []]);
   let attempts = 2 * ENTRIES_MAX;
-  for (const packet of [...packets].sort((a, b) => rank(a) - rank(b))) {
-    const isNamed = mentions?.kinds.includes(packet.kind) ?? false;
-    const { log } = layout;
+  for (const packet of packets.map((each) => shownPacket(each, still)).sort((a, b) => rank(a) - rank(b))) {
+    const [{ log }, cell, mark] = [layout, packet.cells?.[0], markSprite(packet, layout, packet.isFaint)];
     const place = (/** @type {import("./layout.js").LogSize | undefined} */ size) => {
-      const figure = size && entryFigure(packet, size, isKept, isNamed, mentions?.ops ?? []);
+      const figure = size && cell && entryFigure(cell, size, isKept(cell));
       const point = figure && findRoom(packet, figure, layout, taken);
-      return figure && point && { ...figure, ...point };
+      return figure && point && { ...figure, ...point, opacity: packet.isFaint ? FAINT.entry : 1 };
     };
-    const isTried = log && packet.cells && entries.length < ENTRIES_MAX && attempts-- > 0;
+    const isTried = log && cell && entries.length < ENTRIES_MAX && attempts-- > 0;
     const sprite = isTried && (place(log.packet) ?? place(log.packet.smaller));
     if (sprite) {
-      taken.push(boxAround(sprite, sprite.width + 3, sprite.height + 3));
-      entries.push({ packet, sprite, isEntry: true });
+      const arrow = ahead(mark, sprite);
+      taken.push(boxAround(sprite, sprite.width + 3, sprite.height + 3), boxAround(arrow, arrow.width, arrow.height));
+      entries.push({ packet, sprite, arrow });
     } else {
-      marks.push({ packet, sprite: { ...markFigure(packet, layout, isNamed), ...packetPoint(layout, packet.from, packet.to, packet.part) }, isEntry: false });
+      // The followed write keeps its word, as a name.
+      marks.push({ packet: still.subject && cell ? { ...packet, name: tileWord(cell, cell.op) } : packet, sprite: mark });
     }
   }
   return [...marks, ...entries];
+}
+
+/** @param {Sprite} mark @param {Sprite} entry @returns {Sprite} the mark, just outside the entry's leading edge */
+function ahead(mark, { x, y, width, height }) {
+  const angle = ((mark.angle ?? 0) * Math.PI) / 180;
+  const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
+  const reach = Math.min(width / Math.abs(cos), height / Math.abs(sin)) / 2 + mark.width / 2;
+  return { ...mark, x: x + cos * reach, y: y + sin * reach };
 }
 
 /**
@@ -79,56 +90,36 @@ function findRoom({ from, to, part, isStopped }, { width, height }, layout, take
 }
 
 /**
- * @param {Packet} packet
+ * @param {import("./logs.js").CarriedCell} cell
  * @param {import("./layout.js").LogSize} log
- * @param {(cell: import("./logs.js").CarriedCell) => boolean} isKept
- * @param {boolean} isNamed
- * @param {number[]} namedOps
+ * @param {boolean} isKept
  * @returns {(Figure & Size) | undefined} nothing if the entry would have no label
  */
-function entryFigure({ from, kind, cells = [] }, log, isKept, isNamed, namedOps) {
-  const isLog = classOf(kind) === "view-change";
-  const shown = cells.slice(log.cell.height > 24 ? -2 : -3).map((cell) => ({
-    cell,
-    ...entrySize(log, cell.op, isLog || isKept(cell), Boolean(cell.request?.text)),
-    notes: { op: cell.op, isNamed: namedOps.includes(cell.op) || (isNamed && !isLog) },
-  }));
-  const key = JSON.stringify([isLog && from, isNamed, shown]);
-  if (!isLog) {
-    const [{ cell, width, height, notes }] = shown;
-    const hasLabel = height > 12 && (cell.op > 0 || height > 24 || isKept(cell));
-    return hasLabel ? { key, width, height, draw: (colours) => drawEntry(cell, { width, height }, colours, notes) } : undefined;
-  }
-  const row = trayWidth(shown, log);
-  const size = { width: Math.max(48, row), height: HEADING + log.gap + Math.max(0, ...shown.map((each) => each.height)) };
-  const draw = (/** @type {Palette} */ colours) => {
-    let left = log.gap - row / 2;
-    const entries = shown.map((each) => {
-      left += each.width + log.gap;
-      return at({ x: left - log.gap - each.width / 2, y: (HEADING - log.gap) / 2 }, drawEntry(each.cell, each, colours, each.notes));
-    });
-    const heading = fitted(HEADING / 2 - size.height / 2, `R${from}’s log`, 11, size.width - 4, colours.ink, BOLD);
-    return drawTray(size, { ...colours, rule: isNamed ? colours.ink : colours.edge }) + heading + entries.join("");
-  };
-  return { key, ...size, draw };
+function entryFigure(cell, log, isKept) {
+  const size = log.tile ?? entrySize(log, cell.op, isKept, Boolean(cell.request?.text));
+  const notes = { op: cell.op, tile: log.tile && { word: tileWord(cell, cell.op), status: "" } };
+  const hasLabel = log.tile || (size.height > 12 && (cell.op > 0 || size.height > 24 || isKept));
+  return hasLabel ? { key: JSON.stringify([cell, size, notes]), ...size, draw: (colours) => drawEntry(cell, size, colours, notes) } : undefined;
 }
 
-/** @param {Packet} packet @param {Layout} layout @param {boolean} isNamed @returns {Figure & Size} */
-function markFigure({ from, kind, hue }, layout, isNamed) {
-  const [shape, size, isClient] = [classOf(kind), packetSize(layout), from.startsWith("c")];
+/** Answers are hollow. @param {Packet} packet @param {Layout} layout @param {boolean} isFaint @returns {Sprite} */
+function markSprite({ from, to, kind, hue, part }, layout, isFaint) {
+  const [size, isClient, isHollow] = [packetSize(layout) * (isFaint ? 0.7 : 1), from.startsWith("c"), isAnswer(kind)];
   const draw = (/** @type {Palette} */ { stage, ink, views }) => {
     const colour = isClient ? ink : (views[hue] ?? ink);
-    const isHollow = shape === "client" || shape === "repair" || isAnswer(kind);
-    const paint = isHollow ? { fill: stage, stroke: colour, "stroke-width": 1.8 } : { fill: colour, "fill-opacity": shape === "heartbeat" && 0.5 };
-    return (isNamed ? tag("circle", { r: size + 5, fill: ink, "fill-opacity": 0.16 }) : "") + tag("path", { d: packetPath(shape, size), ...paint });
+    return tag("path", {
+      d: packetPath(size),
+      ...(isHollow ? { fill: stage, stroke: colour, "stroke-width": 1.6, "stroke-linejoin": "round" } : { fill: colour }),
+    });
   };
-  return { key: `${kind} ${isClient || hue} ${size} ${isNamed}`, width: 2 * size, height: 2 * size, draw };
+  const pose = { ...packetPoint(layout, from, to, part), angle: curveOf(layout, from, to).angle, opacity: isFaint ? FAINT.mark : 1 };
+  return { key: `${isHollow} ${isClient || hue} ${size}`, width: 2 * size, height: 2 * size, draw, ...pose };
 }
 
 /**
  * Names packets: all but heartbeats where there is room, and otherwise one of each kind.
  * @template {Packet} P
- * @param {{ packet: P, sprite: Sprite, isEntry: boolean }[]} placed
+ * @param {Placed<P>[]} placed
  * @param {Layout} layout
  * @param {Box[]} taken the names are added to it
  * @param {object} [options]
@@ -139,25 +130,17 @@ function markFigure({ from, kind, hue }, layout, isNamed) {
 export function placeNames(placed, layout, taken, { isAlwaysNamed = () => false, sideOf = () => undefined } = {}) {
   const isRoomy = hasPacketNames(layout);
   // A packet that had a name keeps it, so that the name does not jump to another of its kind.
-  const rank = (/** @type {(typeof placed)[number]} */ { packet, isEntry }) => Number(sideOf(packet) === undefined) + Number(!isEntry) * 2;
+  const rank = (/** @type {(typeof placed)[number]} */ { packet, arrow }) => Number(sideOf(packet) === undefined) + Number(!arrow) * 2;
   /** @type {{ packet: P, sprite: Sprite, side: number }[]} */
   const names = [];
-  for (const { packet, sprite, isEntry } of [...placed].sort((a, b) => rank(a) - rank(b))) {
-    const { kind, from, to } = packet;
+  for (const { packet, sprite, arrow } of [...placed].sort((a, b) => rank(a) - rank(b))) {
+    const { kind, message } = packet;
     const namesAll = isRoomy && classOf(kind) !== "heartbeat" && !packet.isStopped && names.length < NAMES_MAX;
-    if (
-      !isAlwaysNamed(packet) &&
-      (packet.isQueued || !(namesAll || names.every((other) => other.packet.kind !== kind || other.packet.message !== packet.message)))
-    )
-      continue;
-    const isLeftwards = placeOf(layout, to).x < placeOf(layout, from).x - layout.radius;
-    const name = placeLabel(
-      isEntry ? KINDS[kind] : packetText(kind, packet.op, to, packet.message),
-      sprite,
-      layout,
-      taken,
-      sideOf(packet) ?? (isEntry ? 2 : Number(isLeftwards)),
-    );
+    const isFirst = names.every((other) => other.packet.kind !== kind || other.packet.message !== message);
+    if (!isAlwaysNamed(packet) && (packet.name === "" || packet.isQueued || !(namesAll || isFirst))) continue;
+    // Beside a steep link and above a flat one, so that the name does not lie on it.
+    const isSteep = Math.abs(Math.abs((arrow ?? sprite).angle ?? 0) - 90) < 60;
+    const name = placeLabel(packet.name || packetText(kind, packet.op, packet.to, message), sprite, layout, taken, sideOf(packet) ?? (isSteep ? 0 : 2));
     if (name) names.push({ packet, ...name });
   }
   return names;
@@ -165,7 +148,7 @@ export function placeNames(placed, layout, taken, { isAlwaysNamed = () => false,
 
 /**
  * Puts a label beside something, unless it would cover anything that is taken.
- * @param {string} label fixed words and numbers
+ * @param {string} label
  * @param {Point & Size} beside
  * @param {Layout} layout
  * @param {Box[]} taken the label is added to it
@@ -178,13 +161,20 @@ export function placeLabel(label, { x, y, width, height }, layout, taken, side) 
   if (!place) return undefined;
   const { box } = place;
   taken.push(box);
-  const draw = (/** @type {Palette} */ { ink, stage }) => text(0, label, NAME.size, ink, halo(stage));
+  const draw = (/** @type {Palette} */ { ink, stage }) => text(0, escaped(label), NAME.size, ink, halo(stage));
   return { sprite: { key: label, x: (box.left + box.right) / 2, y: (box.top + box.bottom) / 2, ...size, draw }, side: place.side };
 }
 
-/** @param {{ sprite: Sprite }[]} placed @param {Palette} colours */
-export const drawSprites = (placed, colours) => placed.map(({ sprite }) => at(sprite, sprite.draw(colours))).join("");
+/** @param {{ sprite: Sprite, arrow?: Sprite }[]} placed @param {Palette} colours */
+export function drawSprites(placed, colours) {
+  const sprites = placed.flatMap(({ sprite, arrow }) => (arrow ? [arrow, sprite] : [sprite]));
+  const draw = (/** @type {Sprite} */ { draw, opacity = 1 }) => (opacity < 1 ? tag("g", { opacity }, draw(colours)) : draw(colours));
+  return sprites.map((sprite) => at(sprite, draw(sprite), sprite.angle ? `rotate(${sprite.angle})` : "")).join("");
+}
 
-/** Every packet as a small mark, for pictures of `still=` codes, which hold no payloads. @param {Packet[]} packets @param {Layout} layout @param {Palette} colours */
+/** Every packet as an arrowhead, for pictures of `still=` codes, which hold no payloads. @param {Packet[]} packets @param {Layout} layout @param {Palette} colours */
 export const drawMarks = (packets, layout, colours) =>
-  packets.map((packet) => at(packetPoint(layout, packet.from, packet.to, packet.part), markFigure(packet, layout, false).draw(colours))).join("");
+  drawSprites(
+    packets.map((packet) => ({ sprite: markSprite(packet, layout, classOf(packet.kind) === "heartbeat") })),
+    colours,
+  );

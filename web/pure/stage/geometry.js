@@ -22,7 +22,7 @@ export function logPlace(layout, name) {
 }
 
 /** @param {Layout} layout */
-export const packetSize = ({ radius }) => Math.max(3.4, Math.min(5.6, round(radius / 7)));
+export const packetSize = ({ radius }) => Math.max(4, Math.min(8, round(radius / 5.5)));
 
 /** Whether there is room to label every packet: a wide stage with at most five replicas. @param {Layout} layout */
 export const hasPacketNames = ({ width, nodes }) => width > 520 && !nodes[5];

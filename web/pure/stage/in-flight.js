@@ -5,8 +5,9 @@ import { KINDS } from "../message-kinds.js";
 
 /** @typedef {import("../types.js").Packet} Packet */
 /**
- * @typedef {{ packet: Packet, part: number, isQueued: boolean, isStopped: boolean }} PacketPosition
- *   part: progress along its link, 0 to 1; isQueued: waiting behind another packet; isStopped: it will not pass the obstacle
+ * @typedef {{ packet: Packet, part: number, isQueued: boolean, isStopped: boolean, isLost: boolean }} PacketPosition
+ *   part: progress along its link, 0 to 1; isQueued: waiting behind another packet; isStopped: it will not pass the obstacle; isLost: it
+ *   will be dropped there
  */
 
 /** Packets beyond this position in a queue are drawn on top of each other. */
@@ -32,6 +33,12 @@ export function onTheirWay(packets, links, now) {
     // A cut or filter drops a packet only when it is due. Until then, draw it just before the obstacle.
     const isLost = link !== undefined && (link.cut || link.partitioned || link.filtered.includes(KINDS[packet.kind] ?? ""));
     const reach = isLost ? Math.min(progress, OBSTACLE - 0.03) : progress;
-    return { packet, part: behindObstacle(reach, isStopped, Math.min(place, QUEUE_MAX)), isQueued: isStopped && place > 0, isStopped: isStopped || isLost };
+    return {
+      packet,
+      part: behindObstacle(reach, isStopped, Math.min(place, QUEUE_MAX)),
+      isQueued: isStopped && place > 0,
+      isStopped: isStopped || isLost,
+      isLost,
+    };
   });
 }

@@ -1,13 +1,15 @@
 /** The cluster drawing without its packets, in layers that the live view can cache. */
 
 import { opsText } from "../table/choice.js";
-import { columnsOf, drawLog, drawStanding, trayOf } from "./draw-log.js";
+import { columnsOf, drawLog, drawStanding, drawTiles, trayOf } from "./draw-log.js";
 import { drawEmptySides, drawIdleClogs, drawLinks, drawRegions, drawWalls } from "./draw-network.js";
-import { drawClient, drawHighlight, drawReplica, drawTimer, drawWarnings } from "./draw-nodes.js";
+import { drawClient, drawReplica, drawTimer, drawWarnings } from "./draw-nodes.js";
 import { drawSprites, placeLabel } from "./draw-packets.js";
+import { drawQuorums } from "./draw-quorums.js";
 import { placeOf } from "./geometry.js";
+import { DIMMED } from "./palette.js";
 import { isClient } from "./sides.js";
-import { at } from "./svg.js";
+import { at, tag } from "./svg.js";
 
 /**
  * @param {import("../share/still.js").Still} still
@@ -19,10 +21,12 @@ import { at } from "./svg.js";
  */
 export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
   const { radius, log } = layout;
-  const { replicas, clients, lanes, mentions } = still;
+  const { replicas, clients, lanes, subject } = still;
   const links = memo([lanes, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () => drawLinks(still, layout, colours));
-  const node = (/** @type {string | number} */ name, /** @type {unknown} */ inputs, /** @type {() => string} */ draw) =>
-    memo(inputs, () => at(placeOf(layout, `${name}`), draw()));
+  const node = (/** @type {string | number} */ name, /** @type {unknown} */ inputs, /** @type {() => string} */ draw) => {
+    const isDimmed = subject?.dimmed.includes(Number(name)) ?? false;
+    return memo([inputs, isDimmed], () => at(placeOf(layout, `${name}`), isDimmed ? tag("g", { opacity: DIMMED }, draw()) : draw()));
+  };
   const columns = log ? columnsOf(still, log) : [];
   const taken = [...links.taken];
   const truncations = replicas.flatMap(({ truncated, cells }, id) => {
@@ -41,10 +45,12 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
       []
     );
   });
-  const named = mentions?.nodes.filter((name) => name in layout.nodes) ?? [];
+  const quorums = drawQuorums(still, layout, colours, taken);
+  const drawEntries = (/** @type {number} */ id, /** @type {import("./layout.js").LogSize} */ size) =>
+    subject ? drawTiles(still, subject, id, columns, colours) : drawLog(still, id, columns, size, colours);
   const under = [
     drawRegions(still, layout, colours) + drawEmptySides(layout, colours),
-    memo(named, () => named.map((name) => at(placeOf(layout, name), drawHighlight(name, layout, colours))).join("")),
+    quorums.bands,
     drawIdleClogs(still.idleClogs?.filter((ends) => !ends.some(isClient)) ?? [], layout),
     links.lines,
     memo(0, () => drawWalls(layout)),
@@ -52,9 +58,9 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
   ];
   const over = [
     ...replicas.flatMap((replica, id) => [
-      log && replica.standing === undefined ? at(trayOf(layout, log, `${id}`, columns), drawLog(still, id, columns, log, colours)) : "",
+      log && replica.standing === undefined ? at(trayOf(layout, log, `${id}`, columns), drawEntries(id, log)) : "",
       log && replica.standing ? drawStanding(replica.standing, layout, log, `${id}`, colours) : "",
-      node(id, [replica.role, replica.view, replica.commit, replica.lag, replica.isInFirstView, replica.hidesView], () =>
+      node(id, [replica.role, replica.view, replica.commit, replica.lag, replica.isInFirstView, replica.hidesView, replica.isNext], () =>
         drawReplica(replica, radius, colours, id),
       ),
       // The ring is redrawn when it has moved by about three pixels.
@@ -65,6 +71,7 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
     ]),
     ...clients.map((client, id) => node(`c${id}`, client, () => drawClient(client, id, layout.client, colours))),
     links.labels,
+    quorums.labels,
     drawSprites(truncations, colours),
   ];
   return { under, over, taken };

@@ -28,6 +28,7 @@ import { nodeNames, sideOf } from "./sides.js";
  * @property {number} width
  * @property {number} height
  * @property {{ width: number, height: number }} cell
+ * @property {{ width: number, height: number }} [tile] the followed write, in a guided frame
  * @property {number} gap between cells, and around them
  * @property {number} radius the smallest replica that it may stand beside
  * @property {LogSize} [smaller] for an entry in flight that finds no room
@@ -63,30 +64,49 @@ const LOG_SIZES = [
   ...STRIPS,
 ];
 
+/** @param {number} width @param {number} height of the tile @param {number} cell @param {number} count of other ops @param {number} radius @returns {LogSize} */
+function tileSize(width, height, cell, count, radius) {
+  const gap = 3;
+  return { width: width + count * (cell + gap) + 2 * gap, height: height + gap, cell: { width: cell, height: cell }, tile: { width, height }, gap, radius };
+}
+
+const TILE_SIZES = [
+  tileSize(88, 54, 24, 4, 46),
+  tileSize(80, 50, 22, 3, 38),
+  tileSize(70, 42, 20, 2, 28),
+  tileSize(60, 34, 20, 2, 20),
+  tileSize(56, 30, 20, 1, 15),
+  tileSize(48, 18, 16, 1, 12),
+  tileSize(42, 15, 15, 0, RADIUS.min),
+];
+/** The followed write in flight, from the largest size. */
+const FLYING_TILES = [tileSize(64, 40, 0, 0, 38), tileSize(46, 28, 0, 0, 20), tileSize(34, 18, 0, 0, 0)].map((size, _, all) => ({ ...size, smaller: all[2] }));
+
 /** A clip asks for the same layout in every frame, and finding one takes milliseconds. @type {Map<string, Layout>} */
 const layouts = new Map();
 const LAYOUTS_MAX = 64;
 
 /**
- * @param {{ width: number, height: number, hasStrips?: boolean }} size hasStrips: keep the logs small, because they are shown elsewhere
+ * @param {{ width: number, height: number, hasStrips?: boolean, isGuided?: boolean }} size hasStrips: keep the logs small, because they are
+ *   shown elsewhere; isGuided: each log has a tile for the followed write
  * @param {number} replicaCount
  * @param {number} clientCount
  * @param {import("./sides.js").Split | null} split
  * @returns {Layout}
  */
-export function layoutOf({ width, height, hasStrips = false }, replicaCount, clientCount, split) {
-  const key = JSON.stringify([width, height, hasStrips, replicaCount, clientCount, split]);
+export function layoutOf({ width, height, hasStrips = false, isGuided = false }, replicaCount, clientCount, split) {
+  const key = JSON.stringify([width, height, hasStrips, isGuided, replicaCount, clientCount, split]);
   if (layouts.size > LAYOUTS_MAX) layouts.clear();
-  const layout = layouts.get(key) ?? search({ width, height, hasStrips }, replicaCount, clientCount, split);
+  const layout = layouts.get(key) ?? search({ width, height, hasStrips, isGuided }, replicaCount, clientCount, split);
   layouts.set(key, layout);
   return layout;
 }
 
 /** @type {typeof layoutOf} */
-function search({ width, height, hasStrips }, replicaCount, clientCount, split) {
-  const { layout, area } = emptyLayout({ width, height }, replicaCount, clientCount, split);
+function search({ width, height, hasStrips, isGuided }, replicaCount, clientCount, split) {
+  const { layout, area } = emptyLayout({ width, height, isGuided: isGuided === true }, replicaCount, clientCount, split);
   const [replicas, clients] = [nodeNames(replicaCount), nodeNames(clientCount, "c")];
-  const sizes = hasStrips ? STRIPS : LOG_SIZES;
+  const sizes = isGuided ? TILE_SIZES : hasStrips ? STRIPS : LOG_SIZES;
   if (split) placeSides(layout, area, replicas, clients, split, sizes);
   else placeRing(layout, area, replicas, clients, sizes);
   return layout;
@@ -102,15 +122,22 @@ function search({ width, height, hasStrips }, replicaCount, clientCount, split) 
 function fit(layout, sizes, radiusMax, place) {
   for (const log of [...sizes, null]) {
     const least = Math.ceil(log ? Math.min(log.radius, Math.max(DETAIL.role, radiusMax * 0.8)) : RADIUS.min);
+    // A tile is never much larger than its replica.
+    if (log?.tile && log.tile.height > 2 * radiusMax) continue;
     if (least > radiusMax || !place(least, log)) continue;
     for (let radius = Math.floor(radiusMax); radius >= least; radius -= radius > least + 8 ? 2 : 1) {
       if (!place(radius, log)) continue;
       layout.radius = radius;
-      const isCrowded = "5" in layout.nodes;
-      layout.log = log && { ...log, packet: log.cell.height < 24 ? log : isCrowded ? NUMBERED : log.cell.height > 36 ? LARGE : MEDIUM };
+      layout.log = log && { ...log, packet: packetSizeFor(log, layout) };
       return;
     }
   }
+}
+
+/** @param {LogSize} log @param {Layout} layout @returns {LogSize} the size of an entry in flight */
+function packetSizeFor(log, { radius, nodes }) {
+  if (log.tile) return FLYING_TILES.find((size) => size.radius <= radius) ?? log;
+  return log.cell.height < 24 ? log : "5" in nodes ? NUMBERED : log.cell.height > 36 ? LARGE : MEDIUM;
 }
 
 /** @param {Layout} layout @param {Rect} area @param {string[]} replicas @param {string[]} clients @param {LogSize[]} sizes */
@@ -135,7 +162,7 @@ function placeRing(layout, area, replicas, clients, sizes) {
     const corner = { x, y: Math.max(area.y + client.y + 4, points[0].y - (replicas.length > 3 ? radius : 0)) };
     const box = { ...corner, width: 2 * client.x + 24, height: 2 * client.y + 24 };
     const isClose = (/** @type {Point} */ point, /** @type {number} */ id) =>
-      Math.hypot(point.x - x, point.y - corner.y) < radius + client.x + (id === 0 ? log.cell.width + 20 : 20) ||
+      Math.hypot(point.x - x, point.y - corner.y) < radius + client.x + (id === 0 ? (log.tile ? 56 : log.cell.width + 20) : 20) ||
       footprint(point, logs[id], radius, log).some((part) => collide(part, box));
     if (points.some(isClose)) return false;
     nodes.c0 = corner;
@@ -255,7 +282,11 @@ function arrange(box, count, radius, log) {
       );
     }
   }
-  for (let columns = 1; columns <= count && (count === 2 || (radius < 19 && (count <= 4 || !log || STRIPS.includes(log)))); columns += 1) {
+  for (
+    let columns = 1;
+    columns <= count && (count === 2 || (radius < 19 && (count <= 4 || !log || STRIPS.includes(log) || TILE_SIZES.indexOf(log) > 4)));
+    columns += 1
+  ) {
     const grid = ids.map((id) => ({ x: id % columns, y: Math.floor(id / columns) }));
     const cell = Math.max(captionWidth(radius), log?.width ?? 0);
     for (const side of /** @type {("below" | "right")[]} */ (log && columns === 1 ? ["below", "right"] : ["below"])) {
@@ -269,7 +300,8 @@ function arrange(box, count, radius, log) {
     }
   }
   // Keep replicas far enough apart that packets are visible on the links between them.
-  const apart = Math.max(2 * radius + (log && log.cell.height > 24 && count <= 5 ? log.cell.width * (count === 3 ? 2 : 1.5) : 0), 5 * radius - 45);
+  const entry = log?.tile ?? log?.cell;
+  const apart = Math.max(2 * radius + (entry && entry.height > 24 && count <= 5 ? entry.width * (count === 3 ? 2 : 1.5) : 0), 5 * radius - 45);
   const closest = (/** @type {Arrangement} */ { points }) =>
     Math.min(...points.flatMap((a, index) => points.slice(0, index).map((b) => Math.hypot(a.x - b.x, a.y - b.y))));
   if (isLast) return options.flatMap((option) => option() ?? []).sort((a, b) => closest(b) - closest(a))[0];

@@ -32,10 +32,11 @@ const STATES = { committed: "done", prepared: "known", writing: "memory", header
  * Every log shows the same ops, so that they can be compared.
  * @param {Frame} frame
  * @param {number[]} named ops that the reader is told about, most important first
+ * @param {number} followed an op to show even if no log has it; 0 for none
  * @returns {{ ops: number[], kept: number[], cells: Cell[][] }} ops: ascending; kept: those to show even if they are old, most important
  *   first; cells: by replica, one for each op
  */
-export function logsOf(frame, named) {
+export function logsOf(frame, named, followed) {
   const { replicas, truncated, data, membership } = frame;
   const isChanging = membership.roles.some((role) => role === "joining" || role === "leaving");
   const broken = replicas.map(({ id }) => brokenOps(frame, id));
@@ -43,9 +44,9 @@ export function logsOf(frame, named) {
   const newest = Math.max(Math.min(Math.max(...replicas.map(({ head }) => head)), commonCommit(frame) + 1), ...dropped);
   // A frame lists only the end of each log.
   const isListed = (/** @type {number} */ op) =>
-    op > 0 && (dropped.includes(op) || replicas.some((replica) => op <= replica.checkpoint || entryAt(replica, op)));
+    op > 0 && (op === followed || dropped.includes(op) || replicas.some((replica) => op <= replica.checkpoint || entryAt(replica, op)));
   const firstBroken = Math.min(...broken.flatMap((ops) => [...ops]));
-  const kept = [...new Set([...named, firstBroken, ...data.pinned_ops, ...dropped, ...(isChanging ? membership.handovers.slice(-1) : [])])]
+  const kept = [...new Set([followed, ...named, firstBroken, ...data.pinned_ops, ...dropped, ...(isChanging ? membership.handovers.slice(-1) : [])])]
     .filter(isListed)
     .slice(0, CELLS - 2);
   const ops = logColumns(newest, CELLS, kept, CELLS);
@@ -99,6 +100,9 @@ function cellOf(replica, op, truncated) {
   return old ? { state: "truncated", hue: hueIndex(old.view), view: old.view, isDamaged: false, request: old } : { state: "", ...blank };
 }
 
+/** The messages that have a write's body. A reply has its result, and a view change's messages have only headers. */
+const CARRIERS = ["Request", "Prepare", "RepairPrepare"];
+
 /** @type {WeakMap<Frame, Map<string, Frame["payloads"][number]["entries"]>>} */
 const payloadIndexes = /* @__PURE__ */ new WeakMap();
 
@@ -108,21 +112,14 @@ const payloadIndexes = /* @__PURE__ */ new WeakMap();
  * @returns {CarriedCell[] | undefined} the entries in the packet, if its kind carries any
  */
 export function carriedCells(frame, { key, kind }) {
+  if (!CARRIERS.includes(KINDS[kind])) return undefined;
   const index = payloadIndexes.get(frame) ?? new Map(frame.payloads.flatMap(({ packets, entries }) => packets.map((each) => [each, entries])));
   payloadIndexes.set(frame, index);
-  return index.get(key)?.map(({ op, view, client, request, text, lacks_body: lacksBody, hands_over_to }) => {
-    const isReply = KINDS[kind] === "Reply";
-    return {
-      op: op ?? 0,
-      state: isReply ? "done" : lacksBody ? "header" : "plain",
-      hue: view === null ? -1 : hueIndex(view),
-      isDamaged: false,
-      request: { client, request, text: isReply ? repliedText(frame, op ?? 0, client, request) : text, hands_over_to },
-    };
-  });
-}
-
-/** @param {Frame} frame @param {number} op @param {number} client @param {number} request @returns {string | undefined} the message that a reply is for */
-function repliedText({ replicas }, op, client, request) {
-  return replicas.map((replica) => entryAt(replica, op)?.label).find((label) => label?.client === client && label.request === request)?.text;
+  return index.get(key)?.map(({ op, view, client, request, text, hands_over_to }) => ({
+    op: op ?? 0,
+    state: "plain",
+    hue: view === null ? -1 : hueIndex(view),
+    isDamaged: false,
+    request: { client, request, text, hands_over_to },
+  }));
 }

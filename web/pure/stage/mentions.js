@@ -1,4 +1,4 @@
-/** Finds the replicas, clients, ops and messages that a sentence names, so that the drawing can highlight them. */
+/** Finds the replicas, clients, ops and messages that a sentence names, so that the drawing can dim the rest. */
 
 import { KINDS } from "../message-kinds.js";
 
@@ -12,7 +12,7 @@ import { KINDS } from "../message-kinds.js";
 /** @type {Mentions} */
 const NO_MENTIONS = { nodes: [], ops: [], kinds: [] };
 
-/** Of a longer range, only the ends are highlighted. */
+/** Of a longer range, only the ends count. */
 const RANGE_MAX = 8;
 const OP_RANGE = String.raw`\d+(?:(?:–|-| to | through )\d+)?`;
 /** `op 3`, or `ops 2, 5–6 and 9`. */
@@ -24,7 +24,7 @@ const KIND_WORDS = {
   PrepareOk: "PrepareOk|[Aa]ck",
   Reply: "[Rr]eply|[Rr]eplies",
   StartViewChange: "StartViewChange|[Vv]ote",
-  DoViewChange: "DoViewChange|[Vv]ote",
+  DoViewChange: "DoViewChange|[Vv]ote|[Rr]eport",
 };
 const KIND_PATTERNS = KINDS.map((kind) => new RegExp(`\\b(?:${KIND_WORDS[kind] ?? kind})s?\\b`));
 

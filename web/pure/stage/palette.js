@@ -11,6 +11,9 @@ const HUES = 8;
 /** Faults are black on hazard yellow in both themes. Red is reserved for violations. */
 export const FAULT = { fill: "#ffd23c", ink: "#1d1f24" };
 
+/** The opacity of whatever a frame is not about. */
+export const DIMMED = 0.5;
+
 /** @type {Record<Look, Palette>} */
 export const PALETTES = {
   light: {

@@ -65,26 +65,8 @@ export function alarmPaths(s) {
   return [`M0 ${-w}L${w} ${round(s * 0.8)}H${-w}Z`, `M0 ${round(-s * 0.35)}V${round(s * 0.2)}M0 ${round(s * 0.45)}V${round(s * 0.5)}`];
 }
 
-/**
- * @param {import("../message-kinds.js").PacketClass} kind
- * @param {number} s
- * @returns {string} the path of a packet, centred on the origin
- */
-export function packetPath(kind, s) {
-  const at = (/** @type {number} */ x, /** @type {number} */ y) => `${round(s * x)} ${round(s * y)}`;
-  switch (kind) {
-    case "client":
-      return `M${at(-0.9, -0.9)}L${at(0.9, -0.9)}L${at(0.9, 0.9)}L${at(-0.9, 0.9)}Z`;
-    case "view-change":
-      return `M${at(0, -1.25)}L${at(1.2, 0.85)}L${at(-1.2, 0.85)}Z`;
-    case "repair":
-      return `M${at(0, -1.3)}L${at(1.3, 0)}L${at(0, 1.3)}L${at(-1.3, 0)}Z`;
-    default: {
-      const r = kind === "heartbeat" ? 0.55 : 1;
-      return `M${at(-r, 0)}A${at(r, r)} 0 1 0 ${at(r, 0)}A${at(r, r)} 0 1 0 ${at(-r, 0)}Z`;
-    }
-  }
-}
+/** @param {number} s @returns {string} the path of a packet, an arrowhead that is centred on the origin and points right */
+export const packetPath = (s) => `M${round(1.3 * s)} 0L${round(-s)} ${round(s)}L${round(-0.45 * s)} 0L${round(-s)} ${round(-s)}Z`;
 
 /** @param {number} size @returns {string} the path of an X, centred on the origin */
 export function crossPath(size) {

@@ -40,15 +40,16 @@ export function statusLine(frame, { forecast, milestone, caption } = {}) {
     return { tone: "violated", label: `Violated at tick ${tick}`, loss: "", text: step === "broke" ? "show its history." : words };
   }
   const loss = lossText(frame);
-  if (milestone && (!isCardSpeaking || step === "way")) return { tone: "waiting", loss, ...milestoneLine(milestone) };
+  if (milestone && !isCardSpeaking) return { tone: "waiting", loss, ...milestoneLine(milestone) };
   const { tone, text: diagnosis } = narrate(frame, forecast);
   const change = frame.membership.text ?? "";
   const text = change === "" || frame.diagnosis.names_change ? diagnosis : `${change} ${diagnosis}`;
   if (!isCardSpeaking) return { tone, label: "", loss, text: text + minorityText(frame) };
-  if (frame.diagnosis.phase === "no-quorum") return { tone, label: "", loss, text: frame.diagnosis.text };
+  const isOutcome = caption?.step === "outcome";
+  if (isOutcome && frame.diagnosis.phase === "no-quorum") return { tone, label: "", loss, text: frame.diagnosis.text };
   // An outcome is about the write, and about the replicas that are down. Nothing else would describe the reader's other faults.
-  const hasOtherFault = caption?.step === "outcome" && frame.active_faults.some(({ by, undo }) => by === "person" && !undo[0]?.startsWith("restart."));
-  if (hasOtherFault || tone === "stalled" || verdictOf(frame).state === "suspended") return { tone, label: "", loss, text };
+  const hasOtherFault = isOutcome && frame.active_faults.some(({ by, undo }) => by === "person" && !undo[0]?.startsWith("restart."));
+  if (hasOtherFault || (isOutcome && (tone === "stalled" || verdictOf(frame).state === "suspended"))) return { tone, label: "", loss, text };
   return loss || change ? { tone, label: "", loss, text: change } : null;
 }
 

@@ -3,13 +3,15 @@
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { freePlayLink } from "../../pure/new-run.js";
-import { DARE_ID } from "../../pure/story/library.js";
+import { DARE_ID, OPENING_ID } from "../../pure/story/library.js";
 import { brokenLink, isAboutExecutor, playbackSetting, storyAfter } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
 import { quiesceAction } from "./lookahead.js";
 import { branchOf, hidesRun } from "../store.js";
 import { END_STORY, isStoryRunning } from "./exit.js";
+
+/** @typedef {{ card: number } | { branch: number, tick: number }} Step a card, or where an outcome begins */
 
 const POLL_MS = 50;
 const LOOKAHEAD_TIMEOUT_MS = 10_000;
@@ -101,6 +103,25 @@ export class StoryNavigation {
     await this.#goTo(card);
   }
 
+  /** @returns {{ steps: Step[], current: number }} the cards, with the outcomes of the reader's actions after the card that waited for them */
+  get steps() {
+    const { caption, branch, shown } = this.#store.state;
+    const { number = 0, count = 0 } = caption?.told ?? {};
+    const ticks = caption?.step === "outcome" ? this.#playback.outcomeTicks : [];
+    const cards = Array.from({ length: count + 1 }, (_, card) => ({ card }));
+    return {
+      steps: [...cards.slice(0, number + 1), ...ticks.map((tick) => ({ branch, tick })), ...cards.slice(number + 1)],
+      current: number + ticks.filter((tick) => tick <= shown.tick).length,
+    };
+  }
+
+  /** @param {Step} step */
+  async showStep(step) {
+    if ("card" in step) return this.showCard(step.card);
+    this.#store.takeOver();
+    await this.#travel.go(step.branch, { tick: step.tick, step: 0 });
+  }
+
   /** Seeks to the previous card, or from an outcome to the card that waited. */
   async back() {
     const { caption } = this.#store.state;
@@ -116,7 +137,7 @@ export class StoryNavigation {
   async open(story) {
     const { link, words } = story;
     this.#revealCard();
-    if (isAboutExecutor(story)) this.#store.showScene("executor");
+    if (isAboutExecutor(story)) this.#store.change({ scene: "executor" });
     else if (this.#store.state.scene === "executor") this.#store.showScene("stage");
     await this.#opener.open(link, { isCalm: this.#store.state.isCalm, isGiven: true, words: words || null });
   }
@@ -127,6 +148,12 @@ export class StoryNavigation {
     this.#store.closeDrawer();
     this.#store.showScene("stage");
     await this.#opener.open(freePlayLink(frame?.seed ?? 0), { isCalm, isGiven: true });
+  }
+
+  /** Opens the story that the page begins with. */
+  async opening() {
+    const story = this.#store.state.stories.find(({ name }) => name === OPENING_ID);
+    if (story) await this.open(story);
   }
 
   /** Opens the game that follows the opening. */

@@ -85,9 +85,14 @@ export class StoryPlayback {
     return this.#card ?? this.lastAt(this.#store.state.shown.tick);
   }
 
+  /** @returns {number[]} the ticks at which the outcome changes, as far as known */
+  get outcomeTicks() {
+    return this.#outcomes.ticks ?? [];
+  }
+
   /** @returns {number | undefined} the next tick at which the outcome changes, as far as known */
   get nextOutcomeTick() {
-    return this.#outcomes.ticks?.find((tick) => tick > this.#store.state.shown.tick);
+    return this.outcomeTicks.find((tick) => tick > this.#store.state.shown.tick);
   }
 
   /** @returns {string | undefined} the user's next action, if the run has one after the shown tick */

@@ -130,14 +130,14 @@ test("the longest story fits into a clip, with every card at its tick and no oth
   );
 });
 
-test("the opening's clip answers its question within 25 s, with the visitor's actions if there are any", async (context) => {
-  const start = ["Can a crash lose your write?", "You write “hi”", "Crash R0: is “hi” lost?"];
+test("the opening's clip answers its question within 45 s, with the visitor's actions if there are any", async (context) => {
+  const start = ["Can a crash lose your write?", "You write “hi”", "Two of three is enough", "Crash R0: is “hi” lost?"];
   const { titles, shots } = await wholeStory("rescue");
-  assert.deepEqual(titles, [...start, "R0 is down", "R1 learns of “hi”", "It survived"]);
+  assert.deepEqual(titles, [...start, "R0 is down", "R1 must first hear from a majority", "R2 is in both majorities", "It survived"]);
   context.diagnostic(byCaption(shots).map(lengthOf).join(" + "));
-  assert.ok(lengthOf(shots) <= 25_000, `${lengthOf(shots)} ms`);
+  assert.ok(lengthOf(shots) <= 45_000, `${lengthOf(shots)} ms`);
   const lost = await wholeStory("rescue", ["28.crash.0", "28.crash.2", "30.wipe.0", "32.wipe.2"]);
-  assert.deepEqual([lost.titles.slice(0, 4), lost.titles.at(-1)], [[...start, "Stalled, but not lost"], "You lost it"]);
+  assert.deepEqual([lost.titles.slice(0, 5), lost.titles.at(-1)], [[...start, "Stalled, but not lost"], "You lost it"]);
 });
 
 test("a clip answers a card in the middle of a story, and goes on without that action", async () => {

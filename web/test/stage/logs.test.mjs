@@ -37,16 +37,17 @@ test("a write is one object from the client to the logs, and back to the replica
     if (carrying.length > 0) assert.ok(labelsOf(scene).filter((label) => label === "hi").length > inLogs, `“hi” is drawn in flight at tick ${run.tick()}`);
   }
   run.free();
-  for (const carrier of ["Request c0to0", "Prepare 0to2", "Reply 0toc0", "DoViewChange 2to1", "RepairPrepare 2to1"]) assert.ok(carriers.has(carrier), carrier);
+  for (const carrier of ["Request c0to0", "Prepare 0to2", "RepairPrepare 2to1"]) assert.ok(carriers.has(carrier), carrier);
+  assert.doesNotMatch([...carriers].join(), /Reply|View/);
   assert.deepEqual([...states[2]], ["", "memory", "known", "done"]);
   assert.deepEqual([...states[1]], ["", "header", "done"]);
 });
 
-test("a gap is named, the client has its ack, and a vote says whose log it carries", () => {
+test("a gap is named, the client has its ack, and a DoViewChange has its name", () => {
   assert.ok(labelsOf(sceneAt(RESCUE, 20)).includes("missing"));
   assert.ok(labelsOf(sceneAt(RESCUE, 35)).includes("“hi” acked"));
   const votes = Array.from({ length: 25 }, (_, index) => labelsOf(sceneAt(RESCUE, 55 + index)));
-  assert.ok(votes.some((labels) => labels.includes("R2’s log") && labels.includes("DoViewChange")));
+  assert.ok(votes.some((labels) => labels.includes("DoViewChange")));
 });
 
 test("truncated entries are seen to leave, also where a new one took the slot", () => {
@@ -85,12 +86,6 @@ test("a sentence names replicas, clients, ops and messages", () => {
   assert.deepEqual(found("It repairs ops 1–4000000000.").ops, [1, 4000000000]);
   assert.deepEqual(found("C0's request #1 waits.").ops, [2]);
   assert.deepEqual(found("You write “R1 op 1”, and stop 3 times. Commits go on."), { nodes: [], ops: [], kinds: [] });
-});
-
-test("only what is named is highlighted", () => {
-  const glows = (/** @type {string} */ sentence) =>
-    sceneAt(RESCUE, 35, sentence).draw(SIZES.desktop).split(`fill="${PALETTES.light.ink}" fill-opacity`).length - 1;
-  assert.deepEqual(["", "R1 waits.", "R7 has op 99.", "R1 lacks “hi”."].map(glows), [0, 1, 0, 4]);
 });
 
 test("a point in an entry finds its op", () => {

@@ -4,6 +4,7 @@ import { readFile } from "node:fs/promises";
 import { detailedPictureOf } from "../../pure/share/picture.js";
 import { stillOf } from "../../pure/share/still.js";
 import { mentionsIn } from "../../pure/stage/mentions.js";
+import { guidedStill } from "../../pure/stage/subject.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
 import { glueUrl } from "../../tools/glue.mjs";
@@ -27,6 +28,13 @@ export function sceneOf(run, sentence = "", fraction = 0) {
   const still = stillOf(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, {}, mentionsIn(sentence, frame));
   const draw = (/** @type {{ width: number, height: number, hasStrips?: boolean }} */ size) => detailedPictureOf(frame, still, { ...size, look: "light" });
   return { frame, still, draw };
+}
+
+/** Like `sceneOf`, as a story or a figure shows it. @param {import("../../pure/types.js").Playground} run */
+export function guidedSceneOf(run, sentence = "", fraction = 0) {
+  const frame = withCacheFaults(run.frame());
+  const still = guidedStill(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, { sentence });
+  return { frame, still, draw: (/** @type {{ width: number, height: number }} */ size) => detailedPictureOf(frame, still, { ...size, look: "light" }) };
 }
 
 /** @param {string} link @param {number} tick with a fraction @param {string} [sentence] */

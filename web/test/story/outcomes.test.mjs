@@ -23,7 +23,8 @@ const FIRST = Number(process.env.VSR_FIRST_READER ?? 1);
 const WORDS_MAX = 26;
 const IDLE_TITLES = ["Nothing has failed yet", "Crash R0: is “hi” lost?"];
 /** The two stories have different titles for the same claim. */
-const kindOf = (title) => ({ "You lost it": "It is lost", "Stalled, but not lost": "Not lost, but stalled" })[title] ?? title.replace(/ of .*/, "");
+const kindOf = (title) =>
+  ({ "You lost it": "It is lost", "Stalled, but not lost": "Not lost, but stalled" })[title] ?? title.replace(/^\S+ (?=is in both)/, "It ");
 const ALL = [0, 1, 2];
 const each = (verb, ids = ALL) => ids.map((id) => `${verb}.${id}`);
 
@@ -74,6 +75,10 @@ function checkAnswer(run, question, acts, holdersAtMerge) {
     assert.equal(replicas.map(({ up }) => up).join(), "false,true,true");
     return title;
   }
+  if (title === "R1 must first hear from a majority") {
+    assert.deepEqual([replicas[0].up, replicas[1].status, replicas[1].view], [false, "view-change", 1]);
+    return title;
+  }
   const named = data.writes.filter((write) => `${heading} ${text}`.includes(`“${write.text}”`));
   const op = Number(/op (\d+)/.exec(text)?.[1]);
   const write = op ? named.findLast((it) => it.op === op) : named.at(-1);
@@ -103,11 +108,15 @@ function checkAnswer(run, question, acts, holdersAtMerge) {
   const primary = (/R(\d) is primary/.exec(text) ?? /New primary R(\d)/.exec(text))?.[1];
   if (primary) assert.ok(replicas[primary].primary && replicas[primary].up, text);
   if (title === "Not lost, but stalled") assert.equal(diagnosis.phase, "no-quorum");
-  if (title === "R1 learns" || text.includes("one voter")) {
+  if (title === "It is in both majorities" || text.includes("Two majorities")) {
     const before = holdersAtMerge(diagnosis.view, write);
     const { winner } = run.view_change(diagnosis.view).merge;
     assert.ok(!before.includes(diagnosis.primary) && before.includes(winner), `${text} Before the merge it was on ${before}.`);
-    if (title === "R1 learns") assert.deepEqual([diagnosis.primary, replicasIn(text)[0]], [1, winner], text);
+    if (title === "It is in both majorities") {
+      const { commits, view_change: change } = run.frame().counted;
+      assert.deepEqual([diagnosis.primary, replicasIn(heading)[0]], [1, winner], text);
+      assert.ok(commits.find((commit) => commit.op === write.op).from.includes(winner) && change.from.includes(winner), text);
+    }
   }
   if (title === "It survived") {
     assert.ok(diagnosis.view > 0 && holders.includes(diagnosis.primary), text);

@@ -58,12 +58,13 @@ for (const [link, tick, label, exceptions] of /** @type {const} */ ([
   });
 }
 
-test("under a story card, the status line reports only stalls and losses", async () => {
+test("under a story card, the status line reports only losses, and stalls that the reader caused", async () => {
   const context = { caption: { step: "card", text: "A card." } };
   const [healthy, stalled] = await framesAt(TWO_DOWN, 90, 1000);
   assert.match(statusLine(healthy)?.text ?? "", /has a quorum/);
   assert.equal(statusLine(healthy, context), null);
-  assert.match(statusLine(stalled, context)?.text ?? "", /^No quorum/);
+  assert.equal(statusLine(stalled, context), null);
+  assert.match(statusLine(stalled, { caption: { step: "outcome", text: "An outcome." } })?.text ?? "", /^No quorum/);
   const [lost] = await framesAt(LOST, 3000);
   assert.equal(statusLine(lost, context)?.loss, "1 acknowledged op lost, outside the fault model.");
   const [fresh, old] = await framesAt(HALTED, 3, 600);

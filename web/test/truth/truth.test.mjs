@@ -267,11 +267,11 @@ test("a band ends when its fault does", async () => {
 
 const ALL_LIE = "5.lie.0_5.lie.1_5.lie.2";
 for (const [name, link, tick, expected] of /** @type {[string, string, number, RegExp][]} */ ([
-  ["a crash", "story=rescue&act=28.crash.0", 200, /so one voter always has it/],
+  ["a crash", "story=rescue&act=28.crash.0", 200, /always share a replica/],
   ["a wipe that the protocol survives", "story=rescue&act=28.crash.0_29.crash.1_30.wipe.1", 200, /can only stall/],
   ["a disabled rule", "story=rescue&act=28.mutate.M01_28.crash.0", 200, /^“hi” is on R0, R1 and R2\. You disabled rule M01, so /],
   ["two disabled rules and a stall", "story=rescue&act=28.mutate.M03_28.mutate.M17_28.crash.0_28.crash.1", 200, /You disabled rules M03 and M17, so /],
-  ["a rule that was restored before it took effect", "story=rescue&act=28.mutate.M03_29.mutate.M03.off_30.crash.0", 200, /always has it/],
+  ["a rule that was restored before it took effect", "story=rescue&act=28.mutate.M03_29.mutate.M03.off_30.crash.0", 200, /always share a replica/],
   ["a rule that was restored after it took effect", "story=survive&act=5.mutate.M74_40.mutate.M74.off_41.kill.0", 200, /You disabled rule M74/],
   ["disks that ignore fsync", `story=rescue&act=${ALL_LIE}_28.cut.0-12`, 200, /A disk was set to ignore fsync, so /],
   ["damage outside the fault model", "story=rescue&act=28.crash.0_28.crash.1_29.wipe.0_29.wipe.1", 200, /outside the fault model, so /],

@@ -156,7 +156,7 @@ pub(in crate::trace) fn describe(
             ..
         } => format!(
             "started view {view} ({}): head op {head}, committed up to op {commit_max}",
-            primary_formula(*view, replica_count)
+            whose_turn(*view, replica_count)
         ),
         ProtocolEvent::BecameNormal {
             view,
@@ -164,7 +164,7 @@ pub(in crate::trace) fn describe(
             primary: true,
         } => format!(
             "became primary of view {view} ({}): head op {head}",
-            primary_formula(*view, replica_count)
+            whose_turn(*view, replica_count)
         ),
         ProtocolEvent::BecameNormal {
             view,
@@ -447,15 +447,13 @@ fn describe_execution(prepare: &Prepare, effect: bool) -> String {
     }
 }
 
-fn primary_formula(view: View, replica_count: u8) -> String {
+fn whose_turn(view: View, replica_count: u8) -> String {
     if view.is_packed() {
         let members = view.members(replica_count);
         return format!("R{}'s turn among {members}", view.primary(replica_count));
     }
-    format!(
-        "R{} = view {view} mod {replica_count}",
-        view.primary(replica_count)
-    )
+    let primary = view.primary(replica_count);
+    format!("R{primary}'s turn of {replica_count} replicas")
 }
 
 fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {

@@ -360,8 +360,8 @@ fn describes_view_change_events() {
             ViewChange | 1 ended the new log before op 7: with 2 nacks, it counts as uncommitted; its own log lacks the op
             ViewChange | 1 ended the new log before op 7, although it may have been committed: 1 copy, 1 nack; its own log lacks the op
             ViewChange | 1 kept op 7 in the new view: 1 copy, 1 nack; it abstains
-            ViewChange (big) | 1 started view 1 (R1 = view 1 mod 3): head op 7, committed up to op 5
-            ViewChange | 1 became primary of view 1 (R1 = view 1 mod 3): head op 7
+            ViewChange (big) | 1 started view 1 (R1's turn of 3 replicas): head op 7, committed up to op 5
+            ViewChange | 1 became primary of view 1 (R1's turn of 3 replicas): head op 7
             ViewChange | 1 became a backup of R1 in view 1: head op 7
             ViewChange | 1 adopted R1's log for view 1: head op 7, previously op 9
             ViewChange | 1 truncated op 7 from view 0: that entry is not in the new log

@@ -1,0 +1,42 @@
+/** The guided screen: a card's sentence above its picture, and a bar of tools, steps and buttons. The page, presenter mode and embeds are sizes of it. */
+
+import { html, nothing } from "lit";
+import "../story/card.js";
+import "./steps.js";
+
+export { guidedStyles } from "./styles.js";
+
+/**
+ * @typedef {"wide" | "upright" | "short" | "embed"} Size
+ * @typedef {object} Parts templates; each but the picture may be missing
+ * @property {unknown} picture
+ * @property {unknown} [words] in place of the card, for a run without a story
+ * @property {unknown} [table] beside or under the picture
+ * @property {unknown} [status]
+ * @property {unknown} [tools]
+ * @property {unknown} [steps]
+ */
+
+/** The caption steps at which the run follows its story's cards. */
+const ON_STEPS = ["card", "way", "end", "outcome"];
+
+/** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
+export function guidedScreen(app, size, { picture, words, table, status, tools, steps }) {
+  const { caption } = app.store.state;
+  const kind = caption?.step === "challenge" ? "challenge" : "story";
+  // The card comes first, so that its buttons are early tab stops.
+  return html`<div class="guided-screen ${size} ${kind}">
+    ${caption ? html`<vsr-card .app=${app} guided=${size} class=${kind}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
+    <div class="guided-tools">${tools ?? nothing}</div>
+    <div class="guided-picture">${picture}${table ?? nothing}</div>
+    <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
+    <div class="guided-status">${status ?? nothing}</div>
+    <section class="guided-steps" aria-label="Time">${steps ?? nothing}</section>
+  </div>`;
+}
+
+/** A slider of the story's steps, or the run strip once the run has left them. @param {import("../panel.js").App} app */
+export function scrubber(app) {
+  const isOnSteps = ON_STEPS.includes(app.store.state.caption?.step ?? "");
+  return isOnSteps ? html`<vsr-steps .app=${app}></vsr-steps>` : html`<vsr-timeline .app=${app} compact></vsr-timeline>`;
+}

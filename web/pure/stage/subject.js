@@ -1,0 +1,223 @@
+/**
+ * Decides what a guided frame shows, before any layout: the followed write, the quorums that were counted for it, and what is dimmed. Stories,
+ * figures, and their clips and images all use it, so the width of a screen cannot change what a frame means.
+ */
+
+import { isHandover } from "../data.js";
+import { classOf, KINDS, packetText } from "../message-kinds.js";
+import { isDownRole } from "../replica-state.js";
+import { stillOf } from "../share/still.js";
+import { shortViewText } from "../views.js";
+import { mentionsIn } from "./mentions.js";
+import { hueIndex } from "./palette.js";
+
+/**
+ * @typedef {import("../types.js").Frame} Frame
+ * @typedef {import("../types.js").WriteFrame} Write
+ * @typedef {import("../share/still.js").Still} Still
+ * @typedef {import("../share/still.js").StillPacket} Packet
+ * @typedef {import("./logs.js").Cell} Cell
+ * @typedef {{ word: string, status: string }} Tile what a replica has of the followed write
+ * @typedef {{ members: number[], hue: number, labels: string[] }} Quorum labels: longest first
+ * @typedef {object} Subject
+ * @property {number} op of the followed write; 0 while no log has it
+ * @property {{ client: number, request: number } | null} request the followed write, while its client waits
+ * @property {Tile[]} tiles by replica
+ * @property {Quorum[]} quorums
+ * @property {number[]} dimmed replicas
+ * @property {number[]} terms the kinds of message that the sentence calls by their protocol names
+ */
+
+/** @type {Record<Cell["state"], string>} */
+const STATUS = {
+  "": "",
+  header: "not fetched",
+  memory: "in memory",
+  known: "on disk",
+  done: "committed",
+  snapshot: "in snapshot",
+  truncated: "truncated",
+  plain: "",
+};
+
+/** What a message is called unless the sentence uses its protocol name. @type {Partial<Record<(typeof KINDS)[number], string>>} */
+const EVERYDAY_NAMES = {
+  Request: "request",
+  PrepareOk: "ack",
+  Reply: "reply",
+  Commit: "heartbeat",
+  StartViewChange: "vote",
+  DoViewChange: "log report",
+  StartView: "headers",
+  RequestPrepares: "fetch request",
+};
+const TERMS = KINDS.map((kind) => new RegExp(`\\b${kind}s?\\b`));
+/** These only accompany another message. */
+const MINOR_KINDS = ["RepairDone", "RequestStartView"];
+
+/** @param {Cell} cell */
+export const isSession = ({ request }) => request?.request === 0 && !isHandover(request);
+
+/**
+ * Like `stillOf`, with one subject.
+ * @param {Frame} frame
+ * @param {import("../types.js").Packet[]} packets
+ * @param {number} now virtual time in ticks, with a fraction
+ * @param {{ sentence: string, op?: number | null | undefined, forecast?: import("./forecast.js").Forecast | undefined }} context op: one that the
+ *   reader chose to follow
+ * @returns {Still}
+ */
+export function guidedStill(frame, packets, now, { sentence, op: chosen, forecast }) {
+  const mentions = mentionsIn(sentence, frame);
+  const { op, write } = followed(frame, chosen ? [chosen] : mentions.ops);
+  const whole = stillOf(frame, packets, now, forecast, mentions, op);
+  const still = withColumns(whole, (each, cells) => each === op || mentions.ops.includes(each) || !cells.some(isSession));
+  const cells = still.replicas.flatMap((replica) => replica.cells[still.ops.indexOf(op)] ?? []);
+  const text = write?.text ?? cells.find(({ request }) => request?.text)?.request?.text;
+  const isContested = new Set(cells.flatMap(({ view }) => view ?? [])).size > 1;
+  const name = text && (write || !isContested) ? `“${text}”` : `op ${op}`;
+  const quorums = frame.replica_count > 1 ? quorumsOf(frame, { op, write, cells }) : [];
+  const named = still.replicas.map((_, id) => mentions.nodes.includes(`${id}`));
+  const matters = (/** @type {number} */ id) => named[id] || isDownRole(still.replicas[id].role) || quorums.some(({ members }) => members.includes(id));
+  return {
+    ...still,
+    replicas: still.replicas.map((replica, id) => (replica.role === "view change" && id === frame.diagnosis.primary ? { ...replica, isNext: true } : replica)),
+    clients: still.clients.map((client, id) => (client.hasRead ? client : { ...client, ...resultOf(frame, id, write) })),
+    subject: {
+      op,
+      request: write ? requestOf(frame, write) : null,
+      tiles: cells.map((cell) => tileOf(cell, op, name, isContested ? cells : [])),
+      quorums,
+      dimmed: named.includes(true) ? [...named.keys()].filter((id) => !matters(id)) : [],
+      terms: TERMS.flatMap((term, kind) => (term.test(sentence) ? [kind] : [])),
+    },
+  };
+}
+
+/** @param {Still} still @param {(op: number, cells: Cell[]) => boolean} isShown @returns {Still} with only those ops in its logs */
+export function withColumns(still, isShown) {
+  const shown = still.ops.map((op, index) =>
+    isShown(
+      op,
+      still.replicas.map(({ cells }) => cells[index]),
+    ),
+  );
+  const replicas = still.replicas.map((replica) => ({ ...replica, cells: replica.cells.filter((_, index) => shown[index]) }));
+  return { ...still, replicas, ops: still.ops.filter((_, index) => shown[index]) };
+}
+
+/**
+ * The first named op that exists, or else a lost write, or else the latest one of the script or the reader.
+ * @param {Frame} frame
+ * @param {number[]} named
+ * @returns {{ op: number, write: Write | undefined }}
+ */
+function followed(frame, named) {
+  const writes = frame.data.writes.map((write) => ({ op: write.op ?? pendingOp(frame, write), write }));
+  const newest = Math.max(...frame.replicas.map(({ head }) => head), ...frame.truncated.map(({ entry }) => entry.op), ...writes.map(({ op }) => op));
+  const op = named.find((each) => each > 0 && each <= newest);
+  if (op) return { op, write: writes.findLast((each) => each.op === op)?.write };
+  return writes.find(({ write }) => write.state === "lost") ?? writes.at(-1) ?? { op: 0, write: undefined };
+}
+
+/** @param {Frame} frame @param {Write} write @returns {{ client: number, request: number } | null} its request, unless it is queued or has a reply */
+function requestOf({ clients, data }, write) {
+  const { state, request, queued } = clients[write.client];
+  const later = data.writes.slice(data.writes.indexOf(write) + 1).filter(({ client }) => client === write.client);
+  return write.state === "pending" && state === "waiting" && queued === later.length ? { client: write.client, request } : null;
+}
+
+/** @param {Frame} frame @param {Write} write without a reply @returns {number} its op, by preference in the primary's log; 0 if no log has it */
+function pendingOp(frame, write) {
+  const [{ replicas, diagnosis, truncated }, sent] = [frame, requestOf(frame, write)];
+  if (!sent) return 0;
+  const isIt = (/** @type {{ client: number, request: number } | null} */ label) => label?.client === sent.client && label.request === sent.request;
+  const logs = [replicas[diagnosis.primary], ...replicas].flatMap(({ log }) => log);
+  return logs.find(({ label }) => isIt(label))?.op ?? truncated.find(({ entry }) => isIt(entry))?.entry.op ?? 0;
+}
+
+/** @param {Cell} cell @param {number} op @param {string} name @param {Cell[]} rivals all at this op, if they differ @returns {Tile} */
+function tileOf(cell, op, name, rivals) {
+  const status = cell.isDamaged ? "damaged" : STATUS[cell.state];
+  if (!cell.isDamaged && (cell.state === "" || cell.state === "header")) return { word: `no ${name}`, status };
+  if (rivals.length === 0 || !cell.request || cell.request.text) return { word: tileWord(cell, op), status };
+  const isRetry = rivals.every(({ request }) => !request || request.client === cell.request?.client);
+  return { word: `${tileWord(cell, op)} (${isRetry ? `view ${shortViewText(cell.view ?? 0)}` : `C${cell.request.client}`})`, status };
+}
+
+/** @param {Cell} cell @param {number} op 0 for a request */
+export function tileWord({ request }, op) {
+  if (request && isHandover(request)) return "handover";
+  return request?.text || (op === 0 ? `#${request?.request}` : `op ${op}`);
+}
+
+/** @param {Frame} frame @param {number} client @param {Write | undefined} followedWrite @returns {Pick<Still["clients"][number], "result">} */
+function resultOf({ data, clients }, client, followedWrite) {
+  const write = data.writes.findLast((each) => each.client === client);
+  const isBusy = clients[client].state === "waiting" || clients[client].state === "registering";
+  if (!write || write.state === "unknown" || (isBusy && write.state !== "pending" && write !== followedWrite)) return {};
+  const name = write.text ? `“${write.text}”` : write.op ? `op ${write.op}` : "request";
+  return { result: { name, state: write.state } };
+}
+
+/**
+ * The acks that the primary counted for the op, and the logs that it counted in a view change since.
+ * @param {Frame} frame
+ * @param {{ op: number, write: Write | undefined, cells: Cell[] }} followed cells: of that op, by replica
+ * @returns {Quorum[]}
+ */
+function quorumsOf(frame, { op, write, cells }) {
+  const { counted, replicas, diagnosis, effective_quorums: sizes } = frame;
+  const commit = counted.commits.find((each) => each.op === op);
+  const acks = commit?.from ?? replicas[diagnosis.primary].acks.find((each) => each.op === op)?.from ?? [];
+  const entry = acks.map((id) => cells[id]).find((cell) => cell?.view !== undefined);
+  // A write that has no reply may have lost its op to another.
+  const text = write?.op === op ? write.text : entry?.request?.text;
+  const hasSpread = cells.some(({ state, view }, id) => !acks.includes(id) && ["known", "done", "snapshot"].includes(state) && view === entry?.view);
+  const stored = `${hasSpread ? "first " : ""}stored ${text ? `“${text}”` : `op ${op}`}`;
+  const quorums = [{ members: acks, hue: entry?.hue ?? 0, labels: commit ? [stored] : countLabels("acks", acks, sizes.replication) }];
+  const change = counted.view_change;
+  const view = change && replicas[change.primary].view;
+  // A configuration's first view begins without an election.
+  if (change && view !== frame.first_view && (!change.is_started || (commit && commit.tick <= change.tick))) {
+    const labels = countLabels(`reported to R${change.primary}`, change.from, change.is_started ? 0 : sizes.view_change);
+    quorums.push({ members: change.from, hue: hueIndex(view ?? 0), labels });
+  }
+  // A quorum of former members says nothing about the present ones.
+  return quorums.filter(({ members }) => members.length > 0 && members.every((id) => frame.membership.members.includes(id)));
+}
+
+/** @param {string} label @param {number[]} members @param {number} needed @returns {string[]} even the shortest says that some are lacking */
+function countLabels(label, members, needed) {
+  const count = `${members.length} of ${needed} needed`;
+  return members.length < needed ? [`${label}: ${count}`, count] : [label];
+}
+
+/**
+ * @template {Packet} P
+ * @param {P} packet
+ * @param {Pick<Still, "subject" | "mentions" | "replicas">} still
+ * @returns {P & { name: string, isFaint: boolean }} with only the entry that is to be drawn. name: empty for none
+ */
+export function shownPacket(packet, { subject, mentions, replicas }) {
+  const { kind, op, to, message, cells } = packet;
+  const isTargetDown = isDownRole(replicas[Number(to)]?.role);
+  const isNamed = mentions?.kinds.includes(kind) ?? false;
+  const isRoutine = classOf(kind) === "heartbeat" && !isNamed;
+  if (!subject) {
+    const name = cells && !isTargetDown ? KINDS[kind] : packetText(kind, op, to, message);
+    return { ...packet, name, cells: isTargetDown ? undefined : cells, isFaint: isTargetDown || isRoutine || packet.isLost === true };
+  }
+  const request = cells?.[0]?.request;
+  const isFollowed =
+    op > 0 ? op === subject.op : request !== undefined && request.client === subject.request?.client && request.request === subject.request.request;
+  const isOther = (op > 0 || request !== undefined) && !isFollowed && !mentions?.ops.includes(op);
+  // Every replica gets a DoViewChange, but only the next primary counts it.
+  const isUncounted = KINDS[kind] === "DoViewChange" && !replicas[Number(to)].isNext;
+  const isMinor = isTargetDown || isUncounted || isRoutine || isOther || (MINOR_KINDS.includes(KINDS[kind]) && !isNamed);
+  const isTile = isFollowed && cells !== undefined && !isTargetDown;
+  const term = packetText(kind, isFollowed ? -1 : op, to, message);
+  const everyday = isTile ? "" : term === KINDS[kind] ? EVERYDAY_NAMES[term] : undefined;
+  const name = isMinor ? "" : subject.terms.includes(kind) ? term : (everyday ?? term);
+  return { ...packet, name, cells: isTile ? cells : undefined, isFaint: isMinor || packet.isLost === true };
+}
