@@ -1,14 +1,18 @@
-/** Benchmarks the main thread: its time per second while paused, and per frame under each fault profile. It asserts nothing. */
+/** Benchmarks the main thread: its time per second while paused, and per frame under each fault profile and in the opening. It asserts nothing. */
 
 import { Person } from "../e2e/person.mjs";
 
 const CLUSTER = "v=1&seed=211&replicas=5&clients=3&load=1&retry=50&at=300";
+const RUNS = {
+  ...Object.fromEntries(["none", "heavy", "chaos"].map((profile) => [`faults=${profile}`, `${CLUSTER}&faults=${profile}`])),
+  "the opening": "v=1&story=rescue&act=28.crash.0&at=28",
+};
 const ROUNDS = 3;
 const SAMPLE_MS = 12_000;
 const PAUSED_MS = 3_000;
 
 /**
- * The profiles alternate, because the machine's speed varies.
+ * The runs alternate, because the machine's speed varies.
  * @param {import("../e2e/harness.mjs").Site} site
  * @returns {Promise<{ thread: string, ms: number }[]>} medians
  */
@@ -17,19 +21,19 @@ export async function measureMainThread(site) {
   const samples = new Map();
   const add = (/** @type {string} */ name, /** @type {number} */ ms) => samples.set(name, [...(samples.get(name) ?? []), ms]);
   for (let round = 0; round < ROUNDS; round += 1) {
-    for (const profile of ["none", "heavy", "chaos"]) {
+    for (const [name, link] of Object.entries(RUNS)) {
       const person = new Person(await site.open({ viewport: { width: 1440, height: 900 } }), site.url);
       const { page } = person;
       const devtools = await page.context().newCDPSession(page);
-      await person.open(`${CLUSTER}&faults=${profile}`);
+      await person.open(link);
       await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
       const busyMs = async () => 1000 * ((await devtools.send("Performance.getMetrics")).metrics.find(({ name }) => name === "TaskDuration")?.value ?? 0);
       await person.button("Play").click();
       const started = await busyMs();
       const frames = await page.evaluate(countFrames, SAMPLE_MS);
-      add(`a frame, faults=${profile}`, ((await busyMs()) - started) / frames);
+      add(`a frame, ${name}`, ((await busyMs()) - started) / frames);
       await person.button("Pause").click();
-      if (profile === "heavy") {
+      if (name === "faults=heavy") {
         await page.waitForTimeout(PAUSED_MS);
         const paused = await busyMs();
         await page.waitForTimeout(PAUSED_MS);
