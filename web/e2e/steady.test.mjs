@@ -94,9 +94,7 @@ sweep("nothing lies on the cells that prove a violation, and it is told in one l
   for (const viewport of [PHONE, { width: 1280, height: 720 }, { width: 1440, height: 900 }].slice(0, sized(1, undefined))) {
     const person = await Person.calm(site, { viewport });
     const { page } = person;
-    await person.open(`${LOSES}&at=560`);
-    // A story on a phone has no speed control.
-    if (viewport !== PHONE) await person.speed.selectOption("0.5×");
+    await person.open(`${LOSES}&at=560`, viewport === PHONE ? "" : "?speed=0.5");
     await person.button("Play").click();
     await person.replica(1, ".*involved in a violation").waitFor();
     await person.button("Play").waitFor();

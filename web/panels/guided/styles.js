@@ -148,7 +148,7 @@ export const guidedStyles = css`
   }
   /* Its height is that of its tallest content, so that no card moves the cluster. */
   .upright .guided-table > * {
-    flex: 0 1 max(${logsHeight}, var(--tallest, 0px));
+    flex: 0 1 max(${logsHeight} + 15px, var(--tallest, 0px));
   }
   .upright .guided-table {
     flex: 0 1 auto;
