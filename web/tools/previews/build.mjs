@@ -3,22 +3,20 @@
  * never send a URL's fragment, so each needs a page of its own. The front page's image is `preview.png`.
  */
 
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { writeExperiment } from "../../pure/analysis/experiment.js";
 import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
 import { actsOf, tickOf } from "../../pure/link.js";
-import { detailedPictureOf, pictureOf, pictureText } from "../../pure/share/picture.js";
+import { captionedStill, detailedPictureOf, pictureText } from "../../pure/share/picture.js";
 import { previewPath } from "../../pure/share/preview-page.js";
 import { slideOf } from "../../pure/share/slide.js";
-import { stillOf } from "../../pure/share/still.js";
-import { readStill } from "../../pure/share/still-code.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
-import { glueUrl } from "../glue.mjs";
 import { rasterise } from "./rasterise.mjs";
 import { builtInChallenges, builtInStories } from "../story-files.mjs";
+import { drawStory, loadEngine } from "./story-picture.mjs";
 
 /** @typedef {{ alt: string, draw: Parameters<typeof slideOf>[0]["draw"] }} Drawing */
 /** @typedef {{ path: string, title: string, text: string, run: string, drawing: Drawing }} Preview run: the query and fragment to open */
@@ -33,18 +31,21 @@ const ARTICLE = { story: "a9", title: "How not to lose a write", text: "Consensu
 const IMAGE = { width: 1200, height: 627 };
 /** The tick that the image of a run without actions shows. */
 const WARM_TICK = 100;
+/** The first card only sets the scene. */
+const SHOWN_CARD = 2;
 
 /**
- * @param {string} folder the built site, with its `stills.json` and `fonts/`
+ * @param {string} folder the built site, with its stories and `fonts/`
  * @param {{ script: string, style: string }} assets URLs relative to the site
  */
 export async function writePreviews(folder, assets) {
-  const stills = JSON.parse(await readFile(join(folder, "stills.json"), "utf8"));
+  const Playground = await loadEngine(folder);
+  const drawings = Object.fromEntries((await builtInStories(folder)).map((story) => [story.name, drawStory(Playground, story, SHOWN_CARD)]));
   const slide = (/** @type {{ title: string, text: string }} */ { title, text }, /** @type {Drawing} */ { draw }) =>
     centred(slideOf({ title, text, look: "light", size: "post", faces: "", draw }));
-  const images = new Map([[join(folder, "preview.png"), slide(FRONT_PAGE, drawStill(stills[FRONT_PAGE.story]))]]);
-  images.set(join(folder, "article.png"), slide(ARTICLE, drawStill(stills[ARTICLE.story])));
-  for (const preview of await listPreviews(folder, stills)) {
+  const images = new Map([[join(folder, "preview.png"), slide(FRONT_PAGE, drawings[FRONT_PAGE.story])]]);
+  images.set(join(folder, "article.png"), slide(ARTICLE, drawings[ARTICLE.story]));
+  for (const preview of await listPreviews(folder, Playground, drawings)) {
     const image = preview.path.replace(/html$/, "png");
     images.set(join(folder, image), slide(preview, preview.drawing));
     await mkdir(join(folder, preview.path, ".."), { recursive: true });
@@ -63,45 +64,37 @@ function centred({ svg, width, height }) {
 
 /**
  * @param {string} folder
- * @param {Record<string, string>} stills each story's thumbnail
+ * @param {import("./story-picture.mjs").Engine} Playground
+ * @param {Record<string, Drawing>} drawings by story
  * @returns {Promise<Preview[]>}
  */
-async function listPreviews(folder, stills) {
-  const glue = await import(glueUrl(folder));
-  glue.initSync({ module: await readFile(join(folder, "sim-wasm_bg.wasm")) });
+async function listPreviews(folder, Playground, drawings) {
   const stories = (await builtInStories(folder)).map(({ name, title, hook, link }) => {
-    return { path: previewPath("story", name), title, text: hook, run: `#${link}`, drawing: drawStill(stills[name]) };
+    return { path: previewPath("story", name), title, text: hook, run: `#${link}`, drawing: drawings[name] };
   });
   const challenges = (await builtInChallenges(folder)).map(({ name, title, hook, link }) => {
-    return { path: previewPath("challenge", name), title: `Challenge: ${title}`, text: hook, run: `#challenge=${name}`, drawing: drawRun(glue, link) };
+    return { path: previewPath("challenge", name), title: `Challenge: ${title}`, text: hook, run: `#challenge=${name}`, drawing: drawRun(Playground, link) };
   });
   const experiments = READY_EXPERIMENTS.map(({ name, title, hook, request }) => {
     const query = new URLSearchParams({ view: "experiment" });
     writeExperiment(request, request.base, query);
     const run = `?${query}#${request.base}&at=0`;
-    return { path: previewPath("experiment", name), title: `Experiment: ${title}`, text: hook, run, drawing: drawRun(glue, request.base) };
+    return { path: previewPath("experiment", name), title: `Experiment: ${title}`, text: hook, run, drawing: drawRun(Playground, request.base) };
   });
   return [...stories, ...challenges, ...experiments];
 }
 
-/** @param {string} code @returns {Drawing} */
-function drawStill(code = "") {
-  const still = readStill(code);
-  if (!still) throw new Error(`cannot read the thumbnail "${code}"`);
-  return { alt: pictureText(still), draw: (form) => pictureOf(still, form) };
-}
-
 /**
- * @param {{ Playground: new (link: string) => import("../../pure/types.js").Playground }} glue
+ * @param {import("./story-picture.mjs").Engine} Playground
  * @param {string} link
  * @returns {Drawing} the cluster just after the run's first action
  */
-function drawRun({ Playground }, link) {
+function drawRun(Playground, link) {
   const run = new Playground(link);
   const [first] = actsOf(link);
   run.advance_ticks(first ? tickOf(first) + 10 : WARM_TICK);
   const frame = withCacheFaults(run.frame());
-  const still = stillOf(frame, packetsOf(run.packets(), frame.groups), run.tick());
+  const still = captionedStill(frame, packetsOf(run.packets(), frame.groups), run.tick(), { sentence: "" });
   run.free();
   return { alt: pictureText(still), draw: (form) => detailedPictureOf(frame, still, form) };
 }
