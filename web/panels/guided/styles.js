@@ -132,6 +132,10 @@ export const guidedStyles = css`
     --text-size: clamp(14px, 1.85dvh, 17px);
     grid-template: "head" auto "words" auto "picture" minmax(125px, 1fr) "status" auto "steps" auto "next" auto "tools" auto / minmax(0, 1fr);
   }
+  .upright:has(.guided-table) {
+    --title-size: clamp(16px, 2.3dvh, 22px);
+    --text-size: clamp(14px, 1.7dvh, 16px);
+  }
   .upright::before {
     grid-area: steps / 1 / -1 / -1;
   }

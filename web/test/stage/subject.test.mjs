@@ -12,7 +12,7 @@ import { guidedSceneOf, QUICK, start } from "./scenes.mjs";
 
 /** The picture's room on screens that are 1440 and 390 px wide, without and with a table. */
 const ROOM = { desktop: { width: 1440, height: 530 }, phone: { width: 390, height: 380 } };
-const ROOM_WITH_TABLE = { desktop: { width: 820, height: 530 }, phone: { width: 390, height: 215 } };
+const ROOM_WITH_TABLE = { desktop: { width: 820, height: 530 }, phone: { width: 390, height: 190 } };
 const TICKS_MAX = 20_000;
 const RESCUE = "v=1&story=rescue&act=28.crash.0";
 
