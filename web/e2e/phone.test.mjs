@@ -161,7 +161,7 @@ async function goTo(title) {
   for (let presses = 0; (await heading.count()) === 0; presses += 1) {
     assert.ok(presses < 100, await card().innerText());
     await onward.or(heading).first().waitFor();
-    await onward.evaluateAll((buttons) => buttons[0]?.click());
+    await onward.evaluateAll(([button]) => button?.isConnected && button.click());
     await person.stands();
   }
 }

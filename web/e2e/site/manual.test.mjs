@@ -119,7 +119,7 @@ test("the tutorial's first steps work in its embeds, with the buttons that it na
     for (let presses = 0; presses < 20; presses += 1) {
       await onward.or(goal).first().waitFor();
       if (await goal.isVisible()) break;
-      await onward.evaluateAll((buttons) => buttons[0]?.click());
+      await onward.evaluateAll(([button]) => button?.isConnected && button.click());
     }
     await goal.click();
   };

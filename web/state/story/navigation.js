@@ -81,10 +81,11 @@ export class StoryNavigation {
 
   /** @param {number} card the one that waited */
   async #leaveOutcome(card) {
+    // Playback must not pass an outcome while the search for them goes on.
+    this.#store.takeOver();
     await this.#playback.outcomesFound;
     const tick = this.#playback.nextOutcomeTick;
     if (tick === undefined) return this.#goTo(card + 1);
-    this.#store.takeOver();
     await this.#travel.go(this.#store.state.branch, { tick, step: 0 });
   }
 
