@@ -17,8 +17,8 @@ export { guidedStyles } from "./styles.js";
  * @property {unknown} [steps]
  */
 
-/** The caption steps at which the run follows its story's cards. */
-const ON_STEPS = ["card", "way", "end", "outcome"];
+/** @param {import("../../state/store.js").Caption | null} caption @returns {boolean} whether the run follows its story's cards */
+export const isOnSteps = (caption) => ["card", "way", "end", "outcome"].includes(caption?.step ?? "");
 
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
 export function guidedScreen(app, size, { picture, words, table, status, tools, steps }) {
@@ -37,6 +37,5 @@ export function guidedScreen(app, size, { picture, words, table, status, tools, 
 
 /** A slider of the story's steps, or the run strip once the run has left them. @param {import("../panel.js").App} app */
 export function scrubber(app) {
-  const isOnSteps = ON_STEPS.includes(app.store.state.caption?.step ?? "");
-  return isOnSteps ? html`<vsr-steps .app=${app}></vsr-steps>` : html`<vsr-timeline .app=${app} compact></vsr-timeline>`;
+  return isOnSteps(app.store.state.caption) ? html`<vsr-steps .app=${app}></vsr-steps>` : html`<vsr-timeline .app=${app} compact></vsr-timeline>`;
 }

@@ -6,7 +6,7 @@ import { comparePositions } from "../../pure/link.js";
 import { MilestoneSteps } from "../../state/milestone-steps.js";
 import { showsTable } from "../../state/store.js";
 import "../executor/executor.js";
-import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
+import { guidedScreen, guidedStyles, isOnSteps, scrubber } from "../guided/screen.js";
 import "../layout/pair.js";
 import { Panel, shared } from "../panel.js";
 import "../stage/matrix.js";
@@ -100,7 +100,7 @@ export class Presenter extends Panel {
         ${document.fullscreenEnabled && !document.fullscreenElement ? this.#button("Full screen", enterFullScreen) : nothing}
         ${this.#button("Exit", () => this.#leave())}
       </nav>`,
-      steps: caption && [...BEFORE_CARD, "end"].includes(caption.step) ? scrubber(app) : nothing,
+      steps: isOnSteps(caption) ? scrubber(app) : nothing,
     });
     return html`<main tabindex="-1" aria-label="Presenter mode">
         ${screen}

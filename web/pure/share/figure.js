@@ -3,7 +3,7 @@
 import { isOn } from "../embed-options.js";
 import { KINDS } from "../message-kinds.js";
 import { stillOf } from "./still.js";
-import { guidedStill, isSession, withColumns } from "../stage/subject.js";
+import { guidedStill, isSession } from "../stage/subject.js";
 
 /**
  * @typedef {import("./still.js").Still} Still
@@ -52,13 +52,12 @@ export function figureOf(options) {
 
 /** @param {Still} still @param {string[]} hidden @returns {Still} */
 function withoutLayers(still, hidden) {
-  const [views, sessions, , timers, logs, names] = LAYERS.map((layer) => hidden.includes(layer));
-  const shown = sessions ? withColumns(still, (op, cells) => op === still.subject?.op || !cells.some(isSession)) : still;
-  const replicas = shown.replicas.map((replica) => ({
+  const [views, , , timers, logs, names] = LAYERS.map((layer) => hidden.includes(layer));
+  const replicas = still.replicas.map((replica) => ({
     ...replica,
     ...(views && { hidesView: true }),
     ...(timers && { wait: 0 }),
     ...(logs && { standing: "", truncated: [] }),
   }));
-  return { ...shown, replicas, hidesNames: names };
+  return { ...still, replicas, hidesNames: names };
 }

@@ -31,7 +31,7 @@ export function drawQuorums(still, layout, colours, taken) {
     const reach = layout.radius * (index === 0 ? 1.32 : 1.5);
     const points = quorum.members.map((id) => placeOf(layout, `${id}`));
     const others = Object.keys(layout.logs).flatMap((name) => (quorum.members.includes(Number(name)) ? [] : [placeOf(layout, name)]));
-    bands += tag("path", { class: "quorum", d: bandPath(points, others, reach, layout.radius), fill: colour, "fill-opacity": 0.15 });
+    bands += tag("path", { d: bandPath(points, others, reach, layout.radius), fill: colour, "fill-opacity": 0.15 });
     const place = (/** @type {Box[]} */ avoided) => placeLabel(quorum.labels, labelRays(points, layout), reach, layout, avoided);
     const rivals = quorums.flatMap((other) => (other === quorum ? [] : bandBoxes(other.members, layout)));
     // If it can, a label stays off the other band, and off the links, where packets travel.

@@ -284,7 +284,7 @@ function arrange(box, count, radius, log) {
   }
   for (
     let columns = 1;
-    columns <= count && (count === 2 || (radius < 19 && (count <= 4 || !log || STRIPS.includes(log) || TILE_SIZES.indexOf(log) > 4)));
+    columns <= count && (count === 2 || (radius < 19 && (count <= 4 || !log || STRIPS.includes(log) || (log.tile && log.tile.height < 24))));
     columns += 1
   ) {
     const grid = ids.map((id) => ({ x: id % columns, y: Math.floor(id / columns) }));

@@ -95,7 +95,7 @@ export function guidedStill(frame, packets, now, { sentence, op: chosen, forecas
 }
 
 /** @param {Still} still @param {(op: number, cells: Cell[]) => boolean} isShown @returns {Still} with only those ops in its logs */
-export function withColumns(still, isShown) {
+function withColumns(still, isShown) {
   const shown = still.ops.map((op, index) =>
     isShown(
       op,
