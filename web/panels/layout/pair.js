@@ -61,6 +61,9 @@ export class Pair extends Panel {
         max-height: 47px;
         overflow: auto;
       }
+      .later {
+        visibility: hidden;
+      }
       .both .first {
         border: 0;
       }
@@ -141,9 +144,10 @@ export class Pair extends Panel {
     const [here, there] = beside.names;
     const { parting } = beside;
     const close = html`<button class="quiet close" ?hidden=${this.state.figure !== null} aria-label="Close the side-by-side view" @click=${() => this.app.beside.close()}>×</button>`;
+    // The line keeps its room before the runs diverge, so that nothing moves when they do.
     const first =
-      parting && !this.state.figure && frame.tick >= parting.tick
-        ? html`<p class="first">The runs diverge at <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>: ${eventText(parting.here)} in the first run, ${eventText(parting.there)} in the second.</p>`
+      parting && !this.state.figure
+        ? html`<p class="first ${frame.tick < parting.tick ? "later" : ""}">The runs diverge at <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>: ${eventText(parting.here)} in the first run, ${eventText(parting.there)} in the second.</p>`
         : nothing;
     if (scene === "messages") {
       return html`<section class="both" aria-label="${here}, and ${there}">
