@@ -1,9 +1,9 @@
 /** Draws the poster of an embed, one pane per view. `pure/share/poster-code.js` writes and describes the code that it reads. */
 
 import { PALETTES } from "../pure/stage/palette.js";
-import { pictureText, sketchOf } from "../pure/share/sketch.js";
+import { pictureOf, pictureText } from "../pure/share/picture.js";
 import { idleStill } from "../pure/share/still.js";
-import { readCluster } from "../pure/share/still-code.js";
+import { readStill } from "../pure/share/still-code.js";
 
 /**
  * @param {HTMLElement} box
@@ -21,9 +21,9 @@ export function drawPoster(box, { views, still, look, note, replicas, clients, m
     const code = others.find((other) => other.startsWith(`${view}.`))?.slice(view.length + 1);
     let label = view;
     if (view === "cluster" || view === "compare") {
-      const shown = readCluster(code ?? cluster) ?? idleStill(replicas, clients, members);
+      const shown = readStill(code ?? cluster) ?? idleStill(replicas, clients, members);
       // A frame that is off screen may have no size yet, and must still print.
-      pane.innerHTML = sketchOf(shown, { width: pane.clientWidth || 640, height: pane.clientHeight || 360, look });
+      pane.innerHTML = pictureOf(shown, { width: pane.clientWidth || 640, height: pane.clientHeight || 360, look });
       label = pictureText(shown);
     } else if (code) {
       const colours = [...palette.views];

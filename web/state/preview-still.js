@@ -1,6 +1,6 @@
 /** Replays a run that is not on screen, to get its poster at a given tick. */
 
-import { stillOf } from "../pure/share/still.js";
+import { captionedStill } from "../pure/share/picture.js";
 import { codeOf } from "../pure/share/still-code.js";
 import { replayTo, startRun } from "../sim/replay.js";
 
@@ -14,5 +14,5 @@ export async function stillAt(link, tick, isWanted) {
   const sim = await startRun(link);
   await replayTo(sim, tick, isWanted);
   const frame = sim.frame();
-  return codeOf(stillOf(frame, sim.packets(frame.groups), tick));
+  return codeOf(captionedStill(frame, sim.packets(frame.groups), tick, { sentence: "" }));
 }

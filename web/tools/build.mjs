@@ -21,7 +21,6 @@ import { bundleApp } from "./bundle.mjs";
 import { writeArticle } from "./figures/article.mjs";
 import { writeFirstPaint } from "./first-paint.mjs";
 import { writeManual } from "./manual/build.mjs";
-import { minifyHtml, minifyInPlace } from "./minify.mjs";
 import { writePreviews } from "./previews/build.mjs";
 import { sourceUrl } from "./source-url.mjs";
 import { writeStills } from "./stills.mjs";
@@ -101,7 +100,6 @@ await build({ ...small, define: { POSTER_CSS: JSON.stringify(posterCss) }, entry
 const linkKeys = [...(await storyParser(folder)).tables.url_keys.filter((key) => key !== "v"), "challenge"];
 const tableStories = (await builtInStories(folder)).filter(({ cues }) => tableCues(cues).length > 0).map(({ name }) => name);
 await build({ ...small, entryPoints: ["embed/element.js"], outfile: resolve(folder, "embed.js"), format: "iife", define: { LINK_KEYS: JSON.stringify(linkKeys.sort().join(" ")), TABLE_STORIES: JSON.stringify(tableStories.join(" ")) } });
-if (isRelease) for (const script of ["embed-still.js", "embed.js"]) await minifyInPlace(resolve(folder, script));
 await writeStills(folder);
 await build({ ...small, entryPoints: ["browser/forward.js"], outfile: resolve(folder, "forward.js"), format: "iife" });
 await writePreviews(folder, { script: await withHash("forward.js"), style: await withHash("style.css") });
@@ -112,6 +110,5 @@ await writeFirstPaint(folder, `./sim-glue.js?${mark}`);
 for (const [page, names] of Object.entries(marked)) {
   let text = (await readFile(join(folder, page), "utf8")).replaceAll('"./app.js"', `"${app}"`).replace("./app-embed.js", embed);
   for (const name of names) text = text.replaceAll(`"./${name}"`, `"./${await withHash(name)}"`);
-  if (isRelease && page === "embed.html") text = minifyHtml(text);
   await writeFile(join(folder, page), text);
 }

@@ -1,10 +1,9 @@
 /** Bundles the page into `app.js`, plus an `app-NAME-HASH.js` chunk for each dynamic `import()`. */
 
-import { readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { readdir, rm, writeFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { minify } from "terser";
 
 const web = fileURLToPath(new URL("../", import.meta.url));
 /** The entry point of `embed.html`, which the full page never loads. */
@@ -29,26 +28,6 @@ const oneMainChunk = {
 };
 
 /**
- * Removes comments and layout from `css` templates, which esbuild treats as plain strings.
- * @type {import("esbuild").Plugin}
- */
-const compactStyles = {
-  name: "compact-styles",
-  setup(plugin) {
-    const compact = (/** @type {string} */ css) =>
-      css
-        .replace(/\/\*.*?\*\//gs, "")
-        .replace(/^( +[\w-]+:) /gm, "$1")
-        .replace(/ ?([{;,])\n\s*/g, "$1")
-        .replace(/\n\s*/g, " ")
-        .replaceAll(";} ", "}");
-    plugin.onLoad({ filter: /[\\/]panels[\\/].*\.js$/, namespace: "file" }, async ({ path }) => ({
-      contents: (await readFile(path, "utf8")).replace(/\bcss`\n[^`]*`(?=[,;\]])/g, compact),
-    }));
-  },
-};
-
-/**
  * Chunks lie beside `app.js`, so that `import.meta.url` resolves alike in all of them.
  * @param {string} folder
  * @param {{ isRelease: boolean, define: Record<string, string> }} options
@@ -66,7 +45,7 @@ export async function bundleApp(folder, { isRelease, define }) {
     format: "esm",
     target: "es2022",
     define,
-    plugins: isRelease ? [oneMainChunk, compactStyles] : [oneMainChunk],
+    plugins: [oneMainChunk],
     charset: "utf8",
     minify: isRelease,
     sourcemap: isRelease ? false : "inline",
@@ -86,10 +65,7 @@ export async function bundleApp(folder, { isRelease, define }) {
   // The entry stub only imports the main chunk, so write that chunk as `app.js` to save a round trip.
   for (const { path, text } of outputFiles) {
     const name = basename(path);
-    // A second minifier picks names that compress better, which matters for the first download. It must not inline
-    // functions: their closures would keep the caller alive, and with it the memory of a run.
-    const { code = text } = isRelease && name === main ? await minify(text, { ecma: 2020, module: true, compress: false }) : {};
-    if (!name.startsWith("app-stub-")) await writeFile(join(folder, name === main ? "app.js" : name), code.replaceAll(`"./${main}"`, `"${url}"`));
+    if (!name.startsWith("app-stub-")) await writeFile(join(folder, name === main ? "app.js" : name), text.replaceAll(`"./${main}"`, `"${url}"`));
   }
   return { app: url, embed: `./${outputFiles.map(({ path }) => basename(path)).find((name) => /^app-embed-\w+\.js$/.test(name))}` };
 }

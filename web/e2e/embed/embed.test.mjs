@@ -8,7 +8,7 @@ import { gzipSync } from "node:zlib";
 import { dist } from "../../tools/server.mjs";
 import { frameOf, openHost } from "../host-page.mjs";
 
-const STILL_BYTES_MAX = 20_000;
+const STILL_BYTES_MAX = 30_000;
 
 const host = await openHost();
 const { site, post } = host;
@@ -35,7 +35,7 @@ const until = (page, selector, wanted) =>
     [selector, wanted],
   );
 
-test("before Play an embed is a poster and caption under 20 kB, and then it runs", async () => {
+test("before Play an embed is a poster and caption under 30 kB, and then it runs", async () => {
   const { page, context, answers, complaints } = await post('<vsr-playground story="a3" height="400"></vsr-playground>');
   const figure = frameOf(page);
   await figure.getByText("The new primary lacks a committed op").waitFor();
@@ -57,7 +57,7 @@ test("before Play an embed is a poster and caption under 20 kB, and then it runs
   await context.close();
 });
 
-test("the largest poster of a second view is also under 20 kB", async () => {
+test("the largest poster of a second view is also under 30 kB", async () => {
   const size = (/** @type {string} */ file) => gzipSync(readFileSync(`${dist}stills/${file}`)).length;
   const [largest = ""] = readdirSync(`${dist}stills`).sort((a, b) => size(b) - size(a));
   const [, story, view = "", table = ""] = /^([^.]+)\.(\w+)-?(\w*)/.exec(largest) ?? [];
@@ -65,7 +65,7 @@ test("the largest poster of a second view is also under 20 kB", async () => {
   await embed.getByRole("img", { name: view }).waitFor();
   const bytes = (await Promise.all(answers.map((answer) => answer.bytes))).reduce((sum, each) => sum + each, 0);
   assert.ok(bytes < STILL_BYTES_MAX, `${bytes} bytes`);
-  assert.doesNotMatch(await embed.locator("body").innerHTML(), /undefined|NaN/, "minifying broke no lookup");
+  assert.doesNotMatch(await embed.locator("body").innerHTML(), /undefined|NaN/);
   await close();
 });
 

@@ -20,7 +20,7 @@ import { preferredHeight, report } from "../../browser/embed/parent.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options.js";
 import { VIEWS } from "../../pure/screens.js";
-import { pictureText } from "../../pure/share/sketch.js";
+import { pictureText } from "../../pure/share/picture.js";
 import { clusterOf } from "../../pure/share/still.js";
 import { branchOf } from "../../state/store.js";
 import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";

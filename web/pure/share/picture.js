@@ -1,5 +1,5 @@
 /**
- * Draws the cluster as one SVG document, for thumbnails, previews, clips and exported images. Users' messages are escaped, and all else is numbers
+ * Draws the cluster as one SVG document, for posters, thumbnails, previews, clips and exported images. Users' messages are escaped, and all else is numbers
  * and fixed words, so it is safe to insert even if it came from an untrusted `still=` code.
  */
 
@@ -9,15 +9,16 @@ import { layoutOf } from "../stage/layout.js";
 import { mentionsIn } from "../stage/mentions.js";
 import { PALETTES } from "../stage/palette.js";
 import { drawRegionBoxes, drawRegionLetters, frameLayout } from "../stage/regions.js";
-import { splitOf } from "../stage/sides.js";
+import { splitOf, splitText } from "../stage/sides.js";
 import { guidedStill } from "../stage/subject.js";
+import { tag } from "../stage/svg.js";
+import { shortViewText } from "../views.js";
 import { classOf } from "../message-kinds.js";
-import { documentOf } from "./sketch.js";
 import { stillOf } from "./still.js";
 
-export { pictureText } from "./sketch.js";
-
 /** @typedef {import("./still.js").Still} Still */
+
+const FONTS = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
 
 /**
  * @param {Still} still
@@ -27,7 +28,7 @@ export { pictureText } from "./sketch.js";
 export function pictureOf(still, form) {
   const colours = PALETTES[form.look];
   const hasStrips = form.hasStrips || still.ops.length === 0;
-  const layout = layoutOf({ ...form, hasStrips }, still.replicas.length, still.clients.length, splitOf(still));
+  const layout = layoutOf({ ...form, hasStrips, isGuided: still.subject !== undefined }, still.replicas.length, still.clients.length, splitOf(still));
   const { under, over } = layersOf(still, layout, colours);
   return documentOf(layout, colours, under.join("") + drawMarks(still.packets, layout, colours) + over.join(""));
 }
@@ -62,5 +63,23 @@ export function detailedPictureOf(frame, still, form) {
     layout,
     form.isClear ? { ...colours, stage: "none" } : colours,
     [drawRegionBoxes(frame, layout, colours), ...under, inFlight, ...over, drawRegionLetters(frame, layout, colours)].join(""),
+  );
+}
+
+/** @param {{ width: number, height: number }} layout @param {{ stage: string }} colours @param {string} content */
+function documentOf({ width, height }, { stage }, content) {
+  return tag(
+    "svg",
+    { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS, direction: "ltr" },
+    tag("rect", { width, height, fill: stage }) + content,
+  );
+}
+
+/** @param {Still} still @returns {string} alternative text */
+export function pictureText(still) {
+  const split = splitOf(still);
+  return (
+    still.replicas.map(({ role, view }, id) => `Replica ${id}: ${role}, view ${shortViewText(view)}.`).join(" ") +
+    (split ? ` Network partition: ${splitText(split)}.` : "")
   );
 }

@@ -8,6 +8,8 @@ import { VERDICTS } from "../stage/sides.js";
 import { hueIndex } from "../stage/palette.js";
 import { classOf, isAboutOp } from "../message-kinds.js";
 import { entryName, isHandover } from "../data.js";
+import { BitReader, BitWriter, repeat } from "./bits.js";
+import { readSubject, writeSubject } from "./subject-code.js";
 import { standardQuorums } from "./still.js";
 
 /** @typedef {import("./still.js").Still} Still */
@@ -45,8 +47,7 @@ const SIGNS = /** @type {const} */ (["", "filter", "hold"]);
 /** The outlooks of codes from before the engine gave a verdict on each side. @type {import("../types.js").SideVerdict[]} */
 const OLDER_VERDICTS = ["unknown", "quorum", "commits", "elects", "unreached", "stalls", "no-quorum", "unknown"];
 const FORMAT_VERSION = "1";
-const BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-/** The length limit of a code in a URL. The least informative packets are dropped to meet it, and then the names in the logs. */
+/** The length limit of a code in a URL, or half that of a guided one. The least informative packets are dropped to meet it, and then the names in the logs. */
 const LENGTH_MAX = 200;
 /** Longer than any code that a release has produced. */
 const READ_MAX = 1000;
@@ -60,7 +61,7 @@ export function codeOf(still) {
   const packets = [...still.packets].sort((a, b) => Number(isQuiet(a)) - Number(isQuiet(b)));
   for (;;) {
     const code = write({ ...still, packets });
-    if (code.length <= LENGTH_MAX) return code;
+    if (code.length <= (still.subject && still.ops.length > 0 ? 2 : 1) * LENGTH_MAX) return code;
     if (packets.length === 0) return still.ops.length > 0 ? codeOf({ ...still, ops: [] }) : code;
     packets.pop();
   }
@@ -75,7 +76,8 @@ function isQuiet({ kind, isQueued }) {
  * @param {Still} still
  * @returns {string}
  */
-function write({ replicas, clients, lanes, packets, quorums, outlooks, ops, kept }) {
+function write(still) {
+  const { replicas, clients, lanes, packets, quorums, outlooks, ops, kept } = withAllColumns(still);
   const bits = new BitWriter();
   const ends = bitsFor(replicas.length + clients.length);
   const end = (/** @type {string} */ name) => bits.put(name.startsWith("c") ? replicas.length + Number(name.slice(1)) : Number(name), ends);
@@ -135,7 +137,17 @@ function write({ replicas, clients, lanes, packets, quorums, outlooks, ops, kept
   for (const { verdict, running } of outlooks ?? []) bits.put(VERDICTS.indexOf(verdict) * 16 + running, 8);
   bits.flag(ops.length > 0);
   if (ops.length > 0) writeLogs(bits, { replicas, ops, kept });
+  if (ops.length > 0 && still.subject) writeSubject(bits, still, still.subject);
   return FORMAT_VERSION + bits.text();
+}
+
+/** A guided drawing hides some ops, but a code has a fixed number. @param {Still} still @returns {Still} with empty ones at the end */
+function withAllColumns(still) {
+  if (!still.subject) return still;
+  const empty = { state: /** @type {const} */ (""), hue: 0, isDamaged: false };
+  const replicas = still.replicas.map((replica) => ({ ...replica, cells: Array.from({ length: CELLS }, (_, index) => replica.cells[index] ?? empty) }));
+  const ops = Array.from({ length: still.ops.length > 0 ? CELLS : 0 }, (_, index) => still.ops[index] ?? (still.ops.at(-1) ?? 0) + index);
+  return { ...still, replicas, ops, kept: still.kept.filter((op) => still.ops.includes(op)) };
 }
 
 /** Writes the logs op by op, since most replicas agree on each. @param {BitWriter} bits @param {Pick<Still, "replicas" | "ops" | "kept">} still */
@@ -152,7 +164,9 @@ function writeLogs(bits, { replicas, ops, kept }) {
       bits.put(CELL_STATES.indexOf(state), 3);
       bits.flag(request !== undefined);
       if (!request) continue;
-      for (const value of [request.client, request.request, letters.length, ...letters.map((letter) => letter.codePointAt(0) ?? 0)]) bits.number(value);
+      bits.number(request.client);
+      bits.number(request.request);
+      bits.string(letters.join(""));
     }
   });
   bits.number(kept.length);
@@ -163,7 +177,7 @@ function writeLogs(bits, { replicas, ops, kept }) {
 function readLogs(bits, still) {
   const readRequest = () => {
     const [client, request] = [bits.number(), bits.number()];
-    const text = repeat(bits.number(), () => String.fromCodePoint(bits.number())).join("");
+    const text = bits.string();
     return { client, request, ...(text && { text }) };
   };
   for (let index = 0; index < CELLS; index += 1) {
@@ -178,14 +192,7 @@ function readLogs(bits, still) {
 }
 
 /** @param {string} code @returns {Still | null} null if the code is invalid or truncated */
-export const readStill = (code) => readCluster(code, readLogs);
-
-/**
- * @param {string} code
- * @param {typeof readLogs} [readNames] without it the logs have no op numbers or names, and a poster's script is smaller
- * @returns {Still | null}
- */
-export function readCluster(code, readNames) {
+export function readStill(code) {
   if (!code.startsWith(FORMAT_VERSION) || code.length > READ_MAX) return null;
   const bits = new BitReader(code.slice(1));
   try {
@@ -232,7 +239,8 @@ export function readCluster(code, readNames) {
       const hasSection = () => bits.hasMore() && bits.flag();
       if (hasSection()) still.outlooks = repeat(replicaCount, () => ({ verdict: bits.one(OLDER_VERDICTS, 3), running: 0 }));
       if (hasSection()) still.outlooks = repeat(replicaCount, () => ({ verdict: bits.one(VERDICTS, 4), running: bits.take(4) }));
-      if (hasSection()) readNames?.(bits, still);
+      if (hasSection()) readLogs(bits, still);
+      if (hasSection()) readSubject(bits, still);
     }
     return still;
   } catch (error) {
@@ -241,125 +249,7 @@ export function readCluster(code, readNames) {
   }
 }
 
-/**
- * @template T
- * @param {number} count
- * @param {() => T} make
- * @returns {T[]} the results of `count` calls, in order
- */
-function repeat(count, make) {
-  const made = [];
-  while (made.length < count) made.push(make());
-  return made;
-}
-
 /** @param {number} count */
 function bitsFor(count) {
   return Math.ceil(Math.log2(Math.max(2, count)));
-}
-
-/** Writes a bit stream as base64url, six bits per character. */
-class BitWriter {
-  #text = "";
-  #letter = 0;
-  #filled = 0;
-
-  /**
-   * @param {number} value
-   * @param {number} width in bits
-   */
-  put(value, width) {
-    for (let bit = width - 1; bit >= 0; bit -= 1) {
-      this.#letter = (this.#letter << 1) | ((value >> bit) & 1);
-      this.#filled += 1;
-      if (this.#filled < 6) continue;
-      this.#text += BASE64URL[this.#letter];
-      this.#letter = 0;
-      this.#filled = 0;
-    }
-  }
-
-  /** @param {boolean} value */
-  flag(value) {
-    this.put(Number(value), 1);
-  }
-
-  /** Writes a varint: three bits at a time, lowest first, each group with a continuation bit. @param {number} value */
-  number(value) {
-    this.put((value >= 8 ? 8 : 0) | (value % 8), 4);
-    if (value >= 8) this.number(Math.floor(value / 8));
-  }
-
-  /** @returns {string} */
-  text() {
-    return this.#filled === 0 ? this.#text : this.#text + BASE64URL[this.#letter << (6 - this.#filled)];
-  }
-}
-
-/** Reads a bit stream from `BitWriter`. Throws a `RangeError` on malformed input. */
-class BitReader {
-  #text;
-  #at = 0;
-
-  /** @param {string} text */
-  constructor(text) {
-    this.#text = text;
-  }
-
-  /**
-   * @param {number} width
-   * @returns {number}
-   */
-  take(width) {
-    let value = 0;
-    for (let bit = 0; bit < width; bit += 1) {
-      const letter = BASE64URL.indexOf(this.#text.charAt(Math.floor(this.#at / 6)) || " ");
-      if (letter < 0) throw new RangeError();
-      value = (value << 1) | ((letter >> (5 - (this.#at % 6))) & 1);
-      this.#at += 1;
-    }
-    return value;
-  }
-
-  hasMore() {
-    return this.#at < this.#text.length * 6;
-  }
-
-  /** @returns {boolean} */
-  flag() {
-    return this.take(1) === 1;
-  }
-
-  /**
-   * @param {number} least
-   * @param {number} most
-   * @param {number} width
-   * @returns {number}
-   */
-  within(least, most, width) {
-    const value = this.take(width);
-    if (value < least || value > most) throw new RangeError();
-    return value;
-  }
-
-  /**
-   * @template T
-   * @param {readonly T[]} words
-   * @param {number} width
-   * @returns {T}
-   */
-  one(words, width) {
-    return /** @type {T} */ (words[this.within(0, words.length - 1, width)]);
-  }
-
-  /** @returns {number} */
-  number() {
-    let value = 0;
-    for (let scale = 1; scale < 2 ** 48; scale *= 8) {
-      const part = this.take(4);
-      value += (part & 7) * scale;
-      if (part < 8) return value;
-    }
-    throw new RangeError();
-  }
 }

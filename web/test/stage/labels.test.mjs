@@ -1,7 +1,8 @@
 /** No label of the cluster drawing is covered or clipped: at every card of the stories, and on faulty links. */
 
 import assert from "node:assert/strict";
-import { sketchOf } from "../../pure/share/sketch.js";
+import { pictureOf } from "../../pure/share/picture.js";
+import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 import { sized, sweep, test } from "../soak.mjs";
@@ -21,7 +22,7 @@ const TICKS_MAX = 20_000;
 function faultsIn({ draw, still }, where) {
   const drawings = [
     ...Object.entries({ ...SIZES, ...WITH_TABLE }).map(([name, size]) => ({ name, size, svg: draw(size) })),
-    ...Object.entries(POSTERS).map(([name, size]) => ({ name, size, svg: sketchOf(still, { ...size, look: "light" }) })),
+    ...Object.entries(POSTERS).map(([name, size]) => ({ name, size, svg: pictureOf(readStill(codeOf(still)), { ...size, look: "light" }) })),
   ];
   return drawings.flatMap(({ name, size, svg }) => inspect(svg, size).faults.map((fault) => `${where}, ${name}: ${fault}`));
 }

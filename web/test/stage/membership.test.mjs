@@ -6,7 +6,7 @@ import { expectationOf, summarize } from "../../pure/editor/captions.js";
 import { partitionPresets, primaryOf } from "../../pure/faults.js";
 import { newRunLink } from "../../pure/new-run.js";
 import { logPictureOf } from "../../pure/share/log-picture.js";
-import { pictureText, sketchOf } from "../../pure/share/sketch.js";
+import { pictureOf, pictureText } from "../../pure/share/picture.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { memberActions } from "../../pure/stage/membership.js";
 import { statusLine } from "../../pure/stage/status-line.js";
@@ -53,7 +53,7 @@ test("a replacement is drawn from spare to member, without a packed number", () 
     const poster = readStill(codeOf(still));
     assert.equal(pictureText(poster), pictureText(still));
     const form = { ...SIZES.desktop, look: "light" };
-    const pictures = [draw(SIZES.desktop), sketchOf(poster, form), logPictureOf(frame, form)];
+    const pictures = [draw(SIZES.desktop), pictureOf(poster, form), logPictureOf(frame, form)];
     const line = statusLine(frame).text;
     assert.ok(line.includes(frame.membership.text ?? ""));
     assert.doesNotMatch([...pictures.map(textIn), line, expectationOf(frame)].join("\n"), new RegExp(`${PACKED.source}|null|undefined|NaN`));

@@ -1,4 +1,4 @@
-/** Draws a built-in story at one of its cards, as the page does, for link previews and the loading screen. */
+/** Draws a built-in story at one of its cards, as the page does, for posters, link previews and the loading screen. */
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -20,19 +20,35 @@ export async function loadEngine(folder) {
 }
 
 /**
+ * Plays a run on to a card of its story.
+ * @param {import("../../pure/types.js").Playground} run
+ * @param {import("../../pure/types.js").Telling} story
+ * @param {number} wanted the card's number; 0 is the cover. A shorter story stops at its last
+ * @returns {string} the card's sentence
+ */
+export function playToCard(run, story, wanted) {
+  const card = Math.min(wanted, story.cards.length);
+  while (run.tick() < TICKS_MAX && run.cards_reached() < card) run.advance_ticks(1);
+  const { title, text } = cardsOf(story)[card];
+  return `${title}. ${text}`;
+}
+
+/** @param {import("../../pure/types.js").Playground} run @param {string} sentence */
+export function sceneOf(run, sentence) {
+  const frame = /** @type {import("../../pure/types.js").Frame} */ (withCacheFaults(run.frame()));
+  return { frame, still: captionedStill(frame, packetsOf(run.packets(), frame.groups), frame.tick, { sentence }) };
+}
+
+/**
  * @param {Engine} Playground
  * @param {import("../../pure/types.js").Telling} story
- * @param {number} wanted the card's number; 0 is the cover. A shorter story shows its last
+ * @param {number} card as for `playToCard`
  * @returns {{ alt: string, draw: (form: Parameters<typeof detailedPictureOf>[2]) => string }}
  */
-export function drawStory(Playground, story, wanted) {
-  const card = Math.min(wanted, story.cards.length);
+export function drawStory(Playground, story, card) {
   const run = new Playground(story.link);
   run.set_card_stops(story.stops);
-  while (run.tick() < TICKS_MAX && run.cards_reached() < card) run.advance_ticks(1);
-  const frame = /** @type {import("../../pure/types.js").Frame} */ (withCacheFaults(run.frame()));
-  const { title, text } = cardsOf(story)[card];
-  const still = captionedStill(frame, packetsOf(run.packets(), frame.groups), frame.tick, { sentence: `${title}. ${text}` });
+  const { frame, still } = sceneOf(run, playToCard(run, story, card));
   run.free();
   return { alt: pictureText(still), draw: (form) => detailedPictureOf(frame, still, form) };
 }
