@@ -15,6 +15,9 @@ use crate::trace::Recorder;
 /// Ticks per slice, which take a few milliseconds of real time.
 const SLICE_TICKS: u32 = 1_000;
 
+/// Ticks per slice of a run that ends at its first violation.
+const SHORT_SLICE_TICKS: u32 = 100;
+
 /// The phases of a fuzzing run, and the minimum activity required of it.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FuzzOptions {
@@ -33,6 +36,7 @@ pub struct FuzzRun {
     options: FuzzOptions,
     fault_ticks_left: u32,
     fuzzer: Option<ActionFuzzer>,
+    stops_at_violation: bool,
     is_over: bool,
 }
 
@@ -50,6 +54,7 @@ impl FuzzRun {
             options,
             fault_ticks_left: options.ticks,
             fuzzer: None,
+            stops_at_violation: false,
             is_over: false,
         })
     }
@@ -63,6 +68,12 @@ impl FuzzRun {
     #[doc(hidden)]
     pub fn follow(&mut self, plan: &Plan) {
         self.start_fuzzer(plan.source(), plan.pacing);
+    }
+
+    /// Ends the fault phase, and the run, soon after a violation, which already decides the verdict. Unstable.
+    #[doc(hidden)]
+    pub fn stop_at_violation(&mut self) {
+        self.stops_at_violation = true;
     }
 
     fn start_fuzzer(&mut self, source: Source, pacing: Pacing) {
@@ -89,7 +100,10 @@ impl FuzzRun {
     /// Advances by one slice of ticks. Returns true once the run has finished.
     pub fn advance(&mut self) -> bool {
         if self.fault_ticks_left > 0 {
-            let slice = self.fault_ticks_left.min(SLICE_TICKS);
+            let slice = self.fault_ticks_left.min(match self.stops_at_violation {
+                true => SHORT_SLICE_TICKS,
+                false => SLICE_TICKS,
+            });
             self.fault_ticks_left -= slice;
             if let Some(fuzzer) = &mut self.fuzzer {
                 if !fuzzer.advance(&mut self.simulation, slice) || self.fault_ticks_left == 0 {
@@ -104,6 +118,9 @@ impl FuzzRun {
             }
             if self.fault_ticks_left == 0 && self.options.heal {
                 self.simulation.heal();
+            }
+            if self.stops_at_violation && !self.simulation.violations().is_empty() {
+                (self.fault_ticks_left, self.is_over) = (0, true);
             }
         } else if !self.is_over {
             self.is_over = !self.options.settle || self.simulation.quiesce_for(SLICE_TICKS);

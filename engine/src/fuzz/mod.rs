@@ -49,6 +49,8 @@ pub use reproduction::Reproduction;
 pub use rewrite::{faults_to_script, packet_faults_to_script};
 pub use search::{Continuation, Explorer, Hit, Search, SearchTerms, Tried};
 pub use shrink::{Progress, ShrinkError, ShrinkInput, Shrunk, shrink, shrink_and_describe};
+#[doc(hidden)]
+pub use shrink::{Scope, shrink_within};
 
 // Names of earlier releases.
 #[doc(hidden)]

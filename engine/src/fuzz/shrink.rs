@@ -91,7 +91,8 @@ pub fn shrink(
     input: &ShrinkInput<'_>,
     on_progress: &mut dyn FnMut(Progress),
 ) -> Result<Shrunk, ShrinkError> {
-    shrink_run(input, on_progress).map(|(shrunk, _)| shrunk)
+    let shrunk = shrink_run(input, Scope::Everything, &mut |it, _| on_progress(it));
+    shrunk.map(|(shrunk, _)| shrunk)
 }
 
 /// Like [`shrink`], and describes the result.
@@ -102,7 +103,29 @@ pub fn shrink_and_describe(
     input: &ShrinkInput<'_>,
     on_progress: &mut dyn FnMut(Progress),
 ) -> Result<(Shrunk, Reproduction), ShrinkError> {
-    let (shrunk, original_failure) = shrink_run(input, on_progress)?;
+    shrink_within(input, Scope::Everything, &mut |it, _| on_progress(it))
+}
+
+/// What shrinking may change. Unstable.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Scope {
+    Everything,
+    /// Only remove faults. The settings and the ticks of the other faults stay, so both runs fit one time axis.
+    Faults,
+}
+
+/// Like [`shrink_and_describe`]. `on_progress` also gets the smallest run so far. Unstable.
+///
+/// # Errors
+/// The same as [`shrink`].
+#[doc(hidden)]
+pub fn shrink_within(
+    input: &ShrinkInput<'_>,
+    scope: Scope,
+    on_progress: &mut dyn FnMut(Progress, &Run),
+) -> Result<(Shrunk, Reproduction), ShrinkError> {
+    let (shrunk, original_failure) = shrink_run(input, scope, on_progress)?;
     let reproduction = Reproduction::of(&shrunk.run, input.goal, original_failure);
     let mut reproduction = reproduction.map_err(ShrinkError::Refused)?;
     if shrunk.run.seed != input.run.seed {
@@ -117,7 +140,8 @@ pub fn shrink_and_describe(
 /// Returns the shrunk run, and the violation in the original one.
 fn shrink_run(
     input: &ShrinkInput<'_>,
-    on_progress: &mut dyn FnMut(Progress),
+    scope: Scope,
+    on_progress: &mut dyn FnMut(Progress, &Run),
 ) -> Result<(Shrunk, Option<ViolationFrame>), ShrinkError> {
     let first = simulate(input.run, None, input.goal, input.limit, input.is_over);
     let first = first
@@ -135,7 +159,10 @@ fn shrink_run(
         should_stop: input.is_over,
         was_stopped: false,
     };
-    let is_exact = shrinker.reduce();
+    let is_exact = match scope {
+        Scope::Everything => shrinker.reduce(),
+        Scope::Faults => shrinker.remove_faults(),
+    };
     let mut run = shrinker.best.run;
     if encode(&run).len() > LINK_BYTES_MAX {
         // The original URL was at the limit, and nothing could be removed from it in time.
@@ -196,7 +223,7 @@ struct Shrinker<'a> {
     /// The smallest run so far.
     best: Witness,
     runs: u64,
-    on_progress: &'a mut dyn FnMut(Progress),
+    on_progress: &'a mut dyn FnMut(Progress, &Run),
     should_stop: &'a dyn Fn() -> bool,
     was_stopped: bool,
 }
@@ -232,16 +259,30 @@ impl Shrinker<'_> {
         is_exact
     }
 
+    /// Like [`Self::reduce`], within [`Scope::Faults`]. A run whose faults cannot become a script stays as it is.
+    fn remove_faults(&mut self) -> bool {
+        let script = self.convert_to_script();
+        let Some(script) = script.filter(|it| fits_in_url(&it.run)) else {
+            return false;
+        };
+        let is_exact = script.found == self.best.found;
+        self.best = script;
+        self.remove_actions();
+        self.disable_packet_faults();
+        is_exact
+    }
+
     fn report_progress(&mut self, stage: &'static str) {
         if self.was_stopped {
             return;
         }
-        (self.on_progress)(Progress {
+        let progress = Progress {
             stage,
             runs: self.runs,
             left: self.best.run.acts.len() + self.best.injected.len(),
             tick: self.best.found.tick,
-        });
+        };
+        (self.on_progress)(progress, &self.best.run);
     }
 
     /// Runs a candidate. Returns `None` if it does not reproduce the failure, or if time is up.

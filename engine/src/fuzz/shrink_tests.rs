@@ -2,11 +2,15 @@
 
 use std::cell::Cell;
 
-use crate::fuzz::{Goal, Limit, Reaches, ShrinkError, ShrinkInput, Shrunk, play, shrink};
+use crate::fuzz::{
+    FuzzOptions, FuzzRun, Goal, Limit, Reaches, Scope, ShrinkError, ShrinkInput, Shrunk, play,
+    shrink, shrink_within,
+};
 use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::{GroupCondition, Run, decode, encode};
 use crate::sim::record::Totals;
+use crate::trace::{Recorder, Recording};
 
 fn shrink_url(link: &str, goal: &dyn Goal, ticks: u64) -> Shrunk {
     let input = ShrinkInput {
@@ -210,4 +214,52 @@ fn late_failure_among_many_faults_moves_to_a_seed_that_fails_sooner() {
     assert_ne!(shrunk.run.seed, 5);
     assert!(shrunk.run.acts.len() <= 20, "{}", encode(&shrunk.run));
     assert_minimal(&shrunk, &goal);
+}
+
+const EARLY_REPLY: &str = "v=1&seed=7&load=0.05&heartbeat=6&heartbeat-wait=30&mutations=M25\
+    &partition=0.008&unpartition=0.02&partition-mode=isolate-single";
+
+#[test]
+fn removing_only_faults_keeps_the_settings_and_the_ticks() {
+    let (run, limit) = (decode(EARLY_REPLY).unwrap(), Limit::At(Tick(6_000)));
+    let goal = Reaches::violation_of(crate::oracle::Invariant::Durability);
+    let injected = play(&run, None, &goal, limit).unwrap().injected;
+    let input = ShrinkInput {
+        run: &run,
+        goal: &goal,
+        limit,
+        is_over: &|| false,
+    };
+    let mut sizes = Vec::new();
+    let mut watch = |_, run: &Run| sizes.push(run.acts.len());
+    let (shrunk, _) = shrink_within(&input, Scope::Faults, &mut watch).unwrap();
+    assert_minimal(&shrunk, &goal);
+    assert_eq!(
+        (shrunk.run.knobs, shrunk.run.workload),
+        (run.knobs, run.workload)
+    );
+    assert!(shrunk.run.acts.iter().all(|it| injected.contains(it)));
+    assert_eq!(sizes.last(), Some(&shrunk.run.acts.len()));
+}
+
+#[test]
+fn stopping_at_a_violation_keeps_the_first_one() {
+    let finish = |stops: bool| {
+        let options = FuzzOptions {
+            ticks: 6_000,
+            settle: true,
+            ..FuzzOptions::default()
+        };
+        let recorder = Recorder::new(Recording::Nothing, 0);
+        let mut run = FuzzRun::begin(decode(EARLY_REPLY).unwrap(), options, recorder).unwrap();
+        if stops {
+            run.stop_at_violation();
+        }
+        while !run.advance() {}
+        let sim = run.simulation();
+        (sim.violations().remove(0), sim.verdict().kind, sim.now())
+    };
+    let (stopped, whole) = (finish(true), finish(false));
+    assert_eq!((&stopped.0, stopped.1), (&whole.0, whole.1));
+    assert!(stopped.2.0 < stopped.0.tick.0 + 100 && stopped.2 < whole.2);
 }

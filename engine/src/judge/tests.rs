@@ -5,7 +5,7 @@ use crate::ids::Tick;
 use crate::scenario::challenge::CHALLENGES;
 use crate::scenario::{ParsedStory, decode, encode, parse_acts};
 
-const SOLUTIONS: [(&str, &str); 12] = [
+const SOLUTIONS: [(&str, &str); 13] = [
     ("failover", "100.crash.0"),
     (
         "view-change",
@@ -31,6 +31,10 @@ const SOLUTIONS: [(&str, &str); 12] = [
     (
         "repair-loop",
         "100.crash.2_110.send.c0.a_120.send.c0.b_130.send.c0.c_140.send.c0.d_150.send.c0.e_400.restart.2",
+    ),
+    (
+        "lose-hi",
+        "140.corrupt.0.op2.prepare_141.corrupt.2.op2.prepare_142.crash.0_143.crash.2_144.corrupt.1.op2.prepare_145.crash.1",
     ),
     (
         "dare",
@@ -159,6 +163,21 @@ fn near_misses_do_not_reach_the_goal() {
             "{id}"
         );
     }
+}
+
+#[test]
+fn the_game_rewards_speed_or_isolation_and_repairs_the_rest() {
+    let moves = |actions: &str| {
+        let ruling = judge(&built_in("lose-hi"), &actions.replace('!', ".op2.prepare"));
+        (ruling.outcome == Outcome::Solved).then(|| ruling.used())
+    };
+    let at_once = "120.crash.0_135.crash.2_150.corrupt.0!_165.corrupt.2!";
+    assert_eq!(moves(at_once), Some(4));
+    let slowly = "300.corrupt.0!_500.corrupt.2!_700.crash.0_900.crash.2";
+    assert_eq!(moves(&format!("120.cut.1-02_{slowly}")), Some(5));
+    assert_eq!(moves(slowly), None);
+    let one_by_one = "120.corrupt.0!_130.crash.0_300.corrupt.2!_310.crash.2";
+    assert_eq!(moves(one_by_one), None);
 }
 
 #[test]

@@ -2,8 +2,8 @@
 
 use engine::bindings::job::Report;
 use engine::fuzz::{
-    EngineFails, FirstFailure, Goal, Limit, Progress, Reaches, Reproduction, ShrinkError,
-    ShrinkInput, Shrunk, shrink_and_describe, test_name, test_source,
+    EngineFails, FirstFailure, Goal, Limit, Progress, Reaches, Reproduction, Scope, ShrinkError,
+    ShrinkInput, Shrunk, shrink_within, test_name, test_source,
 };
 use engine::ids::Tick;
 use engine::oracle::Invariant;
@@ -17,6 +17,7 @@ pub(super) struct Shrink {
     run: Run,
     /// The violated invariant to preserve. By default, the first one.
     invariant: Option<Invariant>,
+    scope: Scope,
     deadline_ms: f64,
 }
 
@@ -26,6 +27,10 @@ impl Shrink {
         Ok(Self {
             invariant: Invariant::CHECKED.into_iter().find(|it| it.id() == id),
             run: decode(&request.text("run")?)?,
+            scope: match request.flag("isFaultsOnly") {
+                Ok(true) => Scope::Faults,
+                _ => Scope::Everything,
+            },
             deadline_ms: now() + request.number("seconds")? * 1000.0,
         })
     }
@@ -51,10 +56,15 @@ impl Job for Shrink {
             limit,
             is_over: &|| now() >= end,
         };
-        let mut watch = |Progress {
-                             stage, runs, left, ..
-                         }| emit(&Report::Shrinking { stage, runs, left });
-        match shrink_and_describe(&input, &mut watch) {
+        let mut watch = |progress: Progress, run: &Run| {
+            emit(&Report::Shrinking {
+                stage: progress.stage,
+                runs: progress.runs,
+                left: progress.left,
+                link: (self.scope == Scope::Faults).then(|| encode(run)),
+            });
+        };
+        match shrink_within(&input, self.scope, &mut watch) {
             Ok((shrunk, reproduction)) => emit(&shrunk_report(&shrunk, reproduction, invariant)),
             Err(ShrinkError::Refused(error)) => return Err(error.into()),
             Err(ShrinkError::Stopped) => {

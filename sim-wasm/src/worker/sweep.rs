@@ -54,7 +54,9 @@ impl Sweep {
         let run = decode(&format!("{}&seed={}", self.run, self.next))?;
         let recorder = Recorder::new(Recording::Nothing, 0);
         if !self.is_all {
-            return Ok(FuzzRun::begin(run, self.phases, recorder)?);
+            let mut fuzz_run = FuzzRun::begin(run, self.phases, recorder)?;
+            fuzz_run.stop_at_violation();
+            return Ok(fuzz_run);
         }
         let mut plan = SweepStrategy::for_seed(run.seed).plan(run.seed, None);
         plan.run.set_mutations(run.mutations);

@@ -255,6 +255,28 @@ fn soak_built_in_challenges_are_solved_as_the_judge_rules() {
     assert_solved(CHALLENGES);
 }
 
+/// The page calls these scores best.
+#[test]
+fn the_dares_are_not_won_in_fewer_moves() {
+    assert_no_better_score(300);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_the_dares_are_not_won_in_fewer_moves() {
+    assert_no_better_score(10_000);
+}
+
+fn assert_no_better_score(attempts: u64) {
+    for (id, best) in [("lose-hi", 4), ("dare", 6)] {
+        let (_, text) = CHALLENGES.iter().find(|it| it.0 == id).unwrap();
+        let budget = format!("Budget: {} actions\n\nGoal:", best - 1);
+        let story = ParsedStory::read(&text.replace("Goal:", &budget)).unwrap();
+        let search = Search::for_challenge(&story.challenge().unwrap(), &story.run, &|| false);
+        assert_eq!(explore(&search.unwrap(), attempts, 1), None, "{id}");
+    }
+}
+
 fn assert_solved(challenges: &[(&str, &str)]) {
     for (id, text) in challenges {
         let story = ParsedStory::read(text).unwrap();

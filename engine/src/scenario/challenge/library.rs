@@ -2,7 +2,7 @@
 
 macro_rules! challenges {
     ($($id:literal)+) => {
-        /// The id and Markdown of each built-in challenge, easiest first, and then the game that follows the opening.
+        /// The id and Markdown of each built-in challenge, easiest first, and then the game that follows the opening, with and without automatic restarts.
         pub const CHALLENGES: &[(&str, &str)] = &[
             $(($id, include_str!(concat!("../../../challenges/", $id, ".md")))),+
         ];
@@ -24,5 +24,6 @@ challenges! {
     "fewest-cuts"
     "forget-view"
     "repair-loop"
+    "lose-hi"
     "dare"
 }
