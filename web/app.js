@@ -16,6 +16,7 @@ import { guardSliders } from "./browser/slider-swipes.js";
 import { listenToTouches } from "./browser/touches.js";
 import { showView } from "./browser/view-query.js";
 import { valueIn } from "./pure/link.js";
+import { screenOf } from "./pure/screens.js";
 import { limitCheckpoints } from "./sim/engine.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
@@ -150,9 +151,10 @@ function animate({ app, recorder }) {
   let isMoving = false;
   return onFrame((time) => {
     recorder.fade(time);
-    if (isSeen()) app.time.animate(time, !isMoving);
+    const isShown = isSeen() && screenOf(app.store.state) !== "search";
+    if (isShown) app.time.animate(time, !isMoving);
     const { isPlaying, caption, dialog } = app.store.state;
-    isMoving = isSeen() && (isPlaying || (dialog === null && Boolean(caption?.told.restMs)));
+    isMoving = isShown && (isPlaying || (dialog === null && Boolean(caption?.told.restMs)));
     return isMoving;
   });
 }

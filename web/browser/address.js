@@ -5,7 +5,7 @@
  */
 
 import { branchOf } from "../state/store.js";
-import { pageUrl, viewQuery } from "./view-query.js";
+import { isSearchQuery, pageUrl, viewQuery } from "./view-query.js";
 
 /** Safari throws after a hundred changes in thirty seconds. */
 const WRITE_MS = 500;
@@ -66,6 +66,9 @@ export function followAddress({ store, now }, open) {
   /** The fragment as it was last opened or written. */
   let known = "";
   let look = "";
+  /** Whether the current entry is the search screen, which has an entry of its own. */
+  let isSearch = isSearchQuery(location.search);
+  const crossesSearch = () => isSearch !== (store.state.scene === "bug");
 
   /**
    * @param {string | null} link nothing where the fragment stays
@@ -81,8 +84,9 @@ export function followAddress({ store, now }, open) {
       if (isNew) history.pushState(seen, "", pageUrl(link ?? "", ""));
       // The query of an archived run, such as an experiment's keys, is for the build in the frame.
       else if (store.state.earlier) history.replaceState(seen, "", `#${link}`);
-      else history.replaceState(seen, "", pageUrl(link ?? location.hash, seen.view));
+      else history[crossesSearch() ? "pushState" : "replaceState"](seen, "", pageUrl(link ?? location.hash, seen.view));
       known = location.hash;
+      isSearch = isSearchQuery(location.search);
     } catch {
       // A sandbox may refuse, and a browser that counts changes may be tired of them: the share dialog still has it.
     }
@@ -107,16 +111,21 @@ export function followAddress({ store, now }, open) {
     if (state.given !== given) {
       given = state.given;
       // What is left is to be found again as it was left.
-      if (hasMovedOn() && !state.earlier) put(now.link(), false);
+      if (hasMovedOn() && !state.earlier && !crossesSearch()) put(now.link(), false);
       if (given) put(given.link, `#${given.link}` !== location.hash);
     }
+    // Back must work at once.
+    if (state.scene === "bug" && !isSearch && !now.isBusy && !state.earlier) put(hasMovedOn() ? now.link() : null, false);
     if (timer !== 0 || now.isBusy) return;
     if (!state.hasActed && (state.earlier ? `#${state.earlier.now}` === known : JSON.stringify(lookOf(state)) === look)) return;
     timer = setTimeout(write, Math.max(0, writtenAt + WRITE_MS - performance.now()));
   });
   const changed = () => {
-    if (location.hash === known) return;
+    if (location.hash === known && isSearchQuery(location.search) === isSearch) return;
     known = location.hash;
+    isSearch = isSearchQuery(location.search);
+    // The search must not get a new entry while the run of this one opens.
+    if (!isSearch && store.state.scene === "bug") store.showScene("stage");
     open(known.slice(1), history.state);
   };
   // Entries that differ in their query too fire only popstate.

@@ -7,6 +7,7 @@ import { restOf, sidesAct } from "../pure/acts.js";
 import { isValidSplit } from "../pure/faults.js";
 import { PACES } from "../pure/format.js";
 import { keyOf } from "../pure/keyboard.js";
+import { screenOf } from "../pure/screens.js";
 import { paceIndex } from "../pure/speed.js";
 import { hasPower } from "../pure/replica-state.js";
 
@@ -45,7 +46,7 @@ const REPEATED = new Set(["ArrowLeft", "ArrowRight", ",", ".", "[", "]"]);
 export function listenToKeys(app) {
   const { store } = app;
   const listener = (/** @type {KeyboardEvent} */ event) => {
-    if (store.state.phase !== "ready" || store.state.earlier) return;
+    if (store.state.phase !== "ready" || store.state.earlier || screenOf(store.state) === "search") return;
     const key = keyOf(event);
     if (key === null || store.state.dialog !== null || event.defaultPrevented) return;
     if (!store.state.hasKeys && key !== "?") return;

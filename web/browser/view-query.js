@@ -56,7 +56,7 @@ export function viewQuery(state) {
   const branch = branchOf(state);
   if (branch?.telling && hasClosedStory(branch.acts) !== (state.caption === null)) query.set("card", state.caption ? "on" : "off");
   if (scene === "experiment" && state.experiment && branch) writeExperiment(state.experiment, linkOf(branch, null), query);
-  if (scene === "fuzz" && state.planted) {
+  if (scene === "bug" && state.planted) {
     const { bug, first, isFixed } = state.planted;
     query.set("bug", bug);
     if (first !== null) query.set("first", String(first));
@@ -69,6 +69,12 @@ export function viewQuery(state) {
     for (const name of beside.names) query.append("name", name);
   }
   return query.toString();
+}
+
+/** @param {string} search a URL's query @returns {boolean} whether it opens “Plant a bug”, which earlier URLs call `view=fuzz` with a `bug` */
+export function isSearchQuery(search) {
+  const query = new URLSearchParams(search);
+  return query.get("view") === "bug" || (query.has("bug") && (query.get("view") ?? "fuzz") === "fuzz");
 }
 
 /**
@@ -86,7 +92,7 @@ export async function showView({ store, now, beside, audience }, search, isFromS
   else if (branchOf(store.state)?.telling?.cards[Number(card) - 1]) await audience.showCard(Number(card));
   const isOfStory = isAboutExecutor(branchOf(store.state)?.telling);
   const byStory = isFromStart && isOfStory ? "executor" : "stage";
-  const scene = scenes().find((each) => each === query.get("view")) ?? (query.has("vary") ? "experiment" : query.has("bug") ? "fuzz" : byStory);
+  const scene = isSearchQuery(search) ? "bug" : (scenes().find((each) => each === query.get("view")) ?? (query.has("vary") ? "experiment" : byStory));
   // A story's own view is part of its screen, and needs no Explore.
   if (scene === "executor" && isOfStory) store.change({ scene });
   else store.showScene(scene);

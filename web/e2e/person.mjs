@@ -275,13 +275,6 @@ export class Person {
     await this.explore();
     await this.page.getByRole("tablist", { name: "Views" }).getByRole("tab", { name, exact: true }).click();
     await this.loaded();
-    if (name === "Fuzz") await this.fuzzTools();
-  }
-
-  /** Opens the tools of the Fuzz view. */
-  async fuzzTools() {
-    const closed = this.page.locator("details:not([open]) > summary", { hasText: "All rules and options" });
-    if (await closed.isVisible()) await closed.click();
   }
 
   /** Has client C0 write. @returns {Promise<string>} the act, with its tick */

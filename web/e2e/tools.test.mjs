@@ -68,8 +68,6 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
         await page.keyboard.press("Escape");
 
         await view("Fuzz");
-        await page.locator("vsr-plant").waitFor();
-        await person.fuzzTools();
         const estimate = page.getByRole("region", { name: "Failure probability" });
         await press(estimate.getByRole("button", { name: "Estimate" }));
         await press(estimate.getByRole("button", { name: "Stop" }));

@@ -85,7 +85,7 @@ export interface PlaygroundOptions {
   hide: string;
   /** What a figure highlights, such as `R1 op2`. */
   highlight: string;
-  /** The bug to plant: `early-reply`, `own-log` or `retry`. */
+  /** The bug to plant: `early-reply`, `retry`, `stale-entry`, `own-log` or `longest-log`. */
   bug: string;
   /** The first seed to run with that bug. */
   first: string | number;

@@ -17,12 +17,12 @@ export const isHandover = (entry) => entry.hands_over_to !== undefined;
 /**
  * An op's name, in the drawing and in every table. It uses only what an entry's header tells, since a view change lists no bodies.
  * @param {NamedEntry} entry
- * @returns {string} the message that a user wrote, `C1 #4`, `C1 session` or `handover`
+ * @returns {string} the message that a user wrote, `C1 #4`, `C1 joins` or `handover`
  */
 export function entryName(entry) {
   const { client, request, text } = entry;
   if (isHandover(entry)) return "handover";
-  return text ?? `C${client} ${request === 0 ? "session" : `#${request}`}`;
+  return text ?? `C${client} ${request === 0 ? "joins" : `#${request}`}`;
 }
 
 /**

@@ -10,17 +10,22 @@
 export const SCREENS = {
   guided: { hasLanes: false, hasColumn: false },
   free: { hasLanes: true, hasColumn: false },
+  search: { hasLanes: false, hasColumn: false },
   workbench: { hasLanes: false, hasColumn: true },
 };
 
-/** @param {{ caption: unknown, isExploring: boolean, editor: unknown }} state @returns {keyof typeof SCREENS} */
-export const screenOf = ({ caption, isExploring, editor }) => (isExploring || editor ? "workbench" : caption ? "guided" : "free");
+/** @param {{ scene: Scene, caption: unknown, isExploring: boolean, editor: unknown }} state @returns {keyof typeof SCREENS} */
+export function screenOf({ scene, caption, isExploring, editor }) {
+  if (scene === "bug") return "search";
+  return isExploring || editor ? "workbench" : caption ? "guided" : "free";
+}
 
 /**
  * @typedef {object} View
  * @property {string} label
- * @property {string} [scene] its value of the URL's `view`, if Explore has a tab for it
+ * @property {string} [scene] its value of the URL's `view`, if the page shows it
  * @property {string} [tab] that tab's label, if it differs
+ * @property {true} [isScreen] it fills the page, so Explore has no tab for it
  * @property {true} [isPageOnly] an embed cannot show it
  * @property {(replicas: number, width: number) => number} [height] the least readable height in an embed. Without one, it has a row of its own
  * @property {true} [hasTools] the fault tools are above it, and the status line below
@@ -44,7 +49,7 @@ const TABLE = /** @satisfies {Record<string, View>} */ (
     executor: { label: "Executor", scene: "executor", height: () => 400 },
     fuzz: { label: "Fuzz", scene: "fuzz", isPageOnly: true, hidesRun: true },
     experiment: { label: "Compare results", scene: "experiment", tab: "Compare", height: () => 420, hidesRun: true },
-    bug: { label: "Plant a bug", height: () => 460, hidesRun: true },
+    bug: { label: "Plant a bug", scene: "bug", isScreen: true, height: () => 460, hidesRun: true },
     clients: { label: "Run strip", height: (/** @type {number} */ replicas) => 130 + 14 * replicas },
     summary: { label: "Summary", height: () => 120 },
     logs: { label: "Logs" },

@@ -6,6 +6,8 @@ interface Window {
 }
 /** From `tools/source-url.mjs`: the URL to which the path of a source file is appended. */
 declare const SOURCE_URL: string | null;
+/** From `tools/source-url.mjs`: the line that each planted bug changes, by the bug's id. */
+declare const BUG_LINES: Record<string, { path: string; line: number }>;
 /** The bytes of `sums.wat`, in base64. */
 declare const SUMS: string;
 /** The bytes of `packs.wat`, in base64. */

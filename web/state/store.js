@@ -88,10 +88,9 @@ import { linkOf } from "./branches.js";
  * @property {number} followedAt the tick at which `follow` was set
  * @property {import("../pure/types.js").History | null} history of `follow`; null while it is being built
  * @property {Scene} scene what is shown of the run
- * @property {boolean} [wantsFuzzTools] the Fuzz view was opened for one of its tools
  * @property {import("./analysis/fuzzer.js").Hunt | null} hunt
  * @property {import("./analysis/fuzzer.js").Small | null} small a run that broke something, while it is made small
- * @property {import("./analysis/planter.js").Planted | null} planted the bug that `hunt` and `small` are about
+ * @property {import("./analysis/planter.js").Planted | null} planted the bug that `hunt` is about
  * @property {import("./analysis/failure-estimator.js").Odds | null} odds
  * @property {import("./analysis/search.js").SearchState | null} search the latest "Search from here"
  * @property {import("../pure/analysis/experiment.js").ExperimentRequest | null} experiment what the Compare view is asked to run
@@ -346,7 +345,8 @@ export class Store {
 
   /** @param {Scene} scene */
   showScene(scene) {
-    this.change({ scene, isExploring: this.#state.isExploring || scene !== "stage" });
+    if (VIEWS[viewOf(scene)].isScreen) this.change({ scene, isPlaying: false, isDrawerOpen: false });
+    else this.change({ scene, isExploring: this.#state.isExploring || scene !== "stage" });
   }
 
   /** Closing Explore removes the tabs of the other views, so it returns to the cluster. @param {boolean} isExploring */

@@ -9,6 +9,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { extname, join, relative, sep } from "node:path";
 import { constants, gzipSync } from "node:zlib";
 import { openSite } from "../e2e/harness.mjs";
+import { measureSearch } from "./bug-search.mjs";
 import { measureCauses } from "./causes.mjs";
 import { advance } from "./facade.mjs";
 import { measureFrames } from "./frames.mjs";
@@ -49,12 +50,13 @@ const frames = await measureFrames(site);
 const threads = await measureMainThread(site);
 const seeks = await measureSeeks(site);
 const causes = await measureCauses(site);
+const searches = await measureSearch(site);
 const visits = await measureVisit(site);
 await site.close();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...visits, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...searches, ...visits, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -74,6 +76,10 @@ if (isJson) {
   console.log(`\n${"run strip".padEnd(28)} ${"cause ms".padStart(12)} ${"frame ms".padStart(10)} ${"step ms".padStart(10)} ${"bytes".padStart(10)}`);
   for (const { strip, causeMs, frameMs, stepMs, bytes } of causes) {
     console.log(`${strip.padEnd(28)} ${causeMs.toFixed(0).padStart(12)} ${frameMs.toFixed(1).padStart(10)} ${stepMs.toFixed(1).padStart(10)} ${grouped(bytes).padStart(10)}`);
+  }
+  console.log(`\n${"planted bugs".padEnd(28)} ${"seeds".padStart(12)} ${"failed".padStart(10)} ${"seconds".padStart(10)}`);
+  for (const { search, seeds, failed, seconds } of searches) {
+    console.log(`${search.padEnd(28)} ${grouped(seeds).padStart(12)} ${grouped(failed).padStart(10)} ${seconds.toFixed(1).padStart(10)}`);
   }
   console.log(`\n${"from a cold cache".padEnd(28)} ${"content ms".padStart(12)} ${"shown ms".padStart(12)} ${"moving ms".padStart(10)} ${"gzip".padStart(10)} ${"before fonts".padStart(13)}`);
   for (const { visit, contentMs, shownMs, movingMs, gzipBytes, fontBytes } of visits) {

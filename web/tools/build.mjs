@@ -22,7 +22,7 @@ import { writeArticle } from "./figures/article.mjs";
 import { writeFirstPaint } from "./first-paint.mjs";
 import { writeManual } from "./manual/build.mjs";
 import { writePreviews } from "./previews/build.mjs";
-import { sourceUrl } from "./source-url.mjs";
+import { bugLines, sourceUrl } from "./source-url.mjs";
 import { writeStills } from "./stills.mjs";
 import { builtInStories, storyParser, writeStoryFiles } from "./story-files.mjs";
 import { bytesOf } from "./wat.mjs";
@@ -73,6 +73,7 @@ const { app, embed } = await bundleApp(folder, {
     ENGINE,
     STORIES: await writeStoryFiles(folder),
     SOURCE_URL: JSON.stringify(sourceUrl(process.env, join(web, ".."))),
+    BUG_LINES: JSON.stringify(bugLines(join(web, ".."))),
     SUMS: await codeOf("sim/sums.wat"),
     PACKS: await codeOf("sim/packs.wat"),
   },

@@ -1,6 +1,9 @@
 /** Finds the URL under which the page links to the engine's source. It names a commit, so that line numbers stay right. */
 
 import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { BUGS } from "../pure/bugs/ladder.js";
 
 /**
  * @param {Record<string, string | undefined>} env
@@ -27,4 +30,19 @@ export function sourceUrl(env, root) {
   }
   // The origin leaves out any user name and password.
   return `${url.origin}${url.pathname.replace(/(\.git)?\/*$/, "")}/blob/${head.stdout.trim()}/`;
+}
+
+/** @param {string} root the checkout @returns {Record<string, { path: string, line: number }>} the line that each planted bug changes */
+export function bugLines(root) {
+  const places = BUGS.map(({ id, source: [file, text] }) => {
+    const path = `engine/src/vsr/${file}`;
+    const line =
+      1 +
+      readFileSync(join(root, path), "utf8")
+        .split("\n")
+        .findIndex((each) => each.includes(text));
+    if (line === 0) throw new Error(`${path} no longer has "${text}". Update the bug ${id} in web/pure/bugs/ladder.js`);
+    return [id, { path, line }];
+  });
+  return Object.fromEntries(places);
 }

@@ -71,7 +71,6 @@ test("Compare varies the members, and Fuzz finds a disabled rule of the handover
 test("Search reaches a goal by changing the members", async () => {
   const person = await Person.calm(site);
   await person.open(`${SPARES}&at=100`, "?view=fuzz");
-  await person.fuzzTools();
   const panel = person.page.getByRole("region", { name: "Search from here" });
   await panel.getByLabel("Goal").selectOption("");
   await panel.getByRole("textbox", { name: "Condition" }).fill("r3-member");

@@ -103,8 +103,8 @@ test("the tutorial's first steps work in its embeds, with the buttons that it na
   const { page, close } = await Person.hasty(site);
   await page.goto(`${base}docs/tutorial.html`);
   const named = await page.locator("article strong").allInnerTexts();
-  // free-play/path.test.mjs presses these in the page.
-  const inPage = ["Try to lose it", "Corrupt on disk", "Plant a bug", "Reply too early", "Watch it", "Fix the bug"];
+  // story/dare.test.mjs and analysis/plant.test.mjs press these in the page.
+  const inPage = ["Try to lose it", "Crash R0", "Plant a bug", "Reply too early", "Watch it happen", "Play it with the fix"];
   assert.deepEqual(named, ["Play", "Next", "Lost", "Survives", ...inPage, "Break it"]);
   const [crash, rule] = await page.locator("vsr-playground").all();
   const start = async (embed) => {

@@ -181,7 +181,7 @@ test("after the crash the answer follows a reload, a share URL, a rewind and an 
   await isAnswered(person, "It survived", survived);
   assert.equal((await person.place()).hash, hash);
   await press(person, "Try to lose it");
-  await page.getByText("6 copies left").waitFor();
+  await page.getByText("4 copies left").waitFor();
   await person.close();
 });
 

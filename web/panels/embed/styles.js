@@ -119,9 +119,6 @@ export const embedStyles = css`
     --stage: var(--sheet);
     background: none;
   }
-  vsr-plant {
-    overflow: auto;
-  }
   vsr-timeline,
   .credit {
     flex: 1;

@@ -213,7 +213,7 @@ export class Search extends Panel {
 }
 
 /** @param {import("../../pure/types.js").Frame} frame @returns {boolean} whether ordinary faults can violate an invariant */
-export const isUnsafe = (frame) => frame.mutations.some(({ on }) => on) || hasUnsafeQuorums(frame);
+const isUnsafe = (frame) => frame.mutations.some(({ on }) => on) || hasUnsafeQuorums(frame);
 
 /** @param {SearchState | null} search */
 const isRunning = (search) => search?.phase === "searching" || search?.phase === "shrinking";

@@ -1,10 +1,9 @@
-/** The Fuzz view: “Plant a bug”, “Search from here”, and under them the tools to fuzz, shrink and estimate when a failure became inevitable. */
+/** The Fuzz view: “Search from here”, and the tools to fuzz, shrink and estimate when a failure became inevitable. */
 
 import { css, html } from "lit";
 import { Panel, shared } from "../panel.js";
-import "./plant.js";
 import "./probability.js";
-import { isUnsafe } from "./search.js";
+import "./search.js";
 import "./shrink.js";
 import "./sweep.js";
 
@@ -17,13 +16,8 @@ export class Workspace extends Panel {
         container-type: size;
         overflow: auto;
       }
-      vsr-plant,
-      vsr-search {
-        margin: 10px;
-      }
-      summary {
-        padding: 6px 16px;
-        cursor: pointer;
+      p {
+        padding: 10px 10px 0;
       }
       div {
         display: grid;
@@ -35,6 +29,7 @@ export class Workspace extends Panel {
         div {
           grid-template-columns: minmax(0, 6fr) minmax(0, 5fr);
           }
+        vsr-search,
         vsr-probability {
           grid-column: span 2;
         }
@@ -45,15 +40,11 @@ export class Workspace extends Panel {
   /** @override */
   render() {
     const { app } = this;
-    const { frame, planted, hunt, small, odds, wantsFuzzTools } = this.state;
-    // A visitor who has broken the protocol, or used a tool, has come for the tools.
-    const isBroken = frame && (isUnsafe(frame) || frame.violations.length > 0);
-    return html`<vsr-plant .app=${app}></vsr-plant>
-      <vsr-search .app=${app}></vsr-search>
-      <details ?open=${wantsFuzzTools || (!planted && Boolean(isBroken || hunt || small || odds))}>
-        <summary>All rules and options</summary>
-        <div><vsr-sweep .app=${app}></vsr-sweep><vsr-shrink .app=${app}></vsr-shrink><vsr-probability .app=${app}></vsr-probability></div>
-      </details>`;
+    return html`<p class="soft">New to this? <button class="link" @click=${() => app.audience.plantBug()}>Plant a bug</button> and watch it being found.</p>
+      <div>
+        <vsr-sweep .app=${app}></vsr-sweep><vsr-shrink .app=${app}></vsr-shrink>
+        <vsr-search .app=${app}></vsr-search><vsr-probability .app=${app}></vsr-probability>
+      </div>`;
   }
 }
 

@@ -146,7 +146,7 @@ export class Header extends Panel {
         }
       }
       @media (width < 480px) {
-        .guided a {
+        :is(.guided, .search) a {
           display: none;
         }
       }
@@ -181,7 +181,10 @@ export class Header extends Panel {
 
   /** @override */
   render() {
-    const [{ isExploring }, screen] = [this.state, screenOf(this.state)];
+    const screen = screenOf(this.state);
+    // The search is about many runs, so the settings and the verdict of the last one would mislead.
+    const hasRun = screen !== "search";
+    const isExploring = hasRun && this.state.isExploring;
     const { store } = this.app;
     return html`<header class="${screen} ${isExploring ? "exploring" : ""}">
       <hgroup>
@@ -189,9 +192,9 @@ export class Header extends Panel {
         <p>Viewstamped Replication</p>
       </hgroup>
       <vsr-path .app=${this.app}></vsr-path>
-      <vsr-run-controls .app=${this.app}></vsr-run-controls>
+      ${hasRun ? html`<vsr-run-controls .app=${this.app}></vsr-run-controls>` : nothing}
       <div class="tools">
-        <vsr-verdict .app=${this.app}></vsr-verdict>
+        ${hasRun ? html`<vsr-verdict .app=${this.app}></vsr-verdict>` : nothing}
         ${isExploring ? this.#secondary() : nothing}
         ${
           screen === "guided"

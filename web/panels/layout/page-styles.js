@@ -16,6 +16,13 @@ export const pageStyles = css`
       "work side" minmax(0, 1fr)
       "time time" auto / minmax(0, 1fr) clamp(350px, 27vw, 420px);
   }
+  main.search:not(.editing) {
+    grid-template: "work" minmax(0, 1fr) / minmax(0, 1fr);
+    min-height: 0;
+  }
+  .search > :not(vsr-notices) {
+    grid-area: work;
+  }
   .views {
     grid-area: views;
     display: flex;

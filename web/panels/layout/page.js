@@ -3,6 +3,7 @@
 import { html, nothing } from "lit";
 import { toggleExplore } from "../../browser/explore.js";
 import { SCREENS, scenes, screenOf, VIEWS, viewOf } from "../../pure/screens.js";
+import { plantedBugOf } from "../../pure/story/library.js";
 import { LIST } from "../../pure/strip/spans.js";
 import { tableCues } from "../../pure/table/choice.js";
 import { branchOf, hidesRun, inspectedOf, showsGroups, showsTable } from "../../state/store.js";
@@ -38,7 +39,7 @@ const pair = lazy("the side-by-side view", () => import("./pair.js"));
 
 const presenter = lazy("presenter mode", () => import("../presenter/presenter.js"));
 
-const TABS = Object.fromEntries(scenes().map((scene) => [scene, { label: VIEWS[viewOf(scene)].tab ?? VIEWS[viewOf(scene)].label }]));
+const TABS = Object.fromEntries(scenes().filter((scene) => !VIEWS[viewOf(scene)].isScreen).map((scene) => [scene, { label: VIEWS[viewOf(scene)].tab ?? VIEWS[viewOf(scene)].label }]));
 
 export class Page extends Panel {
   /** @override */
@@ -77,6 +78,12 @@ export class Page extends Panel {
     if (phase !== "ready") return nothing;
     if (this.state.isPresenting) return presenter(html`<vsr-presenter .app=${app}></vsr-presenter>`);
     const screen = screenOf(this.state);
+    if (screen === "search") {
+      return html`<vsr-header .app=${app}></vsr-header>
+        <vsr-banners .app=${app}></vsr-banners>
+        <main class="search">${RENDER.bug(app, null)}<vsr-notices .app=${app}></vsr-notices></main>
+        <vsr-dialog-host .app=${app}></vsr-dialog-host>`;
+    }
     // In every layout the story card precedes the cluster in the DOM, so that Next is an early tab stop.
     return html`
       <vsr-header .app=${app} ?compact=${this.#isCompact}></vsr-header>
@@ -235,7 +242,8 @@ export class Page extends Panel {
   /** The disabled rules, and the replication group on show. @param {boolean} hasGroups */
   #context(hasGroups) {
     const rules = disabledRules(this.state);
-    const label = `${rules.length === 1 ? "Rule" : "Rules"} disabled: ${rules.join(", ")}`;
+    const story = branchOf(this.state)?.telling;
+    const label = story?.isBrokenRun && plantedBugOf(story) ? `Bug: ${story.title}` : `${rules.length === 1 ? "Rule" : "Rules"} disabled: ${rules.join(", ")}`;
     return html`<div class="context">
       ${rules.length === 0 ? nothing : html`<button class="disabled-rules" title=${label} @click=${() => this.app.store.showTab("protocol")}>${label}</button>`}
       ${hasGroups ? this.#groups() : nothing}

@@ -1,7 +1,8 @@
 /** The header's path through a first visit: the opening, the dare, a planted bug, and then free play. */
 
 import { css, html, nothing } from "lit";
-import { DARE_ID, OPENING_ID } from "../../pure/story/library.js";
+import { screenOf } from "../../pure/screens.js";
+import { DARE_ID, OPENING_ID, plantedBugOf } from "../../pure/story/library.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 
@@ -11,13 +12,13 @@ import { Panel, shared } from "../panel.js";
 const STOPS = [
   { id: OPENING_ID, label: "Crash it", href: `#v=1&story=${OPENING_ID}`, open: (audience) => audience.opening() },
   { id: DARE_ID, label: "Lose a write", href: `#challenge=${DARE_ID}`, open: (audience) => audience.dare() },
-  { id: "bug", label: "Plant a bug", href: "?view=fuzz", open: (audience) => audience.plantBug() },
+  { id: "bug", label: "Plant a bug", href: "?view=bug", open: (audience) => audience.plantBug() },
 ];
 
 /** @param {State} state @returns {string | null} the id of a stop, `free`, or another story's name */
 function currentStop(state) {
   const story = branchOf(state)?.telling;
-  if (state.scene === "fuzz" || (state.caption && story?.words && story.words === state.planted?.replay)) return "bug";
+  if (state.scene === "bug" || (state.caption && plantedBugOf(story))) return "bug";
   return state.caption ? (story?.name ?? null) : "free";
 }
 
@@ -72,7 +73,7 @@ export class Path extends Panel {
 
   /** @override @param {State} state */
   watched(state) {
-    return [currentStop(state), state.isExploring, state.caption === null];
+    return [currentStop(state), state.isExploring, state.scene, state.caption === null];
   }
 
   /** @override */
@@ -90,7 +91,7 @@ export class Path extends Panel {
     const isFree = this.state.caption === null;
     // In free play, a new cluster would discard the run.
     const playFreely = () => (isFree ? this.app.store.showScene("stage") : audience.playFreely());
-    return html`<nav aria-label="Path" class=${this.state.isExploring ? "crowded" : ""}>
+    return html`<nav aria-label="Path" class=${screenOf(this.state) === "workbench" && this.state.isExploring ? "crowded" : ""}>
       ${stops}<button aria-current=${current === "free" ? "step" : nothing} title=${isFree ? nothing : "Leave the story, and break a new cluster"} @click=${playFreely}>Free play</button>
     </nav>`;
   }

@@ -11,5 +11,6 @@ export const eventDetail = lazy("the details", () => import("../history/event-de
 export const freePlay = lazy("the panel", () => import("../free-play/index.js"));
 export const fuzz = lazy("the Fuzz view", () => import("../fuzz/workspace.js"));
 export const historyPanel = lazy("the history", () => import("../history/history.js"));
+export const plant = lazy("the search", () => import("../plant/plant.js"));
 export const probability = lazy("the failure probability", () => import("../tabs/odds.js"));
 export const sidePanel = lazy("the panel", () => import("./side-panels.js"));

@@ -3,7 +3,7 @@
 import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import "../stage/stage.js";
-import { charts, diagram, events, executor, experiment, freePlay, fuzz, sidePanel } from "./secondary.js";
+import { charts, diagram, events, executor, experiment, freePlay, fuzz, plant, sidePanel } from "./secondary.js";
 
 /** @typedef {import("../panel.js").App} App */
 
@@ -19,7 +19,7 @@ export const RENDER = {
   executor: (app) => executor(html`<vsr-executor .app=${app}></vsr-executor>`),
   fuzz: (app) => fuzz(html`<vsr-fuzz .app=${app}></vsr-fuzz>`),
   experiment: (app) => experiment(html`<vsr-experiment .app=${app}></vsr-experiment>`),
-  bug: (app) => fuzz(html`<vsr-plant .app=${app}></vsr-plant>`),
+  bug: (app) => plant(html`<vsr-plant .app=${app}></vsr-plant>`),
   clients: (app) => freePlay(html`<vsr-clients .app=${app}></vsr-clients>`),
   summary: (app) => html`<vsr-account alone .app=${app}></vsr-account>`,
   logs(app) {

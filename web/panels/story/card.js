@@ -4,7 +4,7 @@ import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { keyed } from "lit/directives/keyed.js";
 import { isEmbed } from "../../browser/host.js";
-import { DARE_ID, OPENING_ID, pathEnding } from "../../pure/story/library.js";
+import { DARE_BEST, OPENING_ID, pathEnding, plantedBugOf } from "../../pure/story/library.js";
 import { isPrediction, questionAt } from "../../pure/story/outcomes.js";
 import { cardsOf, storyAfter } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
@@ -46,12 +46,15 @@ export class StoryCardBox extends Panel {
     return [state.caption, state.isPlaying, state.beside, branchOf(state)?.telling];
   }
 
+  get #isDare() {
+    return Object.hasOwn(DARE_BEST, branchOf(this.state)?.telling?.name ?? "");
+  }
+
   /** @override */
   render() {
     const { caption } = this.state;
     if (!caption) return nothing;
-    if (caption.step === "challenge" && branchOf(this.state)?.telling?.name === DARE_ID)
-      return dareCard(html`<vsr-dare-card .app=${this.app}></vsr-dare-card>`);
+    if (caption.step === "challenge" && this.#isDare) return dareCard(html`<vsr-dare-card .app=${this.app}></vsr-dare-card>`);
     if (caption.step === "challenge") return challengeCard(html`<vsr-challenge-card .app=${this.app}></vsr-challenge-card>`);
     const { told, title, text, step } = caption;
     const story = branchOf(this.state)?.telling;
@@ -121,7 +124,7 @@ export class StoryCardBox extends Panel {
   /** When the button that led here is gone, the focus goes to the next step. A challenge's card may still have to load. */
   async #takeLostFocus() {
     if (!pressed || pressed.isConnected) return;
-    const name = this.renderRoot.querySelector("article") ? null : branchOf(this.state)?.telling?.name === DARE_ID ? "vsr-dare-card" : "vsr-challenge-card";
+    const name = this.renderRoot.querySelector("article") ? null : this.#isDare ? "vsr-dare-card" : "vsr-challenge-card";
     if (name) await customElements.whenDefined(name);
     await new Promise(requestAnimationFrame);
     const root = (name && this.renderRoot.querySelector(name)?.shadowRoot) || this.renderRoot;
@@ -135,12 +138,32 @@ export class StoryCardBox extends Panel {
   #onward(title) {
     const { audience } = this.app;
     const story = branchOf(this.state)?.telling;
-    if (story?.words && story.words === this.state.planted?.replay) return [{ label: "Fix the bug", work: () => audience.plantBug({ isFixed: true }) }];
     if (story?.name !== OPENING_ID) return [{ label: "Next story", more: title, work: () => audience.next() }];
     return [
       { label: "Try to lose it", work: () => audience.dare() },
       { label: "Plant a bug", work: () => audience.plantBug() },
     ];
+  }
+
+  /** @returns {CardButton[] | null} where the end of a found bug's replay leads */
+  #afterBug() {
+    const { audience } = this.app;
+    const story = branchOf(this.state)?.telling;
+    const bug = plantedBugOf(story);
+    if (!story || !bug || isEmbed) return null;
+    const replay = (/** @type {string | null} */ rule) => () => audience.replayBug(story.words, rule);
+    const search = (/** @type {boolean} */ isFixed) => () => audience.plantBug({ bug, isFixed });
+    return withMain(
+      story.isBrokenRun
+        ? [
+            { label: "Play it with the fix", work: replay(null) },
+            { label: "Back to the search", work: search(false) },
+          ]
+        : [
+            { label: "Run all seeds with the fix", work: search(true) },
+            { label: "See the bug again", work: replay(story.rules[0]) },
+          ],
+    );
   }
 
   /** The answers last scrolled into view. @type {Told["answers"] | undefined} */
@@ -168,7 +191,7 @@ export class StoryCardBox extends Panel {
     const compare = { label: "Show side by side", more: "with and without the rule", work: () => this.app.beside.openRules(), isMain: true };
     const broke = beside ? [{ ...mend, isMain: true }, ...next] : [compare, { ...mend, isMain: false }, ...next];
     /** @type {CardButton[]} */
-    const endButtons = story?.isBrokenRun ? broke : withMain([...breakIt, ...next, again]);
+    const endButtons = this.#afterBug() ?? (story?.isBrokenRun ? broke : withMain([...breakIt, ...next, again]));
     // A phone's header has no room for the Challenges button.
     if (offersChallenge) endButtons.push({ label: "Try a challenge", work: async () => this.app.store.showDialog("challenges") });
     const isQuizOpen = answers.length > 0 && chosen === null;

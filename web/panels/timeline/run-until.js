@@ -106,7 +106,6 @@ export class RunUntil extends Panel {
   #openSearch() {
     const { store } = this.app;
     store.takeOver();
-    store.change({ wantsFuzzTools: true });
     store.showScene("fuzz");
     this.dispatchEvent(new Event("reached"));
   }

@@ -5,6 +5,7 @@ import { shownHistory } from "../../pure/analysis/history.js";
 import { clockText } from "../../pure/format.js";
 import { comparePositions, positionText } from "../../pure/link.js";
 import { round } from "../../pure/stage/geometry.js";
+import { PAGE_COLOURS } from "../../pure/strip/marks.js";
 import { drawStrip, gutterOf, KEY_HEIGHT, outageRows, SLIM_HEIGHT, stripHeight } from "../../pure/strip/draw.js";
 import { LIST } from "../../pure/strip/spans.js";
 import { windowStart, windowTicks } from "../../pure/strip/time.js";
@@ -15,17 +16,6 @@ import { wholeStrip, windowStrip } from "../../state/strip.js";
 import { Panel, shared } from "../panel.js";
 import { BUTTON_WIDTH, railStyles, rails } from "./rails.js";
 
-/** @type {import("../../pure/strip/marks.js").Colours} */
-const COLOURS = {
-  stage: "var(--stage)",
-  sheet: "var(--sheet)",
-  ink: "var(--ink)",
-  soft: "var(--soft)",
-  edge: "var(--edge)",
-  rule: "var(--rule)",
-  on: "var(--on)",
-  views: Array.from({ length: 8 }, (_, index) => `var(--v${index})`),
-};
 /** The height of a replica's lane, and the share of the window's height that all of them aim for. */
 const LANE = { min: 13, max: 20, share: 0.15 };
 /** The width of the buttons beside the key. */
@@ -251,7 +241,7 @@ export class Timeline extends Panel {
     const selected = inspectedOf(this.state);
     const inputs = [strip, width, from, until, live, this.#lane, this.#rows, selected];
     if (strip && inputs.some((value, index) => value !== this.#drawn.inputs[index])) {
-      const form = { width, from, until, live, lane: this.#lane, rows: this.#rows, selected, colours: COLOURS, keyWidth: this.#width - BUTTONS_WIDTH };
+      const form = { width, from, until, live, lane: this.#lane, rows: this.#rows, selected, colours: PAGE_COLOURS, keyWidth: this.#width - BUTTONS_WIDTH };
       this.#drawn = { inputs, drawing: drawStrip(strip, form) };
     }
     return this.#drawn.drawing;
@@ -275,7 +265,7 @@ export class Timeline extends Panel {
     const { beside } = this.state;
     if (!beside) return nothing;
     const strip = wholeStrip(beside.app);
-    const markup = strip ? drawStrip(strip, { ...this.#range, width: this.#width - this.#gutter, live: strip.now, lane: 0, colours: COLOURS }).markup : "";
+    const markup = strip ? drawStrip(strip, { ...this.#range, width: this.#width - this.#gutter, live: strip.now, lane: 0, colours: PAGE_COLOURS }).markup : "";
     return html`<p class="name soft small">${beside.names[1]}</p><div class="second slim"><svg aria-hidden="true"><g .innerHTML=${markup}></g></svg></div>`;
   }
 

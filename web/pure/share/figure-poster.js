@@ -1,5 +1,6 @@
 /** The poster of a figure: the cluster drawing as an SVG image without a background, in the theme of the page that shows it. */
 
+import { drawField, fieldSize } from "../bugs/field.js";
 import { PALETTES } from "../stage/palette.js";
 import { at, tag, text } from "../stage/svg.js";
 import { detailedPictureOf } from "./picture.js";
@@ -9,7 +10,6 @@ import { detailedPictureOf } from "./picture.js";
 /** Readable on a phone, and as high as a figure. */
 export const POSTER_SIZE = { width: 480, height: 320 };
 const HEADING = 24;
-const SEED_COLUMNS = 20;
 const THEMES = "@media (prefers-color-scheme:dark){.light{display:none}.dark{display:inline}}";
 
 /**
@@ -50,18 +50,18 @@ export function orderPosterOf({ title, rows }, size, theme) {
 
 /** @param {boolean[]} failed for each seed of a planted bug @param {number} width the height follows from it @param {string | null} theme */
 export function seedsPosterOf(failed, width, theme) {
-  const step = width / SEED_COLUMNS;
-  const bottom = Math.ceil(failed.length / SEED_COLUMNS) * step;
+  const field = fieldSize(failed.length);
+  const bottom = Math.round((field.height * width) / field.width);
   const draw = (/** @type {import("../stage/palette.js").Look} */ look) => {
-    const { ink, bad, stage, edge } = PALETTES[look];
-    const box = { x: 2 - step / 2, y: 2 - step / 2, width: step - 4, height: step - 4, rx: 3, stroke: edge };
-    const cells = failed.map((isFailed, index) =>
-      at(
-        { x: ((index % SEED_COLUMNS) + 0.5) * step, y: (Math.floor(index / SEED_COLUMNS) + 0.5) * step },
-        tag("rect", { ...box, fill: isFailed ? bad : "none" }) + text(0, isFailed ? "✕" : "✓", step / 2, isFailed ? stage : ink),
-      ),
+    const { ink } = PALETTES[look];
+    const cells = drawField(
+      failed.map((isFailed) => (isFailed ? "failed" : "passed")),
+      PALETTES[look],
     );
-    return cells.join("") + at({ x: width / 2, y: bottom + 16 }, text(0, `${failed.filter(Boolean).length} of ${failed.length} seeds failed`, 15, ink));
+    return (
+      tag("g", { transform: `scale(${width / field.width})` }, cells) +
+      at({ x: width / 2, y: bottom + 16 }, text(0, `${failed.filter(Boolean).length} of ${failed.length} seeds failed`, 15, ink))
+    );
   };
   return themed(draw, { width, height: bottom + 30 }, theme);
 }

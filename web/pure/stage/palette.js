@@ -3,7 +3,7 @@
 import { configurationOf } from "../views.js";
 
 /** @typedef {"light" | "dark"} Look */
-/** @typedef {{ stage: string, sheet: string, ink: string, soft: string, faint: string, edge: string, rule: string, on: string, bad: string, quorum: string, views: string[] }} Palette */
+/** @typedef {{ stage: string, sheet: string, ink: string, soft: string, faint: string, edge: string, rule: string, on: string, ok: string, bad: string, quorum: string, views: string[] }} Palette */
 
 /** The number of view colours. Later views reuse them. */
 const HUES = 8;
@@ -25,6 +25,7 @@ export const PALETTES = {
     edge: "#85898f",
     rule: "#ddd9cf",
     on: "#fbfaf6",
+    ok: "#2a5f6e",
     bad: "#b3261e",
     quorum: "#1f7048",
     views: ["#00579a", "#2f6b12", "#57288f", "#00757a", "#8a1a86", "#3d43b8", "#3d4757", "#65574a"],
@@ -38,6 +39,7 @@ export const PALETTES = {
     edge: "#767d89",
     rule: "#2c323c",
     on: "#11141a",
+    ok: "#8cc7d4",
     bad: "#ff7b6b",
     quorum: "#72d3a0",
     views: ["#63b9fe", "#8fd873", "#b99af0", "#6fd8d1", "#ee9bea", "#9fb0ff", "#c3cbdb", "#c4b8a8"],

@@ -170,7 +170,8 @@ function quorumsOf(frame, { op, write, cells }) {
   const { counted, replicas, diagnosis, effective_quorums: sizes } = frame;
   const commit = counted.commits.find((each) => each.op === op);
   const acks = commit?.from ?? replicas[diagnosis.primary].acks.find((each) => each.op === op)?.from ?? [];
-  const entry = acks.map((id) => cells[id]).find((cell) => cell?.view !== undefined);
+  // A bug can replace the entry of one of them with an older one.
+  const [entry] = acks.flatMap((id) => (cells[id]?.view === undefined ? [] : cells[id])).sort((a, b) => (b.view ?? 0) - (a.view ?? 0));
   // A write that has no reply may have lost its op to another.
   const text = write?.op === op ? write.text : entry?.request?.text;
   const hasSpread = cells.some(({ state, view }, id) => !acks.includes(id) && ["known", "done", "snapshot"].includes(state) && view === entry?.view);

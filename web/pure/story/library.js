@@ -6,7 +6,14 @@
 /** The story that the page opens by default. */
 export const OPENING_ID = "rescue";
 /** The challenge that follows it. */
-export const DARE_ID = "dare";
+export const DARE_ID = "lose-hi";
+/** The fewest moves that win each version of that game. A test searches for fewer. @type {Record<string, number>} */
+export const DARE_BEST = { [DARE_ID]: 4, dare: 6 };
+/** The first tag of a found bug's replay. The second is the bug's id. */
+export const PLANTED_TAG = "planted bug";
+
+/** @param {{ tags: string[] } | null | undefined} story @returns {string | undefined} the id of the planted bug that it replays */
+export const plantedBugOf = (story) => (story?.tags[0] === PLANTED_TAG ? story.tags[1] : undefined);
 
 /** @type {(Heading & { ids: string[], ending?: string })[]} A story may be on several paths. ending: shown on the last card of the last story */
 export const PATHS = [

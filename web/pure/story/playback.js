@@ -1,6 +1,6 @@
 /** Story timing: the card shown at a tick, its reading time, and the playback speed until the next one. */
 
-import { sectionsOf } from "./library.js";
+import { plantedBugOf, sectionsOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "../link.js";
 import { questionAt } from "./outcomes.js";
 import { STORY_BYTES_MAX } from "./url.js";
@@ -21,8 +21,8 @@ const EASE_SECONDS = 1.2;
  * @param {Telling} telling
  * @returns {StoryCard[]} its cards, preceded by a cover card with the title
  */
-export function cardsOf({ title, hook, cards, rules, isBrokenRun }) {
-  const cover = isBrokenRun ? `With ${rules.length === 1 ? "rule" : "rules"} ${rules.join(" and ")} disabled` : title;
+export function cardsOf({ title, hook, cards, rules, isBrokenRun, tags }) {
+  const cover = isBrokenRun && !plantedBugOf({ tags }) ? `With ${rules.length === 1 ? "rule" : "rules"} ${rules.join(" and ")} disabled` : title;
   return [{ line: 1, title: cover, text: hook, answers: [], invites: [], after_actions: 0 }, ...cards];
 }
 

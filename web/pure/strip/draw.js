@@ -40,6 +40,9 @@ const OUTAGE_ROWS_MAX = 4;
 /** @param {number} replicas @param {number} lane @param {number} rows of outages @returns {number} without the key */
 export const stripHeight = (replicas, lane, rows) => (lane === 0 ? SLIM_HEIGHT : rows * ROWS.outages + ROWS.replies + replicas * lane + ROWS.brief + ROWS.axis);
 
+/** @param {number} id of a replica; -1 for the line of replies @param {number} lane @param {number} rows of outages @returns {number} its y */
+export const laneCentre = (id, lane, rows) => rows * ROWS.outages + ROWS.replies + (id < 0 ? -3 : (id + 0.5) * lane);
+
 /** Clients can wait at overlapping times. @param {Strip["outages"]} outages @param {number} rows @returns {number[]} the row of each */
 function assignRows(outages, rows) {
   const ends = Array(rows).fill(0);
@@ -87,7 +90,7 @@ function drawLanes(strip, axis) {
     (strip.outages.length > 0 && gutter > 50 ? name(9, "outages") : "") + name(top - 11, "clients") + drawReplies(strip, axis, top - 3, ROWS.replies - 4);
   parts.push(drawFaults(strip, axis, null, { y: top - 12, height: 14 }));
   for (let id = 0; id < strip.replicas; id += 1) {
-    const row = { y: top + (id + 0.5) * lane, height: lane - (lane > 15 ? 4 : 2) };
+    const row = { y: laneCentre(id, lane, rows), height: lane - (lane > 15 ? 4 : 2) };
     const faults = drawFaults(strip, axis, id, row);
     markup += label(-gutter, row.y, `R${id}`, Math.min(13, lane - 1), colours.ink, BOLD) + drawRoles(strip, axis, id, row, faults.targets);
     parts.push(faults);

@@ -11,6 +11,18 @@ import { at, BOLD, escaped, line, tag, textWidth } from "../stage/svg.js";
  * @typedef {{ left: number, right: number, y: number, height: number }} Bar
  */
 
+/** The style sheet's colours, which follow the theme. @type {Colours} */
+export const PAGE_COLOURS = {
+  stage: "var(--stage)",
+  sheet: "var(--sheet)",
+  ink: "var(--ink)",
+  soft: "var(--soft)",
+  edge: "var(--edge)",
+  rule: "var(--rule)",
+  on: "var(--on)",
+  views: Array.from({ length: 8 }, (_, index) => `var(--v${index})`),
+};
+
 /** Stroked paths around the origin, about 9 px wide, with their words in the key. @type {Record<FaultIcon, [string, string]>} */
 const ICONS = {
   down: [crossPath(3.2), "down"],

@@ -157,17 +157,27 @@ export class StoryNavigation {
     if (story) await this.open(story);
   }
 
-  /** Opens the game that follows the opening. */
-  async dare() {
+  /** Opens the game that follows the opening. @param {string} id of one of its versions */
+  async dare(id = DARE_ID) {
     this.#revealCard();
-    await this.#opener.open(`challenge=${DARE_ID}`, { isCalm: true, isGiven: true });
+    await this.#opener.open(`challenge=${id}`, { isCalm: true, isGiven: true });
   }
 
-  /** Opens “Plant a bug”. @param {{ isFixed?: boolean }} change to the bug that is planted */
-  plantBug(change = {}) {
-    this.#store.change({ isPlaying: false, isDrawerOpen: false });
-    this.#store.update("planted", change);
-    this.#store.showScene("fuzz");
+  /** Opens “Plant a bug”. The search of the same bug keeps its seeds. @param {{ bug: string, isFixed: boolean }} [wanted] */
+  plantBug(wanted) {
+    const { planted } = this.#store.state;
+    if (wanted) this.#store.change({ planted: { first: null, ...(planted?.bug === wanted.bug && planted), ...wanted } });
+    this.#store.showScene("bug");
+  }
+
+  /**
+   * Opens a found bug's replay at its first step, which may be late in the run.
+   * @param {string} markdown
+   * @param {string | null} rule the disabled one; null for the run with the fix
+   */
+  async replayBug(markdown, rule) {
+    this.#revealCard();
+    if (await this.#opener.open(markdown, { isCalm: true, isGiven: true, changes: { mutations: rule } })) await this.showCard(1);
   }
 
   /** @returns {number | null} the shown card, if an earlier one has the same tick, so that a URL must name it */

@@ -295,6 +295,7 @@ export class StoryPlayback {
    * @returns {number | null} the story's speed in ticks per second; null to use the user's speed
    */
   pace({ pace, shown, skipsQuiet, isAutoPace }) {
+    if (this.#referee) return isAutoPace ? this.#challengePace() : null;
     const left = this.ticksLeft(shown.tick);
     // Skipping idle time would hurry the reader.
     if (left === Number.POSITIVE_INFINITY && this.#store.state.caption?.told.isWaiting && this.nextAct === undefined) return pace;
@@ -308,6 +309,13 @@ export class StoryPlayback {
     const [cover] = cards;
     if (!cover || shown.tick > lookahead.quietUntil) return speed;
     return Math.min(speed, Math.max(pace, (lookahead.quietUntil * 1000) / readingMs(cover)));
+  }
+
+  /** @returns {number | null} the speed of a challenge's last `Speed:` line, which also keeps timeouts from being skipped */
+  #challengePace() {
+    const telling = branchOf(this.#store.state)?.telling;
+    const chosen = speedIn(new URLSearchParams({ speed: (telling && playbackSetting(telling, "speed", telling.cards.length)) ?? "" }));
+    return chosen.isAutoPace ? null : chosen.pace;
   }
 
   /**

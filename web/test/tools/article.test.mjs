@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { engine } from "../../e2e/person.mjs";
-import { BUGS, bugRun, CLUSTER, SEEDS, TICKS } from "../../pure/analysis/bugs.js";
+import { BUGS, bugRun, CLUSTER, seedCount, TICKS } from "../../pure/bugs/ladder.js";
 import { mergeLink } from "../../pure/link.js";
 import { choicesIn } from "../../pure/share/poll-order.js";
 import { stillOf } from "../../pure/share/still.js";
@@ -86,7 +86,7 @@ test("seeds", () => {
 test("the planted bug", () => {
   for (const { rule } of BUGS) claim("Without faults this works", failures(`${CLUSTER}&mutations=${rule}`, 20), 0);
   const bug = BUGS.find(({ id }) => id === figures.hunt.bug);
-  claim(`${SEEDS} seeds. With the bug, many fail`, failures(bugRun(bug, false), 30) >= 10);
+  claim(`${seedCount(bug, true)} seeds. With the bug, many fail`, failures(bugRun(bug, false), 30) >= 10);
   claim("the same seeds pass", failures(bugRun(bug, true), 30), 0);
   const { logs, acks, replicas, frame } = play("lost");
   claim("It commits “hi” anyway, and acknowledges it", [logs[0], acks], ["2 hi done", 1]);

@@ -1,6 +1,6 @@
 /** Renders the poster of a share URL or an embed URL without a browser. The build bundles it with the engine's glue, for the npm command. */
 
-import { BUGS, bugRun, SEEDS, TICKS } from "../../pure/analysis/bugs.js";
+import { BUGS, bugRun, seedCount, TICKS } from "../../pure/bugs/ladder.js";
 import { comparisonOf } from "../../pure/comparison.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { valueIn } from "../../pure/link.js";
@@ -62,9 +62,10 @@ function failuresOf(Errand, options) {
   const first = Number(options.get("first") ?? 1);
   if (!Number.isSafeInteger(first) || first < 0) throw new Error("first must be a seed, such as 500");
   const run = bugRun(bug, options.get("fixed") === "1");
-  const job = new Errand({ kind: "sweep", run, first, last: first + SEEDS - 1, step: 1, ticks: TICKS, isSingle: false });
+  const seeds = seedCount(bug, true);
+  const job = new Errand({ kind: "sweep", run, first, last: first + seeds - 1, step: 1, ticks: TICKS, isSingle: false });
   /** @type {{ seed: number }[]} */
   const failures = [];
   while (!job.go_on(1000, ({ found = [] }) => failures.push(...found)));
-  return Array.from({ length: SEEDS }, (_, index) => failures.some(({ seed }) => seed === first + index));
+  return Array.from({ length: seeds }, (_, index) => failures.some(({ seed }) => seed === first + index));
 }

@@ -1,0 +1,127 @@
+/** The search screen, and the path through it: a bug, its seeds, a replay, and the fix. `test/bugs/` checks what the replays say. */
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { isClean } from "../axe.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+const site = await openSite();
+after(() => site.close());
+
+const SLOW = { timeout: 120_000 };
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
+
+const title = ({ page }, name) => page.getByRole("heading", { name }).waitFor(SLOW);
+const field = ({ page }) => page.getByRole("slider", { name: /^Seeds/ });
+const watch = ({ page }) => page.getByRole("button", { name: "Watch it happen", disabled: false });
+
+/** Ends each sweep after a few seeds without reporting its end, so that the search is still running whenever the test acts. */
+const keepSearching = ({ page }, seeds) =>
+  page.addInitScript((count) => {
+    const { postMessage } = Worker.prototype;
+    Object.defineProperty(navigator, "hardwareConcurrency", { value: 2 });
+    Worker.prototype.postMessage = function (order) {
+      if (order?.kind !== "sweep") return postMessage.call(this, order);
+      const { onmessage } = this;
+      this.onmessage = (event) => event.data.kind === "over" || onmessage(event);
+      postMessage.call(this, { ...order, last: order.first + count - 1 });
+    };
+  }, seeds);
+
+/** Goes through a replay's steps with its slider, and presses its last button. */
+async function readTo(person, label, how) {
+  await person.steps.press("End");
+  await person.button(label)[how]();
+}
+
+test("by touch, a failure is watched while the search goes on, and its seeds pass with the fix", async () => {
+  const person = await Person.calm(site, PHONE);
+  const { page } = person;
+  await keepSearching(person, 40);
+  await person.open("v=1&story=rescue&act=37.crash.0&at=200");
+  await person.button("Plant a bug").tap();
+  await title(person, "Plant a bug, and let the simulator find it.");
+  await person.button(/^Reply too early/).tap();
+  await watch(person).waitFor(SLOW);
+  await title(person, / of 40 clusters/);
+  await person.button("Stop").waitFor();
+  await page.getByText(/Shrunk: \d+ faults? (is|are) enough/).waitFor();
+  await isClean(person, "a found bug");
+  const seeds = await field(person).getAttribute("aria-label");
+  await watch(person).tap();
+  await title(person, /^A write becomes op \d+$/);
+  assert.equal(await page.getByText("M25").count(), 0);
+  await readTo(person, "Play it with the fix", "tap");
+  await title(person, /^With the fix, the write is op/);
+  await readTo(person, "Run all seeds with the fix", "tap");
+  await title(person, "With the fix, 40 clusters passed.");
+  await page.getByText(/passed, with \d+ faults? and the bug fixed/).waitFor();
+  assert.equal(await field(person).getAttribute("aria-label"), seeds);
+  assert.equal(
+    await page
+      .getByText(/violated|Data lost/i)
+      .filter({ visible: true })
+      .count(),
+    0,
+  );
+  await person.close();
+});
+
+test("by keyboard, the focus follows into a replay, and Back, Forward and a reload return to each screen", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await keepSearching(person, 10);
+  await person.open("v=1&seed=5&at=10");
+  await page.getByRole("link", { name: "Plant a bug" }).press("Enter");
+  await title(person, /^Plant a bug, and/);
+  await page.goBack();
+  await person.replica(0).waitFor();
+  await page.goForward();
+  await title(person, /^Plant a bug, and/);
+
+  await page.goto(`${person.url}?view=fuzz&bug=retry&first=1`);
+  await watch(person).waitFor(SLOW);
+  await watch(person).press("Enter");
+  await title(person, /^A write becomes op/);
+  await page.locator("vsr-card button:focus", { hasText: "Next" }).waitFor();
+  await page.keyboard.press("Enter");
+  await title(person, /^Op \d+ is executed$/);
+  await page.waitForURL(new RegExp(`at=${(await person.place()).tick}&`));
+  await page.goBack();
+  await title(person, / of 10 clusters executed one write twice/);
+  await page.goForward();
+  await title(person, /^Op \d+ is executed$/);
+  await page.reload();
+  await title(person, /^Op \d+ is executed$/);
+  await readTo(person, "Play it with the fix", "click");
+  await title(person, /^With the fix, the write is op/);
+  await person.close();
+});
+
+test("a URL names the bug and its seeds, the search stops, and any seed opens", async () => {
+  const person = await Person.calm(site);
+  await keepSearching(person, 1);
+  await person.open("", "?bug=own-log&first=500");
+  await title(person, /1 cluster/);
+  await person.button("Stop").click();
+  await person.page.getByText("Stopped.").waitFor();
+  const { link } = await person.place();
+  await field(person).press("End");
+  await person.button("Open the run").click();
+  await person.elsewhere(link);
+  assert.match((await person.place()).link, /seed=1499&.*mutations=M08/);
+  await person.close();
+});
+
+test("a search ends by itself, and all other options are one press away", async () => {
+  const person = await Person.calm(site);
+  await person.open("", "?bug=early-reply&first=1");
+  await person.page.getByText(/That was \d+ minutes in/).waitFor(SLOW);
+  await title(person, /^\d+ of 1.000 clusters/);
+  await field(person).click({ position: { x: 300, y: 100 } });
+  await person.page.getByText(/^Seed [1-9]\d\d$/).waitFor();
+  await person.button("All rules and options").click();
+  await person.page.getByRole("region", { name: "Fuzz seeds" }).waitFor();
+  await person.close();
+});

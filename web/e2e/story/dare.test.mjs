@@ -1,0 +1,92 @@
+/** The game that follows the opening: losing a write while the cluster repairs itself. */
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { isClean } from "../axe.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+const site = await openSite();
+after(() => site.close());
+
+const END_OF_OPENING = "v=1&story=rescue&act=37.crash.0&at=200";
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
+
+const title = ({ page }, name) => page.getByRole("heading", { name }).waitFor();
+const copies = ({ page }) => page.getByRole("list", { name: "Copies" });
+
+/** Destroys the four copies on R0 and R2, without time passing in between. */
+async function destroy(person, how) {
+  for (const [index, name] of ["Crash R0", "Crash R2", "Corrupt R0’s disk", "Corrupt R2’s disk"].entries()) {
+    await title(person, index === 3 ? "1 copy left" : `${4 - index} copies left`);
+    await copies(person).getByRole("button", { name })[how]();
+  }
+}
+
+/** The loss is judged at the end of a later tick. */
+async function finish(person, how, moves) {
+  const heading = person.page.getByRole("heading", { name: `You lost “hi” in ${moves} moves` });
+  await heading.or(person.page.getByRole("heading", { name: "0 copies left" })).waitFor();
+  await person.page.locator('article[aria-busy="false"]').waitFor();
+  if (!(await heading.isVisible())) await person.button("Play")[how]();
+  await heading.waitFor();
+}
+
+for (const [how, options] of Object.entries({ click: {}, tap: PHONE })) {
+  test(`by ${how}, isolating R1 wins in five moves and speed in four, and a friend gets the score`, async () => {
+    const person = await Person.calm(site, { ...options, permissions: ["clipboard-read", "clipboard-write"] });
+    const { page } = person;
+    await person.open(END_OF_OPENING);
+    await person.button("Try to lose it")[how]();
+    await title(person, "4 copies left");
+    assert.equal(await page.getByText("Hint 1.").count(), 0);
+    await person.button("Hint")[how]();
+    await page.getByText("Hint 1.").waitFor();
+    await isClean(person, "the dare");
+    await person.button("Partition")[how]();
+    await person.button(/^Replica 1, /)[how]();
+    await person.acts(person.button("Apply partition"));
+    await person.seconds(3);
+    await destroy(person, how);
+    await finish(person, how, 5);
+    await page.getByText("It can be done in 4.").waitFor();
+
+    await person.button("Try again")[how]();
+    await destroy(person, how);
+    await finish(person, how, 4);
+    await page.getByText("No attempt can do better.").waitFor();
+    await person.button("Dare a friend")[how]();
+    await page.getByText("URL copied.").waitFor();
+    await page.goto(await page.evaluate(() => navigator.clipboard.readText()));
+    await page.getByText("0 moves. Your friend needed 4.").waitFor();
+    await person.close();
+  });
+}
+
+test("the first move starts the clock, and the cluster then copies the write and restarts the replica", async () => {
+  const person = await Person.hasty(site, { reducedMotion: "no-preference" });
+  await person.open("challenge=lose-hi");
+  await copies(person).getByRole("button", { name: "Crash R0" }).press("Enter");
+  await person.page.getByText("The cluster repaired itself: R1 has stored a new copy.").waitFor({ timeout: 60_000 });
+  await title(person, "6 copies left");
+  await person.close();
+});
+
+test("a solution and a score of the earlier dare still open", async () => {
+  const person = await Person.calm(site);
+  const act = [0, 1, 2].map((id) => `${100 + id}.corrupt.${id}.op2.prepare_${100 + id}.crash.${id}`).join("_");
+  await person.open(`challenge=dare&act=${act}&at=200`, "?beat=7");
+  await title(person, "You lost “hi” in 6 moves");
+  await person.page.getByText("No attempt can do better. Your friend needed 7.").waitFor();
+  await person.close();
+});
+
+test("in free play, a log entry can be corrupted", async () => {
+  const person = await Person.shared(site);
+  await person.open("v=1&load=0&act=20.send.c0.hi&at=200");
+  const { width, height } = await person.logOf(2).boundingBox();
+  await person.logOf(2).click({ position: { x: width - 16, y: height / 2 } });
+  assert.equal(await person.acts(person.button("Corrupt on disk")), "201.corrupt.2.op2.prepare");
+  await person.page.getByText("R2 has not noticed").waitFor();
+  await person.close();
+});

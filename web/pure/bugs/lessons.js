@@ -1,0 +1,241 @@
+/**
+ * Writes the steps of a found bug's replay, and of the same run with the fix. Every step is bound to a tick of the run, and states what the
+ * course has there. A run that lacks one of the steps has no lesson.
+ */
+
+import { listText } from "../format.js";
+import { isSameRequest } from "./course.js";
+
+/**
+ * @typedef {import("./course.js").Course} Course
+ * @typedef {import("./course.js").Write} Write
+ * @typedef {import("../types.js").Frame["violations"][number]} Violation
+ * @typedef {{ tick: number, title: string, text: string }} Step the drawing follows the first op that it names
+ * @typedef {object} Lesson
+ * @property {Write} write the one that is harmed
+ * @property {Step[]} steps up to the violation
+ * @property {string} outcome one word for what happens to the write
+ * @property {(fixed: Course, write: Write) => Step | null} contrast the step at which the fixed run does better, given the same write there
+ */
+
+/** @param {number[]} ids */
+const names = (ids) => listText(ids.map((id) => `R${id}`));
+
+/** @param {Write} write */
+const requestText = ({ client, request }) => `C${client}’s write #${request}`;
+
+/** @param {Course} course @param {number} tick @returns {string} a sentence for each replica with a fault */
+const faultsText = ({ moments }, tick) => moments[tick].replicas.flatMap(({ fault }, id) => (fault ? `R${id} is ${fault}.` : [])).join(" ");
+
+/** @param {Course} course @param {Write} write @param {number} tick */
+function holdersText(course, write, tick) {
+  const ids = course.holders(write, tick);
+  return ids.length === 0 ? "No replica has it." : ids.length === 1 ? `Only R${ids[0]} has it.` : `${names(ids)} have it.`;
+}
+
+/** @param {Course} course @param {Write} write @returns {Step} */
+const preparedStep = (course, write) => ({
+  tick: write.prepared,
+  title: `A write becomes op ${write.op}`,
+  text: `C${write.client} sent it to R${write.primary}, the primary. ${faultsText(course, write.prepared)}`,
+});
+
+/** @param {Course} course @param {Write} write @param {number} tick @returns {Step} */
+const acknowledgedStep = (course, write, tick) => ({
+  tick,
+  title: `Op ${write.op} is acknowledged`,
+  text: `R${write.primary} has told C${write.client} that the write is safe. ${holdersText(course, write, tick)}`,
+});
+
+/**
+ * An acknowledged write that a new primary's log lacks.
+ * @param {Course} course
+ * @param {Violation} violation
+ */
+function lossOf(course, { op, tick }) {
+  const write = course.writes.find((each) => each.op === op && each.acknowledged !== null && each.acknowledged <= tick);
+  const reported = course.moments[tick].reported;
+  if (!write?.acknowledged || !reported) return null;
+  const { primary, from } = reported;
+  const view = Math.max(...[tick - 1, tick].map((each) => course.moments[each].replicas[primary].view));
+  const began = course.entry(primary, view)?.tick ?? 0;
+  // Each log as it was reported, before the merge changed any.
+  const logs = from.flatMap(
+    (id) =>
+      course
+        .entry(id, view)
+        ?.replicas.slice(id, id + 1)
+        .map((holder) => ({ id, ...holder })) ?? [],
+  );
+  if (view <= write.view || began < write.acknowledged) return null;
+  /** @type {Step} */
+  const change = {
+    tick: began,
+    title: `R${primary} is next to be primary`,
+    text: `${faultsText(course, began)} Op ${op} must survive the change to view ${view}. ${holdersText(course, write, began)}`,
+  };
+  const [withIt, without] = [logs.filter(({ log }) => log.has(write)), logs.filter(({ log }) => !log.has(write))];
+  return { write, primary, view, withIt, without, steps: [acknowledgedStep(course, write, write.acknowledged), change] };
+}
+
+/** @param {{ primary: number, view: number }} change @returns {Lesson["contrast"]} */
+const survival =
+  ({ primary, view }) =>
+  (fixed, write) => {
+    const moment = fixed.moments.find(({ replicas }) => replicas[primary].view === view && !replicas[primary].isChangingView);
+    if (moment?.reported?.primary !== primary || !moment.replicas[primary].log.has(write)) return null;
+    const { from } = moment.reported;
+    return { tick: moment.tick, title: `Op ${write.op} survives the view change`, text: `Of the logs of ${names(from)}, R${primary} chose one that has it.` };
+  };
+
+/** @param {Course} course @param {Violation} violation @returns {Lesson | null} */
+function earlyReply(course, violation) {
+  const loss = lossOf(course, violation);
+  if (!loss || loss.withIt.length > 0) return null;
+  const { write, primary, view, without } = loss;
+  const waited = (write.acknowledged ?? 0) - write.prepared;
+  const text = `R${primary} starts view ${view} from the logs of ${names(without.map(({ id }) => id))}. None has the write that C${write.client} was told is safe.`;
+  return {
+    write,
+    outcome: "lost",
+    steps: [preparedStep(course, write), ...loss.steps, { tick: violation.tick, title: `Op ${write.op} is lost`, text }],
+    contrast(fixed, same) {
+      const tick = same.prepared + waited;
+      if (!fixed.moments[tick] || (same.executed ?? Number.POSITIVE_INFINITY) <= tick) return null;
+      return {
+        tick,
+        title: `Op ${same.op} is not acknowledged yet`,
+        text: `${holdersText(fixed, same, tick)} R${same.primary} waits for a majority, so it promises nothing.`,
+      };
+    },
+  };
+}
+
+/** @param {Course} course @param {Violation} violation @returns {Lesson | null} */
+function ownLog(course, violation) {
+  const loss = lossOf(course, violation);
+  if (!loss?.withIt[0] || !loss.without.some(({ id }) => id === loss.primary)) return null;
+  const { write, primary, view, withIt } = loss;
+  const text = `R${withIt[0].id} reported it, but R${primary} starts view ${view} from its own log, which lacks it.`;
+  const steps = [preparedStep(course, write), ...loss.steps, { tick: violation.tick, title: `Op ${write.op} is lost`, text }];
+  return { write, outcome: "lost", steps, contrast: survival(loss) };
+}
+
+/** @param {Course} course @param {Violation} violation @returns {Lesson | null} */
+function longestLog(course, violation) {
+  const loss = lossOf(course, violation);
+  const [right, wrong] = [loss?.withIt[0], loss?.without[0]];
+  const rival = [...(wrong?.log.keys() ?? [])].find(({ op }) => op === violation.op);
+  if (!loss || !right || !wrong || !rival || isSameRequest(rival, loss.write) || wrong.head < right.head || wrong.logView >= right.logView) return null;
+  const { write, primary } = loss;
+  const isHalted = violation.property === "I0";
+  const length = wrong.head > right.head ? "is longer than" : "is as long as";
+  const choice = `R${wrong.id}’s log, from view ${wrong.logView}, ${length} R${right.id}’s, from view ${right.logView}, and wins.`;
+  const steps = [
+    {
+      tick: rival.prepared,
+      title: `${requestText(rival)} becomes op ${rival.op}`,
+      text: `R${rival.primary}, the primary of view ${rival.view}, will never commit it. ${faultsText(course, rival.prepared)}`,
+    },
+    { ...loss.steps[0], title: `In view ${write.view}, another op ${write.op} is acknowledged` },
+    loss.steps[1],
+    {
+      tick: violation.tick,
+      title: `The acknowledged op ${write.op} is ${isHalted ? "dropped" : "lost"}`,
+      text: isHalted ? `${choice} R${primary} had executed the op, so an assertion halts it.` : choice,
+    },
+  ];
+  return rival.executed === null ? { write, outcome: isHalted ? "dropped" : "lost", steps, contrast: survival(loss) } : null;
+}
+
+/** @param {Course} course @param {Violation} violation @returns {Lesson | null} */
+function retry(course, { op, tick }) {
+  const second = course.writes.findLast((each) => each.op === op && each.executed !== null);
+  const write = second && course.attempts(second).find((each) => each.op < second.op && each.executed !== null && each.executed < second.prepared);
+  if (!second || !write?.executed || write.acknowledged !== null) return null;
+  const client = `C${write.client}`;
+  const steps = [
+    preparedStep(course, write),
+    {
+      tick: write.executed,
+      title: `Op ${write.op} is executed`,
+      text: `${holdersText(course, write, write.executed)} But no reply will reach ${client} before it times out.`,
+    },
+    {
+      tick: second.prepared,
+      title: `The retry becomes op ${second.op}`,
+      text: `${client} sent the same request again, and R${second.primary} takes it for a new one.`,
+    },
+    { tick, title: `Op ${second.op} executes the write again`, text: `${client} asked for one write, and got two: op ${write.op} and op ${second.op}.` },
+  ];
+  /** @type {Lesson["contrast"]} */
+  const contrast = (fixed, same) => {
+    if (!same.acknowledged || same.acknowledged < second.prepared || fixed.attempts(same).length > 1) return null;
+    return {
+      tick: same.acknowledged,
+      title: `The retry gets the reply for op ${same.op}`,
+      text: `The primary recognised ${client}’s request, and prepared no second op.`,
+    };
+  };
+  return { write, outcome: "repeated", steps, contrast };
+}
+
+/** @param {Course} course @param {Violation} violation @returns {Lesson | null} */
+function staleEntry(course, { op, tick }) {
+  const versions = course.writes.filter((each) => each.op === op && course.holders(each, tick).length > 0);
+  const [stale, write] = [versions[0], versions[1]];
+  if (!write?.executed || isSameRequest(stale, write)) return null;
+  const [id] = course.holders(stale, tick);
+  if (course.moments.some((moment) => course.holders(stale, moment.tick).some((other) => other !== id))) return null;
+  const rejoined = course.moments.findLast((moment) => moment.tick < tick && moment.replicas[id].fault !== "");
+  if (!rejoined || rejoined.tick < stale.prepared) return null;
+  const verb = course.moments[tick].replicas[id].log.get(stale) ? "executes" : "keeps";
+  const steps = [
+    { ...preparedStep(course, stale), title: `${requestText(stale)} becomes op ${op}` },
+    {
+      tick: write.executed,
+      title: `In view ${write.view}, another op ${op} commits`,
+      text: `It is ${requestText(write)}. ${holdersText(course, write, write.executed)}`,
+    },
+    { tick: rejoined.tick + 1, title: `R${id} rejoins with its old op ${op}`, text: `It is ${requestText(stale)}, which no other replica stored.` },
+    {
+      tick,
+      title: `R${id} ${verb} the wrong op ${op}`,
+      text: `It was told how long the log is, but not what is in it. ${names(course.holders(write, tick))} stored ${requestText(write)} there.`,
+    },
+  ];
+  /** @type {Lesson["contrast"]} */
+  const contrast = (fixed, same) => {
+    const moment = fixed.moments.find(({ replicas }) => replicas[id].log.has(same));
+    const hadRival = fixed.writes.some((each) => each.op === same.op && each !== same && each.primary === id);
+    return moment && hadRival
+      ? { tick: moment.tick, title: `R${id} replaces its op ${same.op}`, text: `The checksums differed, so it fetched ${requestText(same)}.` }
+      : null;
+  };
+  return { write, outcome: "contradicted", steps, contrast };
+}
+
+/** By the bug's id. @type {Record<string, (course: Course, violation: Violation) => Lesson | null>} */
+export const LESSONS = { "early-reply": earlyReply, "own-log": ownLog, "longest-log": longestLog, retry, "stale-entry": staleEntry };
+
+/**
+ * @param {Course} fixed the course of the run with the fix, which goes on beyond `tick`
+ * @param {Lesson} lesson
+ * @param {number} tick of the violation in the other run
+ * @returns {Step[] | null} null if that run has no such write
+ */
+export function fixedSteps(fixed, { write, contrast }, tick) {
+  // The runs are alike only until the bug first changes a decision.
+  const distance = (/** @type {Write} */ each) => Math.abs(each.prepared - write.prepared);
+  const [same] = fixed.writes.filter(({ view, client }) => view === write.view && client === write.client).sort((a, b) => distance(a) - distance(b));
+  const turn = same && contrast(fixed, same);
+  if (!turn) return null;
+  const done = fixed.attempts(same).find(({ acknowledged }) => acknowledged !== null);
+  const last = Math.max(tick, turn.tick, done?.acknowledged ?? 0);
+  const fate = done ? `${done === same ? "The write" : "Its retry"} is acknowledged as op ${done.op}. ${holdersText(fixed, done, last)} ` : "";
+  return [
+    { ...preparedStep(fixed, same), title: `With the fix, the write is op ${same.op}` },
+    turn,
+    { tick: last, title: "With the fix, the same faults do no harm", text: `${fate}No invariant is violated.` },
+  ];
+}

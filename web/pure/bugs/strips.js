@@ -1,0 +1,53 @@
+/** Draws a failing run and its shrunk form as run strips on one time axis, with the violation and the write that it harms. */
+
+import { at, BOLD, line, tag, text, textWidth } from "../stage/svg.js";
+import { drawStrip, gutterOf, KEY_HEIGHT, laneCentre, stripHeight } from "../strip/draw.js";
+import { label } from "../strip/marks.js";
+
+/**
+ * @typedef {import("../types.js").Strip} Strip
+ * @typedef {{ strip: Strip, violator: number | null }} Summary violator: a replica of the violation that ends the run
+ * @typedef {{ width: number, lane: number, until: number, hasKey: boolean, colours: import("../strip/marks.js").Colours & { bad: string } }} Form
+ */
+
+/** Right of the axis, for the violation's mark. */
+const MARGIN = 12;
+const NOTES_HEIGHT = 16;
+const NOTE_SIZE = 12.5;
+
+/** @param {number} lane @param {boolean} hasKey the last strip has the key, and a row for notes */
+export const runHeight = (lane, hasKey) => stripHeight(3, lane, 0) + (hasKey ? KEY_HEIGHT + NOTES_HEIGHT : 0);
+
+/** @param {Strip} strip @returns {number} crashes, partitions and lost packets */
+export const faultCount = ({ faults, brief_faults: brief }) => faults.filter(({ by }) => by !== null).length + brief.reduce((sum, [, count]) => sum + count, 0);
+
+/**
+ * @param {Summary} summary
+ * @param {Form} form
+ * @param {import("./story.js").Replay | null} [replay]
+ * @returns {string} SVG markup
+ */
+export function drawRun({ strip, violator }, { width, lane, until, hasKey, colours }, replay) {
+  const gutter = gutterOf(width);
+  const axis = width - gutter - MARGIN;
+  const x = (/** @type {number} */ tick) => (axis * tick) / until;
+  // Outages are not what the search is about.
+  let { markup } = drawStrip({ ...strip, outages: [] }, { rows: 0, width: axis, from: 0, until, live: strip.now, colours, lane, keyWidth: hasKey ? width : 0 });
+  if (violator !== null) {
+    const mark = tag("circle", { r: 8, fill: colours.bad, stroke: colours.sheet, "stroke-width": 1.5 }) + text(0, "!", 12, colours.on, BOLD);
+    markup += at({ x: x(strip.now), y: laneCentre(violator, lane, 0) }, mark);
+  }
+  if (replay && violator !== null) {
+    const { op, acknowledged, executed } = replay.write;
+    const isAcknowledged = acknowledged !== null && acknowledged <= strip.now;
+    const [start, end] = [x((isAcknowledged ? acknowledged : executed) ?? 0), x(strip.now)];
+    const words = `op ${op} ${isAcknowledged ? "acknowledged" : "executed"}, then ${replay.outcome}`;
+    const room = textWidth(words, NOTE_SIZE) * 0.92;
+    const left = Math.max(-gutter, Math.min((start + end - room) / 2, axis + MARGIN - room));
+    markup +=
+      line(`M${start.toFixed(1)} ${laneCentre(-1, lane, 0)}V-1H${end.toFixed(1)}V${laneCentre(violator, lane, 0) - 8}`, colours.bad, 1.3) +
+      at({ x: start, y: laneCentre(-1, lane, 0) }, tag("circle", { r: 3.5, fill: colours.bad })) +
+      label(left, -NOTES_HEIGHT / 2 - 1, words, NOTE_SIZE, colours.bad, BOLD);
+  }
+  return at({ x: gutter, y: hasKey ? NOTES_HEIGHT : 0 }, markup);
+}
