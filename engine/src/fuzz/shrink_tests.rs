@@ -235,8 +235,8 @@ fn removing_only_faults_keeps_the_settings_and_the_ticks() {
     let (shrunk, _) = shrink_within(&input, Scope::Faults, &mut watch).unwrap();
     assert_minimal(&shrunk, &goal);
     assert_eq!(
-        (shrunk.run.knobs, shrunk.run.workload),
-        (run.knobs, run.workload)
+        (&shrunk.run.knobs, &shrunk.run.workload),
+        (&run.knobs, &run.workload)
     );
     assert!(shrunk.run.acts.iter().all(|it| injected.contains(it)));
     assert_eq!(sizes.last(), Some(&shrunk.run.acts.len()));

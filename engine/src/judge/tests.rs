@@ -34,7 +34,7 @@ const SOLUTIONS: [(&str, &str); 13] = [
     ),
     (
         "lose-hi",
-        "140.corrupt.0.op2.prepare_141.corrupt.2.op2.prepare_142.crash.0_143.crash.2_144.corrupt.1.op2.prepare_145.crash.1",
+        "200.corrupt.0.op2.prepare_201.corrupt.2.op2.prepare_202.crash.0_203.crash.2_204.corrupt.1.op2.prepare_205.crash.1",
     ),
     (
         "dare",
@@ -171,12 +171,12 @@ fn the_game_rewards_speed_or_isolation_and_repairs_the_rest() {
         let ruling = judge(&built_in("lose-hi"), &actions.replace('!', ".op2.prepare"));
         (ruling.outcome == Outcome::Solved).then(|| ruling.used())
     };
-    let at_once = "120.crash.0_135.crash.2_150.corrupt.0!_165.corrupt.2!";
+    let at_once = "145.crash.0_153.crash.2_165.corrupt.0!_177.corrupt.2!";
     assert_eq!(moves(at_once), Some(4));
-    let slowly = "300.corrupt.0!_500.corrupt.2!_700.crash.0_900.crash.2";
-    assert_eq!(moves(&format!("120.cut.1-02_{slowly}")), Some(5));
+    let slowly = "300.corrupt.0!_500.corrupt.2!_700.crash.0_730.crash.2";
+    assert_eq!(moves(&format!("145.cut.1-02_{slowly}")), Some(5));
     assert_eq!(moves(slowly), None);
-    let one_by_one = "120.corrupt.0!_130.crash.0_300.corrupt.2!_310.crash.2";
+    let one_by_one = "145.corrupt.0!_155.crash.0_300.corrupt.2!_310.crash.2";
     assert_eq!(moves(one_by_one), None);
 }
 

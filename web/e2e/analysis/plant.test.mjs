@@ -53,7 +53,7 @@ test("by touch, a failure is watched while the search goes on, and its seeds pas
   await title(person, /^A write becomes op \d+$/);
   assert.equal(await page.getByText("M25").count(), 0);
   await readTo(person, "Play it with the fix", "tap");
-  await title(person, /^With the fix, the write is op/);
+  await title(person, /^The same faults with the fix/);
   await readTo(person, "Run all seeds with the fix", "tap");
   await title(person, "With the fix, 40 clusters passed.");
   await page.getByText(/passed, with \d+ faults? and the bug fixed/).waitFor();
@@ -95,7 +95,7 @@ test("by keyboard, the focus follows into a replay, and Back, Forward and a relo
   await page.reload();
   await title(person, /^Op \d+ is executed$/);
   await readTo(person, "Play it with the fix", "click");
-  await title(person, /^With the fix, the write is op/);
+  await title(person, /^The same faults with the fix/);
   await person.close();
 });
 
@@ -108,7 +108,7 @@ test("a URL names the bug and its seeds, the search stops, and any seed opens", 
   await person.page.getByText("Stopped.").waitFor();
   const { link } = await person.place();
   await field(person).press("End");
-  await person.button("Open the run").click();
+  await person.button("Open this run").click();
   await person.elsewhere(link);
   assert.match((await person.place()).link, /seed=1499&.*mutations=M08/);
   await person.close();

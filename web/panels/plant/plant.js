@@ -20,6 +20,7 @@ import { plantStyles } from "./styles.js";
  * @typedef {{ bug: Bug, planted: Planted, hunt: Hunt, first: number }} Search
  */
 
+const REDRAW_MS = 150;
 const RUN_SECONDS = (TICKS * TICK_MS) / 1000;
 
 /** It outlives the screen, so that the search goes on during a replay. */
@@ -42,6 +43,13 @@ export class Plant extends Panel {
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     return [state.figure, state.planted, state.hunt];
+  }
+
+  /** Drawing the field for every report would take the CPU from the search. @override */
+  async scheduleUpdate() {
+    const { hunt } = this.state;
+    if (this.hasUpdated && hunt?.isUnderWay && hunt.played > 0) await new Promise((resolve) => setTimeout(resolve, REDRAW_MS));
+    super.scheduleUpdate();
   }
 
   /** @override */
@@ -147,7 +155,7 @@ function diffOf({ id, text, diff, rule }, isFixed) {
   const place = `${path.split("/").slice(-2).join("/")}:${line}`;
   return html`<p class="soft">${text}</p>
     <del class="mono">- ${removed}</del>
-    <ins class="mono ${isFixed ? "" : "planted"}">+ ${added}</ins>
+    <ins class="mono ${isFixed ? "" : "planted"}">+ ${added}<small>${isFixed ? "fix" : "bug"}</small></ins>
     <p class="soft small">
       Simplified from ${SOURCE_URL === null ? html`<span title=${path}>${place}</span>` : html`<a href="${SOURCE_URL}${path}#L${line}" target="_blank" rel="noopener noreferrer">${place}</a>`}.
       <a href=${ruleUrl(rule)} target="_blank">The rule</a>

@@ -81,7 +81,7 @@ export class PlantRuns extends Panel {
     const faults = counted(faultCount(whole.strip), "fault");
     const isFixed = this.state.planted?.isFixed;
     const outcome = whole.violator === null ? `passed, with ${faults}${isFixed ? " and the bug fixed" : ""}.` : `had ${faults} before it failed.`;
-    return html`<b>Seed ${seed}</b> ${outcome}<button class="link" ?hidden=${isEmbed} @click=${() => openRun(this.app, link)}>Open the run</button>`;
+    return html`<b>Seed ${seed}</b> ${outcome}<button class="link" ?hidden=${isEmbed} @click=${() => openRun(this.app, link)}>Open this run</button>`;
   }
 }
 

@@ -69,6 +69,10 @@ export const plantStyles = css`
   del {
     color: var(--soft);
   }
+  ins small {
+    float: right;
+    font: 600 12px/15px var(--sans);
+  }
   .planted {
     background: var(--mark);
   }
@@ -122,6 +126,15 @@ export const plantStyles = css`
     }
     .ladder .diff {
       height: 102px;
+    }
+    header {
+      padding-block: 6px;
+    }
+    vsr-plant-runs {
+      padding-top: 4px;
+    }
+    footer {
+      min-height: 48px;
     }
   }
   @container (width < 760px) {

@@ -86,7 +86,7 @@ export const BUGS = [
     source: ["view_change/dvc_merge/mod.rs", "contains(Mutation::LongestLogWins"],
     // A new primary that has executed the dropped op halts on an assertion.
     invariants: ["I4", "I0"],
-    harm: "dropped a committed write",
+    harm: "left out a committed write",
     lesson: "The log from the latest view must win, however short. Whatever an older view committed is already in it.",
     settings: { ...RIVALS, partition: "0.003", "cluster-crash": "0.004" },
   },

@@ -18,6 +18,9 @@ import { isSameRequest } from "./course.js";
  * @property {(fixed: Course, write: Write) => Step | null} contrast the step at which the fixed run does better, given the same write there
  */
 
+/** The last step waits this long, so that it shows the repairs that follow. */
+const SETTLE_TICKS = 30;
+
 /** @param {number[]} ids */
 const names = (ids) => listText(ids.map((id) => `R${id}`));
 
@@ -78,14 +81,14 @@ function lossOf(course, { op, tick }) {
   return { write, primary, view, withIt, without, steps: [acknowledgedStep(course, write, write.acknowledged), change] };
 }
 
-/** @param {{ primary: number, view: number }} change @returns {Lesson["contrast"]} */
+/** @param {{ primary: number, view: number }} change @param {string} choice the log that the rule chooses @returns {Lesson["contrast"]} */
 const survival =
-  ({ primary, view }) =>
+  ({ primary, view }, choice) =>
   (fixed, write) => {
     const moment = fixed.moments.find(({ replicas }) => replicas[primary].view === view && !replicas[primary].isChangingView);
     if (moment?.reported?.primary !== primary || !moment.replicas[primary].log.has(write)) return null;
     const { from } = moment.reported;
-    return { tick: moment.tick, title: `Op ${write.op} survives the view change`, text: `Of the logs of ${names(from)}, R${primary} chose one that has it.` };
+    return { tick: moment.tick, title: `Op ${write.op} survives the view change`, text: `Of the logs of ${names(from)}, R${primary} took ${choice}.` };
   };
 
 /** @param {Course} course @param {Violation} violation @returns {Lesson | null} */
@@ -118,7 +121,7 @@ function ownLog(course, violation) {
   const { write, primary, view, withIt } = loss;
   const text = `R${withIt[0].id} reported it, but R${primary} starts view ${view} from its own log, which lacks it.`;
   const steps = [preparedStep(course, write), ...loss.steps, { tick: violation.tick, title: `Op ${write.op} is lost`, text }];
-  return { write, outcome: "lost", steps, contrast: survival(loss) };
+  return { write, outcome: "lost", steps, contrast: survival(loss, "the best, whoever reported it") };
 }
 
 /** @param {Course} course @param {Violation} violation @returns {Lesson | null} */
@@ -129,23 +132,24 @@ function longestLog(course, violation) {
   if (!loss || !right || !wrong || !rival || isSameRequest(rival, loss.write) || wrong.head < right.head || wrong.logView >= right.logView) return null;
   const { write, primary } = loss;
   const isHalted = violation.property === "I0";
-  const length = wrong.head > right.head ? "is longer than" : "is as long as";
-  const choice = `R${wrong.id}’s log, from view ${wrong.logView}, ${length} R${right.id}’s, from view ${right.logView}, and wins.`;
+  const length = wrong.head > right.head ? "longer" : "no shorter";
+  const choice = `R${wrong.id}’s log wins, because it is ${length}. But it is from view ${wrong.logView}, and R${right.id}’s is from view ${right.logView}.`;
   const steps = [
     {
       tick: rival.prepared,
-      title: `${requestText(rival)} becomes op ${rival.op}`,
-      text: `R${rival.primary}, the primary of view ${rival.view}, will never commit it. ${faultsText(course, rival.prepared)}`,
+      title: `R${rival.primary} prepares an op ${rival.op} that never commits`,
+      text: `It is the primary of view ${rival.view}. ${faultsText(course, rival.prepared)}`,
     },
     { ...loss.steps[0], title: `In view ${write.view}, another op ${write.op} is acknowledged` },
     loss.steps[1],
     {
       tick: violation.tick,
-      title: `The acknowledged op ${write.op} is ${isHalted ? "dropped" : "lost"}`,
-      text: isHalted ? `${choice} R${primary} had executed the op, so an assertion halts it.` : choice,
+      title: isHalted ? `R${primary} chooses the wrong op ${write.op}` : `The acknowledged op ${write.op} is lost`,
+      text: isHalted ? `${choice} Only an assertion, which halts R${primary}, saves the write.` : choice,
     },
   ];
-  return rival.executed === null ? { write, outcome: isHalted ? "dropped" : "lost", steps, contrast: survival(loss) } : null;
+  const contrast = survival(loss, "the one from the latest view");
+  return rival.executed === null ? { write, outcome: isHalted ? "left out" : "lost", steps, contrast } : null;
 }
 
 /** @param {Course} course @param {Violation} violation @returns {Lesson | null} */
@@ -231,11 +235,11 @@ export function fixedSteps(fixed, { write, contrast }, tick) {
   const turn = same && contrast(fixed, same);
   if (!turn) return null;
   const done = fixed.attempts(same).find(({ acknowledged }) => acknowledged !== null);
-  const last = Math.max(tick, turn.tick, done?.acknowledged ?? 0);
+  const last = Math.min(fixed.moments.length - 1, Math.max(tick, turn.tick, done?.acknowledged ?? 0) + SETTLE_TICKS);
   const fate = done ? `${done === same ? "The write" : "Its retry"} is acknowledged as op ${done.op}. ${holdersText(fixed, done, last)} ` : "";
   return [
-    { ...preparedStep(fixed, same), title: `With the fix, the write is op ${same.op}` },
+    { ...preparedStep(fixed, same), title: `The same faults with the fix: follow op ${same.op}` },
     turn,
-    { tick: last, title: "With the fix, the same faults do no harm", text: `${fate}No invariant is violated.` },
+    { tick: last, title: "This time, no harm is done", text: `${fate}No invariant is violated.` },
   ];
 }
