@@ -151,7 +151,7 @@ function animate({ app, recorder }) {
   let isMoving = false;
   return onFrame((time) => {
     recorder.fade(time);
-    const isShown = isSeen() && screenOf(app.store.state) !== "search";
+    const isShown = isSeen() && (isEmbed || screenOf(app.store.state) !== "search");
     if (isShown) app.time.animate(time, !isMoving);
     const { isPlaying, caption, dialog } = app.store.state;
     isMoving = isShown && (isPlaying || (dialog === null && Boolean(caption?.told.restMs)));

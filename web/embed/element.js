@@ -29,6 +29,7 @@ const OPTIONS = [
   "from",
   "to",
   "loop",
+  "steps",
   "speed",
   "idle",
   "hide",
@@ -36,7 +37,7 @@ const OPTIONS = [
   "bug",
   "first",
 ];
-const SWITCHES = ["autoplay", "figure", "loop"];
+const SWITCHES = ["autoplay", "figure", "loop", "steps"];
 const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay", "poster"];
 const VISIBILITY_POLL_MS = 250;
 
@@ -254,8 +255,10 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     const theme = this.getAttribute("theme") ?? "";
     if (!this.#isOn("figure") || /^(light|dark)$/.test(theme)) return theme;
     const { color } = getComputedStyle(this);
-    // The first number is the lightness, or else the amount of red.
-    return Number(/[ (]([\d.]+)/.exec(color)?.[1]) > (/^rgb/.test(color) ? 128 : /^l/.test(color) ? 50 : 0.6) ? "dark" : "light";
+    const [first = 0, green = 0, blue = 0] = color.match(/(?<![\w.])-?[\d.]+/g)?.map(Number) ?? [];
+    // In the Lab and LCH spaces, the first number is the lightness.
+    const lightness = /^(rgb|color)/.test(color) ? 0.3 * first + 0.6 * green + 0.1 * blue : first;
+    return lightness > (/^rgb/.test(color) ? 128 : /^l/.test(color) ? 50 : 0.55) ? "dark" : "light";
   }
 
   /** The size is known before the frame loads, and the host's CSS overrides it. It only grows when the content does not fit. */
@@ -266,7 +269,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         .replace(/^[\d.]+$/, "$&px")
         .replace(/[;{}]/g, "");
     const isFigure = this.#isOn("figure");
-    const height = length("height") || (isFigure ? "320px" : "");
+    const height = length("height") || (isFigure ? `${this.#isOn("steps") ? 440 : 320}px` : "");
     // Reserve space for each extra view, a story's log table and a challenge's card, so that Play does not change the height.
     const extras =
       (this.getAttribute("show")?.match(/\b(?!cl)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) +
@@ -320,6 +323,11 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         break;
       case "refused":
         emit("refused", { action: data.action, reason: data.reason });
+        break;
+      case "failed":
+        // The poster would hide the frame's message.
+        this.#frame.className = "";
+        emit("failed", { reason: data.reason });
         break;
       case "status": {
         this.#frame.className = "";

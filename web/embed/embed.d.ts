@@ -77,6 +77,8 @@ export interface PlaygroundOptions {
   /** A figure's last tick. Changing it plays on to there. */
   to: string | number;
   loop: boolean;
+  /** A figure rests on each card of its story, with its sentence and a slider. */
+  steps: boolean;
   /** A factor of real time, such as `0.1`. */
   speed: string | number;
   /** `play` keeps that speed while nothing happens. */
@@ -105,6 +107,8 @@ export interface PlaygroundEvents {
   state: CustomEvent<{ link: string }>;
   /** `act` did nothing. */
   refused: CustomEvent<{ action: string; reason: string }>;
+  /** The embed cannot load, or an attribute is wrong. */
+  failed: CustomEvent<{ reason: string }>;
 }
 
 type EventMap = HTMLElementEventMap & PlaygroundEvents;

@@ -11,8 +11,8 @@ import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";
 
-/** Autoplay starts when this much of the embed is on screen. */
-const AUTOPLAY_VISIBLE = 0.6;
+/** Autoplay starts when this share of the embed is on screen, or this many pixels, since it may be taller than the window. */
+const AUTOPLAY_VISIBLE = { share: 0.6, height: 220 };
 
 const { app = "", style = "" } = /** @type {HTMLScriptElement} */ (document.currentScript).dataset;
 const query = new URLSearchParams(location.search);
@@ -31,6 +31,7 @@ let theme = query.get("theme");
 let isStarted = false;
 /** Shown instead of the poster. */
 let error = "";
+let reported = "";
 /** Messages that arrived before the simulator was listening. @type {unknown[]} */
 const pending = [];
 
@@ -58,6 +59,8 @@ function draw() {
   document.documentElement.dataset.theme = look;
   // Without a poster for that tick, show a note: an idle cluster would be mistaken for the real state.
   const problem = error || (still ? "" : sizeError("replicas", 9) || sizeError("clients", 8));
+  if (problem && problem !== reported) report({ type: "failed", reason: problem });
+  reported = problem;
   const note = !runInUrl() ? "This embed is empty" : !still && tick && !problem ? `Press Play to open tick ${tick}` : problem;
   drawPoster(picture, {
     views,
@@ -132,6 +135,7 @@ async function start() {
     play.hidden = self.origin === "null";
     caption.textContent = play.hidden ? "This page's sandbox blocks the simulator." : "The simulator failed to load.";
     caption.role = "alert";
+    report({ type: "failed", reason: caption.textContent });
     play.ariaBusy = null;
     isStarted = false;
   }
@@ -169,7 +173,10 @@ document.documentElement.classList.toggle("figure", isFigure);
 if (query.get("poster")) Object.assign(poster, { onload: draw, src: query.get("poster") });
 // With reduced motion a figure still loads, and shows the end of its range.
 if (isFigure || (query.get("autoplay") === "1" && !matchMedia("(prefers-reduced-motion: reduce)").matches)) {
-  new IntersectionObserver(([entry]) => entry?.isIntersecting && press(), { threshold: AUTOPLAY_VISIBLE }).observe(picture);
+  const isSeen = (/** @type {IntersectionObserverEntry} */ entry) =>
+    entry.intersectionRatio >= AUTOPLAY_VISIBLE.share || entry.intersectionRect.height >= AUTOPLAY_VISIBLE.height;
+  const threshold = Array.from({ length: 21 }, (_, index) => index / 20);
+  new IntersectionObserver((entries) => entries.some(isSeen) && press(), { threshold }).observe(picture);
 }
 void show();
 report({ type: "ready" });

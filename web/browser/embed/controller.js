@@ -20,7 +20,7 @@ import { listenToEmbedKeys } from "./keys.js";
 import { isChallenge, optionsOf, posterTick, showPoll } from "./opening.js";
 import { LISTENING, report, runInUrl } from "./parent.js";
 import { storyFromHtml } from "./rendered-story.js";
-import { reportState, reportStatus } from "./reports.js";
+import { reportFailures, reportState, reportStatus } from "./reports.js";
 
 /** @typedef {import("../../pure/messages.js").Command} Command */
 
@@ -111,6 +111,7 @@ export class EmbedController {
     listenToEmbedKeys(this.#app);
     reportStatus(this.#app);
     reportState(this.#app);
+    reportFailures(this.#app);
     const at = Number(this.options.get("at"));
     this.enqueue({ type: "load", run: runInUrl(), settings: at > 0 ? `at=${at}` : this.options.get("settings") });
     window.dispatchEvent(new Event(LISTENING));
@@ -160,12 +161,12 @@ export class EmbedController {
       }
       case "configure": {
         const comparison = () => this.views.includes("compare") && this.options.get("compare");
-        const before = { comparison: comparison(), poll: this.options.get("poll"), speed: JSON.stringify(speedIn(this.options)), isFigure: this.isFigure };
+        const mode = () => `${this.isFigure} ${isOn(this.options, "steps")}`;
+        const before = { comparison: comparison(), poll: this.options.get("poll"), speed: JSON.stringify(speedIn(this.options)), mode: mode() };
         this.#query = command.query;
         this.#showScene();
         this.#onChange();
-        if (comparison() !== before.comparison || this.options.get("poll") !== before.poll || this.isFigure !== before.isFigure)
-          return this.#open(this.#source);
+        if (comparison() !== before.comparison || this.options.get("poll") !== before.poll || mode() !== before.mode) return this.#open(this.#source);
         if (JSON.stringify(speedIn(this.options)) !== before.speed) store.setSpeed(speedIn(this.options));
         if (store.state.figure) await this.#figure.configure(this.options);
         break;

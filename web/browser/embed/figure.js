@@ -1,4 +1,7 @@
-/** Plays a figure's range: it starts at `from`, stops exactly at `to`, and may loop. With reduced motion it jumps to the end instead. */
+/**
+ * Plays a figure's range: it starts at `from`, stops exactly at `to`, and may loop. With reduced motion it jumps to the end instead.
+ * A figure with steps leaves its playback to its story.
+ */
 
 import { figureOf } from "../../pure/share/figure.js";
 import { branchOf } from "../../state/store.js";
@@ -23,11 +26,14 @@ export class FigurePlayer {
   /** Call this once a run has opened. @param {URLSearchParams} options @param {boolean} isRestored keep the tick at which it opened */
   async open(options, isRestored) {
     const { store, audience } = this.#app;
-    audience.hide();
+    const { hasSteps } = figureOf(options);
+    if (!hasSteps) audience.hide();
     this.#acts = branchOf(store.state)?.acts.join() ?? "";
     if (!isRestored) this.#from = store.state.shown.tick;
     this.#apply(options);
-    if (!isRestored) await this.#seek(store.state.isCalm && Number.isFinite(this.#given.to) ? this.#given.to : this.#from);
+    if (isRestored) return;
+    if (hasSteps) await audience.showCard(1);
+    else await this.#seek(store.state.isCalm && Number.isFinite(this.#given.to) ? this.#given.to : this.#from);
   }
 
   /** @param {URLSearchParams} options */
@@ -49,15 +55,21 @@ export class FigurePlayer {
 
   /** At the end of the range, this replays it. */
   async play() {
-    const { figure, shown } = this.#app.store.state;
-    if (figure && shown.tick >= figure.to) await this.#seek(this.#from);
-    this.#app.store.play();
+    const { store, audience } = this.#app;
+    const { figure, shown, caption, isPlaying } = store.state;
+    if (figure?.hasSteps && caption) {
+      if (["end", "over", "stuck"].includes(caption.step)) await audience.showCard(1);
+      else if (!isPlaying && caption.step !== "outcome") return audience.goOn();
+    } else if (figure && shown.tick >= figure.to) await this.#seek(this.#from);
+    store.play();
   }
 
   /** @param {URLSearchParams} options */
   #apply(options) {
     const { store } = this.#app;
     this.#given = figureOf(options);
+    const story = branchOf(store.state)?.telling;
+    if (this.#given.hasSteps && (!story?.cards.length || story.challenge)) this.#given.error ||= "steps need a story with at least one card";
     this.#from = this.#given.from ?? this.#from;
     for (const each of [store, store.state.beside?.app.store]) each?.change({ figure: this.#given });
   }
@@ -75,7 +87,7 @@ export class FigurePlayer {
       clearTimeout(this.#timer);
       this.#timer = 0;
     }
-    if (!figure || now.isBusy) return;
+    if (!figure || figure.hasSteps || now.isBusy) return;
     const acts = branchOf(store.state)?.acts.join() ?? "";
     if (acts !== this.#acts) {
       // The reader wants to see the reaction, so it gets as much time as the range has.

@@ -89,3 +89,20 @@ export function reportState({ store, now }) {
     clearTimeout(timer);
   };
 }
+
+/** @param {Readonly<import("../../state/store.js").State>} state @returns {string} why the embed does not show what its author asked for */
+export function failureOf({ phase, failure, broken, figure }) {
+  if (phase === "failed") return `The simulator could not start. ${failure}`;
+  if (broken) return `The run cannot be opened. ${broken.text}`;
+  return figure?.error ? `This figure’s ${figure.error}.` : "";
+}
+
+/** @param {App} app */
+export function reportFailures({ store }) {
+  let known = "";
+  store.subscribe((state) => {
+    const reason = failureOf(state);
+    if (reason !== "" && reason !== known) report({ type: "failed", reason });
+    known = reason;
+  });
+}

@@ -17,6 +17,7 @@ import "../timeline/timeline.js";
 import "../timeline/transport.js";
 import { EmbedController } from "../../browser/embed/controller.js";
 import { preferredHeight, report } from "../../browser/embed/parent.js";
+import { failureOf } from "../../browser/embed/reports.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options.js";
 import { VIEWS } from "../../pure/screens.js";
@@ -27,11 +28,10 @@ import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
 import { dockStyles, historyDock } from "../history/dock.js";
 import { RENDER } from "../layout/views.js";
 import { Panel, shared } from "../panel.js";
+import { FIGURE_ICONS } from "./figure-steps.js";
 import { embedStyles } from "./styles.js";
 
 /** @typedef {Readonly<import("../../state/store.js").State>} State */
-
-const ICONS = { Play: "M5 3l8 5-8 5z", Pause: "M5.5 3v10M10.5 3v10", Replay: "M13 9a5 5 0 1 1-1.5-4.2M12 1.5V5H8.5" };
 
 export class Embed extends Panel {
   /** @override */
@@ -63,6 +63,7 @@ export class Embed extends Panel {
       frame?.replica_count,
       branchOf(state)?.telling,
       state.figure,
+      state.broken,
       state.figure && figureButton(state),
     ];
   }
@@ -71,7 +72,7 @@ export class Embed extends Panel {
   render() {
     const { app, state } = this;
     const controller = this.#controller;
-    if (state.phase === "failed") return html`<p class="note" role="alert">The simulator could not start. ${state.failure}</p>`;
+    if (state.phase === "failed") return html`<p class="note" role="alert">${failureOf(state)}</p>`;
     if (state.earlier) return state.earlier.address ? nothing : html`<p class="note" role="status">${state.earlier.text}</p>`;
     if (state.phase === "loading" || !controller) return nothing;
     const { options, exactReplay } = controller;
@@ -129,19 +130,23 @@ export class Embed extends Panel {
   #figure(controller) {
     const { app, state } = this;
     const { options, views } = controller;
+    // The run that opened in its place would contradict the text around it.
+    if (state.broken && !state.broken.isRunKept) return html`<p class="note" role="alert">${failureOf(state)}</p>`;
     const controls = controlsIn(options.get("controls"), false);
+    const hasSteps = Boolean(state.figure?.hasSteps && state.caption);
     const isPlayed = !options.has("poll") && !controller.hidesRun;
     const label = figureButton(state);
     // A picture takes no press, key or swipe from its host.
     const isPicture = isPlayed && controls.length === 0;
     const description = options.get("caption") || (state.frame ? pictureText(clusterOf(state.frame)) : "");
     return html`<vsr-banners .app=${app}></vsr-banners>
-      ${state.figure?.error ? html`<p class="note" role="alert">This figure’s ${state.figure.error}.</p>` : nothing}
+      ${state.figure?.error ? html`<p class="note" role="alert">${failureOf(state)}</p>` : nothing}
       <p class="unseen">${isPicture ? description : nothing}</p>
       <main class="views" ?inert=${isPicture}>${this.#views().map((view) => view.render(app, controls, views.includes("logs")))}</main>
-      <button class="toggle" ?hidden=${!isPlayed} aria-label=${label} title=${label} @click=${() => controller.enqueue({ type: state.isPlaying ? "pause" : "play" })}>
-        <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${ICONS[label]} /></svg>
+      <button class="toggle" ?hidden=${!isPlayed || hasSteps} aria-label=${label} title=${label} @click=${() => controller.enqueue({ type: state.isPlaying ? "pause" : "play" })}>
+        <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${FIGURE_ICONS[label]} /></svg>
       </button>
+      ${hasSteps ? html`<vsr-figure-steps .app=${app} @command=${(/** @type {CustomEvent<"play" | "pause">} */ { detail }) => controller.enqueue({ type: detail })}></vsr-figure-steps>` : nothing}
       <vsr-notices .app=${app}></vsr-notices>`;
   }
 

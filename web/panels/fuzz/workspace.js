@@ -42,8 +42,8 @@ export class Workspace extends Panel {
     const { app } = this;
     return html`<p class="soft">New to this? <button class="link" @click=${() => app.audience.plantBug()}>Plant a bug</button> and watch it being found.</p>
       <div>
-        <vsr-sweep .app=${app}></vsr-sweep><vsr-shrink .app=${app}></vsr-shrink>
-        <vsr-search .app=${app}></vsr-search><vsr-probability .app=${app}></vsr-probability>
+        <vsr-search .app=${app}></vsr-search>
+        <vsr-sweep .app=${app}></vsr-sweep><vsr-shrink .app=${app}></vsr-shrink><vsr-probability .app=${app}></vsr-probability>
       </div>`;
   }
 }

@@ -61,6 +61,9 @@ export class Steps extends Panel {
     `,
   ];
 
+  /** The first step that it offers. A figure leaves out the cover. */
+  first = 0;
+
   /** Going back from an outcome removes its steps, so they are kept until the drag ends. @type {Step[] | null} */
   #dragged = null;
   /** The step that is being sought. @type {number | null} */
@@ -76,7 +79,7 @@ export class Steps extends Panel {
     const { caption } = this.state;
     if (!caption) return nothing;
     const shown = this.app.audience.steps;
-    const [steps, current] = [this.#dragged ?? shown.steps, this.#wanted ?? shown.current];
+    const [steps, current] = [this.#dragged ?? shown.steps.slice(this.first), this.#wanted ?? Math.max(0, shown.current - this.first)];
     const last = steps.length - 1;
     // A tap's input event follows its pointerup, and rendering in between would reset the value.
     const release = () =>

@@ -89,7 +89,9 @@ export class Plant extends Panel {
   /** @param {Search | null} search */
   #links(search) {
     if (!isEmbed) return html`<button class="quiet" @click=${() => this.app.store.showScene("fuzz")}>All rules and options</button>`;
-    return search ? html`<a href="./?bug=${search.bug.id}&first=${search.first}" target="_blank" rel="noopener">Open in the playground</a>` : nothing;
+    return search && this.state.figure
+      ? html`<a href="./?bug=${search.bug.id}&first=${search.first}" target="_blank" rel="noopener">Open in the playground</a>`
+      : nothing;
   }
 
   /** Two places, whose buttons change with the search, so that neither the focus nor a finger loses its target. @param {Search} search */

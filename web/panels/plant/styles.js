@@ -30,7 +30,7 @@ export const plantStyles = css`
   .search {
     display: grid;
     grid-template-columns: minmax(330px, 30%) minmax(0, 1fr);
-    gap: 12px 36px;
+    gap: 12px 2.5cqw;
     padding: 0 var(--gutter) 12px;
   }
   .ladder,
@@ -137,7 +137,7 @@ export const plantStyles = css`
       min-height: 48px;
     }
   }
-  @container (width < 760px) {
+  @container (width < 660px) {
     section {
       --gutter: 12px;
     }
@@ -191,6 +191,12 @@ export const plantStyles = css`
     }
     header p {
       font-size: 14px;
+    }
+    footer {
+      justify-content: end;
+    }
+    footer > button:first-child {
+      margin-right: 0;
     }
     .figure .search {
       grid-template-columns: minmax(0, 1fr);

@@ -19,7 +19,7 @@ const SILENT = ["challenge", "over", "aside"];
  */
 export function shownStill(state, frame, isGuided) {
   const { caption, milestone, forecast, figure } = state;
-  if (figure) return figure.draw(frame, [], frame.tick);
+  if (figure) return figure.draw(frame, [], frame.tick, cardSentence(state));
   const op = followedOp(state);
   if (isGuided) return guidedStill(frame, [], frame.tick, { sentence: cardSentence(state), op });
   const line = statusLine(frame, { forecast, milestone, caption });

@@ -37,6 +37,7 @@ export class DareCard extends Panel {
       }
       li {
         display: grid;
+        grid-template-columns: minmax(0, 1fr);
         gap: 3px;
         align-content: start;
         font-size: 13.5px;
@@ -47,7 +48,9 @@ export class DareCard extends Panel {
         overflow: hidden;
       }
       li button {
-        padding-inline: 4px;
+        min-width: 0;
+        padding: 2px 3px;
+        white-space: normal;
         border-color: var(--v0);
         background: var(--v0);
         color: var(--on);
@@ -68,6 +71,11 @@ export class DareCard extends Panel {
       }
       .row .soft {
         margin-left: auto;
+      }
+      @container (width < 320px) {
+        li button {
+          height: 38px;
+        }
       }
       @container (width > 560px) {
         li {

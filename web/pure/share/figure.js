@@ -11,8 +11,9 @@ import { guidedStill, isSession } from "../stage/subject.js";
  * @property {number | null} from null for the tick at which the run opens
  * @property {number} to Infinity if it never stops
  * @property {boolean} loops
+ * @property {boolean} hasSteps whether it rests on the cards of its story, instead of playing a range
  * @property {boolean} isGuided whether it follows one write, which needs the logs
- * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number) => Still} draw with the author's layers and highlight
+ * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number, sentence?: string) => Still} draw with the author's layers. It emphasises their highlight, or else the sentence
  * @property {(packet: import("./still.js").StillPacket) => boolean} shows
  * @property {string} error empty if the options are valid
  */
@@ -29,21 +30,24 @@ export function figureOf(options) {
     return null;
   });
   if (from !== null && to !== null && to < from) errors.push(`to (${to}) must not be before from (${from})`);
+  const hasSteps = isOn(options, "steps");
+  if (hasSteps && (from !== null || to !== null || isOn(options, "loop"))) errors.push("steps cannot be combined with from, to or loop");
   const hidden = [...(options.get("hide")?.toLowerCase().match(/\w+/g) ?? [])];
   for (const name of hidden) if (!LAYERS.includes(name)) errors.push(`hide has no layer "${name}". Use ${LAYERS.join(", ")}`);
-  const sentence = (options.get("highlight") ?? "").replace(/\b(ops?)(?=\d)/gi, "$1 ").replace(/\b[rc]\d\b/g, (name) => name.toUpperCase());
+  const highlight = (options.get("highlight") ?? "").replace(/\b(ops?)(?=\d)/gi, "$1 ").replace(/\b[rc]\d\b/g, (name) => name.toUpperCase());
   /** @type {Figure["shows"]} */
   const shows = ({ kind, cells }) =>
     !(hidden.includes("heartbeats") && KINDS[kind] === "Commit") && !(hidden.includes("sessions") && cells?.length && cells.every(isSession));
   const isGuided = !hidden.includes("logs");
   return {
     isGuided,
+    hasSteps,
     from,
-    to: to ?? Number.POSITIVE_INFINITY,
+    to: (hasSteps ? null : to) ?? Number.POSITIVE_INFINITY,
     loops: isOn(options, "loop"),
     shows,
-    draw(frame, packets, now) {
-      const still = isGuided ? guidedStill(frame, packets, now, { sentence }) : stillOf(frame, packets, now);
+    draw(frame, packets, now, sentence = "") {
+      const still = isGuided ? guidedStill(frame, packets, now, { sentence: highlight || sentence }) : stillOf(frame, packets, now);
       return withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden);
     },
     error: errors[0] ?? "",

@@ -1,0 +1,107 @@
+/** What a figure with steps has under its picture: one sentence, a play button and the slider of its story's cards. */
+
+import { css, html, nothing } from "lit";
+import { cardsOf } from "../../pure/story/playback.js";
+import { branchOf } from "../../state/store.js";
+import "../guided/steps.js";
+import { Panel, shared } from "../panel.js";
+
+export const FIGURE_ICONS = { Play: "M5 3l8 5-8 5z", Pause: "M5.5 3v10M10.5 3v10", Replay: "M13 9a5 5 0 1 1-1.5-4.2M12 1.5V5H8.5" };
+
+export class FigureSteps extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      .words {
+        display: grid;
+        max-width: 640px;
+        margin: 4px auto 0;
+        padding: 0 8px;
+        line-height: 1.3;
+        text-align: center;
+        text-wrap: balance;
+        overflow-wrap: anywhere;
+      }
+      .words p {
+        grid-area: 1 / 1;
+      }
+      b,
+      .spacer::before {
+        display: block;
+        font-size: 16.5px;
+        font-weight: 600;
+      }
+      b {
+        color: var(--ink);
+      }
+      .spacer {
+        visibility: hidden;
+      }
+      .spacer::before {
+        content: attr(data-title);
+      }
+      .spacer::after {
+        content: attr(data-text);
+      }
+      .bar {
+        display: flex;
+        gap: 10px;
+        align-items: center;
+        max-width: 500px;
+        margin: 2px auto;
+        padding: 0 8px;
+      }
+      vsr-steps {
+        flex: 1;
+      }
+      button {
+        width: 32px;
+        height: 32px;
+        padding: 7px;
+        border-radius: 50%;
+      }
+      svg {
+        display: block;
+        fill: none;
+        stroke: currentColor;
+        stroke-width: 2;
+        stroke-linejoin: round;
+      }
+      .count {
+        min-width: 4em;
+      }
+    `,
+  ];
+
+  /** @override @param {Readonly<import("../../state/store.js").State>} state */
+  watched(state) {
+    return [state.caption, state.isPlaying, branchOf(state)?.telling];
+  }
+
+  /** Hidden copies of all sentences keep the picture's height constant. @override */
+  render() {
+    const { caption, isPlaying } = this.state;
+    const story = branchOf(this.state)?.telling;
+    if (!caption || !story) return nothing;
+    // On the way to the next card, the last one stays.
+    const { title, text } = caption.step === "way" && caption.title === "" ? cardsOf(story)[caption.told.number] : caption;
+    const { steps, current } = this.app.audience.steps;
+    const hasEnded = ["end", "over", "stuck"].includes(caption.step);
+    const label = isPlaying || caption.told.restMs !== null ? "Pause" : hasEnded ? "Replay" : "Play";
+    const sentences = [...story.cards, ...story.questions.flatMap(({ outcomes }) => outcomes)];
+    return html`<div class="words" dir="auto">
+        <p class="soft"><b>${title}</b> ${text}</p>
+        ${sentences.map((each) => html`<p class="spacer" data-title=${each.title} data-text=${each.text}></p>`)}
+      </div>
+      <div class="bar">
+        <button class="main" aria-label=${label} title=${label} @click=${() => this.dispatchEvent(new CustomEvent("command", { detail: label === "Pause" ? "pause" : "play" }))}>
+          <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${FIGURE_ICONS[label]} /></svg>
+        </button>
+        <vsr-steps .app=${this.app} .first=${1}></vsr-steps>
+        <span class="count soft small num">${Math.max(1, current)} of ${steps.length - 1}</span>
+      </div>`;
+  }
+}
+
+customElements.define("vsr-figure-steps", FigureSteps);
