@@ -86,7 +86,10 @@ class App extends HTMLElement {
       guardSliders(),
       preventDragSelection(),
       followTheme(store, query.get("theme")),
-      listenToGifts(store, (text) => void opener.open(text, { isCalm: true, isGiven: true })),
+      listenToGifts(store, (text) => {
+        if (!isEmbed && screenOf(store.state) === "search") store.showScene("stage");
+        void opener.open(text, { isCalm: true, isGiven: true });
+      }),
       ...(isEmbed ? [] : [listenToKeys(app), followAddress(app, open)]),
       store.subscribe(wake),
       animate(this.#parts),

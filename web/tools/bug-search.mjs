@@ -27,7 +27,8 @@ export async function sweep({ glue, order, stopsAtFailure }) {
 /** @param {import("../e2e/harness.mjs").Site} site @returns {Promise<SearchCost[]>} */
 export async function measureSearch(site) {
   const { page, close } = await site.open();
-  await page.goto(`${site.url}docs/index.html`);
+  // An embed that is not pressed allows wasm, and runs nothing else.
+  await page.goto(`${site.url}embed.html`);
   const run = (/** @type {import("../pure/bugs/ladder.js").Bug} */ bug, /** @type {number} */ range, /** @type {boolean} */ stopsAtFailure) => {
     const seeds = seedCount(bug, false);
     const order = { kind: "sweep", run: bugRun(bug, false), first: range * seeds + 1, last: (range + 1) * seeds, step: 1, ticks: TICKS, isSingle: false };

@@ -73,7 +73,7 @@ export const BUGS = [
     diff: ["log = best_of(reported_logs)", "log = own_log"],
     source: ["view_change/mod.rs", "mutation_applies(Mutation::SkipLogMerge"],
     ...LOST,
-    lesson: "A new primary must adopt the best reported log. A majority stored the write, so one of the reports has it.",
+    lesson: "A new primary must adopt the most recent of the reported logs. A majority stored the write, so one of the reports has it.",
     embedSeeds: 120,
   },
   {
@@ -88,12 +88,12 @@ export const BUGS = [
     invariants: ["I4", "I0"],
     harm: "left out a committed write",
     lesson: "The log from the latest view must win, however short. Whatever an older view committed is already in it.",
-    settings: { ...RIVALS, partition: "0.003", "cluster-crash": "0.004" },
+    settings: { ...RIVALS, partition: "0.0055", "cluster-crash": "0.004" },
   },
 ];
 
 const SEEDS = 1000;
-export const TICKS = 1500;
+export const TICKS = 1000;
 
 /** Three replicas and one client that only writes. Short timeouts fit many failovers into a run. Heartbeats are most of its cost. */
 export const CLUSTER =

@@ -74,7 +74,7 @@ function lossOf(course, { op, tick }) {
   /** @type {Step} */
   const change = {
     tick: began,
-    title: `R${primary} is next to be primary`,
+    title: `It is R${primary}’s turn to be primary`,
     text: `${faultsText(course, began)} Op ${op} must survive the change to view ${view}. ${holdersText(course, write, began)}`,
   };
   const [withIt, without] = [logs.filter(({ log }) => log.has(write)), logs.filter(({ log }) => !log.has(write))];
@@ -104,7 +104,7 @@ function earlyReply(course, violation) {
     steps: [preparedStep(course, write), ...loss.steps, { tick: violation.tick, title: `Op ${write.op} is lost`, text }],
     contrast(fixed, same) {
       const tick = same.prepared + waited;
-      if (!fixed.moments[tick] || (same.executed ?? Number.POSITIVE_INFINITY) <= tick) return null;
+      if (!fixed.moments[tick]?.replicas[same.primary].fault || same.executed !== null || fixed.holders(same, tick).length > 1) return null;
       return {
         tick,
         title: `Op ${same.op} is not acknowledged yet`,
@@ -121,7 +121,7 @@ function ownLog(course, violation) {
   const { write, primary, view, withIt } = loss;
   const text = `R${withIt[0].id} reported it, but R${primary} starts view ${view} from its own log, which lacks it.`;
   const steps = [preparedStep(course, write), ...loss.steps, { tick: violation.tick, title: `Op ${write.op} is lost`, text }];
-  return { write, outcome: "lost", steps, contrast: survival(loss, "the best, whoever reported it") };
+  return { write, outcome: "lost", steps, contrast: survival(loss, "the most recent, whoever reported it") };
 }
 
 /** @param {Course} course @param {Violation} violation @returns {Lesson | null} */
@@ -133,7 +133,7 @@ function longestLog(course, violation) {
   const { write, primary } = loss;
   const isHalted = violation.property === "I0";
   const length = wrong.head > right.head ? "longer" : "no shorter";
-  const choice = `R${wrong.id}’s log wins, because it is ${length}. But it is from view ${wrong.logView}, and R${right.id}’s is from view ${right.logView}.`;
+  const choice = `R${wrong.id}’s log wins by being ${length}. But it is from view ${wrong.logView}, and R${right.id}’s from view ${right.logView}.`;
   const steps = [
     {
       tick: rival.prepared,
@@ -145,7 +145,7 @@ function longestLog(course, violation) {
     {
       tick: violation.tick,
       title: isHalted ? `R${primary} chooses the wrong op ${write.op}` : `The acknowledged op ${write.op} is lost`,
-      text: isHalted ? `${choice} Only an assertion, which halts R${primary}, saves the write.` : choice,
+      text: isHalted ? `${choice} Truncating an executed op fails R${primary}’s assertion.` : choice,
     },
   ];
   const contrast = survival(loss, "the one from the latest view");
@@ -163,7 +163,7 @@ function retry(course, { op, tick }) {
     {
       tick: write.executed,
       title: `Op ${write.op} is executed`,
-      text: `${holdersText(course, write, write.executed)} But no reply will reach ${client} before it times out.`,
+      text: `${holdersText(course, write, write.executed)} But the reply never reaches ${client}.`,
     },
     {
       tick: second.prepared,
@@ -231,9 +231,10 @@ export const LESSONS = { "early-reply": earlyReply, "own-log": ownLog, "longest-
 export function fixedSteps(fixed, { write, contrast }, tick) {
   // The runs are alike only until the bug first changes a decision.
   const distance = (/** @type {Write} */ each) => Math.abs(each.prepared - write.prepared);
-  const [same] = fixed.writes.filter(({ view, client }) => view === write.view && client === write.client).sort((a, b) => distance(a) - distance(b));
+  const candidates = fixed.writes.filter(({ view, client }) => view === write.view && client === write.client).sort((a, b) => distance(a) - distance(b));
+  const same = candidates.slice(0, 2).find((each) => contrast(fixed, each));
   const turn = same && contrast(fixed, same);
-  if (!turn) return null;
+  if (!same || !turn) return null;
   const done = fixed.attempts(same).find(({ acknowledged }) => acknowledged !== null);
   const last = Math.min(fixed.moments.length - 1, Math.max(tick, turn.tick, done?.acknowledged ?? 0) + SETTLE_TICKS);
   const fate = done ? `${done === same ? "The write" : "Its retry"} is acknowledged as op ${done.op}. ${holdersText(fixed, done, last)} ` : "";

@@ -33,7 +33,7 @@ export async function replayOf(bug, link, play) {
   const fixed = lesson && (await play(mergeLink(link, { mutations: null }), end + RETRY_TICKS));
   const mended = lesson && fixed?.violations.length === 0 && fixedSteps(fixed, lesson, end);
   if (!mended) return null;
-  const rule = { tick: end, title: `The rule that would have protected op ${lesson.write.op}`, text: bug.lesson };
+  const rule = { tick: end, title: `How the rule prevents this at op ${lesson.write.op}`, text: bug.lesson };
   const parts = [
     `# ${bug.name}`,
     "The faults that the search found, with the bug fixed.",

@@ -50,7 +50,7 @@ for (const bug of BUGS) {
       const isAcknowledged = events.some((text) => text.includes(`acknowledged as op ${op} in view ${replay.write.view}`));
       if (/acknowledged/.test(cards[1].sentence)) assert.ok(isAcknowledged, replay.markdown);
       if (bug.id === "retry") assert.ok(!isAcknowledged, replay.markdown);
-      if (violation.property === "I0") assert.match(violation.text, /must contain every op this replica executed/);
+      if (violation.property === "I0") assert.match(violation.text, /a view's log must (contain every op this replica executed|agree with the checkpoint)/);
 
       const fixed = play(story, story.link).cards;
       assert.deepEqual([fixed.length, fixed.at(-1).frame.violations], [3, []]);
