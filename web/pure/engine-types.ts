@@ -1737,8 +1737,6 @@ export type Report = {
   stage: string,
   runs: number,
   left: number,
-  /** The smallest run so far, if only faults are being removed. */
-  link: string | null,
 }
   | {
   "kind": "shrunk",

@@ -24,8 +24,6 @@ pub enum Report {
         stage: &'static str,
         runs: u64,
         left: usize,
-        /// The smallest run so far, if only faults are being removed.
-        link: Option<String>,
     },
     #[serde(rename_all = "camelCase")]
     Shrunk {

@@ -57,11 +57,12 @@ impl Job for Shrink {
             is_over: &|| now() >= end,
         };
         let mut watch = |progress: Progress, run: &Run| {
-            emit(&Report::Shrinking {
-                stage: progress.stage,
-                runs: progress.runs,
-                left: progress.left,
-                link: (self.scope == Scope::Faults).then(|| encode(run)),
+            let Progress {
+                stage, runs, left, ..
+            } = progress;
+            emit(&match self.scope {
+                Scope::Everything => Report::Shrinking { stage, runs, left },
+                Scope::Faults => unfinished_report(run),
             });
         };
         match shrink_within(&input, self.scope, &mut watch) {
@@ -79,6 +80,21 @@ impl Job for Shrink {
             }
         }
         Ok(true)
+    }
+}
+
+/// The smallest run so far, which the page draws while faults are being removed. It is not described.
+fn unfinished_report(run: &Run) -> Report {
+    Report::Shrunk {
+        link: encode(run),
+        acts: run.acts.iter().map(ToString::to_string).collect(),
+        test: None,
+        is_minimal: false,
+        replicas: run.cluster.replicas.into(),
+        clients: run.cluster.clients.into(),
+        steps: Vec::new(),
+        failure: None,
+        notes: Vec::new(),
     }
 }
 

@@ -59,7 +59,9 @@ test("before Play an embed is a poster and caption under 30 kB, and then it runs
 
 test("the largest poster of a second view is also under 30 kB", async () => {
   const size = (/** @type {string} */ file) => gzipSync(readFileSync(`${dist}stills/${file}`)).length;
-  const [largest = ""] = readdirSync(`${dist}stills`).sort((a, b) => size(b) - size(a));
+  const [largest = ""] = readdirSync(`${dist}stills`)
+    .filter((file) => /\.(?!challenge).+\.json$/.test(file))
+    .sort((a, b) => size(b) - size(a));
   const [, story, view = "", table = ""] = /^([^.]+)\.(\w+)-?(\w*)/.exec(largest) ?? [];
   const { embed, answers, close } = await post(`<vsr-playground story="${story}" show="cluster ${view}" table="${table}" theme="dark"></vsr-playground>`);
   await embed.getByRole("img", { name: view }).waitFor();

@@ -176,10 +176,10 @@ export class Planter {
     return new Promise((resolve, reject) => {
       this.#shrinkPool.start({ kind: "shrink", run, invariant, isFaultsOnly: true, seconds: SHRINK_SECONDS }, (report) => {
         if (report.kind === "refused" || report.kind === "trapped") reject(new Error("text" in report ? report.text : "The engine crashed while shrinking."));
-        if (report.kind !== "shrinking" && report.kind !== "shrunk") return;
-        latest = report.link ?? latest;
+        if (report.kind === "over") void showing.then(() => resolve(latest));
+        if (report.kind !== "shrunk") return;
+        latest = report.link;
         showing = showing.then(showLatest).catch(reject);
-        if (report.kind === "shrunk") void showing.then(() => resolve(latest));
       });
     });
   }

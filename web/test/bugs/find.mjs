@@ -34,7 +34,7 @@ export async function findReplay(bug, first) {
     const [finding] = failuresOf(bugRun(bug, false), seed, 1);
     if (!finding || !hasHarm(bug, finding) || !(await lessonOf(bug, finding.link, courseOf))) continue;
     const reports = reportsOf({ kind: "shrink", run: finding.link, invariant: finding.property[0], isFaultsOnly: true, seconds: 60 });
-    const { link } = reports.find(({ kind }) => kind === "shrunk");
+    const { link } = reports.findLast(({ kind }) => kind === "shrunk");
     const replay = await replayOf(bug, link, courseOf);
     if (replay) return { ...replay, link, seed };
   }

@@ -8,7 +8,7 @@ import { plantedBugOf } from "../../pure/story/library.js";
 import { brokenLink, narrationFor } from "../../pure/story/playback.js";
 import { dist } from "../../tools/server.mjs";
 import { storyParser } from "../../tools/story-files.mjs";
-import { sized, sweep, test } from "../soak.mjs";
+import { sized, sweep } from "../soak.mjs";
 import { failuresOf, findReplay, Playground } from "./find.mjs";
 
 const parser = await storyParser(dist);
@@ -59,7 +59,7 @@ for (const bug of BUGS) {
   });
 }
 
-test("every bug passes without faults, and every search passes with the fix", () => {
+sweep("every bug passes without faults, and every search passes with the fix", () => {
   for (const bug of BUGS) {
     const clients = bug.settings?.clients ?? null;
     assert.deepEqual(failuresOf(mergeLink(CLUSTER, { mutations: bug.rule, clients }), 1, sized(5, 200)), [], bug.id);
