@@ -4,6 +4,7 @@
  */
 
 import { figureOf } from "../../pure/share/figure.js";
+import { hasStoryEnded } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 
 /** How long the last picture of a loop stays. */
@@ -58,7 +59,7 @@ export class FigurePlayer {
     const { store, audience } = this.#app;
     const { figure, shown, caption, isPlaying } = store.state;
     if (figure?.hasSteps && caption) {
-      if (["end", "over", "stuck"].includes(caption.step)) await audience.showCard(1);
+      if (hasStoryEnded(caption)) await audience.showCard(1);
       else if (!isPlaying && caption.step !== "outcome") return audience.goOn();
     } else if (figure && shown.tick >= figure.to) await this.#seek(this.#from);
     store.play();

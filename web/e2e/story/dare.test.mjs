@@ -54,7 +54,7 @@ for (const [how, options] of Object.entries({ click: {}, tap: PHONE })) {
     await person.button("Try again")[how]();
     await destroy(person, how);
     await finish(person, how, 4);
-    await page.getByText("No attempt can do better.").waitFor();
+    await page.getByText("That is the best known score.").waitFor();
     await person.button("Dare a friend")[how]();
     await page.getByText("URL copied.").waitFor();
     await page.goto(await page.evaluate(() => navigator.clipboard.readText()));
@@ -77,7 +77,7 @@ test("a solution and a score of the earlier dare still open", async () => {
   const act = [0, 1, 2].map((id) => `${100 + id}.corrupt.${id}.op2.prepare_${100 + id}.crash.${id}`).join("_");
   await person.open(`challenge=dare&act=${act}&at=200`, "?beat=7");
   await title(person, "You lost “hi” in 6 moves");
-  await person.page.getByText("No attempt can do better. Your friend needed 7.").waitFor();
+  await person.page.getByText("That is the best known score. Your friend needed 7.").waitFor();
   await person.close();
 });
 

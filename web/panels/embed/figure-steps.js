@@ -1,7 +1,7 @@
 /** What a figure with steps has under its picture: one sentence, a play button and the slider of its story's cards. */
 
 import { css, html, nothing } from "lit";
-import { cardsOf } from "../../pure/story/playback.js";
+import { hasStoryEnded, lingeringCard } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import "../guided/steps.js";
 import { Panel, shared } from "../panel.js";
@@ -84,11 +84,9 @@ export class FigureSteps extends Panel {
     const { caption, isPlaying } = this.state;
     const story = branchOf(this.state)?.telling;
     if (!caption || !story) return nothing;
-    // On the way to the next card, the last one stays.
-    const { title, text } = caption.step === "way" && caption.title === "" ? cardsOf(story)[caption.told.number] : caption;
+    const { title, text } = lingeringCard(caption, story) ?? caption;
     const { steps, current } = this.app.audience.steps;
-    const hasEnded = ["end", "over", "stuck"].includes(caption.step);
-    const label = isPlaying || caption.told.restMs !== null ? "Pause" : hasEnded ? "Replay" : "Play";
+    const label = isPlaying || caption.told.restMs !== null ? "Pause" : hasStoryEnded(caption) ? "Replay" : "Play";
     const sentences = [...story.cards, ...story.questions.flatMap(({ outcomes }) => outcomes)];
     return html`<div class="words" dir="auto">
         <p class="soft"><b>${title}</b> ${text}</p>

@@ -73,7 +73,7 @@ export class Plant extends Panel {
 
   #invitation() {
     if (this.state.planted && !this.#planter.bug) return "The URL names an unknown bug. Choose one of these.";
-    return "Each of these changes one line, and passes every test without faults. Choose one.";
+    return "Each of these breaks one rule, and works until something fails. Choose one.";
   }
 
   #ladder() {

@@ -5,7 +5,7 @@ import { stillOf } from "../../pure/share/still.js";
 import { mentionsIn } from "../../pure/stage/mentions.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { guidedStill } from "../../pure/stage/subject.js";
-import { cardsOf } from "../../pure/story/playback.js";
+import { lingeringCard } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 
 /** The caption steps at which the card does not describe the shown moment. */
@@ -28,10 +28,10 @@ export function shownStill(state, frame, isGuided) {
   return stillOf(frame, [], frame.tick, {}, mentions, op ?? 0);
 }
 
-/** On the way to the next card, the last one stays. @param {Readonly<import("../../state/store.js").State>} state */
+/** @param {Readonly<import("../../state/store.js").State>} state */
 function cardSentence(state) {
   const { caption } = state;
   const story = branchOf(state)?.telling;
-  const words = caption?.step === "way" && caption.title === "" && story ? cardsOf(story)[caption.told.number] : caption;
+  const words = caption && (lingeringCard(caption, story) ?? caption);
   return caption && words && !SILENT.includes(caption.step) ? `${words.title}. ${words.text}` : "";
 }

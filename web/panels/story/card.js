@@ -6,7 +6,7 @@ import { keyed } from "lit/directives/keyed.js";
 import { isEmbed } from "../../browser/host.js";
 import { DARE_BEST, OPENING_ID, pathEnding, plantedBugOf } from "../../pure/story/library.js";
 import { isPrediction, questionAt } from "../../pure/story/outcomes.js";
-import { cardsOf, storyAfter } from "../../pure/story/playback.js";
+import { cardsOf, lingeringCard, storyAfter } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { branchOf } from "../../state/store.js";
 import { explain } from "../layout/term.js";
@@ -63,7 +63,7 @@ export class StoryCardBox extends Panel {
     const seen = story?.name === OPENING_ID ? null : new Set();
     const buttons = this.#buttons(step, told);
     const choices = buttons.filter(({ kind }) => kind === "choice");
-    const last = step === "way" && title === "" && story ? cardsOf(story)[told.number] : undefined;
+    const last = lingeringCard(caption, story);
     return html`<article aria-label="Story">
       <div class="content">
         ${head(caption)}

@@ -129,7 +129,7 @@ export class DareCard extends Panel {
     const best = DARE_BEST[story.name ?? ""];
     const toBeat = /^[1-9]\d{0,2}$/.exec(new URLSearchParams(location.search).get("beat") ?? "")?.[0];
     const moves = counted(used, "move", "moves");
-    const score = `${used > best ? `It can be done in ${best}.` : "No attempt can do better."} ${toBeat ? `Your friend needed ${toBeat}.` : ""}`;
+    const score = `${used > best ? `It can be done in ${best}.` : "That is the best known score."} ${toBeat ? `Your friend needed ${toBeat}.` : ""}`;
     return html`<article aria-label="Challenge" aria-busy=${isJudging}>
       <div class="text" tabindex="0">
         <h2 aria-live="polite">${isLost ? `You lost “hi” in ${moves}` : `Lose “hi”${op ? `: ${counted(total(this.#copies), "copy", "copies")} left` : ""}`}</h2>

@@ -27,6 +27,17 @@ export function cardsOf({ title, hook, cards, rules, isBrokenRun, tags }) {
 }
 
 /**
+ * On the way to the next card, the last one stays.
+ * @param {{ step: string, title: string, told: { number: number } }} caption
+ * @param {Telling | null | undefined} story
+ * @returns {StoryCard | undefined} that card, if the caption has no words of its own
+ */
+export const lingeringCard = ({ step, title, told }, story) => (step === "way" && title === "" && story ? cardsOf(story)[told.number] : undefined);
+
+/** @param {{ step: string }} caption @returns {boolean} whether no card follows */
+export const hasStoryEnded = ({ step }) => ["end", "over", "stuck"].includes(step);
+
+/**
  * @param {StoryEntry} story
  * @returns {string} the story's run with its rules disabled
  */

@@ -28,7 +28,6 @@ import { branchOf } from "../store.js";
  * @property {number | string} seed
  * @property {string} stage the current phase; empty once finished
  * @property {number} left the number of actions that remain
- * @property {number[]} trail each new minimum of `left`
  * @property {import("../../pure/types.js").Shrunk | null} result
  * @property {string} trouble
  */
@@ -131,12 +130,10 @@ class Fuzzer {
    */
   shrink({ seed, link }, invariant = "") {
     this.#shrinkPool.cancel();
-    this.#store.change({ small: { seed, stage: "replaying", left: 0, trail: [], result: null, trouble: "" } });
+    this.#store.change({ small: { seed, stage: "replaying", left: 0, result: null, trouble: "" } });
     const change = (/** @type {Partial<Small>} */ change) => this.#store.update("small", change);
     this.#shrinkPool.start({ kind: "shrink", run: link, invariant, seconds: SHRINK_SECONDS }, (report) => {
-      const trail = this.#store.state.small?.trail ?? [];
-      if (report.kind === "shrinking")
-        change({ stage: report.stage, left: report.left, trail: report.left < Math.min(...trail) ? [...trail, report.left] : trail });
+      if (report.kind === "shrinking") change({ stage: report.stage, left: report.left });
       else if (report.kind === "shrunk") change({ stage: "", result: report });
       else if (report.kind === "refused") change({ stage: "", trouble: report.text });
       else if (report.kind === "trapped") change({ stage: "", trouble: "The engine crashed while shrinking." });
