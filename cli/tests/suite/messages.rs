@@ -19,7 +19,7 @@ fn a_message_survives_failover_and_every_trace_format() {
     let history = lines("history");
     let read = history.iter().rfind(|it| it["f"] == "read-back").unwrap();
     assert_eq!(read["value"]["messages"], json!([TEXT]));
-    let event = format!("you: C0 sends “{}”", TEXT.replace('\n', "\\n"));
+    let event = format!("action: C0 sends “{}”", TEXT.replace('\n', "\\n"));
     assert!(trace("text").contains(&event));
     assert!(trace("shiviz").contains(&event));
     assert!(lines("jsonl").iter().any(|it| it["text"] == event));

@@ -39,6 +39,8 @@ pub use golden::{GOLDEN, GoldenRun};
 pub(crate) use link::keys as url_keys;
 pub use link::{LINK_BYTES_MAX, decode, encode, seed_from_text};
 pub use mutations::{mutations_from_text, write_mutations};
+#[doc(hidden)]
+pub use pasted::has_different_runs;
 pub use pasted::{FoundLink, TEXT_BYTES_MAX, find_link, text_from_bytes};
 pub use plane::Plane;
 pub(crate) use problem::excerpt_for_error;

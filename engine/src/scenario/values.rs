@@ -69,7 +69,8 @@ impl Values {
     /// Explains why the quorums are unsafe, if they are.
     #[must_use]
     pub fn quorum_warning(&self) -> Option<String> {
-        self.quorums().warning(self.member_count())
+        self.quorums()
+            .warning("Unsafe quorums", self.member_count())
     }
 
     /// The warnings about configured quorums, one line each. Unstable: only for the CLI.

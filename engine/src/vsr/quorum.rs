@@ -71,8 +71,8 @@ impl Quorums {
         ))
     }
 
-    /// Explains why these quorums are unsafe, if they are.
-    pub(crate) fn warning(self, replica_count: u8) -> Option<String> {
+    /// Explains why these quorums are unsafe, if they are, after the words of `lead`.
+    pub(crate) fn warning(self, lead: &str, replica_count: u8) -> Option<String> {
         let Self {
             replication,
             view_change,
@@ -80,7 +80,7 @@ impl Quorums {
         } = self;
         (!self.intersect(replica_count)).then(|| {
             format!(
-                "Unsafe quorums: with {replica_count} replicas, a replication quorum of {replication} and a \
+                "{lead}: with {replica_count} replicas, a replication quorum of {replication} and a \
                  view change quorum of {view_change} need not intersect"
             )
         })

@@ -36,7 +36,8 @@ enum Weight {
     Loss,
 }
 
-/// A line whose text is "{replicas} {line.text} {entry's name}{suffix}".
+/// A line whose text is "{replicas} {line.text} {entry's name}{suffix}". In `line.text`,
+/// the placeholder `{was}` agrees with the number of replicas.
 struct Step {
     line: HistoryLine,
     replicas: ReplicaSet,
@@ -467,7 +468,7 @@ impl OpHistory {
         let (how, how_unsynced) = match event.kind {
             EventKind::Crashed { .. } => ("lost power", "lost power without having fsynced"),
             EventKind::Stopped { wait_ticks: 0, .. } => {
-                ("was killed", "was killed without having fsynced")
+                ("{was} killed", "{was} killed without having fsynced")
             }
             EventKind::Stopped { .. } => ("exited", "exited without having fsynced"),
             _ => ("halted", "halted without having fsynced"),
@@ -599,10 +600,8 @@ impl OpHistory {
         let mut line = step.line.clone();
         if !step.replicas.is_empty() {
             let replicas: Vec<ReplicaId> = step.replicas.iter().collect();
-            line.text = match line.text.strip_prefix("was ") {
-                Some(rest) if replicas.len() > 1 => format!("{} were {rest}", list(&replicas)),
-                _ => format!("{} {}", list(&replicas), line.text),
-            };
+            let was = if replicas.len() > 1 { "were" } else { "was" };
+            line.text = format!("{} {}", list(&replicas), line.text.replace("{was}", was));
         }
         if let Some(entry) = step.entry {
             line.text += &format!(" op {}", self.op);

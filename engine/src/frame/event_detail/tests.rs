@@ -54,7 +54,7 @@ fn an_event_names_its_cause_rule_and_line() {
         ("R1 acked op 2", "R1 wrote op 2"),
         ("R0 committed op 2", "PrepareOk for op 2"),
         ("C0 got the reply to request #1", "Reply for op 2"),
-        ("R0 crashed", "you: crash"),
+        ("R0 crashed", "action: crash"),
         ("R1 started view 1", "R1 persisted its superblock"),
         ("R2 adopted", "R2 received from R1: StartView"),
         ("R0 recovered from disk", "R0 restarted"),

@@ -23,8 +23,9 @@ pub(in crate::oracle) struct Causes {
 impl Causes {
     pub(in crate::oracle) fn new(sizes: Sizes) -> Self {
         let view = sizes.first_view();
+        let members = sizes.members(view).len();
         Self {
-            quorum_warning: sizes.quorums(view).warning(sizes.members(view).len()),
+            quorum_warning: sizes.quorums(view).warning("Unsafe quorums", members),
             ..Self::default()
         }
     }

@@ -39,6 +39,16 @@ pub struct FoundLink {
 /// # Errors
 /// If there is no URL, the URL is invalid, or several URLs encode different runs.
 pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
+    best_candidate(text)?.link
+}
+
+/// Whether [`find_link`] fails because two URLs in the text encode different runs. Unstable.
+#[must_use]
+pub fn has_different_runs(text: &str) -> bool {
+    best_candidate(text).is_ok_and(|best| best.is_ambiguous)
+}
+
+fn best_candidate(text: &str) -> Result<Candidate, InputError> {
     if text.len() > TEXT_BYTES_MAX {
         let found = format!("{} bytes of text", text.len());
         let expected = format!("at most {TEXT_BYTES_MAX}");
@@ -61,7 +71,7 @@ pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
             break;
         }
     }
-    best.map_or_else(|| Err(no_url_error(&text)), |best| best.link)
+    best.ok_or_else(|| no_url_error(&text))
 }
 
 /// A possible result of the search for a URL.

@@ -100,7 +100,7 @@ fn text_export_prints_one_line_per_event() {
             #2       1.1       r0  g0   [0to1.2] sent to R1: RequestStartView from view 1 (due in 102 ticks)
             #3       4.1       r1  g0   [0to1.1] received from R0: RequestStartView from view 1
             #4       5.1       r0  g0   [0to1.2] could not deliver RequestStartView from view 1 to R1: random packet loss
-            #5       5.1       -   -    you: crash R1
+            #5       5.1       -   -    action: crash R1
             #6       5.1       r1  -    crashed with no disk writes in flight
             #7       9.1       r1  -    restarted (boot 2)
             #8       9.1       r1  g0   I4 durability: op 3 is gone
@@ -155,7 +155,7 @@ fn perfetto_has_tracks_slices_and_arrows() {
             {"name":"receive RequestStartView","cat":"event","ph":"X","ts":40000,"dur":1,"pid":1,"tid":2,"args":{"at":"4.1","group":"g0","number":3,"packet":"0to1.1","text":"received from R0: RequestStartView from view 1"}}
             {"name":"packet","cat":"packet","ph":"f","ts":40000,"pid":1,"tid":2,"id":1,"bp":"e","args":{}}
             {"name":"lose RequestStartView","cat":"event","ph":"X","ts":50000,"dur":1,"pid":1,"tid":1,"args":{"at":"5.1","group":"g0","number":4,"packet":"0to1.2","text":"could not deliver RequestStartView from view 1 to R1: random packet loss"}}
-            {"name":"crash.1","cat":"event","ph":"X","ts":50001,"dur":1,"pid":1,"tid":0,"args":{"at":"5.1","number":5,"text":"you: crash R1"}}
+            {"name":"crash.1","cat":"event","ph":"X","ts":50001,"dur":1,"pid":1,"tid":0,"args":{"at":"5.1","number":5,"text":"action: crash R1"}}
             {"name":"down","cat":"event","ph":"B","ts":50002,"pid":1,"tid":2,"args":{}}
             {"name":"crash","cat":"event","ph":"X","ts":50002,"dur":1,"pid":1,"tid":2,"args":{"at":"5.1","number":6,"text":"crashed with no disk writes in flight"}}
             {"name":"down","cat":"event","ph":"E","ts":90000,"pid":1,"tid":2,"args":{}}
@@ -183,7 +183,7 @@ fn shiviz_has_vector_clocks() {
         r0 {"r0":2}
         4.1 g0 received from R0: RequestStartView from view 1
         r1 {"r0":1,"r1":1}
-        5.1 you: crash R1
+        5.1 action: crash R1
         world {"world":1}
         5.1 crashed with no disk writes in flight
         r1 {"world":1,"r0":1,"r1":2}

@@ -439,7 +439,7 @@ fn describe_packet_outcome(what: &str, from: Process, to: Process, fate: PacketO
 fn describe_sourced_action(act: &SourcedAction) -> String {
     let what = script::describe_action(act.action);
     match act.by {
-        Actor::Person => format!("you: {what}"),
+        Actor::Person => format!("action: {what}"),
         Actor::Story => format!("story: {what}"),
         Actor::Nemesis => format!("fault injection: {what}"),
         Actor::Settle => format!("quiesce phase: {what}"),

@@ -333,11 +333,11 @@ fn describes_actions_crashes_and_client_events() {
     assert_rows(
         kinds,
         &expect![[r#"
-            Fault | you: crash R2
+            Fault | action: crash R2
             Fault (big) | story: partition R0 and R1 from R2
             Fault | fault injection: clog the link from R0 to R2 for 200 ticks
             Fault (big) | quiesce phase: heal the network
-            Fault | you: crash R2; rejected: 2 is down already
+            Fault | action: crash R2; rejected: 2 is down already
             Fault (big) | 2 crashed with no disk writes in flight
             Fault (big) | 2 crashed and lost 1 disk write that was not fsynced
             Fault (big) | 2 crashed and lost 2 disk writes that were not fsynced; 1 write was torn

@@ -59,11 +59,11 @@ impl Deployment {
             return Err(format!("the members are already {members}"));
         }
         let is_safe = self.quorums(now.len()).intersect(now.len());
-        if let Some(warning) = self.quorums(size).warning(size).filter(|_| is_safe) {
-            return Err(warning.replacen("Unsafe quorums:", "the quorums would be unsafe:", 1));
+        let lead = "the quorums would be unsafe";
+        if let Some(warning) = self.quorums(size).warning(lead, size).filter(|_| is_safe) {
+            return Err(warning);
         }
-        let next = view.successor(members);
-        next.ok_or_else(|| "the members can change at most 30 times".into())
+        (view.successor(members)).ok_or_else(|| "the members can change at most 30 times".into())
     }
 }
 

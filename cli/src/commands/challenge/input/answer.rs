@@ -1,7 +1,7 @@
 //! Extracts the share URL from a student's answer: prose, HTML or a word processor's XML.
 
 use engine::error::InputError;
-use engine::scenario::{Run, find_link};
+use engine::scenario::{Run, find_link, has_different_runs};
 
 /// Separator for joined texts, so that the second is not parsed as the rest of a wrapped URL.
 pub(super) const BOUNDARY: &str = " \" ";
@@ -54,7 +54,7 @@ pub(super) fn find_run(answer: &str) -> Result<Run, InputError> {
             })
         })
     };
-    let is_clash = error.found.starts_with("two different");
+    let is_clash = has_different_runs(&text);
     first.filter(|_| is_clash).filter(is_only).ok_or(error)
 }
 
