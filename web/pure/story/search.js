@@ -1,8 +1,9 @@
 /**
- * Ranked search over stories. Phrases are indexed with their words joined, so "split-brain", "Split Brain" and "splitbrain"
- * are one key, and a phrase scores on top of its separate words.
+ * Ranked search over stories, with MiniSearch. Phrases are indexed with their words joined, so "split-brain", "Split Brain" and "splitbrain"
+ * are one term, and a phrase scores on top of its separate words.
  */
 
+import MiniSearch from "minisearch";
 import { byLevel, PATHS } from "./library.js";
 import { SYNONYMS } from "./synonyms.js";
 
@@ -11,24 +12,29 @@ import { SYNONYMS } from "./synonyms.js";
 /** @typedef {{ key: string, from: number, to: number }} Phrase */
 
 const PHRASE_WORDS_MAX = 4;
-const QUERY_WORDS_MAX = 24;
+const QUERY_LENGTH_MAX = 200;
 const TYPO_LETTERS_MIN = 5;
+/** A synonym names what the stories are about, whereas the typed word may only be mentioned in one. */
+const SYNONYM_BOOST = 2;
 const WEIGHT = { id: 20, title: 8, tag: 6, firstTag: 4, source: 4, invariant: 3, section: 2, summary: 2, text: 1 };
-const SYNONYM_FACTOR = 0.9;
-const GUESS_FACTOR = 0.5;
 const STOP_WORDS = new Set(
   "a an and are about at by can do does for from happens how i if in is it of on or pr story stories the to vs what when why with".split(" "),
 );
 
+/** A term counts almost once in a field, however often it occurs and however long the field is. */
+const BM25 = { k: 0.2, b: 0, d: 0 };
+
 /** An index over a fixed list of stories. */
 export class StorySearch {
   #stories;
-  /** @type {Map<string, Map<Telling, number>>} phrase key → weight in each story */
-  #index = new Map();
-  /** @type {Map<string, string[]>} */
+  #index = new MiniSearch({
+    fields: Object.keys(WEIGHT),
+    idField: "number",
+    tokenize: (text) => text.split("\n").flatMap((line) => phrasesOf(wordsOf(line)).map(({ key }) => key)),
+    searchOptions: { boost: WEIGHT, bm25: BM25, tokenize: (term) => [term] },
+  });
+  /** The terms that each synonym stands for. @type {Map<string, string[]>} */
   #synonyms = new Map();
-  /** @type {Set<string>} unstemmed words, for completing and correcting a query */
-  #vocabulary = new Set();
 
   /**
    * @param {Telling[]} stories
@@ -36,20 +42,13 @@ export class StorySearch {
    */
   constructor(stories, catalog) {
     this.#stories = stories;
-    for (const story of stories) {
-      for (const [weight, texts] of fieldsOf(story, catalog)) {
-        const keys = texts.flatMap((text) => phrasesOf(this.#learn(text))).map(({ key }) => key);
-        for (const key of new Set(keys)) {
-          const weights = this.#index.get(key) ?? new Map();
-          this.#index.set(key, weights.set(story, (weights.get(story) ?? 0) + weight));
-        }
-      }
+    for (const [number, story] of stories.entries()) {
+      const fields = Object.entries(fieldsOf(story, catalog)).map(([field, texts]) => [field, texts.join("\n")]);
+      this.#index.add({ number, ...Object.fromEntries(fields) });
     }
     for (const [term, queries] of Object.entries(SYNONYMS)) {
-      for (const query of queries.split(",")) {
-        const key = keyOf(this.#learn(query));
+      for (const key of queries.split(",").map((query) => keyOf(wordsOf(query))))
         this.#synonyms.set(key, [...(this.#synonyms.get(key) ?? []), keyOf(wordsOf(term))]);
-      }
     }
   }
 
@@ -58,88 +57,53 @@ export class StorySearch {
    * @returns {{ stories: Telling[], isPartial: boolean }} best first; `isPartial` if none matches every word
    */
   find(query) {
-    const words = wordsOf(query).slice(0, QUERY_WORDS_MAX);
-    const required = words.flatMap((word, index) => (STOP_WORDS.has(word) ? [] : [index]));
-    if (words.length > 0 && required.length === 0) return { stories: this.#stories, isPartial: false };
-    const phrases = phrasesOf(words)
-      .filter(({ from, to }) => required.some((index) => from <= index && index < to))
-      .map((phrase) => ({ ...phrase, scores: this.#scores(phrase, words) }));
-    const hits = this.#stories.map((story) => {
-      const matched = phrases.filter(({ scores }) => scores.has(story));
-      return {
-        story,
-        score: matched.reduce((sum, { scores, from, to }) => sum + (scores.get(story) ?? 0) * (to - from), 0),
-        isComplete: required.every((index) => matched.some(({ from, to }) => from <= index && index < to)),
-      };
-    });
-    const ranked = hits.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score || byLevel(a.story, b.story));
-    const complete = ranked.filter(({ isComplete }) => isComplete);
-    const isPartial = complete.length === 0 && ranked.length > 0;
-    return { stories: (isPartial ? ranked : complete).map(({ story }) => story), isPartial };
+    const words = wordsOf(query.slice(0, QUERY_LENGTH_MAX));
+    const phrases = phrasesOf(words);
+    const queries = words.flatMap((word, index) =>
+      STOP_WORDS.has(word) ? [] : { queries: phrases.filter(({ from, to }) => from <= index && index < to).map((phrase) => this.#queryOf(phrase)) },
+    );
+    if (words.length > 0 && queries.length === 0) return { stories: this.#stories, isPartial: false };
+    const complete = this.#index.search({ queries: queries.map((each) => ({ ...each, combineWith: "OR" })), combineWith: "AND" });
+    const hits = complete.length > 0 ? complete : this.#index.search({ queries });
+    hits.sort((a, b) => b.score - a.score || byLevel(this.#stories[a.id], this.#stories[b.id]));
+    return { stories: hits.map(({ id }) => this.#stories[id]), isPartial: hits.length > complete.length };
   }
 
-  /** @param {string} text */
-  #learn(text) {
-    const words = wordsOf(text);
-    for (const word of words) this.#vocabulary.add(word);
-    return words;
-  }
-
-  /**
-   * @param {Phrase} phrase
-   * @param {string[]} words the whole query
-   * @returns {Map<Telling, number>} each story's best match for the phrase or a synonym; rare phrases score higher
-   */
-  #scores({ key, from, to }, words) {
-    const isKnown = this.#index.has(key) || this.#synonyms.has(key);
-    const keys = isKnown ? [key] : this.#guesses(words[to - 1] ?? "").map((guess) => keyOf([...words.slice(from, to - 1), guess]));
-    /** @type {Map<Telling, number>} */
-    const best = new Map();
-    for (const typed of keys) {
-      for (const term of [typed, ...(this.#synonyms.get(typed) ?? [])]) {
-        const factor = (isKnown ? 1 : GUESS_FACTOR) * (term === typed ? 1 : SYNONYM_FACTOR);
-        for (const [story, weight] of this.#index.get(term) ?? []) best.set(story, Math.max(best.get(story) ?? 0, weight * factor));
-      }
-    }
-    const rarity = Math.log(1 + this.#stories.length / best.size);
-    return new Map([...best].map(([story, weight]) => [story, weight * rarity]));
-  }
-
-  /**
-   * @param {string} word
-   * @returns {string[]} known words that start with it, or else those one typo away
-   */
-  #guesses(word) {
-    const known = [...this.#vocabulary];
-    const completions = known.filter((other) => other.startsWith(word));
-    if (completions.length > 0 || word.length < TYPO_LETTERS_MIN) return completions;
-    return known.filter((other) => isOneEditApart(word, other));
+  /** Only an unknown term is completed, or corrected. @param {Phrase} phrase @returns {import("minisearch").QueryCombination} */
+  #queryOf({ key, from, to }) {
+    const synonyms = this.#synonyms.get(key) ?? [];
+    if (synonyms.length > 0 || this.#index.search(key).length > 0) return { queries: [key, { queries: synonyms, boostTerm: () => SYNONYM_BOOST }] };
+    const completed = [...this.#synonyms].flatMap(([synonym, terms]) => (synonym.startsWith(key) ? terms : []));
+    const isCompleted = completed.length > 0 || this.#index.search(key, { prefix: true }).length > 0;
+    if (isCompleted || to > from + 1 || key.length < TYPO_LETTERS_MIN) return { queries: [{ queries: [key], prefix: true }, ...completed] };
+    // To MiniSearch, two swapped letters are two typos.
+    const swapped = [...key.slice(1)].map((letter, at) => key.slice(0, at) + letter + key[at] + key.slice(at + 2));
+    return { queries: [{ queries: [key], fuzzy: 1 }, ...swapped] };
   }
 }
 
 /**
  * @param {Telling} story
  * @param {Catalog} catalog
- * @returns {[number, string[]][]} the searchable texts, by weight
+ * @returns {Record<keyof typeof WEIGHT, string[]>} the searchable texts
  */
 function fieldsOf(story, { mutations, checks }) {
   const name = story.name ?? "";
   const rules = mutations.filter(({ id }) => story.rules.includes(id));
   const invariants = checks.filter(({ id }) => rules.some(({ oracles }) => oracles.includes(id)));
   const paths = PATHS.filter(({ ids }) => ids.includes(name));
-  return [
-    [WEIGHT.id, [name, ...story.rules]],
-    [WEIGHT.title, [story.title]],
-    [WEIGHT.tag, story.tags],
-    [WEIGHT.firstTag, story.tags.slice(0, 1)],
-    [WEIGHT.source, story.sources],
-    [WEIGHT.invariant, invariants.flatMap((invariant) => [`invariant ${invariant.id}`, invariant.name])],
-    [WEIGHT.section, [story.shelf, story.level ?? ""]],
-    [WEIGHT.section, paths.map(({ title }) => title)],
-    [WEIGHT.summary, [story.hook, story.broken?.hook ?? ""]],
-    [WEIGHT.text, [...story.cards, ...(story.broken?.cards ?? [])].flatMap((card) => [card.title, card.text, ...card.answers.map(({ text }) => text)])],
-    [WEIGHT.text, rules.flatMap(({ id, rule, instead }) => [`rule ${id}`, `mutation ${id}`, rule, instead])],
-  ];
+  const cards = [...story.cards, ...(story.broken?.cards ?? [])].flatMap((card) => [card.title, card.text, ...card.answers.map(({ text }) => text)]);
+  return {
+    id: [name, ...story.rules],
+    title: [story.title],
+    tag: story.tags,
+    firstTag: story.tags.slice(0, 1),
+    source: story.sources,
+    invariant: invariants.flatMap((invariant) => [`invariant ${invariant.id}`, invariant.name]),
+    section: [story.shelf, story.level ?? "", ...paths.map(({ title }) => title)],
+    summary: [story.hook, story.broken?.hook ?? ""],
+    text: [...cards, ...rules.flatMap(({ id, rule, instead }) => [`rule ${id}`, `mutation ${id}`, rule, instead])],
+  };
 }
 
 /**
@@ -179,16 +143,4 @@ function keyOf(words) {
     .replace(/(?<=....)enc[ey]$/, "ent")
     .replace(/(?<=...)(?:ing|ed|(?<=t)ion|e)$/, "")
     .replace(/([bgmnpt])\1$/, "$1");
-}
-
-/**
- * @param {string} a
- * @param {string} b
- * @returns {boolean} whether one insertion, deletion, substitution or swap makes them equal
- */
-function isOneEditApart(a, b) {
-  let at = 0;
-  while (at < a.length && a[at] === b[at]) at += 1;
-  const matchesAfter = (/** @type {number} */ skipA, /** @type {number} */ skipB) => a.slice(at + skipA) === b.slice(at + skipB);
-  return matchesAfter(1, 1) || matchesAfter(1, 0) || matchesAfter(0, 1) || (a[at] === b[at + 1] && a[at + 1] === b[at] && matchesAfter(2, 2));
 }
