@@ -13,7 +13,8 @@ permissions:
 
 concurrency:
   group: pages
-  cancel-in-progress: true
+  # A cancelled deployment can leave the site half updated.
+  cancel-in-progress: false
 
 jobs:
   test:
@@ -36,7 +37,13 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/vsr-playground
-          key: vsr-playground-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
+          key: vsr-playground-site-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
+          # The builds of earlier epochs stay valid when a dependency changes.
+          restore-keys: vsr-playground-site-
+      # Earlier epochs need Trunk, which conda-forge has prebuilt.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - id: pages
         uses: actions/configure-pages@v6
       - run: cargo xtask dist --address "$ADDRESS"

@@ -31,7 +31,7 @@ jobs:
         shell: bash
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./web/package.json").version')"
       # The soak installs Hugo, zsh and its other tools from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         if: runner.os == 'Linux'
         with:
           init-shell: none
@@ -42,7 +42,7 @@ jobs:
           VSR_CHROMIUM: /usr/bin/google-chrome
       - if: runner.os != 'Linux'
         run: cargo xtask release --cli-only
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.os }}
           path: target/downloads/
@@ -53,7 +53,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - run: sha256sum -- *.zip *.tgz > SHA256SUMS

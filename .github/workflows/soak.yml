@@ -23,9 +23,10 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/vsr-playground
-          key: vsr-playground-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
+          key: vsr-playground-soak-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
+          restore-keys: vsr-playground-soak-
       # The soak installs Hugo, zsh and its other tools from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: cargo xtask soak

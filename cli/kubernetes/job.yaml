@@ -6,7 +6,8 @@ metadata:
 spec:
   accessModes: [ReadWriteMany]
   resources:
-    requests: { storage: 12Gi }
+    # Twice what the rows of 4,000,000 seeds need.
+    requests: { storage: 24Gi }
 ---
 apiVersion: batch/v1
 kind: Job
