@@ -12,6 +12,7 @@ const WRITE_MS = 500;
 
 /** Performs the pending write, while the page follows the address. @type {(() => void) | null} */
 let flush = null;
+globalThis.addEventListener?.("vsr-reload", () => flush?.());
 
 /** Reloads the page as it is shown. Writes to the address are throttled, so a plain reload could lose the latest action or view. */
 export function reloadPage() {

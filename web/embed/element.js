@@ -40,6 +40,10 @@ const OPTIONS = [
 const SWITCHES = ["autoplay", "figure", "loop", "steps"];
 const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay", "poster"];
 const VISIBILITY_POLL_MS = 250;
+/** This many figures with posters keep their frames far from the viewport, so that scrolling back to one does not start it again. */
+const KEPT_MAX = 8;
+/** Those figures, the one that was near the viewport longest ago first. @type {Set<PlaygroundElement>} */
+const kept = new Set();
 
 const hasDom = typeof customElements !== "undefined";
 /** Empty if this script was bundled with others. */
@@ -54,8 +58,8 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   /** Gives the element its size. */
   #box = document.createElement("div");
   /** A figure shows it until the frame has drawn, and in print. */
-  #poster = Object.assign(new Image(), { alt: "" });
-  /** A figure has a frame only near the viewport, so that a long article needs little memory. */
+  #poster = Object.assign(new Image(), { alt: "", loading: "lazy" });
+  /** A figure gets a frame only near the viewport, so that a long article needs little memory. */
   #isNear = false;
   #nearness = new IntersectionObserver(
     (entries) => {
@@ -63,6 +67,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       clearInterval(this.#timer);
       if (this.#isNear) this.#timer = setInterval(this.#checkVisibility, VISIBILITY_POLL_MS);
       this.#checkVisibility();
+      this.#keep();
       this.#update();
     },
     { rootMargin: "40%" },
@@ -111,7 +116,15 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     document.removeEventListener("readystatechange", this.#update);
     clearInterval(this.#timer);
     this.#nearness.disconnect();
+    kept.delete(this);
     this.#unload();
+  }
+
+  #keep() {
+    if (!this.#isNear || !this.#isOn("figure") || !this.getAttribute("poster")) return;
+    kept.delete(this);
+    const [oldest] = kept.add(this);
+    if (kept.size > KEPT_MAX && kept.delete(oldest)) oldest.#update();
   }
 
   #unload() {
@@ -202,7 +215,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     if (poster) this.#root.append(this.#poster);
     else this.#poster.remove();
     // Without a poster, only the frame has something to print.
-    if (poster && !this.#isNear) {
+    if (poster && !this.#isNear && !kept.has(this)) {
       this.#unload();
       // The next frame opens with the new attributes.
       if (before.page && (isNewRun || query !== before.query)) this.#pending = [];
@@ -213,7 +226,9 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       this.#frame = document.createElement("iframe");
       this.#frame.className = poster ? "loading" : "";
       this.#frame.allow = "clipboard-write";
-      this.#frame.src = `${page}?${query}&${new URLSearchParams({ theme, settings })}#${run.replace(/[%\s]/g, encodeURIComponent)}`;
+      // Some hosts drop the query when they redirect the page, and the frame then reads its name.
+      this.#frame.name = `?${query}&${new URLSearchParams({ theme, settings })}`;
+      this.#frame.src = `${page}${this.#frame.name}#${run.replace(/[%\s]/g, encodeURIComponent)}`;
       this.#pending ??= [];
       this.#isVisible = true;
       this.#box.after(this.#frame, poster ? "" : this.#fallback);

@@ -43,7 +43,7 @@ export interface PlaygroundOptions {
   epoch: string | number;
   /** `all`, `none`, or some of `crash restart partition clog heal send reset`. */
   controls: string | boolean;
-  /** Some of `cluster logs messages charts executor compare experiment bug clients summary`. */
+  /** Some of `cluster logs messages charts executor compare experiment bug crashes clients summary`. */
   show: string;
   /** The setting that an experiment varies, with its values, such as `replicas=3,5,7`. */
   vary: string;
@@ -83,7 +83,7 @@ export interface PlaygroundOptions {
   speed: string | number;
   /** `play` keeps that speed while nothing happens. */
   idle: string;
-  /** Some of `views sessions heartbeats timers logs names`. */
+  /** Some of `views sessions heartbeats timers logs names quorums minor`. */
   hide: string;
   /** What a figure highlights, such as `R1 op2`. */
   highlight: string;

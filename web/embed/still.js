@@ -3,9 +3,10 @@
  * as a classic script, because a sandboxed frame loads modules only with CORS headers.
  */
 
+import { FRONT_PAGE, isEmbedsOnly } from "../browser/site.js";
 import { openInNewTab } from "../browser/new-tab.js";
 import { LISTENING, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
-import { isOn } from "../pure/embed-options.js";
+import { FIGURE_THEME, isOn } from "../pure/embed-options.js";
 import { viewsIn } from "../pure/screens.js";
 import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
@@ -14,7 +15,7 @@ import { drawPoster } from "./poster.js";
 /** Autoplay starts when this share of the embed is on screen, or this many pixels, since it may be taller than the window. */
 const AUTOPLAY_VISIBLE = { share: 0.6, height: 220 };
 
-const { app = "", style = "" } = /** @type {HTMLScriptElement} */ (document.currentScript).dataset;
+if (!location.search && window.name.startsWith("?")) history.replaceState(null, "", window.name + location.hash);
 const query = new URLSearchParams(location.search);
 const dark = matchMedia("(prefers-color-scheme: dark)");
 
@@ -27,7 +28,7 @@ const poster = new Image();
 
 let views = viewsOr();
 let still = query.get("still") ?? "";
-let theme = query.get("theme");
+let theme = query.get("theme") || (isFigure ? FIGURE_THEME : "");
 let isStarted = false;
 /** Shown instead of the poster. */
 let error = "";
@@ -61,7 +62,9 @@ function draw() {
   const problem = error || (still ? "" : sizeError("replicas", 9) || sizeError("clients", 8));
   if (problem && problem !== reported) report({ type: "failed", reason: problem });
   reported = problem;
-  const note = !runInUrl() ? "This embed is empty" : !still && tick && !problem ? `Press Play to open tick ${tick}` : problem;
+  const isUnknown = isFigure ? views[0] !== "cluster" || (!still && (tick > 0 || isOn(query, "steps"))) : !still && tick > 0;
+  const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open tick ${tick}`;
+  const note = !runInUrl() ? "This embed is empty" : problem || (isUnknown ? placeholder : "");
   drawPoster(picture, {
     views,
     still,
@@ -89,6 +92,7 @@ async function show() {
   const id = setting(kind);
   error = "";
   const changes = query.get("settings");
+  leave.href = FRONT_PAGE;
   leave.hash = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
   const scene = setting("poll") ? "executor" : views[0];
   const view = new URLSearchParams(/^(messages|charts|executor)$/.test(scene) ? `view=${scene}` : "");
@@ -96,20 +100,20 @@ async function show() {
   if (views.includes("logs") && !view.has("table")) view.set("table", "logs");
   leave.search = `${view}`;
   // A story given as Markdown has no link until the engine has parsed it.
-  leave.hidden = Boolean(title);
+  leave.hidden = Boolean(title) || isEmbedsOnly;
   setCaption(title);
-  if (still || title || !id) return;
+  if (still || title || !id || isEmbedsOnly) return;
   try {
-    const read = async (suffix = "") => (await fetch(`stills/${id.toLowerCase()}${suffix}.json`)).json();
-    const known = await read(kind === "story" ? "" : `.${kind}`);
+    const known = await (await fetch(`assets/${STILLS.posters}/${id.toLowerCase()}${kind === "story" ? "" : `.${kind}`}.json`)).json();
     if (known.still) {
       const table = /disk|logs|view/.exec(setting("table"));
       views = viewsOr(known.show);
-      const others = await Promise.all(views.map((view) => (view === "cluster" ? "" : read(view === "logs" && table ? `.logs-${table}` : `.${view}`))));
+      const others = views.map((view) => known.views[view === "logs" && table ? `logs-${table}` : view] ?? "");
       if (!Number(setting("at"))) still = known.still + others.join("");
     }
     setCaption(known.title);
   } catch (cause) {
+    await globalThis.recoverFromRedeploy?.();
     // The host sent an error page. After a network error, keep the default poster of an idle cluster.
     if (cause instanceof SyntaxError) error = `Could not find the ${kind} "${id}"`;
     draw();
@@ -127,11 +131,12 @@ async function start() {
   play.ariaBusy = "true";
   try {
     const styled = new Promise((onload, onerror) =>
-      document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: style, onload, onerror })),
+      document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: `assets/${EMBED_FILES.style}`, onload, onerror })),
     );
-    await Promise.all([import(new URL(app, location.href).href), styled]);
+    await Promise.all([import(new URL(`assets/${EMBED_FILES.app}`, location.href).href), styled]);
     document.body.append(document.createElement("vsr-app"));
   } catch {
+    await globalThis.recoverFromRedeploy?.();
     play.hidden = self.origin === "null";
     caption.textContent = play.hidden ? "This page's sandbox blocks the simulator." : "The simulator failed to load.";
     caption.role = "alert";
@@ -163,6 +168,8 @@ addEventListener("hashchange", () => {
   still = "";
   if (!isStarted) void show();
 });
+// An embed that was running starts again after the reload.
+addEventListener("vsr-reload", () => history.replaceState({ isStarted }, ""));
 addEventListener("resize", draw);
 dark.addEventListener("change", draw);
 play.hidden = false;
@@ -177,6 +184,10 @@ if (isFigure || (query.get("autoplay") === "1" && !matchMedia("(prefers-reduced-
     entry.intersectionRatio >= AUTOPLAY_VISIBLE.share || entry.intersectionRect.height >= AUTOPLAY_VISIBLE.height;
   const threshold = Array.from({ length: 21 }, (_, index) => index / 20);
   new IntersectionObserver((entries) => entries.some(isSeen) && press(), { threshold }).observe(picture);
+}
+if (history.state?.isStarted) {
+  history.replaceState(null, "");
+  press();
 }
 void show();
 report({ type: "ready" });

@@ -25,6 +25,7 @@ export function enableSearch() {
       list.replaceChildren(...hits.map(resultItem));
     } catch {
       loading = null;
+      await globalThis.recoverFromRedeploy?.();
       status.textContent = "The search index could not be loaded. Check your connection and try again.";
     }
   });
@@ -41,7 +42,7 @@ async function loadIndex() {
   const fuzzy = (/** @type {string} */ term) => (term.length > 4 ? 0.2 : false);
   const tokenize = (/** @type {string} */ text) => text.match(/[\p{L}\p{N}]+/gu) ?? [];
   const index = new MiniSearch({ fields, storeFields: fields, tokenize, searchOptions: { boost: { heading: 3 }, prefix: true, fuzzy, combineWith: "AND" } });
-  index.addAll(await (await fetch("search.json")).json());
+  index.addAll(await (await fetch(SEARCH_INDEX)).json());
   return index;
 }
 

@@ -50,3 +50,6 @@ export function unknownControls(controls, frame) {
 
 /** @param {URLSearchParams} options @param {string} name a switch, which needs no value */
 export const isOn = (options, name) => !/^(0|false|no)$/.test(options.get(name) ?? "0");
+
+/** A figure has no background, and a plain iframe cannot see its host's colours. Most pages are light, whatever their reader prefers. */
+export const FIGURE_THEME = "light";

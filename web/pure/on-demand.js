@@ -21,6 +21,7 @@ export async function onDemand(name, load) {
     return await module;
   } catch (cause) {
     imports.delete(chunk);
+    await globalThis.recoverFromRedeploy?.();
     throw new Error(`Could not load ${name}. Check your connection and try again, or reload the page.`, { cause });
   }
 }

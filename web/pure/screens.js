@@ -50,6 +50,7 @@ const TABLE = /** @satisfies {Record<string, View>} */ (
     fuzz: { label: "Fuzz", scene: "fuzz", isPageOnly: true, hidesRun: true },
     experiment: { label: "Compare results", scene: "experiment", tab: "Compare", height: () => 420, hidesRun: true },
     bug: { label: "Plant a bug", scene: "bug", isScreen: true, height: () => 460, hidesRun: true },
+    crashes: { label: "A crash at every step", height: () => 420, hidesRun: true },
     clients: { label: "Run strip", height: (/** @type {number} */ replicas) => 130 + 14 * replicas },
     summary: { label: "Summary", height: () => 120 },
     logs: { label: "Logs" },
@@ -84,4 +85,10 @@ export function viewsIn(show, hasSecondRun) {
   const words = `${show} ${hasSecondRun ? "compare" : ""}`.toLowerCase().replace("compare", "cluster $&").split(/\W+/);
   const views = EMBEDDABLE.filter((name) => words.includes(name));
   return views.length > 0 ? views : ["cluster"];
+}
+
+/** @param {URLSearchParams} options a figure's @returns {ViewName[]} a figure of two runs' messages has no room for their clusters too */
+export function figureViews(options) {
+  const show = options.get("show") ?? (options.has("poll") ? "executor" : options.has("vary") ? "experiment" : options.get("view"));
+  return viewsIn(show, options.has("compare") && viewsIn(show, false).join() !== "messages");
 }

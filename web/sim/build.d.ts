@@ -1,17 +1,24 @@
-/** What the build writes into the page: which engine and which worker it was made with. */
-declare const ENGINE: { mark: string; integrity: string; wasmIntegrity: string; worker: string; file: string; bytes: number };
+/** What the build writes into the page. Files are named as they are in `assets/`, beside the scripts. */
+declare const ENGINE: { file: string; bytes: number; integrity: string; wasmIntegrity: string; glue: string; worker: string };
 interface Window {
   /** The download that the boot script started. */
   earlyEngine?: Promise<import("./download.js").Download>;
 }
-/** From `tools/source-url.mjs`: the URL to which the path of a source file is appended. */
-declare const SOURCE_URL: string | null;
+/** From `browser/recover.js`. Await it when a download has failed: if the site was updated, it reloads the page and never resolves. */
+declare var recoverFromRedeploy: (() => Promise<void>) | undefined;
 /** From `tools/source-url.mjs`: the line that each planted bug changes, by the bug's id. */
 declare const BUG_LINES: Record<string, { path: string; line: number }>;
 /** The bytes of `sums.wat`, in base64. */
 declare const SUMS: string;
 /** The bytes of `packs.wat`, in base64. */
 declare const PACKS: string;
+/** From `tools/stills.mjs`: the folder with a poster for each built-in story, and the file with all their thumbnails. */
+declare const STILLS: { posters: string; thumbnails: string };
 
-/** From `tools/story-files.mjs`: the content hash of all story files, the parser's checksum, and what a first visit needs. */
-declare const STORIES: { mark: string; integrity: string; opening: import("../pure/types.js").Telling; index: [name: string, title: string, shelf: string, level: import("../pure/types.js").Telling["level"], rules: string[], tags: string[]][] };
+/** From `tools/story-files.mjs`: the story files, the parser's checksum, and what a first visit needs. */
+declare const STORIES: {
+  files: Record<"library" | "challenges" | "sources" | "parser" | "parserGlue", string>;
+  integrity: string;
+  opening: import("../pure/types.js").Telling;
+  index: [name: string, title: string, shelf: string, level: import("../pure/types.js").Telling["level"], rules: string[], tags: string[]][];
+};

@@ -38,7 +38,7 @@ async function decompress(download) {
 
 /** @param {RequestCache} cache */
 async function downloadUncompressed(cache) {
-  const response = await fetch(new URL(`./sim-wasm_bg.wasm?${ENGINE.mark}`, import.meta.url), { cache, integrity: ENGINE.wasmIntegrity });
+  const response = await fetch(new URL("../sim-wasm_bg.wasm", import.meta.url), { cache, integrity: ENGINE.wasmIntegrity });
   if (!response.ok) throw new Error(`HTTP ${response.status}`);
   return response.arrayBuffer();
 }

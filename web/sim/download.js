@@ -2,8 +2,7 @@
 
 import { BROWSERS } from "../pure/browsers.js";
 
-/** A cached page must not run with the engine of a later deployment. */
-export const OUTDATED = "The site was updated since this page was loaded. Reload the page.";
+const WRONG_FILE = "The host sent a wrong file for the simulator. Reload the page.";
 const FAILED = "The download failed. Check your connection and reload the page.";
 
 /** A module that only declares a function type with a `v128` parameter. */
@@ -40,14 +39,14 @@ export async function downloadEngine(base, cache = "force-cache", onProgress = (
         ({ ok }) => ok,
         () => false,
       ));
-    throw new Error(exists ? OUTDATED : FAILED);
+    throw new Error(exists ? WRONG_FILE : FAILED);
   });
   if (!response.ok || !response.body) throw new Error(`The download failed with HTTP ${response.status} for ${url}.`);
   const [body, copy] = response.body.tee();
   const verified = readBody(copy, onProgress).then(async (bytes) => {
     if (!canHash) return;
     const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
-    if (`sha256-${btoa(String.fromCharCode(...digest))}` !== ENGINE.integrity) throw new Error(OUTDATED);
+    if (`sha256-${btoa(String.fromCharCode(...digest))}` !== ENGINE.integrity) throw new Error(WRONG_FILE);
   });
   // Suppress an unhandled rejection. The page reports the failure when it awaits `verified`.
   verified.catch(() => {});
@@ -66,7 +65,7 @@ async function readBody(body, onProgress) {
   for (;;) {
     const { value: chunk } = await reader.read().catch(() => Promise.reject(new Error(FAILED)));
     if (!chunk) return bytes.subarray(0, length);
-    if (length + chunk.length > bytes.length) throw new Error(OUTDATED);
+    if (length + chunk.length > bytes.length) throw new Error(WRONG_FILE);
     bytes.set(chunk, length);
     length += chunk.length;
     onProgress(length / bytes.length);

@@ -7,7 +7,6 @@
 
 import { CheckpointTable } from "./checkpoints.js";
 import { compileEngine } from "./compile.js";
-import { OUTDATED } from "./download.js";
 import { frameExpander } from "./frames.js";
 import { Fork } from "./fork.js";
 import { Images } from "./image.js";
@@ -74,13 +73,13 @@ let parts = null;
 
 /** @returns {Promise<Parts>} */
 async function load() {
-  const address = new URL(`./sim-glue.js?${ENGINE.mark}`, import.meta.url).href;
+  const address = new URL(ENGINE.glue, import.meta.url).href;
   const download = window.earlyEngine;
   // If it fails, the next attempt downloads again.
   delete window.earlyEngine;
   try {
     // Only another URL gets past a wrong module that the browser has cached.
-    const [module, glue] = await Promise.all([compileEngine(download), importGlue(address).catch(() => importGlue(`${address}-${Date.now()}`))]);
+    const [module, glue] = await Promise.all([compileEngine(download), importGlue(address).catch(() => importGlue(`${address}?${Date.now()}`))]);
     return { module, ...glue };
   } catch (error) {
     await refreshCachedScripts();
@@ -90,8 +89,7 @@ async function load() {
 
 /** @param {string} url @returns {Promise<Omit<Parts, "module">>} */
 async function importGlue(url) {
-  const { mark, makeGlue } = await import(url);
-  if (mark !== ENGINE.mark) throw new Error(OUTDATED);
+  const { makeGlue } = await import(url);
   return { glue: url, makeGlue };
 }
 
@@ -104,7 +102,7 @@ export async function openWorker() {
   const { module, glue } = await parts;
   let worker;
   try {
-    worker = new Worker(new URL(`./sim-worker.js?${ENGINE.worker}`, import.meta.url), { type: "module" });
+    worker = new Worker(new URL(ENGINE.worker, import.meta.url), { type: "module" });
   } catch {
     return null;
   }
@@ -236,6 +234,15 @@ export class Engine {
    */
   events(link) {
     return guard(() => new this.#glue.EventReplay(link));
+  }
+
+  /**
+   * Lends this instance to work that makes runs of its own. Throws the engine's message if they are not good.
+   * @template T
+   * @param {(glue: Glue) => T} work
+   */
+  use(work) {
+    return guard(() => work(this.#glue));
   }
 
   /**

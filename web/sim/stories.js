@@ -1,5 +1,5 @@
 /**
- * Loads stories on demand. The bundle holds only an index and the opening story. Other built-in stories are JSON files, and
+ * Loads stories on demand. The bundle holds only an index and the opening story. The other built-in stories are one JSON file, and
  * custom stories need the parser, which is a second wasm module.
  */
 
@@ -7,7 +7,6 @@ import { STORY_BYTES_MAX } from "../pure/story/url.js";
 
 /** @typedef {import("../pure/types.js").Telling} Telling */
 
-const PARSER = "story-wasm_bg.wasm";
 const TIMEOUT_MS = 60_000;
 
 /** A download failed. The next call tries again. */
@@ -37,31 +36,29 @@ export function storyIndex() {
  * @returns {Promise<Telling | null>} null if no built-in story has that name
  */
 export async function builtInStory(name) {
-  if (!loaded.has(name) && INDEX.some((entry) => entry.name === name)) {
-    loaded.set(name, await download("the story", `stories/${name}.json`, (response) => response.json()));
-  }
+  if (!loaded.has(name) && INDEX.some((entry) => entry.name === name)) await storyLibrary();
   return loaded.get(name) ?? null;
 }
 
 /** @returns {Promise<Telling[]>} every built-in story */
 export async function storyLibrary() {
   /** @type {Telling[]} */
-  const stories = await download("the story library", "stories.json", (response) => response.json());
+  const stories = await download("the stories", STORIES.files.library, (response) => response.json());
   for (const story of stories) if (!loaded.has(story.name)) loaded.set(story.name, story);
   return stories;
 }
 
 /** @returns {Promise<Telling[]>} every built-in challenge, easiest first */
 export function builtInChallenges() {
-  return download("the challenges", "challenges.json", (response) => response.json());
+  return download("the challenges", STORIES.files.challenges, (response) => response.json());
 }
 
 /**
  * @param {string} name a built-in story's id
  * @returns {Promise<string>}
  */
-export function builtInMarkdown(name) {
-  return download("the story's Markdown", `stories/${name}.txt`, (response) => response.text());
+export async function builtInMarkdown(name) {
+  return (await download("the story's Markdown", STORIES.files.sources, (response) => response.json()))[name];
 }
 
 /**
@@ -93,7 +90,7 @@ export async function callParser(name, ...args) {
   } catch (cause) {
     if (!(cause instanceof WebAssembly.RuntimeError || cause instanceof RangeError)) throw cause;
     // An instance must not be called again after a trap.
-    downloads.delete(PARSER);
+    downloads.delete(STORIES.files.parser);
     throw new Error("The story parser crashed on this text. This is a bug in the playground.", { cause });
   }
 }
@@ -110,17 +107,17 @@ export function prefetchStory(link) {
 function loadParser() {
   const instantiate = async (/** @type {Response} */ response) => {
     // Browsers keep a failed import, and the glue keeps its instance, so each attempt needs its own URL.
-    const url = `${urlOf("story-wasm.js")}-${parserAttempts++}`;
+    const url = `${urlOf(STORIES.files.parserGlue)}?${parserAttempts++}`;
     const glue = await import(url);
     await glue.default({ module_or_path: await response.arrayBuffer() });
     return glue;
   };
-  return download("the story parser", PARSER, instantiate, STORIES.integrity);
+  return download("the story parser", STORIES.files.parser, instantiate, STORIES.integrity);
 }
 
 /** @param {string} file */
 function urlOf(file) {
-  return new URL(`./${file}?${STORIES.mark}`, import.meta.url).href;
+  return new URL(file, import.meta.url).href;
 }
 
 /**
@@ -140,7 +137,8 @@ function download(name, file, read, integrity = "") {
     attempt("default")
       // The browser may have cached a wrong response.
       .catch(() => attempt("reload"))
-      .catch((cause) => {
+      .catch(async (cause) => {
+        await globalThis.recoverFromRedeploy?.();
         downloads.delete(file);
         throw new StoryLoadError(`Could not load ${name}. Check your connection and try again, or reload the page.`, { cause });
       });

@@ -36,7 +36,7 @@ export async function findBuild(page, epoch) {
   /** @type {Build} */
   const missing = { is: "missing", address, text: "", retryMs: 0 };
   try {
-    const response = await fetch(`${address}app.js`);
+    const response = await fetch(`${address}sim-wasm.js`);
     // Some hosts answer with their start page whatever they are asked for.
     const isScript = response.headers.get("Content-Type")?.includes("javascript") ?? false;
     if (response.ok) {

@@ -5,7 +5,7 @@
 
 import { isValidSplit, partitionActs } from "../pure/faults.js";
 import { clusterOf } from "../pure/share/still.js";
-import { questionsFor, situationOf } from "../pure/stage/forecast.js";
+import { lastingFaults, questionsFor, situationOf } from "../pure/stage/forecast.js";
 import { splitOf } from "../pure/stage/sides.js";
 import { ignoreTrap, inSlices } from "../sim/replay.js";
 import { branchOf } from "./store.js";
@@ -13,7 +13,7 @@ import { branchOf } from "./store.js";
 /**
  * @typedef {import("../pure/types.js").Question} Question
  * @typedef {import("../pure/types.js").Prediction} Prediction
- * @typedef {{ key: string, step: number, prediction: Prediction | null }} Answer prediction: null if running ahead failed
+ * @typedef {{ key: string, faults: string, step: number, prediction: Prediction | null }} Answer prediction: null if running ahead failed
  */
 
 /** While paused, predict only after the position has been unchanged for this long. */
@@ -66,10 +66,19 @@ export class Forecaster {
 
   /** @param {Question} question @returns {string} a cache key: the prediction is valid while it stays the same */
   #keyOf(question) {
-    const { state } = this.#store;
-    const run = [state.branch, this.#revision, state.frame?.group].join();
-    if (question === "timeline" || !state.frame) return run;
-    return [run, situationOf(state.frame), question === "sides" && this.#draftActs()].join();
+    const { frame } = this.#store.state;
+    if (question === "timeline" || !frame) return this.#runKey();
+    return [this.#runKey(), situationOf(frame), question === "sides" && this.#draftActs()].join();
+  }
+
+  #runKey() {
+    const { branch, frame } = this.#store.state;
+    return [branch, this.#revision, frame?.group].join();
+  }
+
+  #faultsKey() {
+    const { frame } = this.#store.state;
+    return [this.#runKey(), frame && lastingFaults(frame), this.#draftActs()].join();
   }
 
   #publish() {
@@ -77,8 +86,10 @@ export class Forecaster {
     /** @type {import("../pure/stage/forecast.js").Forecast} */
     const forecast = {};
     for (const question of QUESTIONS) {
-      const { key, prediction } = this.#answers[question] ?? {};
-      if (!frame || !prediction || key !== this.#keyOf(question)) continue;
+      const { key, faults, prediction } = this.#answers[question] ?? {};
+      // A side keeps its label through a view change, until the next prediction replaces it.
+      const isValid = question === "sides" ? faults === this.#faultsKey() : key === this.#keyOf(question);
+      if (!frame || !prediction || !isValid) continue;
       if (question !== "timeline" || (prediction.from <= frame.tick && frame.tick < prediction.until)) forecast[question] = prediction;
     }
     if (QUESTIONS.some((question) => forecast[question] !== before[question])) this.#store.change({ forecast });
@@ -86,12 +97,14 @@ export class Forecaster {
 
   /** @returns {Question | undefined} the most urgent prediction that is missing or outdated */
   #nextQuestion() {
-    const { frame, isPlaying, pace } = this.#store.state;
+    const { frame, isPlaying, pace, figure } = this.#store.state;
     if (!frame || (isPlaying && pace > PACE_MAX)) return undefined;
     const draft = this.#draftActs();
     const questions = questionsFor(frame, !draft && splitOf(clusterOf(frame)) !== null);
     if (draft?.length) questions.unshift("sides");
     return questions.find((question) => {
+      // A figure has no status line, and each prediction needs a second copy of the run in memory.
+      if (figure && question !== "sides") return false;
       const answer = this.#answers[question];
       if (answer?.key !== this.#keyOf(question)) return true;
       if (!answer.prediction) return false;
@@ -131,7 +144,7 @@ export class Forecaster {
     await sim.prepareFork();
     const [question, { frame }] = [this.#nextQuestion(), this.#store.state];
     if (!question || !frame || !isWanted()) return 0;
-    const key = this.#keyOf(question);
+    const [key, faults] = [this.#keyOf(question), this.#faultsKey()];
     const isCurrent = () => isWanted() && key === this.#keyOf(question);
     let costMs = 0;
     /** @type {ReturnType<typeof sim.lookAhead> | undefined} */
@@ -143,7 +156,7 @@ export class Forecaster {
       costMs += performance.now() - start;
       return result;
     }, isCurrent).catch(ignoreTrap);
-    if (prediction || isCurrent()) this.#answers[question] = { key, step: frame.step, prediction };
+    if (prediction || isCurrent()) this.#answers[question] = { key, faults, step: frame.step, prediction };
     this.#publish();
     return costMs;
   }

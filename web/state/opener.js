@@ -198,7 +198,7 @@ export class Opener {
     const link = theirs >= FIRST_EPOCH_WITH_TEXT ? withSource(run, story) : run;
     const above = siteAbove(location.href, ours);
     if (above !== null) {
-      location.assign(`${above}#${link}`);
+      location.assign(`${above}${location.pathname.endsWith(".html") ? "index.html" : ""}#${link}`);
       return "elsewhere";
     }
     if (theirs > ours) return { theirs, ours, text: "" };

@@ -43,7 +43,7 @@ await server.close();
 async function open(url) {
   const page = await site.browser.newPage();
   // Load a text file, to be on the site's origin without starting a cluster.
-  await page.goto(`${url}style.css`);
+  await page.goto(`${url}sim-wasm.js`);
   return (links) => page.evaluate(time, { glue: `${url}sim-wasm.js`, links });
 }
 

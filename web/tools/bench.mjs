@@ -12,6 +12,7 @@ import { openSite } from "../e2e/harness.mjs";
 import { measureSearch } from "./bug-search.mjs";
 import { measureCauses } from "./causes.mjs";
 import { advance } from "./facade.mjs";
+import { measureArticles, printArticles } from "./figures/bench.mjs";
 import { measureFrames } from "./frames.mjs";
 import { measureMainThread } from "./main-thread.mjs";
 import { measureSeeks } from "./seeks.mjs";
@@ -53,10 +54,11 @@ const causes = await measureCauses(site);
 const searches = await measureSearch(site);
 const visits = await measureVisit(site);
 await site.close();
+const articles = await measureArticles();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...searches, ...visits, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...searches, ...visits, ...articles, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -85,6 +87,7 @@ if (isJson) {
   for (const { visit, contentMs, shownMs, movingMs, gzipBytes, fontBytes } of visits) {
     console.log(`${visit.padEnd(28)} ${contentMs.toFixed(0).padStart(12)} ${shownMs.toFixed(0).padStart(12)} ${movingMs.toFixed(0).padStart(10)} ${grouped(gzipBytes).padStart(10)} ${grouped(gzipBytes - fontBytes).padStart(13)}`);
   }
+  printArticles(articles);
   console.log(`\n${"transfer".padEnd(24)} ${"bytes".padStart(12)} ${"gzip".padStart(12)}`);
   for (const entry of sizes) {
     const figures = [entry.bytes, entry.gzipBytes].map((figure) => grouped(figure).padStart(12));

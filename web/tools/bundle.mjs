@@ -1,6 +1,6 @@
-/** Bundles the page into `app.js`, plus an `app-NAME-HASH.js` chunk for each dynamic `import()`. */
+/** Bundles the page into one chunk, plus an `app-NAME-HASH.js` chunk for each dynamic `import()`. */
 
-import { readdir, rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -8,6 +8,9 @@ import { build } from "esbuild";
 const web = fileURLToPath(new URL("../", import.meta.url));
 /** The entry point of `embed.html`, which the full page never loads. */
 const EMBED = "./panels/embed/embed.js";
+/** The chunks that only the full page loads. The copy for embeds only has neither them, nor what they alone import. */
+const PAGE_ONLY =
+  /(editor\/editor|share\/(dialogs|clip|figure-maker)|tabs\/(events|odds)|story\/shelf|presenter\/presenter|fuzz\/workspace|layout\/(side-panels|earlier)|panel-query)\.js$/;
 
 /**
  * esbuild makes one chunk per set of entry points that share a module, which would scatter the first download over dozens of
@@ -28,10 +31,10 @@ const oneMainChunk = {
 };
 
 /**
- * Chunks lie beside `app.js`, so that `import.meta.url` resolves alike in all of them.
+ * Chunks lie beside each other, so that `import.meta.url` resolves alike in all of them.
  * @param {string} folder
  * @param {{ isRelease: boolean, define: Record<string, string> }} options
- * @returns {Promise<{ app: string, embed: string }>} URLs of the entry points. Under any other URL, `app.js` would be loaded twice.
+ * @returns {Promise<{ app: string, embed: string, embedChunks: string[] }>} the names of the entry points, and of all chunks that an embed can load
  */
 export async function bundleApp(folder, { isRelease, define }) {
   const { outputFiles, metafile } = await build({
@@ -56,16 +59,22 @@ export async function bundleApp(folder, { isRelease, define }) {
     metafile: true,
     write: false,
   });
-  const main = basename(Object.entries(metafile.outputs).find(([, { inputs }]) => "app.js" in inputs)?.[0] ?? "");
-  const hash = /^app-chunk-(\w+)\.js$/.exec(main)?.[1];
-  if (!hash) throw new Error(`expected the app in a shared chunk, but found it in "${main}"`);
-  const url = `./app.js?${hash}`;
-
-  for (const name of await readdir(folder)) if (/^app-.*\.js$/.test(name)) await rm(join(folder, name));
-  // The entry stub only imports the main chunk, so write that chunk as `app.js` to save a round trip.
+  const outputs = Object.entries(metafile.outputs);
+  const [main] = outputs.find(([, { inputs }]) => "app.js" in inputs) ?? [""];
+  if (!basename(main).startsWith("app-chunk-")) throw new Error(`expected the app in a shared chunk, but found it in "${main}"`);
+  const app = basename(main).replace("chunk", "main");
+  // The entry stub only imports the main chunk, so the page loads that itself, and saves a round trip.
   for (const { path, text } of outputFiles) {
     const name = basename(path);
-    if (!name.startsWith("app-stub-")) await writeFile(join(folder, name === main ? "app.js" : name), text.replaceAll(`"./${main}"`, `"${url}"`));
+    if (!name.startsWith("app-stub-")) await writeFile(join(folder, name.replace(basename(main), app)), text.replaceAll(basename(main), app));
   }
-  return { app: url, embed: `./${outputFiles.map(({ path }) => basename(path)).find((name) => /^app-embed-\w+\.js$/.test(name))}` };
+  const [embed] = outputs.find(([, { entryPoint }]) => entryPoint?.replaceAll("\\", "/").endsWith(EMBED.slice(2))) ?? [""];
+  const reached = new Set([embed]);
+  for (const path of reached) {
+    for (const { path: next, kind } of metafile.outputs[path].imports) {
+      const output = metafile.outputs[next];
+      if (output && !(kind === "dynamic-import" && PAGE_ONLY.test(output.entryPoint?.replaceAll("\\", "/") ?? ""))) reached.add(next);
+    }
+  }
+  return { app, embed: basename(embed), embedChunks: [...reached].map((path) => (path === main ? app : basename(path))) };
 }

@@ -1,20 +1,24 @@
 #!/usr/bin/env node
 /** The package's `vsr-playground` command: copies the built site, which lies beside it, into a folder of static files, or renders a poster. */
 
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { embedCopy } from "./site/embed-copy.mjs";
 
-const USAGE = `Usage: vsr-playground copy FOLDER
+const USAGE = `Usage: vsr-playground copy [--embeds-only] FOLDER
        vsr-playground poster URL FILE.svg
 
 copy    Copies the playground into your site's static files:
           vsr-playground copy public/vsr
-poster  Draws a run for a figure's poster attribute:
-          vsr-playground poster "?to=90&hide=sessions#v=1&story=rescue" rescue.svg`;
+        --embeds-only copies only what embeds and figures need, which is under 3 MB.
+poster  Draws a run or a story file for a figure's poster attribute:
+          vsr-playground poster "?to=90&hide=sessions#v=1&story=rescue" rescue.svg
+          vsr-playground poster "clog.md?steps&step=2" clog.svg`;
 
 const site = fileURLToPath(new URL("site/", import.meta.url));
-const words = process.argv.slice(2);
+const isEmbedsOnly = process.argv.includes("--embeds-only");
+const words = process.argv.slice(2).filter((word) => word !== "--embeds-only");
 const [command, folder, file] = words;
 
 /**
@@ -24,6 +28,30 @@ const [command, folder, file] = words;
 function escapeTemplateTags(copy) {
   for (const path of readdirSync(site, { recursive: true, encoding: "utf8" })) {
     if (/(^|[\\/])docs[\\/].*\.html$/.test(path)) writeFileSync(join(copy, path), readFileSync(join(site, path), "utf8").replace(/\{(?=[{%#])/g, "&#123;"));
+  }
+}
+
+/** @param {string} target */
+function copy(target) {
+  const isEarlierCopy = ["embed.js", "embed.html", "THIRD-PARTY-NOTICES.txt"].every((name) => existsSync(join(target, name)));
+  const clash = isEarlierCopy ? undefined : readdirSync(site).find((name) => existsSync(join(target, name)));
+  if (clash) throw new Error(`${join(target, clash)} would be overwritten. Use a separate folder, such as ${join(target, "vsr")}.`);
+  removeOldAssets(target);
+  if (!isEmbedsOnly) {
+    cpSync(site, target, { recursive: true });
+    return escapeTemplateTags(target);
+  }
+  for (const { path, bytes } of embedCopy(site)) {
+    mkdirSync(dirname(join(target, path)), { recursive: true });
+    writeFileSync(join(target, path), bytes);
+  }
+}
+
+/** Their names change with each release, so they would pile up. A file of the user's has no hash in its name. @param {string} target */
+function removeOldAssets(target) {
+  const assets = join(target, "assets");
+  for (const name of existsSync(assets) ? readdirSync(assets) : []) {
+    if (/^app-.*-[A-Z\d]{8}\.js$|-[a-f\d]{10}(\.|$)/.test(name)) rmSync(join(assets, name), { recursive: true });
   }
 }
 
@@ -38,7 +66,8 @@ if (words.includes("--help") || words.includes("-h")) {
 } else if (command === "poster" && words.length === 3 && /\.svg$/i.test(file)) {
   try {
     const { poster } = await import(new URL("site/poster.mjs", import.meta.url).href);
-    writeFileSync(file, poster(words[1]));
+    const [, story, query = ""] = /^([^?#]+\.md)(\?[^#]*)?$/i.exec(words[1]) ?? [];
+    writeFileSync(file, poster(story ? `${query}#${encodeURIComponent(readFileSync(story, "utf8"))}` : words[1]));
     console.log(`Saved the poster as ${file}`);
   } catch (error) {
     fail(error);
@@ -48,12 +77,9 @@ if (words.includes("--help") || words.includes("-h")) {
   process.exitCode = 2;
 } else {
   try {
-    const isEarlierCopy = existsSync(join(folder, "embed-still.js"));
-    const clash = isEarlierCopy ? undefined : readdirSync(site).find((name) => existsSync(join(folder, name)));
-    if (clash) throw new Error(`${join(folder, clash)} would be overwritten. Use a separate folder, such as ${join(folder, "vsr")}.`);
-    cpSync(site, folder, { recursive: true });
-    escapeTemplateTags(folder);
-    console.log(`Copied the playground to ${folder}`);
+    copy(folder);
+    const lacks = "It lacks the playground's own page, the manual, stories' posters and earlier epochs, as its index.html says.";
+    console.log(isEmbedsOnly ? `Copied what embeds need to ${folder}. ${lacks}` : `Copied the playground to ${folder}`);
   } catch (error) {
     fail(error);
   }

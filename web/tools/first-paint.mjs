@@ -1,7 +1,5 @@
-/** Inlines the opening story's first card and its picture into the built `index.html`, so that they can be read while the engine downloads. */
+/** Inlines the opening story's first card and its picture into `index.html`, so that they can be read while the engine downloads. */
 
-import { readFile, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { OPENING_ID } from "../pure/story/library.js";
 import { escapeHtml } from "./manual/markdown.mjs";
 import { builtInStories } from "./story-files.mjs";
@@ -11,9 +9,9 @@ const SIZE = { width: 520, height: 340 };
 
 /**
  * @param {string} folder the built site, with its stories
- * @param {string} glue URL of the engine's glue module, to preload
+ * @param {string} page its HTML
  */
-export async function writeFirstPaint(folder, glue) {
+export async function withFirstPaint(folder, page) {
   const story = (await builtInStories(folder)).find(({ name }) => name === OPENING_ID);
   if (!story) throw new Error("the opening story is missing");
   const { draw } = drawStory(await loadEngine(folder), story, 0);
@@ -23,7 +21,5 @@ export async function writeFirstPaint(folder, glue) {
   });
   const { title, hook } = story;
   const card = `<section id="first-card">${images.join("")}<h2>${escapeHtml(title)}</h2><p>${escapeHtml(hook)}</p><button>Next</button></section>`;
-  const path = join(folder, "index.html");
-  const page = await readFile(path, "utf8");
-  await writeFile(path, page.replace("<!-- first card -->", () => card).replace("<!-- preload -->", `<link rel="modulepreload" href="${glue}" />`));
+  return page.replace("<!-- first card -->", () => card);
 }

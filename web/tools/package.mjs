@@ -8,7 +8,7 @@
 
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { cp, rm } from "node:fs/promises";
+import { cp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { dist } from "./server.mjs";
 
@@ -25,12 +25,14 @@ if (process.argv.includes("--build") && !process.env.VSR_SITE) {
   const { status, error } = spawnSync("cargo", ["xtask", "dist"], { stdio: "inherit" });
   if (status !== 0) fail(error ? "building the site needs Rust, but `cargo` is not on PATH" : "`cargo xtask dist` failed");
 }
-const missing = ["index.html", "embed.js", "sim-wasm_bg.wasm", "sim-wasm_bg.wasm.xz", "story-wasm_bg.wasm", "stories.json", ...LICENCES].find(
+const missing = ["index.html", "embed.js", "sim-wasm_bg.wasm", "embed-files.json", "story-wasm_bg.wasm", "stories.json", ...LICENCES].find(
   (file) => !existsSync(join(site, file)),
 );
 if (missing) fail(`the site is not built (${join(site, missing)} is missing). Run \`cargo xtask dist\` first.`);
 
 await rm("build/site", { recursive: true, force: true });
 await cp(site, "build/site", { recursive: true, dereference: true });
-await cp(new URL("copy-site.mjs", import.meta.url), "build/cli.mjs");
+const [command, copier] = await Promise.all(["copy-site.mjs", "site/embed-copy.mjs"].map((name) => readFile(new URL(name, import.meta.url), "utf8")));
+await writeFile("build/cli.mjs", command.replace("./site/embed-copy.mjs", "./embed-copy.mjs"), { mode: 0o755 });
+await writeFile("build/embed-copy.mjs", copier);
 for (const file of LICENCES) await cp(join(site, file), file, { force: false });

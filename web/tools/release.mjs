@@ -11,6 +11,7 @@ import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { zipSync } from "fflate";
 import { cliNotices } from "./notices.mjs";
+import { embedCopy } from "./site/embed-copy.mjs";
 
 const web = fileURLToPath(new URL("../", import.meta.url));
 const { version } = JSON.parse(readFileSync(join(web, "package.json"), "utf8"));
@@ -34,6 +35,12 @@ export function packSite(site, output, epochs = readFileSync(join(web, "../engin
   const paths = readdirSync(site, { recursive: true, encoding: "utf8" }).filter((path) => !path.startsWith(".") && statSync(join(site, path)).isFile());
   const files = paths.sort().map((path) => ({ path: `vsr/${path.replaceAll("\\", "/")}`, bytes: readFileSync(join(site, path)) }));
   return writeZip(join(output, `vsr-playground-${version}-site.zip`), files);
+}
+
+/** @param {string} site @param {string} output @returns {string} the path of a zip that holds the copy for embeds only, as the folder `vsr/` */
+export function packEmbeds(site, output) {
+  const files = embedCopy(site).map(({ path, bytes }) => ({ path: `vsr/${path}`, bytes }));
+  return writeZip(join(output, `vsr-playground-${version}-embeds.zip`), files);
 }
 
 /**
@@ -92,7 +99,7 @@ function writeZip(zip, files) {
 function main([output, cli, site, ...rest]) {
   if (!output || !cli || rest.length > 0) throw new Error("usage: node web/tools/release.mjs OUTPUT_FOLDER CLI [SITE]");
   mkdirSync(output, { recursive: true });
-  const paths = [...(site ? [packSite(site, output), packNpm(site, output)] : []), packCli(cli, output)];
+  const paths = [...(site ? [packSite(site, output), packEmbeds(site, output), packNpm(site, output)] : []), packCli(cli, output)];
   for (const path of paths) console.log(`${path} (${(statSync(path).size / 1e6).toFixed(1)} MB)`);
 }
 

@@ -8,6 +8,7 @@ import { groupNameOf } from "../pure/groups.js";
 import { posterCode } from "../pure/share/poster-code.js";
 import { codeOf } from "../pure/share/still-code.js";
 import { AUTOMATIC, cuedTable, TABLE_MODES, tableCues } from "../pure/table/choice.js";
+import { ASSETS, hashOf, writeAsset } from "./site/assets.mjs";
 import { loadEngine, playToCard, sceneOf } from "./previews/story-picture.mjs";
 import { builtInChallenges, builtInStories } from "./story-files.mjs";
 import { withCacheFaults } from "../sim/frames.js";
@@ -15,10 +16,11 @@ import { withCacheFaults } from "../sim/frames.js";
 /** Enough events to hold the messages that a poster shows. */
 const EVENTS = 200;
 
-/** @param {string} folder the built site, to which `stills/` is added */
+/** @param {string} folder the built site @returns {Promise<typeof STILLS>} */
 export async function writeStills(folder) {
   const Playground = await loadEngine(folder);
-  await mkdir(join(folder, "stills"), { recursive: true });
+  /** By file name. @type {Record<string, object>} */
+  const files = {};
   /** @type {Record<string, string>} */
   const all = {};
   for (const story of await builtInStories(folder)) {
@@ -33,7 +35,7 @@ export async function writeStills(folder) {
     const still = clusterCode(run, sentence);
     const moment = momentOf(run, cuedTable(cues, { step: "card", told: { number: 1 } }) ?? AUTOMATIC);
     const compared = clusterCode(other, sentence);
-    // One file per view and per `table` attribute, so that an embed downloads only what it shows.
+    // One for each view, and for each `table` attribute.
     const posters = [
       ...EMBEDDABLE.filter((view) => view !== "cluster").map((view) => [view, posterCode([view], moment, "", compared)]),
       ...TABLE_MODES.map((mode) => [`logs-${mode.slice(0, 4)}`, posterCode(["logs"], { ...moment, choice: { ...AUTOMATIC, mode } }, "")]),
@@ -42,14 +44,15 @@ export async function writeStills(folder) {
     all[name] = clusterCode(run, playToCard(run, story, 2));
     run.free();
     other.free();
-    for (const [view, code] of posters) await writeFile(join(folder, "stills", `${name}.${view}.json`), JSON.stringify(code));
     const show = tableCues(cues).length > 0 ? "cluster logs" : undefined;
-    await writeFile(join(folder, "stills", `${name}.json`), JSON.stringify({ title, still, tick, show }));
+    files[name] = { title, still, tick, show, views: Object.fromEntries(posters.filter(([, code]) => code)) };
   }
   // A challenge has no poster of its own, but an embed checks its id and shows its title.
-  for (const { name, title } of await builtInChallenges(folder)) await writeFile(join(folder, "stills", `${name}.challenge.json`), JSON.stringify({ title }));
-  // The story library loads all thumbnails from one file.
-  await writeFile(join(folder, "stills.json"), JSON.stringify(all));
+  for (const { name, title } of await builtInChallenges(folder)) files[`${name}.challenge`] = { title };
+  const posters = `stills-${hashOf(JSON.stringify(files))}`;
+  await mkdir(join(folder, ASSETS, posters), { recursive: true });
+  for (const [name, value] of Object.entries(files)) await writeFile(join(folder, ASSETS, posters, `${name}.json`), JSON.stringify(value));
+  return { posters, thumbnails: await writeAsset(folder, "thumbnails.json", JSON.stringify(all)) };
 }
 
 /** @param {import("../pure/types.js").Playground} run @param {string} sentence */

@@ -1,10 +1,10 @@
 /** Parses the built-in stories at build time, so that the page can show them without the parser. */
 
-import { createHash } from "node:crypto";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { valueIn } from "../pure/link.js";
 import { OPENING_ID } from "../pure/story/library.js";
+import { integrityOf, writeAsset } from "./site/assets.mjs";
 
 /** @typedef {import("../pure/types.js").Telling} Telling */
 
@@ -38,48 +38,40 @@ export async function builtInChallenges(folder) {
 }
 
 /**
- * @param {(markdown: string) => Telling} read
- * @param {string[]} ids
- * @returns {Promise<Telling[]>}
- */
-function readChallenges(read, ids) {
-  const source = (/** @type {string} */ path) => readFile(new URL(`../${path}`, SOURCES), "utf8");
-  return Promise.all(ids.map(async (name) => ({ ...read(await source(`challenges/${name}.md`)), name, shelf: "Challenges", words: "" })));
-}
-
-/**
- * Writes `stories.json` for the library, and each story's cards and Markdown to `stories/`.
+ * Writes the parsed stories and challenges, their Markdown and the parser to `assets/`. Tools read `stories.json` and `challenges.json`.
  * @param {string} folder the built site, which has the parser
- * @returns {Promise<string>} the value of the page's `STORIES` constant
+ * @returns {Promise<typeof STORIES>}
  */
 export async function writeStoryFiles(folder) {
   const { read, tables } = await storyParser(folder);
-  const wasm = await readFile(join(folder, "story-wasm_bg.wasm"));
-  const hash = createHash("sha256").update(wasm);
-  const integrity = `sha256-${hash.copy().digest("base64")}`;
-  const write = (/** @type {string} */ file, /** @type {string} */ text) => {
-    hash.update(text);
-    return writeFile(join(folder, file), text);
-  };
-  await mkdir(join(folder, "stories"), { recursive: true });
+  /** @type {Record<string, string>} */
+  const sources = {};
   const stories = [];
   for (const name of (await readFile(new URL("scripts.txt", SOURCES), "utf8")).match(/^\S+/gm) ?? []) {
-    const markdown = await readFile(new URL(`${name}.md`, SOURCES), "utf8");
-    const parsed = read(markdown);
+    sources[name] = await readFile(new URL(`${name}.md`, SOURCES), "utf8");
+    const parsed = read(sources[name]);
     const [problem] = parsed.problems;
     if (problem) throw new Error(`engine/stories/${name}.md:${problem.line}: ${problem.found}; expected ${problem.expected}`);
     const link = `v=1&seed=${valueIn(parsed.link, "seed")}&story=${name}&epoch=${valueIn(parsed.link, "epoch")}`;
-    const story = { ...parsed, name, link, words: "" };
-    stories.push(story);
-    await write(`stories/${name}.json`, JSON.stringify(story));
-    // Site generators that host a copy of the playground would render a .md file.
-    await write(`stories/${name}.txt`, markdown);
+    stories.push({ ...parsed, name, link, words: "" });
   }
-  await write("stories.json", JSON.stringify(stories));
-  const challenges = await readChallenges(read, tables.challenges);
-  await write("challenges.json", JSON.stringify(challenges));
-  for (const { name } of challenges) await write(`stories/challenge-${name}.txt`, await readFile(new URL(`../challenges/${name}.md`, SOURCES), "utf8"));
+  for (const name of tables.challenges) sources[`challenge-${name}`] = await readFile(new URL(`../challenges/${name}.md`, SOURCES), "utf8");
+  const challenges = tables.challenges.map((name) => ({ ...read(sources[`challenge-${name}`]), name, shelf: "Challenges", words: "" }));
+  const publish = async (/** @type {string} */ name, /** @type {unknown} */ value) => {
+    await writeFile(join(folder, name), JSON.stringify(value));
+    return writeAsset(folder, name, JSON.stringify(value));
+  };
+  const wasm = await readFile(join(folder, "story-wasm_bg.wasm"));
+  const files = {
+    library: await publish("stories.json", stories),
+    challenges: await publish("challenges.json", challenges),
+    sources: await writeAsset(folder, "sources.json", JSON.stringify(sources)),
+    parser: await writeAsset(folder, "story-wasm_bg.wasm", wasm),
+    parserGlue: await writeAsset(folder, "story-wasm.js", await readFile(join(folder, "story-wasm.js"))),
+  };
+  const opening = /** @type {Telling} */ (stories.find(({ name }) => name === OPENING_ID));
   // Outside the library, only the tag that selects a view matters.
+  /** @type {(typeof STORIES)["index"]} */
   const index = stories.map(({ name, title, shelf, level, rules, tags }) => [name, title, shelf, level, rules, tags.filter((tag) => tag === "executor")]);
-  return JSON.stringify({ mark: hash.digest("hex").slice(0, 12), integrity, opening: stories.find(({ name }) => name === OPENING_ID), index });
+  return { files, integrity: integrityOf(wasm), opening, index };
 }

@@ -1,7 +1,8 @@
 /** Compresses the engine with xz, which leaves a quarter less to download than a host's gzip. The page decompresses it. */
 
-import { readFile, writeFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
+import { join } from "node:path";
 import xz from "xz-decompress";
 import { splitStreams } from "../sim/wasm-streams.js";
 
@@ -9,13 +10,14 @@ import { splitStreams } from "../sim/wasm-streams.js";
 const OPTIONS = ["-txz", "-mx=9", "-m0=LZMA2:d=2m:lc=1:pb=0:fb=273"];
 
 /**
- * Writes `PATH.xz`, which holds the module split into streams, unless that already has the same contents.
- * @param {string} path
- * @returns {Promise<Uint8Array>} the compressed bytes
+ * @param {Buffer} wasm
+ * @param {string} folder of an earlier build, whose result is reused if it has the same contents
+ * @returns {Promise<Uint8Array>} the module, split into streams and compressed
  */
-export async function writeXz(path) {
-  const bytes = Buffer.from(splitStreams(await readFile(path)));
-  const existing = await readFile(`${path}.xz`).catch(() => null);
+export async function compress(wasm, folder) {
+  const bytes = Buffer.from(splitStreams(wasm));
+  const name = (await readdir(folder).catch(() => [])).find((each) => each.endsWith(".xz"));
+  const existing = name ? await readFile(join(folder, name)) : null;
   if (existing && (await decompressesTo(existing, bytes))) return existing;
 
   /** @type {(options: { print: () => void }) => Promise<import("7z-wasm").SevenZipModule>} */
@@ -24,8 +26,7 @@ export async function writeXz(path) {
   sevenZip.FS.writeFile("module", bytes);
   sevenZip.callMain(["a", ...OPTIONS, "module.xz", "module"]);
   const compressed = sevenZip.FS.readFile("module.xz");
-  if (!(await decompressesTo(compressed, bytes))) throw new Error(`the page's decoder cannot read the compressed ${path}`);
-  await writeFile(`${path}.xz`, compressed);
+  if (!(await decompressesTo(compressed, bytes))) throw new Error("the page's decoder cannot read the compressed engine");
   return compressed;
 }
 

@@ -20,6 +20,9 @@ Each is built once from its own commit and cached.
   --epoch N      build only epoch N, into dist/v/N/
   --address URL  the URL where the site will be hosted; link previews need it for their image";
 
+/// The pages at the top of the site that have a link preview.
+const PREVIEW_PAGES: [&str; 3] = ["index.html", "article.html", "simulation.html"];
+
 /// The folders whose pages have a link preview.
 const PREVIEW_FOLDERS: [&str; 4] = ["story", "challenge", "experiment", "docs"];
 
@@ -79,7 +82,7 @@ fn is_http_url(text: &str) -> bool {
 
 /// Makes the URLs of all preview images absolute, because link preview crawlers need that.
 fn set_preview_address(site: &Path, address: &str) -> Result<(), Failure> {
-    let mut pages = vec![site.join("index.html"), site.join("article.html")];
+    let mut pages = Vec::from(PREVIEW_PAGES.map(|name| site.join(name)));
     for folder in PREVIEW_FOLDERS.map(|name| site.join(name)) {
         let paths = files::names(&folder)?
             .into_iter()
@@ -119,6 +122,7 @@ mod tests {
         let pages = [
             ("index.html", "./", "preview.png"),
             ("article.html", "./", "article.png"),
+            ("simulation.html", "./", "simulation.png"),
             ("story/a1.html", "../", "story/a1.png"),
             ("docs/page.html", "../", "preview.png"),
         ];

@@ -24,7 +24,7 @@ Installs missing tools, builds the page and serves it until you press Ctrl+C.
 const PORT: u16 = 8080;
 const FETCH_TIMEOUT: Duration = Duration::from_secs(10);
 /// The paths that `--check` fetches. The empty path is the page itself.
-const CHECKED_PATHS: [&str; 4] = ["", "app.js", "sim-wasm.js", "sim-wasm_bg.wasm"];
+const CHECKED_PATHS: [&str; 4] = ["", "embed.js", "sim-wasm.js", "sim-wasm_bg.wasm"];
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let port = arguments.number("--port")?.unwrap_or(PORT);

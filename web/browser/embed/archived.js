@@ -3,6 +3,7 @@
  * between it and the host page. Archived builds never change, so only their public message API is used.
  */
 
+import { EMBED_PAGE } from "../site.js";
 import { actsOf, actsUpTo, mergeLink, valueIn } from "../../pure/link.js";
 import { readReport, written } from "../../pure/messages.js";
 import { forwardKeys } from "./keys.js";
@@ -37,7 +38,7 @@ export class ArchivedEmbed {
     this.#frame.title = document.title;
     this.#frame.allow = "clipboard-write";
     this.#frame.style.cssText = "position: fixed; inset: 0; width: 100%; height: 100%; border: 0";
-    this.#frame.src = `${site}embed.html?${query}#${link}`;
+    this.#frame.src = `${site}${EMBED_PAGE}?${query}#${link}`;
     document.body.append(this.#frame);
     // Without a command, the nested embed would show its own poster and wait for a second click.
     this.send({ type: "load", run: link });

@@ -2,8 +2,8 @@
 
 import { parseFollow } from "../../pure/analysis/history.js";
 import { parseTable, tableCues } from "../../pure/table/choice.js";
-import { isOn } from "../../pure/embed-options.js";
-import { scenes, VIEWS, viewsIn } from "../../pure/screens.js";
+import { FIGURE_THEME, isOn } from "../../pure/embed-options.js";
+import { figureViews, scenes, VIEWS, viewsIn } from "../../pure/screens.js";
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
 import { speedIn } from "../../pure/speed.js";
@@ -80,9 +80,14 @@ export class EmbedController {
   }
 
   get views() {
+    if (this.isFigure) return figureViews(this.options);
     // A story with `Show:` directives needs the log table.
-    const byStory = !this.isFigure && tableCues(branchOf(this.#app.store.state)?.telling?.cues).length > 0 ? "cluster logs" : null;
+    const byStory = tableCues(branchOf(this.#app.store.state)?.telling?.cues).length > 0 ? "cluster logs" : null;
     return viewsIn(this.options.get("show") ?? byStory, this.options.has("compare"));
+  }
+
+  get #hasSecondRun() {
+    return this.views.includes("compare") || this.options.has("compare");
   }
 
   /** Whether its only view is about many runs, so that it does not play the run. */
@@ -95,6 +100,7 @@ export class EmbedController {
   start() {
     const { store, audience } = this.#app;
     downloadEarly();
+    if (this.isFigure && !this.options.get("theme")) store.setTheme(FIGURE_THEME);
     window.addEventListener("message", ({ source, data }) => {
       const command = source === window.parent ? (SLIDE_MESSAGES.get(data) ?? readCommand(data)) : null;
       if (command) this.enqueue(command);
@@ -160,7 +166,7 @@ export class EmbedController {
         return;
       }
       case "configure": {
-        const comparison = () => this.views.includes("compare") && this.options.get("compare");
+        const comparison = () => this.#hasSecondRun && this.options.get("compare");
         const mode = () => `${this.isFigure} ${isOn(this.options, "steps")}`;
         const before = { comparison: comparison(), poll: this.options.get("poll"), speed: JSON.stringify(speedIn(this.options)), mode: mode() };
         this.#query = command.query;
@@ -230,7 +236,8 @@ export class EmbedController {
     this.#isPlayDeferred = false;
     this.#isHostStepping = false;
     const { figure } = store.state;
-    store.change({ figure: null });
+    // The actions of the last run were its author's, or are discarded on purpose, so the reader gets no offer to return to them.
+    store.change({ figure: null, hasActed: false });
     if (!(await opener.open(run, how))) return store.change({ figure });
     beside.close();
     store.setSpeed(speedIn(this.options));
@@ -247,7 +254,7 @@ export class EmbedController {
       }
       const group = store.state.frame?.groups.find(({ name }) => name === this.options.get("group"));
       if (group) now.showGroup(group.name);
-      if (this.views.includes("compare")) await openComparison(this.#app, this.options.get("compare") ?? "");
+      if (this.#hasSecondRun) await openComparison(this.#app, this.options.get("compare") ?? "");
       this.#showScene();
       if (this.isFigure) await this.#figure.open(this.options, isRestored);
       await showPoll(this.#app, this.options.get("poll"));

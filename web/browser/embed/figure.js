@@ -15,6 +15,8 @@ export class FigurePlayer {
   /** As the author gave it. The one in the store plays on after an action. */
   #given = figureOf(new URLSearchParams());
   #from = 0;
+  /** From the first step to the last. */
+  #stepRange = { from: 0, to: 0 };
   #acts = "";
   #timer = 0;
 
@@ -32,6 +34,7 @@ export class FigurePlayer {
     this.#acts = branchOf(store.state)?.acts.join() ?? "";
     if (!isRestored) this.#from = store.state.shown.tick;
     this.#apply(options);
+    if (hasSteps) void this.#findRange();
     if (isRestored) return;
     if (hasSteps) await audience.showCard(1);
     else await this.#seek(store.state.isCalm && Number.isFinite(this.#given.to) ? this.#given.to : this.#from);
@@ -72,7 +75,23 @@ export class FigurePlayer {
     const story = branchOf(store.state)?.telling;
     if (this.#given.hasSteps && (!story?.cards.length || story.challenge)) this.#given.error ||= "steps need a story with at least one card";
     this.#from = this.#given.from ?? this.#from;
+    this.#setRange(this.#given.hasSteps ? this.#stepRange : { from: this.#from, to: this.#given.to });
+  }
+
+  /** @param {import("../../pure/figure/forms.js").Range} range */
+  #setRange(range) {
+    const { store } = this.#app;
+    this.#given = { ...this.#given, range };
     for (const each of [store, store.state.beside?.app.store]) each?.change({ figure: this.#given });
+  }
+
+  async #findRange() {
+    const { store, audience } = this.#app;
+    const story = branchOf(store.state)?.telling;
+    const [from, to] = await Promise.all([1, story?.cards.length ?? 0].map((card) => audience.findCard(card)));
+    if (from === null || story !== branchOf(store.state)?.telling || !store.state.figure?.hasSteps) return;
+    this.#stepRange = { from, to: to ?? Number.POSITIVE_INFINITY };
+    this.#setRange(this.#stepRange);
   }
 
   /** @param {number} tick */
@@ -93,7 +112,8 @@ export class FigurePlayer {
     if (acts !== this.#acts) {
       // The reader wants to see the reaction, so it gets as much time as the range has.
       this.#acts = acts;
-      store.change({ figure: { ...figure, loops: false, to: shown.tick + this.#given.to - this.#from } });
+      const to = shown.tick + this.#given.to - this.#from;
+      store.change({ figure: { ...figure, loops: false, to, range: { from: this.#from, to } } });
       void this.playOn();
     } else if (isAtEnd && figure.loops && !isCalm) this.#timer ||= setTimeout(() => this.play(), LOOP_REST_MS);
     else if (isAtEnd) store.takeOver();

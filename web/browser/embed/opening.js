@@ -1,5 +1,6 @@
 /** Decides how an embed opens: its options, its selected poll, and whether it plays when the poster is clicked. */
 
+import { isEmbedsOnly } from "../site.js";
 import { EXPERIMENT_KEYS } from "../../pure/analysis/experiment.js";
 import { parseCursor } from "../../pure/analysis/poll-cursor.js";
 import { hasRun, valueIn } from "../../pure/link.js";
@@ -43,8 +44,8 @@ export async function showPoll({ store, time }, poll) {
  */
 export async function posterTick(link) {
   const story = valueIn(link, "story");
-  if (!story) return 0;
-  const poster = await fetch(`stills/${story}.json`)
+  if (!story || isEmbedsOnly) return 0;
+  const poster = await fetch(`assets/${STILLS.posters}/${story}.json`)
     .then((response) => response.json())
     .catch(() => null);
   return poster?.tick ?? 0;

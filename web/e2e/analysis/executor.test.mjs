@@ -74,7 +74,7 @@ test("picking another task fires the borrow check, and the shared URL fails the 
   await person.page.goto(url);
   await see(person, "you picked it from 2 ready tasks");
   await see(person, failure);
-  await person.button("Run instead: R0 append g2 op 3").click();
+  await person.button("Run instead: R0 append g2 op 3, the seed’s pick").click();
   await see(person, "the seed picked it");
   assert.equal(await person.page.locator("vsr-executor").getByText(failure).count(), 0);
   await person.close();
@@ -83,6 +83,10 @@ test("picking another task fires the borrow check, and the shared URL fails the 
 test("a crash lists what it dropped, and one stream is reseeded beside the original", async () => {
   const person = await open("v=1&story=await&at=64");
   await see(person, "append g0 op 3 (waiting for fsync). Unsynced writes: g0 op 3 prepare.");
+  await see(person, /^2 tasks( dropped)?$/);
+  await person.page.locator("vsr-executor [data-place]").first().click();
+  await see(person, "Tick 61, poll 1 of");
+  await person.open("v=1&story=await&at=64", "?view=executor");
   await person.page.getByText("Seed streams").click();
   await person.picture("executor-crash");
   await person.button("Reseed side by side: network").click();
@@ -128,8 +132,8 @@ sweep("the running task and the waits are shown with 1 and 4 shards, on a deskto
     for (const [name, options] of Object.entries({ desktop: {}, phone: PHONE })) {
       if (!isSoak && (shards === "1") !== (name === "desktop")) continue;
       const person = await open(`v=1&story=${story}&at=61`, "&poll=62.2", options);
-      await see(person, "running");
-      await see(person, "waiting for fsync");
+      await person.page.locator("vsr-executor .selected").waitFor();
+      await see(person, /^(op 3 awaits |awaits )?fsync$/);
       await person.picture(`executor-${name}-${shards}`);
       await person.close();
     }

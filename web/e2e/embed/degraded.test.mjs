@@ -61,7 +61,7 @@ test("a dark embed prints light, before and after Play", async () => {
 test("every element in the documentation has content for readers without scripts", async () => {
   const manual = (await readdir(new URL("docs/", repository))).filter((name) => name.endsWith(".md")).map((name) => `docs/${name}`);
   let count = 0;
-  for (const path of ["README.md", "web/README.md", "web/article/article.html", ...manual]) {
+  for (const path of ["README.md", "web/README.md", ...manual]) {
     // Code spans only name the element.
     const text = (await readFile(new URL(path, repository), "utf8")).replace(/`<vsr-playground[^`]*`/g, "");
     for (const [example] of text.matchAll(/<vsr-playground.*?(<\/vsr-playground>|\/>)/gs)) {

@@ -58,12 +58,13 @@ test("before Play an embed is a poster and caption under 30 kB, and then it runs
 });
 
 test("the largest poster of a second view is also under 30 kB", async () => {
-  const size = (/** @type {string} */ file) => gzipSync(readFileSync(`${dist}stills/${file}`)).length;
-  const [largest = ""] = readdirSync(`${dist}stills`)
-    .filter((file) => /\.(?!challenge).+\.json$/.test(file))
-    .sort((a, b) => size(b) - size(a));
-  const [, story, view = "", table = ""] = /^([^.]+)\.(\w+)-?(\w*)/.exec(largest) ?? [];
-  const { embed, answers, close } = await post(`<vsr-playground story="${story}" show="cluster ${view}" table="${table}" theme="dark"></vsr-playground>`);
+  const folder = `${dist}assets/${readdirSync(`${dist}assets`).find((name) => name.startsWith("stills-"))}/`;
+  const size = (/** @type {string} */ file) => gzipSync(readFileSync(folder + file)).length;
+  const [largest = ""] = readdirSync(folder).sort((a, b) => size(b) - size(a));
+  const view = "logs";
+  const { embed, answers, close } = await post(
+    `<vsr-playground story="${largest.replace(".json", "")}" show="cluster logs" table="disk" theme="dark"></vsr-playground>`,
+  );
   await embed.getByRole("img", { name: view }).waitFor();
   const bytes = (await Promise.all(answers.map((answer) => answer.bytes))).reduce((sum, each) => sum + each, 0);
   assert.ok(bytes < STILL_BYTES_MAX, `${bytes} bytes`);

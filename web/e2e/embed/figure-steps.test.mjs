@@ -74,7 +74,7 @@ test("a figure that cannot be shown says why above its poster, shows no other ru
     const heard = await page.evaluate((html) => {
       document.body.innerHTML = html;
       return new Promise((resolve) => document.body.firstChild.addEventListener("failed", ({ detail }) => resolve(detail.reason)));
-    }, `<vsr-playground figure poster="${host.site.url}article/one.svg" ${attributes}></vsr-playground>`);
+    }, `<vsr-playground figure poster="${host.site.url}favicon.svg" ${attributes}></vsr-playground>`);
     assert.match(heard, reason);
     await embed.getByRole("alert").filter({ hasText: reason }).waitFor();
     await page.locator("iframe:not(.loading)").waitFor();

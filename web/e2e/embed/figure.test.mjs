@@ -1,13 +1,8 @@
-/** Figure mode, scripting from the host, and the article that uses both. */
+/** Figure mode, and scripting from the host. */
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
-import { pathToFileURL } from "node:url";
-import { gzipSync } from "node:zlib";
-import { dist } from "../../tools/server.mjs";
-import { frameOf, openEmbedTab, openHost, replica } from "../host-page.mjs";
-import { Person } from "../person.mjs";
+import { openHost } from "../host-page.mjs";
 import { overflowingLayouts } from "./layouts.mjs";
 
 const host = await openHost();
@@ -96,57 +91,17 @@ test("a story with a table keeps its height as it plays, and fits a phone", asyn
   }
 });
 
-test("Share writes a figure, and saves the poster that the npm command renders", async () => {
-  const person = await Person.calm(host.site);
-  const link = "v=1&load=0&act=12.send.c0.hi_60.crash.2&at=130";
-  await person.open(link);
-  const code = await openEmbedTab(person.page);
-  await person.page.getByLabel(/^Figure/).check();
-  const [download] = await Promise.all([person.page.waitForEvent("download"), person.button("Save poster").click()]);
-  const { poster } = await import(pathToFileURL(`${dist}poster.mjs`));
-  assert.equal(await readFile(await download.path(), "utf8"), poster(link));
-  assert.throws(() => poster("v=1"), /names no moment/);
-  assert.throws(() => poster(`?hide=log#${link}`), /no layer "log"/);
-  const { embed, close } = await host.post((await code()).replace(/ poster="[^"]*"/, ""), CALM);
-  await replica(embed, 2, "crashed").waitFor();
-  await Promise.all([close(), person.close()]);
-});
-
-test("on a phone the article starts small, its controls work, and no figure moves the text", async () => {
-  const { page, close } = await host.site.open({ ...PHONE, ...CALM });
-  await page.goto(`${host.site.url}sample-post.html`);
-  await page.getByRole("heading", { name: "How not to lose a write" }).waitFor();
-  await page.waitForLoadState();
-  const size = () => page.evaluate(() => [document.documentElement.scrollWidth, document.documentElement.scrollHeight]);
-  const before = await size();
-  const show = async (id) => {
-    await page.locator(id).scrollIntoViewIfNeeded();
-    await page.locator(id).locator("iframe:not(.loading)").waitFor();
-    return frameOf(page, id);
-  };
-  const press = (name) => page.getByRole("button", { name }).tap();
-  const one = await show("#one");
-  await press("Cut R0’s power");
-  await replica(one, 0, "crashed").waitFor();
-  await press("Start again");
-  await replica(one, 0, "primary").waitFor();
-  await show("#timing");
-  await page.getByRole("slider").fill("15");
-  await page.getByText(/^150 ms\. C0 waited 1\d0 ms/).waitFor();
-  const twice = await show("#twice");
-  await press("Change the second seed");
-  await twice.getByText("seed 3", { exact: true }).waitFor();
-  const order = (await show("#order")).locator(".order");
-  const first = await order.textContent();
-  await press("Try another seed");
-  await order.filter({ hasNotText: first }).waitFor();
-  await show("#iggy");
-  assert.equal(await page.locator("#one iframe").count(), 0);
-  assert.deepEqual(await size(), [390, before[1]]);
+test("only the eight figures that were seen last keep their frames", async () => {
+  const figure = `<vsr-playground figure seed="7" poster="${host.site.url}favicon.svg"></vsr-playground><p style="height:3000px">Text</p>`;
+  // Just above the viewport, a figure gets its frame but does not start.
+  const { page, close } = await host.post(figure.repeat(10), CALM);
+  for (const element of await page.locator("vsr-playground").all()) {
+    await element.evaluate((it) => scrollTo(0, it.offsetTop + 400));
+    await element.locator("iframe").waitFor({ state: "attached" });
+  }
+  const frames = await page.locator("vsr-playground").evaluateAll((all) => all.map((it) => it.shadowRoot.querySelectorAll("iframe").length));
+  assert.equal(frames.join(""), "0011111111");
   await close();
-
-  const files = ["article.html", "article/article.css", "article/article.js", "embed.js", "article/one.svg"];
-  assert.ok(gzipSync(Buffer.concat(await Promise.all(files.map((file) => readFile(dist + file))))).length < 100_000);
 });
 
 test("figures share one download of the engine", async () => {

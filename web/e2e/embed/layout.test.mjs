@@ -136,7 +136,10 @@ sweep("a card's buttons are in view in Share's iframe on a phone, and in one tha
 });
 
 sweep(`every card of ${sized("three built-in stories", "every built-in story")} fits at 360 px`, async () => {
-  const stories = sized(["a3", "kill9", "raft"], Object.keys(JSON.parse(await readFile(`${dist}stills.json`, "utf8"))));
+  const stories = sized(
+    ["a3", "kill9", "raft"],
+    JSON.parse(await readFile(`${dist}stories.json`, "utf8")).map(({ name }) => name),
+  );
   const { page, close } = await host.post('<vsr-playground id="v" seed="7"></vsr-playground>', PHONE);
   const frame = page.frames()[1] ?? assert.fail("no frame");
   assert.equal(await page.evaluate("v.offsetWidth"), 360);

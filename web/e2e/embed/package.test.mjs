@@ -126,6 +126,14 @@ async function crashReplicaIn(root, more = async () => {}) {
   }
 }
 
+/** Adds the manual's figure with steps to a page that has the element. @param {Page} page */
+async function assertStepsPlay(page) {
+  const figure = /<vsr-playground figure steps.*?<\/vsr-playground>/s.exec(embedding)[0].replace("figure", 'site="/vsr/" figure');
+  await page.evaluate((html) => document.body.insertAdjacentHTML("afterbegin", html), figure);
+  await frameOf(page, "[steps]").getByRole("slider", { name: "Steps" }).press("End");
+  await frameOf(page, "[steps]").getByText("The clog clears").waitFor();
+}
+
 /** @param {Page} page */
 async function assertLoadIsSettingAndMethod(page) {
   await page.evaluate("v.pause()");
@@ -149,12 +157,18 @@ sweep("plain HTML: the package has its licences, imports without a DOM, and has 
   for (const file of ["LICENSE", "README.md", "THIRD-PARTY-NOTICES.txt"]) assert.ok(existsSync(join(folder, "node_modules/vsr-playground", file)), file);
   await sh(`node -e "import('vsr-playground')"`, folder);
   await sh(`${TSC} script.ts`, folder);
+  await writeFile(join(folder, "clog.md"), STORY);
+  await sh('npx vsr-playground poster "clog.md?steps&step=2" clog.svg', folder);
+  assert.match(await readFile(join(folder, "clog.svg"), "utf8"), /Committed/);
+  await writeFile(join(folder, "vsr/assets/boot-0123456789.js"), "");
   await sh("npx vsr-playground copy vsr", folder);
+  assert.ok(!existsSync(join(folder, "vsr/assets/boot-0123456789.js")), "an earlier release's file stays");
   assert.match(await readFile(join(folder, "vsr/docs/embedding.html"), "utf8"), /&#123;\{ path_to_root/, "the manual has no template tags");
   await assert.rejects(sh("npx vsr-playground copy .", folder), /index.html would be overwritten/);
   await crashReplicaIn(folder, async (page) => {
     await page.evaluate(`document.body.innerHTML = '<vsr-playground site="/vsr" caption="No trailing slash"></vsr-playground>'`);
     await frameOf(page).getByText("No trailing slash").waitFor();
+    await assertStepsPlay(page);
   });
 });
 
@@ -175,7 +189,18 @@ sweep(`the package installs from a git URL${isSoak ? ", and builds the site" : "
   await sh(`git clone --quiet --depth 1 "${repositoryUrl.href}" shallow`, scratch);
   await sh(INSTALL_FROM_GIT.replace("REPOSITORY_URL", pathToFileURL(join(scratch, "shallow")).href), folder, { VSR_SITE: isSoak ? "" : dist });
   await sh("npx vsr-playground copy vsr", folder);
-  await crashReplicaIn(folder);
+  await crashReplicaIn(folder, assertStepsPlay);
+});
+
+soakTest("Next.js renders on the server, and plays a figure from the copy for embeds only", async () => {
+  const files = {
+    "next.config.mjs": 'export default { output: "export" };',
+    "app/layout.jsx": "export default ({ children }) => <html><body>{children}</body></html>;",
+    "app/page.jsx": 'import { Cluster } from "./Cluster"; export default () => <Cluster />;',
+  };
+  const folder = await followRecipe("Next.js", files, { next: "16", react: "19.3.1", "react-dom": "19.3.1" });
+  await sh("npx next build", folder, { NEXT_TELEMETRY_DISABLED: "1" });
+  await crashReplicaIn(join(folder, "out"), assertStepsPlay);
 });
 
 soakTest("VitePress renders on the server, and plays a fenced story", async () => {

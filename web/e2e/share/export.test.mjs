@@ -59,12 +59,12 @@ test("where the clipboard is refused, the code for a post is selected instead", 
   await person.close();
 });
 
-test("a cached page never runs with the engine of a later build", async () => {
+test("a page never runs with the engine of another build", async () => {
   const context = await site.browser.newContext();
   const page = await context.newPage();
   const emptyModule = Buffer.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);
-  await page.route("**/sim-wasm_bg.wasm*", (route) => route.fulfill({ contentType: "application/wasm", body: emptyModule }));
+  await page.route("**/sim-wasm_bg*", (route) => route.fulfill({ contentType: "application/wasm", body: emptyModule }));
   await page.goto(site.url);
-  await page.getByText("The site was updated since this page was loaded. Reload the page.").first().waitFor();
+  await page.getByText("The host sent a wrong file for the simulator. Reload the page.").first().waitFor();
   await context.close();
 });

@@ -57,7 +57,7 @@ test("without scripts, each story, challenge and experiment has its own title, d
   await page.goto(`${site.url}story/kill9.html`);
   await page.getByRole("heading", { name: "kill -9 hides a missing fsync" }).waitFor();
   await page.getByRole("link", { name: "Open in VSR Playground" }).click();
-  assert.match(page.url(), /\/vsr\/#v=1.*story=kill9/);
+  assert.match(page.url(), /\/vsr\/index\.html#v=1.*story=kill9/);
   await close();
 });
 
@@ -88,11 +88,11 @@ test("a preview page opens its run, and Share uses it until the run is changed",
   assert.match(url, /\/vsr\/story\/a5\.html\?view=messages#.*&at=100&.*hash=/);
   await page.goto(url);
   await person.at(100);
-  assert.equal(page.url(), url.replace("story/a5.html", ""));
+  assert.equal(page.url(), url.replace("story/a5.html", "index.html"));
 
   for (const changed of ["story=a5&seed=8", "story=a5&mutations=M01", "story=a5&act=5.crash.2&at=10", "challenge=failover&act=60.crash.0&at=70", "seed=211"]) {
     await person.visit(`v=1&${changed}`);
-    assert.equal(new URL(await share(person)).pathname, "/vsr/", changed);
+    assert.equal(new URL(await share(person)).pathname, "/vsr/index.html", changed);
   }
   await person.close();
 });

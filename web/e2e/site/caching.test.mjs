@@ -27,13 +27,14 @@ async function visit(context, fault) {
   let wrongResponses = 0;
   const count = (/** @type {string} */ file) => requests.filter((each) => each === file).length;
   const server = createServer(async (request, response) => {
-    const file = new URL(request.url ?? "", "http://host").pathname.slice(1) || "index.html";
+    const path = new URL(request.url ?? "", "http://host").pathname.slice(1) || "index.html";
+    const file = path.replace(/^assets\/(.*)-\w+\./, "$1.");
     requests.push(file);
     const status = fault(file, count(file));
     if (status) wrongResponses += 1;
     const type = Object.entries(TYPES).find(([ending]) => file.endsWith(`.${ending}`))?.[1] ?? "application/octet-stream";
     response.writeHead(status ?? 200, { "Content-Type": type, "Cache-Control": file === "index.html" ? "no-cache" : "max-age=31536000, immutable" });
-    response.end(status ? "<html>Deploying</html>" : await readFile(dist + file).catch(() => ""));
+    response.end(status ? "<html>Deploying</html>" : await readFile(dist + path).catch(() => ""));
   });
   await new Promise((resolve) => server.listen(0, "127.0.0.1", () => resolve(undefined)));
   const page = await site.browser.newPage({ reducedMotion: "reduce" });
@@ -50,7 +51,7 @@ async function visit(context, fault) {
 }
 
 test("one wrong response for the engine or a story is replaced in the cache", async (context) => {
-  const files = ["sim-wasm_bg.wasm.xz", "stories/a5.json"];
+  const files = ["sim-wasm_bg.wasm.xz", "stories.json"];
   const { page, count, runs } = await visit(context, (file, nth) => (files.includes(file) && nth === 1 ? 200 : undefined));
   await runs();
   await page.reload();
@@ -71,7 +72,7 @@ test("a wrong response for the engine's glue is bypassed", async (context) => {
 });
 
 test("after a wrong response for the page's bundle, a reload works", async (context) => {
-  const { page, runs } = await visit(context, (file, nth) => (file === "app.js" && nth === 1 ? 200 : undefined));
+  const { page, runs } = await visit(context, (file, nth) => (file === "app-main.js" && nth === 1 ? 200 : undefined));
   await page.getByText("The page could not be loaded.").waitFor();
   await page.reload();
   await runs();

@@ -21,7 +21,7 @@ test("title, image and progress show, and the engine downloads once, before the 
   let downloads = 0;
   page.on("request", (request) => (downloads += Number(request.url().includes(".wasm"))));
   /** @type {Promise<import("playwright-core").Route>} */
-  const bundle = new Promise((resolve) => void page.route("**/app.js*", resolve));
+  const bundle = new Promise((resolve) => void page.route("**/app-main-*", resolve));
   await page.goto(site.url, { waitUntil: "commit" });
   await page.getByRole("heading", { name: "VSR Playground" }).waitFor();
   // Nothing is painted until the stylesheet has hidden the other theme's image.
@@ -38,7 +38,7 @@ test("title, image and progress show, and the engine downloads once, before the 
 test("a shared run does not load behind the opening's image, and a pressed embed shows its progress", async () => {
   const { page, close } = await site.open();
   const held = [];
-  await page.route("**/sim-glue.js*", (route) => held.push(route));
+  await page.route("**/sim-glue-*", (route) => held.push(route));
   await page.goto(`${site.url}#v=1&replicas=5`, { waitUntil: "commit" });
   await page.locator('progress[value="1"]').waitFor();
   await page.locator("#loading img:visible").waitFor({ state: "detached" });
@@ -73,7 +73,7 @@ test("a first visit downloads at most 850 kB gzipped until the cluster runs, and
 });
 
 test("a failed download is reported", async () => {
-  for (const file of ["**/app.js*", "**/*.wasm*"]) {
+  for (const file of ["**/app-main-*", "**/*.wasm*"]) {
     const { page } = await site.open();
     await page.route(file, (route) => route.abort());
     await page.goto(site.url);

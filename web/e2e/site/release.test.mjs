@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, execSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { after } from "node:test";
 import { fileURLToPath } from "node:url";
 import { BUILT_EPOCHS, epochTest, sized, sweep, test } from "../../test/soak.mjs";
-import { packCli, packNpm, packSite } from "../../tools/release.mjs";
+import { packCli, packEmbeds, packNpm, packSite } from "../../tools/release.mjs";
 import { dist, serve } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
 import { buttonsInView, openEmbedTab, pressPlay, replica } from "../host-page.mjs";
@@ -91,6 +91,17 @@ test("the npm tarball has the site and its command", () => {
   execFileSync("tar", ["-xzf", basename(tarball)], { cwd: scratch });
   execFileSync(process.execPath, ["package/build/cli.mjs", "copy", "copied"], { cwd: scratch });
   for (const file of ["copied/story/a1.png", "copied/embed.js", "package/LICENSE", "package/README.md"]) assert.ok(existsSync(join(scratch, file)), file);
+});
+
+test("the zip for embeds only has what the npm command copies", () => {
+  const zip = packEmbeds(dist, scratch);
+  assert.ok(hosting.includes(`\`${basename(zip)}\``));
+  rmSync(join(scratch, "vsr"), { recursive: true, force: true });
+  unpack(zip);
+  execFileSync(process.execPath, ["package/build/cli.mjs", "copy", "--embeds-only", "small"], { cwd: scratch });
+  const [unpacked, copied] = ["vsr", "small"].map((folder) => readdirSync(join(scratch, folder), { recursive: true }).sort());
+  assert.deepEqual(unpacked, copied);
+  assert.ok(copied.includes("embed.js") && !copied.includes("docs"));
 });
 
 sweep("the CLI's zip has the program, its licences and shell completions", () => {

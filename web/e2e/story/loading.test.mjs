@@ -29,7 +29,7 @@ test("story downloads are lazy, can be retried, and never replace a later choice
   const requests = [];
   page.on("request", (request) => requests.push(request.url()));
   let isCaptivePortal = true;
-  await page.route(/\/(stories\.json|stories\/a5|story-wasm\.js)/, (route) =>
+  await page.route(/\/(stories-\w+\.json|story-wasm-\w+\.js)/, (route) =>
     isCaptivePortal ? route.fulfill({ contentType: "text/javascript", body: "<html>" }) : route.continue(),
   );
   const retry = async (/** @type {string} */ message, /** @type {() => Promise<void>} */ succeeds) => {
@@ -50,17 +50,15 @@ test("story downloads are lazy, can be retried, and never replace a later choice
     [],
   );
 
-  /** @type {Promise<import("playwright-core").Route>} */
-  const slow = new Promise((resolve) => void page.route("**/stories/a1.json*", resolve));
   await navigate("v=1&story=a1");
+  await page.getByRole("alert").getByText("Could not load the stories.").waitFor();
+  /** @type {Promise<import("playwright-core").Route>} */
+  const slow = new Promise((resolve) => void page.route("**/stories-*.json", resolve, { times: 1 }));
+  await page.getByRole("alert").getByRole("button", { name: "Retry" }).click();
   await slow;
   await navigate("v=1&story=a5");
-  await retry("Could not load the story.", () => heading("Split brain"));
   await (await slow).continue();
-
-  await page.getByRole("button", { name: "Stories" }).click();
-  await retry("Could not load the story library.", () => page.getByRole("heading", { name: "Start here" }).waitFor());
-  await page.keyboard.press("Escape");
+  await heading("Split brain");
   assert.match((await person.place()).link, /story=a5/);
   assert.deepEqual(
     requests.filter((url) => url.includes("story-wasm")),
@@ -90,7 +88,7 @@ test("story downloads are lazy, can be retried, and never replace a later choice
 
   await page.goto("about:blank");
   await page.goto(`${site.url}#v=1&story=a5`);
-  await page.getByText("Could not load the story.").waitFor();
+  await page.getByText("Could not load the stories.").waitFor();
   await person.picture("story-failed");
   assert.match(page.url(), /#v=1&story=a5$/, "a reload can retry the same URL");
   await person.close();

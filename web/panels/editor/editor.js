@@ -1,6 +1,7 @@
 /** The story editor panel: toolbar, text, errors and warnings. Loaded on demand. */
 
 import { html, nothing } from "lit";
+import { FRONT_PAGE } from "../../browser/site.js";
 import { OWN_DRAG } from "../../browser/given.js";
 import { save } from "../../browser/picture-files.js";
 import { titleOf } from "../../pure/editor/versions.js";
@@ -229,7 +230,7 @@ export class StoryEditor extends Panel {
     const { draft, current, link } = session.otherEpoch;
     return html`<p class="warning" role="note">
       Written for engine epoch ${draft}. The preview and Share use epoch ${current}, where the run may differ.
-      ${link && draft < current ? html`<a href="./#${link}" target="_blank">Play on epoch ${draft}</a>` : nothing}
+      ${link && draft < current ? html`<a href="${FRONT_PAGE}#${link}" target="_blank">Play on epoch ${draft}</a>` : nothing}
       <button class="link" @click=${async () => this.#replace(await session.moveToCurrentEpoch())}>Move to epoch ${current}</button>
     </p>`;
   }

@@ -15,6 +15,7 @@ import "../stage/tool-prompt.js";
 import "../tabs/account.js";
 import "../timeline/timeline.js";
 import "../timeline/transport.js";
+import { FRONT_PAGE } from "../../browser/site.js";
 import { EmbedController } from "../../browser/embed/controller.js";
 import { preferredHeight, report } from "../../browser/embed/parent.js";
 import { failureOf } from "../../browser/embed/reports.js";
@@ -28,7 +29,9 @@ import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
 import { dockStyles, historyDock } from "../history/dock.js";
 import { RENDER } from "../layout/views.js";
 import { Panel, shared } from "../panel.js";
+import "./crashes.js";
 import { FIGURE_ICONS } from "./figure-steps.js";
+import "./figure-views.js";
 import { embedStyles } from "./styles.js";
 
 /** @typedef {Readonly<import("../../state/store.js").State>} State */
@@ -134,10 +137,10 @@ export class Embed extends Panel {
     if (state.broken && !state.broken.isRunKept) return html`<p class="note" role="alert">${failureOf(state)}</p>`;
     const controls = controlsIn(options.get("controls"), false);
     const hasSteps = Boolean(state.figure?.hasSteps && state.caption);
-    const isPlayed = !options.has("poll") && !controller.hidesRun;
+    const isPlayed = !options.has("poll") && !controller.hidesRun && state.figure?.from !== state.figure?.to;
     const label = figureButton(state);
     // A picture takes no press, key or swipe from its host.
-    const isPicture = isPlayed && controls.length === 0;
+    const isPicture = !controller.hidesRun && controls.length === 0;
     const description = options.get("caption") || (state.frame ? pictureText(clusterOf(state.frame)) : "");
     return html`<vsr-banners .app=${app}></vsr-banners>
       ${state.figure?.error ? html`<p class="note" role="alert">${failureOf(state)}</p>` : nothing}
@@ -163,8 +166,16 @@ export class Embed extends Panel {
   /** While a comparison is open, it takes the place of the cluster. */
   #views() {
     const names = (this.#controller?.views ?? []).filter((name) => name !== "compare");
-    const shown = this.state.beside ? /** @type {const} */ (["compare", ...names.filter((name) => name !== "cluster")]) : names;
-    return shown.map((name) => ({ height: VIEWS[name].height, render: RENDER[name] }));
+    const { beside, figure } = this.state;
+    const shown = beside && names.includes("cluster") ? /** @type {const} */ (["compare", ...names.filter((name) => name !== "cluster")]) : names;
+    // Only the page's diagram can scroll on without end, or show two runs.
+    const hasRange = Number.isFinite(figure?.range.to) && !beside;
+    /** @type {Partial<typeof RENDER>} */
+    const pictures = {
+      clients: (app) => html`<vsr-strip-figure .app=${app}></vsr-strip-figure>`,
+      ...(hasRange && { messages: (app) => html`<vsr-sequence-figure .app=${app}></vsr-sequence-figure>` }),
+    };
+    return shown.map((name) => ({ height: VIEWS[name].height, render: (figure && pictures[name]) || RENDER[name] }));
   }
 
   /** Reports the minimum height to the host. Within one run it never shrinks, so the host's text does not jump with each card. */
@@ -195,7 +206,7 @@ function figureButton({ isPlaying, shown, figure }) {
 function olderVersionNote(link) {
   return html`<p class="note" role="note">
     This run was recorded with an older version and may play differently here.
-    <a href="./#${link}" target="_blank" rel="noopener" @click=${openInNewTab}>Open the exact replay</a>
+    <a href="${FRONT_PAGE}#${link}" target="_blank" rel="noopener" @click=${openInNewTab}>Open the exact replay</a>
   </p>`;
 }
 

@@ -1,13 +1,15 @@
-/** The Executor view: the phases and polls of one tick, every task's state, the seed streams and the executor bugs. */
+/** The Executor view: the phases and polls of one tick, a lane for each task, the seed streams and the executor bugs. */
 
-import { choicesIn } from "../../pure/share/poll-order.js";
 import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
+import { isEmbed } from "../../browser/host.js";
 import { effectText, isSameTask, PHASES, taskLabel, tasksAfter, taskStatus } from "../../pure/analysis/schedule.js";
+import { drawLanes, lanesHeight } from "../../pure/executor/draw.js";
+import { lanesOf } from "../../pure/executor/lanes.js";
 import { rowText } from "../../pure/labels.js";
 import { PollStepper } from "../../state/analysis/poll-stepper.js";
 import { Panel, shared } from "../panel.js";
-import { lanes } from "./lanes.js";
+import "../picture.js";
 import { executorStyles } from "./styles.js";
 
 /** @typedef {import("../../state/analysis/poll-stepper.js").Selected} Selected */
@@ -15,6 +17,8 @@ import { executorStyles } from "./styles.js";
 const BUGS = { M45: "Lost wakeup (needs 2 or more shards)", M72: "Task that spins", M73: "Partition borrow held across an await" };
 /** Poll buttons on each side of the selected one. */
 const NEARBY_POLLS = 12;
+/** From this width on, the lanes divide the selected tick into its phases. */
+const PHASES_WIDTH = 700;
 
 const count = (/** @type {number} */ number) => number.toLocaleString("en-US");
 
@@ -63,18 +67,24 @@ export class ExecutorView extends Panel {
     const selected = this.#stepper?.selected ?? null;
     if (selected === this.#drawn) return;
     this.#drawn = selected;
-    this.#reveal(".phases", '[aria-current="true"]');
-    if (!this.state.isPlaying) this.#reveal(".body", ".failure, .running");
+    this.#reveal(".phases", this.renderRoot.querySelector('[aria-current="true"]'));
+    if (!this.state.isPlaying) void this.#revealInLanes();
+  }
+
+  async #revealInLanes() {
+    const picture = /** @type {import("../picture.js").Picture | null} */ (this.renderRoot.querySelector("vsr-picture"));
+    await picture?.updateComplete;
+    this.#reveal(".body", this.renderRoot.querySelector(".failure") ?? picture?.renderRoot.querySelector(".selected"));
   }
 
   /**
    * Scrolls a target into view. Unlike `scrollIntoView`, this does not scroll an embed's host page.
    * @param {string} scroller
-   * @param {string} target
+   * @param {Element | null | undefined} target
    */
   #reveal(scroller, target) {
     const box = this.renderRoot.querySelector(scroller);
-    const inner = box?.querySelector(target)?.getBoundingClientRect();
+    const inner = target?.getBoundingClientRect();
     if (!box || !inner) return;
     const outer = box.getBoundingClientRect();
     box.scrollBy(
@@ -89,7 +99,7 @@ export class ExecutorView extends Panel {
     const selected = stepper?.selected;
     if (!stepper || !selected) return html`<p class="soft">Replaying this tick…</p>`;
     const { schedule, moment } = selected;
-    if (this.state.figure) return pollOrder(schedule);
+    if (this.state.figure) return figureLanes(selected);
     const polls = moment.poll
       ? `poll ${moment.poll.number} of ${count(schedule.polls)}`
       : `${count(schedule.polls)} ${schedule.polls === 1 ? "poll" : "polls"}`;
@@ -102,13 +112,13 @@ export class ExecutorView extends Panel {
       <ol class="phases" aria-label="Phases of this tick">${this.#phases(selected)}</ol>
       <p class="summary" aria-live=${this.state.isPlaying ? "off" : "polite"}>${summary(selected)}</p>
       <div class="body">
-        ${this.#crashes(selected)}
+        ${this.#failures(selected)} ${this.#alternatives(selected)} ${this.#lanes(selected)}
+        <ul class="unseen" aria-label="Tasks">${tasksAfter(schedule, selected.index).map((task) => html`<li>${taskLabel(task, schedule.shards)}: ${taskStatus(task)}</li>`)}</ul>
+        <ul class="effects">${consequences(selected).map((text) => html`<li>${text}</li>`)}</ul>
         <p class="row soft num">
           <span title="Covers every poll, timer fire and spawn so far">Schedule hash <span class="mono" data-testid="schedule-hash">${moment.hash}</span></span>
           <span title="A round that needs more polls is a livelock">Poll budget: ${count(moment.budget_used)} of ${count(schedule.budget)} used in this round</span>
         </p>
-        ${lanes(selected, stepper, this.app.store)}
-        <ul class="effects">${consequences(selected).map((text) => html`<li>${text}</li>`)}</ul>
         ${this.#seeds(selected)} ${this.#bugs()}
       </div>
     `;
@@ -133,8 +143,33 @@ export class ExecutorView extends Panel {
     });
   }
 
+  /** A press on a poll selects it. @param {Selected} selected */
+  #lanes({ schedule, moment, around }) {
+    const lanes = lanesOf(around);
+    const draw = (/** @type {import("../../pure/figure/forms.js").Form} */ form) =>
+      drawLanes(lanes, { ...form, now: schedule.tick, hasPhases: form.width >= PHASES_WIDTH, selected: moment });
+    const press = (/** @type {Event} */ event) => {
+      const place = lanes.places[Number(/** @type {Element} */ (event.composedPath()[0]).closest("[data-place]")?.getAttribute("data-place") ?? -1)];
+      if (place) this.#stepper?.select(place.tick, place.moment);
+    };
+    return html`<vsr-picture .draw=${draw} .minHeight=${lanesHeight(lanes)} @click=${press}></vsr-picture>`;
+  }
+
+  /** The other tasks that were ready at this poll. @param {Selected} selected */
+  #alternatives({ schedule, index, moment: { poll } }) {
+    const tasks = tasksAfter(schedule, index - 1);
+    const buttons = poll?.ready.map((id, position) => {
+      const task = tasks.find((each) => isSameTask(each.id, id));
+      if (!task || isSameTask(id, poll.task.id)) return nothing;
+      const label = taskLabel(task, schedule.shards);
+      const pick = () => this.#stepper?.pick(schedule.tick, poll.number, position + 1, label);
+      return html`<button @click=${pick}>Run instead: ${label}${isSameTask(id, poll.drawn) ? ", the seed’s pick" : ""}</button>`;
+    });
+    return html`<div class="row alternatives">${buttons}</div>`;
+  }
+
   /** Crashes and violations stay visible for the rest of their tick. @param {Selected} selected */
-  #crashes({ schedule, index, moment }) {
+  #failures({ schedule, index, moment }) {
     const crashes = schedule.moments.slice(0, index + 1).flatMap(({ effects }) => effects.filter(({ kind }) => kind === "crash"));
     const violation = schedule.rows.findLast((row) => row.class === "violation" && row.number < moment.events.end);
     return [...(violation ? [violation.text] : []), ...crashes.map(effectText)].map((text) => html`<p class="failure">${text}</p>`);
@@ -165,11 +200,12 @@ export class ExecutorView extends Panel {
   }
 }
 
-/** A figure shows only the scheduler's choices in one tick. @param {Selected["schedule"]} schedule */
-function pollOrder(schedule) {
-  const { title, rows } = choicesIn(schedule);
-  const items = rows.map((row) => html`<li>${row.map(({ label, runs }) => (runs ? html`<b>${label}</b>` : html`<span>${label}</span>`))}</li>`);
-  return html`<p class="num soft">${title}</p><ol class="order">${items}</ol>`;
+/** A figure of a single tick shows its phases. @param {Selected} selected */
+function figureLanes({ schedule, around }) {
+  const lanes = lanesOf(around);
+  const draw = (/** @type {import("../../pure/figure/forms.js").Form} */ form) =>
+    drawLanes(lanes, { ...form, now: schedule.tick, hasPhases: around.length === 1 });
+  return html`<vsr-picture class="whole" .draw=${draw}></vsr-picture>`;
 }
 
 /** @param {Selected} selected */
@@ -180,7 +216,7 @@ function summary({ schedule, index, moment: { poll, phase, omitted_polls } }) {
   if (phase === "start") return html`A poll runs one async task until its next await.${then}`;
   if (!poll) return html`${PHASES[phase].text}${then}`;
   const after = tasksAfter(schedule, index).find(({ id }) => isSameTask(id, poll.task.id));
-  const chooser = isSameTask(poll.drawn, poll.task.id) ? "the seed" : "you";
+  const chooser = isSameTask(poll.drawn, poll.task.id) ? "the seed" : isEmbed ? "an action" : "you";
   const reason = poll.ready.length === 1 ? "it is the only ready task" : `${chooser} picked it from ${poll.ready.length} ready tasks`;
   return html`<b>${taskLabel(poll.task, schedule.shards)}</b> runs: ${reason}. ${after ? `Afterwards it is ${taskStatus(after)}` : "It then ends"}.${then}`;
 }

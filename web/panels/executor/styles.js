@@ -4,6 +4,7 @@ import { css } from "lit";
 
 export const executorStyles = css`
   :host {
+    position: relative;
     display: flex;
     flex-direction: column;
     gap: 8px;
@@ -44,8 +45,7 @@ export const executorStyles = css`
     min-width: 28px;
     padding: 2px 7px;
   }
-  button[aria-current="true"],
-  button[aria-pressed="true"] {
+  button[aria-current="true"] {
     background: var(--ink);
     border-color: var(--ink);
     color: var(--on);
@@ -55,64 +55,23 @@ export const executorStyles = css`
     min-height: 2lh;
   }
   .body {
+    position: relative;
     flex: 1;
     min-height: 110px;
     overflow: auto;
     padding: 2px 2px 12px;
   }
-  .replica {
-    display: flex;
-    gap: 10px;
-    align-items: start;
-    padding: 8px 0;
-    border-top: 1px solid var(--rule);
+  .alternatives {
+    min-height: 32px;
+    gap: 2px 6px;
   }
-  .replica > button {
-    padding: 2px 8px;
-    font-weight: 600;
-  }
-  .shards {
-    flex: 1;
-    display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(130px, 1fr));
-    gap: 6px 10px;
-    font-size: 13px;
-  }
-  .lane ul,
-  .lane li {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 3px 6px;
-  }
-  .lane li {
-    flex: 0 1 310px;
-    align-items: center;
-    justify-content: space-between;
-    min-height: 34px;
-    padding: 3px 8px;
-    border: 1px dashed var(--edge);
-    border-radius: 7px;
-    line-height: 1.3;
-  }
-  .lane button {
+  .alternatives button {
     min-height: 26px;
-    padding: 0 7px;
+    padding: 0 8px;
   }
-  .lane .waiting {
-    color: var(--soft);
-  }
-  .lane .ready {
-    border: 1px solid var(--accent);
-    background: var(--wash);
-  }
-  .lane .running {
-    border: 1px solid var(--accent);
-    background: var(--accent);
-    color: var(--on);
-  }
-  .queued {
-    color: var(--ink);
-    font-weight: 600;
+  .whole {
+    position: absolute;
+    inset: 0 4px;
   }
   .failure {
     margin-bottom: 6px;
@@ -149,23 +108,5 @@ export const executorStyles = css`
       padding: 8px 10px 0;
       font-size: 13px;
     }
-  }
-  .order {
-    margin: 0;
-    padding-left: 22px;
-    list-style: decimal;
-    display: block;
-  }
-  .order li > * {
-    display: inline-block;
-    margin: 4px 3px;
-    padding: 6px 8px;
-    border: 1px dashed var(--edge);
-    border-radius: 7px;
-  }
-  .order b {
-    border-color: transparent;
-    background: var(--v0);
-    color: var(--on);
   }
 `;

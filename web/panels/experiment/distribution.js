@@ -1,14 +1,14 @@
 /** Plots a metric's distribution for each variant on a shared axis: one clickable point per run, or a histogram of all requests. */
 
 import { css, html, LitElement, nothing, svg } from "lit";
-import { axisValues } from "../../pure/analysis/axis.js";
 import { METRICS } from "../../pure/analysis/experiment-text.js";
+import { heightOf, linearAxis } from "../../pure/figure/distribution.js";
 import { durationText } from "../../pure/format.js";
 import { shared } from "../panel.js";
 
 /** @typedef {import("../../pure/types.js").Metric | "requests"} Shown */
 /** @typedef {import("../../pure/types.js").RunPoint} Point */
-/** @typedef {{ x: (value: number | null) => number, labels: [number, string][] }} Axis positions are in percent of the width */
+/** @typedef {import("../../pure/figure/distribution.js").Axis} Axis */
 
 /**
  * @typedef {object} Data
@@ -18,11 +18,6 @@ import { shared } from "../panel.js";
  * @property {bigint} firstSeed
  * @property {(variant: number, seedOffset: number) => void} open
  */
-
-const PPM = 1_000_000;
-
-/** A point's vertical position in percent. Golden-ratio steps keep neighbouring points apart. @param {number} rank */
-const heightOf = (rank) => Math.round(14 + ((0.5 + rank * 0.618) % 1) * 72);
 
 export class Distribution extends LitElement {
   /** @override */
@@ -169,26 +164,6 @@ function histogram({ label, latency_histogram: counts }, { x }, grid) {
   const text = slowest === undefined ? "no replies" : `slowest reply ${durationText(slowest)}`;
   return html`<div class="caption"><span>${label}</span><span class="soft num">${text}</span></div>
     <svg class="strip" aria-hidden="true">${grid}<svg viewBox="0 0 100 100" preserveAspectRatio="none"><path class="bars" d=${bars.join("")} /></svg></svg>`;
-}
-
-/**
- * The axis starts at zero, or for availability ends at 100%. Runs that never recovered are drawn past its end.
- * @param {import("../../pure/types.js").Metric} metric
- * @param {Point[]} points
- * @returns {Axis}
- */
-function linearAxis(metric, points) {
-  const distance = (/** @type {number} */ value) => (metric === "availability" ? PPM - value : value);
-  const steps = axisValues(
-    points.reduce((max, { value }) => Math.max(max, value === null ? 0 : distance(value)), metric === "availability" ? 10_000 : 1),
-    5,
-  );
-  const hasNever = points.some(({ value }) => value === null);
-  const scale = (hasNever ? 82 : 100) / (steps.at(-1) ?? 1);
-  const x = (/** @type {number | null} */ value) => (value === null ? 100 : metric === "availability" ? 100 - distance(value) * scale : value * scale);
-  /** @type {Axis["labels"]} */
-  const labels = steps.map((step) => [x(distance(step)), METRICS[metric].text(distance(step))]);
-  return { x, labels: hasNever ? [...labels, [100, "never"]] : labels };
 }
 
 /**

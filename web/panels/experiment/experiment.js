@@ -6,9 +6,11 @@ import { isEmbed } from "../../browser/host.js";
 import { SEEDS_DEFAULT } from "../../pure/analysis/experiment.js";
 import { CLUSTER_CHOICES, suggestedValues } from "../../pure/analysis/experiment-text.js";
 import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
+import { drawDistribution } from "../../pure/figure/distribution.js";
 import { controlOf } from "../../pure/settings.js";
 import { Experimenter } from "../../state/analysis/experimenter.js";
 import { Panel, shared } from "../panel.js";
+import "../picture.js";
 import { openReady } from "./open-ready.js";
 import "./results.js";
 
@@ -40,6 +42,9 @@ export class ExperimentView extends Panel {
         border: 1px solid var(--rule);
         border-radius: 8px;
         background: var(--sheet);
+      }
+      vsr-picture {
+        height: 100%;
       }
       h2 {
         display: inline;
@@ -101,8 +106,8 @@ export class ExperimentView extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ experiment, experimentState, branch, seeking }) {
-    return [experiment, experimentState === null, experimentState?.isRunning, branch, seeking === null];
+  watched({ experiment, experimentState, branch, seeking, figure }) {
+    return [experiment, figure && experimentState, experimentState === null, experimentState?.isRunning, branch, seeking === null];
   }
 
   /** A URL, an embed or the library asks for an experiment by putting it in the store. @override */
@@ -122,6 +127,7 @@ export class ExperimentView extends Panel {
     const { experiment, experimentState } = this.state;
     const alert = error ? html`<p role="alert">${error}</p>` : nothing;
     const results = experimentState ? html`<vsr-experiment-results .app=${this.app}></vsr-experiment-results>` : nothing;
+    if (this.state.figure && experimentState && !error && !experimentState.error) return this.#chart(experimentState);
     if (isEmbed) {
       const missing = experiment
         ? nothing
@@ -141,6 +147,13 @@ export class ExperimentView extends Panel {
         </ul>
       </section>
     </div>`;
+  }
+
+  /** A figure has only the chart. @param {import("../../state/analysis/experimenter.js").ExperimentState} state */
+  #chart({ summaries, table, isRunning }) {
+    const results = { summaries, table, points: (/** @type {import("../../pure/types.js").Metric} */ metric) => this.#experimenter.points(metric) };
+    const draw = (/** @type {import("../../pure/figure/forms.js").Form} */ form) => drawDistribution(results, form);
+    return html`<vsr-picture role="img" aria-label=${table.headline || "Measuring"} aria-busy=${isRunning} .draw=${draw}></vsr-picture>`;
   }
 
   #form() {

@@ -2,6 +2,7 @@
 
 import { css, html, nothing, svg } from "lit";
 import { live } from "lit/directives/live.js";
+import { FRONT_PAGE } from "../../browser/site.js";
 import { isEmbed } from "../../browser/host.js";
 import { save } from "../../browser/picture-files.js";
 import { METRICS, notesOf, runsText, scenarioText, thresholdText } from "../../pure/analysis/experiment-text.js";
@@ -229,7 +230,7 @@ export class Results extends Panel {
 
   #open = (/** @type {number} */ variant, /** @type {number} */ seedOffset) => {
     const link = this.#experimenter.takeLink(variant, seedOffset);
-    if (isEmbed) window.open(`./#${link}`, "_blank", "noopener");
+    if (isEmbed) window.open(`${FRONT_PAGE}#${link}`, "_blank", "noopener");
     else openRun(this.app, link);
   };
 

@@ -1,6 +1,7 @@
 /** The card of the run strip: an outage's facts and proved cause, a fault that can be removed, or all spans as a list. */
 
 import { html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
 import { repeat } from "lit/directives/repeat.js";
 import { factTime, LIST, lengthText, listOf } from "../../pure/strip/spans.js";
 import { minutesText } from "../../pure/strip/time.js";
@@ -13,7 +14,12 @@ import { spanCardStyles } from "./span-card-styles.js";
 /** @typedef {import("../../pure/strip/spans.js").Inspected} Inspected */
 
 /** @type {Record<import("../../pure/types.js").Actor, string>} */
-const ACTORS = { person: "You injected it", story: "The script injected it", nemesis: "It was injected at random", settle: "The quiesce phase injected it" };
+const ACTORS = {
+  person: isEmbed ? "An action injected it" : "You injected it",
+  story: "The script injected it",
+  nemesis: "It was injected at random",
+  settle: "The quiesce phase injected it",
+};
 
 export class SpanCard extends Panel {
   /** @override */

@@ -1,6 +1,7 @@
 /** What a row of the event log expands to: its cause, its rule, the manual's section and the source line. */
 
 import { css, html, nothing } from "lit";
+import { sourceUrl } from "../../browser/site.js";
 import { isShown } from "../../pure/groups.js";
 import { rowText } from "../../pure/labels.js";
 import { ruleUrl } from "../../pure/help/manual.js";
@@ -104,7 +105,7 @@ function details({ causes, rule, mutation, manual, source }) {
     <dt>Manual</dt>
     <dd><a href="docs/${manual.page}.html#${manual.anchor}" target="_blank">${manual.heading}</a></dd>
     <dt>Source</dt>
-    <dd>${SOURCE_URL === null ? place : html`<a href="${SOURCE_URL}${source.path}#L${source.line}" target="_blank" rel="noopener noreferrer">${place}</a>`}</dd>
+    <dd>${sourceUrl === "" ? place : html`<a href="${sourceUrl}${source.path}#L${source.line}" target="_blank" rel="noopener noreferrer">${place}</a>`}</dd>
   </dl>`;
 }
 

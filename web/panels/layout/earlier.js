@@ -6,6 +6,7 @@
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { ref } from "lit/directives/ref.js";
+import { FRONT_PAGE } from "../../browser/site.js";
 import { mergeLink } from "../../pure/link.js";
 import { shared, Panel } from "../panel.js";
 
@@ -112,7 +113,7 @@ export class Earlier extends Panel {
               <h2>Preparing the build that recorded this run.</h2>
               <p>${text} The run opens when it is ready.</p>
             </section>`
-          : keyed(link, html`<iframe ${ref(this.#take)} src="${address}${location.search}#${link}" title="The run, in the build that made it"></iframe>`)
+          : keyed(link, html`<iframe ${ref(this.#take)} src="${new URL(FRONT_PAGE, address).href}${location.search}#${link}" title="The run, in the build that made it"></iframe>`)
       }`;
   }
 
@@ -128,7 +129,7 @@ export class Earlier extends Panel {
     const at = placeOf(this.#frame);
     if (at === null) return;
     const link = at.hash.slice(1);
-    if (`${at.origin}${at.pathname}` !== earlier.address) void this.app.opener.open(link, { isCalm: true, isGiven: true });
+    if (new URL(".", at.href).href !== earlier.address) void this.app.opener.open(link, { isCalm: true, isGiven: true });
     else if (link !== "" && link !== earlier.now) this.app.store.change({ earlier: { ...earlier, now: link } });
   }
 }

@@ -20,6 +20,7 @@ export const RENDER = {
   fuzz: (app) => fuzz(html`<vsr-fuzz .app=${app}></vsr-fuzz>`),
   experiment: (app) => experiment(html`<vsr-experiment .app=${app}></vsr-experiment>`),
   bug: (app) => plant(html`<vsr-plant .app=${app}></vsr-plant>`),
+  crashes: (app) => html`<vsr-crashes .app=${app}></vsr-crashes>`,
   clients: (app) => freePlay(html`<vsr-clients .app=${app}></vsr-clients>`),
   summary: (app) => html`<vsr-account alone .app=${app}></vsr-account>`,
   logs(app) {

@@ -1,6 +1,7 @@
 /** The search screen, “Plant a bug”: a ladder of bugs, a field of seeds that fills as they run, and one failure as it shrinks. */
 
 import { html, nothing } from "lit";
+import { FRONT_PAGE, isEmbedsOnly, sourceUrl } from "../../browser/site.js";
 import { isEmbed } from "../../browser/host.js";
 import { BUGS, hasHarm, seedCount, TICKS } from "../../pure/bugs/ladder.js";
 import { countText, TICK_MS } from "../../pure/format.js";
@@ -89,8 +90,8 @@ export class Plant extends Panel {
   /** @param {Search | null} search */
   #links(search) {
     if (!isEmbed) return html`<button class="quiet" @click=${() => this.app.store.showScene("fuzz")}>All rules and options</button>`;
-    return search && this.state.figure
-      ? html`<a href="./?bug=${search.bug.id}&first=${search.first}" target="_blank" rel="noopener">Open in the playground</a>`
+    return search && this.state.figure && !isEmbedsOnly
+      ? html`<a href="${FRONT_PAGE}?bug=${search.bug.id}&first=${search.first}" target="_blank" rel="noopener">Open in the playground</a>`
       : nothing;
   }
 
@@ -159,7 +160,7 @@ function diffOf({ id, text, diff, rule }, isFixed) {
     <del class="mono">- ${removed}</del>
     <ins class="mono ${isFixed ? "" : "planted"}">+ ${added}<small>${isFixed ? "fix" : "bug"}</small></ins>
     <p class="soft small">
-      Simplified from ${SOURCE_URL === null ? html`<span title=${path}>${place}</span>` : html`<a href="${SOURCE_URL}${path}#L${line}" target="_blank" rel="noopener noreferrer">${place}</a>`}.
+      Simplified from ${sourceUrl === "" ? html`<span title=${path}>${place}</span>` : html`<a href="${sourceUrl}${path}#L${line}" target="_blank" rel="noopener noreferrer">${place}</a>`}.
       <a href=${ruleUrl(rule)} target="_blank">The rule</a>
     </p>`;
 }

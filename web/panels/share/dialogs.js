@@ -21,15 +21,16 @@ import "./public-address.js";
 import { shared, Panel } from "../panel.js";
 
 const clipExport = lazy("the clip export", () => import("./clip.js"));
+const figureMaker = lazy("the figure editor", () => import("./figure-maker.js"));
 
 /** Chats cut longer links; longer still is better sent as a file. */
 const LONG = 1800;
 const TOO_LONG = 8000;
 
-/** @typedef {"link" | "clip" | "command" | "picture" | "post"} Way */
+/** @typedef {"link" | "clip" | "command" | "picture" | "post" | "figure"} Way */
 
 /** @type {Record<Way, { label: string }>} */
-const WAYS = { link: { label: "URL" }, clip: { label: "Clip" }, command: { label: "Command line" }, picture: { label: "Image" }, post: { label: "Embed" } };
+const WAYS = { link: { label: "URL" }, clip: { label: "Clip" }, command: { label: "Command line" }, picture: { label: "Image" }, post: { label: "Embed" }, figure: { label: "Figure" } };
 
 const RELATIVE_PREVIEWS = html`<p class="warn soft small">
   Some apps will show this URL without its preview image, because the site was built without its address.
@@ -144,7 +145,11 @@ export class ShareDialog extends Dialog {
       @media (max-width: 480px) {
         button[role="tab"] {
           flex: auto;
-          padding: 0 4px;
+          padding: 0 3px;
+          font-size: 14px;
+        }
+        [role="tablist"] {
+          flex-wrap: wrap;
         }
       }
       vsr-authoring {
@@ -196,6 +201,7 @@ export class ShareDialog extends Dialog {
     if (this.#way === "clip") return this.frame("Share this run", html`${ways}${clipExport(html`<vsr-clip .app=${this.app}></vsr-clip>`)}`);
     if (this.#way === "picture") return this.frame("Share this run", html`${ways}<vsr-portrait .app=${this.app}></vsr-portrait>`);
     if (this.#way === "post") return this.frame("Share this run", html`${ways}<vsr-post .app=${this.app}></vsr-post>`);
+    if (this.#way === "figure") return this.frame("Share this run", html`${ways}${figureMaker(html`<vsr-figure-maker .app=${this.app}></vsr-figure-maker>`)}`);
     const { length } = this.#link;
     const { scene, experiment, shown } = this.state;
     const isExperiment = scene === "experiment" && experiment !== null;

@@ -1,4 +1,4 @@
-/** Styles shared by the Share dialog's embed and image tabs: options above, and the result below. */
+/** Styles shared by the Share dialog's embed, figure and image tabs. */
 
 import { css } from "lit";
 
@@ -21,5 +21,20 @@ export const exportStyles = css`
     border: 1px solid var(--rule);
     border-radius: 8px;
     margin: 10px 0;
+  }
+  .code {
+    width: 100%;
+    height: 4.8em;
+    resize: vertical;
+    margin: 8px 0 10px;
+    font-family: var(--mono);
+    font-size: 12.5px;
+    word-break: break-all;
+  }
+  .copy {
+    position: sticky;
+    bottom: -20px;
+    padding: 8px 0;
+    background: var(--sheet);
   }
 `;

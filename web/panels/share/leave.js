@@ -1,6 +1,7 @@
 /** An embed's "Open in the playground" link, which opens the run at the current tick. */
 
 import { css, html, svg } from "lit";
+import { FRONT_PAGE, isEmbedsOnly } from "../../browser/site.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { viewQuery } from "../../browser/view-query.js";
 import { cursorOf } from "../../pure/analysis/poll-cursor.js";
@@ -52,7 +53,7 @@ export class OpenInPlayground extends Panel {
   /** @override */
   render() {
     const updateHref = (/** @type {Event} */ event) => this.#updateHref(/** @type {HTMLAnchorElement} */ (event.currentTarget));
-    return html`<a href="./" target="_blank" rel="noopener" title="Open in the playground"
+    return html`<a href=${FRONT_PAGE} ?hidden=${isEmbedsOnly} target="_blank" rel="noopener" title="Open in the playground"
       @pointerdown=${updateHref} @focus=${updateHref} @keydown=${updateHref} @contextmenu=${updateHref} @click=${(/** @type {MouseEvent} */ event) => {
         updateHref(event);
         openInNewTab(event);
@@ -62,7 +63,7 @@ export class OpenInPlayground extends Panel {
   /** Points the link at the current tick and view. @param {HTMLAnchorElement} link */
   #updateHref(link) {
     const query = viewQuery(cursorOf(this.state) ? { ...this.state, scene: "executor" } : this.state);
-    link.href = `./${query && `?${query}`}#${this.app.now.link()}`;
+    link.href = `${FRONT_PAGE}${query && `?${query}`}#${this.app.now.link()}`;
   }
 }
 

@@ -1,4 +1,4 @@
-/** The Embed tab of the Share dialog: options, a live preview and the code to paste. */
+/** The Embed tab of the Share dialog: a live preview, options and the code to paste. */
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
@@ -6,10 +6,6 @@ import { live } from "lit/directives/live.js";
 import { copyText } from "../../browser/clipboard.js";
 import { publicUrl } from "../../browser/public-address.js";
 import { shareUrl } from "../../browser/share-url.js";
-import { save, svgFile } from "../../browser/picture-files.js";
-import { figureOf, LAYERS } from "../../pure/share/figure.js";
-import { POSTER_SIZE, posterOf } from "../../pure/share/figure-poster.js";
-import { speedParameters } from "../../pure/speed.js";
 import { viewQuery } from "../../browser/view-query.js";
 import { writeExperiment } from "../../pure/analysis/experiment.js";
 import { AUTOMATIC, cuedTable, tableCues, writeTable } from "../../pure/table/choice.js";
@@ -18,7 +14,7 @@ import { CONTROLS, controlsIn, isFreeRun } from "../../pure/embed-options.js";
 import { EMBEDDABLE, VIEWS, viewsIn } from "../../pure/screens.js";
 import { runOf } from "../../pure/link.js";
 import { posterCode } from "../../pure/share/poster-code.js";
-import { codeFor, FILE_KINDS } from "../../pure/share/snippets.js";
+import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
 import { captionedStill } from "../../pure/share/picture.js";
 import { codeOf } from "../../pure/share/still-code.js";
 import { linkOf } from "../../state/branches.js";
@@ -33,8 +29,6 @@ import "./public-address.js";
 /** @typedef {import("../../pure/share/snippets.js").FileKind} FileKind */
 
 const HEIGHT = { min: 240, usual: 420, combined: 560, max: 900 };
-/** The length of a figure, until the author chooses its first tick. */
-const FIGURE_TICKS = 100;
 const CAPTION_MAX = 200;
 const THEMES = { auto: "Reader's setting", light: "Light", dark: "Dark" };
 
@@ -61,15 +55,6 @@ export class Post extends Panel {
       vsr-portrait {
         margin-top: 10px;
       }
-      textarea {
-        width: 100%;
-        height: 4.8em;
-        resize: vertical;
-        margin: 8px 0 10px;
-        font-family: var(--mono);
-        font-size: 12.5px;
-        word-break: break-all;
-      }
     `,
   ];
 
@@ -86,10 +71,6 @@ export class Post extends Panel {
   #compare = "";
   #second = { still: "", error: "" };
   #message = "";
-  /** The options of figure mode, if it is chosen. @type {Record<string, string> | null} */
-  #figure = null;
-  /** The file name of the poster, once it is saved. */
-  #poster = "";
 
   /** @override */
   connectedCallback() {
@@ -110,24 +91,24 @@ export class Post extends Panel {
     const address = this.#address();
     if (address === null) return nothing;
     const isTall = this.#views.length > 1 || this.#views.includes("executor") || this.#views.includes("experiment") || this.state.caption?.step === "challenge";
-    const height = this.#height ?? (isTall ? HEIGHT.combined : this.#figure ? POSTER_SIZE.height : HEIGHT.usual);
+    const height = this.#height ?? (isTall ? HEIGHT.combined : HEIGHT.usual);
     const code = codeFor(this.#kind, {
-      address: publicUrl(this.#figure && this.#poster && this.#kind === "element" ? address.replace("#", `&poster=${this.#poster}#`) : address),
+      address: publicUrl(address),
       page: shareUrl(this.app),
       image: imageName(this.state, "png"),
       caption: this.#caption,
       height,
     });
-    return html`${this.#fields(height)}
+    return html`${this.#isImage ? nothing : keyed(address, html`<iframe class="preview" name=${frameName(address)} src=${address} title="Preview" height=${height}></iframe>`)}
+      ${this.#fields(height)}
       <vsr-public-address @change=${this.#edit(() => {})}></vsr-public-address>
       <p class="soft">${FILE_KINDS[this.#kind].hint}</p>
-      <textarea readonly aria-label="Code" .value=${code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
-      <div class="row">
+      <textarea class="code" readonly aria-label="Code" .value=${code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
+      <div class="row copy">
         <button class="main" @click=${() => this.#copy(code)}>Copy code</button>
-        ${this.#figure && !this.#isImage ? html`<button @click=${this.#savePoster}>Save poster</button>` : nothing}
         <span role="status">${this.#message}</span>
       </div>
-      ${this.#isImage ? html`<vsr-portrait png-only .app=${this.app}></vsr-portrait>` : keyed(address, html`<iframe class="preview" src=${address} title="Preview" height=${height}></iframe>`)}`;
+      ${this.#isImage ? html`<vsr-portrait png-only .app=${this.app}></vsr-portrait>` : nothing}`;
   }
 
   /** An embed of such a story has the logs unless `show` says otherwise. */
@@ -142,7 +123,7 @@ export class Post extends Panel {
   /** @param {number} height */
   #fields(height) {
     const isCompared = this.#views.includes("compare");
-    const controls = controlsIn(this.#controls, !this.#figure && isFreeRun(this.state.caption, isCompared));
+    const controls = controlsIn(this.#controls, isFreeRun(this.state.caption, isCompared));
     const setViews = (/** @type {string} */ list) => {
       this.#views = viewsIn(list, false);
       void this.#loadSecondRun();
@@ -162,7 +143,7 @@ export class Post extends Panel {
       </label>
       ${this.#checkboxes(
         "Show",
-        EMBEDDABLE.filter((view) => view !== "bug" && (view !== "experiment" || this.state.experimentState)),
+        EMBEDDABLE.filter((view) => (view === "experiment" ? this.state.experimentState : !VIEWS[view].hidesRun)),
         this.#views,
         (view) => VIEWS[view].label,
         setViews,
@@ -178,7 +159,6 @@ export class Post extends Panel {
         (name) => name.charAt(0).toUpperCase() + name.slice(1),
         (list) => (this.#controls = list || "none"),
       )}
-      ${this.#isImage ? nothing : this.#figureFields()}
       <label ?hidden=${this.#isImage}>Theme
         <select @change=${this.#edit((value) => (this.#theme = value))}>
           ${Object.entries(THEMES).map(([theme, label]) => html`<option value=${theme}>${label}</option>`)}
@@ -189,34 +169,6 @@ export class Post extends Panel {
           @change=${this.#edit((value) => (this.#height = Math.min(HEIGHT.max, Math.max(HEIGHT.min, Number(value) || HEIGHT.usual))))} />
       </label>
     </div>`;
-  }
-
-  /** A figure ends at the shown tick, so that its poster is what the author sees. */
-  #figureFields() {
-    const [figure, { tick }] = [this.#figure, this.state.shown];
-    const toggle = () => {
-      this.#figure = figure ? null : { figure: "1", from: String(Math.max(0, tick - FIGURE_TICKS)), to: tick > 0 ? String(tick) : "" };
-    };
-    const mode = html`<label class="check wide"><input type="checkbox" @change=${this.#edit(toggle)} .checked=${figure !== null} />Figure: no player, and it plays when scrolled into view</label>`;
-    const set = (/** @type {string} */ key) => (/** @type {string} */ value) => Object.assign(figure ?? {}, { [key]: value });
-    const fields =
-      figure &&
-      html`
-      <label>From tick <input type="number" min="0" max=${tick} .value=${figure.from} @change=${this.#edit(set("from"))} /></label>
-      <label>Highlight <input type="text" placeholder="R1 op2" .value=${figure.highlight ?? ""} @change=${this.#edit(set("highlight"))} /></label>
-      <label class="check"><input type="checkbox" .checked=${Boolean(figure.loop)} @change=${this.#edit(() => set("loop")(figure.loop ? "" : "1"))} />Loop</label>
-      ${this.#checkboxes("Hide", LAYERS, figure.hide?.split(" ") ?? [], String, set("hide"))}`;
-    return [mode, fields];
-  }
-
-  #savePoster() {
-    const { frame, packets } = this.state;
-    if (!frame) return;
-    const still = figureOf(new URLSearchParams(this.#figure ?? {})).draw(frame, packets, frame.tick);
-    this.#poster = imageName(this.state, "svg");
-    save(svgFile(posterOf([{ frame, still }], POSTER_SIZE, this.#theme)), this.#poster);
-    this.#message = `Put ${this.#poster} beside your page. The format “HTML element” shows it.`;
-    this.requestUpdate();
   }
 
   /**
@@ -275,7 +227,6 @@ export class Post extends Panel {
     if (follow) query.set("follow", follow);
     if (group !== null) query.set("group", group);
     if (this.#controls !== null) query.set("controls", this.#controls);
-    for (const [key, value] of this.#figure ? [...Object.entries(this.#figure), ...speedParameters(this.state)] : []) if (value) query.set(key, value);
     return address.href;
   }
 

@@ -186,7 +186,7 @@ export class Stage extends FaultPanel {
     const { frame, tool, selection, lit, forecast } = this.state;
     const { down, move, up, cancel, leave, click, key, stroke } = this.#gestures;
     const split = layout?.split;
-    const cluster = frame && { ...shownStill(this.state, frame, this.#isGuided), outlooks: outlooksOf(frame, forecast, split?.isDraft) };
+    const cluster = frame && { ...shownStill(this.state, frame, this.#isGuided), outlooks: outlooksOf(frame, forecast, split?.isDraft), isPredicting: this.state.figure !== null && !forecast.sides };
     const isReady = frame && cluster && layout;
     const colours = PALETTES[currentLook()];
     const layers = isReady && layersOf(cluster, layout, colours, this.#layers.begin(layout, currentLook()));

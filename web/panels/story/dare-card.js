@@ -1,6 +1,7 @@
 /** The card of the dare: each copy of the write with a button that destroys it, what the cluster has repaired, and the score. */
 
 import { css, html, nothing } from "lit";
+import { FRONT_PAGE } from "../../browser/site.js";
 import { copyText } from "../../browser/clipboard.js";
 import { isEmbed } from "../../browser/host.js";
 import { publicUrl } from "../../browser/public-address.js";
@@ -204,7 +205,7 @@ export class DareCard extends Panel {
 
   /** @param {string} id @param {number} moves */
   async #dare(id, moves) {
-    const url = publicUrl(new URL(`./?beat=${moves}#challenge=${id}`, location.href).href);
+    const url = publicUrl(new URL(`${FRONT_PAGE}?beat=${moves}#challenge=${id}`, location.href).href);
     const isCopied = await copyText(url, this.renderRoot);
     this.app.store.notify(
       isCopied ? "URL copied. It shows your score, but not your moves." : "The browser blocked the clipboard. Copy the URL from the card.",

@@ -309,7 +309,7 @@ export class ShelfDialog extends Dialog {
 
   async #loadStills() {
     this.#stills = {};
-    const response = await fetch(new URL("./stills.json", import.meta.url)).catch(() => null);
+    const response = await fetch(new URL(STILLS.thumbnails, import.meta.url)).catch(() => null);
     // Thumbnails are optional.
     if (!response?.ok) return;
     this.#stills = await response.json();

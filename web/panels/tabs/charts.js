@@ -83,6 +83,13 @@ export class Charts extends Panel {
           grid-column: span 3;
         }
       }
+      .pair figure {
+        margin: 0;
+        padding: 0 40px 0 4px;
+      }
+      .pair figure vsr-plot {
+        height: calc(50cqh - 24px);
+      }
       table {
         width: 100%;
         border-collapse: collapse;
@@ -112,7 +119,7 @@ export class Charts extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.shown.tick, state.branch, state.frame?.group];
+    return [state.shown.tick, state.branch, state.frame?.group, state.figure];
   }
 
   /** @override */
@@ -129,8 +136,10 @@ export class Charts extends Panel {
     if (!this.#known) return nothing;
     const { series, tick } = this.#known;
     const columns = columnsOf(series.seconds, tick);
+    const main = [this.#rate("Throughput", "replies/s", columns, ({ replies }) => replies), this.#latency(columns)];
+    if (this.state.figure) return html`<div class="pair">${main}</div>`;
     return html`<div class="scroll" tabindex="0" role="group" aria-label="Charts">
-      ${this.#rate("Throughput", "replies/s", columns, ({ replies }) => replies)} ${this.#latency(columns)}
+      ${main}
       <vsr-slowest .app=${this.app} .replies=${series.slowest}></vsr-slowest>
       ${this.#outages(series)} ${this.#views(tick)} ${percentiles(series)}
     </div>`;

@@ -117,7 +117,7 @@ function thinOut(start, moments) {
 }
 
 /** @param {string[]} script */
-function codeBlock(script) {
+export function codeBlock(script) {
   const perLine = script.length > 6 ? ACTIONS_PER_LINE : 1;
   return script
     .map((action, index) => (index % perLine === 0 ? `\n    ${action}` : ` ${action}`))

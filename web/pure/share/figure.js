@@ -10,15 +10,17 @@ import { guidedStill, isSession } from "../stage/subject.js";
  * @typedef {object} Figure
  * @property {number | null} from null for the tick at which the run opens
  * @property {number} to Infinity if it never stops
+ * @property {import("../figure/forms.js").Range} range the ticks that its picture has room for. Those of steps are known once the story is open
  * @property {boolean} loops
+ * @property {boolean} hidesNames of messages
  * @property {boolean} hasSteps whether it rests on the cards of its story, instead of playing a range
  * @property {boolean} isGuided whether it follows one write, which needs the logs
- * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number, sentence?: string) => Still} draw with the author's layers. It emphasises their highlight, or else the sentence
+ * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number, sentence?: string) => Still} draw with the author's layers. It emphasises what their highlight and the sentence name
  * @property {(packet: import("./still.js").StillPacket) => boolean} shows
  * @property {string} error empty if the options are valid
  */
 
-export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names"];
+export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names", "quorums", "minor"];
 
 /** @param {URLSearchParams} options @returns {Figure} */
 export function figureOf(options) {
@@ -44,10 +46,12 @@ export function figureOf(options) {
     hasSteps,
     from,
     to: (hasSteps ? null : to) ?? Number.POSITIVE_INFINITY,
+    range: { from: from ?? 0, to: to ?? Number.POSITIVE_INFINITY },
+    hidesNames: hidden.includes("names"),
     loops: isOn(options, "loop"),
     shows,
     draw(frame, packets, now, sentence = "") {
-      const still = isGuided ? guidedStill(frame, packets, now, { sentence: highlight || sentence }) : stillOf(frame, packets, now);
+      const still = isGuided ? guidedStill(frame, packets, now, { sentence: `${highlight} ${sentence}`.trim() }) : stillOf(frame, packets, now);
       return withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden);
     },
     error: errors[0] ?? "",
@@ -56,12 +60,13 @@ export function figureOf(options) {
 
 /** @param {Still} still @param {string[]} hidden @returns {Still} */
 function withoutLayers(still, hidden) {
-  const [views, , , timers, logs, names] = LAYERS.map((layer) => hidden.includes(layer));
+  const [views, , , timers, logs, names, quorums, minor] = LAYERS.map((layer) => hidden.includes(layer));
   const replicas = still.replicas.map((replica) => ({
     ...replica,
     ...(views && { hidesView: true }),
     ...(timers && { wait: 0 }),
     ...(logs && { standing: "", truncated: [] }),
   }));
-  return { ...still, replicas, hidesNames: names };
+  const subject = still.subject && { ...still.subject, hidesMinor: minor, ...(quorums && { quorums: [] }) };
+  return { ...still, replicas, hidesNames: names, ...(subject && { subject }) };
 }

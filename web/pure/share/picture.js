@@ -18,7 +18,7 @@ import { stillOf } from "./still.js";
 
 /** @typedef {import("./still.js").Still} Still */
 
-const FONTS = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
+export const FONTS = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
 
 /**
  * @param {Still} still

@@ -29,6 +29,16 @@ export const FILE_KINDS = {
 const STYLE = "border:0;border-radius:8px";
 
 /**
+ * Some hosts drop the query when they redirect `embed.html`. A frame keeps its name, so the name repeats the options.
+ * @param {string} address
+ */
+export function frameName(address) {
+  const query = new URLSearchParams(/^[^#?]*\?([^#]*)/.exec(address)?.[1]);
+  query.delete("still");
+  return `?${query}`;
+}
+
+/**
  * Returns the embed code. The iframe is not lazy, because one that was never scrolled to prints as an empty box. The link is outside the
  * iframe, because browsers ignore an iframe's content and sanitisers remove it.
  * @param {FileKind} kind
@@ -38,6 +48,7 @@ const STYLE = "border:0;border-radius:8px";
 export function codeFor(kind, { address, page, image, caption, height }) {
   const name = caption.trim() || "VSR Playground";
   const [src, href, title, text] = [escaped(address), escaped(page), escaped(name), inline(name)];
+  const frame = `src="${src}" name="${escaped(frameName(address))}" title="${title}" width="100%" height="${height}"`;
   switch (kind) {
     case "url":
       return address;
@@ -52,20 +63,16 @@ export function codeFor(kind, { address, page, image, caption, height }) {
       return `${script}\n<vsr-playground ${attributes.join(" ")}><a slot="fallback" href="${href}">${text}</a></vsr-playground>`;
     }
     case "mdx":
-      return withLink(
-        `<iframe src="${src}" title="${title}" width="100%" height="${height}" style={{ border: 0, borderRadius: 8 }} allow="clipboard-write" />`,
-        href,
-        text,
-      );
+      return withLink(`<iframe ${frame} style={{ border: 0, borderRadius: 8 }} allow="clipboard-write" />`, href, text);
     case "hugo": {
       const hugoTitle = '{{ .Get "title" | htmlUnescape }}';
-      const frame = `<iframe src="{{ .Get "src" | safeURL }}" title="${hugoTitle}" width="100%" height="{{ .Get "height" }}" style="${STYLE}" allow="clipboard-write"></iframe>`;
+      const template = `<iframe src="{{ .Get "src" | safeURL }}" title="${hugoTitle}" width="100%" height="{{ .Get "height" }}" style="${STYLE}" allow="clipboard-write"></iframe>`;
       // Posts written for an earlier version of the shortcode pass no `href`.
-      const shortcode = withLink(frame, '{{ or (.Get "href") (.Get "src") | safeURL }}', hugoTitle);
+      const shortcode = withLink(template, '{{ or (.Get "href") (.Get "src") | safeURL }}', hugoTitle);
       return `${shortcode}\n\n{{< vsr src=${quoted(address)} href=${quoted(page)} title=${quoted(name)} height="${height}" >}}`;
     }
     default:
-      return withLink(`<iframe src="${src}" title="${title}" width="100%" height="${height}" style="${STYLE}" allow="clipboard-write"></iframe>`, href, text);
+      return withLink(`<iframe ${frame} style="${STYLE}" allow="clipboard-write"></iframe>`, href, text);
   }
 }
 

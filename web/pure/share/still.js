@@ -22,6 +22,7 @@ import { withoutMembers } from "../views.js";
  * @property {string | undefined} [standing] its membership, shown in place of its log
  * @property {StillCell[]} cells one for each of the `ops`
  * @property {number[]} [truncated] the ops that it truncated recently
+ * @property {string} [truncatedText] the message in them, if they are a single write
  * @property {number} [commit] its commit point, in a busy cluster
  * @property {{ ops: number, head: number }} [lag] how many committed ops it lacks, if that is more than its log shows
  * @property {boolean} [isInFirstView] whether no election has followed a change of members
@@ -53,7 +54,7 @@ import { withoutMembers } from "../views.js";
  */
 
 /**
- * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject }} Still
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, isPredicting?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes; ops: those in the
  *   logs, none in older codes; kept: the ops to show first; idleClogs: the ends of randomly clogged links that hold nothing;
  *   mentions: what the sentence names; subject: what a guided frame is about
@@ -90,6 +91,7 @@ export function stillOf(frame, packets, now, forecast = {}, mentions = undefined
         standing: membershipNote(replica, role, frame),
         cells: cells[replica.id],
         truncated: [...new Set(frame.truncated.flatMap((each) => (each.replica === replica.id ? [each.entry.op] : [])))].sort((a, b) => a - b),
+        ...truncatedText(frame, replica.id),
         ...(isBusy(frame) && { commit: replica.commit_min }),
         ...(frame.lags[replica.id] >= LAG_MIN && { lag: { ops: frame.lags[replica.id], head: replica.head } }),
         ...(replica.view === frame.first_view && { isInFirstView: true }),
@@ -232,4 +234,10 @@ function laneWith(wire, frame) {
     sign: filtered.length > 0 ? "filter" : held.length > 0 ? "hold" : "",
     delay,
   };
+}
+
+/** @param {import("../types.js").Frame} frame @param {number} id of a replica @returns {Pick<StillReplica, "truncatedText">} */
+function truncatedText({ truncated }, id) {
+  const [only, other] = truncated.filter(({ replica }) => replica === id);
+  return only?.entry.text && !other ? { truncatedText: only.entry.text } : {};
 }

@@ -38,7 +38,7 @@ export function drawRegions(still, { split, regions, scale, footer }, { quorum, 
       "stroke-width": 1.5,
       "stroke-dasharray": !hasQuorum && "6 5",
     });
-    if (split.sides[index]?.length === 0) return box;
+    if (split.sides[index]?.length === 0 || title === "") return box;
     const label = pill(0, title, Math.min(Math.max(12, 12.5 * scale), width / 6.6), hasQuorum ? quorum : ink, on);
     return (
       box +
@@ -187,7 +187,8 @@ export function drawLinks(still, layout, { edge, ink }) {
       const queue = lane.isClogged
         ? line(`M-5 0h${-round(Math.min(curve.length / scale / 2.4, 9 * Math.sqrt(lane.waiting)))}`, FAULT.fill, 18, { "stroke-linecap": "butt" })
         : "";
-      const obstacle = drawObstacle(lane.block ? "cut" : lane.isClogged ? "clog" : "other", !isSevered && !lane.waiting, curve.angle, ink);
+      const hasArrow = !isSevered && !lane.waiting && !still.subject?.hidesMinor;
+      const obstacle = drawObstacle(lane.block ? "cut" : lane.isClogged ? "clog" : "other", hasArrow, curve.angle, ink);
       marks += at(pointOn(curve, OBSTACLE), queue + obstacle, `rotate(${curve.angle})scale(${scale})`);
     }
     const label = [...new Set(faults.map((lane) => laneText({ ...lane, waiting })))].filter(Boolean).join(", ");

@@ -42,7 +42,10 @@ export function placePackets(packets, layout, taken, still) {
   const rank = (/** @type {Packet} */ { cells, isQueued, isLost }) => (cells?.some(isKept) ? 0 : 3) + Number(isQueued) + Number(isLost ?? false);
   const [marks, entries] = /** @type {Placed<P>[][]} */ ([[], []]);
   let attempts = 2 * ENTRIES_MAX;
-  for (const packet of packets.map((each) => shownPacket(each, still)).sort((a, b) => rank(a) - rank(b))) {
+  for (const packet of packets
+    .map((each) => shownPacket(each, still))
+    .filter(({ isHidden }) => !isHidden)
+    .sort((a, b) => rank(a) - rank(b))) {
     const [{ log }, cell, mark] = [layout, packet.cells?.[0], markSprite(packet, layout, packet.isFaint)];
     const place = (/** @type {import("./layout.js").LogSize | undefined} */ size) => {
       const figure = size && cell && entryFigure(cell, size, isKept(cell));

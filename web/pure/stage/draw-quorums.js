@@ -75,7 +75,7 @@ function labelRays(points, layout) {
     const isOutward = Math.cos(normal) * (a.x - centre.x) + Math.sin(normal) * (a.y - centre.y) >= 0;
     return [0.5, 0.35, 0.65].map((part) => ({ from: between(a, b, part), angle: isOutward ? normal : normal + Math.PI }));
   });
-  const around = points.flatMap((from) => [0, 4, 1, 3, 7, 5, 2, 6].map((eighth) => ({ from, angle: (eighth * Math.PI) / 4 })));
+  const around = points.flatMap((from) => [0, 4, 1, 3, 7, 5, 2, 6, 0.5, 3.5].map((eighth) => ({ from, angle: (eighth * Math.PI) / 4 })));
   return [...sides, ...sides.map(({ from, angle }) => ({ from, angle: angle + Math.PI })), ...around];
 }
 

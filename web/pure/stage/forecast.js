@@ -22,10 +22,13 @@ export function questionsFor({ diagnosis }, isSplit) {
 }
 
 /** @param {Frame} frame @returns {string} a cache key: the `sides` and `remedy` predictions are valid while it stays the same */
-export function situationOf({ diagnosis, active_faults: faults }) {
-  const lasting = faults.filter(({ kind }) => kind !== "random-clog" && kind !== "random-hold");
-  return [diagnosis.view, diagnosis.quorum.length > 0, ...lasting.map(({ label }) => label)].join();
+export function situationOf(frame) {
+  return [frame.diagnosis.view, frame.diagnosis.quorum.length > 0, ...lastingFaults(frame)].join();
 }
+
+/** @param {Frame} frame @returns {string[]} their labels */
+export const lastingFaults = ({ active_faults: faults }) =>
+  faults.filter(({ kind }) => kind !== "random-clog" && kind !== "random-hold").map(({ label }) => label);
 
 /**
  * @param {Frame} frame

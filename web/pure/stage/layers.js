@@ -6,7 +6,7 @@ import { drawEmptySides, drawIdleClogs, drawLinks, drawRegions, drawWalls } from
 import { drawClient, drawReplica, drawTimer, drawWarnings } from "./draw-nodes.js";
 import { drawSprites, placeLabel } from "./draw-packets.js";
 import { drawQuorums } from "./draw-quorums.js";
-import { placeOf } from "./geometry.js";
+import { logPlace, placeOf } from "./geometry.js";
 import { DIMMED } from "./palette.js";
 import { isClient } from "./sides.js";
 import { at, tag } from "./svg.js";
@@ -29,21 +29,17 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
   };
   const columns = log ? columnsOf(still, log) : [];
   const taken = [...links.taken];
-  const truncations = replicas.flatMap(({ truncated, cells }, id) => {
-    const isReplaced = truncated?.some((op) => cells[still.ops.indexOf(op)]?.state !== "truncated");
+  const truncations = replicas.flatMap(({ truncated, truncatedText, cells }, id) => {
+    if (!log || !truncated?.length) return [];
+    const isReplaced = truncated.some((op) => cells[still.ops.indexOf(op)]?.state !== "truncated");
     const side = (layout.logs[id]?.y ?? 0) < 0 ? 2 : 3;
-    return (
-      (log &&
-        truncated?.length &&
-        placeLabel(
-          `truncated ${isReplaced ? "its old " : ""}${opsText(truncated)}`,
-          { ...trayOf(layout, log, `${id}`, columns), height: log.height + 2 },
-          layout,
-          taken,
-          side,
-        )) ||
-      []
-    );
+    const name = subject && truncatedText ? `“${truncatedText}”` : `${isReplaced ? "its old " : ""}${opsText(truncated)}`;
+    for (const words of [`truncated ${name}`, `truncated ${opsText(truncated)}`, "truncated"]) {
+      // The log's whole place is taken, even if it holds a single entry.
+      const placed = placeLabel(words, { ...logPlace(layout, `${id}`), width: log.width + 4, height: log.height + 4 }, layout, taken, side);
+      if (placed) return placed;
+    }
+    return [];
   });
   const quorums = drawQuorums(still, layout, colours, taken);
   const drawEntries = (/** @type {number} */ id, /** @type {import("./layout.js").LogSize} */ size) =>

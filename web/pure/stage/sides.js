@@ -13,7 +13,7 @@ import { isDownRole, isSpareRole } from "../replica-state.js";
  * @property {Flow} flow
  * @property {string} [bridge] a replica that still reaches both sides
  * @property {boolean} [isDraft] still being built, so a side may be empty
- * @typedef {Pick<import("../share/still.js").Still, "replicas" | "clients" | "lanes" | "quorums" | "outlooks">} Cluster
+ * @typedef {Pick<import("../share/still.js").Still, "replicas" | "clients" | "lanes" | "quorums" | "outlooks" | "isPredicting">} Cluster
  * @typedef {import("../types.js").SideVerdict} SideVerdict
  */
 
@@ -126,12 +126,13 @@ export function splitOf(cluster) {
 }
 
 /**
- * Labels each side with the engine's best verdict on its replicas, or without one, with the number that are running.
+ * Labels each side with the engine's best verdict on its replicas, or without one, with the number that are running. A side that is about to get its
+ * verdict has no label, which would only flicker.
  * @param {Cluster} cluster
  * @param {Split} split
  * @returns {{ hasQuorum: boolean, title: string, detail: string }[]} by side
  */
-export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect] }, { sides, bridge }) {
+export function quorumsBySide({ replicas, outlooks, isPredicting, quorums: [toCommit, toElect] }, { sides, bridge }) {
   return sides.map((side) => {
     const members = side.filter((node) => !isClient(node) && !isSpareRole(replicas[Number(node)].role)).map(Number);
     const running = members.filter((id) => !isDownRole(replicas[id]?.role) && replicas[id]?.role !== "paused");
@@ -150,7 +151,7 @@ export function quorumsBySide({ replicas, outlooks, quorums: [toCommit, toElect]
     const have = best.running || running.length;
     const [title, detail = ""] = LABELS[verdict];
     const counts = verdict.startsWith("too-few") ? `has ${have}, needs ${verdict === "too-few-to-commit" ? toCommit : toElect} ` : "";
-    return { hasQuorum: WITH_QUORUM.includes(verdict), title: title || `${running.length} running`, detail: counts + detail };
+    return { hasQuorum: WITH_QUORUM.includes(verdict), title: title || (isPredicting ? "" : `${running.length} running`), detail: counts + detail };
   });
 }
 

@@ -25,6 +25,7 @@ import { hueIndex } from "./palette.js";
  * @property {Tile[]} tiles by replica
  * @property {Quorum[]} quorums
  * @property {number[]} dimmed replicas
+ * @property {boolean} [hidesMinor] whether messages that play no part, and the arrows of links' faults, are left out
  * @property {number[]} terms the kinds of message that the sentence calls by their protocol names
  */
 
@@ -86,7 +87,7 @@ export function guidedStill(frame, packets, now, { sentence, op: chosen, forecas
     subject: {
       op,
       request: write ? requestOf(frame, write) : null,
-      tiles: cells.map((cell) => tileOf(cell, op, name, isContested ? cells : [])),
+      tiles: cells.map((cell) => tileOf(cell, op, awaitedName(cell, cells) ?? name, isContested ? cells : [])),
       quorums,
       dimmed: named.includes(true) ? [...named.keys()].filter((id) => !matters(id)) : [],
       terms: TERMS.flatMap((term, kind) => (term.test(sentence) ? [kind] : [])),
@@ -136,6 +137,12 @@ function pendingOp(frame, write) {
   return logs.find(({ label }) => isIt(label))?.op ?? truncated.find(({ entry }) => isIt(entry))?.entry.op ?? 0;
 }
 
+/** @param {Cell} cell @param {Cell[]} cells all at its op @returns {string | undefined} if it is only a header, its write, which may not be the followed one */
+function awaitedName({ state, view }, cells) {
+  const text = state === "header" && cells.find((other) => other.view === view && other.request?.text)?.request?.text;
+  return text ? `“${text}”` : undefined;
+}
+
 /** @param {Cell} cell @param {number} op @param {string} name @param {Cell[]} rivals all at this op, if they differ @returns {Tile} */
 function tileOf(cell, op, name, rivals) {
   const status = cell.isDamaged ? "damaged" : STATUS[cell.state];
@@ -182,6 +189,7 @@ function quorumsOf(frame, { op, write, cells }) {
   // A configuration's first view begins without an election.
   if (change && view !== frame.first_view && (!change.is_started || (commit && commit.tick <= change.tick))) {
     const labels = countLabels(`reported to R${change.primary}`, change.from, change.is_started ? 0 : sizes.view_change);
+    if (labels.length > 1) labels.splice(1, 0, `logs: ${labels[1]}`);
     quorums.push({ members: change.from, hue: hueIndex(view ?? 0), labels });
   }
   // A quorum of former members says nothing about the present ones.
@@ -198,7 +206,7 @@ function countLabels(label, members, needed) {
  * @template {Packet} P
  * @param {P} packet
  * @param {Pick<Still, "subject" | "mentions" | "replicas">} still
- * @returns {P & { name: string, isFaint: boolean }} with only the entry that is to be drawn. name: empty for none
+ * @returns {P & { name: string, isFaint: boolean, isHidden?: boolean }} with only the entry that is to be drawn. name: empty for none
  */
 export function shownPacket(packet, { subject, mentions, replicas }) {
   const { kind, op, to, message, cells } = packet;
@@ -220,5 +228,5 @@ export function shownPacket(packet, { subject, mentions, replicas }) {
   const term = packetText(kind, isFollowed ? -1 : op, to, message);
   const everyday = isTile ? "" : term === KINDS[kind] ? EVERYDAY_NAMES[term] : undefined;
   const name = isMinor ? "" : subject.terms.includes(kind) ? term : (everyday ?? term);
-  return { ...packet, name, cells: isTile ? cells : undefined, isFaint: isMinor || packet.isLost === true };
+  return { ...packet, name, cells: isTile ? cells : undefined, isFaint: isMinor || packet.isLost === true, isHidden: isMinor && subject.hidesMinor === true };
 }

@@ -22,6 +22,7 @@ import { axisTicks } from "./time.js";
  * @property {number} lane the height of a replica's lane; 0 for the slim form
  * @property {number} [rows] of outages; one by default
  * @property {number} [keyWidth] the room for the key
+ * @property {number} [keyRows] one by default
  * @property {Inspected | null} [selected]
  * @typedef {Form & { x: (tick: number) => number, bar: (span: { from: number, until: number | null }, y: number, height: number) => Bar }} Axis
  * @typedef {{ markup: string, targets: (Bar & { inspected: Inspected })[] }} Drawing targets: what can be pressed, topmost last
@@ -103,7 +104,12 @@ function drawLanes(strip, axis) {
       line(`M${round(axis.x(tick))} ${bottom + ROWS.brief}v2`, colours.edge, 1) +
       label(axis.x(tick), height - 6, text, 11, colours.soft, { "text-anchor": anchor });
   }
-  markup += drawKey(strip, { left: -gutter, right: (axis.keyWidth ?? width + gutter) - gutter, y: height + KEY_HEIGHT / 2, height: KEY_HEIGHT }, colours);
+  markup += drawKey(
+    strip,
+    { left: -gutter, right: (axis.keyWidth ?? width + gutter) - gutter, y: height + KEY_HEIGHT / 2, height: KEY_HEIGHT },
+    colours,
+    axis.keyRows,
+  );
   const [outages, ...faults] = parts;
   return { markup: outages.markup + markup + faults.map((it) => it.markup).join(""), targets: parts.flatMap((it) => it.targets) };
 }

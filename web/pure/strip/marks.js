@@ -7,7 +7,7 @@ import { at, BOLD, escaped, line, tag, textWidth } from "../stage/svg.js";
 /**
  * @typedef {import("../types.js").Strip} Strip
  * @typedef {import("../types.js").FaultIcon} FaultIcon
- * @typedef {Pick<import("../stage/palette.js").Palette, "stage" | "sheet" | "ink" | "soft" | "edge" | "rule" | "on" | "views">} Colours
+ * @typedef {Pick<import("../stage/palette.js").Palette, "stage" | "sheet" | "ink" | "soft" | "edge" | "rule" | "on" | "bad" | "views">} Colours
  * @typedef {{ left: number, right: number, y: number, height: number }} Bar
  */
 
@@ -20,6 +20,7 @@ export const PAGE_COLOURS = {
   edge: "var(--edge)",
   rule: "var(--rule)",
   on: "var(--on)",
+  bad: "var(--bad)",
   views: Array.from({ length: 8 }, (_, index) => `var(--v${index})`),
 };
 
@@ -88,12 +89,13 @@ export const faultBox = (icon, bar, colours) =>
 export const faultIcon = (icon, x, y, colours) => at({ x, y }, line(ICONS[icon][0], faultColours(icon, colours).ink, icon === "down" ? 1.8 : 1.3));
 
 /**
- * The marks that the strip has, as far as they fit one row.
+ * The marks that the strip has, as far as they fit its rows.
  * @param {Strip} strip
  * @param {Bar} row
  * @param {Colours} colours
+ * @param {number} rows
  */
-export function drawKey({ roles, faults, replies, brief_faults: brief }, { left, right, y }, colours) {
+export function drawKey({ roles, faults, replies, brief_faults: brief }, { left, right, y, height }, colours, rows = 1) {
   const size = 11.5;
   const bar = (/** @type {number} */ x) => ({ left: x, right: x + 16, y, height: 13 });
   /** @type {[import("../types.js").LaneRole, string][]} */
@@ -116,12 +118,13 @@ export function drawKey({ roles, faults, replies, brief_faults: brief }, { left,
   }
   if (brief.length > 0) entries.push(["lost packets and brief clogs", (x) => line(`M${x + 3} ${y - 3}v6m4 0v-6m3 0v6m4 0v-6`, BRIEF_FAULTS, 2)]);
   if (replies.length > 0) entries.push(["replies: taller is slower", (x) => line(`M${x + 4} ${y + 5}v-5m4 5v-10m4 10v-6`, colours.soft, 1.2)]);
-  let [markup, x] = ["", left];
+  let [markup, x, row] = ["", left, 0];
   for (const [words, draw] of entries) {
-    const end = x + 21 + textWidth(words, size) * 0.92;
-    if (end > right) break;
-    markup += draw(x) + label(x + 21, y, words, size, colours.soft);
-    x = end + 12;
+    const width = 21 + textWidth(words, size) * 0.92;
+    if (x + width > right) [x, row] = [left, row + 1];
+    if (row === rows) break;
+    markup += at({ x: 0, y: row * height * 0.75 }, draw(x) + label(x + 21, y, words, size, colours.soft));
+    x += width + 12;
   }
   return markup;
 }

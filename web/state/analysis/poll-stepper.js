@@ -1,5 +1,6 @@
 /** The state and actions of an open Executor view: follows the timeline, steps by polls, picks tasks and reseeds streams. */
 
+import { windowAround } from "../../pure/executor/lanes.js";
 import { tickOf } from "../../pure/link.js";
 import { cursorOf } from "../../pure/analysis/poll-cursor.js";
 import { momentName, positionOf } from "../../pure/analysis/schedule.js";
@@ -7,7 +8,11 @@ import { messageOf } from "../errors.js";
 import { ScheduleReplay } from "./schedule-replay.js";
 import { branchOf } from "../store.js";
 
-/** @typedef {{ schedule: import("./schedule-replay.js").Replayed, index: number, moment: import("../../pure/analysis/schedule.js").Moment }} Selected */
+/**
+ * @typedef {import("./schedule-replay.js").Replayed} Replayed
+ * @typedef {{ schedule: Replayed, index: number, moment: import("../../pure/analysis/schedule.js").Moment, around: Replayed[] }} Selected around: the
+ *   ticks that the lanes show
+ */
 
 const SEARCH_TICKS = 1024;
 
@@ -121,13 +126,16 @@ export class PollStepper {
     if (state.phase !== "ready" || state.trap || !branchOf(state)) return;
     const cursor = cursorOf(state);
     const { tick, step } = state.shown;
-    const schedule = await this.#replay.trace(state, cursor?.tick ?? Math.max(1, tick));
+    const now = cursor?.tick ?? Math.max(1, tick);
+    const range = !state.figure ? { from: 1, to: now } : cursor ? { from: now, to: now } : state.figure.range;
+    const around = await this.#replay.traceRange(state, ...windowAround(now, range));
+    const schedule = around.find((each) => each.tick === now);
     if (!schedule) return;
     const { moments } = schedule;
     const isEnd = step === 0 && tick === schedule.tick;
     const moment = moments.find((each) => momentName(each) === cursor?.name) ?? moments.find((each) => !isEnd && each.step >= step) ?? moments.at(-1);
-    if (!moment || moment === this.selected?.moment) return;
-    this.selected = { schedule, moment, index: moments.indexOf(moment) };
+    if (!moment || (moment === this.selected?.moment && around.length === this.selected.around.length)) return;
+    this.selected = { schedule, moment, index: moments.indexOf(moment), around };
     this.#onChange();
   }
 }

@@ -1,18 +1,21 @@
-/** Replays single ticks in a second engine instance, so the run on screen never records polls. One call at a time. */
+/** Replays a few ticks at a time in a second engine instance, so the run on screen never records polls. One call at a time. */
 
+import { traced } from "../../pure/executor/lanes.js";
 import { actsAfter } from "../../pure/link.js";
 import { replayTo, startRun } from "../../sim/replay.js";
 import { branchWith, lineageOf, linkOf, pathTo } from "../branches.js";
 
-/** @typedef {import("../../pure/analysis/schedule.js").Schedule & { rows: import("../../pure/types.js").EventRow[] }} Replayed */
+/** @typedef {import("../../pure/executor/lanes.js").Traced & { rows: import("../../pure/types.js").EventRow[] }} Replayed */
+
+const TICKS_KEPT = 16;
 
 export class ScheduleReplay {
   /** @type {import("../../sim/engine.js").Sim | null} */
   #sim = null;
   #run = -1;
   #link = "";
-  /** @type {Replayed | null} */
-  #last = null;
+  /** Consecutive ticks, up to the one at which the instance stands. @type {Replayed[]} */
+  #last = [];
   isClosed = false;
 
   /** Abandons a replay in progress, and frees the instance. */
@@ -27,14 +30,25 @@ export class ScheduleReplay {
    * @returns {Promise<Replayed | null>}
    */
   async trace(state, tick) {
-    if (this.#last?.tick === tick && this.#link === linkOf(branchWith(state.branches, state.branch), null)) return this.#last;
-    const sim = await this.#seek(state, tick - 1);
-    const schedule = sim?.traceTick();
-    if (!sim || !schedule) return null;
-    const first = schedule.moments[0]?.events.start ?? 0;
-    const { next_event, groups } = sim.frame();
-    this.#last = { ...schedule, rows: sim.events(first, next_event - first, groups) };
-    return this.#last;
+    return (await this.traceRange(state, tick, tick))[0] ?? null;
+  }
+
+  /**
+   * @param {Readonly<import("../store.js").State>} state
+   * @param {number} first
+   * @param {number} last
+   * @returns {Promise<Replayed[]>} fewer if the replay was abandoned, or the run ends
+   */
+  async traceRange(state, first, last) {
+    const isKnown = this.#link === linkOf(branchWith(state.branches, state.branch), null) && this.#last.some(({ tick }) => tick === first);
+    const sim = isKnown ? this.#sim : await this.#seek(state, first - 1);
+    while (sim && (this.#last.at(-1)?.tick ?? 0) < last) {
+      const schedule = sim.traceTick();
+      if (!schedule) break;
+      const [frame, start] = [sim.frame(), schedule.moments[0]?.events.start ?? 0];
+      this.#last = [...this.#last.slice(-TICKS_KEPT), { ...traced(schedule, frame), rows: sim.events(start, frame.next_event - start, frame.groups) }];
+    }
+    return this.#last.filter(({ tick }) => tick >= first && tick <= last);
   }
 
   /**
@@ -57,7 +71,7 @@ export class ScheduleReplay {
   async #seek({ branches, branch: id }, tick) {
     const branch = branchWith(branches, id);
     const link = linkOf(branch, null);
-    this.#last = null;
+    this.#last = [];
     if (this.isClosed) return null;
     if (!this.#sim || this.#sim.isDead || this.#run !== branch.run) {
       this.#sim = await startRun(link);

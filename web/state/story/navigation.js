@@ -97,11 +97,16 @@ export class StoryNavigation {
   /** @param {number} card its index; 0 is the cover */
   async showCard(card) {
     if (branchOf(this.#store.state)?.telling?.challenge) return;
-    // Wait for the lookahead to find the card's tick, which may take longer than opening the run.
+    await this.findCard(card);
+    await this.#goTo(card);
+  }
+
+  /** The lookahead may take longer than opening the run. @param {number} card @returns {Promise<number | null>} its tick; null if it was not reached in time */
+  async findCard(card) {
     for (let left = LOOKAHEAD_TIMEOUT_MS; this.#playback.tickOf(card) === null && left > 0; left -= POLL_MS) {
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
-    await this.#goTo(card);
+    return this.#playback.tickOf(card);
   }
 
   /** @returns {{ steps: Step[], current: number }} the cards, with the outcomes of the reader's actions after the card that waited for them */

@@ -1,7 +1,7 @@
 /** The range and the shots of a clip, against the real engine and without a browser. */
 
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { QUICK } from "../../e2e/person.mjs";
 import { cardsOf, countWords } from "../../pure/story/playback.js";
@@ -19,7 +19,8 @@ import { bytesOf } from "../../tools/wat.mjs";
 // The page gets these from its bundler and its server.
 globalThis.SUMS = Buffer.from(await bytesOf("sim/sums.wat")).toString("base64");
 globalThis.PACKS = Buffer.from(await bytesOf("sim/packs.wat")).toString("base64");
-const { makeGlue } = await import(`data:text/javascript;base64,${await readFile(`${dist}sim-glue.js`, "base64")}`);
+const glueFile = (await readdir(`${dist}assets`)).find((name) => name.startsWith("sim-glue-"));
+const { makeGlue } = await import(`data:text/javascript;base64,${await readFile(`${dist}assets/${glueFile}`, "base64")}`);
 const module = new WebAssembly.Module(await readFile(`${dist}sim-wasm_bg.wasm`));
 Engine.make = async () => {
   const glue = makeGlue();

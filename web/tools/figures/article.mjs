@@ -1,37 +1,80 @@
-/** Builds the article with the posters of its figures, and the module that renders them for the npm command. */
+/** Builds the articles with the posters of their figures, and the module that renders those for the npm command. */
 
-import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
+import { copyFile, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
-import { mergeLink } from "../../pure/link.js";
+import { ASSETS, writeAsset, writePage } from "../site/assets.mjs";
+import { escapeHtml } from "../manual/markdown.mjs";
+
+/** @typedef {{ markup: string, attributes: Record<string, string>, run: string, sentences: string[] }} ArticleFigure run: its link or story */
+
+export const ARTICLES = ["article.html", "simulation.html"];
 
 const source = (/** @type {string} */ name) => fileURLToPath(new URL(`../../article/${name}`, import.meta.url));
 
-/** @returns {Promise<Record<string, string>[]>} the attributes of each figure, with its `act` merged into its `link` */
-export async function articleFigures() {
-  const html = await readFile(source("article.html"), "utf8");
-  return [...html.matchAll(/<vsr-playground\s([^>]*)>/g)].map(([, tag]) => {
-    const given = Object.fromEntries([...tag.matchAll(/(\w+)="([^"]*)"/g)].map(([, name, value]) => [name, value.replaceAll("&amp;", "&")]));
-    return { ...given, link: given.act ? mergeLink(given.link, { act: given.act }) : given.link };
+/** @param {string} html @returns {ArticleFigure[]} */
+export function figuresIn(html) {
+  return [...html.matchAll(/<vsr-playground\s([^>]*)>(.*?)<\/vsr-playground>/gs)].map(([markup, tag, content]) => {
+    const pairs = [...tag.replaceAll("&amp;", "&").matchAll(/(\w+)(?:="([^"]*)")?/g)].map(([, name, value = ""]) => [name, value]);
+    const { link, ...attributes } = Object.fromEntries(pairs);
+    const [, indent = "", indented = ""] = /<pre>\n( *)(.*)<\/pre>/s.exec(content) ?? [];
+    const story = indented.replaceAll(`\n${indent}`, "\n").replaceAll("&amp;", "&");
+    return { markup, attributes, run: link ?? story, sentences: [...story.matchAll(/^## (.*)/gm)].map(([, sentence]) => sentence) };
   });
 }
 
 /** @param {string} folder the built site, as an absolute path */
-export async function writeArticle(folder) {
+export async function writeArticles(folder) {
+  const poster = await writePosterModule(folder);
+  await copyFile(source("sample-post.html"), join(folder, "sample-post.html"));
+  /** @type {Record<string, string>} */
+  const assets = {};
+  for (const name of ["article.css", "article.js"]) assets[`article/${name}`] = await writeAsset(folder, name, await readFile(source(name)));
+  for (const name of ARTICLES) {
+    let html = await readFile(source(name), "utf8");
+    for (const figure of figuresIn(html)) {
+      const pictures = await writePosters(folder, figure, poster);
+      assets[figure.attributes.poster] = pictures.first;
+      html = html.replace(figure.markup, () => `${figure.markup}<div class="storyboard">${pictures.storyboard}</div>`);
+    }
+    await writePage(folder, name, html, assets);
+  }
+}
+
+/** @param {string} folder @returns {Promise<(url: string) => string>} */
+async function writePosterModule(folder) {
   const contents = `import { readFileSync } from "node:fs";
     import * as engine from "./sim-wasm.js";
-    import { renderPoster } from ${JSON.stringify(source("../tools/figures/poster.mjs"))};
-    engine.initSync({ module: readFileSync(new URL("sim-wasm_bg.wasm", import.meta.url)) });
-    export const poster = (url) => renderPoster(engine, url);`;
+    import * as parser from "./story-wasm.js";
+    import { posterOfUrl } from ${JSON.stringify(source("../tools/figures/poster.mjs"))};
+    const site = new URL(".", import.meta.url);
+    engine.initSync({ module: readFileSync(new URL("sim-wasm_bg.wasm", site)) });
+    parser.initSync({ module: readFileSync(new URL("story-wasm_bg.wasm", site)) });
+    export const poster = (url) => posterOfUrl({ engine, readStory: parser.read_story, site }, url);`;
   const outfile = join(folder, "poster.mjs");
   await build({ stdin: { contents, resolveDir: folder }, outfile, bundle: true, platform: "node", format: "esm", minify: true, logLevel: "warning" });
-  const { poster } = await import(pathToFileURL(outfile).href);
+  return (await import(pathToFileURL(outfile).href)).poster;
+}
 
-  await mkdir(join(folder, "article"), { recursive: true });
-  for (const name of ["article.html", "sample-post.html"]) await copyFile(source(name), join(folder, name));
-  for (const name of ["article.css", "article.js"]) await copyFile(source(name), join(folder, "article", name));
-  for (const figure of await articleFigures()) {
-    if (figure.poster) await writeFile(join(folder, figure.poster), poster(`?${new URLSearchParams(figure)}#${figure.link}`));
-  }
+/**
+ * The poster is the figure's first picture, so that nothing jumps when it starts.
+ * @param {string} folder
+ * @param {ArticleFigure} figure
+ * @param {(url: string) => string} poster
+ * @returns {Promise<{ first: string, storyboard: string }>} the poster's name, and the images that stand in for the figure in print and without
+ *   scripts: every step, or else its end
+ */
+async function writePosters(folder, { attributes, run, sentences }, poster) {
+  const { id, act, caption, from, to, show } = attributes;
+  const image = async (/** @type {Record<string, string>} */ moment, /** @type {string} */ alt) => {
+    const query = new URLSearchParams({ ...attributes, ...moment, settings: act ? `act=${act}` : "" });
+    const svg = poster(`?${query}#${sentences.length > 0 ? encodeURIComponent(run) : run}`);
+    const name = await writeAsset(folder, `${id}.svg`, svg);
+    return { name, html: `<img src="${ASSETS}/${name}" ${/width="\d+" height="\d+"/.exec(svg)?.[0]} loading="lazy" alt="${escapeHtml(alt)}" />` };
+  };
+  const first = await image(to ? { at: from ?? "0" } : {}, sentences[0] ?? caption);
+  const later = sentences.slice(1).map((sentence, index) => image({ step: String(index + 2) }, sentence));
+  const all = await Promise.all(to && show !== "crashes" ? [image({}, caption)] : [first, ...later]);
+  return { first: first.name, storyboard: all.map(({ html }) => html).join("") };
 }

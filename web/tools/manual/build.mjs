@@ -1,10 +1,10 @@
 /** Builds the manual in the site's `docs/` folder. The README is its front page, and the README's tables of pages are its navigation. */
 
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { build } from "esbuild";
 import { MOVED } from "../../manual/moved.js";
+import { ASSETS, bundleOne, writeAsset, writePage } from "../site/assets.mjs";
 import { escapeHtml, renderMarkdown } from "./markdown.mjs";
 
 /** @typedef {{ group: string, label: string, description: string, path: string, url: string }} Page */
@@ -18,6 +18,8 @@ export async function writeManual(site) {
   mkdirSync(folder, { recursive: true });
   const pages = listPages();
   const template = read("web/manual/page.html");
+  /** The HTML of each page, by file name. @type {Record<string, string>} */
+  const files = {};
   const index = pages.flatMap((page) => {
     const { html, sections } = renderMarkdown(read(page.path), (path) => publish(posix.join(page.path, "..", path), pages, folder));
     /** @type {Record<string, string>} */
@@ -27,19 +29,19 @@ export async function writeManual(site) {
       navigation: navigation(pages, page, sections),
       content: html,
     };
-    writeFileSync(
-      join(folder, page.url),
-      template.replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]),
-    );
+    files[page.url] = template.replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]);
     return sections.map(({ id, heading, text }) => ({ id: `${page.url}#${id}`, page: page.label, heading, text }));
   });
-  writeFileSync(join(folder, "search.json"), JSON.stringify(index));
   const redirect = read("web/manual/redirect.html");
   for (const [from, to] of Object.entries(MOVED)) {
-    if (!from.includes("#")) writeFileSync(join(folder, from), redirect.replaceAll("{{url}}", to));
+    if (!from.includes("#")) files[from] = redirect.replaceAll("{{url}}", to);
   }
-  const entryPoints = ["manual.js", "manual.css"].map((file) => join(root, "web/manual", file));
-  await build({ entryPoints, outdir: folder, bundle: true, minify: true, target: "es2022", external: ["*.woff2"], logLevel: "warning" });
+  const define = { SEARCH_INDEX: JSON.stringify(`../${ASSETS}/${await writeAsset(site, "search.json", JSON.stringify(index))}`) };
+  const assets = {
+    "manual.js": await writeAsset(site, "manual.js", await bundleOne("manual/manual.js", { define })),
+    "manual.css": await writeAsset(site, "manual.css", await bundleOne("manual/manual.css", { external: ["*.woff2"] })),
+  };
+  for (const [name, html] of Object.entries(files)) await writePage(site, `docs/${name}`, html, assets);
 }
 
 /** @returns {Page[]} */
@@ -65,7 +67,7 @@ function publish(path, pages, folder) {
   if (page) return page.url;
   const moved = MOVED[path.replace(/^docs\/(.+)\.md$/, "$1.html")];
   if (moved) return moved.split("#")[0];
-  if (path === "web/article/article.html") return "../article.html";
+  if (path.startsWith("web/article/")) return `../${posix.basename(path)}`;
   // Browsers display source code only if it is served as text.
   const name = path.replaceAll("/", "-") + (/\.(png|gif)$/.test(path) ? "" : ".txt");
   copyFileSync(join(root, path), join(folder, name));

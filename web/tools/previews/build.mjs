@@ -3,7 +3,6 @@
  * never send a URL's fragment, so each needs a page of its own. The front page's image is `preview.png`.
  */
 
-import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { writeExperiment } from "../../pure/analysis/experiment.js";
 import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
@@ -14,6 +13,7 @@ import { slideOf } from "../../pure/share/slide.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
+import { writePage } from "../site/assets.mjs";
 import { rasterise } from "./rasterise.mjs";
 import { builtInChallenges, builtInStories } from "../story-files.mjs";
 import { drawStory, loadEngine } from "./story-picture.mjs";
@@ -26,7 +26,10 @@ const FRONT_PAGE = {
   title: "VSR Playground",
   text: "A real Viewstamped Replication cluster in your browser. Break it, go back in time, share the run.",
 };
-const ARTICLE = { story: "a9", title: "How not to lose a write", text: "Consensus and deterministic simulation, in figures that really run." };
+const ARTICLES = {
+  "article.png": { story: "a9", title: "How not to lose a write", text: "Consensus from one machine up, in figures that really run." },
+  "simulation.png": { story: "iggy4433", title: "How to test it", text: "Deterministic simulation testing, in figures that really run." },
+};
 /** The size that LinkedIn asks for. */
 const IMAGE = { width: 1200, height: 627 };
 /** The tick that the image of a run without actions shows. */
@@ -36,7 +39,7 @@ const SHOWN_CARD = 2;
 
 /**
  * @param {string} folder the built site, with its stories and `fonts/`
- * @param {{ script: string, style: string }} assets URLs relative to the site
+ * @param {Record<string, string>} assets the names of `forward.js` and `style.css`
  */
 export async function writePreviews(folder, assets) {
   const Playground = await loadEngine(folder);
@@ -44,12 +47,11 @@ export async function writePreviews(folder, assets) {
   const slide = (/** @type {{ title: string, text: string }} */ { title, text }, /** @type {Drawing} */ { draw }) =>
     centred(slideOf({ title, text, look: "light", size: "post", faces: "", draw }));
   const images = new Map([[join(folder, "preview.png"), slide(FRONT_PAGE, drawings[FRONT_PAGE.story])]]);
-  images.set(join(folder, "article.png"), slide(ARTICLE, drawings[ARTICLE.story]));
+  for (const [file, article] of Object.entries(ARTICLES)) images.set(join(folder, file), slide(article, drawings[article.story]));
   for (const preview of await listPreviews(folder, Playground, drawings)) {
     const image = preview.path.replace(/html$/, "png");
     images.set(join(folder, image), slide(preview, preview.drawing));
-    await mkdir(join(folder, preview.path, ".."), { recursive: true });
-    await writeFile(join(folder, preview.path), pageOf(preview, image, assets));
+    await writePage(folder, preview.path, pageOf(preview, image), assets);
   }
   await rasterise(images, IMAGE.width, join(folder, "fonts"));
 }
@@ -104,11 +106,10 @@ function drawRun(Playground, link) {
  * refresh: a crawler would follow either to a page without this preview, or without the sender's position.
  * @param {Preview} preview
  * @param {string} url of the image
- * @param {{ script: string, style: string }} assets
  */
-function pageOf(preview, url, { script, style }) {
+function pageOf(preview, url) {
   const escaped = (/** @type {string} */ words) => words.replace(/[&<>"{]/g, (letter) => `&#${letter.charCodeAt(0)};`);
-  const [title, text, run, alt] = [preview.title, preview.text, `../${preview.run}`, preview.drawing.alt].map(escaped);
+  const [title, text, run, alt] = [preview.title, preview.text, preview.run, preview.drawing.alt].map(escaped);
   return `<!doctype html>
 <html lang="en">
   <head>
@@ -127,15 +128,15 @@ function pageOf(preview, url, { script, style }) {
     <meta property="og:image:alt" content="${alt}" />
     <meta name="twitter:card" content="summary_large_image" />
     <link rel="icon" href="../favicon.svg" type="image/svg+xml" />
-    <script src="../${script}" data-run="${run}"></script>
-    <link rel="stylesheet" href="../${style}" />
+    <script src="forward.js" data-run="${run}"></script>
+    <link rel="stylesheet" href="style.css" />
   </head>
   <body>
     <main id="loading">
       <h1>${title}</h1>
       <p>${text}</p>
       <img src="../${url}" width="${IMAGE.width}" height="${IMAGE.height}" alt="${alt}" loading="lazy" />
-      <p><a href="${run}">Open in VSR Playground</a>, which needs JavaScript.</p>
+      <p><a href="../index.html${run}">Open in VSR Playground</a>, which needs JavaScript.</p>
     </main>
   </body>
 </html>

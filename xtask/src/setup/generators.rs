@@ -1,4 +1,5 @@
-//! Installs the site generators whose embed recipes are tested, unless npm or pip has them.
+//! Installs the site generators whose embed recipes are tested, unless npm or pip has them, and
+//! the web server that the site is tested on.
 
 use super::conda;
 use super::tool::Tool;
@@ -8,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 const HUGO_VERSION: &str = "0.162.1";
+const NGINX_VERSION: &str = "1.31.1";
 const MDBOOK: Tool<'static> = Tool {
     package: "mdbook",
     program: "mdbook",
@@ -21,6 +23,13 @@ pub(super) fn install(project: &Project) -> Vec<PathBuf> {
     let mut folders = Vec::new();
     if is_missing("hugo") {
         folders.extend(conda::install(project, "hugo", HUGO_VERSION));
+    }
+    // nginx has no `--help`.
+    let runs = |nginx: &Path| stdout_of(Command::new(nginx).arg("-v")).is_some();
+    if !runs(Path::new("nginx")) {
+        let is_good = |home: &Path| runs(&home.join("bin/nginx"));
+        let home = conda::create(project, "nginx", NGINX_VERSION, &[], is_good);
+        folders.extend(home.ok().map(|home| home.join("bin")));
     }
     if is_missing(MDBOOK.program) {
         let prebuilt = conda::install(project, MDBOOK.package, MDBOOK.version);

@@ -20,8 +20,9 @@ const TIME_LIMIT: Duration = Duration::from_mins(20);
 const SOAK_TIME_LIMIT: Duration = Duration::from_mins(45);
 
 /// Test files to start first, because they take much longer than their size suggests.
-const SLOW: [&str; 7] = [
+const SLOW: [&str; 8] = [
     "access.test.mjs",
+    "embed/articles.test.mjs",
     "embed/layout.test.mjs",
     "experiment/ready.test.mjs",
     "random-input.test.mjs",
@@ -40,7 +41,8 @@ const JOURNEYS: [&str; 5] = [
 ];
 
 /// The files that need earlier epochs or third-party tools.
-const HOSTING: [&str; 6] = [
+const HOSTING: [&str; 7] = [
+    "web/e2e/site/hosts.test.mjs",
     "web/e2e/embed/package.test.mjs",
     "web/e2e/site/release.test.mjs",
     "web/e2e/site/trunk.test.mjs",

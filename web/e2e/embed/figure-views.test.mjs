@@ -1,0 +1,159 @@
+/** Each view as a figure with its poster, and making a figure in Share. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { dist } from "../../tools/server.mjs";
+import { isClean } from "../axe.mjs";
+import { frameOf, openHost } from "../host-page.mjs";
+import { Person } from "../person.mjs";
+import { drawnWords } from "./drawn.mjs";
+
+const host = await openHost();
+after(() => host.close());
+const { poster } = await import(pathToFileURL(`${dist}poster.mjs`));
+
+const CALM = { reducedMotion: "reduce" };
+const RUN = "v=1&load=0&delay-mean=1&act=20.send.c0.hi_23.crash.2";
+const wordsOf = (svg) => [...svg.matchAll(/<text[^>]*>([^<]+)</g)].map(([, words]) => words).sort();
+
+test("the poster of each view has the words that the live figure draws", async () => {
+  const { page, close } = await host.post("", CALM);
+  for (const [attributes, expected] of [
+    [{ show: "cluster", to: 40 }, "crashed"],
+    [{ show: "cluster", to: 700, act: "30.cut.0c0-12" }, "has quorum"],
+    [{ show: "clients", from: 10, to: 300 }, "R2"],
+    [{ show: "messages", from: 20, to: 40 }, "PrepareOk 2"],
+    [{ show: "executor", from: 21, to: 24 }, "2 tasks dropped"],
+    [{ show: "crashes", from: 20, to: 22 }, "writing op 2 prepare"],
+    [{ vary: "replicas=3,5", seeds: 4, ticks: 300 }, "5 replicas"],
+  ]) {
+    const { act, ...options } = { ...attributes, width: 480, height: 320, theme: "light" };
+    const link = act ? `v=1&load=0&act=${act}` : RUN;
+    const wanted = wordsOf(poster(`?${new URLSearchParams(options)}#${link}`));
+    assert.ok(wanted.includes(expected), `${wanted}`);
+    await page.evaluate((all) => document.body.replaceChildren(Object.assign(document.createElement("vsr-playground"), all)), {
+      ...options,
+      link,
+      figure: true,
+    });
+    await frameOf(page).locator("main.views").getByText(expected, { exact: true }).first().waitFor({ state: "attached" });
+    const frame = await (await page.locator("iframe").elementHandle()).contentFrame();
+    const drawn = async () => (await frame.evaluate(drawnWords)).all.sort();
+    // The results of a worker arrive in parts.
+    for (let waits = 0; waits < 300 && `${await drawn()}` !== `${wanted}`; waits += 1) await page.waitForTimeout(100);
+    assert.deepEqual(await drawn(), wanted);
+  }
+  await close();
+});
+
+test("a poster that cannot be drawn says why at once", () => {
+  assert.throws(() => poster("v=1"), /names no moment/);
+  assert.throws(() => poster("?hide=log#v=1&at=5"), /no layer "log"/);
+  assert.throws(() => poster("?show=charts#v=1&at=5"), /no poster of charts/);
+  assert.throws(() => poster("?to=9999999#v=1"), /only the first 1,000,000 ticks/);
+  assert.throws(() => poster("?steps&step=9#v=1&story=await"), /step must be 1 to 3/);
+  assert.match(poster("?steps&step=2&show=executor#v=1&story=await"), /R1 loses power/);
+});
+
+test("a figure of two runs' messages has no clusters, and one of the charts is not cropped", async () => {
+  const { page, close } = await host.post(
+    '<vsr-playground id="a" figure seed="7" to="50" show="messages" compare="seed=8"></vsr-playground><vsr-playground id="b" figure seed="7" to="500" show="charts"></vsr-playground>',
+    CALM,
+  );
+  await frameOf(page, "#a").locator("vsr-diagram .name").nth(7).waitFor();
+  assert.equal(await frameOf(page, "#a").locator("vsr-stage").count(), 0);
+  const plots = frameOf(page, "#b").locator("vsr-plot");
+  assert.ok(await plots.last().evaluate((it) => it.getBoundingClientRect().bottom <= innerHeight));
+  assert.equal(await plots.count(), 2);
+  await close();
+});
+
+test("a cell of the crash grid opens its case, which replays in the playground", async () => {
+  const { embed, context, close } = await host.post(
+    `<vsr-playground figure show="crashes" height="440" from="20" to="22" mutations="M17" link="${RUN}"></vsr-playground>`,
+    CALM,
+  );
+  await embed.getByText(/crashes: \d+ failed/).waitFor();
+  const { x, y } = await embed.locator("g.failed").first().boundingBox();
+  await context.pages()[0].mouse.click(x + 5, y + 5);
+  await embed.getByText(/R0 is killed .writing op 2 prepare.. The run violates the invariant “Durable acks”/).waitFor();
+  const [tab] = await Promise.all([context.waitForEvent("page"), embed.getByRole("link", { name: "Replay it" }).click()]);
+  await tab.waitForFunction(() => document.querySelector("vsr-app")?.tick === 21);
+  assert.match(tab.url(), /22\.crash\.0/);
+  await embed.getByRole("slider").press("Home");
+  await embed.getByText(/R0 is killed .*The cluster recovers/).waitFor();
+  await close();
+});
+
+test("a figure in a plain iframe is transparent on a light page, also in dark mode", async () => {
+  const { embed, close } = await host.post(`<iframe src="${host.site.url}embed.html?figure=1&to=5#v=1" height="320"></iframe>`, {
+    ...CALM,
+    colorScheme: "dark",
+  });
+  await embed.locator("vsr-stage").waitFor();
+  assert.equal(await embed.locator("html").evaluate((it) => getComputedStyle(it).colorScheme), "light");
+  await close();
+});
+
+test("a side of a partition keeps its label through a view change", async () => {
+  const { page, embed, close } = await host.post(
+    '<vsr-playground figure load="0" heartbeat="6" heartbeat-wait="18" act="20.cut.0c0-12" from="21" to="90" speed="0.3" idle="play"></vsr-playground>',
+  );
+  const labels = await embed.locator("vsr-stage").evaluate(async (stage) => {
+    const seen = new Set();
+    while (stage.state.shown.tick < 90) {
+      for (const { textContent } of stage.shadowRoot.querySelectorAll("text")) if (/quorum|running/.test(textContent)) seen.add(textContent);
+      await new Promise(requestAnimationFrame);
+    }
+    return [...seen].sort();
+  });
+  assert.deepEqual(labels, ["has quorum", "no quorum"]);
+  assert.equal(await page.locator("vsr-playground").evaluate((it) => it.status.view), 1);
+  await close();
+});
+
+test("from the front page, eight actions and some sentences make a stepped figure of a clogged link, and it outlives the dialog", async () => {
+  const person = await Person.calm(host.site, { permissions: ["clipboard-read", "clipboard-write"] });
+  const { page } = person;
+  await person.open("");
+  const openTab = async () => {
+    await person.button("Share").click();
+    await page.getByRole("tab", { name: "Figure" }).click();
+  };
+  await person.button("Clog").click();
+  await page.getByRole("button", { name: /^Link/ }).first().press("Enter");
+  await openTab();
+  await page.getByPlaceholder("R0–R1 clogged.").first().waitFor();
+  const strip = page.locator("vsr-range-strip");
+  const { width } = await strip.boundingBox();
+  await strip.dragTo(strip, { sourcePosition: { x: 10, y: 50 }, targetPosition: { x: width / 3, y: 50 } });
+  await page.getByRole("group", { name: "Emphasise" }).getByRole("button", { name: "R1" }).click();
+  const sentences = ["Break it", "<b>R1</b> *catches* up: 5 < 6 & `so` on"];
+  const fields = page.getByLabel(/^Sentence of step/);
+  await fields.first().fill(sentences[0]);
+  await fields.last().fill(sentences[1]);
+  await person.button("Copy code").click();
+  await page.getByText("Copied.").waitFor();
+  const code = await page.evaluate(() => navigator.clipboard.readText());
+  await page.frameLocator("iframe.preview").getByText(sentences[1]).waitFor();
+  await isClean(person, "the Figure tab");
+
+  await person.button("Close").click();
+  await openTab();
+  assert.equal(await fields.last().inputValue(), sentences[1]);
+  const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save poster").click()]);
+  await page.getByLabel("Format").selectOption("url");
+  await page.waitForFunction((field) => field.value.startsWith("http"), await page.getByLabel("Code", { exact: true }).elementHandle());
+  assert.equal(await readFile(await download.path(), "utf8"), poster(await page.getByLabel("Code", { exact: true }).inputValue()));
+
+  assert.match(code, /highlight="R1"/);
+  const { embed, close } = await host.post(code, CALM);
+  await embed.getByText(sentences[0]).waitFor();
+  await embed.getByText(/\d queued/).waitFor();
+  await embed.getByRole("slider").press("End");
+  await embed.getByText(sentences[1]).waitFor();
+  await embed.getByText(/\d queued/).waitFor({ state: "detached" });
+  await Promise.all([close(), person.close()]);
+});

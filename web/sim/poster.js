@@ -1,0 +1,217 @@
+/** Renders the poster of a figure with the same functions that draw it live. Share and the npm command both use it, so it needs no browser. */
+
+import { parseExperiment } from "../pure/analysis/experiment.js";
+import { BUGS, bugRun, seedCount, TICKS } from "../pure/bugs/ladder.js";
+import { comparisonOf } from "../pure/comparison.js";
+import { drawLanes } from "../pure/executor/draw.js";
+import { lanesOf, traced, windowAround } from "../pure/executor/lanes.js";
+import { crashJob, drawCrashGrid, NO_CRASHES, withReport } from "../pure/figure/crash-grid.js";
+import { drawDistribution } from "../pure/figure/distribution.js";
+import { drawStripRange, STRIP_COLUMNS, stripRange } from "../pure/figure/forms.js";
+import { drawSequence, sequenceOf } from "../pure/figure/sequence.js";
+import { groupNameOf } from "../pure/groups.js";
+import { valueIn } from "../pure/link.js";
+import { figureViews } from "../pure/screens.js";
+import { figureOf } from "../pure/share/figure.js";
+import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf } from "../pure/share/figure-poster.js";
+import { detailedPictureOf } from "../pure/share/picture.js";
+import { outlooksOf } from "../pure/stage/forecast.js";
+import { splitOf } from "../pure/stage/sides.js";
+import { withCacheFaults } from "./frames.js";
+import { packetsOf } from "./packets.js";
+
+/**
+ * @typedef {import("./engine.js").Glue} Glue
+ * @typedef {import("../pure/types.js").Playground} Playground
+ * @typedef {import("../pure/share/figure-poster.js").Pane} Pane
+ * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, sentence: string | null }} Moment
+ * @typedef {Moment & { glue: Glue, link: string, options: URLSearchParams, figure: import("../pure/share/figure.js").Figure }} Subject
+ */
+
+/** About three hours of cluster time, which take a few seconds. */
+const TICKS_MAX = 1_000_000;
+const STORY_TICKS_MAX = 100_000;
+const LOOKAHEAD_EVENTS = 10_000;
+
+/** @type {Partial<Record<import("../pure/screens.js").ViewName, (subject: Subject) => Pane[]>>} */
+const PANES = { cluster: clusters, compare: () => [], messages, executor, experiment, crashes, clients: strip };
+
+/**
+ * @param {Glue} glue
+ * @param {{ link: string, at: number | null, story: import("../pure/types.js").Telling | null }} run at: the tick in its URL
+ * @param {URLSearchParams} options those of a figure, and `width`, `height`, `at` and `step`
+ * @param {string} faces CSS that embeds the fonts
+ * @returns {string} SVG; throws a message for the user
+ */
+export function renderPoster(glue, { link, at, story }, options, faces) {
+  const figure = figureOf(options);
+  if (figure.error) throw new Error(figure.error);
+  const size = { width: sizeIn(options, "width", POSTER_SIZE.width), height: sizeIn(options, "height", figure.hasSteps ? STEPS.height : POSTER_SIZE.height) };
+  const form = { ...size, theme: options.get("theme"), faces };
+  if (options.has("bug")) return seedsPosterOf(failedSeeds(glue, options), form);
+  const [theirs, ours] = [link, glue.default_link()].map((it) => valueIn(it, "epoch"));
+  if (theirs !== null && theirs !== ours)
+    throw new Error(`the URL is from epoch ${theirs}, and this engine is epoch ${ours}. Save an image from Share instead`);
+  const views = figureViews(options);
+  const drawn = views.flatMap((view) => PANES[view] ?? []);
+  if (drawn.length === 0) throw new Error(`there is no poster of ${views.join(" or ")}. Show one of ${Object.keys(PANES).join(", ")}`);
+  const moment = figure.hasSteps ? stepOf(glue, link, story, options) : momentOf(figure, at, options, views.includes("experiment"));
+  if (Math.max(moment.tick, Number.isFinite(moment.range.to) ? moment.range.to : 0) > TICKS_MAX)
+    throw new Error("a poster can show only the first 1,000,000 ticks");
+  const subject = { ...moment, glue, link, options, figure };
+  return posterOf(
+    drawn.flatMap((panes) => panes(subject)),
+    moment.sentence,
+    form,
+  );
+}
+
+/** @param {URLSearchParams} options @param {string} key @param {number} usual */
+function sizeIn(options, key, usual) {
+  const size = Number(options.get(key) ?? usual);
+  if (!(size >= 120 && size <= 4000)) throw new Error(`${key} must be 120 to 4000 pixels`);
+  return size;
+}
+
+/** @param {Subject["figure"]} figure @param {number | null} at @param {URLSearchParams} options @param {boolean} isTimeless @returns {Moment} */
+function momentOf({ from, to }, at, options, isTimeless) {
+  const [polled, chosen] = ["poll", "at"].map((key) => Number.parseInt(options.get(key) ?? "", 10));
+  const tick = polled || (chosen >= 0 ? chosen : Number.isFinite(to) ? to : (from ?? (at || null)));
+  if (tick === null && !isTimeless) throw new Error("the URL names no moment to draw. Add one, such as &at=90");
+  return { tick: tick ?? 0, range: polled ? { from: polled, to: polled } : { from: from ?? (Number.isFinite(to) ? 0 : (at ?? 0)), to }, sentence: null };
+}
+
+/** @param {Glue} glue @param {string} link @param {import("../pure/types.js").Telling | null} story @param {URLSearchParams} options @returns {Moment} */
+function stepOf(glue, link, story, options) {
+  if (!story?.cards.length) throw new Error("steps need a story with at least one card");
+  const index = Number(options.get("step") ?? 1) - 1;
+  const card = story.cards[index];
+  if (!card) throw new Error(`step must be 1 to ${story.cards.length}`);
+  const ticks = withRun(glue, link, 0, (run) => {
+    run.set_card_stops(story.stops);
+    return story.cards.map(({ title }, before) => {
+      while (run.cards_reached() <= before && run.tick() < STORY_TICKS_MAX) run.advance_ticks(1);
+      if (run.cards_reached() <= before) throw new Error(`the card “${title}” is never reached`);
+      return run.tick();
+    });
+  });
+  return { tick: ticks[index], range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
+}
+
+/** @template T @param {Glue} glue @param {string} link @param {number} tick @param {(run: Playground) => T} read called at that tick */
+function withRun(glue, link, tick, read) {
+  const run = new glue.Playground(link);
+  try {
+    run.advance_ticks(Math.max(0, tick));
+    return read(run);
+  } finally {
+    run.free();
+  }
+}
+
+/** @param {Playground} run @param {URLSearchParams} options */
+function frameOf(run, options) {
+  if (options.has("group")) run.select_group(options.get("group") ?? "");
+  return withCacheFaults(run.frame());
+}
+
+/** @param {Glue} glue @param {import("../pure/types.js").Order} order @param {(report: import("../pure/types.js").Report) => void} onReport */
+function runJob(glue, order, onReport) {
+  const job = new glue.Errand(order);
+  while (!job.go_on(1000, onReport));
+}
+
+/** @param {Subject} subject @returns {Pane[]} */
+function clusters({ glue, link, tick, options, figure, sentence }) {
+  const comparison = options.has("compare") ? withRun(glue, link, 0, (run) => comparisonOf(run.link(), options.get("compare") ?? "", [])) : null;
+  return [link, ...(comparison ? [comparison.other] : [])].map((each, index) =>
+    withRun(glue, each, tick, (run) => {
+      const frame = frameOf(run, options);
+      const still = figure.draw(frame, packetsOf(run.packets(), frame.groups), tick, sentence ?? "");
+      if (splitOf(still)) still.outlooks = outlooksOf(frame, { sides: predictSides(run) });
+      /** @type {Pane["draw"]} */
+      const draw = ({ width, height, look }) => detailedPictureOf(frame, still, { width, height, look, isClear: true });
+      return { draw, ...(comparison && { heading: `${comparison.names[index]}: hash ${frame.hash.slice(0, 8)}` }) };
+    }),
+  );
+}
+
+/** @param {Playground} run which is of no use afterwards */
+function predictSides(run) {
+  run.begin_lookahead("sides", "");
+  for (;;) {
+    const prediction = run.advance_lookahead(LOOKAHEAD_EVENTS);
+    if (prediction) return prediction;
+  }
+}
+
+/** @param {Subject} subject @returns {Pane[]} */
+function messages({ glue, link, tick, range, options, figure }) {
+  if (options.has("compare")) throw new Error("there is no poster of two runs' messages");
+  if (!Number.isFinite(range.to)) throw new Error("a poster of messages needs the ticks from and to");
+  const sequence = withRun(glue, link, range.from - 1, (run) => {
+    const first = run.frame().next_event;
+    run.advance_ticks(range.to - run.tick());
+    const frame = frameOf(run, options);
+    const rows = run
+      .events(first, frame.next_event - first)
+      .map((row) => ({ ...row, group: row.group === null ? null : groupNameOf(frame.groups, row.group) }));
+    return sequenceOf(rows, frame);
+  });
+  return [{ draw: (form) => drawSequence(sequence, { ...form, now: tick, hidesNames: figure.hidesNames }) }];
+}
+
+/** @param {Subject} subject @returns {Pane[]} */
+function executor({ glue, link, tick, range }) {
+  const now = Math.max(1, tick);
+  const [first, last] = windowAround(now, range);
+  const schedules = withRun(glue, link, first - 1, (run) =>
+    Array.from({ length: last - first + 1 }).flatMap(() => {
+      const schedule = run.trace_tick();
+      return schedule ? traced(schedule, withCacheFaults(run.frame())) : [];
+    }),
+  );
+  return [{ draw: (form) => drawLanes(lanesOf(schedules), { ...form, now, hasPhases: first === last }) }];
+}
+
+/** @param {Subject} subject @returns {Pane[]} */
+function strip({ glue, link, tick, range, options }) {
+  const shown = stripRange(range, tick);
+  const summary = withRun(glue, link, tick, (run) => frameOf(run, options) && run.strip(shown.from, shown.to, STRIP_COLUMNS));
+  return [{ draw: (form) => drawStripRange(summary, shown, form) }];
+}
+
+/** @param {Subject} subject @returns {Pane[]} */
+function experiment({ glue, link, options }) {
+  const request = parseExperiment(options, link);
+  if (!request) throw new Error("an experiment needs vary, such as vary=replicas=3,5,7");
+  const { base: run, vary, seeds, ticks } = request;
+  const results = new glue.ExperimentResults(run, vary, seeds, ticks);
+  runJob(glue, { kind: "compare", run, vary, seeds, ticks, first: 0, step: 1 }, (report) => {
+    for (const text of report.kind === "measured" ? report.runs : []) results.add(text);
+  });
+  return [{ draw: (form) => drawDistribution({ summaries: results.summaries(), table: results.table(), points: (metric) => results.points(metric) }, form) }];
+}
+
+/** @param {Subject} subject @returns {Pane[]} */
+function crashes({ glue, link, range }) {
+  let found = NO_CRASHES;
+  runJob(glue, crashJob(link, range), (report) => {
+    found = withReport(found, report);
+  });
+  return [{ draw: (form) => drawCrashGrid(found, form).markup }];
+}
+
+/** @param {Glue} glue @param {URLSearchParams} options @returns {boolean[]} which seeds fail with the planted bug */
+function failedSeeds(glue, options) {
+  const bug = BUGS.find(({ id }) => id === options.get("bug"));
+  if (!bug) throw new Error(`bug must be one of ${BUGS.map(({ id }) => id).join(", ")}`);
+  const first = Number(options.get("first") ?? 1);
+  if (!Number.isSafeInteger(first) || first < 0) throw new Error("first must be a seed, such as 500");
+  const [run, seeds] = [bugRun(bug, options.get("fixed") === "1"), seedCount(bug, true)];
+  const failed = Array(seeds).fill(false);
+  runJob(glue, { kind: "sweep", run, first, last: first + seeds - 1, step: 1, ticks: TICKS, isSingle: false }, (report) => {
+    for (const { seed } of "found" in report ? report.found : []) failed[Number(seed) - first] = true;
+  });
+  return failed;
+}
