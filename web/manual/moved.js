@@ -5,6 +5,10 @@
  * @type {Record<string, string>}
  */
 export const MOVED = {
+  "index.html#supported-systems": "systems.html#supported-systems",
+  "index.html#shells": "systems.html#shells",
+  "index.html#troubleshooting": "systems.html#troubleshooting",
+  "index.html#development": "adding.html#commands",
   "playback.html": "page.html#playback",
   "log-table.html": "page.html#the-log-table",
   "diagnosis.html": "page.html#diagnosis",
@@ -39,6 +43,6 @@ export const MOVED = {
  */
 export function movedTo({ pathname, hash }) {
   // Some hosts drop the extension.
-  const page = `${pathname.replace(/^.*\/|\.html$/g, "")}.html`;
+  const page = `${pathname.replace(/^.*\/|\.html$/g, "") || "index"}.html`;
   return MOVED[page + hash] ?? MOVED[page]?.replace(/#.*/, (anchor) => hash || anchor);
 }

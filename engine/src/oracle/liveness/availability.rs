@@ -246,6 +246,8 @@ impl Availability {
     }
 
     /// Restarts the count of views if the core is serving with nothing to do, and late heartbeats made a quorum time out.
+    ///
+    /// Each voter must have received none for `heartbeat-wait`, and one that took longer than `heartbeat-wait` minus `heartbeat`.
     fn forget_forced_views(&mut self, members: &[MemberView], connectivity: &Connectivity) {
         let (core, newest) = (self.core, self.progress.newest);
         let in_core = || members.iter().filter(|it| core.contains(it.replica));
