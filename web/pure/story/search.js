@@ -14,8 +14,6 @@ import { SYNONYMS } from "./synonyms.js";
 const PHRASE_WORDS_MAX = 4;
 const QUERY_LENGTH_MAX = 200;
 const TYPO_LETTERS_MIN = 5;
-/** A synonym names what the stories are about, whereas the typed word may only be mentioned in one. */
-const SYNONYM_BOOST = 2;
 const WEIGHT = { id: 20, title: 8, tag: 6, firstTag: 4, source: 4, invariant: 3, section: 2, summary: 2, text: 1 };
 const STOP_WORDS = new Set(
   "a an and are about at by can do does for from happens how i if in is it of on or pr story stories the to vs what when why with".split(" "),
@@ -65,6 +63,8 @@ export class StorySearch {
     if (words.length > 0 && queries.length === 0) return { stories: this.#stories, isPartial: false };
     const complete = this.#index.search({ queries: queries.map((each) => ({ ...each, combineWith: "OR" })), combineWith: "AND" });
     const hits = complete.length > 0 ? complete : this.#index.search({ queries });
+    // MiniSearch multiplies a score by the number of terms that matched, which would favour a story that mentions everything.
+    for (const hit of hits) hit.score /= hit.queryTerms.length;
     hits.sort((a, b) => b.score - a.score || byLevel(this.#stories[a.id], this.#stories[b.id]));
     return { stories: hits.map(({ id }) => this.#stories[id]), isPartial: hits.length > complete.length };
   }
@@ -72,7 +72,7 @@ export class StorySearch {
   /** Only an unknown term is completed, or corrected. @param {Phrase} phrase @returns {import("minisearch").QueryCombination} */
   #queryOf({ key, from, to }) {
     const synonyms = this.#synonyms.get(key) ?? [];
-    if (synonyms.length > 0 || this.#index.search(key).length > 0) return { queries: [key, { queries: synonyms, boostTerm: () => SYNONYM_BOOST }] };
+    if (synonyms.length > 0 || this.#index.search(key).length > 0) return { queries: [key, ...synonyms] };
     const completed = [...this.#synonyms].flatMap(([synonym, terms]) => (synonym.startsWith(key) ? terms : []));
     const isCompleted = completed.length > 0 || this.#index.search(key, { prefix: true }).length > 0;
     if (isCompleted || to > from + 1 || key.length < TYPO_LETTERS_MIN) return { queries: [{ queries: [key], prefix: true }, ...completed] };
