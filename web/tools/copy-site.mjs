@@ -65,9 +65,11 @@ if (words.includes("--help") || words.includes("-h")) {
   console.log(USAGE);
 } else if (command === "poster" && words.length === 3 && /\.svg$/i.test(file)) {
   try {
-    const { poster } = await import(new URL("site/poster.mjs", import.meta.url).href);
+    const { poster, decodeText } = await import(new URL("site/poster.mjs", import.meta.url).href);
     const [, story, query = ""] = /^([^?#]+\.md)(\?[^#]*)?$/i.exec(words[1]) ?? [];
-    writeFileSync(file, poster(story ? `${query}#${encodeURIComponent(readFileSync(story, "utf8"))}` : words[1]));
+    const text = story && decodeText(readFileSync(story), () => console.warn(`warning: ${story} is not UTF-8, so it was read as Windows-1252`));
+    if (story && !text.trim()) throw new Error(`${story} is empty`);
+    writeFileSync(file, poster(story ? `${query}#${encodeURIComponent(text)}` : words[1]));
     console.log(`Saved the poster as ${file}`);
   } catch (error) {
     fail(error);

@@ -157,7 +157,7 @@ sweep("plain HTML: the package has its licences, imports without a DOM, and has 
   for (const file of ["LICENSE", "README.md", "THIRD-PARTY-NOTICES.txt"]) assert.ok(existsSync(join(folder, "node_modules/vsr-playground", file)), file);
   await sh(`node -e "import('vsr-playground')"`, folder);
   await sh(`${TSC} script.ts`, folder);
-  await writeFile(join(folder, "clog.md"), STORY);
+  await writeFile(join(folder, "clog.md"), `\ufeff${STORY.replaceAll("\n", "\r\n")}`, "utf16le");
   await sh('npx vsr-playground poster "clog.md?steps&step=2" clog.svg', folder);
   assert.match(await readFile(join(folder, "clog.svg"), "utf8"), /Committed/);
   await writeFile(join(folder, "vsr/assets/boot-0123456789.js"), "");

@@ -48,6 +48,7 @@ async function writePosterModule(folder) {
     import * as engine from "./sim-wasm.js";
     import * as parser from "./story-wasm.js";
     import { posterOfUrl } from ${JSON.stringify(source("../tools/figures/poster.mjs"))};
+    export { decodeText } from ${JSON.stringify(source("../pure/text-encoding.js"))};
     const site = new URL(".", import.meta.url);
     engine.initSync({ module: readFileSync(new URL("sim-wasm_bg.wasm", site)) });
     parser.initSync({ module: readFileSync(new URL("story-wasm_bg.wasm", site)) });
