@@ -16,7 +16,7 @@ after(() => site?.close());
 
 test("the page loads without a complaint", async () => {
   const { page, picture, close } = await site.open();
-  const loaded = page.waitForResponse((response) => response.url().includes("/sim-wasm_bg.wasm"));
+  const loaded = page.waitForResponse((response) => response.url().includes("/assets/sim-wasm_bg-"));
   await page.goto(site.url);
   assert.equal((await loaded).status(), 200);
   await page.locator("vsr-stage").first().waitFor();

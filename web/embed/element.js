@@ -41,7 +41,7 @@ const SWITCHES = ["autoplay", "figure", "loop", "steps"];
 const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay", "poster"];
 const VISIBILITY_POLL_MS = 250;
 /** This many figures with posters keep their frames far from the viewport, so that scrolling back to one does not start it again. */
-const KEPT_MAX = 8;
+const KEPT_MAX = 7;
 /** Those figures, the one that was near the viewport longest ago first. @type {Set<PlaygroundElement>} */
 const kept = new Set();
 

@@ -81,7 +81,7 @@ test("a cell of the crash grid opens its case, which replays in the playground",
   await embed.getByText(/R0 is killed .writing op 2 prepare.. The run violates the invariant “Durable acks”/).waitFor();
   const [tab] = await Promise.all([context.waitForEvent("page"), embed.getByRole("link", { name: "Replay it" }).click()]);
   await tab.waitForFunction(() => document.querySelector("vsr-app")?.tick === 21);
-  assert.match(tab.url(), /22\.crash\.0/);
+  assert.match(tab.url(), /22\.kill\.0/);
   await embed.getByRole("slider").press("Home");
   await embed.getByText(/R0 is killed .*The cluster recovers/).waitFor();
   await close();

@@ -91,7 +91,7 @@ test("a story with a table keeps its height as it plays, and fits a phone", asyn
   }
 });
 
-test("only the eight figures that were seen last keep their frames", async () => {
+test("only the seven figures that were seen last keep their frames", async () => {
   const figure = `<vsr-playground figure seed="7" poster="${host.site.url}favicon.svg"></vsr-playground><p style="height:3000px">Text</p>`;
   // Just above the viewport, a figure gets its frame but does not start.
   const { page, close } = await host.post(figure.repeat(10), CALM);
@@ -100,7 +100,7 @@ test("only the eight figures that were seen last keep their frames", async () =>
     await element.locator("iframe").waitFor({ state: "attached" });
   }
   const frames = await page.locator("vsr-playground").evaluateAll((all) => all.map((it) => it.shadowRoot.querySelectorAll("iframe").length));
-  assert.equal(frames.join(""), "0011111111");
+  assert.equal(frames.join(""), "0001111111");
   await close();
 });
 

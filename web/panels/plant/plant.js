@@ -143,7 +143,7 @@ function headline({ bug, planted: { isFixed }, hunt: { played, found, trouble, i
 
 /** @param {Search} search */
 function explanation({ planted: { isFixed, failed = [] }, hunt: { seeds, played, found, perSecond, isUnderWay } }) {
-  const square = `Each square is ${RUN_SECONDS} seconds of random faults, from its own seed.`;
+  const square = `Each square is up to ${RUN_SECONDS} seconds of random faults, from its own seed.`;
   if (isUnderWay || played === 0) return square;
   if (played < seeds) return `${square} Stopped.`;
   if (isFixed && found.length === 0 && failed.length > 0) return `These are the same seeds, including the ${failed.length} that failed with the bug.`;

@@ -216,7 +216,7 @@ function withFaults(sim, after, narratedUntil) {
     const rows = sim.marks(from, 100, []).filter((row) => row.class === "fault" && row.tick > after);
     const others = sim.milestones(from).filter(({ row }) => row.tick > narratedUntil);
     if (rows.length === 0) return others;
-    const text = rows.map(({ replica, text }) => (replica === null ? capitalised(text.replace(/^(you|story): /, "")) : `R${replica} ${text}`)).join(". ");
+    const text = rows.map(({ replica, text }) => (replica === null ? capitalised(text.replace(/^(action|story): /, "")) : `R${replica} ${text}`)).join(". ");
     return [{ kind: "fault", view: null, row: { ...rows[0], replica: null, text } }, ...others];
   };
   return /** @type {Sim} */ ({ advanceTicks: (ticks) => sim.advanceTicks(ticks), milestones });
