@@ -82,8 +82,8 @@ test("a cell of the crash grid opens its case, which replays in the playground",
   const [tab] = await Promise.all([context.waitForEvent("page"), embed.getByRole("link", { name: "Replay it" }).click()]);
   await tab.waitForFunction(() => document.querySelector("vsr-app")?.tick === 21);
   assert.match(tab.url(), /22\.kill\.0/);
-  await embed.getByRole("slider").press("Home");
-  await embed.getByText(/R0 is killed .*The cluster recovers/).waitFor();
+  for (const key of ["End", "ArrowLeft"]) await embed.getByRole("slider").press(key);
+  await embed.getByText(/R0 loses power .*write is kept. The cluster recovers/).waitFor();
   await close();
 });
 

@@ -73,7 +73,9 @@ export const HOSTS = {
       const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${own}/${name};`).join("");
       // Only its files are moved out of the system's folders. How it answers is left to its defaults.
       const server = `include ${types}; default_type application/octet-stream; access_log off; ${folders} server { listen 127.0.0.1:${port}; root ${root}; }`;
-      await writeFile(join(own, "nginx.conf"), `daemon off; master_process off; pid ${own}/pid; error_log stderr crit; events {} http { ${server} }`);
+      // As root, it would look for a group that not every system has.
+      const user = process.getuid?.() === 0 ? "user root;" : "";
+      await writeFile(join(own, "nginx.conf"), `${user} daemon off; master_process off; pid ${own}/pid; error_log stderr crit; events {} http { ${server} }`);
       return ["nginx", ["-e", "stderr", "-c", join(own, "nginx.conf")]];
     }),
 };
