@@ -36,7 +36,8 @@ export async function findBuild(page, epoch) {
   /** @type {Build} */
   const missing = { is: "missing", address, text: "", retryMs: 0 };
   try {
-    const response = await fetch(`${address}sim-wasm.js`);
+    // A script whose name has no hash. Epoch 1 had no embeds.
+    const response = await fetch(`${address}${epoch === 1 ? "app.js" : "embed.js"}`);
     // Some hosts answer with their start page whatever they are asked for.
     const isScript = response.headers.get("Content-Type")?.includes("javascript") ?? false;
     if (response.ok) {

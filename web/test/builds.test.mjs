@@ -18,10 +18,10 @@ test("a page below v/ and its own epoch leaves other epochs to the site above it
 test("a build is there if its script is, and not because a host answers with some page", async (context) => {
   const root = await mkdtemp(join(tmpdir(), "vsr-builds-"));
   await mkdir(join(root, "v/1"), { recursive: true });
-  await mkdir(join(root, "v/2/sim-wasm.js"), { recursive: true });
-  await writeFile(join(root, "v/1/sim-wasm.js"), "export {};");
+  await mkdir(join(root, "v/2/embed.js"), { recursive: true });
+  await writeFile(join(root, "v/1/app.js"), "export {};");
   // What a host does that sends its start page for every address.
-  await writeFile(join(root, "v/2/sim-wasm.js/index.html"), "<title>today</title>");
+  await writeFile(join(root, "v/2/embed.js/index.html"), "<title>today</title>");
   const server = await serve({ root });
   context.after(async () => {
     await server.close();
