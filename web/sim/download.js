@@ -10,6 +10,19 @@ const SIMD_PROBE = [0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, 1, 5, 1, 0x60, 1, 0x7b, 0];
 
 /** @typedef {{ body: ReadableStream<Uint8Array>, verified: Promise<void> }} Download the body must not be executed until `verified` resolves */
 
+/**
+ * An integrity fetch reports no progress, and logs an error if its frame is removed first. So it is used only over plain HTTP, which has no
+ * Web Crypto.
+ */
+export const canHash = crypto.subtle !== undefined;
+
+/** Rejects if Web Crypto finds another hash. @param {BufferSource} bytes @param {string} integrity */
+export async function checkHash(bytes, integrity) {
+  if (!canHash) return;
+  const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
+  if (`sha256-${btoa(String.fromCharCode(...digest))}` !== integrity) throw new Error(WRONG_FILE);
+}
+
 /** Throws if this browser cannot run the engine. */
 export function checkBrowser() {
   if (typeof WebAssembly === "undefined")
@@ -30,8 +43,6 @@ export function checkBrowser() {
 export async function downloadEngine(base, cache = "force-cache", onProgress = () => {}) {
   checkBrowser();
   const url = new URL(ENGINE.file, base).href;
-  // An integrity fetch reports no progress, so it is used only over plain HTTP, which has no Web Crypto.
-  const canHash = crypto.subtle !== undefined;
   const response = await fetch(url, { cache, integrity: canHash ? "" : ENGINE.integrity }).catch(async () => {
     const exists =
       !canHash &&
@@ -43,11 +54,7 @@ export async function downloadEngine(base, cache = "force-cache", onProgress = (
   });
   if (!response.ok || !response.body) throw new Error(`The download failed with HTTP ${response.status} for ${url}.`);
   const [body, copy] = response.body.tee();
-  const verified = readBody(copy, onProgress).then(async (bytes) => {
-    if (!canHash) return;
-    const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
-    if (`sha256-${btoa(String.fromCharCode(...digest))}` !== ENGINE.integrity) throw new Error(WRONG_FILE);
-  });
+  const verified = readBody(copy, onProgress).then((bytes) => checkHash(bytes, ENGINE.integrity));
   // Suppress an unhandled rejection. The page reports the failure when it awaits `verified`.
   verified.catch(() => {});
   return { body, verified };

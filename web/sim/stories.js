@@ -4,6 +4,7 @@
  */
 
 import { STORY_BYTES_MAX } from "../pure/story/url.js";
+import { canHash, checkHash } from "./download.js";
 
 /** @typedef {import("../pure/types.js").Telling} Telling */
 
@@ -106,13 +107,15 @@ export function prefetchStory(link) {
 
 function loadParser() {
   const instantiate = async (/** @type {Response} */ response) => {
+    const bytes = await response.arrayBuffer();
+    await checkHash(bytes, STORIES.integrity);
     // Browsers keep a failed import, and the glue keeps its instance, so each attempt needs its own URL.
     const url = `${urlOf(STORIES.files.parserGlue)}?${parserAttempts++}`;
     const glue = await import(url);
-    await glue.default({ module_or_path: await response.arrayBuffer() });
+    await glue.default({ module_or_path: bytes });
     return glue;
   };
-  return download("the story parser", STORIES.files.parser, instantiate, STORIES.integrity);
+  return download("the story parser", STORIES.files.parser, instantiate, canHash ? "" : STORIES.integrity);
 }
 
 /** @param {string} file */
