@@ -115,9 +115,9 @@ function frameOf(run, options) {
   return withCacheFaults(run.frame());
 }
 
-/** @param {Glue} glue @param {import("../pure/types.js").Order} order @param {(report: import("../pure/types.js").Report) => void} onReport */
-function runJob(glue, order, onReport) {
-  const job = new glue.Errand(order);
+/** @param {Glue} glue @param {import("../pure/types.js").Order} request @param {(report: import("../pure/types.js").Report) => void} onReport */
+function runJob(glue, request, onReport) {
+  const job = new glue.Errand(request);
   while (!job.go_on(1000, onReport));
 }
 
