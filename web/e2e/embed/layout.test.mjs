@@ -116,7 +116,7 @@ sweep("a card's buttons are in view in Share's iframe on a phone, and in one tha
     await author.page.locator("vsr-card article").waitFor();
     const code = await (await openEmbedTab(author.page))();
     assert.match(code, /height="560"/);
-    for (const height of sized(run.startsWith("story") ? [260] : [560], [560, 420, 260])) {
+    for (const height of sized([260], [560, 420, 260])) {
       const { embed, close } = await host.post(code.replace('height="560"', `height="${height}"`), PHONE);
       await pressPlay(embed);
       await buttonsInView(embed);

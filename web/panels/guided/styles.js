@@ -245,6 +245,8 @@ export const guidedStyles = css`
     grid-template-columns: minmax(0, 1fr) 0;
   }
   .embed > vsr-card.challenge {
+    --bar-height: var(--row);
+    --buttons-background: var(--stage);
     height: auto;
   }
   @media (width < 640px) {

@@ -88,8 +88,12 @@ export class ChallengeCard extends Panel {
       .solved b {
         color: var(--ok);
       }
+      /* Only an embed sets these properties. If it is too short, the buttons stay above its bar. */
       .row {
         gap: 6px;
+        position: sticky;
+        bottom: var(--bar-height);
+        background: var(--buttons-background);
       }
       .close {
         position: absolute;
