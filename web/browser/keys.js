@@ -26,7 +26,7 @@ export const KEYS = [
   { keys: ["G"], text: "Clog the link between the two replicas that you pick next" },
   { keys: ["W"], text: "Send a write" },
   { keys: ["X"], text: "Isolate the selected replicas, or cut the selected link" },
-  { keys: ["H"], text: "Heal the network" },
+  { keys: ["H"], text: "Heal the network and restart crashed replicas" },
   { keys: ["F"], text: "Present in full screen" },
   { keys: ["Page Down", "Page Up"], text: "While presenting: next or previous card or milestone" },
   { keys: ["Esc"], text: "Cancel, clear the selection, close the panel or history, or stop presenting" },

@@ -144,6 +144,7 @@ export interface PlaygroundAttributes extends Partial<PlaygroundOptions> {
   onstatus?: (event: PlaygroundEvents["status"]) => void;
   onstate?: (event: PlaygroundEvents["state"]) => void;
   onrefused?: (event: PlaygroundEvents["refused"]) => void;
+  onfailed?: (event: PlaygroundEvents["failed"]) => void;
   /** Other link keys, global attributes and children. */
   [attribute: string]: unknown;
 }

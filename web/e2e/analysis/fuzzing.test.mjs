@@ -122,7 +122,7 @@ test("a seed that crashes the engine is reported, and fuzzing continues after it
   await person.open("v=1&seed=5&at=100");
   await person.view("Fuzz");
   const panel = await hunt(person, 6);
-  await panel.getByRole("heading", { name: "Engine crashed" }).waitFor();
+  await panel.getByRole("heading", { name: "Engine error" }).waitFor();
   await panel.getByText("1 of 6 seeds failed").waitFor();
   await person.close();
 });

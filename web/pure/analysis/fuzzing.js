@@ -52,7 +52,7 @@ export function sweepCommand(mutations, first, seeds) {
  */
 
 /** @type {Record<string, string>} */
-const VERDICTS = { stuck: "Unexpected stall", "engine-fault": "Engine crashed", "story-stuck": "Script did not finish" };
+const VERDICTS = { stuck: "Unexpected stall", "engine-fault": "Engine error", "story-stuck": "Script did not finish" };
 
 /**
  * @param {Finding[]} findings
