@@ -1,4 +1,4 @@
-//! Checks the code blocks of the whole manual against a shell, including those that take hours or need other software.
+//! Checks what needs a shell: a small stack, and the code blocks of the whole manual, including those that take hours or need other software.
 
 use std::fs;
 use std::path::Path;
@@ -50,4 +50,26 @@ fn the_cli_gets_its_documented_arguments_unchanged() {
         checked += 1;
     }
     assert!(checked >= 20, "{checked}");
+}
+
+/// Windows gives the main thread 1 MiB, an eighth of what Linux does.
+#[test]
+fn the_unoptimised_cli_runs_on_a_stack_of_one_mebibyte() {
+    let failure = "--link v=1&story=a32&mutations=M37&at=3600";
+    for arguments in [
+        "--help".to_owned(),
+        "--seed 5 --faults swarm --ticks 500".to_owned(),
+        "sweep --all --seeds 2".to_owned(),
+        "compare v=1&act=300.crash.0 --vary replicas=3,5 --seeds 1".to_owned(),
+        "story rescue".to_owned(),
+        "challenge".to_owned(),
+        format!("shrink {failure}"),
+        format!("trace {failure}"),
+    ] {
+        let mut command = shell();
+        command.args(["-c", r#"ulimit -s 1024 && exec "$0" "$@""#]);
+        command.arg(env!("CARGO_BIN_EXE_workload-fuzz"));
+        let output = command.args(arguments.split(' ')).output().unwrap();
+        assert!(output.status.success(), "{arguments}: {}", stderr(&output));
+    }
 }
