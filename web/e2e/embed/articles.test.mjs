@@ -1,8 +1,9 @@
-/** What the articles claim, checked against what each figure draws at each step, on a phone and on a desktop. */
+/** What the articles claim, checked against what each figure draws at each step, on a phone and, in the soak, on a desktop. */
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { after, test } from "node:test";
+import { after } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { ARTICLES, figuresIn } from "../../tools/figures/article.mjs";
 import { openSite } from "../harness.mjs";
 import { frameOf, replica } from "../host-page.mjs";
@@ -14,7 +15,7 @@ after(() => site.close());
 const SCREENS = [
   { width: 390, height: 844 },
   { width: 1440, height: 900 },
-];
+].slice(0, sized(1, 2));
 const ACKED = ".*ack(nowledg)?ed";
 const ALL_COMMITTED = "R0: hi, committed; R1: hi, committed; R2: hi, committed";
 
@@ -128,7 +129,7 @@ async function check(page, id, claims) {
 }
 
 for (const name of ARTICLES) {
-  test(`${name}: every figure draws what its words say, and none moves the text`, async () => {
+  sweep(`${name}: every figure draws what its words say, and none moves the text`, async () => {
     const html = await sourceOf(name);
     const { page, close } = await site.open({ viewport: SCREENS[0], reducedMotion: "reduce" });
     await page.addInitScript(rememberPaintedWords);

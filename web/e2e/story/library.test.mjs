@@ -1,7 +1,8 @@
 /** The story library: finding a story by pointer and keyboard, playing it, and "Break it". */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -15,8 +16,8 @@ after(() => site?.close());
 for (const [form, viewport, colorScheme] of /** @type {const} */ ([
   ["wide", { width: 1440, height: 900 }, "light"],
   ["phone", { width: 390, height: 844 }, "dark"],
-])) {
-  test(`a story is found in the library and played on a ${form} page`, async () => {
+]).slice(0, sized(1, 2))) {
+  sweep(`a story is found in the library and played on a ${form} page`, async () => {
     const person = await Person.calm(site, { viewport, colorScheme });
     const { page } = person;
     await person.open("");

@@ -38,6 +38,7 @@ Installs missing tools (as root, also Chromium through apt), and runs the named 
   lints    clippy, warnings denied        programs  the CLI, vsr-node, xtask and the library
   weblint  Biome's lints and formatting   script    JavaScript tests in Node
   docs     cargo doc, warnings denied     stories   each with its rules enabled and disabled
+  fuzzers       the engine's unit tests of fuzzing, shrinking and search
   page          the other tests of the page, in Chromium
   newest-api    the public Rust API against the last release
   newest-epoch  build the site of the last release
@@ -45,9 +46,9 @@ Installs missing tools (as root, also Chromium through apt), and runs the named 
 
 `cargo xtask soak --help` lists the third tier, and `all` runs all three.
 
-Groups: `native` is engine and programs, `browser` is journeys and page, and `build` is site, cli
-and epochs. `packaging` is site, release-cli, release-golden, counts, epochs, api, install and
-hosting. `product` is `ci` without newest-api, newest-epoch and package.
+Groups: `native` is engine, fuzzers and programs, `browser` is journeys and page, and `build` is
+site, cli and epochs. `packaging` is site, release-cli, release-golden, counts, epochs, api, install
+and hosting. `product` is `ci` without newest-api, newest-epoch and package.
 
 Steps that use the site test what was last built, so add `site` after a change. Steps run in
 parallel, and each prints its output when it ends. A failure stops only the steps that need its

@@ -22,10 +22,20 @@ const PACKAGES: [&str; 4] = ["-pengine", "-pcli", "-pvsr-node", "-pxtask"];
 const SOAK_TESTS: &str = "soak_";
 /// The tests of installing the CLI, and of the tutorial.
 const INSTALL_TESTS: &str = "installing::";
+/// The tests of fuzzing, shrinking and search, which each play many runs.
+const FUZZER_TESTS: &str = "fuzz::";
+/// Cargo compiles the engine for each, at the same time.
+const ENGINE_TARGETS: [&str; 2] = ["--lib", "--examples"];
 
-/// The engine's unit tests and examples. Cargo compiles the engine for each, at the same time.
+/// The engine's unit tests and examples, except those of its fuzzers.
 pub(super) fn engine(project: &Project, _: &ToolPaths) -> Outcome {
-    cargo_test(project, &["--lib", "--examples"], &["--skip", SOAK_TESTS])
+    let filter = ["--skip", SOAK_TESTS, "--skip", FUZZER_TESTS];
+    cargo_test(project, &ENGINE_TARGETS, &filter)
+}
+
+pub(super) fn fuzzers(project: &Project, _: &ToolPaths) -> Outcome {
+    let filter = [FUZZER_TESTS, "--skip", SOAK_TESTS];
+    cargo_test(project, &ENGINE_TARGETS, &filter)
 }
 
 /// The tests of the CLI, `vsr-node`, xtask and the engine as a library.

@@ -98,7 +98,7 @@ pub(crate) const SETUP: Step = step("set-up", Quick, NOTHING, |_, _| Ok(Tally::d
 
 /// Names for several steps, other than the tiers.
 const GROUPS: [(&str, &str); 5] = [
-    ("native", "engine programs"),
+    ("native", "engine fuzzers programs"),
     ("browser", "journeys page"),
     ("build", "site cli epochs"),
     (
@@ -115,7 +115,7 @@ const BUILT: &[&str] = &["site", "cli"];
 
 /// All steps by priority: quick checks, then long builds, then short steps that fill the gaps.
 /// Steps that take the same cargo lock are kept apart, or wait for each other.
-pub(crate) const STEPS: [Step; 31] = [
+pub(crate) const STEPS: [Step; 32] = [
     step("format", Quick, NOTHING, format),
     step("tidy", Quick, NOTHING, tidy_rules),
     step("engine", Quick, NOTHING, native_tests::engine),
@@ -142,6 +142,7 @@ pub(crate) const STEPS: [Step; 31] = [
         build_cli(project).map(|_| Tally::ONE_PASSED)
     }),
     step("programs", Ci, NOTHING, native_tests::programs),
+    step("fuzzers", Ci, NOTHING, native_tests::fuzzers),
     step("install", Soak, NOTHING, native_tests::install),
     step("native-sweeps", Soak, NOTHING, native_tests::soak),
     step("windows", Soak, NOTHING, portability::windows),
