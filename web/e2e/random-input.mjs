@@ -63,13 +63,7 @@ export class RandomInput {
     if (roll < 0.64) return this.useControl();
     if (roll < 0.7) return this.#drag("vsr-timeline");
     if (roll < 0.76) return this.#drag(this.#pick(["vsr-stage", "body"]));
-    if (roll < 0.79) {
-      const size = this.#pick(SIZES);
-      // Chromium refuses to resize a window in full screen.
-      if (await page.evaluate(() => document.fullscreenElement !== null)) return "keep the full screen";
-      await page.setViewportSize(size);
-      return `resize to ${size.width}×${size.height}`;
-    }
+    if (roll < 0.79) return this.#resize(this.#pick(SIZES));
     if (roll < 0.82) {
       const link =
         this.#random() < 0.6 ? this.#pick(this.#stories) : `v=1&seed=${this.#state % 1000}&faults=${this.#pick(["none", "chaos", "heavy", "swarm"])}&at=400`;
@@ -101,6 +95,19 @@ export class RandomInput {
     await keyboard.insertText(text);
     await keyboard.press("Enter");
     return `type "${text.slice(0, 30)}" into ${name}`;
+  }
+
+  /** @param {{ width: number, height: number }} size */
+  async #resize(size) {
+    const input = `resize to ${size.width}×${size.height}`;
+    try {
+      await this.#page.setViewportSize(size);
+      return input;
+    } catch (error) {
+      // Chromium refuses to resize a window in full screen, which it enters before the page is told.
+      if (!String(error).includes("restore it to normal state first")) throw error;
+      return `${input}, in full screen`;
+    }
   }
 
   /** @param {string} selector */
