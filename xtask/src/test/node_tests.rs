@@ -20,8 +20,9 @@ const TIME_LIMIT: Duration = Duration::from_mins(20);
 const SOAK_TIME_LIMIT: Duration = Duration::from_mins(45);
 
 /// Test files to start first, because they take much longer than their size suggests.
-const SLOW: [&str; 8] = [
+const SLOW: [&str; 9] = [
     "access.test.mjs",
+    "bugs/replay.test.mjs",
     "embed/articles.test.mjs",
     "embed/layout.test.mjs",
     "experiment/ready.test.mjs",
