@@ -66,6 +66,10 @@ export class CheckpointTable {
     this.#images.drop(entry.image);
   }
 
+  clear() {
+    for (const { image } of this.entries.splice(0)) this.#images.drop(image);
+  }
+
   #thin() {
     while (this.#images.bytes > this.budgetBytes && this.entries.length > 2) {
       const victim = this.entries[thinnest(this.entries.map((entry) => entry.tick))];

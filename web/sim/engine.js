@@ -9,7 +9,7 @@ import { CheckpointTable } from "./checkpoints.js";
 import { compileEngine } from "./compile.js";
 import { frameExpander } from "./frames.js";
 import { Fork } from "./fork.js";
-import { Images } from "./image.js";
+import { Images, PlainImage } from "./image.js";
 import { groupNameOf } from "../pure/groups.js";
 import { valueIn } from "../pure/link.js";
 import { packetsOf } from "./packets.js";
@@ -264,6 +264,9 @@ export class Sim {
   #handle;
   #images;
   #table;
+  #sumAt;
+  /** The memory at tick 0, from which the run replays if a checkpoint is damaged. @type {PlainImage | null} */
+  #start = null;
   /** @type {import("./checkpoints.js").Checkpoint | null} */
   #last = null;
   #workMs = 0;
@@ -281,7 +284,8 @@ export class Sim {
     this.#handle = handle;
     this.#memory = memory;
     packer ??= new Packer(codeIn(PACKS));
-    this.#images = new Images(memory, sumsOf(codeIn(SUMS), memory), packer);
+    this.#sumAt = sumsOf(codeIn(SUMS), memory);
+    this.#images = new Images(memory, this.#sumAt, packer);
     this.#table = new CheckpointTable(checkpointBytes, this.#images);
   }
 
@@ -588,6 +592,7 @@ export class Sim {
     if (!isWanted && isPast && (this.#table.isFull || this.#workMs < GAP_MS)) return;
     this.#workMs = 0;
     if (this.#table.entries.some((entry) => entry.tick === tick && entry.branch === branch)) return;
+    if (tick === 0) this.#start ??= new PlainImage(this.#memory, this.#sumAt);
     const start = performance.now();
     this.#last = this.#table.add(tick, branch);
     const tookMs = performance.now() - start;
@@ -597,18 +602,16 @@ export class Sim {
   }
 
   /**
-   * Goes back to the nearest checkpoint at or before a tick.
+   * Goes back to the nearest checkpoint at or before a tick, or to tick 0 if that is damaged.
    * @param {number} tick
    * @param {Ancestor[]} lineage
    * @returns {number | null} the tick gone to; null if there is none
    */
   restore(tick, lineage) {
-    const entry = this.#table.nearest(tick, lineage);
-    if (!entry || this.#isDead) return null;
-    this.#images.restore(entry.image);
-    this.#last = entry;
+    if (!this.#start || this.#isDead) return null;
+    this.#last = this.#restoreMemory(this.#table.nearest(tick, lineage), this.#memory, this.#sumAt);
     this.#workMs = 0;
-    return entry.tick;
+    return this.#last?.tick ?? 0;
   }
 
   /**
@@ -619,10 +622,26 @@ export class Sim {
    * @returns {Playground} valid until the fork's next use
    */
   restoreInto(fork, tick, lineage) {
-    const entry = this.#table.nearest(tick, lineage);
-    if (!entry) throw new Error("no checkpoint to start from");
-    this.#images.restore(entry.image, fork.memory);
+    this.#restoreMemory(this.#table.nearest(tick, lineage), fork.memory, sumsOf(codeIn(SUMS), fork.memory));
     return fork.adopt(this.#handle);
+  }
+
+  /**
+   * @param {import("./checkpoints.js").Checkpoint | null} checkpoint
+   * @param {WebAssembly.Memory} memory
+   * @param {import("./sums.js").SumAt} sumAt for that memory
+   * @returns {typeof checkpoint} null if it restored tick 0 instead
+   */
+  #restoreMemory(checkpoint, memory, sumAt) {
+    if (!this.#start) throw new Error("no checkpoint to start from");
+    if (checkpoint) {
+      if (this.#images.restore(checkpoint.image, memory, sumAt)) return checkpoint;
+      console.warn(`The checkpoint of tick ${checkpoint.tick} is damaged. Replaying from the start.`);
+      // Checkpoints share pages, with each other and with those that are taken later.
+      this.#table.clear();
+    }
+    this.#start.restore(memory);
+    return null;
   }
 
   /** @param {Fork} fork @returns {boolean} whether it has leaked so much memory that it should be replaced */

@@ -16,6 +16,35 @@ const ZEROS = 0;
 
 /** @typedef {number[]} Image a snapshot: the slot of each page */
 
+/** @param {WebAssembly.Memory} memory @param {number} pages at least @returns {Int32Array} its words */
+function grownTo(memory, pages) {
+  const missing = pages * PAGE_BYTES - memory.buffer.byteLength;
+  if (missing > 0) memory.grow(missing / WASM_PAGE_BYTES);
+  return new Int32Array(memory.buffer);
+}
+
+/** A snapshot that is neither compressed nor shared, so that damage to the others cannot reach it. */
+export class PlainImage {
+  /** Null for a page of zeros. @type {(Int32Array | null)[]} */
+  #pages = [];
+
+  /** @param {WebAssembly.Memory} memory @param {import("./sums.js").SumAt} sumAt */
+  constructor({ buffer }, sumAt) {
+    for (let start = 0; start < buffer.byteLength; start += PAGE_BYTES) {
+      this.#pages.push(sumAt(start) === 0 ? null : new Int32Array(buffer.slice(start, start + PAGE_BYTES)));
+    }
+  }
+
+  /** @param {WebAssembly.Memory} memory of any instance of the same module */
+  restore(memory) {
+    const words = grownTo(memory, this.#pages.length);
+    words.fill(0, 0, this.#pages.length * PAGE_WORDS);
+    for (const [index, page] of this.#pages.entries()) {
+      if (page) words.set(page, index * PAGE_WORDS);
+    }
+  }
+}
+
 /** Takes and restores snapshots of one memory. */
 export class Images {
   #memory;
@@ -69,11 +98,11 @@ export class Images {
    * Restores a snapshot. Memory beyond the snapshot's size is left unchanged.
    * @param {Image} image
    * @param {WebAssembly.Memory} memory of any instance of the same module
+   * @param {import("./sums.js").SumAt} sumAt for that memory
+   * @returns {boolean} false if the snapshot is damaged, which leaves the memory unusable until another is restored
    */
-  restore(image, memory = this.#memory) {
-    const missing = image.length * PAGE_BYTES - memory.buffer.byteLength;
-    if (missing > 0) memory.grow(missing / WASM_PAGE_BYTES);
-    const words = new Int32Array(memory.buffer);
+  restore(image, memory = this.#memory, sumAt = this.#sumAt) {
+    const words = grownTo(memory, image.length);
     const { page } = this.#packer;
     for (const [place, slot] of image.entries()) {
       const start = place * PAGE_WORDS;
@@ -85,7 +114,9 @@ export class Images {
       this.#xorIntoPacker(this.#bases[slot] ?? ZEROS);
       this.#xorIntoPacker(slot);
       words.set(page, start);
+      if (sumAt(place * PAGE_BYTES) !== this.#checksums[slot]) return false;
     }
+    return true;
   }
 
   /** @param {Image} image a snapshot to release */

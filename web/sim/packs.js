@@ -34,6 +34,8 @@ export class Packer {
     /** The page buffer. */
     this.page = new Int32Array(memory.buffer, 0, PAGE_BYTES / WORD_BYTES);
     for (let sizes = 0; sizes <= 0xff; sizes += 1) this.#fillTables(sizes);
+    // WebKit blocks the first call of a SIMD function until it is compiled, which is quick only before the engine runs.
+    this.put(this.pack());
   }
 
   /** @returns {Uint8Array} the compressed page buffer; valid until the next `pack` or `put` */
@@ -55,8 +57,11 @@ export class Packer {
    * @param {number} sizes
    */
   #fillTables(sizes) {
-    const packShuffle = this.#bytes.subarray(PACK_SHUFFLES + sizes * 16, PACK_SHUFFLES + sizes * 16 + 16).fill(ZERO_LANE);
-    const unpackShuffle = this.#bytes.subarray(UNPACK_SHUFFLES + sizes * 16, UNPACK_SHUFFLES + sizes * 16 + 16).fill(ZERO_LANE);
+    const packShuffle = this.#bytes.subarray(PACK_SHUFFLES + sizes * 16, PACK_SHUFFLES + sizes * 16 + 16);
+    const unpackShuffle = this.#bytes.subarray(UNPACK_SHUFFLES + sizes * 16, UNPACK_SHUFFLES + sizes * 16 + 16);
+    // Firefox's optimising compiler gives `subarray(…).fill(…)` a wrong value, so these calls are not chained.
+    packShuffle.fill(ZERO_LANE);
+    unpackShuffle.fill(ZERO_LANE);
     let length = 0;
     for (const lane of LANES) {
       const bytes = SIZES[((sizes >> lane) & 1) + 2 * ((sizes >> (lane + 4)) & 1)] ?? 0;
