@@ -9,7 +9,7 @@
  */
 
 const [MAIN, LOCALS, OFFSETS, ADDRESSES] = [0, 1, 2, 3];
-const [I32_CONST, I32_ADD, SIMD, V128_LOAD, V128_STORE] = [0x41, 0x6a, 0xfd, 0, 11];
+const [I32_CONST, I32_ADD] = [0x41, 0x6a];
 const HEADER_BYTES = 28;
 const CODE_SECTION = 10;
 
@@ -81,8 +81,7 @@ function walk(length, start, end, visit, choose) {
   while (at < length) {
     const opcode = visit(at++, MAIN);
     if (at <= start || at >= end) continue;
-    let streams = opcode === I32_CONST ? [choose(at)] : OPERANDS[opcode];
-    if (opcode === SIMD && [V128_LOAD, V128_STORE].includes(visit(at++, MAIN))) streams = [MAIN, OFFSETS];
+    const streams = opcode === I32_CONST ? [choose(at)] : OPERANDS[opcode];
     for (const stream of streams) {
       while (at < end && visit(at++, stream) >= 0x80);
     }

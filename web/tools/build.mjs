@@ -4,7 +4,9 @@
  *
  * Pages and the files that other programs name keep their names. Everything else goes to `assets/`, with a hash in its name.
  *
- * Usage: node web/tools/build.mjs FOLDER [--debug]
+ * Usage: node web/tools/build.mjs FOLDER [--quick | --debug]
+ *
+ * Both flags compress the engine less. `--debug` also adds source maps and Lit's warnings.
  */
 
 import { copyFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
@@ -26,12 +28,12 @@ import { bytesOf } from "./wat.mjs";
 import { compress } from "./xz.mjs";
 
 const [given, ...flags] = process.argv.slice(2);
-if (given === undefined || flags.some((flag) => flag !== "--debug")) {
-  console.error("usage: node web/tools/build.mjs FOLDER [--debug]");
+if (given === undefined || flags.some((flag) => flag !== "--quick" && flag !== "--debug")) {
+  console.error("usage: node web/tools/build.mjs FOLDER [--quick | --debug]");
   process.exit(2);
 }
 const [folder, web] = [resolve(given), fileURLToPath(new URL("../", import.meta.url))];
-const isRelease = flags.length === 0;
+const isRelease = !flags.includes("--debug");
 
 /** @param {string} name @param {string} entry @param {import("esbuild").BuildOptions} [options] */
 const script = async (name, entry, options) => writeAsset(folder, name, await bundleOne(entry, { minify: isRelease, ...options }));
@@ -40,7 +42,7 @@ const constants = (values) => Object.fromEntries(Object.entries(values).map(([na
 const base64Of = async (/** @type {string} */ name) => Buffer.from(await bytesOf(name)).toString("base64");
 
 const wasm = await readFile(join(folder, "sim-wasm_bg.wasm"));
-const xz = await compress(wasm, join(folder, ASSETS));
+const xz = await compress(wasm, join(web, "../dist", ASSETS), flags.length > 0);
 await rm(join(folder, ASSETS), { recursive: true, force: true });
 await mkdir(join(folder, "fonts"), { recursive: true });
 const fixed = ["favicon.svg", "404.html", "_headers", "THIRD-PARTY-NOTICES.txt", "../LICENSE", "embed/embed.d.ts", "embed/embeds-only.html"];

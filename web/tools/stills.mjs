@@ -9,6 +9,7 @@ import { posterCode } from "../pure/share/poster-code.js";
 import { codeOf } from "../pure/share/still-code.js";
 import { AUTOMATIC, cuedTable, TABLE_MODES, tableCues } from "../pure/table/choice.js";
 import { ASSETS, hashOf, writeAsset } from "./site/assets.mjs";
+import { cached } from "./site/cache.mjs";
 import { loadEngine, playToCard, sceneOf } from "./previews/story-picture.mjs";
 import { builtInChallenges, builtInStories } from "./story-files.mjs";
 import { withCacheFaults } from "../sim/frames.js";
@@ -18,6 +19,15 @@ const EVENTS = 200;
 
 /** @param {string} folder the built site @returns {Promise<typeof STILLS>} */
 export async function writeStills(folder) {
+  const { files, all } = await cached({ name: "stills", folder, module: import.meta.url }, () => drawStills(folder));
+  const posters = `stills-${hashOf(JSON.stringify(files))}`;
+  await mkdir(join(folder, ASSETS, posters), { recursive: true });
+  for (const [name, value] of Object.entries(files)) await writeFile(join(folder, ASSETS, posters, `${name}.json`), JSON.stringify(value));
+  return { posters, thumbnails: await writeAsset(folder, "thumbnails.json", JSON.stringify(all)) };
+}
+
+/** @param {string} folder */
+async function drawStills(folder) {
   const Playground = await loadEngine(folder);
   /** By file name. @type {Record<string, object>} */
   const files = {};
@@ -49,10 +59,7 @@ export async function writeStills(folder) {
   }
   // A challenge has no poster of its own, but an embed checks its id and shows its title.
   for (const { name, title } of await builtInChallenges(folder)) files[`${name}.challenge`] = { title };
-  const posters = `stills-${hashOf(JSON.stringify(files))}`;
-  await mkdir(join(folder, ASSETS, posters), { recursive: true });
-  for (const [name, value] of Object.entries(files)) await writeFile(join(folder, ASSETS, posters, `${name}.json`), JSON.stringify(value));
-  return { posters, thumbnails: await writeAsset(folder, "thumbnails.json", JSON.stringify(all)) };
+  return { files, all };
 }
 
 /** @param {import("../pure/types.js").Playground} run @param {string} sentence */

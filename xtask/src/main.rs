@@ -14,6 +14,7 @@ mod epochs;
 mod failure;
 mod files;
 mod golden;
+mod listing;
 mod mutants;
 mod process;
 mod program;

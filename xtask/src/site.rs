@@ -1,11 +1,14 @@
 //! Builds the site and its wasm modules into `dist/`, and runs the static server for it.
 
+mod stamp;
+
 use crate::cargo;
 use crate::failure::Failure;
 use crate::files;
 use crate::process;
 use crate::project::{Project, WASM_TARGET};
 use crate::setup::{ToolPaths, bindgen, npm};
+use stamp::{Part, Stamp};
 use std::env;
 use std::io::{BufRead, BufReader};
 use std::panic;
@@ -26,15 +29,17 @@ const JOBS_MIN: usize = 6;
 
 /// Code generation flags for the release wasm; docs/performance.md has the measurements. A cargo
 /// profile cannot hold them, and a user's `RUSTFLAGS` would override them in `.cargo/config.toml`.
-const RELEASE_FLAGS: [&str; 10] = [
+///
+/// SIMD stays off. WebKit cannot interpret a function that uses it, so the first call waits in the
+/// compiler's queue. While workers fill that queue with hot functions, the page would freeze.
+const RELEASE_FLAGS: [&str; 9] = [
     // Inline less than the default: browsers inline hot calls themselves.
     "-Cllvm-args=-inline-threshold=50",
     "-Cllvm-args=-inlinehint-threshold=150",
     "-Cllvm-args=-inlinecold-threshold=0",
     "-Cllvm-args=-inline-cold-callsite-threshold=0",
     // Copy structs with loads and stores, since `memory.copy` is slow for a few bytes.
-    "-Ctarget-feature=+simd128",
-    "-Cllvm-args=-max-store-memcpy=12",
+    "-Cllvm-args=-max-store-memcpy=16",
     // The engine's loops are short.
     "-Cno-vectorize-loops",
     "-Cllvm-args=-unroll-runtime=false",
@@ -46,18 +51,55 @@ const RELEASE_FLAGS: [&str; 10] = [
 pub(crate) enum Profile {
     /// Optimised for speed and size, for hosting.
     Release,
-    /// Quick to build, with source maps and Lit's warnings.
+    /// The same page around an engine that is quick to build again, but slower and larger.
+    Incremental,
+    /// That engine, with source maps and Lit's warnings.
     Debug,
 }
 
 /// Builds the current site into `dist/`, keeping the sites of earlier epochs.
 pub(crate) fn build(project: &Project, tools: &ToolPaths, profile: Profile) -> Result<(), Failure> {
+    build_reusing(project, tools, profile, &[])
+}
+
+/// Like `build`, but keeps each part that is up to date, and was built with `profile` or for release.
+pub(crate) fn refresh(
+    project: &Project,
+    tools: &ToolPaths,
+    profile: Profile,
+) -> Result<(), Failure> {
+    build_reusing(project, tools, profile, &[Profile::Release, profile])
+}
+
+fn build_reusing(
+    project: &Project,
+    tools: &ToolPaths,
+    profile: Profile,
+    reusable: &[Profile],
+) -> Result<(), Failure> {
+    let modules = Stamp::take(project, Part::Modules)?;
+    let page = Stamp::take(project, Part::Page)?;
+    let reused = reusable
+        .iter()
+        .find(|&&built| modules.is_built(project, built));
+    let profile = reused.copied().unwrap_or(profile);
+    if reused.is_some() && page.is_built(project, profile) {
+        eprintln!("the page is up to date");
+        return Ok(());
+    }
     let dist = project.dist();
     let stage = dist.join(STAGE);
     files::remove(&stage)?;
     files::create_dir(&stage)?;
-    build_into(project, tools, profile, &stage)?;
-    promote_stage(&dist, &stage)
+    if reused.is_some() {
+        copy_modules(&dist, &stage)?;
+    } else {
+        build_modules(project, tools, profile, &stage)?;
+    }
+    bundle(project, tools, profile, &stage)?;
+    promote_stage(&dist, &stage)?;
+    modules.record(project, profile)?;
+    page.record(project, profile)
 }
 
 /// Compiles the engine and bundles the page into the existing folder `stage`.
@@ -67,7 +109,26 @@ pub(crate) fn build_into(
     profile: Profile,
     stage: &Path,
 ) -> Result<(), Failure> {
-    eprintln!("building the page ...");
+    build_modules(project, tools, profile, stage)?;
+    bundle(project, tools, profile, stage)
+}
+
+fn copy_modules(from: &Path, to: &Path) -> Result<(), Failure> {
+    for module in MODULES {
+        for name in [format!("{module}.js"), format!("{module}_bg.wasm")] {
+            files::copy(&from.join(&name), &to.join(&name))?;
+        }
+    }
+    Ok(())
+}
+
+fn build_modules(
+    project: &Project,
+    tools: &ToolPaths,
+    profile: Profile,
+    stage: &Path,
+) -> Result<(), Failure> {
+    eprintln!("building the engine ...");
     // Most of the engine's build uses one core, which leaves another for installing the tools.
     let (built, program) = thread::scope(|scope| {
         let program = scope.spawn(|| {
@@ -82,8 +143,9 @@ pub(crate) fn build_into(
         let module = built.join(name.replace('-', "_")).with_extension("wasm");
         let mut bindgen = Command::new(&program);
         bindgen.args(["--target=web", "--no-typescript", "--out-name", name]);
-        if profile == Profile::Release && name != "sim-wasm" {
-            // Only the engine keeps its name section here: wasm-opt needs it to sort by name.
+        // wasm-opt sorts the engine's functions by name, and a debugger shows the names.
+        let is_sorted = profile == Profile::Release && name == "sim-wasm";
+        if !is_sorted && profile != Profile::Debug {
             bindgen.arg("--remove-name-section");
         }
         bindgen.arg("--out-dir").arg(stage).arg(module);
@@ -99,11 +161,23 @@ pub(crate) fn build_into(
             optimise.arg(project.scratch()),
         )?;
     }
+    Ok(())
+}
+
+fn bundle(
+    project: &Project,
+    tools: &ToolPaths,
+    profile: Profile,
+    stage: &Path,
+) -> Result<(), Failure> {
+    eprintln!("building the page ...");
     let mut bundle = tools.node(project);
     bundle.arg("web/tools/build.mjs").arg(stage);
-    if profile == Profile::Debug {
-        bundle.arg("--debug");
-    }
+    bundle.args(match profile {
+        Profile::Release => None,
+        Profile::Incremental => Some("--quick"),
+        Profile::Debug => Some("--debug"),
+    });
     process::run("bundling the page", &mut bundle)
 }
 
@@ -122,9 +196,9 @@ fn promote_stage(dist: &Path, stage: &Path) -> Result<(), Failure> {
 
 /// Compiles the wasm modules and returns their folder.
 fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
-    let (name, folder) = match profile {
-        Profile::Release => ("wasm", "wasm"),
-        Profile::Debug => ("dev", "debug"),
+    let name = match profile {
+        Profile::Release => "wasm",
+        Profile::Incremental | Profile::Debug => "wasm-incremental",
     };
     let mut command = cargo::in_workspace(project);
     command.args(["build", "--locked"]);
@@ -141,7 +215,7 @@ fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
         command.env("RUSTFLAGS", format!("{} {given}", RELEASE_FLAGS.join(" ")));
     }
     process::run("compiling the engine", &mut command)?;
-    Ok(project.target().join(WASM_TARGET).join(folder))
+    Ok(project.target().join(WASM_TARGET).join(name))
 }
 
 /// A running static file server, which is killed on drop.

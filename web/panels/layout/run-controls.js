@@ -47,9 +47,16 @@ export class RunControls extends Panel {
         padding: 0 2px 0 6px;
         cursor: pointer;
       }
-      /* The descriptions of the profiles would widen the menu. */
+      /* The descriptions of the profiles would widen the menu. WebKit's own arrow and padding would clip its text. */
       select[name="faults"] {
         width: 9.5em;
+        padding: 0 16px 0 8px;
+        appearance: none;
+        background: conic-gradient(from -40deg at bottom, currentColor 80deg, transparent 0) right 7px center / 8px 5px no-repeat var(--sheet);
+        @media (forced-colors: active) {
+          padding: 0;
+          appearance: auto;
+        }
       }
       form > button {
         flex: none;
@@ -87,7 +94,7 @@ export class RunControls extends Panel {
       /* Beside a story they are only for reference. */
       .quiet-fields :is(.seed, select):not(:hover, :focus-within) {
         border-color: transparent;
-        background: none;
+        background-color: transparent;
         color: var(--soft);
       }
       .quiet-fields input {

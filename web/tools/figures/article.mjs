@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { ASSETS, writeAsset, writePage } from "../site/assets.mjs";
+import { cached } from "../site/cache.mjs";
 import { escapeHtml } from "../manual/markdown.mjs";
 
 /** @typedef {{ markup: string, attributes: Record<string, string>, run: string, sentences: string[] }} ArticleFigure run: its link or story */
@@ -26,15 +27,21 @@ export function figuresIn(html) {
 
 /** @param {string} folder the built site, as an absolute path */
 export async function writeArticles(folder) {
-  const poster = await writePosterModule(folder);
+  const posterModule = await writePosterModule(folder);
   await copyFile(source("sample-post.html"), join(folder, "sample-post.html"));
   /** @type {Record<string, string>} */
   const assets = {};
   for (const name of ["article.css", "article.js"]) assets[`article/${name}`] = await writeAsset(folder, name, await readFile(source(name)));
   for (const name of ARTICLES) {
     let html = await readFile(source(name), "utf8");
-    for (const figure of figuresIn(html)) {
-      const pictures = await writePosters(folder, figure, poster);
+    const figures = figuresIn(html);
+    const inputs = [JSON.stringify(figures), await readFile(posterModule, "utf8")];
+    const drawn = await cached({ name, folder, module: import.meta.url, inputs }, async () => {
+      const { poster } = await import(pathToFileURL(posterModule).href);
+      return figures.map((figure) => drawPosters(figure, poster));
+    });
+    for (const [index, figure] of figures.entries()) {
+      const pictures = await writePosters(folder, figure.attributes.id, drawn[index]);
       assets[figure.attributes.poster] = pictures.first;
       html = html.replace(figure.markup, () => `${figure.markup}<div class="storyboard">${pictures.storyboard}</div>`);
     }
@@ -42,7 +49,7 @@ export async function writeArticles(folder) {
   }
 }
 
-/** @param {string} folder @returns {Promise<(url: string) => string>} */
+/** @param {string} folder @returns {Promise<string>} its path */
 async function writePosterModule(folder) {
   const contents = `import { readFileSync } from "node:fs";
     import * as engine from "./sim-wasm.js";
@@ -55,27 +62,38 @@ async function writePosterModule(folder) {
     export const poster = (url) => posterOfUrl({ engine, readStory: parser.read_story, site }, url);`;
   const outfile = join(folder, "poster.mjs");
   await build({ stdin: { contents, resolveDir: folder }, outfile, bundle: true, platform: "node", format: "esm", minify: true, logLevel: "warning" });
-  return (await import(pathToFileURL(outfile).href)).poster;
+  return outfile;
 }
 
 /**
  * The poster is the figure's first picture, so that nothing jumps when it starts.
- * @param {string} folder
  * @param {ArticleFigure} figure
  * @param {(url: string) => string} poster
- * @returns {Promise<{ first: string, storyboard: string }>} the poster's name, and the images that stand in for the figure in print and without
- *   scripts: every step, or else its end
+ * @returns {{ first: string, storyboard: { svg: string, alt: string }[] }} the poster, and the images that stand in for the figure in print and
+ *   without scripts: every step, or else its end
  */
-async function writePosters(folder, { attributes, run, sentences }, poster) {
-  const { id, act, caption, from, to, show } = attributes;
-  const image = async (/** @type {Record<string, string>} */ moment, /** @type {string} */ alt) => {
+function drawPosters({ attributes, run, sentences }, poster) {
+  const { act, caption, from, to, show } = attributes;
+  const image = (/** @type {Record<string, string>} */ moment, /** @type {string} */ alt) => {
     const query = new URLSearchParams({ ...attributes, ...moment, settings: act ? `act=${act}` : "" });
-    const svg = poster(`?${query}#${sentences.length > 0 ? encodeURIComponent(run) : run}`);
-    const name = await writeAsset(folder, `${id}.svg`, svg);
-    return { name, html: `<img src="${ASSETS}/${name}" ${/width="\d+" height="\d+"/.exec(svg)?.[0]} loading="lazy" alt="${escapeHtml(alt)}" />` };
+    return { svg: poster(`?${query}#${sentences.length > 0 ? encodeURIComponent(run) : run}`), alt };
   };
-  const first = await image(to ? { at: from ?? "0" } : {}, sentences[0] ?? caption);
+  const first = image(to ? { at: from ?? "0" } : {}, sentences[0] ?? caption);
   const later = sentences.slice(1).map((sentence, index) => image({ step: String(index + 2) }, sentence));
-  const all = await Promise.all(to && show !== "crashes" ? [image({}, caption)] : [first, ...later]);
-  return { first: first.name, storyboard: all.map(({ html }) => html).join("") };
+  return { first: first.svg, storyboard: to && show !== "crashes" ? [image({}, caption)] : [first, ...later] };
+}
+
+/**
+ * @param {string} folder
+ * @param {string} id of the figure
+ * @param {ReturnType<typeof drawPosters>} posters
+ * @returns {Promise<{ first: string, storyboard: string }>} the poster's name, and the storyboard's HTML
+ */
+async function writePosters(folder, id, { first, storyboard }) {
+  let html = "";
+  for (const { svg, alt } of storyboard) {
+    const name = await writeAsset(folder, `${id}.svg`, svg);
+    html += `<img src="${ASSETS}/${name}" ${/width="\d+" height="\d+"/.exec(svg)?.[0]} loading="lazy" alt="${escapeHtml(alt)}" />`;
+  }
+  return { first: await writeAsset(folder, `${id}.svg`, first), storyboard: html };
 }

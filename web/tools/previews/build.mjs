@@ -14,6 +14,7 @@ import { PALETTES } from "../../pure/stage/palette.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
 import { writePage } from "../site/assets.mjs";
+import { cached } from "../site/cache.mjs";
 import { rasterise } from "./rasterise.mjs";
 import { builtInChallenges, builtInStories } from "../story-files.mjs";
 import { drawStory, loadEngine } from "./story-picture.mjs";
@@ -42,18 +43,29 @@ const SHOWN_CARD = 2;
  * @param {Record<string, string>} assets the names of `forward.js` and `style.css`
  */
 export async function writePreviews(folder, assets) {
+  const { images, pages } = await cached({ name: "previews", folder, module: import.meta.url }, () => drawPreviews(folder));
+  for (const [path, html] of Object.entries(pages)) await writePage(folder, path, html, assets);
+  const files = new Map(Object.entries(images).map(([path, svg]) => [join(folder, path), svg]));
+  await rasterise(files, IMAGE.width, join(folder, "fonts"));
+}
+
+/** @param {string} folder @returns {Promise<Record<"images" | "pages", Record<string, string>>>} SVG and HTML, by path in the site */
+async function drawPreviews(folder) {
   const Playground = await loadEngine(folder);
   const drawings = Object.fromEntries((await builtInStories(folder)).map((story) => [story.name, drawStory(Playground, story, SHOWN_CARD)]));
   const slide = (/** @type {{ title: string, text: string }} */ { title, text }, /** @type {Drawing} */ { draw }) =>
     centred(slideOf({ title, text, look: "light", size: "post", faces: "", draw }));
-  const images = new Map([[join(folder, "preview.png"), slide(FRONT_PAGE, drawings[FRONT_PAGE.story])]]);
-  for (const [file, article] of Object.entries(ARTICLES)) images.set(join(folder, file), slide(article, drawings[article.story]));
+  /** @type {Record<string, string>} */
+  const images = { "preview.png": slide(FRONT_PAGE, drawings[FRONT_PAGE.story]) };
+  /** @type {Record<string, string>} */
+  const pages = {};
+  for (const [file, article] of Object.entries(ARTICLES)) images[file] = slide(article, drawings[article.story]);
   for (const preview of await listPreviews(folder, Playground, drawings)) {
     const image = preview.path.replace(/html$/, "png");
-    images.set(join(folder, image), slide(preview, preview.drawing));
-    await writePage(folder, preview.path, pageOf(preview, image), assets);
+    images[image] = slide(preview, preview.drawing);
+    pages[preview.path] = pageOf(preview, image);
   }
-  await rasterise(images, IMAGE.width, join(folder, "fonts"));
+  return { images, pages };
 }
 
 /** @param {ReturnType<typeof slideOf>} slide which is taller than the image @returns {string} SVG of the image's size */

@@ -1,12 +1,11 @@
 //! `tidy`: checks source conventions that the compiler cannot.
 //!
-//! Each rule is a pure function of a path and its text. Only this file and `listing` read the repository, and
+//! Each rule is a pure function of a path and its text. Only this file reads the repository, and
 //! nothing is written.
 
 mod citations;
 mod imports;
 mod layout;
-mod listing;
 mod rules;
 mod specification;
 #[cfg(test)]
@@ -14,6 +13,7 @@ mod tests;
 
 use crate::arguments::Arguments;
 use crate::failure::Failure;
+use crate::listing;
 use crate::project::Project;
 use rules::Source;
 use std::fmt;

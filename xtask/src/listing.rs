@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::Command;
 
 /// Returns the files that git tracks or would track, relative to `root` and with `/` between folders.
-pub(super) fn files(root: &Path) -> Result<Vec<String>, Failure> {
+pub(crate) fn files(root: &Path) -> Result<Vec<String>, Failure> {
     if let Some(listed) = from_git(root) {
         return Ok(listed);
     }
@@ -68,7 +68,7 @@ mod tests {
 
     #[test]
     fn a_download_is_listed_without_what_any_pattern_ignores() {
-        let patterns = include_str!("../../../.gitignore");
+        let patterns = include_str!("../../.gitignore");
         assert!(!patterns.contains(['!', '?', '[']) && !patterns.contains("**"));
         let root = std::env::temp_dir().join(format!("vsr download {}", std::process::id()));
         let kept = [".gitignore", "web/a/b.tgz", "web/dist/a.js"];
