@@ -2,6 +2,8 @@
 //!
 //! Each is built once from its commit in `engine/epochs.txt`, cached, and copied to `dist/v/N/`.
 
+mod patches;
+
 use crate::cache;
 use crate::cargo;
 use crate::failure::Failure;
@@ -124,7 +126,7 @@ pub(crate) fn site_of(project: &Project, commit: &str) -> Result<Option<PathBuf>
 }
 
 fn cached_site(project: &Project, epoch: &Epoch, kind: Build) -> Result<PathBuf, Missing> {
-    let mut name = format!("{}-{}", epoch.number, epoch.commit);
+    let mut name = format!("{}-{}-{}", epoch.number, epoch.commit, patches::VERSION);
     let is_site = |folder: &Path| folder.join("index.html").is_file();
     if kind == Build::Quick && !is_site(&cache::root()?.join("epochs").join(&name)) {
         name += "-quick";
@@ -151,6 +153,7 @@ fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result
 fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result<PathBuf, Failure> {
     let number = epoch.number;
     program::export(project, &epoch.commit, source)?;
+    patches::apply(number, source)?;
     eprintln!("epoch {number} is not cached: building it once into your cache folder");
     let mut command = cargo::isolated(source);
     command.args(["xtask", "dist"]);

@@ -1,0 +1,54 @@
+//! Fixes that the page of an earlier epoch needs in today's browsers. None changes a run.
+
+use crate::failure::Failure;
+use crate::files::io_failure;
+use std::fs;
+use std::path::Path;
+
+/// Part of a cached site's name. Raise it with each new patch, so that the sites are built again.
+pub(super) const VERSION: u32 = 1;
+
+/// Patches the exported sources of `epoch` in the folder `source`.
+pub(super) fn apply(epoch: u32, source: &Path) -> Result<(), Failure> {
+    if !(2..=8).contains(&epoch) {
+        return Ok(());
+    }
+    let path = source.join("web/sim/packs.js");
+    let text = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
+    let lines = text.split_inclusive('\n');
+    let patched =
+        String::from_iter(lines.map(|line| unchain_fill(line).unwrap_or_else(|| line.to_owned())));
+    if patched == text {
+        return Err(Failure::work(format!(
+            "the patch for Firefox does not fit web/sim/packs.js of epoch {epoch}"
+        )));
+    }
+    fs::write(&path, patched).map_err(|error| io_failure("write", &path, &error))
+}
+
+/// Splits `const a = b.subarray(…).fill(…)` into two statements. Firefox's optimising compiler
+/// gives that expression a wrong value, which damages the page's checkpoints.
+fn unchain_fill(line: &str) -> Option<String> {
+    let (declaration, arguments) = line.split_once(".fill(")?;
+    let (name, value) = declaration
+        .trim()
+        .strip_prefix("const ")?
+        .split_once(" = ")?;
+    value
+        .contains(".subarray(")
+        .then(|| format!("{declaration}; {name}.fill({arguments}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::unchain_fill;
+
+    #[test]
+    fn only_a_chained_fill_is_split() {
+        assert_eq!(
+            unchain_fill("  const a = b.subarray(0, 16).fill(7);\n").as_deref(),
+            Some("  const a = b.subarray(0, 16); a.fill(7);\n")
+        );
+        assert_eq!(unchain_fill("const a = Array(3).fill(7);"), None);
+    }
+}
