@@ -37,7 +37,7 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/vsr-playground
-          key: vsr-playground-site-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
+          key: vsr-playground-site-${{ hashFiles('Cargo.lock', 'engine/epochs.txt', 'xtask/src/epochs/*') }}
           # The builds of earlier epochs stay valid when a dependency changes.
           restore-keys: vsr-playground-site-
       # Earlier epochs need Trunk, which conda-forge has prebuilt.

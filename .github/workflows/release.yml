@@ -36,6 +36,8 @@ jobs:
         with:
           init-shell: none
       - if: runner.os == 'Linux'
+        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb xauth
+      - if: runner.os == 'Linux'
         # This runs the soak first.
         run: cargo xtask release
         env:

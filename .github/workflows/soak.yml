@@ -10,7 +10,7 @@ permissions:
 
 jobs:
   soak:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
@@ -23,12 +23,14 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: ~/.cache/vsr-playground
-          key: vsr-playground-soak-${{ hashFiles('Cargo.lock', 'engine/epochs.txt') }}
+          key: vsr-playground-soak-${{ hashFiles('Cargo.lock', 'engine/epochs.txt', 'xtask/src/epochs/*') }}
           restore-keys: vsr-playground-soak-
       # The soak installs Hugo, zsh and its other tools from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      # The runner has Firefox, and xtask installs packages only as root.
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb xauth
       - run: cargo xtask soak
         env:
           # Ubuntu's AppArmor policy allows the sandbox of the packaged Chrome only.

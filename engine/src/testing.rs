@@ -14,6 +14,13 @@ fn recorder() -> Recorder {
     Recorder::new(Recording::Everything, 1 << 20)
 }
 
+/// Reads a page of `docs/` when the test runs, so that editing it does not rebuild the engine.
+pub(crate) fn manual_page(name: &str) -> String {
+    let text = expect_test::expect_file![format!("../../docs/{name}.md")].data();
+    assert!(!text.is_empty(), "docs/{name}.md is missing");
+    text
+}
+
 pub(crate) fn simulation_from_url(url: &str) -> Simulation {
     simulation_from_run(decode(url).unwrap())
 }

@@ -1,8 +1,8 @@
 /**
  * The golden table: every Run's hash as pinned in `golden.json`, as the native binary just computed it, in wasm under
- * Node and in wasm in Chromium. `cargo xtask golden` calls it with the native binary's output.
+ * Node and in wasm in Chromium. `cargo xtask golden` calls it with the native binary's output. Without that, it checks only the wasm.
  *
- * Usage: node web/tools/golden.mjs NATIVE.jsonl [--bless]. It must never know what is in a link.
+ * Usage: node web/tools/golden.mjs [NATIVE.jsonl [--bless]]. It must never know what is in a link.
  */
 
 import { readFile, writeFile } from "node:fs/promises";
@@ -17,19 +17,19 @@ const tablePath = fileURLToPath(new URL("../../golden.json", import.meta.url));
 /** @typedef {import("./table.mjs").GoldenRun} GoldenRun */
 
 const [nativePath, ...flags] = process.argv.slice(2);
-if (nativePath === undefined || flags.some((flag) => flag !== "--bless")) {
-  console.error("usage: node web/tools/golden.mjs NATIVE.jsonl [--bless]");
+if (flags.some((flag) => flag !== "--bless")) {
+  console.error("usage: node web/tools/golden.mjs [NATIVE.jsonl [--bless]]");
   process.exit(2);
 }
-/** @type {GoldenRun[]} */
-const native = readLines(await readFile(nativePath, "utf8"));
-if (native.length === 0) throw new Error("the native binary printed no golden Run");
+/** @type {GoldenRun[] | null} */
+const native = nativePath ? readLines(await readFile(nativePath, "utf8")) : null;
+if (native?.length === 0) throw new Error("the native binary printed no golden Run");
 if (flags.includes("--bless")) await writeFile(tablePath, `${JSON.stringify(native, null, 2)}\n`);
 const pinned = JSON.parse(await readFile(tablePath, "utf8").catch(missingTable));
 
-const node = await hashes(native, await nodeRunner());
+const node = await hashes(native ?? pinned, await nodeRunner());
 const site = await openSite();
-const chromium = await hashes(native, await chromiumRunner(site));
+const chromium = await hashes(native ?? pinned, await chromiumRunner(site));
 await site.close();
 
 const { lines, equal, different } = compare({ pinned, native, node, chromium });

@@ -37,24 +37,24 @@ export function fold(hashes) {
 /**
  * @param {object} results
  * @param {GoldenRun[]} results.pinned
- * @param {GoldenRun[]} results.native
+ * @param {GoldenRun[] | null} results.native null leaves out its column
  * @param {Map<string, string>} results.node
  * @param {Map<string, string>} results.chromium
  * @returns {{lines: string[], equal: number, different: number}} the table to print, and its counts
  */
 export function compare({ pinned, native, node, chromium }) {
   const pinnedByName = new Map(pinned.map((run) => [run.name, run]));
-  const nativeByName = new Map(native.map((run) => [run.name, run]));
+  const nativeByName = native ? new Map(native.map((run) => [run.name, run])) : pinnedByName;
   const names = [...new Set([...nativeByName.keys(), ...pinnedByName.keys()])];
   const width = Math.max(4, ...names.map((name) => name.length));
   const row = (/** @type {string[]} */ cells) =>
     cells.map((cell, at) => cell.padEnd(at === 0 ? width : 16)).join("  ").trimEnd();
-  const lines = [row(["Run", "pinned", "native", "Node", "Chromium", ""])];
+  const lines = [row(["Run", "pinned", ...(native ? ["native"] : []), "Node", "Chromium", ""])];
   let equal = 0;
   for (const name of names) {
     const was = pinnedByName.get(name);
     const is = nativeByName.get(name);
-    const cells = [was?.hash, is?.hash, node.get(name), chromium.get(name)].map((cell) => cell ?? "missing");
+    const cells = [was?.hash, ...(native ? [is?.hash] : []), node.get(name), chromium.get(name)].map((cell) => cell ?? "missing");
     const isSameRun = JSON.stringify({ ...was, hash: "" }) === JSON.stringify({ ...is, hash: "" });
     const isEqual = isSameRun && cells.every((cell) => cell === cells[0]);
     if (isEqual) equal += 1;

@@ -7,6 +7,7 @@ use crate::program;
 use crate::project::Project;
 use crate::setup::ToolPaths;
 use crate::tally::Tally;
+use std::ffi::OsStr;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -27,9 +28,25 @@ pub(crate) fn compare(
             "workload-fuzz {subcommand} played nothing"
         )));
     }
-    let tool = format!("web/tools/{subcommand}.mjs");
+    let mut arguments = vec![path.as_os_str()];
+    arguments.extend(flags.iter().map(OsStr::new));
+    match run_in_wasm(project, tools, subcommand, &arguments)? {
+        // Failures in the table take precedence. Otherwise report any failure of the native binary.
+        tally if tally.failed > 0 => Ok(tally),
+        tally => native.map(|()| tally),
+    }
+}
+
+/// Runs `web/tools/NAME.mjs`, and counts the rows of the table that it prints.
+pub(crate) fn run_in_wasm(
+    project: &Project,
+    tools: &ToolPaths,
+    name: &str,
+    arguments: &[&OsStr],
+) -> Result<Tally, Failure> {
+    let tool = format!("web/tools/{name}.mjs");
     let mut command = tools.node(project);
-    command.arg(&tool).arg(path).args(flags);
+    command.arg(&tool).args(arguments);
     let mut tally = None;
     let outcome = run_reading(&tool, &mut command, |line| {
         println!("{line}");
@@ -37,9 +54,7 @@ pub(crate) fn compare(
     });
     match tally {
         None => outcome.and(Err(Failure::work(format!("{tool} gave no verdict")))),
-        // Failures in the table take precedence. Otherwise report any failure of the native binary.
-        Some(tally) if tally.failed > 0 => Ok(tally),
-        Some(tally) => native.map(|()| tally),
+        Some(tally) => Ok(tally),
     }
 }
 

@@ -428,13 +428,7 @@ fn golden_prints_one_json_line_per_run() {
     let output = run_cli("golden --json");
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let text = stdout(&output);
-    assert!(text.lines().count() >= 12);
-    for line in text.lines() {
-        let run: Value = serde_json::from_str(line).unwrap();
-        // An entry that combines several runs has `links` instead of `link`.
-        let link = run["link"].as_str().or_else(|| run["links"][0].as_str());
-        assert!(link.unwrap().starts_with("v=1&"), "{line}");
-        assert_eq!(run["hash"].as_str().unwrap().len(), 16, "{line}");
-        assert!(run["name"].is_string() && run["ticks"].is_u64(), "{line}");
-    }
+    let runs = text.lines().map(|line| serde_json::from_str(line).unwrap());
+    let pinned: Vec<Value> = serde_json::from_str(include_str!("../../../golden.json")).unwrap();
+    assert_eq!(runs.collect::<Vec<Value>>(), pinned);
 }

@@ -9,6 +9,8 @@ mod time;
 mod actions;
 mod card_stops;
 mod events;
+#[cfg(test)]
+mod golden_tests;
 mod state;
 #[cfg(test)]
 mod tests;

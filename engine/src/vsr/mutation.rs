@@ -574,11 +574,8 @@ mod tests {
 
     #[test]
     fn protocol_docs_mention_every_mutation() {
-        let page = concat!(
-            include_str!("../../../docs/protocol.md"),
-            include_str!("../../../docs/replicated.md"),
-            include_str!("../../../docs/membership.md")
-        );
+        let pages = ["protocol", "replicated", "membership"];
+        let page = pages.map(crate::testing::manual_page).concat();
         for mutation in Mutation::all() {
             assert!(page.contains(mutation.name()), "{}", mutation.name());
         }

@@ -1,7 +1,8 @@
 //! Finds Chromium for the browser tests, or installs it with apt and from no other source.
 
+use super::apt;
 use crate::failure::Failure;
-use crate::process::{run_logged, stdout_of};
+use crate::process::stdout_of;
 use crate::project::Project;
 use std::env;
 use std::path::{Path, PathBuf};
@@ -75,51 +76,20 @@ fn is_browser(program: &Path) -> bool {
 }
 
 fn install(project: &Project) -> Result<(), Failure> {
-    if !Path::new("/usr/bin/apt-get").exists() {
+    if !apt::is_allowed() {
         return Err(Failure::work(format!(
             "the browser tests need Chromium: {ADVICE}"
         )));
     }
-    // Install only as root, which implies a container or CI and not a user's own machine.
-    if stdout_of(Command::new("id").arg("-u")).as_deref() != Some("0") {
-        return Err(Failure::work(format!(
-            "the browser tests need Chromium: {ADVICE}"
-        )));
-    }
-    let apt = |arguments: &[&str]| {
-        let mut command = Command::new("apt-get");
-        command
-            .args(["-q", "-o", "DPkg::Lock::Timeout=300"])
-            .args(arguments);
-        command.env("DEBIAN_FRONTEND", "noninteractive");
-        command
-    };
-    let log = |name: &str| project.scratch().join(name);
-    run_logged(
-        "updating apt's lists",
-        &mut apt(&["update"]),
-        &log("apt-update.log"),
-    )?;
+    apt::update(project)?;
     // Not every Debian release has the headless shell package.
-    let is_known = stdout_of(Command::new("apt-cache").args(["show", HEADLESS_PACKAGE])).is_some();
-    let mut command = apt(&[
-        "install",
-        "-y",
-        "--no-install-recommends",
-        if is_known {
-            HEADLESS_PACKAGE
-        } else {
-            "chromium"
-        },
-        "fonts-dejavu-core",
-    ]);
-    run_logged(
-        "installing Chromium through apt",
-        &mut command,
-        &log("apt-install.log"),
-    )
-    .map(|_| ())
-    .map_err(|failure| Failure::work(format!("{failure}\n{ADVICE}")))
+    let package = if apt::has(HEADLESS_PACKAGE) {
+        HEADLESS_PACKAGE
+    } else {
+        "chromium"
+    };
+    apt::install(project, "Chromium", &[package, "fonts-dejavu-core"])
+        .map_err(|failure| Failure::work(format!("{failure}\n{ADVICE}")))
 }
 
 #[cfg(test)]

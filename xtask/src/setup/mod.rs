@@ -3,11 +3,13 @@
 //! It writes only to the repository, the cargo and rustup folders, the user's cache folder and, for a
 //! browser, the system's apt packages.
 
+mod apt;
 pub(crate) mod bindgen;
 pub(crate) mod chromium;
 pub(crate) mod conda;
 mod generators;
 pub(crate) mod npm;
+mod other_browsers;
 pub(crate) mod tool;
 
 use crate::failure::Failure;
@@ -29,6 +31,8 @@ pub(crate) struct Needs {
     /// The npm packages: to bundle the page and to run its tests.
     pub(crate) npm: bool,
     pub(crate) browser: bool,
+    /// Firefox and WebKit.
+    pub(crate) other_browsers: bool,
     /// Trunk, Hugo and mdBook: to test `Trunk.toml` and the embed recipes.
     pub(crate) site_tools: bool,
 }
@@ -38,6 +42,7 @@ impl Needs {
         wasm_target: true,
         npm: true,
         browser: false,
+        other_browsers: false,
         site_tools: false,
     };
     pub(crate) const PAGE_AND_BROWSER: Self = Self {
@@ -50,6 +55,7 @@ impl Needs {
             wasm_target: self.wasm_target || other.wasm_target,
             npm: self.npm || other.npm,
             browser: self.browser || other.browser,
+            other_browsers: self.other_browsers || other.other_browsers,
             site_tools: self.site_tools || other.site_tools,
         }
     }
@@ -110,6 +116,10 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Fail
         join_job(target, &mut failures);
         join_job(packages, &mut failures);
         tools.chromium = join_job(browser, &mut failures);
+        // After Chromium, because apt locks its lists.
+        if needs.other_browsers {
+            failures.extend(other_browsers::install(project).err());
+        }
     });
     if !failures.is_empty() {
         let texts: Vec<String> = failures.iter().map(ToString::to_string).collect();

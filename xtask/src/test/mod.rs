@@ -2,6 +2,7 @@
 
 mod native_tests;
 mod node_tests;
+mod only;
 mod portability;
 mod report;
 mod schedule;
@@ -23,26 +24,29 @@ use steps::{Outcome, SETUP, STEPS, Step};
 
 pub(crate) const HELP: &str = "\
 cargo xtask test [STEP...] [--strict]
+cargo xtask test --only NAME
 
-Installs missing tools (as root, also Chromium through apt), and runs the named steps or tiers.
+Installs missing tools (as root, also browsers through apt), and runs the named steps or tiers.
 
 `quick`, the default:
 
-  format   cargo fmt --check              site      build the site into dist/
-  tidy     layering and conventions       cli       build the CLI into target/ci/
-  types    tsc over the JSDoc types       golden    golden hashes on every platform
-  engine   the engine's unit tests        journeys  what most visitors do, in Chromium
+  format      cargo fmt --check           engine    the engine's unit tests
+  tidy        layering and conventions    golden    golden hashes on every platform
+  types       tsc over the JSDoc types    journeys  what most visitors do, in Chromium
+  quick-site  update dist/; a changed engine is built incrementally, and runs more slowly
 
 `ci`, which .ci/run runs, adds:
 
+  site     dist/, optimised               cli       build the CLI into target/ci/
   lints    clippy, warnings denied        programs  the CLI, vsr-node, xtask and the library
   weblint  Biome's lints and formatting   script    JavaScript tests in Node
   docs     cargo doc, warnings denied     stories   each with its rules enabled and disabled
-  fuzzers       the engine's unit tests of fuzzing, shrinking and search
-  page          the other tests of the page, in Chromium
-  newest-api    the public Rust API against the last release
-  newest-epoch  build the site of the last release
-  package       release files, the npm package, and URLs of that epoch
+  fuzzers         the engine's unit tests of fuzzing, shrinking and search
+  page            the other tests of the page, in Chromium
+  other-browsers  a journey in Firefox, and one in WebKit
+  newest-api      the public Rust API against the last release
+  newest-epoch    build the site of the last release
+  package         release files, the npm package, and URLs of that epoch
 
 `cargo xtask soak --help` lists the third tier, and `all` runs all three.
 
@@ -50,16 +54,32 @@ Groups: `native` is engine, fuzzers and programs, `browser` is journeys and page
 site, cli and epochs. `packaging` is site, release-cli, release-golden, counts, epochs, api, install
 and hosting. `product` is `ci` without newest-api, newest-epoch and package.
 
-Steps that use the site test what was last built, so add `site` after a change. Steps run in
-parallel, and each prints its output when it ends. A failure stops only the steps that need its
-result. No test is retried. The last line is `N passed, N failed, N skipped`.
+Steps that use the site test what was last built, so add `site` or `quick-site` after a change.
+Both skip what is up to date.
 
-  --strict  fail if a test is skipped that .ci/allowed-skips does not list";
+Steps run in parallel, and each prints its output when it ends. A failure stops only the steps that
+need its result. No test is retried. The last line is `N passed, N failed, N skipped`.
+
+  --only NAME  run the tests with NAME in their Rust name, JavaScript title or JavaScript file's
+               path, after updating only the builds that they need
+  --strict     fail if a test is skipped that .ci/allowed-skips does not list";
 
 /// Runs one step on behalf of a parent process, which captures its output.
 const CHILD_FLAG: &str = "--child";
 
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
+    if let Some(name) = arguments.value("--only")? {
+        if name.trim().is_empty() {
+            return Err(arguments.usage_error("--only takes a part of a test's name"));
+        }
+        arguments.finish()?;
+        let tally = only::run(project, name.trim())?;
+        println!("{tally}");
+        return match tally.failed {
+            0 => Ok(()),
+            _ => Err(Failure::work(format!("failed: {name}"))),
+        };
+    }
     let is_child = arguments.flag(CHILD_FLAG);
     let is_strict = arguments.flag("--strict");
     let names = arguments.positionals();
@@ -212,6 +232,13 @@ mod tests {
         assert!(selected("").iter().all(|it| selected(names).contains(it)));
         assert_eq!(selected(&format!("{names} soak")).len(), STEPS.len());
         assert_eq!(selected("all").len(), STEPS.len());
+    }
+
+    #[test]
+    fn the_jobs_on_github_run_every_step_of_ci() {
+        let lines = include_str!("../../../.github/workflows/test.yml").lines();
+        let jobs = Vec::from_iter(lines.filter_map(|line| line.trim().strip_prefix("tests: ")));
+        assert_eq!(selected(&jobs.join(" ")), selected("ci"));
     }
 
     #[test]

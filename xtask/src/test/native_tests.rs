@@ -14,36 +14,49 @@ use std::process::Command;
 
 pub(super) const PROFILE: &str = "--profile=ci";
 
-/// Every step selects these packages, so that all share one build of the engine. The others have
-/// no tests, and are slow to compile.
+/// The programs are always selected together, so that they share one build of the engine. The other
+/// packages have no tests, and are slow to compile.
 const PACKAGES: [&str; 4] = ["-pengine", "-pcli", "-pvsr-node", "-pxtask"];
 
 /// In the names of the tests that only the soak runs. They are `#[ignore]`d as well.
-const SOAK_TESTS: &str = "soak_";
+pub(super) const SOAK_TESTS: &str = "soak_";
 /// The tests of installing the CLI, and of the tutorial.
 const INSTALL_TESTS: &str = "installing::";
 /// The tests of fuzzing, shrinking and search, which each play many runs.
 const FUZZER_TESTS: &str = "fuzz::";
-/// Cargo compiles the engine for each, at the same time.
-const ENGINE_TARGETS: [&str; 2] = ["--lib", "--examples"];
+const GOLDEN_TESTS: &str = "golden_tests::";
+/// Every target with tests, but the engine's unit tests and doc tests.
+const PROGRAM_TARGETS: [&str; 3] = ["--bins", "--examples", "--test=*"];
 
-/// The engine's unit tests and examples, except those of its fuzzers.
+/// The engine's unit tests, except those of its fuzzers and golden hashes.
 pub(super) fn engine(project: &Project, _: &ToolPaths) -> Outcome {
-    let filter = ["--skip", SOAK_TESTS, "--skip", FUZZER_TESTS];
-    cargo_test(project, &ENGINE_TARGETS, &filter)
+    let skipped = [SOAK_TESTS, FUZZER_TESTS, GOLDEN_TESTS].map(|name| ["--skip", name]);
+    unit_tests(project, skipped.as_flattened())
 }
 
 pub(super) fn fuzzers(project: &Project, _: &ToolPaths) -> Outcome {
-    let filter = [FUZZER_TESTS, "--skip", SOAK_TESTS];
-    cargo_test(project, &ENGINE_TARGETS, &filter)
+    unit_tests(project, &[FUZZER_TESTS, "--skip", SOAK_TESTS])
+}
+
+pub(super) fn golden(project: &Project) -> Outcome {
+    unit_tests(project, &[GOLDEN_TESTS])
 }
 
 /// The tests of the CLI, `vsr-node`, xtask and the engine as a library.
 pub(super) fn programs(project: &Project, _: &ToolPaths) -> Outcome {
-    let filter = ["--skip", SOAK_TESTS];
-    let mut tally = cargo_test(project, &["--bins", "--test=*"], &filter)?;
+    let mut tally = program_tests(project, &["--skip", SOAK_TESTS])?;
     tally += cargo_test(project, &["--doc"], &[])?;
     Ok(tally)
+}
+
+/// Selects no program, because cargo would then compile the engine a second time, as a library.
+pub(super) fn unit_tests(project: &Project, filter: &[&str]) -> Outcome {
+    let command = cargo_for(project, "test", &["-pengine", "--features=encoding"]);
+    run_tests(command, &["--lib"], filter)
+}
+
+pub(super) fn program_tests(project: &Project, filter: &[&str]) -> Outcome {
+    cargo_test(project, &PROGRAM_TARGETS, filter)
 }
 
 pub(super) fn install(project: &Project, _: &ToolPaths) -> Outcome {
@@ -53,7 +66,9 @@ pub(super) fn install(project: &Project, _: &ToolPaths) -> Outcome {
 
 pub(super) fn soak(project: &Project, _: &ToolPaths) -> Outcome {
     let filter = ["--include-ignored", SOAK_TESTS, "--skip", INSTALL_TESTS];
-    cargo_test(project, &["--lib", "--test=*"], &filter)
+    let mut tally = unit_tests(project, &filter)?;
+    tally += cargo_test(project, &["--test=*"], &filter)?;
+    Ok(tally)
 }
 
 /// Repeats the tests that run documented commands, with `shell` in place of `sh`.
@@ -74,10 +89,14 @@ pub(super) fn build_cli(project: &Project) -> Result<PathBuf, Failure> {
 }
 
 fn cargo_in(project: &Project, subcommand: &str) -> Command {
+    cargo_for(project, subcommand, &PACKAGES)
+}
+
+fn cargo_for(project: &Project, subcommand: &str, packages: &[&str]) -> Command {
     let mut command = cargo::in_workspace(project);
     command
         .args([subcommand, PROFILE, "--quiet"])
-        .args(PACKAGES);
+        .args(packages);
     command.arg("--target-dir").arg(project.target());
     command
 }

@@ -55,6 +55,9 @@ const HOSTING: [&str; 7] = [
 /// The environment variable that `web/test/soak.mjs` reads.
 const SOAK_VARIABLE: &str = "VSR_SOAK";
 
+/// Node 20 reports each test that a name pattern leaves out as skipped, with this reason.
+const FILTERED_OUT: &str = "test name does not match pattern";
+
 /// Every test file belongs to exactly one suite.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Suite {
@@ -63,16 +66,20 @@ pub(super) enum Suite {
     Journeys,
     /// The other browser tests.
     Page,
+    /// Firefox and WebKit.
+    OtherBrowsers,
     Hosting,
 }
 
 impl Suite {
-    fn of(file: &Path) -> Self {
+    pub(super) fn of(file: &Path) -> Self {
         let is_in = |names: &[&str]| names.iter().any(|name| file.ends_with(name));
         if is_in(&HOSTING) {
             Self::Hosting
         } else if is_in(&JOURNEYS) {
             Self::Journeys
+        } else if file.starts_with("web/e2e/browsers") {
+            Self::OtherBrowsers
         } else if file.starts_with("web/test") {
             Self::Script
         } else {
@@ -89,6 +96,25 @@ pub(super) fn run(project: &Project, tools: &ToolPaths, suites: &[Suite]) -> Out
 /// Runs the files of `suites` that do more in the soak.
 pub(super) fn soak(project: &Project, tools: &ToolPaths, suites: &[Suite]) -> Outcome {
     run_files(project, tools, suites, true)
+}
+
+/// Runs a file's tests, or those whose title contains `title`.
+pub(super) fn run_one(
+    project: &Project,
+    tools: &ToolPaths,
+    file: &Path,
+    title: Option<&str>,
+) -> Outcome {
+    let mut command = tools.node(project);
+    if let Some(title) = title {
+        // Escaping every character makes the regular expression match only that text.
+        let escaped = title.encode_utf16().map(|unit| format!("\\u{unit:04x}"));
+        command.arg(format!(
+            "--test-name-pattern={}",
+            String::from_iter(escaped)
+        ));
+    }
+    run_file(project, command, file, SOAK_TIME_LIMIT)
 }
 
 /// Whether a file imports more than `test` from the soak's module. A file without any test would run its `before` hook and hang.
@@ -145,9 +171,12 @@ fn run_file(project: &Project, mut command: Command, file: &Path, limit: Duratio
     // If the file passed, omit Node's closing totals.
     let results = output.rsplit_once("ℹ tests ").filter(|_| status.is_ok());
     let shown = results.map_or(output.as_str(), |(results, _)| results);
+    let is_selected = |line: &&str| !line.contains(FILTERED_OUT);
+    let shown = String::from_iter(shown.split_inclusive('\n').filter(is_selected));
     println!("{what} ({})\n{shown}", format_duration(started.elapsed()));
     let mut tally = Tally::default();
-    for line in fs::read_to_string(&tap).unwrap_or_default().lines() {
+    let report = fs::read_to_string(&tap).unwrap_or_default();
+    for line in report.lines().filter(is_selected) {
         tally += Tally::parse_node_line(line).unwrap_or_default();
     }
     // A file that skips all its tests is not a failure.

@@ -20,6 +20,7 @@ does not list. `cargo xtask test STEP` runs one step.
   native-sweeps   the exhaustive models, and the sweeps of the engine, the CLI and vsr-node
   script-sweeps   the truth test and the other sweeps in Node
   page-sweeps     random input, every story in an embed, and every screen size and input device
+  browser-sweeps  the golden hashes and embeds in Firefox and WebKit, and each earlier epoch in Firefox
   release-cli     build the optimised CLI, and install it into target/
   release-golden  its golden hashes
   counts          its instruction counts against the recorded ones

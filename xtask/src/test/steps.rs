@@ -78,6 +78,7 @@ const NOTHING: Needs = Needs {
     wasm_target: false,
     npm: false,
     browser: false,
+    other_browsers: false,
     site_tools: false,
 };
 const NPM: Needs = Needs {
@@ -86,6 +87,10 @@ const NPM: Needs = Needs {
 };
 const BROWSER: Needs = Needs {
     browser: true,
+    ..NPM
+};
+const OTHER_BROWSERS: Needs = Needs {
+    other_browsers: true,
     ..NPM
 };
 const HOSTING: Needs = Needs {
@@ -103,7 +108,7 @@ const GROUPS: [(&str, &str); 5] = [
     ("build", "site cli epochs"),
     (
         "product",
-        "quick lints weblint docs native script stories browser",
+        "quick site cli lints weblint docs native script stories browser other-browsers",
     ),
     (
         "packaging",
@@ -111,17 +116,25 @@ const GROUPS: [(&str, &str); 5] = [
     ),
 ];
 
-const BUILT: &[&str] = &["site", "cli"];
+const SITE: &[&str] = &["site", "quick-site"];
+const BUILT: &[&str] = &["site", "quick-site", "cli"];
 
 /// All steps by priority: quick checks, then long builds, then short steps that fill the gaps.
 /// Steps that take the same cargo lock are kept apart, or wait for each other.
-pub(crate) const STEPS: [Step; 32] = [
+pub(crate) const STEPS: [Step; 35] = [
     step("format", Quick, NOTHING, format),
     step("tidy", Quick, NOTHING, tidy_rules),
     step("engine", Quick, NOTHING, native_tests::engine),
     step("lints", Ci, NOTHING, lints),
     step("release-cli", Soak, NOTHING, install_cli),
-    step("site", Quick, Needs::PAGE, build_site),
+    step("site", Ci, Needs::PAGE, |project, tools| {
+        refresh_site(project, tools, Profile::Release)
+    }),
+    // After `site`, it finds nothing to do.
+    step("quick-site", Quick, Needs::PAGE, |project, tools| {
+        refresh_site(project, tools, Profile::Incremental)
+    })
+    .with_inputs(&["site"]),
     step("types", Quick, NPM, check_types),
     step("weblint", Ci, NPM, web_lints),
     step("epochs", Soak, Needs::PAGE, |project, _| {
@@ -138,7 +151,7 @@ pub(crate) const STEPS: [Step; 32] = [
     // Both write the same probes, so one waits for the other.
     step("api", Soak, NOTHING, |project, _| api::check(project)).with_inputs(&["newest-api"]),
     step("docs", Ci, NOTHING, docs),
-    step("cli", Quick, NOTHING, |project, _| {
+    step("cli", Ci, NOTHING, |project, _| {
         build_cli(project).map(|_| Tally::ONE_PASSED)
     }),
     step("programs", Ci, NOTHING, native_tests::programs),
@@ -153,14 +166,10 @@ pub(crate) const STEPS: [Step; 32] = [
         node_tests::run(project, tools, &[Suite::Script])
     })
     .with_inputs(BUILT),
-    step("golden", Quick, BROWSER, golden_table).with_inputs(BUILT),
+    step("golden", Quick, BROWSER, golden_table).with_inputs(SITE),
     step("stories", Ci, NPM, story_table).with_inputs(BUILT),
-    // Both golden steps write the same file, so one waits for the other.
-    step("release-golden", Soak, BROWSER, release_golden_table).with_inputs(&[
-        "site",
-        "release-cli",
-        "golden",
-    ]),
+    step("release-golden", Soak, BROWSER, release_golden_table)
+        .with_inputs(&["site", "release-cli"]),
     step("counts", Soak, NOTHING, count_instructions).with_inputs(&["release-cli"]),
     step("script-sweeps", Soak, NPM, |project, tools| {
         node_tests::soak(project, tools, &[Suite::Script])
@@ -169,7 +178,12 @@ pub(crate) const STEPS: [Step; 32] = [
     step("journeys", Quick, BROWSER, |project, tools| {
         node_tests::run(project, tools, &[Suite::Journeys])
     })
-    .with_inputs(BUILT)
+    .with_inputs(SITE)
+    .exclusive(),
+    step("other-browsers", Ci, OTHER_BROWSERS, |project, tools| {
+        node_tests::run(project, tools, &[Suite::OtherBrowsers])
+    })
+    .with_inputs(&["site", "quick-site", "newest-epoch"])
     .exclusive(),
     step("page", Ci, BROWSER, |project, tools| {
         node_tests::run(project, tools, &[Suite::Page])
@@ -185,6 +199,11 @@ pub(crate) const STEPS: [Step; 32] = [
         node_tests::soak(project, tools, &[Suite::Journeys, Suite::Page])
     })
     .with_inputs(BUILT)
+    .exclusive(),
+    step("browser-sweeps", Soak, OTHER_BROWSERS, |project, tools| {
+        node_tests::soak(project, tools, &[Suite::OtherBrowsers])
+    })
+    .with_inputs(&["site", "epochs"])
     .exclusive(),
     step("hosting", Soak, HOSTING, |project, tools| {
         node_tests::soak(project, tools, &[Suite::Hosting])
@@ -276,8 +295,8 @@ fn web_lints(project: &Project, _: &ToolPaths) -> Outcome {
     Ok(Tally::ONE_PASSED)
 }
 
-fn build_site(project: &Project, tools: &ToolPaths) -> Outcome {
-    site::build(project, tools, Profile::Release)?;
+fn refresh_site(project: &Project, tools: &ToolPaths, profile: Profile) -> Outcome {
+    site::refresh(project, tools, profile)?;
     Ok(Tally::ONE_PASSED)
 }
 
@@ -317,7 +336,9 @@ fn story_table(project: &Project, tools: &ToolPaths) -> Outcome {
 }
 
 fn golden_table(project: &Project, tools: &ToolPaths) -> Outcome {
-    table::compare(project, tools, &build_cli(project)?, "golden", &[])
+    let mut tally = table::run_in_wasm(project, tools, "golden", &[])?;
+    tally += native_tests::golden(project)?;
+    Ok(tally)
 }
 
 fn release_golden_table(project: &Project, tools: &ToolPaths) -> Outcome {

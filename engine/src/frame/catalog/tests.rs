@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use super::*;
+use crate::testing::manual_page;
 
 #[test]
 fn every_rule_has_exactly_one_topic() {
@@ -13,9 +14,8 @@ fn every_rule_has_exactly_one_topic() {
 
 #[test]
 fn the_rules_page_matches_the_table() {
-    let introduction = include_str!("../../../../docs/rules.md")
-        .split("\n## ")
-        .next();
+    let current = manual_page("rules");
+    let introduction = current.split("\n## ").next();
     let mut page = introduction.unwrap().to_owned();
     for rules in catalog(&Values::default())
         .rules
@@ -57,7 +57,7 @@ fn the_rules_page_matches_the_table() {
 
 #[test]
 fn the_invariants_page_matches_the_table() {
-    let page = include_str!("../../../../docs/invariants.md");
+    let page = manual_page("invariants");
     assert_eq!(page.matches("\n## I").count(), Invariant::CHECKED.len());
     for InvariantEntry {
         id,

@@ -4,24 +4,16 @@ use super::*;
 use crate::ids::GROUP_METADATA;
 use crate::oracle::Invariant;
 use crate::scenario::decode;
-use crate::testing::simulate;
+use crate::testing::{manual_page, simulate};
 use crate::trace::{EventClass, is_routine};
 
 const FAILOVER: &str = "v=1&seed=211&ordered=yes&act=129.crash.0_700.restart.0";
 
-macro_rules! files {
-    ($folder:literal $extension:literal: $($name:literal)+) => {
-        [$(($name, include_str!(concat!($folder, $name, $extension)))),+]
-    };
-}
-
 #[test]
 fn every_reference_names_an_existing_heading_and_line() {
-    let pages = files!("../../../../docs/" ".md":
-        "protocol" "replicated" "scripts" "not-simulated" "disks" "rules" "invariants" "membership");
     for (index, reference) in references::all().into_iter().enumerate() {
         let (page, heading) = reference.section;
-        let (_, text) = pages.iter().find(|it| it.0 == page).unwrap();
+        let text = manual_page(page);
         let heading = format!("# {heading}\n");
         assert!(text.contains(&heading), "{page}.md lacks {heading}");
         let SourceLine { path, line } = reference.source;

@@ -1,8 +1,10 @@
 //! Checks that `docs/links.md` lists every URL key with a working example.
 
 use super::*;
+use crate::testing::manual_page;
+use std::sync::LazyLock;
 
-const DOCS: &str = include_str!("../../../../docs/links.md");
+static DOCS: LazyLock<String> = LazyLock::new(|| manual_page("links"));
 
 /// Returns the code spans in the first column of the tables under `heading`.
 pub(in crate::scenario) fn examples(page: &'static str, heading: &str) -> Vec<&'static str> {
@@ -17,7 +19,11 @@ pub(in crate::scenario) fn examples(page: &'static str, heading: &str) -> Vec<&'
 
 #[test]
 fn docs_have_a_working_example_of_every_url_key() {
-    let pairs = [examples(DOCS, "## The run"), examples(DOCS, "## Settings")].concat();
+    let pairs = [
+        examples(&DOCS, "## The run"),
+        examples(&DOCS, "## Settings"),
+    ]
+    .concat();
     let documented = pairs.iter().map(|pair| {
         let key = pair
             .rsplit('&')

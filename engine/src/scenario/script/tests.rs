@@ -4,8 +4,10 @@ use super::*;
 use crate::scenario::link::docs_tests::examples;
 use crate::scenario::script::verb::{ALIASES, USAGES};
 use crate::scenario::{Action, Effect, GroupCondition};
+use crate::testing::manual_page;
+use std::sync::LazyLock;
 
-const DOCS: &str = include_str!("../../../../docs/scripts.md");
+static DOCS: LazyLock<String> = LazyLock::new(|| manual_page("scripts"));
 
 /// `UPDATE_EXPECT=1` regenerates the table.
 #[test]
@@ -46,10 +48,10 @@ fn verb_examples_round_trip() {
 
 #[test]
 fn docs_list_every_trigger_and_condition() {
-    for story in examples(DOCS, "## Triggers") {
+    for story in examples(&DOCS, "## Triggers") {
         assert_eq!(round_trip(story), story);
     }
-    let shown = examples(DOCS, "## Conditions");
+    let shown = examples(&DOCS, "## Conditions");
     for condition in &shown {
         GroupCondition::from_text(condition).unwrap_or_else(|error| panic!("{error}"));
     }
@@ -74,7 +76,7 @@ fn docs_list_every_trigger_and_condition() {
 
 #[test]
 fn aliases_parse_as_the_verbs_that_the_docs_pair_them_with() {
-    let pairs = examples(DOCS, "## Aliases");
+    let pairs = examples(&DOCS, "## Aliases");
     assert_eq!(pairs.len(), 2 * ALIASES.len());
     for pair in pairs.chunks(2) {
         assert_eq!(Action::from_text(pair[0]).unwrap().to_string(), pair[1]);
