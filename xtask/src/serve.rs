@@ -17,7 +17,7 @@ cargo xtask serve [--port N] [--debug] [--watch] [--check]
 Installs missing tools, builds the page and serves it until you press Ctrl+C.
 
   --port N   serve at port N, or at the next free one (default 8080)
-  --debug    build fast and unoptimised, with source maps and Lit's warnings
+  --debug    build a slower engine incrementally, with source maps and Lit's warnings
   --watch    build again whenever a source file changes; reload the page to see it
   --check    build, fetch the page once from the running server, print OK and stop";
 

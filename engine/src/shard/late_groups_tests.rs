@@ -141,7 +141,7 @@ fn leased_group_cannot_be_removed() {
 }
 
 #[test]
-fn stall_is_expected_when_wipes_destroy_the_metadata_that_created_a_group() {
+fn ci_stall_is_expected_when_wipes_destroy_the_metadata_that_created_a_group() {
     // R2 is partitioned, and then the other disks are wiped. No copy of the metadata log remains
     // from which R2 could learn of the new groups.
     let script = "300.cut.2-01_2990.crash.0_2990.crash.1_2991.wipe.0_2991.wipe.1";

@@ -68,7 +68,7 @@ fn runs_with_logins_shards_and_crashes_converge_deterministically() {
 }
 
 #[test]
-fn every_login_refusal_occurs_and_logins_are_audited() {
+fn ci_every_login_refusal_occurs_and_logins_are_audited() {
     let mut refused = [0; LoginRefusal::ALL.len()];
     let (mut logins, mut judged, mut of_others) = (0, 0, 0);
     for seed in 0..6 {

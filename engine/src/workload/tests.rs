@@ -73,7 +73,7 @@ fn metadata_preset_uses_only_the_metadata_group() {
 }
 
 #[test]
-fn mixed_presets_use_metadata_and_partitions() {
+fn ci_mixed_presets_use_metadata_and_partitions() {
     for plane in ["mixed", "uniform"] {
         for faults in [NO_FAULTS, WITH_FAULTS] {
             let coverage = coverage_of_runs(plane, faults);
@@ -128,7 +128,7 @@ fn serial_client_has_one_request_in_flight() {
 }
 
 #[test]
-fn topics_and_group_members_change_during_message_traffic() {
+fn ci_topics_and_group_members_change_during_message_traffic() {
     use Action::{CreateTopic, DeleteTopic, JoinConsumerGroup, LeaveConsumerGroup, Poll};
     for faults in [NO_FAULTS, WITH_FAULTS] {
         let lifecycle = coverage_of_runs("lifecycle", faults);
@@ -145,7 +145,7 @@ fn topics_and_group_members_change_during_message_traffic() {
 }
 
 #[test]
-fn unsynced_data_lost_in_a_full_crash_is_not_a_violation() {
+fn ci_unsynced_data_lost_in_a_full_crash_is_not_a_violation() {
     let each = |verb: &str| {
         [0, 1, 2]
             .map(|r| verb.replace('R', &r.to_string()))

@@ -41,7 +41,7 @@ Installs missing tools (as root, also browsers through apt), and runs the named 
   lints    clippy, warnings denied        programs  the CLI, vsr-node, xtask and the library
   weblint  Biome's lints and formatting   script    JavaScript tests in Node
   docs     cargo doc, warnings denied     stories   each with its rules enabled and disabled
-  fuzzers         the engine's unit tests of fuzzing, shrinking and search
+  fuzzers         the engine's unit tests of fuzzing, shrinking and search, and its long loops
   page            the other tests of the page, in Chromium
   other-browsers  a journey in Firefox, and one in WebKit
   newest-api      the public Rust API against the last release

@@ -24,18 +24,20 @@ pub(super) const SOAK_TESTS: &str = "soak_";
 const INSTALL_TESTS: &str = "installing::";
 /// The tests of fuzzing, shrinking and search, which each play many runs.
 const FUZZER_TESTS: &str = "fuzz::";
+/// In the names of the long loops that the quick tier leaves to `.ci/run`.
+const CI_TESTS: &str = "::ci_";
 const GOLDEN_TESTS: &str = "golden_tests::";
 /// Every target with tests, but the engine's unit tests and doc tests.
 const PROGRAM_TARGETS: [&str; 3] = ["--bins", "--examples", "--test=*"];
 
-/// The engine's unit tests, except those of its fuzzers and golden hashes.
+/// The engine's unit tests, except those that `fuzzers` and `golden` run.
 pub(super) fn engine(project: &Project, _: &ToolPaths) -> Outcome {
-    let skipped = [SOAK_TESTS, FUZZER_TESTS, GOLDEN_TESTS].map(|name| ["--skip", name]);
+    let skipped = [SOAK_TESTS, FUZZER_TESTS, CI_TESTS, GOLDEN_TESTS].map(|name| ["--skip", name]);
     unit_tests(project, skipped.as_flattened())
 }
 
 pub(super) fn fuzzers(project: &Project, _: &ToolPaths) -> Outcome {
-    unit_tests(project, &[FUZZER_TESTS, "--skip", SOAK_TESTS])
+    unit_tests(project, &[FUZZER_TESTS, CI_TESTS, "--skip", SOAK_TESTS])
 }
 
 pub(super) fn golden(project: &Project) -> Outcome {

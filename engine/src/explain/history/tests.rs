@@ -186,7 +186,7 @@ fn a_history_grows_with_the_run_and_outlasts_the_event_log() {
 }
 
 #[test]
-fn every_mutation_test_blames_its_rule() {
+fn ci_every_mutation_test_blames_its_rule() {
     for mutant in MUTANTS {
         let mut sim = simulation_from_run(mutant.story_run(mutant.mutations()));
         // The rest fail only in the quiesce phase.

@@ -19,7 +19,7 @@ fn generated_urls() -> Vec<String> {
 }
 
 #[test]
-fn generated_url_survives_a_line_break_at_any_position() {
+fn ci_generated_url_survives_a_line_break_at_any_position() {
     for link in generated_urls() {
         let expected = decode(&link).unwrap();
         for index in 1..link.len() {

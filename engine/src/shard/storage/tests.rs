@@ -259,12 +259,21 @@ const SCRIPTED: &str = "load=0&delay-mean=1&heartbeat=5&heartbeat-wait=20&retry=
 
 #[test]
 fn a_write_that_waited_for_a_superblock_does_not_overwrite_a_newer_op() {
+    check_overtaken_write(1);
+}
+
+#[test]
+fn ci_a_write_that_waited_for_a_superblock_does_not_overwrite_a_newer_op() {
+    check_overtaken_write(6);
+}
+
+fn check_overtaken_write(seeds: u64) {
     // R4 receives op 7 from three primaries. The first write is slow, the second waits for its
     // slot, and the third for a slow superblock write. Either slow write may complete first.
     let script = "0.warm.1_a20.cut.04-123_a0.slow.4.1000_a0.write.c0.to0_when-r4-head-7.slow.4.1\
         _when-r1-primary.heal_when-r4-normal-v1.expect-r0-normal-v1_a8.cut.14-023_a0.write.c1.to1\
         _when-r2-primary.slow.4.1000_a0.heal_when-r4-normal-v2.slow.4.1_a0.write.c2.to2";
-    for seed in 1..=6 {
+    for seed in 1..=seeds {
         let link = format!("v=1&seed={seed}&replicas=5&clients=3&{SCRIPTED}&do={script}");
         let mut sim = simulate(&link, 2_500);
         assert_reached(&sim, Mark::QueuedWriteOvertaken);

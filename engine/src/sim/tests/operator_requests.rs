@@ -91,7 +91,7 @@ fn check(size: u8, durability: &str, pairs: &[(u8, u8)]) -> usize {
 }
 
 #[test]
-fn no_request_makes_a_client_wait_for_a_timeout() {
+fn ci_no_request_makes_a_client_wait_for_a_timeout() {
     assert!(check(3, "persisted", &[(1, 3)]) > 60);
 }
 

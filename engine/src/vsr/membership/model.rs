@@ -318,7 +318,7 @@ fn explore(play: Model, scope: &Scope) -> Result<usize, String> {
 }
 
 #[test]
-fn a_change_survives_every_race_with_a_view_change_a_power_cut_and_a_damaged_disk() {
+fn ci_a_change_survives_every_race_with_a_view_change_a_power_cut_and_a_damaged_disk() {
     assert!(explore(race, &SMALL).unwrap() > 1_000);
 }
 

@@ -170,10 +170,19 @@ fn describe(cluster: &Cluster) -> String {
 
 #[test]
 fn healed_cluster_converges_after_random_faults() {
+    check_convergence(SEEDS / 4);
+}
+
+#[test]
+fn ci_healed_cluster_converges_after_random_faults() {
+    check_convergence(SEEDS);
+}
+
+fn check_convergence(seeds: u64) {
     let mut checkpoints = 0;
     let mut transfers = 0;
     let mut forfeits = 0;
-    for seed in 0..SEEDS {
+    for seed in 0..seeds {
         let mut faulty = FaultyCluster::new(seed);
         faulty.run_with_faults(60);
         let converged = faulty.heal_and_converge();
@@ -209,8 +218,17 @@ fn acknowledged_ops(cluster: &Cluster) -> Vec<(Op, Checksum)> {
 
 #[test]
 fn successive_disk_wipes_lose_no_acknowledged_op() {
+    check_wipes(SEEDS / 10);
+}
+
+#[test]
+fn ci_successive_disk_wipes_lose_no_acknowledged_op() {
+    check_wipes(SEEDS);
+}
+
+fn check_wipes(seeds: u64) {
     let (mut wipes, mut rebuilt) = (0, 0);
-    for seed in 0..SEEDS {
+    for seed in 0..seeds {
         let mut faulty = FaultyCluster::new(seed);
         let count = [3, 5, 7, 9][usize::try_from(seed % 4).unwrap()];
         faulty.cluster = Cluster::with_knobs(count, faulty.cluster.knobs().clone());
@@ -238,5 +256,6 @@ fn successive_disk_wipes_lose_no_acknowledged_op() {
             }
         }
     }
-    assert!(wipes > 500 && rebuilt > 500, "{wipes} {rebuilt}");
+    let least = seeds * 5 / 3;
+    assert!(wipes > least && rebuilt > least, "{wipes} {rebuilt}");
 }

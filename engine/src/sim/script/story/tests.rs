@@ -31,8 +31,17 @@ fn stuck_since_tick(verdict: &Verdict) -> u64 {
 const STALLING_STORY: &str = "a22";
 
 #[test]
-fn every_built_in_story_finishes_and_converges() {
-    for story in BUILT_IN {
+fn every_tenth_story_finishes_and_converges() {
+    check_stories(10);
+}
+
+#[test]
+fn ci_every_built_in_story_finishes_and_converges() {
+    check_stories(1);
+}
+
+fn check_stories(stride: usize) {
+    for story in BUILT_IN.iter().step_by(stride) {
         let mut sim = simulation_from_run(story.run());
         sim.advance_ticks(20_000);
         if story.name == STALLING_STORY {

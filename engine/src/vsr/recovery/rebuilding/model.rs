@@ -479,7 +479,7 @@ fn a_silent_wiped_replica_deadlocks_the_view_change() {
 }
 
 #[test]
-fn each_weaker_design_drops_an_op_that_a_replica_still_holds() {
+fn ci_each_weaker_design_drops_an_op_that_a_replica_still_holds() {
     for design in [
         Design::CountRequest,
         Design::NoPromise,

@@ -32,7 +32,7 @@ fn the_backup_of_two_members_may_be_wiped_once_they_serve() {
 }
 
 #[test]
-fn a_fault_that_the_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
+fn ci_a_fault_that_the_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
     for (new, faults) in [
         ("3", "crash.3 wipe.3"),
         ("234", "crash.3 wipe.3 crash.4 wipe.4"),
