@@ -15,7 +15,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const RELEASES: [&str; 5] = ["74866c6", "990ed43c", "a8d6c22b", "1548e669", "98a744f2"];
+const RELEASES: [&str; 6] = [
+    "74866c6", "990ed43c", "a8d6c22b", "1548e669", "98a744f2", "611d0f4d",
+];
 const RUSTDOC_FILES: [&str; 2] = ["engine.json", "sim_wasm.json"];
 
 pub(crate) fn check(project: &Project) -> Result<Tally, Failure> {

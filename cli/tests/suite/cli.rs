@@ -135,8 +135,8 @@ fn replay_hash_mismatch_is_an_engine_fault() {
 
 #[test]
 fn link_from_other_engine_epoch_replays_with_warning() {
-    let output = run_cli("replay --link v=1&seed=3&at=100&epoch=9&hash=0123456789abcdef");
-    assert!(stderr(&output).contains("epoch 9"), "{}", stderr(&output));
+    let output = run_cli("replay --link v=1&seed=3&at=100&epoch=99&hash=0123456789abcdef");
+    assert!(stderr(&output).contains("epoch 99"), "{}", stderr(&output));
     assert_eq!(output.status.code(), Some(0));
 }
 

@@ -305,6 +305,18 @@ const EARLIER: &[(u32, &str, &str, u64)] = &[
         "--ticks 600 --all",
         0,
     ),
+    (
+        8,
+        include_str!("museum/epoch-8-swarm.jsonl"),
+        "--ticks 1000 --faults swarm --replicas 4 --members 012",
+        0,
+    ),
+    (
+        8,
+        include_str!("museum/epoch-8-all.jsonl"),
+        "--ticks 600 --all",
+        0,
+    ),
 ];
 
 #[test]

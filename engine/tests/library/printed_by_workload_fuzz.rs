@@ -9,7 +9,7 @@ use engine::trace::{Recorder, Recording};
 #[test]
 fn i4_holds_with_seed_211() {
     let link = "v=1&seed=211&replicas=5&clients=2&faults=heavy&crash=0.01&restart=0.05&load=0.1&\
-        act=100.crash.0_700.cut.1-2_800.restart.0_1400.heal&epoch=8";
+        act=100.crash.0_700.cut.1-2_800.restart.0_1400.heal&epoch=9";
     let run = decode(link).expect("the URL is valid for this build");
     let recorder = Recorder::new(Recording::Nothing, 0);
     let mut session = Session::new(run, recorder).expect("the run is valid for its cluster");
