@@ -40,6 +40,8 @@ pub(crate) enum PlantedBug {
     ForgetsStoredGroups,
     /// A wiped replica keeps the log of an offer that was addressed to an earlier incarnation.
     KeepsStaleOffer,
+    /// No backup votes against a primary that serves nobody. Unlike with M37, primaries still abdicate.
+    IgnoresRetries,
 }
 
 /// Like [`simulate`], with a bug in every replica.

@@ -337,7 +337,7 @@ mod tests {
 
     #[test]
     fn a_request_that_the_primary_drops_is_not_blamed_on_the_client() {
-        let expected = [("stall", "R0, received C0’s request and dropped it")];
+        let expected = [("stall", "R1, received C0’s request and dropped it")];
         assert_says("story=a47&mutations=M69", 2_000, &expected);
     }
 }

@@ -12,6 +12,7 @@ use super::liveness::active_faults::{CHECK_INTERVAL, LazyConnectivity};
 use super::liveness::availability::Availability;
 use super::liveness::convergence;
 use super::liveness::deadlines::Transit;
+use super::liveness::excuses::StepDownRequest;
 use super::liveness::no_lost_wakeup::NoLostWakeup;
 use super::liveness::operator_requests::OperatorRequests;
 use super::liveness::repair_progress::RepairProgress;
@@ -43,7 +44,7 @@ use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, Tick, View
 use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
-use crate::vsr::events::reason::EnterCause;
+use crate::vsr::events::reason::{EnterCause, LeaveCause};
 use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::message::{Frame, Header, Message, MessageKind, Operation, Prepare, Reply};
 
@@ -57,7 +58,8 @@ pub(super) struct Group {
     pub(super) configurations: Configurations,
     sizes: Sizes,
     pub(super) handovers: Handovers,
-    pub(super) asked_to_step_down: ReplicaSet,
+    /// By replica, the request to step down that it may still follow.
+    step_downs: Vec<Option<StepDownRequest>>,
     /// The view and surviving head, once executed ops are lost to faults that the group need not survive.
     pub(super) rollback: Option<(View, Op)>,
     pub(super) destroyed_copies: DestroyedCopies,
@@ -101,7 +103,7 @@ impl Group {
             configurations: Configurations::new(first),
             sizes,
             handovers: Handovers::default(),
-            asked_to_step_down: ReplicaSet::NONE,
+            step_downs: vec![None; replicas],
             rollback: None,
             destroyed_copies: DestroyedCopies::new(quorums.replication),
             views: vec![first; replicas],
@@ -224,6 +226,15 @@ impl Group {
         self.monotonic_commits.on_down_or_booting(replica);
         self.repair_progress.on_down_or_booting(replica);
         self.stable_primary.on_down_or_booting(replica, now);
+        self.step_downs[usize::from(replica.0)] = None;
+    }
+
+    /// The request applies only to the groups that the replica leads.
+    pub(super) fn on_asked_to_step_down(&mut self, replica: ReplicaId, tick: Tick) {
+        let view = self.view_of(replica);
+        if view.primary(self.sizes.machines) == replica {
+            self.step_downs[usize::from(replica.0)] = Some(StepDownRequest { view, tick });
+        }
     }
 
     fn set_view(&mut self, replica: ReplicaId, view: View) {
@@ -245,12 +256,16 @@ impl Group {
     ) {
         self.prerequisites.on_protocol_event(replica, note);
         self.handovers.on_protocol_event(replica, note, report);
+        let step_down = &mut self.step_downs[usize::from(replica.0)];
+        let was_asked = step_down.is_some();
+        step_down.take_if(|request| {
+            request.is_ended_by((replica, self.sizes.machines), note, report.tick)
+        });
         if let ProtocolEvent::ViewEntered {
             cause: EnterCause::StepDown,
             ..
         } = note
-            && (self.asked_to_step_down.contains(replica)
-                || self.stable_primary.has_just_abdicated(replica, report.tick))
+            && (was_asked || self.stable_primary.has_just_abdicated(replica, report.tick))
         {
             self.stable_primary.on_down_or_booting(replica, report.tick);
         }
@@ -376,6 +391,9 @@ impl Group {
             ProtocolEvent::LeaveVoted { view, cause } => {
                 self.stable_primary
                     .record_vote_cause(replica, *view, *cause);
+                if matches!(cause, LeaveCause::ClientUnserved { .. }) {
+                    self.availability.on_vote_for_client(*view);
+                }
                 if self
                     .stable_primary
                     .has_missed_heartbeats(replica, report.tick)

@@ -271,9 +271,7 @@ impl Oracles {
                         Verb::Wipe(replica) => {
                             group.steps.rebuilds[usize::from(replica.0)].on_disk_wiped(event.tick);
                         }
-                        Verb::StepDown(replica) => {
-                            group.asked_to_step_down.insert(replica);
-                        }
+                        Verb::StepDown(replica) => group.on_asked_to_step_down(replica, event.tick),
                         Verb::Respawn(client) => group.stable_sessions.on_respawn(client),
                         _ => {}
                     }

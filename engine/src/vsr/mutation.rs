@@ -191,8 +191,8 @@ mutations! {
         "Any one vote starts a view change."
         ["I19", "I16"];
     NeverAbdicates 37 "M37"
-        "A primary that cannot commit abdicates: it stops its heartbeats and votes for a view change."
-        "The primary keeps sending heartbeats."
+        "A primary that cannot commit abdicates: it stops its heartbeats and votes for a view change. Backups vote against one that serves nobody."
+        "The primary keeps sending heartbeats, and backups ignore clients' retries."
         ["I16"];
     RepairFromExecuted 38 "M38"
         "Repair requests the lowest missing ops, regardless of what has been executed."

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use crate::collections::VecMap;
 use crate::digest::mix;
-use crate::ids::{Checksum, ClientId, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
+use crate::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
 use crate::vsr::config::ReplicaConfig;
 use crate::vsr::events::mark::Marks;
@@ -102,7 +102,7 @@ pub struct Replica {
     /// Consecutive view changes that failed to start a view. It drives the timeout's backoff.
     pub(super) failed_views: u32,
     pub(super) phase: Phase,
-    pub(super) retries: VecMap<ClientId, Retries>,
+    pub(super) retries: Retries,
     pub(super) earlier_acks: EarlierAcks,
     /// The tick of the last RequestStartView that a message from a newer view triggered.
     pub(super) newer_view_requested_at: Option<u64>,
@@ -166,7 +166,7 @@ impl Replica {
             superblock_dirty: false,
             failed_views: 0,
             phase: Phase::new(config.replica_count),
-            retries: VecMap::new(),
+            retries: Retries::default(),
             earlier_acks: EarlierAcks::Covered,
             newer_view_requested_at: None,
             peer_in_older_view: None,

@@ -13,6 +13,7 @@
 //!
 //! - Two replicas are not connected if a timeout is too short for the latency between them.
 //! - An idle core has no log to advance. Its successful view changes do not count if network delay made a quorum time out.
+//! - A client that cannot reach a running primary must first retry at the backups, for longer while they back off.
 //! - A wiped replica is outside the core until it is rebuilt.
 //! - Replicas that lost ops acked from memory need to hear from all replicas, so they form no core alone.
 //! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried before reporting.
@@ -29,6 +30,9 @@ use crate::oracle::violation::{Report, format_seconds};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
+/// The backups' backoff must have ended once no client has been kept waiting for this many retry periods.
+const CALM_PERIODS: u64 = 20;
+
 /// A client's wait for one reply.
 #[derive(Clone, Copy, Debug, Default)]
 struct ClientWait {
@@ -39,6 +43,8 @@ struct ClientWait {
     executed: Op,
     /// When the logs last advanced towards its request.
     logs_moved: Tick,
+    /// Whether it has been cut off from a primary that only its retries can depose.
+    needs_votes: bool,
     /// Why it has outlasted the bound without being judged.
     unjudged: Option<Reason>,
     is_reported: bool,
@@ -78,6 +84,9 @@ pub(in crate::oracle) struct Availability {
     /// Since when that core has existed with the faults frozen, and without a proven stall.
     judged_since: Tick,
     progress: Progress,
+    /// The first view in which a backup voted for an unserved client, until the clients have long been served.
+    backoff_from: Option<View>,
+    backoff_until: Tick,
 }
 
 impl Availability {
@@ -91,6 +100,8 @@ impl Availability {
             core: ReplicaSet::NONE,
             judged_since: Tick(0),
             progress: Progress::default(),
+            backoff_from: None,
+            backoff_until: Tick(0),
         }
     }
 
@@ -117,6 +128,10 @@ impl Availability {
 
     pub(in crate::oracle) fn on_heartbeat_timeout(&mut self, backup: ReplicaId) {
         self.progress.timed_out.insert(backup);
+    }
+
+    pub(in crate::oracle) fn on_vote_for_client(&mut self, view: View) {
+        self.backoff_from = Some(self.backoff_from.unwrap_or(view).min(view));
     }
 
     pub(in crate::oracle) fn is_waiting(&self) -> bool {
@@ -166,6 +181,7 @@ impl Availability {
             self.restart(now, false);
         }
         self.track_progress(members, repair, now);
+        self.track_backoff(members, connectivity, now);
         self.forget_forced_views(members, connectivity);
         self.check_views(members, (view, connectivity), report);
         if !self.is_waiting() {
@@ -188,9 +204,14 @@ impl Availability {
             is_owed = true;
             // A primary that serves others stays, although this client cannot reach it.
             let primary = self.progress.newest.primary(self.sizes.machines);
-            if !reached.contains(primary) {
+            let is_cut_off = !reached.contains(primary);
+            if is_cut_off {
                 wait.executed = executed;
             }
+            let member = &members[usize::from(primary.0)];
+            let sends_heartbeats =
+                can_vote(member) && member.status == Status::Normal && !member.abdicated;
+            wait.needs_votes = is_cut_off && (sends_heartbeats || wait.needs_votes);
             self.judge(
                 (client, delay),
                 executed,
@@ -242,6 +263,17 @@ impl Availability {
                 progress.failed_views,
                 progress.is_stalled,
             ) = (now, 0, false);
+        }
+    }
+
+    fn track_backoff(&mut self, members: &[MemberView], connectivity: &Connectivity, now: Tick) {
+        let period = connectivity.deadlines().retry_period();
+        let is_long = |wait: &ClientWait| now.0 + CHECK_INTERVAL >= wait.requested_at.0 + period;
+        // A paused replica's timers stand still.
+        if self.clients.iter().flatten().any(is_long) || members.iter().any(|it| it.paused) {
+            self.backoff_until = self.backoff_until.max(Tick(now.0 + CALM_PERIODS * period));
+        } else if now > self.backoff_until {
+            self.backoff_from = None;
         }
     }
 
@@ -324,7 +356,12 @@ impl Availability {
         if now.0 - owed_since.0 < CHECK_INTERVAL {
             return;
         }
-        let bound = connectivity.bound(backoff_of(core, members), delay);
+        let mut bound = connectivity.bound(backoff_of(core, members), delay);
+        if wait.needs_votes {
+            let first = self.backoff_from.unwrap_or(progress.newest);
+            let views = progress.newest.0.saturating_sub(first.0);
+            bound += deadlines.unserved(self.sizes.machines, views);
+        }
         if now.0 - owed_since.0 > bound {
             wait.unjudged = wait
                 .unjudged

@@ -127,6 +127,18 @@ impl Deadlines {
         2 * (waits.into_iter().fold(0, u64::max) + VIEW_CHANGE_ROUND_TRIPS * self.round_trip())
     }
 
+    /// I16 and I19: retries that are closer than this count as one against a primary.
+    pub(super) fn retry_period(&self) -> u64 {
+        u64::from((self.timing.abdicate_ticks / 2).max(self.timing.heartbeat_wait_ticks))
+    }
+
+    /// I16: how much longer a client may wait if only its retries can depose the primary. The backups' patience
+    /// doubles with each of the `views` since they first voted for a client.
+    pub(super) fn unserved(&self, replicas: u8, views: u32) -> u64 {
+        let backoff = 2_u64.saturating_pow(views).min(BACKOFF_MAX);
+        (1 + 2 * backoff) * (self.retry_period() + self.client_round(replicas))
+    }
+
     /// I16: how many views may pass without a log advancing. Each replica gets two turns, since it may forfeit its
     /// first. If the timeout is close to the latency or to a retry, its backoff takes four rounds more.
     pub(in crate::oracle) fn views_max(&self, replicas: u8) -> u32 {

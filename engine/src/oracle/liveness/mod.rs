@@ -4,6 +4,7 @@ pub(super) mod active_faults;
 pub(super) mod availability;
 pub(super) mod convergence;
 pub(super) mod deadlines;
+pub(super) mod excuses;
 pub(super) mod freed_partitions;
 pub(super) mod no_lost_wakeup;
 pub(super) mod operator_requests;

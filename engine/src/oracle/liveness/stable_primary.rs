@@ -5,7 +5,7 @@
 //!
 //! - A backup has a reason while it or the primary is unhealthy or outside the view, and when no heartbeat
 //!   was delivered to it for the heartbeat timeout. The next heartbeat ends the reason.
-//! - A backup also has one if a client's request was delivered to it, and then no new op for the heartbeat timeout.
+//! - A backup also has one while a client's retries keep being delivered to it, with no new op for the heartbeat timeout.
 //! - The primary has a reason once it has abdicated after a whole timeout without a commit.
 //! - Silence and abdication are no reason for a replication quorum whose links to the primary have long
 //!   delivered every packet in time, because the protocol itself caused them. Nor is a request, if the primary has had one since, over such a link.
@@ -16,6 +16,7 @@
 
 use super::active_faults::{CHECK_INTERVAL, Connectivity, LazyConnectivity, Timing};
 use super::deadlines::{Deadlines, Transit};
+use super::excuses::DeliveredRetries;
 use super::suspension::Reason;
 use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, ReplicaId, Tick, View};
 use crate::oracle::configurations::Sizes;
@@ -71,6 +72,7 @@ pub(in crate::oracle) struct StablePrimary {
     timing: Option<Timing>,
     harmless_delay: u64,
     voters: Vec<Voter>,
+    retries: Vec<DeliveredRetries>,
     /// When each replica last stopped handling messages, by a pause or a crash.
     away_since: Vec<Tick>,
     /// A replication quorum with long clean links to the primary, or nobody.
@@ -103,6 +105,7 @@ impl StablePrimary {
             timing: None,
             harmless_delay: u64::MAX,
             voters: vec![Voter::default(); usize::from(sizes.machines)],
+            retries: vec![DeliveredRetries::default(); usize::from(sizes.machines)],
             away_since: vec![Tick(0); usize::from(sizes.machines)],
             settled: ReplicaSet::NONE,
             newest: first,
@@ -212,7 +215,8 @@ impl StablePrimary {
         let could_serve = self.settled.contains(replica)
             && primary_asked.is_some_and(is_overdue)
             && Some(self.client_link_failed) < asked;
-        asked.is_some_and(is_overdue) && !could_serve
+        let is_retrying = self.retries[usize::from(replica.0)].are_recent(now);
+        is_retrying && asked.is_some_and(is_overdue) && !could_serve
     }
 
     /// Called for each packet that a replica sends, with the delay that the network gave it.
@@ -258,9 +262,13 @@ impl StablePrimary {
         if is_of_client && matters && packet.failed(self.harmless_delay) {
             self.client_link_failed = now;
         }
-        if let (Message::Request(_), Process::Replica(to), PacketOutcome::Delivered) =
+        if let (Message::Request(request), Process::Replica(to), PacketOutcome::Delivered) =
             (&frame.message, packet.to, packet.fate)
         {
+            let period = self
+                .timing
+                .map_or(0, |it| Deadlines::new(it).retry_period());
+            self.retries[usize::from(to.0)].on_delivered(request, period, now);
             self.voter(to).asked.get_or_insert(now);
             let is_to_primary = self.is_primary(to);
             for voter in self
@@ -371,6 +379,9 @@ impl StablePrimary {
         // A new group skips recovery, and those votes may start a view change in the same tick.
         let is_in_view = matches!(member.status, Status::Normal | Status::ViewChange);
         let away_since = &mut self.away_since[usize::from(member.replica.0)];
+        if has_resumed {
+            self.retries[usize::from(member.replica.0)].on_resumed(now.0 - away_since.0);
+        }
         if has_resumed || !before.up && member.up && is_in_view {
             for voter in self
                 .voters

@@ -57,7 +57,7 @@ impl Reason {
         let text = match self {
             Self::Timeouts(timeout) => return timeout.to_string(),
             Self::NoQuorum => "too few replicas were healthy and connected",
-            Self::ClientCutOff => "no waiting client could reach every running replica",
+            Self::ClientCutOff => "no waiting client could reach a healthy quorum",
             Self::ExpectedStall => "the healthy replicas lacked the data to continue",
             Self::NoSource => "a lagging replica was unhealthy, or no reachable peer could help it",
             Self::NoPrimary => "there was no healthy primary",

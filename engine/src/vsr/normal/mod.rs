@@ -50,7 +50,10 @@ impl Replica {
             Verdict::New if self.serve_local_read(request, ctx) => {}
             // Only the log can tell whether an unknown session is still to be opened, or was lost with its op.
             Verdict::New | Verdict::Ahead => self.prepare_or_queue(request, ctx),
-            Verdict::Duplicate(reply) => self.resend_cached_reply(reply, ctx),
+            Verdict::Duplicate(reply) => {
+                self.resend_cached_reply(reply, ctx);
+                self.watch_retries(request, ctx);
+            }
             Verdict::Rejected(rejection) => self.reject(request, rejection, ctx),
         }
     }

@@ -3,6 +3,9 @@
 use super::*;
 use crate::ids::ShardId;
 use crate::oracle::testing::FakeCluster;
+use crate::scenario::{Action, Verb};
+use crate::trace::{Actor, EventKind, SourcedAction};
+use crate::vsr::Obstacle;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::EnterCause;
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -290,4 +293,51 @@ fn no_stated_cause_excuses_deposing_a_healthy_primary() {
     enter_view(&mut world, 1, 0, 1, EnterCause::Forfeit);
     world.tick();
     assert_eq!(world.violation_count(Invariant::StablePrimary), 1);
+}
+
+#[test]
+fn a_request_to_step_down_excuses_nothing_once_it_has_ended() {
+    let refusal = ProtocolEvent::StepDownRefused {
+        view: View(0),
+        obstacle: Obstacle::OnlyMember,
+    };
+    let leads = |view| ProtocolEvent::BecameNormal {
+        view: View(view),
+        head: Op(0),
+        primary: true,
+    };
+    let follows = ProtocolEvent::BecameNormal {
+        view: View(1),
+        head: Op(0),
+        primary: false,
+    };
+    for (replica, events, view, violations) in [
+        (0, vec![], 0, 0),
+        (0, vec![refusal], 0, 1),
+        (0, vec![follows, leads(3)], 3, 1),
+        // It was asked as the primary of another group.
+        (1, vec![leads(1)], 1, 1),
+    ] {
+        let mut world = FakeCluster::new(3);
+        let (action, by) = (
+            Action::of(Verb::StepDown(ReplicaId(replica))),
+            Actor::Person,
+        );
+        world.event(EventKind::Acted(Box::new(SourcedAction { action, by })));
+        world.tick();
+        for event in events {
+            world.protocol_event(replica, event);
+        }
+        for member in &mut world.members {
+            member.view = View(view);
+        }
+        wait(&mut world, LONG);
+        enter_view(&mut world, replica, view, view + 1, EnterCause::StepDown);
+        world.tick();
+        assert_eq!(
+            world.violation_count(Invariant::StablePrimary),
+            violations,
+            "view {view}"
+        );
+    }
 }
