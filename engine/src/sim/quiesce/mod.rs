@@ -20,6 +20,7 @@ use crate::sim::faults::injection::FaultInjector;
 use crate::sim::settings;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::ReplicaSet;
+use crate::vsr::io::Status;
 use timeouts::{convergence_ticks, livelock_reason, unusable_timeouts};
 
 /// The time until the deadline is split into this many intervals. A provable stall ends the wait
@@ -59,8 +60,10 @@ pub struct Quiesce {
     stall: Option<ExpectedStall>,
     /// Whether that stall was due to a timeout that is too short for the network.
     is_livelocked: bool,
-    /// While the load goes on for a change of members, the tick at which it stops in any case.
+    /// While the load goes on for a change of members, the tick at which it stops unless the change advances.
     load_until: Option<Tick>,
+    /// [`change_steps`] when that tick was set.
+    change_steps: u64,
     /// Whether the change was still waiting then, although all its machines were healed.
     has_change_outlasted_load: bool,
     /// Whether the whole cluster must be healed in the next tick.
@@ -105,6 +108,7 @@ impl Quiesce {
             is_livelocked: stalled.as_ref().is_some_and(|it| it.is_livelocked),
             stall: stalled.and_then(|it| it.stall),
             load_until: keeps_load.then_some(Tick(cluster.tick.0 + ticks / PROGRESS_INTERVALS)),
+            change_steps: change_steps(cluster),
             has_change_outlasted_load: false,
             is_heal_due: false,
         }
@@ -116,6 +120,9 @@ impl Quiesce {
         cluster: &mut Cluster,
         clients: &mut ClientPool,
     ) -> bool {
+        if self.load_until.is_some_and(|until| cluster.tick >= until) {
+            self.prolong_load_if_advancing(cluster);
+        }
         let is_due = |until: &mut Tick| cluster.tick >= *until || !cluster.is_changing_members();
         if self.load_until.take_if(is_due).is_none() {
             return false;
@@ -131,6 +138,19 @@ impl Quiesce {
         self.deadline = Tick(cluster.tick.0 + self.allowed_ticks);
         self.interval_end = Tick(cluster.tick.0 + self.interval_ticks);
         true
+    }
+
+    /// A change waits for rebuilds and for earlier handovers, so it gets another interval after each, up to the deadline.
+    /// I13 checks that a rebuild makes progress.
+    fn prolong_load_if_advancing(&mut self, cluster: &Cluster) {
+        let before = std::mem::replace(&mut self.change_steps, change_steps(cluster));
+        let is_rebuilding = cluster.members.iter().any(|member| {
+            member.status == Status::Rebuilding && self.core.contains(&member.replica)
+        });
+        if is_rebuilding || self.change_steps != before {
+            let until = Tick(cluster.tick.0 + self.allowed_ticks / PROGRESS_INTERVALS);
+            self.load_until = Some(until.min(self.deadline));
+        }
     }
 
     /// Describes the stall that the cluster recovered from, if there was one.
@@ -372,6 +392,14 @@ impl Quiesce {
         let text = format!("C{} is still waiting for a reply", waiting.id());
         Some(Unconverged { text })
     }
+}
+
+/// The rebuilds and handovers that have finished.
+fn change_steps(cluster: &Cluster) -> u64 {
+    let handovers = |&group: &GroupId| {
+        u64::from(cluster.configuration(group).view.configuration()).saturating_sub(1)
+    };
+    cluster.groups.iter().map(handovers).sum::<u64>() + cluster.record().totals().rebuilds
 }
 
 fn can_heal_more(cluster: &Cluster, core: &[ReplicaId]) -> bool {

@@ -345,3 +345,16 @@ fn network_is_healed_while_the_load_goes_on_for_a_change() {
     let url = "v=1&seed=1&replicas=5&load=1&act=50.set.delay-mean.512_100.members.012_101.settle";
     assert_verdict(&simulate(url, 2_500), VerdictKind::Converged);
 }
+
+#[test]
+fn the_load_goes_on_while_a_change_waits_for_a_slow_rebuild() {
+    for seed in 1..=4 {
+        let url = format!(
+            "v=1&seed={seed}&replicas=4&members=012&load=0.2&slots=256&repair-chunk=1&regions=2&retry=30\
+             &heartbeat=7&heartbeat-wait=40&view-change-wait=13&vote-resend=4&vote-expiry=30\
+             &prepare-resend=4&abdicate=63&probe=13&repair-retry=26\
+             &act=2000.crash.1_2000.wipe.1_2001.restart.1_2001.members.13_2001.load.10000"
+        );
+        simulate_to_convergence(&url, 2_002);
+    }
+}
