@@ -480,6 +480,20 @@ impl Adversary {
             }
             Fault::TargetLast => self.target = last_primary,
             Fault::CutPrimary => self.cut(links_from(&[primary], count), 1),
+            Fault::CutClients => {
+                let clients = simulator.clients().iter();
+                let from = clients.map(|it| Process::Client(it.id())).collect();
+                let to = links_from(&[primary], count).from;
+                let (requests, replies) = (Links { from, to }, Links { from: to, to: from });
+                let verbs = [
+                    Verb::Cut(requests),
+                    Verb::Mute(requests),
+                    Verb::Mute(replies),
+                ];
+                self.schedule(0, sampler.one_of(verbs));
+                self.schedule(1, Verb::Enqueue(ClientId(0)));
+                self.undo_after(1, Verb::Join(requests));
+            }
             Fault::HideLog => {
                 let (from, to) = (all_links(count).from, links_from(&[target], count).to);
                 self.filter(Links { from, to }, &[MessageKind::StartView], 1);

@@ -91,6 +91,8 @@ pub(super) enum Fault {
     TargetLast,
     /// Partition the primary alone.
     CutPrimary,
+    /// Cut every client off from the primary, in one direction or both, and have one of them write.
+    CutClients,
     /// Drop the StartViews to all but the target.
     HideLog,
     /// Hang the disks of the backups other than the target.

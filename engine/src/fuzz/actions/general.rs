@@ -8,6 +8,7 @@ use super::fault_mix::{ENTRIES, FaultMix, VOTES};
 use super::operator::{draw_among, in_transition, machines};
 use super::sampler::Sampler;
 use crate::ids::{GroupId, Process, ReplicaId, View};
+use crate::process_set::ProcessSet;
 use crate::scenario::fault::FaultKind;
 use crate::scenario::{self, Action, Effect, GroupName, Links, MILLION, Run};
 use crate::sim::Simulator;
@@ -98,7 +99,8 @@ pub(super) fn draw_rounds(
         if sampler.percent(frozen_percent) {
             steps = vec![Deadline];
             faults.retain(|it| !matches!(it.0, Request(_)));
-            faults.extend([(Prolong(0), 100), (NoLoss, 100)]);
+            // Few other rounds last long enough for the clients' retries to depose a primary.
+            faults.extend([(Prolong(0), 100), (NoLoss, 100), (CutClients, 20)]);
             faults.extend(has_operator.then_some((Request(calm_ticks), 100)));
         }
         FaultMix {
@@ -148,6 +150,7 @@ impl Focus {
         };
         let [from, to, all] = [victims, peers, machines(simulator)]
             .map(|it| it.iter().map(Process::Replica).collect());
+        let to = draw_far_side(to, simulator, sampler);
         let (out, back) = (Links { from, to }, Links { from: to, to: from });
         let kinds = draw_kinds(sampler);
         let links = sampler.one_of([out, out, back, back, Links { from: all, to: all }]);
@@ -196,6 +199,18 @@ impl Focus {
         let filled = roles.into_iter().filter(|it| !it.is_empty());
         sampler.pick(filled).unwrap_or(target)
     }
+}
+
+/// The other end of the victims' faulty links: their peers, some or all clients, or both.
+fn draw_far_side(peers: ProcessSet, simulator: &Simulator, sampler: &mut Sampler) -> ProcessSet {
+    let all = simulator
+        .clients()
+        .iter()
+        .map(|it| Process::Client(it.id()));
+    let share = sampler.one_of([50, 100, 100, 100]);
+    let clients: ProcessSet = sampler.subset(all, share);
+    let both = peers.iter().chain(clients.iter()).collect();
+    sampler.one_of([peers, peers, peers, both, both, clients])
 }
 
 /// The messages of one part of the protocol, or any few.
