@@ -52,6 +52,10 @@ impl Stop {
         Self { deadline, ..self }
     }
 
+    pub(crate) fn deadline(&self) -> Option<Instant> {
+        self.deadline
+    }
+
     /// Stops all worker threads, as the time limit would.
     pub(crate) fn request(&self) {
         self.requested.store(true, Ordering::Relaxed);

@@ -151,6 +151,8 @@ export type CaseResult = {
   /** The id of the invariant, if the verdict is a violation. */
   property: string | null,
   explanation: string,
+  /** Whether an acknowledged op is gone, although no invariant forbids that, as with `replicated` durability. */
+  lost_acknowledged: boolean,
   /** Replays the case to its end. */
   link: string,
 };

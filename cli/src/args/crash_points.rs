@@ -19,7 +19,7 @@ const HEADING: &str = "Crash points";
 pub(crate) struct CrashPointArgs {
     /// Keep the seed of --link, and crash at each write and fsync of its run in every way: kill or power cut, with
     /// unsynced writes lost, torn or written back. Then restart, quiesce and check every invariant. --json prints
-    /// every case with its URL
+    /// every case with its URL, and --verbose every write and fsync
     #[arg(
         long,
         requires = "link",

@@ -190,6 +190,9 @@ pub(crate) struct SweepArgs {
     /// Time limit; print the totals so far when it expires
     #[arg(long, value_name = "SECONDS", allow_hyphen_values = true)]
     pub(crate) seconds: Option<String>,
+    /// Number of worker threads [default: RAYON_NUM_THREADS, or one per core]
+    #[arg(long, value_name = "COUNT", allow_hyphen_values = true)]
+    pub(crate) threads: Option<String>,
     /// Stop at the first seed that fails, and print the totals so far
     #[arg(long)]
     pub(crate) fail_fast: bool,

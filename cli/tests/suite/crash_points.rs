@@ -55,20 +55,67 @@ fn a_violation_sets_the_exit_code_and_its_url_replays_it() {
 }
 
 #[test]
-fn the_full_report_lists_the_operations_and_the_summary_counts_them() {
+fn only_the_verbose_report_lists_the_operations() {
     let (file, flags) = (
         TempFile::named("crash-points"),
         "--crash-ticks 200.. --crash-together",
     );
-    let output = sweep(COMMIT, &format!("{flags} --output {}", file.path()));
+    let output = sweep(
+        COMMIT,
+        &format!("{flags} --verbose --output {}", file.path()),
+    );
     assert_eq!(
         (output.status.code(), stdout(&output)),
         (Some(0), "".into())
     );
     assert!(report_value(&file.text(), "operation").starts_with("R0's write of g0 op"));
     assert!(report_value(&file.text(), "crashes").ends_with("all replicas together"));
-    let summary = stdout(&sweep(COMMIT, &format!("{flags} --summary")));
+    let summary = stdout(&sweep(COMMIT, flags));
     assert!(summary.contains("fsyncs in ticks 200 to 300") && !summary.contains("operation"));
+}
+
+const REPLICATED: &str = "v=1&load=0&durability=replicated";
+
+#[test]
+fn permitted_losses_are_counted_and_have_a_url() {
+    let url =
+        format!("{REPLICATED}&act=20.slow.0.20_20.slow.1.20_20.slow.2.20_20.send.c0.hi&at=100");
+    let flags = "--crash-together --crash-ticks 20..";
+    let output = sweep(&url, &format!("{flags} --json"));
+    assert_eq!(output.status.code(), Some(0));
+    let lines = json_lines(&stdout(&output));
+    let (sum, cases) = lines.split_last().unwrap();
+    let has_loss = |case: &Value| {
+        case["explanation"]
+            .to_string()
+            .contains("Acknowledged but lost")
+    };
+    assert!(
+        cases
+            .iter()
+            .all(|case| case["lost_acknowledged"] == has_loss(case))
+    );
+    let count = cases.iter().filter(|case| has_loss(case)).count();
+    assert_eq!(sum["losses"]["cases"], count);
+    assert!(has_loss(&replay(&sum["losses"])));
+
+    let text = stdout(&sweep(&url, flags));
+    assert!(report_value(&text, "data lost").starts_with(&format!("in {count} of")));
+    assert!(text.contains(sum["losses"]["link"].as_str().unwrap()));
+    let persisted = sweep(COMMIT, "--crash-together --crash-ticks 200.. --json");
+    assert_eq!(totals(&persisted).get("losses"), Some(&Value::Null));
+}
+
+#[test]
+fn a_crash_before_the_first_write_has_the_verdict_of_its_replay() {
+    let url = format!("{REPLICATED}&act=20.send.c0.hi&at=60");
+    let output = sweep(&url, "--crash-together --crash-ticks 1..=3 --json");
+    let lines = json_lines(&stdout(&output));
+    for crash in ["kill", "power-cut", "torn-power-cut"] {
+        let case = lines.iter().find(|it| it["crash"] == crash).unwrap();
+        assert_eq!(case["verdict"], "converged", "{crash}");
+        assert_eq!(replay(case)["verdict"], "converged", "{crash}");
+    }
 }
 
 #[test]
@@ -101,6 +148,8 @@ fn wrong_and_conflicting_flags_are_refused() {
         "--crash-ticks a..b",
         "--crash-replica 3",
         "--max-cases 0",
+        "--threads 0",
+        "--threads many",
     ] {
         assert_refused(&sweep(COMMIT, flag), flag.split(' ').next().unwrap());
     }

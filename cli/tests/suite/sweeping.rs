@@ -27,8 +27,10 @@ fn resume_does_not_modify_unrelated_file() {
 #[test]
 fn fail_fast_stops_at_the_first_failure() {
     let sweep = |flags: &str| {
-        let mut sweep = command(&format!("sweep --fail-fast --json --ticks 500 {flags}"));
-        sweep.env("RAYON_NUM_THREADS", "1").output().unwrap()
+        let mut sweep = command(&format!(
+            "sweep --fail-fast --json --ticks 500 --threads 1 {flags}"
+        ));
+        sweep.env("RAYON_NUM_THREADS", "16").output().unwrap()
     };
     let failed = sweep("--seeds 1..=500 --actions view-change --mutations M01");
     assert_eq!(failed.status.code(), Some(101));

@@ -37,8 +37,8 @@ export function withReport(crashes, report) {
   return report.kind === "crash-cases-finished" ? { ...crashes, cases: [...crashes.cases, ...report.results.filter((it) => it.case > 0)] } : crashes;
 }
 
-/** @param {Case} result */
-export const hasPassed = ({ verdict }) => verdict === "converged";
+/** A vacuous case has converged too, with too little left to check. @param {Case} result */
+export const hasPassed = ({ verdict }) => verdict === "converged" || verdict === "vacuous";
 
 /** @param {Case} result @returns {number} */
 const columnOf = ({ crash, unsynced, written_back: kept }) => (crash === "kill" ? 0 : crash === "torn-power-cut" ? 3 : kept < unsynced ? 1 : 2);

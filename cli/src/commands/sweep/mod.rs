@@ -16,7 +16,7 @@ use engine::command::Flag;
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::run::VerdictKind;
-use engine::scenario::{EPOCH, Run, decode, encode};
+use engine::scenario::{EPOCH, Run, decode, encode, whole_number};
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use serde_json::json;
 
@@ -34,9 +34,14 @@ use crate::runner;
 use crate::seeds::Seeds;
 use crate::stop::{self, Stop};
 
+const THREADS_MAX: u32 = 1_024;
+
 /// Runs the sweep and returns the exit code of its worst verdict.
 pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     arguments.crashes.refuse_stray_flags()?;
+    if let Some(count) = &arguments.threads {
+        start_threads(count)?;
+    }
     if arguments.crashes.crash_points {
         return crash_points::run(arguments);
     }
@@ -96,10 +101,12 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         print_header(&seeds, &first, phases.ticks, resumed);
     }
     let began = Instant::now();
+    let stop = Stop::on_signals().with_time_limit(limit);
+    let left = seeds.count().saturating_sub(resumed);
     let sweep = Sweep {
         jobs,
-        stop: Stop::on_signals().with_time_limit(limit),
-        progress: ProgressMeter::new(seeds.count().saturating_sub(resumed), "seeds"),
+        progress: ProgressMeter::new(left, "seeds", stop.deadline()),
+        stop,
         results: Mutex::new(Results {
             tally,
             resume_file: file.writer,
@@ -146,6 +153,13 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
         End::Complete | End::Early => tally.exit_code(end),
         End::Interrupted => stop::INTERRUPTED,
     })
+}
+
+fn start_threads(count: &str) -> Result<(), InputError> {
+    let threads = whole_number("--threads", count, 1..=THREADS_MAX)?;
+    let pool = rayon::ThreadPoolBuilder::new().num_threads(threads as usize);
+    pool.build_global()
+        .map_err(|error| InputError::new("--threads", count, format!("fewer threads ({error})")))
 }
 
 /// With `--all`, a flag may have no effect on one seed's run, so only warnings for many seeds count.

@@ -1,9 +1,10 @@
 //! Shows the progress of a sweep on standard error.
 
+use std::fmt::Write;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::{HumanDuration, ProgressBar, ProgressState, ProgressStyle};
 
 use crate::output::out;
 
@@ -15,18 +16,23 @@ pub(super) struct ProgressMeter {
     pub(super) bar: ProgressBar,
     /// What is counted, in the plural.
     unit: &'static str,
+    deadline: Option<Instant>,
     last_printed: Mutex<Instant>,
 }
 
 impl ProgressMeter {
-    pub(super) fn new(left: u64, unit: &'static str) -> Self {
+    pub(super) fn new(left: u64, unit: &'static str, deadline: Option<Instant>) -> Self {
         let style = ProgressStyle::with_template(&format!(
-            "{{bar:30}} {{pos}}/{{len}} {unit}  {{per_sec}}  {{eta}} left  {{msg}}"
+            "{{bar:30}} {{pos}}/{{len}} {unit}  {{per_sec}}  {{time}} left  {{msg}}"
         ));
         let style = style.unwrap_or_else(|_| ProgressStyle::default_bar());
+        let style = style.with_key("time", move |state: &ProgressState, out: &mut dyn Write| {
+            let _ = write!(out, "{:#}", HumanDuration(time_left(state.eta(), deadline)));
+        });
         Self {
             bar: ProgressBar::new(left).with_style(style),
             unit,
+            deadline,
             last_printed: Mutex::new(Instant::now()),
         }
     }
@@ -48,7 +54,7 @@ impl ProgressMeter {
             return;
         }
         *last_printed = Instant::now();
-        let left = self.bar.eta().as_secs();
+        let left = time_left(self.bar.eta(), self.deadline).as_secs();
         out::note!(
             "{}/{} {}, {:.1} per second, {left} s left",
             self.bar.position(),
@@ -56,5 +62,26 @@ impl ProgressMeter {
             self.unit,
             self.bar.per_sec()
         );
+    }
+}
+
+/// A sweep ends when its work is done or its time is up, whichever comes first.
+fn time_left(for_work: Duration, deadline: Option<Instant>) -> Duration {
+    deadline.map_or(for_work, |deadline| {
+        for_work.min(deadline.saturating_duration_since(Instant::now()))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_time_left_ends_at_the_time_limit() {
+        let [second, limit, day] = [1, 300, 86_400].map(Duration::from_secs);
+        let deadline = Some(Instant::now() + limit);
+        assert!((limit / 2..=limit).contains(&time_left(day, deadline)));
+        assert_eq!(time_left(second, deadline), second);
+        assert_eq!(time_left(day, None), day);
     }
 }

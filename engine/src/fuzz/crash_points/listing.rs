@@ -22,6 +22,8 @@ pub(super) struct Point {
     pub(super) victims: Vec<Victim>,
     /// Whether a story is still running, and must be cancelled.
     pub(super) has_story: bool,
+    /// Whether no request has had a reply yet, so that a crash here could leave nothing to check.
+    pub(super) needs_write: bool,
     /// The operations that the crash comes before and after, in words.
     pub(super) place: String,
 }
@@ -85,6 +87,7 @@ fn add_points(
             tick,
             victims,
             has_story: has_story(simulator),
+            needs_write: simulator.record().totals().replies == 0,
             place: abridge(changes),
         });
     };

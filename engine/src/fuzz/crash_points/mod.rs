@@ -19,7 +19,7 @@ use thiserror::Error;
 use super::{FuzzOptions, FuzzRun};
 use crate::error::InputError;
 use crate::gates::Gates;
-use crate::ids::{ReplicaId, Tick};
+use crate::ids::{ClientId, ReplicaId, Tick};
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Action, Run, TimedAction, Verb};
@@ -42,7 +42,7 @@ pub struct Scope {
     /// Whether all replicas crash at each point.
     pub together: bool,
     pub cases_max: u32,
-    /// The minimum activity of the run without a crash. A crash may come before any commit.
+    /// The minimum activity of the run without a crash. The other cases get the default, as their URLs do.
     pub gates: Gates,
 }
 
@@ -116,6 +116,8 @@ pub struct CaseResult {
     /// The id of the invariant, if the verdict is a violation.
     pub property: Option<&'static str>,
     pub explanation: String,
+    /// Whether an acknowledged op is gone, although no invariant forbids that, as with `replicated` durability.
+    pub lost_acknowledged: bool,
     /// Replays the case to its end.
     pub link: String,
 }
@@ -185,18 +187,15 @@ impl CrashPoints {
         let (mut run, tick) = (self.run.clone(), Tick(point.tick.into()));
         run.acts.retain(|it| it.tick < tick);
         let end_story = point.has_story.then_some(Verb::EndStory);
-        for verb in end_story.into_iter().chain(way.verbs(&point.victims)) {
+        let write = point.needs_write.then_some(Verb::Enqueue(ClientId(0)));
+        let crash = way.verbs(&point.victims);
+        for verb in end_story.into_iter().chain(crash).chain(write) {
             let action = Action::of(verb);
             run.add_act(TimedAction { tick, action });
         }
-        let no_minimums = Gates {
-            min_commits: Some(0),
-            min_ops_compared: Some(0),
-            ..Gates::default()
-        };
         let (ticks, gates) = match way.kind {
             CrashKind::None => (point.tick - 1, self.gates),
-            _ => (point.tick, no_minimums),
+            _ => (point.tick, Gates::default()),
         };
         let options = FuzzOptions {
             ticks,
@@ -217,6 +216,7 @@ impl CrashPoints {
             .filter(|_| verdict.kind == VerdictKind::Violation);
         CaseResult {
             property: property.map(Invariant::id),
+            lost_acknowledged: !verdict.kind.is_failure() && !sim.simulator().losses().is_empty(),
             ..self.result_with(case, verdict.kind, verdict.text, sim.link())
         }
     }
@@ -242,6 +242,7 @@ impl CrashPoints {
             verdict,
             property: None,
             explanation,
+            lost_acknowledged: false,
             link,
         }
     }

@@ -17,8 +17,8 @@ use serde_json::json;
 use super::progress::ProgressMeter;
 use super::totals::End;
 use crate::args::{SweepArgs, values};
+use crate::output::out;
 use crate::output::report::verdict_name;
-use crate::output::{out, summary};
 use crate::stop::{self, Stop};
 use crate::{links, runner};
 use tally::Tally;
@@ -30,8 +30,7 @@ pub(super) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     let (run, scope) = read_run(arguments)?;
     let points = CrashPoints::list(&run, &scope).map_err(|error| refusal(error, &scope))?;
     if !arguments.json {
-        let is_short = arguments.summary || summary::is_wanted(false, arguments.verbose);
-        out::text(&tally::header(&run, &scope, &points, !is_short));
+        out::text(&tally::header(&run, &scope, &points, arguments.verbose));
     }
     runner::silence_panics();
     let (began, stop) = (Instant::now(), Stop::on_signals().with_time_limit(limit));
@@ -95,7 +94,7 @@ fn run_cases(
     arguments: &SweepArgs,
     stop: &Stop,
 ) -> Result<Tally, InputError> {
-    let progress = ProgressMeter::new(points.case_count().into(), "cases");
+    let progress = ProgressMeter::new(points.case_count().into(), "cases", stop.deadline());
     let tally = Mutex::new(Tally::default());
     let wanted = (0..points.case_count()).take_while(|_| !stop.should_stop());
     let finished = wanted.par_bridge().try_for_each(|case| {

@@ -47,14 +47,55 @@ fn operation_row(operation: &DiskOperation) -> String {
     row("operation", &format!("{operation}: crash {points}"))
 }
 
+/// Cases that ended alike: their number, and the first.
+struct Finding {
+    cases: u64,
+    first: CaseResult,
+}
+
+impl Finding {
+    fn new(result: &CaseResult) -> Self {
+        Self {
+            cases: 0,
+            first: result.clone(),
+        }
+    }
+
+    fn add(&mut self, result: &CaseResult) {
+        self.cases += 1;
+        if result.case < self.first.case {
+            self.first.clone_from(result);
+        }
+    }
+
+    fn text(&self, label: &str, done: u32) -> String {
+        let Self { cases, first } = self;
+        let share = format!("in {cases} of {}", counted(done.into(), "case", "cases"));
+        "\n".to_owned()
+            + &row(label, &format!("{share}; {}", first.explanation))
+            + &row(&format!("case {}", first.case), &first.description)
+            + &summary::replay(&first.link)
+    }
+
+    fn json(&self) -> Value {
+        let mut finding = json!(self.first);
+        finding["cases"] = self.cases.into();
+        finding
+    }
+}
+
 #[derive(Default)]
 pub(super) struct Tally {
     pub(super) cases: u32,
     /// Whether a case with a crash has finished.
     has_crashed: bool,
+    /// Whether the run without a crash is vacuous.
+    is_run_vacuous: bool,
     verdicts: BTreeMap<VerdictKind, u64>,
-    /// By verdict and invariant, the cases that did not converge: their number, and the first.
-    findings: BTreeMap<(VerdictKind, Option<&'static str>), (u64, CaseResult)>,
+    /// By verdict and invariant, the cases that did not converge.
+    findings: BTreeMap<(VerdictKind, Option<&'static str>), Finding>,
+    /// The cases that lost an acknowledged op without failing.
+    losses: Option<Finding>,
 }
 
 impl Tally {
@@ -63,16 +104,19 @@ impl Tally {
         self.cases += 1;
         self.has_crashed |= !result.replicas.is_empty();
         *self.verdicts.entry(result.verdict).or_default() += 1;
+        self.is_run_vacuous |= result.case == 0 && result.verdict == VerdictKind::Vacuous;
+        if result.lost_acknowledged {
+            self.losses
+                .get_or_insert_with(|| Finding::new(result))
+                .add(result);
+        }
         if result.verdict == VerdictKind::Converged {
             return false;
         }
         let finding = self.findings.entry((result.verdict, result.property));
-        let (cases, first) = finding.or_insert_with(|| (0, result.clone()));
-        *cases += 1;
-        if result.case < first.case {
-            first.clone_from(result);
-        }
-        *cases == 1
+        let finding = finding.or_insert_with(|| Finding::new(result));
+        finding.add(result);
+        finding.cases == 1
     }
 
     pub(super) fn text(&self, points: &CrashPoints, end: End, took: Duration) -> String {
@@ -86,26 +130,22 @@ impl Tally {
         let verdicts = verdicts.map(|(&kind, count)| format!("{count} {}", verdict_name(kind)));
         let mut text = row("cases", &format!("{done} of {all} in {seconds:.1} s{end}"))
             + &row("verdicts", &Vec::from_iter(verdicts).join(", "));
+        text.extend(
+            self.losses
+                .iter()
+                .map(|losses| losses.text("data lost", done)),
+        );
         // Failures come last, so that they stay on the screen.
         let mut findings = Vec::from_iter(self.findings.values());
-        findings.sort_by_key(|(_, first)| first.verdict.is_failure());
-        for (cases, first) in findings {
-            let share = format!("in {cases} of {}", counted(done.into(), "case", "cases"));
-            let verdict = verdict_name(first.verdict);
-            text += "\n";
-            text += &row(verdict, &format!("{share}; {}", first.explanation));
-            text += &row(&format!("case {}", first.case), &first.description);
-            text += &summary::replay(&first.link);
+        findings.sort_by_key(|finding| finding.first.verdict.is_failure());
+        for finding in findings {
+            text += &finding.text(verdict_name(finding.first.verdict), done);
         }
         text
     }
 
     pub(super) fn json(&self, points: &CrashPoints, end: End, took: Duration) -> Value {
-        let findings = self.findings.values().map(|(cases, first)| {
-            let mut finding = json!(first);
-            finding["cases"] = (*cases).into();
-            finding
-        });
+        let findings = self.findings.values().map(Finding::json);
         json!({
             "cases": self.cases,
             "cases_listed": points.case_count(),
@@ -115,13 +155,14 @@ impl Tally {
             "interrupted": end == End::Interrupted,
             "verdicts": self.verdicts,
             "findings": Vec::from_iter(findings),
+            "losses": self.losses.as_ref().map(Finding::json),
             "seconds": took.as_secs_f64(),
         })
     }
 
-    /// The exit code of the worst verdict. Only the run without a crash can be vacuous.
+    /// The exit code of the worst verdict. Only the run without a crash can make the sweep vacuous.
     pub(super) fn exit_code(&self) -> u8 {
-        let is_vacuous = !self.has_crashed || self.verdicts.contains_key(&VerdictKind::Vacuous);
+        let is_vacuous = !self.has_crashed || self.is_run_vacuous;
         let vacuous = is_vacuous.then_some(VerdictKind::Vacuous);
         let worst = worst_failure(&self.verdicts).or(vacuous);
         worst.map_or(0, runner::exit_code)
