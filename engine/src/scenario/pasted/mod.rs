@@ -56,22 +56,36 @@ fn best_candidate(text: &str) -> Result<Candidate, InputError> {
     }
     let text = unescape::unescape_all(&messages::with_hex_messages(text));
     let text = join_listed_pairs(&text).unwrap_or(text);
-    let mut best: Option<Candidate> = None;
-    for url_match in find_matches(&text).take(URLS_MAX) {
-        let candidate = Candidate {
-            rank: Rank::classify(&url_match),
-            link: decode_match(&url_match),
-            is_ambiguous: false,
-        };
-        let best = match &mut best {
-            Some(best) => best.keep_best(candidate),
-            none => none.insert(candidate),
-        };
-        if best.is_ambiguous && best.rank == Rank::Complete {
-            break;
-        }
-    }
+    let matches = find_matches(&text).take(URLS_MAX);
+    let mut candidates = Vec::from_iter(matches.map(|url_match| Candidate {
+        rank: Rank::classify(&url_match),
+        link: decode_match(&url_match),
+        is_ambiguous: false,
+    }));
+    drop_variants(&mut candidates);
+    let best = candidates.into_iter().reduce(Candidate::keep_best);
     best.ok_or_else(|| no_url_error(&text))
+}
+
+/// A run's report also links to that run without each cause of its outage. Those URLs have no hash, and otherwise differ only
+/// in their actions.
+fn drop_variants(candidates: &mut Vec<Candidate>) {
+    let mut runs = candidates
+        .iter()
+        .filter_map(|it| Some(&it.link.as_ref().ok()?.run));
+    let Some(reported) = runs.find(|run| run.expected_hash.is_some()).cloned() else {
+        return;
+    };
+    let is_variant = |run: &Run| {
+        run.acts != reported.acts
+            && *run
+                == Run {
+                    acts: run.acts.clone(),
+                    expected_hash: None,
+                    ..reported.clone()
+                }
+    };
+    candidates.retain(|it| !it.link.as_ref().is_ok_and(|found| is_variant(&found.run)));
 }
 
 /// A possible result of the search for a URL.
@@ -84,11 +98,11 @@ struct Candidate {
 
 impl Candidate {
     /// Keeps the more likely URL or, on a tie, the valid one. Two different runs are an error.
-    fn keep_best(&mut self, other: Self) -> &Self {
+    fn keep_best(mut self, other: Self) -> Self {
         match (&self.link, &other.link) {
-            _ if other.rank > self.rank => *self = other,
+            _ if other.rank > self.rank => self = other,
             _ if other.rank < self.rank || self.is_ambiguous => {}
-            (Err(_), Ok(_)) => *self = other,
+            (Err(_), Ok(_)) => self = other,
             (Ok(one), Ok(another)) if one.run != another.run => {
                 self.link = Err(two_urls_error(&one.link, &another.link));
                 self.is_ambiguous = true;
