@@ -47,6 +47,8 @@ struct ClientWait {
     needs_votes: bool,
     /// Why it has outlasted the bound without being judged.
     unjudged: Option<Reason>,
+    /// When an op was last executed while it could not reach the primary.
+    passed_over_at: Tick,
     is_reported: bool,
 }
 
@@ -206,6 +208,9 @@ impl Availability {
             let primary = self.progress.newest.primary(self.sizes.machines);
             let is_cut_off = !reached.contains(primary);
             if is_cut_off {
+                if executed > wait.executed {
+                    wait.passed_over_at = now;
+                }
                 wait.executed = executed;
             }
             let member = &members[usize::from(primary.0)];
@@ -363,8 +368,9 @@ impl Availability {
             bound += deadlines.unserved(self.sizes.machines, views);
         }
         if now.0 - owed_since.0 > bound {
-            wait.unjudged = wait
-                .unjudged
+            wait.unjudged = (wait.passed_over_at == now)
+                .then_some(Reason::PrimaryUnreachable)
+                .or(wait.unjudged)
                 .or(connectivity.disturbance_after(Tick(now.0 - bound)));
         }
         if let Some(reason) = wait.unjudged.filter(|_| !wait.is_reported) {

@@ -28,6 +28,7 @@ pub(in crate::oracle) enum Reason {
     Timeouts(ShortTimeout),
     NoQuorum,
     ClientCutOff,
+    PrimaryUnreachable,
     ExpectedStall,
     NoSource,
     NoPrimary,
@@ -42,7 +43,7 @@ impl Reason {
         match self {
             Self::Timeouts(_) => "timeouts",
             Self::NoQuorum => "no-quorum",
-            Self::ClientCutOff => "client-cut-off",
+            Self::ClientCutOff | Self::PrimaryUnreachable => "client-cut-off",
             Self::ExpectedStall => "expected-stall",
             Self::NoSource => "no-source",
             Self::NoPrimary => "no-primary",
@@ -58,6 +59,9 @@ impl Reason {
             Self::Timeouts(timeout) => return timeout.to_string(),
             Self::NoQuorum => "too few replicas were healthy and connected",
             Self::ClientCutOff => "no waiting client could reach a healthy quorum",
+            Self::PrimaryUnreachable => {
+                "it was cut off from the primary, which served other clients"
+            }
             Self::ExpectedStall => "the healthy replicas lacked the data to continue",
             Self::NoSource => "a lagging replica was unhealthy, or no reachable peer could help it",
             Self::NoPrimary => "there was no healthy primary",
