@@ -17,6 +17,7 @@ use engine::scenario::{Run, decode};
 use engine::trace::{Recorder, Recording};
 use engine::vsr::message::MessageKind;
 
+use crate::args::Prove;
 use crate::output::coverage::Coverage;
 use crate::output::explanation;
 use crate::output::outage::{WorstOutage, lanes};
@@ -97,12 +98,13 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
 pub(crate) fn simulate(
     run: Run,
     phases: FuzzOptions,
+    prove: Prove,
     is_json: bool,
 ) -> Result<Outcome, InputError> {
     let began = Instant::now();
     let finish = |sim: &Simulation| {
         let mut outcome = outcome(sim, began).explained();
-        (outcome.lanes, outcome.worst_outage) = (lanes(sim), WorstOutage::prove(sim));
+        (outcome.lanes, outcome.worst_outage) = (lanes(sim), WorstOutage::prove(sim, prove));
         let reason = outcome.account.iter_mut().find(|it| it.topic == "reason");
         if let Some((reason, worst)) = reason.zip(outcome.worst_outage.as_ref()) {
             reason.text = worst.line();

@@ -405,10 +405,23 @@ impl Playground {
         to_js(&engine::frame::without_fault(&self.sim, id))
     }
 
+    /// Throughput and latency before and during a fault of the strip, unless there is too little to compare.
+    pub fn service_during(&self, id: u32) -> Option<String> {
+        engine::frame::service_during(&self.sim, id)
+    }
+
     /// Starts to measure a trial whose actions are planned. This changes the run, so call it on a copy of the instance's memory.
     pub fn begin_trial(&mut self, from: u32, until: u32, ticks: u32, clients: &[u8]) {
         let window = Tick(from.into())..Tick(until.into());
         self.trial_run = Some(TrialRun::new(&self.sim, window, ticks, clients));
+    }
+
+    /// Gives the trial that has just begun its `group`, its removal's `start` and its `salt`.
+    pub fn configure_trial(&mut self, group: Option<f64>, start: u32, salt: u32) {
+        if let Some(trial_run) = &mut self.trial_run {
+            let group = group.map(|id| engine::ids::GroupId(id as u64));
+            trial_run.configure(group, Tick(start.into()), salt);
+        }
     }
 
     /// Simulates a few ticks of the trial. Returns its result once there is one.

@@ -3,7 +3,7 @@
 
 /** One statement in the account of a run. */
 export type AccountLine = {
-  /** `lost`, `outages`, `reason`, `stall`, `refused`, `members`, `fault`, `lagging` or `unsafe`, in this order. */
+  /** `lost`, `outages`, `reason`, `slowdown`, `stall`, `refused`, `members`, `fault`, `lagging` or `unsafe`, in this order. */
   topic: string,
   text: string,
   /** Whether it reports faults outside the fault model. */
@@ -1384,6 +1384,10 @@ export type OutageCard = {
   causes: Array<OutageCause>,
   /** The next replay, or null if the search is over. */
   trial: OutageTrial | null,
+  /** The group of the longest wait. */
+  group: GroupId,
+  /** Whether the run has forgotten faults of that time, which no replay can then leave out. */
+  is_forgotten: boolean,
 };
 
 /** Faults without which an outage is gone, or much shorter. Unstable. */
@@ -1403,13 +1407,17 @@ export type OutageFact = {
   text: string,
 };
 
-/** A replay to run, with the arguments of [`TrialRun::new`]. Unstable. */
+/** A replay to run, with the arguments of [`TrialRun`]. Unstable. */
 export type OutageTrial = {
   removal: Removal,
   from: Tick,
   until: Tick,
   ticks: number,
   clients: Array<number>,
+  /** Null if the waits of every group count. */
+  group: GroupId | null,
+  /** Unless it is zero, it reseeds the timing after the removal's first tick. */
+  salt: number,
 };
 
 export type Outlook = {

@@ -121,7 +121,9 @@ export type Playground = {
   strip(from: number, until: number, columns: number): Engine.Strip;
   outage_card(from: number, results: Uint32Array): Engine.OutageCard | null;
   without_fault(id: number): Engine.Removal | null;
+  service_during(id: number): string | undefined;
   begin_trial(from: number, until: number, ticks: number, clients: Uint8Array): void;
+  configure_trial(group: number | null | undefined, start: number, salt: number): void;
   advance_trial(): number | undefined;
   latency_breakdown(number: number): Engine.Breakdown | null;
   link(): string;

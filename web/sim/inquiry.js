@@ -49,9 +49,10 @@ export async function proveOutage(past, from, tick, report) {
     report(card);
     if (!card?.trial) return;
     if (!fork || past.sim.isOutgrownBy(fork)) fork = (await Engine.make()).fork();
-    const { removal, until, ticks, clients } = card.trial;
+    const { removal, until, ticks, clients, group, salt } = card.trial;
     const run = rewound(past, fork, removal.start - 1, actsIn(removal.acts));
     run.begin_trial(from, until, ticks, Uint8Array.from(clients));
+    run.configure_trial(group, removal.start, salt);
     const result = await inSlices(() => {
       const left = run.advance_trial();
       return left !== undefined && { left };
@@ -61,15 +62,23 @@ export async function proveOutage(past, from, tick, report) {
 }
 
 /**
+ * @typedef {object} FoundFault
+ * @property {import("../pure/types.js").StripFault | undefined} fault
+ * @property {import("../pure/types.js").Removal | null} removal the run without it
+ * @property {string | undefined} service throughput and latency before and during it
+ */
+
+/**
  * @param {Past} past
  * @param {number} id a fault of the strip
  * @param {number} tick by which it had ended
- * @returns {Promise<{ fault: import("../pure/types.js").StripFault | undefined, removal: import("../pure/types.js").Removal | null } | null>}
+ * @returns {Promise<FoundFault | null>}
  */
 export async function findFault(past, id, tick) {
   const run = await copyAt(past, tick);
   if (!run) return null;
   const removal = run.without_fault(id);
   const at = removal?.start ?? tick;
-  return { fault: run.strip(at, at, 1).faults.find((fault) => fault.id === id), removal };
+  const fault = run.strip(at, at, 1).faults.find((fault) => fault.id === id);
+  return { fault, removal, service: run.service_during(id) };
 }

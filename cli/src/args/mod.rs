@@ -11,7 +11,7 @@ pub(crate) mod values;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use clap::{Args, Parser, Subcommand};
+use clap::{Args, Parser, Subcommand, ValueEnum};
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::fuzz::Strategy;
@@ -147,6 +147,17 @@ pub(crate) enum Command {
     },
 }
 
+/// How much work may go into proving the cause of an outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Prove {
+    /// Print only the outage's facts
+    Off,
+    /// Stop after a fixed number of simulated events, which take about a second
+    Quick,
+    /// Run every replay
+    Full,
+}
+
 /// Arguments of the default command, which runs one seed.
 #[derive(Args)]
 pub(crate) struct SingleArgs {
@@ -155,6 +166,9 @@ pub(crate) struct SingleArgs {
     pub(crate) seed: Option<String>,
     #[command(flatten)]
     pub(crate) shape: RunConfigArgs,
+    /// Prove the cause of the worst outage by replays [default: off, or quick with --json]
+    #[arg(long, value_name = "EFFORT", help_heading = "Output")]
+    pub(crate) prove: Option<Prove>,
     /// Print the result as one JSON object
     #[arg(long, help_heading = "Output")]
     pub(crate) json: bool,
@@ -170,6 +184,14 @@ pub(crate) struct SingleArgs {
 pub(crate) struct ReplayArgs {
     #[command(flatten)]
     pub(crate) link: LinkArgs,
+    /// Prove the cause of the worst outage by replays
+    #[arg(
+        long,
+        value_name = "EFFORT",
+        default_value = "quick",
+        help_heading = "Output"
+    )]
+    pub(crate) prove: Prove,
     /// Print the result as one JSON object
     #[arg(long, help_heading = "Output")]
     pub(crate) json: bool,

@@ -28,7 +28,9 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         out::text(&report::header(&run, phases.ticks));
         out::text("\n");
     }
-    let result = runner::catch_panic(|| runner::simulate(run.clone(), phases, arguments.json));
+    let result = runner::catch_panic(|| {
+        runner::simulate(run.clone(), phases, arguments.prove, arguments.json)
+    });
     let outcome = match result {
         Ok(outcome) => outcome?,
         Err(message) => {

@@ -3,7 +3,7 @@
 use engine::error::InputError;
 use engine::run::VerdictKind;
 
-use crate::args::SingleArgs;
+use crate::args::{Prove, SingleArgs};
 use crate::output::out;
 use crate::output::report;
 use crate::output::summary;
@@ -25,7 +25,12 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
         out::text(&report::header(&run, ticks));
         out::text("\n");
     }
-    match runner::catch_panic(|| runner::simulate(run.clone(), phases, arguments.json)) {
+    let prove = arguments.prove.unwrap_or(if arguments.json {
+        Prove::Quick
+    } else {
+        Prove::Off
+    });
+    match runner::catch_panic(|| runner::simulate(run.clone(), phases, prove, arguments.json)) {
         Ok(outcome) => {
             let outcome = outcome?;
             if arguments.json {

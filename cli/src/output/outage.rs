@@ -1,18 +1,22 @@
 //! Draws the run strip in text, and tells the worst outage with its proved cause.
 
+use std::time::{Duration, Instant};
+
 use engine::Tick;
 use engine::command::replay_command;
-use engine::frame::{OutageCard, Role, Strip, prove_worst, strip};
+use engine::frame::{OutageCard, PROOF_EVENTS, Role, Strip, prove_worst_within, roles_near, strip};
 use engine::fuzz::compare::duration_text;
 use engine::run::Simulation;
 use engine::scenario::decode;
 use serde::Serialize;
 
+use crate::args::Prove;
 use crate::output::summary::row;
 
 /// With its label, a lane fits 80 columns.
 const COLUMNS: u32 = 66;
-const SKIPPED: &str = "The run is too long to try every fault by replay. To do so, open its URL in the page and press the outage.";
+const TOO_LONG: &str = "The run is too long to tell the cause";
+const LIFT_BUDGET: &str = "To lift their budget, add `--prove full`.";
 
 /// The worst outage of a run.
 #[derive(Debug)]
@@ -20,6 +24,9 @@ pub(crate) struct WorstOutage {
     card: OutageCard,
     /// For each cause, the share link of the run without it.
     links: Vec<String>,
+    note: Option<String>,
+    /// The time that the replays took, unless they are turned off.
+    pub(crate) wall: Option<Duration>,
 }
 
 /// A proved cause in `--json`.
@@ -31,25 +38,26 @@ struct CauseJson<'a> {
 }
 
 impl WorstOutage {
-    /// Replays the run several times.
-    pub(crate) fn prove(sim: &Simulation) -> Option<Self> {
-        let (card, run) = (prove_worst(sim)?, decode(&sim.link()).ok()?);
-        let links = card.causes.iter().map(|it| it.removal.link(&run)).collect();
-        Some(Self { card, links })
-    }
-
-    /// What to say if no replay proved a cause.
-    fn without_cause(&self) -> Option<&'static str> {
-        let text = match self.card.trial {
-            Some(_) => SKIPPED,
-            None => "No replay showed a cause.",
+    pub(crate) fn prove(sim: &Simulation, prove: Prove) -> Option<Self> {
+        let began = Instant::now();
+        let events = match prove {
+            Prove::Off => 0,
+            Prove::Quick => PROOF_EVENTS,
+            Prove::Full => u64::MAX,
         };
-        self.card.causes.is_empty().then_some(text)
+        let (card, link) = (prove_worst_within(sim, events)?, sim.link());
+        let run = decode(&link).ok()?;
+        Some(Self {
+            links: card.causes.iter().map(|it| it.removal.link(&run)).collect(),
+            note: note(&card, prove, &link),
+            wall: (prove != Prove::Off).then(|| began.elapsed()),
+            card,
+        })
     }
 
     /// The account's `reason`, in one line.
     pub(crate) fn line(&self) -> String {
-        let rest = self.without_cause().map(|it| format!(" {it}"));
+        let rest = self.note.as_ref().map(|it| format!(" {it}"));
         self.card.text() + &rest.unwrap_or_default()
     }
 
@@ -67,7 +75,7 @@ impl WorstOutage {
             lines.push(format!("Cause: {}. {}", cause.removal.label, cause.proof));
             lines.push(format!("To see that run: {}", replay_command(link)));
         }
-        lines.extend(self.without_cause().map(str::to_owned));
+        lines.extend(self.note.clone());
         let labels = std::iter::once("reason").chain(std::iter::repeat(""));
         labels
             .zip(&lines)
@@ -86,8 +94,34 @@ impl WorstOutage {
             "from": self.card.from,
             "facts": self.card.facts,
             "causes": Vec::from_iter(causes),
-            "is_complete": self.card.trial.is_none(),
+            "is_complete": is_complete(&self.card),
         })
+    }
+}
+
+fn is_complete(card: &OutageCard) -> bool {
+    card.trial.is_none() && !card.is_forgotten
+}
+
+/// What to say unless the search has ended with a cause.
+fn note(card: &OutageCard, prove: Prove, link: &str) -> Option<String> {
+    let has_cause = !card.causes.is_empty();
+    match prove {
+        Prove::Off if is_complete(card) => None,
+        Prove::Off => Some(format!(
+            "To prove its cause: {} --prove full",
+            replay_command(link)
+        )),
+        _ if is_complete(card) => (!has_cause).then(|| "No replay showed a cause.".into()),
+        Prove::Quick if has_cause => Some(format!(
+            "The replays stopped early, so there may be other causes. {LIFT_BUDGET}"
+        )),
+        Prove::Quick => Some(format!(
+            "{TOO_LONG}: the replays stopped early. {LIFT_BUDGET}"
+        )),
+        Prove::Full => {
+            (!has_cause).then(|| format!("{TOO_LONG}: it has forgotten faults of that time."))
+        }
     }
 }
 
@@ -101,11 +135,19 @@ pub(crate) fn lanes(sim: &Simulation) -> String {
     for (tick, _) in strip(sim, Tick(0)..sim.now(), u32::MAX).replies {
         clients.paint(tick, Some(tick), '.');
     }
-    for outage in &it.outages {
-        clients.paint(outage.from, outage.until, '#');
+    // The strip lists only the longest outages. They are painted last, so that no brief one hides them.
+    let mut waits = sim.outages();
+    waits.sort_by_key(|wait| wait.ticks);
+    for wait in waits {
+        let is_brief = 2 * wait.ticks * u64::from(COLUMNS) < it.now.0;
+        clients.paint(
+            wait.from,
+            Some(Tick(wait.from.0 + wait.ticks)),
+            if is_brief { '+' } else { '#' },
+        );
     }
     let mut rows = vec![("clients".to_owned(), clients)];
-    rows.extend((0..it.replicas).map(|id| (format!("R{id}"), replica_lane(&it, id))));
+    rows.extend((0..it.replicas).map(|id| (format!("R{id}"), replica_lane(sim, &it, id))));
     if !it.brief_faults.is_empty() {
         let mut brief = Lane::new(&it);
         for &(tick, _) in &it.brief_faults {
@@ -124,9 +166,10 @@ pub(crate) fn lanes(sim: &Simulation) -> String {
     text + &row("key", &key.join("  "))
 }
 
-const KEY: [(char, &str); 10] = [
+const KEY: [(char, &str); 11] = [
     ('.', "replies"),
     ('#', "outage"),
+    ('+', "brief outages"),
     ('P', "primary"),
     ('p', "stale primary"),
     ('-', "backup"),
@@ -137,10 +180,17 @@ const KEY: [(char, &str); 10] = [
     (':', "brief faults"),
 ];
 
-fn replica_lane(strip: &Strip, id: u8) -> Lane {
+fn replica_lane(sim: &Simulation, strip: &Strip, id: u8) -> Lane {
     let mut lane = Lane::new(strip);
-    for role in strip.roles.iter().filter(|it| it.replica.0 == id) {
-        let mark = match role.role {
+    for (column, cell) in (0..).zip(&mut lane.cells) {
+        let middle = Tick((2 * column + 1) * strip.now.0 / u64::from(2 * COLUMNS));
+        let Some(role) = roles_near(sim, middle)
+            .into_iter()
+            .find(|it| it.replica.0 == id)
+        else {
+            continue;
+        };
+        *cell = match role.role {
             Role::Primary => 'P',
             Role::StalePrimary => 'p',
             Role::Backup => '-',
@@ -149,8 +199,6 @@ fn replica_lane(strip: &Strip, id: u8) -> Lane {
             Role::Down => 'x',
             _ => ' ',
         };
-        // The next role paints over the rest. The strip leaves out those that are shorter than a column.
-        lane.paint(role.from, None, mark);
     }
     let down = lane.cells.clone();
     let is_here = |it: &&engine::frame::StripFault| it.replicas.iter().any(|it| it.0 == id);

@@ -95,8 +95,12 @@ pub(crate) fn outcome_text(seed: u64, outcome: &Outcome) -> String {
         text += &format!("workload-fuzz: OK (seed={seed})\n");
     }
     let seconds = outcome.wall.as_secs_f64();
+    let proof = outcome.worst_outage.as_ref().and_then(|it| it.wall);
+    let proof = proof
+        .map(|wall| format!(", then {:.3} s of replays", wall.as_secs_f64()))
+        .unwrap_or_default();
     text += &format!(
-        "wall time         {seconds:.3} s, {:.0} ticks/s\nlink              {}\n",
+        "wall time         {seconds:.3} s, {:.0} ticks/s{proof}\nlink              {}\n",
         per_second(outcome.tick, seconds),
         outcome.link
     );

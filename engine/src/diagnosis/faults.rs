@@ -9,7 +9,7 @@ use crate::scenario::{Links, Verb};
 use crate::sim::Simulator;
 pub use crate::sim::faults::spans::FaultKind;
 use crate::sim::faults::spans::{Fault, Span};
-use crate::trace::Actor;
+use crate::trace::{Actor, group_label};
 use crate::vsr::kind::{KindSet, MessageKind};
 
 /// A fault on some replicas or links, from when it was injected until it ended.
@@ -179,6 +179,7 @@ fn label(span: &Span, extent: Extent) -> String {
         kind,
         amount,
         messages,
+        group,
     } = span.fault;
     let what = match kind.description().label {
         label if kind.is_frequent() => return label.into(),
@@ -190,12 +191,15 @@ fn label(span: &Span, extent: Extent) -> String {
         Impact::Slows => format!(" {} ms", amount * TICK_MICROS / 1_000),
         _ => String::new(),
     };
+    let place = group
+        .map(|it| format!(" in {}", group_label(it)))
+        .unwrap_or_default();
     let senders = names(extent.senders, ", ");
     if let Some(region) = span.fault.region() {
         return format!("Region {} down ({senders})", region.name());
     }
     if extent.senders == extent.receivers {
-        return format!("{senders} {what}");
+        return format!("{senders} {what}{place}");
     }
     let receivers = names(extent.receivers, ", ");
     let arrow = match kind {
@@ -206,7 +210,7 @@ fn label(span: &Span, extent: Extent) -> String {
         }
         _ => " ↔ ",
     };
-    format!("{senders}{arrow}{receivers} {what}{detail}")
+    format!("{senders}{arrow}{receivers} {what}{detail}{place}")
 }
 
 fn message_names(messages: KindSet) -> String {

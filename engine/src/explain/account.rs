@@ -4,6 +4,7 @@
 use serde::Serialize;
 
 use super::outage::{explain_outage, shared_outages, shortened};
+use super::slowdown::slowdowns;
 use crate::diagnosis::faults::active_faults;
 use crate::diagnosis::membership::{group_name, membership_frame};
 use crate::diagnosis::{Kind, diagnose};
@@ -22,7 +23,7 @@ use crate::vsr::mutation::Mutation;
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct AccountLine {
-    /// `lost`, `outages`, `reason`, `stall`, `refused`, `members`, `fault`, `lagging` or `unsafe`, in this order.
+    /// `lost`, `outages`, `reason`, `slowdown`, `stall`, `refused`, `members`, `fault`, `lagging` or `unsafe`, in this order.
     pub topic: &'static str,
     pub text: String,
     /// Whether it reports faults outside the fault model.
@@ -63,6 +64,9 @@ pub fn account(sim: &Simulation) -> Vec<AccountLine> {
             std::mem::take(&mut lead) + &describe_wait(sim, wait),
         );
         add("reason", explain_outage(sim, *wait).text);
+    }
+    for text in slowdowns(sim, &shared) {
+        add("slowdown", text);
     }
     let mut stalls = Vec::new();
     for &group in simulator.group_ids() {
@@ -263,6 +267,24 @@ mod tests {
         assert_says("clients=8&sessions=1&load=1", 2_000, &evicted);
         let failover = [("reason", "Tick 300: R0 (primary) crashed. ")];
         assert_says("load=1&act=300.crash.0_1500.restart.0", 2_000, &failover);
+    }
+
+    #[test]
+    fn a_slowdown_is_measured_although_nobody_has_an_outage() {
+        let expected = [("slowdown", "During it: 1.2 replies/s, mean latency 8")];
+        assert_says("load=1&act=500.delay.0to12.70", 3_000, &expected);
+        assert_says("load=1&act=500.delay.0to12.70_3000.heal", 4_000, &expected);
+        let harmless = account(&simulate("v=1&load=1&act=500.delay.1to2.70", 1_500));
+        assert!(harmless.iter().all(|it| it.topic == "fault"));
+    }
+
+    #[test]
+    fn a_client_that_is_cut_off_from_a_serving_primary_is_not_told_that_faults_were_changing() {
+        let verdict = simulate("v=1&load=0.2&clients=3&act=300.cut.0-c2", 12_000).verdict();
+        assert!(
+            verdict.text.contains("cut off from the primary"),
+            "{verdict:?}"
+        );
     }
 
     #[test]

@@ -1,7 +1,10 @@
 //! The facts and proved causes of outages in staged runs.
 
-use super::cause::{OutageCard, outage_card, prove, prove_worst, without_fault};
+use super::cause::{OutageCard, outage_card};
 use super::outage::{explain_outage, shared_outages};
+use super::proof::{prove, prove_worst, prove_worst_within};
+use super::removal::without_fault;
+use crate::run::VerdictKind;
 use crate::testing::simulate;
 
 /// The cards of all outages, oldest first.
@@ -9,7 +12,7 @@ fn cards(url: &str, ticks: u32) -> Vec<OutageCard> {
     let sim = simulate(&format!("v=1&{url}"), ticks);
     let outages = shared_outages(&sim).into_iter();
     outages
-        .map(|it| prove(&sim, it.from, u64::MAX).unwrap())
+        .map(|it| prove(&sim, &it, u64::MAX).unwrap())
         .collect()
 }
 
@@ -205,7 +208,8 @@ fn no_cause_is_named_before_its_trial_or_without_the_budget() {
     let from = shared_outages(&sim)[0].from;
     for card in [
         outage_card(&sim, from, &[]).unwrap(),
-        prove(&sim, from, 0).unwrap(),
+        prove_worst_within(&sim, 0).unwrap(),
+        prove_worst_within(&sim, sim.event_count()).unwrap(),
     ] {
         assert!(card.causes.is_empty() && card.trial.is_some());
     }
@@ -228,4 +232,187 @@ fn waits_that_hardly_overlap_are_not_called_a_time_without_replies() {
     assert!(title("100.crash.0").starts_with("No reply for 7."));
     let apart = title("100.cut.c0-012_500.cut.c1-012_600.join.c0-012_1000.heal");
     assert!(apart.starts_with("Waits of up to 6."), "{apart}");
+}
+
+/// Of `runs` whose outages come from overload or short timeouts, those in which a harmless fault is named as the cause.
+fn blamed_bystanders(runs: usize) -> Vec<String> {
+    const SETTINGS: [&str; 5] = [
+        "clients=4&sessions=3&load=1",
+        "load=0.05&heartbeat=20&heartbeat-wait=22",
+        "clients=5&sessions=4&load=1",
+        "load=0.1&heartbeat=10&heartbeat-wait=16",
+        "replicas=5&load=0.2&heartbeat=10&heartbeat-wait=14",
+    ];
+    const FAULTS: [&str; 4] = [
+        "100.crash.2_150.restart.2",
+        "100.cut.1-2_200.heal",
+        "300.pause.2_310.resume.2",
+        "500.delay.1to2.1",
+    ];
+    let proved = Vec::from_iter(
+        (0..2 * runs)
+            .filter_map(|index| {
+                let (settings, fault) = (
+                    SETTINGS[index % SETTINGS.len()],
+                    FAULTS[index % FAULTS.len()],
+                );
+                let url = format!("v=1&seed={}&{settings}&act={fault}", index + 1);
+                Some((prove_worst_within(&simulate(&url, 4_000), u64::MAX)?, url))
+            })
+            .take(runs),
+    );
+    assert_eq!(proved.len(), runs, "too few runs have an outage");
+    let blamed = proved
+        .into_iter()
+        .filter(|(card, _)| !card.causes.is_empty());
+    blamed.map(|(_, url)| url).collect()
+}
+
+#[test]
+fn a_fault_that_only_moves_a_recurring_outage_is_no_cause() {
+    assert_eq!(blamed_bystanders(2), [""; 0]);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_at_most_5_of_100_runs_blame_a_harmless_fault() {
+    let blamed = blamed_bystanders(100);
+    assert!(blamed.len() <= 5, "{blamed:#?}");
+}
+
+#[test]
+fn a_fault_stays_the_cause_if_its_outage_is_usually_shorter() {
+    let url = "seed=48&load=0.1&retry=50&ordered=yes&act=162.cut.0-12_283.heal";
+    assert_eq!(causes(&cards(url, 600)[0]), ["R0 cut from R1, R2"]);
+}
+
+#[test]
+fn a_script_is_replayed_at_its_original_ticks() {
+    for url in [
+        "v=1&load=0&do=0.warm.1_a0.crash.0_when-r1-primary.write.c0",
+        "v=1&replicas=5&load=1&do=100.crash.4_when-r4-down.crash.0",
+        "v=1&load=1&do=100.crash.0_a0.expect-r1-primary_a300.restart.0",
+        "v=1&load=1&do=100.crash.1_100.crash.0&act=100.omit.1",
+    ] {
+        let sim = simulate(url, 1_500);
+        let card = prove_worst(&sim).unwrap();
+        assert_eq!(causes(&card), ["R0 crashed"], "{url}");
+        let without = simulate(&card.causes[0].removal.link(sim.run()), 4_000);
+        assert_eq!(without.verdict().kind, VerdictKind::Running, "{url}");
+        assert_eq!(without.totals().acts_refused, 0, "{url}");
+    }
+}
+
+#[test]
+fn removing_a_fault_keeps_the_actions_that_the_script_has_yet_to_reach() {
+    let url = "v=1&load=0&do=100.crash.0_when-r1-primary.pause.2";
+    let link = |ticks| {
+        let sim = simulate(url, ticks);
+        without_fault(&sim, 0).unwrap().link(sim.run())
+    };
+    assert_eq!(link(150), link(1_000));
+    assert_eq!(link(150).matches("pause.2").count(), 2);
+}
+
+#[test]
+fn the_facts_tell_who_cost_the_quorum_and_when_it_returned() {
+    let card = &cards(
+        "load=1&act=200.crash.0_200.crash.1_200.crash.2_600.restart.0_700.restart.1_800.restart.2",
+        1_000,
+    )[0];
+    assert_in_order(
+        card,
+        &[
+            "R0 (primary) crashed",
+            "R1 crashed",
+            "R2 crashed",
+            "quorum was lost",
+            "R0 restarted",
+            "R1 restarted",
+            "connected again",
+            "R2 restarted",
+        ],
+    );
+    for (url, is_lost) in [
+        ("act=100.crash.0", false),
+        ("act=100.cut.0-12_250.join.0-2_251.crash.1", false),
+        ("act=100.crash.0_150.mute.1-2", true),
+        ("replicas=4&act=100.crash.0_100.crash.1", true),
+        (
+            "replicas=5&members=012&act=90.crash.3_90.crash.4_100.crash.0",
+            false,
+        ),
+    ] {
+        let sim = simulate(&format!("v=1&load=1&{url}"), 500);
+        let text = explain_outage(&sim, sim.outages()[0]).text;
+        assert_eq!(text.contains("quorum was lost"), is_lost, "{url}: {text}");
+    }
+}
+
+#[test]
+fn the_facts_tell_what_the_client_went_through_and_why_a_replica_voted() {
+    let lossy = cards("seed=9&faults=heavy", 1_400).remove(0);
+    assert_in_order(
+        &lossy,
+        &[
+            "did not reach R0: random packet loss",
+            "R1 dropped C0’s request",
+            "R2 dropped C0’s request",
+            "last retried, at R0",
+        ],
+    );
+    assert!(!lossy.text().contains("cut"), "{}", lossy.text());
+    assert_eq!(causes(&lossy), ["random packet loss"]);
+    let unanswered = cards(
+        "load=1&loss=0.1&act=1.skew.0.5000_1.slow.2.2_100.cut.0-12_150.heal",
+        500,
+    )[0]
+    .text();
+    assert!(
+        unanswered.contains("reply did not reach") && !unanswered.contains("cut"),
+        "{unanswered}"
+    );
+    assert_in_order(
+        &cards("load=1&act=100.mute.0-c0", 400)[0],
+        &["R0’s reply did not reach C0: the link is cut"],
+    );
+    assert_in_order(
+        &cards("load=1&act=100.crash.0", 700)[0],
+        &["voted for a view change: no heartbeat from R0"],
+    );
+}
+
+#[test]
+fn groups_are_measured_and_named_apart() {
+    let url = "load=0.2&partitions=2&act=200.crash.0";
+    let failover = cards(url, 2_000).remove(0).title;
+    let both = cards(&format!("{url}_200.crash.2"), 4_000).remove(0);
+    let length = both.causes[1].proof.split("only ").nth(1).unwrap();
+    assert!(
+        format!("{failover}.").ends_with(length),
+        "{failover}, {length}"
+    );
+    let filtered = cards("load=0.2&partitions=2&act=300.filter.0to12.all.g1", 700);
+    assert_eq!(causes(&filtered[0]), ["R0 → R1, R2 drops everything in g1"]);
+}
+
+#[test]
+fn two_cuts_of_one_tick_are_two_faults() {
+    for other in ["3-4", "c0-4"] {
+        let card = &cards(
+            &format!("replicas=5&load=1&act=100.cut.{other}_100.cut.0-1234"),
+            700,
+        )[0];
+        assert_eq!(causes(card), ["R0 cut from R1, R2, R3, R4"]);
+    }
+}
+
+#[test]
+fn a_forgotten_fault_is_admitted_and_then_found_by_replay() {
+    let mut url = "v=1&load=0&do=0.warm.1&act=100.cut.c0-0_101.write.c0_115.heal".to_owned();
+    url.extend((20_000..20_520).map(|tick| format!("_{tick}.clog.1to2.2")));
+    let sim = simulate(&url, 21_000);
+    let unproved = prove_worst_within(&sim, 0).unwrap();
+    assert!(unproved.is_forgotten && unproved.causes.is_empty());
+    assert_eq!(causes(&prove_worst(&sim).unwrap()), ["C0–R0 cut"]);
 }

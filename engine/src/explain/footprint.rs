@@ -57,7 +57,7 @@ impl Footprint {
                 _ => FaultIcon::Change,
             },
             word: kind.description().label,
-            is_total: kind.prevents(Ability::Run) || kind.prevents(Ability::Fsync),
+            is_total: is_blocking(kind),
         }
     }
 
@@ -107,13 +107,21 @@ impl Footprint {
             replicas,
             icon,
             word,
-            is_total: is_all && (kind.impact() == Impact::Disconnects || kind == FaultKind::Clog),
+            is_total: is_all && is_blocking(kind),
         }
     }
 
     pub(super) fn takes_out(&self, replica: ReplicaId) -> bool {
         self.is_total && self.replicas.contains(replica)
     }
+}
+
+/// Whether a replica with this fault can persist nothing, or a link with it delivers nothing.
+pub(super) fn is_blocking(kind: FaultKind) -> bool {
+    kind.prevents(Ability::Run)
+        || kind.prevents(Ability::Fsync)
+        || kind.impact() == Impact::Disconnects
+        || kind == FaultKind::Clog
 }
 
 /// Such as `R1 crashed`, or for an action that does not last, `wipe R1's disk`.

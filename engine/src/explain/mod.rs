@@ -7,10 +7,16 @@ pub(crate) mod cause;
 mod cause_tests;
 #[cfg(test)]
 mod diagnosis_tests;
+pub(crate) mod facts;
 mod footprint;
 pub(crate) mod history;
 pub(crate) mod impact;
 pub(crate) mod lookahead;
 pub(crate) mod outage;
 pub(crate) mod outlook;
+pub(crate) mod proof;
+mod quorum;
+pub(crate) mod removal;
+pub(crate) mod slowdown;
 pub(crate) mod strip;
+pub(crate) mod trial;

@@ -11,8 +11,9 @@ use crate::ids::{ReplicaId, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::fault::Impact;
 use crate::sim::faults::incidents::Incident;
-use crate::sim::roles::Role;
+use crate::sim::roles::{Role, RoleSpan};
 use crate::trace::Actor;
+use crate::trace::activity::sampling_step;
 use crate::trace::labels::count;
 use crate::vsr::ReplicaSet;
 
@@ -234,30 +235,35 @@ fn fault(incident: &Incident, replicas: u8, now: Tick) -> StripFault {
 }
 
 fn roles(sim: &Simulation, ticks: &Range<Tick>, width: u64) -> Vec<StripRole> {
-    let shortest = if width > EXACT_COLUMN_TICKS { width } else { 0 };
+    let step = if width > EXACT_COLUMN_TICKS {
+        width.next_power_of_two()
+    } else {
+        1
+    };
+    let is_drawn =
+        |span: &&RoleSpan| span.is_sampled(step) || span.until >= Some(Tick(span.from.0 + width));
     let mut roles = Vec::new();
     for replica in (0..sim.run().cluster.replicas).map(ReplicaId) {
         let lane = sim.simulator().roles.lane(sim.selected_group(), replica);
-        let first = lane
-            .partition_point(|it| it.0 <= ticks.start)
-            .saturating_sub(1);
-        let changes = lane.iter().enumerate().skip(first);
-        for (index, &(from, role, view)) in changes.take_while(|it| it.1.0 <= ticks.end) {
-            let until = lane.get(index + 1).map(|it| it.0);
-            if until.is_none_or(|end| end.0 - from.0 >= shortest) {
-                let name = format!("view {view}");
-                roles.push(StripRole {
-                    replica,
-                    role,
-                    view,
-                    name,
-                    from,
-                    until,
-                });
-            }
-        }
+        let first = lane.partition_point(|it| it.until.is_some_and(|end| end <= ticks.start));
+        let spans = lane[first..].iter().take_while(|it| it.from <= ticks.end);
+        roles.extend(spans.filter(is_drawn).map(|span| StripRole {
+            replica,
+            role: span.role,
+            view: span.view,
+            name: format!("view {}", span.view),
+            from: span.from,
+            until: span.until,
+        }));
     }
     roles
+}
+
+/// The roles of all replicas at one moment: at `tick` or, in a long run, at most a 500th of the run before it. Unstable.
+#[must_use]
+pub fn roles_near(sim: &Simulation, tick: Tick) -> Vec<StripRole> {
+    let sampled = Tick((tick.0 - tick.0 % sampling_step(sim.now())).max(1));
+    roles(sim, &(sampled..sampled), 1)
 }
 
 #[cfg(test)]
@@ -369,6 +375,36 @@ mod tests {
         );
         assert!(it.brief_faults.iter().map(|it| it.1).sum::<u32>() > 512);
         assert!(it.brief_faults[0].0 < Tick(1_000));
+    }
+
+    #[test]
+    fn the_roles_of_a_long_run_stay_what_they_were() {
+        let mut sim = simulation_from_url(
+            "v=1&load=0&crash=0.05&restart=0.2&crash-stability=1&restart-stability=1",
+        );
+        let roles_at = |sim: &Simulation, tick| {
+            Vec::from_iter(
+                roles_near(sim, Tick(tick))
+                    .iter()
+                    .map(|it| (it.replica, it.role, it.from)),
+            )
+        };
+        let mut seen = Vec::new();
+        while sim.now().0 < 20_000 {
+            sim.advance_ticks(64);
+            seen.push((sim.now().0, roles_at(&sim, sim.now().0)));
+        }
+        let lane = sim
+            .simulator()
+            .roles
+            .lane(sim.selected_group(), ReplicaId(1));
+        assert!(
+            lane.windows(2)
+                .any(|pair| pair[0].until < Some(pair[1].from))
+        );
+        for (tick, roles) in seen {
+            assert_eq!(roles_at(&sim, tick), roles, "tick {tick}");
+        }
     }
 
     #[test]

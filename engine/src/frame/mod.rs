@@ -32,10 +32,15 @@ pub use crate::explain::outage::fault_history;
 #[doc(hidden)]
 pub use crate::explain::{
     account::{AccountLine, account},
-    cause::{Cause, OutageCard, Removal, Trial, TrialRun, outage_card, prove_worst, without_fault},
+    cause::{Cause, OutageCard, outage_card},
+    facts::Fact,
     impact::{Impact, impact},
-    outage::{Fact, Outage, describe_stall, explain_outage},
-    strip::{Strip, StripFault, strip},
+    outage::{Outage, describe_stall, explain_outage},
+    proof::{PROOF_EVENTS, prove_worst, prove_worst_within},
+    removal::{Removal, without_fault},
+    slowdown::service_during,
+    strip::{Strip, StripFault, roles_near, strip},
+    trial::{Trial, TrialRun},
 };
 pub use authoring::{Vocabulary, story_settings, vocabulary};
 pub use catalog::{Catalog, catalog};

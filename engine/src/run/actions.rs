@@ -154,6 +154,11 @@ impl Simulation {
         self.simulator.hold_faults();
     }
 
+    /// Continues with other timing, under the same faults and load. No URL can replay this.
+    pub(crate) fn reseed_timing(&mut self, salt: u32) {
+        self.simulator.reseed_timing(salt);
+    }
+
     /// Checks that the replicas, clients and region that an action names exist.
     fn check_targets(&self, action: Action) -> Result<(), InputError> {
         action.validate(self.run.cluster)?;

@@ -335,6 +335,20 @@ impl Simulator {
         self.cluster.network.hold_faults(self.cluster.tick.0);
     }
 
+    pub(crate) fn reseed_timing(&mut self, salt: u32) {
+        super::settings::reseed_timing(&mut self.cluster, &mut self.clients, salt);
+    }
+
+    /// The tick of each story action that has come due.
+    pub(crate) fn story_ticks(&self) -> &[Tick] {
+        &self.script.story.ticks
+    }
+
+    pub(crate) fn has_story_actions_left(&self) -> bool {
+        let (story, run) = (&self.script.story, &self.cluster.run);
+        story.is_active(run) && story.next < run.story.actions().len()
+    }
+
     /// Whether the run stands in a tick that has user actions left.
     pub(crate) fn has_action_due(&self) -> bool {
         let next = self.script.pending(&self.cluster.run).first();

@@ -1,11 +1,11 @@
-//! Records each replica's role over time, by reading its state at the end of each tick.
+//! Records each replica's role over time, by reading its state at the end of each tick that can have changed it.
 
 use serde::Serialize;
 
 use super::cluster::Cluster;
 use crate::collections::VecMap;
 use crate::ids::{GroupId, ReplicaId, Tick, View};
-use crate::trace::activity::is_forgettable;
+use crate::trace::activity::{is_forgettable, sampling_step};
 use crate::vsr::Replica;
 use crate::vsr::io::Status;
 
@@ -29,25 +29,62 @@ pub enum Role {
     Down,
 }
 
-/// A role and its view, from a tick until the next entry. The view is zero if the replica follows none.
-pub(crate) type RoleChange = (Tick, Role, View);
+#[derive(Clone, Copy)]
+pub(crate) struct RoleSpan {
+    pub(crate) role: Role,
+    /// Zero if the replica follows none.
+    pub(crate) view: View,
+    pub(crate) from: Tick,
+    pub(crate) until: Option<Tick>,
+}
+
+impl RoleSpan {
+    /// Whether it lasts, or covered a multiple of `step`.
+    pub(crate) fn is_sampled(&self, step: u64) -> bool {
+        self.until
+            .is_none_or(|end| self.from.0.next_multiple_of(step) < end.0)
+    }
+}
 
 #[derive(Default)]
 pub(crate) struct RoleLog {
-    lanes: VecMap<(GroupId, ReplicaId), Vec<RoleChange>>,
+    lanes: VecMap<(GroupId, ReplicaId), Vec<RoleSpan>>,
+    /// At the last update: which nodes were up, and the status and view of each of the cluster's `members`.
+    up: u32,
+    members: Vec<(bool, Status, View)>,
 }
 
 impl RoleLog {
-    /// Oldest first.
-    pub(crate) fn lane(&self, group: GroupId, replica: ReplicaId) -> &[RoleChange] {
+    /// Oldest first, with gaps where roles have been forgotten.
+    pub(crate) fn lane(&self, group: GroupId, replica: ReplicaId) -> &[RoleSpan] {
         self.lanes.get(&(group, replica)).map_or(&[], Vec::as_slice)
     }
 
     pub(super) fn retain_groups(&mut self, groups: &[GroupId]) {
         self.lanes.retain(|key, _| groups.contains(&key.0));
+        self.members.clear();
     }
 
+    /// Roles rarely change, and the checkers' copy of the state shows that far more cheaply than the replicas do.
+    #[inline]
     pub(super) fn update(&mut self, cluster: &Cluster) {
+        let up = cluster
+            .nodes
+            .iter()
+            .fold(0, |bits, node| bits << 1 | u32::from(node.up));
+        let members = || cluster.members.iter().map(|it| (it.up, it.status, it.view));
+        let is_same = self.members.len() == cluster.members.len()
+            && members()
+                .zip(&self.members)
+                .all(|(now, before)| now == *before);
+        if !is_same || up != self.up || cluster.record().view_moved == Some(cluster.tick) {
+            (self.up, self.members) = (up, members().collect());
+            self.read_replicas(cluster);
+        }
+    }
+
+    #[cold]
+    fn read_replicas(&mut self, cluster: &Cluster) {
         for &group in &cluster.groups {
             let started = cluster.record().progress(group).started.map(|it| it.view);
             for id in cluster.replica_ids() {
@@ -58,8 +95,19 @@ impl RoleLog {
                     None if lane.is_empty() => continue,
                     None => (Role::Recovering, View(0)),
                 };
-                if lane.last().is_none_or(|it| (it.1, it.2) != (role, view)) {
-                    lane.push((cluster.tick, role, view));
+                if lane
+                    .last()
+                    .is_none_or(|it| (it.role, it.view) != (role, view))
+                {
+                    if let Some(last) = lane.last_mut() {
+                        last.until = Some(cluster.tick);
+                    }
+                    lane.push(RoleSpan {
+                        role,
+                        view,
+                        from: cluster.tick,
+                        until: None,
+                    });
                     if lane.len().is_multiple_of(THINNING_INTERVAL) {
                         thin(lane, cluster.tick);
                     }
@@ -81,17 +129,8 @@ fn role_of(replica: &Replica, started: Option<View>) -> (Role, View) {
     (role, replica.view())
 }
 
-/// Lets each role take over the old, brief ones after it, but for no longer than one could see.
-fn thin(lane: &mut Vec<RoleChange>, now: Tick) {
-    let mut kept: Vec<RoleChange> = Vec::new();
-    let mut dropped_since = None;
-    for (index, &change) in lane.iter().enumerate() {
-        let since = *dropped_since.get_or_insert(change.0);
-        let until = lane.get(index + 1).map_or(now, |it| it.0);
-        if kept.is_empty() || !is_forgettable(since, until, now) {
-            kept.push(change);
-            dropped_since = None;
-        }
-    }
-    *lane = kept;
+/// Forgets old, brief roles, except at ticks that are the same for all lanes.
+fn thin(lane: &mut Vec<RoleSpan>, now: Tick) {
+    let step = sampling_step(now);
+    lane.retain(|it| it.is_sampled(step) || !is_forgettable(it.from, it.until.unwrap_or(now), now));
 }

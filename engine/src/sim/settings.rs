@@ -76,6 +76,18 @@ pub(super) fn reseed(cluster: &mut Cluster, clients: &mut ClientPool, salt: u32,
     }
 }
 
+/// Reseeds packet delays, disks, task order and backoff. The load and the injection of random faults keep their draws.
+pub(super) fn reseed_timing(cluster: &mut Cluster, clients: &mut ClientPool, salt: u32) {
+    let seeds = cluster.seeds.reseeded(salt);
+    cluster.network.delay_salt = seeds.network;
+    for replica in cluster.replica_ids() {
+        cluster.disk(replica).set_seed(seeds.disk);
+    }
+    for stream in [Stream::Executor, Stream::EntryShard, Stream::Jitter] {
+        reseed(cluster, clients, salt, stream);
+    }
+}
+
 /// A running replica has its own jitter PRNG in each group, so each must be replaced.
 fn reseed_jitter(cluster: &Cluster, replica: ReplicaId) {
     let node = cluster.node(replica);

@@ -15,22 +15,48 @@ pub(crate) fn is_forgettable(from: Tick, until: Tick, now: Tick) -> bool {
     until.0 + RECENT_TICKS < now.0 && (until.0 - from.0) * STEPS < now.0
 }
 
+/// However old a multiple of this step is, the roles in it are known. It only ever doubles, so that stays true as the run grows.
+pub(crate) fn sampling_step(now: Tick) -> u64 {
+    match now.0 > RECENT_TICKS {
+        true => (now.0 / STEPS).next_power_of_two(),
+        false => 1,
+    }
+}
+
+/// The replies to all clients within some ticks.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Service {
+    pub(crate) ticks: u64,
+    pub(crate) replies: u64,
+    /// The sum of their latencies.
+    pub(crate) waited_ticks: u64,
+}
+
 /// Values by tick.
 #[derive(Debug)]
 pub(crate) struct Samples {
     /// Sorted by tick.
     entries: Vec<(Tick, u32)>,
     merge: fn(u32, u32) -> u32,
+    /// The entries before this tick stand for several ticks each.
+    exact_from: Tick,
 }
 
 impl Samples {
     fn new(merge: fn(u32, u32) -> u32) -> Self {
         let entries = Vec::new();
-        Self { entries, merge }
+        Self {
+            entries,
+            merge,
+            exact_from: Tick(0),
+        }
     }
 
     pub(crate) fn add(&mut self, tick: Tick, value: u32) {
-        let index = self.entries.partition_point(|it| it.0 < tick);
+        let index = match self.entries.last() {
+            Some(last) if last.0 <= tick => self.entries.len() - usize::from(last.0 == tick),
+            _ => self.entries.partition_point(|it| it.0 < tick),
+        };
         match self.entries.get_mut(index).filter(|it| it.0 == tick) {
             Some(known) => known.1 = (self.merge)(known.1, value),
             None => self.entries.insert(index, (tick, value)),
@@ -39,7 +65,7 @@ impl Samples {
             let recent = Tick(now.0.saturating_sub(RECENT_TICKS));
             let mut kept = self.merged(Tick(0), recent, now.0.div_ceil(STEPS));
             kept.extend(self.between(recent, Tick(u64::MAX)));
-            self.entries = kept;
+            (self.entries, self.exact_from) = (kept, recent);
         }
     }
 
@@ -47,6 +73,11 @@ impl Samples {
     pub(crate) fn between(&self, from: Tick, until: Tick) -> &[(Tick, u32)] {
         let index = |tick| self.entries.partition_point(|it| it.0 < tick);
         &self.entries[index(from)..index(until.max(from))]
+    }
+
+    /// False only if there certainly was no value in these ticks.
+    pub(crate) fn may_have_any(&self, from: Tick, until: Tick) -> bool {
+        from < self.exact_from || !self.between(from, until).is_empty()
     }
 
     /// Like [`Self::between`], with at most one entry in each `width` ticks.
@@ -71,6 +102,9 @@ pub(crate) struct Activity {
     pub(crate) replies: u64,
     /// The latency of the slowest reply, in ticks.
     pub(crate) latencies: Samples,
+    /// The number of those replies, and the sum of their latencies.
+    answered: Samples,
+    waited: Samples,
     /// The number of lost packets, random clogs and holds, and other faults that have no span.
     pub(crate) brief_faults: Samples,
 }
@@ -82,6 +116,8 @@ impl Default for Activity {
             reads: 0,
             replies: 0,
             latencies: Samples::new(u32::max),
+            answered: Samples::new(u32::saturating_add),
+            waited: Samples::new(u32::saturating_add),
             brief_faults: Samples::new(u32::saturating_add),
         }
     }
@@ -105,10 +141,27 @@ impl Activity {
                 if reply.request.0 > 0 {
                     let ticks = u32::try_from(*latency_ticks).unwrap_or(u32::MAX);
                     self.latencies.add(event.tick, ticks);
+                    self.answered.add(event.tick, 1);
+                    self.waited.add(event.tick, ticks);
                     self.count_result(*group, &reply.result);
                 }
             }
             _ => {}
+        }
+    }
+
+    pub(crate) fn service(&self, from: Tick, until: Tick) -> Service {
+        let sum = |samples: &Samples| {
+            samples
+                .between(from, until)
+                .iter()
+                .map(|it| u64::from(it.1))
+                .sum()
+        };
+        Service {
+            ticks: until.0 - from.0,
+            replies: sum(&self.answered),
+            waited_ticks: sum(&self.waited),
         }
     }
 

@@ -31,6 +31,8 @@ pub use series::{SecondStats, SlowReply, TimeSeries};
 pub(crate) use text::describe_with;
 pub(crate) use text::labels;
 pub(crate) use text::labels::group as group_label;
+pub(crate) use text::loss_reason;
+pub(crate) use text::reasons::{drop_reason, leave_cause};
 pub use text::rules::rule_summary;
 pub use text::script::{action_summary, describe_story_action as story_step};
 pub(crate) use text::script::{

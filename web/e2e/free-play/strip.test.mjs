@@ -71,6 +71,24 @@ test("by keyboard, the list has the same spans, and removing a fault opens a bra
   await person.close();
 });
 
+test("a card names no cause by chance, selects its outage's group, and measures a slowdown", async () => {
+  const person = await Person.calm(site);
+  const openLast = async (link, hasText) => {
+    await person.page.goto("about:blank");
+    await person.open(link);
+    await person.button("List outages, faults and primaries").click();
+    await cardOf(person, "What happened").getByRole("button").filter({ hasText }).last().click();
+  };
+  await openLast("v=1&seed=1&clients=4&sessions=3&load=1&act=100.crash.2_150.restart.2&at=4000", "Outage");
+  await cardOf(person).getByText("No replay showed a cause.").waitFor();
+  await openLast("v=1&load=0.2&partitions=2&act=300.filter.0to12.all.g1&at=700", "Outage");
+  await cardOf(person).getByText("Cause: R0 → R1, R2 drops everything in g1.").waitFor();
+  assert.equal(await person.page.locator("vsr-span-card").evaluate((card) => card.state.frame.group), "g1");
+  await openLast("v=1&load=1&act=500.delay.0to12.70&at=3000", "delayed");
+  await cardOf(person, "Fault").getByText("During it: 1.2 replies/s").waitFor();
+  await person.close();
+});
+
 test("a card that was opened during an outage follows it to its end", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   await person.open("v=1&load=0.1&retry=50&act=100.crash.0&at=550");

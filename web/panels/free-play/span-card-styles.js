@@ -109,6 +109,13 @@ export const spanCardStyles = css`
     padding-top: 12px;
     border-top: 1px solid var(--rule);
   }
+  /* A long list of facts must not push the cause out of sight. */
+  .causes.leading {
+    margin: 0 0 10px;
+    padding: 0 0 12px;
+    border-top: 0;
+    border-bottom: 1px solid var(--rule);
+  }
   .wide {
     min-height: 36px;
     border-color: var(--edge);

@@ -5,7 +5,7 @@ import { isEmbed } from "../../browser/host.js";
 import { repeat } from "lit/directives/repeat.js";
 import { factTime, LIST, lengthText, listOf } from "../../pure/strip/spans.js";
 import { minutesText } from "../../pure/strip/time.js";
-import { inquire, removeFault, watchBoth } from "../../state/analysis/inquiry.js";
+import { inquire, removeFault, showOutageGroup, watchBoth } from "../../state/analysis/inquiry.js";
 import { branchOf, inspectedOf } from "../../state/store.js";
 import { wholeStrip } from "../../state/strip.js";
 import { Panel, shared } from "../panel.js";
@@ -71,6 +71,7 @@ export class SpanCard extends Panel {
     }
     if (!inspected || inspected.kind === "list") return;
     const report = (/** @type {import("../../state/analysis/inquiry.js").Findings} */ findings) => {
+      if (findings.outage && !this.#findings.outage) showOutageGroup(this.app, findings.outage.group);
       this.#findings = findings;
       this.requestUpdate();
     };
@@ -122,7 +123,7 @@ export class SpanCard extends Panel {
   }
 
   /** @param {import("../../pure/types.js").OutageCard} card */
-  #outage({ since, facts, causes, trial }) {
+  #outage({ since, facts, causes, trial, is_forgotten: isForgotten }) {
     const { tick: shown } = this.state.shown;
     const current = facts.findLastIndex(({ tick }) => tick <= shown);
     const fact = (/** @type {(typeof facts)[number]} */ { tick, text }, /** @type {number} */ index) =>
@@ -131,16 +132,18 @@ export class SpanCard extends Panel {
       </button></li>`;
     const cause = (/** @type {(typeof causes)[number]} */ { removal, proof }) =>
       html`<p><b>Cause: ${removal.label}.</b> ${proof}</p><button class="wide" @click=${() => watchBoth(this.app, removal)}>Watch both runs</button>`;
-    const rest = trial ? "Replaying without each fault…" : "No replay showed a cause: leaving out faults did not end this outage.";
-    return html`<ol class="facts">${facts.map(fact)}</ol>
-      <div class="causes" role="status" aria-busy=${trial !== null}>${causes.length > 0 ? causes.map(cause) : html`<p class="soft">${rest}</p>`}</div>`;
+    const unproved = isForgotten ? "This outage is too long to tell its cause." : "No replay showed a cause.";
+    const rest = trial ? "Replaying without each fault…" : unproved;
+    return html`<div class="causes leading" role="status" aria-busy=${trial !== null}>${causes.length > 0 ? causes.map(cause) : html`<p class="soft">${rest}</p>`}</div>
+      <ol class="facts">${facts.map(fact)}</ol>`;
   }
 
   #fault() {
-    const { fault, removal } = this.#findings;
+    const { fault, removal, service } = this.#findings;
     const when =
       fault &&
-      html`<p class="num">${fault.by ? ACTORS[fault.by] : "The replica stopped by itself"} at ${minutesText(fault.from, true)}${lengthText(fault)}.</p>`;
+      html`<p class="num">${fault.by ? ACTORS[fault.by] : "The replica stopped by itself"} at ${minutesText(fault.from, true)}${lengthText(fault)}.</p>
+        ${service ? html`<p class="num">${service}</p>` : nothing}`;
     if (!removal) return when ?? html`<p>No action injected this, so it cannot be removed.</p>`;
     // A challenge's setup is not the visitor's to change.
     const canRemove = this.state.caption?.step !== "challenge";

@@ -8,6 +8,7 @@ const TOPICS = {
   lost: "Lost",
   outages: "Outages",
   reason: "Reason",
+  slowdown: "Slowdown",
   stall: "Stall",
   refused: "Refused",
   members: "Members",

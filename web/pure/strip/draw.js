@@ -31,6 +31,8 @@ import { axisTicks } from "./time.js";
 export const SLIM_HEIGHT = 30;
 export const KEY_HEIGHT = 24;
 const CROWN_WIDTH = 9;
+/** With more primaries than this, bars that were widened for their crowns would look like several primaries at once. */
+const CROWNS_MAX = 30;
 const SMALL_ICON_WIDTH = 7;
 /** The heights of the rows above and below the replicas' lanes. */
 const ROWS = { outages: 19, replies: 24, brief: 8, axis: 15 };
@@ -174,11 +176,12 @@ function drawDensity({ brief_faults: counts }, { x }, top, height) {
 function drawRoles({ roles }, axis, id, { y, height }, covers) {
   const { colours } = axis;
   const size = Math.min(12, height - 1.5);
+  const isCrowded = roles.filter(({ role }) => role === "primary").length > CROWNS_MAX;
   let [lines, bars] = ["", ""];
   for (const span of roles.filter(({ replica }) => replica === id)) {
     const [bar, hue] = [axis.bar(span, y, height), colours.views[hueIndex(span.view)]];
     // Even the briefest primary has room for its crown.
-    if (span.role === "primary") bar.left = Math.max(0, Math.min(bar.left, bar.right - CROWN_WIDTH - 2));
+    if (span.role === "primary" && !isCrowded) bar.left = Math.max(0, Math.min(bar.left, bar.right - CROWN_WIDTH - 2));
     const mark = roleMark(span.role, bar, hue, colours);
     if (span.role !== "primary" && span.role !== "stale-primary") {
       lines += mark;

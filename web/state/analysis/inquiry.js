@@ -11,6 +11,7 @@ import { branchOf, liveOf } from "../store.js";
  * @property {import("../../pure/types.js").OutageCard | null} [outage] null if the run has no such outage
  * @property {import("../../pure/types.js").StripFault | undefined} [fault]
  * @property {Removal | null} [removal] the run without that fault
+ * @property {string | undefined} [service] throughput and latency before and during that fault
  * @property {boolean} [hasFailed] the engine crashed in a replay
  */
 
@@ -34,6 +35,13 @@ export async function inquire({ store, now }, { kind, id, tick }, isWanted, repo
     if (!(error instanceof WebAssembly.RuntimeError)) throw error;
     if (isWanted()) report({ hasFailed: true });
   }
+}
+
+/** Shows the group in which clients waited, unless it has been deleted. @param {App} app @param {number} id */
+export function showOutageGroup({ store, now }, id) {
+  const { frame } = store.state;
+  const group = frame?.groups.find((group) => group.id === id);
+  if (group && group.name !== frame?.group) now.showGroup(group.name);
 }
 
 /** @param {Removal} removal */

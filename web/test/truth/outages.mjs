@@ -1,6 +1,6 @@
 /**
  * Checks outage cards against the trace: each fact must be an event of its tick, and each cause must hold in a replay that this file builds and
- * measures by itself. For the full size on the last build: `node web/test/truth/outages.mjs 300 100`
+ * measures by itself, also when reseeded. For the full size on the last build: `node web/test/truth/outages.mjs 300 100`
  */
 
 import { pathToFileURL } from "node:url";
@@ -14,13 +14,20 @@ const CHAOS_TICKS = 6000;
 const CALM = "load=0.1&retry=50&ordered=yes";
 /** How long a client with this load may be idle before its next request. */
 const IDLE_TICKS = 100;
+/** A cause must hold with at least half of these seeds, which the engine does not try. */
+const SALTS = [101, 102, 103, 104];
+const BLOCKING = ["crashed", "killed", "paused", "hung-disk", "cut", "clog"];
 
 /** For each kind of fact, the trace row that it needs. The captures fill in `$1` and so on. */
 const FACTS = [
   [/^C(\d) sent a request to R(\d)$/, /^C$1 (sent|resent|requested).* R$2\b/],
   [/^C(\d) got a reply/, /^C$1 got the reply/],
   [/^C(\d) lost its session$/, /^C$1 lost its session/],
-  [/^R(\d) voted for a view change$/, /^R$1 voted to leave/],
+  [/^C(\d) last retried, at R(\d)/, /^C$1 (resent|requested).* R$2\b/],
+  [/^C(\d)’s request did not reach R(\d): (.*)/, /^C$1 could not deliver Request.* to R$2: $3$/],
+  [/^R(\d)’s reply did not reach C(\d): (.*)/, /^R$1 could not deliver Reply.* to C$2: $3$/],
+  [/^R(\d) dropped C(\d)’s request: (.*)/, /^R$1 dropped .*C$2.*: $3$/],
+  [/^R(\d) voted for a view change: (.*)/, /^R$1 voted to leave .*: $2$/],
   [/^R(\d) began the change to view (\d+)$/, /^R$1 .*view change.* view $2\b/],
   [/^R(\d) stepped down in favour of R\d$/, /^R$1 .*view change/],
   [/^R(\d) became primary of view (\d+)$/, /^R$1 started view $2\b/],
@@ -98,9 +105,10 @@ async function cardOf(run, copy, link, from) {
   for (const results = []; ; ) {
     const card = run.outage_card(from, Uint32Array.from(results));
     if (!card.trial) return card;
-    const { removal, until, ticks, clients } = card.trial;
+    const { removal, until, ticks, clients, group, salt } = card.trial;
     const trial = copy(withActs(link, removal.acts.split("_").filter(Boolean)));
     trial.begin_trial(from, until, ticks, Uint8Array.from(clients));
+    trial.configure_trial(group, removal.start, salt);
     let left;
     while (left === undefined) left = trial.advance_trial();
     results.push(left);
@@ -126,6 +134,20 @@ export function isInTrace({ tick, text }, rows) {
   return Boolean(wanted) && rows.some((each) => each.tick === tick && wanted.test(subject(each)));
 }
 
+/**
+ * @param {import("../../pure/types.js").FaultSpan[]} spans
+ * @param {number} count of replicas, which is odd
+ * @param {number} tick
+ * @returns {boolean} whether a healthy replica exchanges messages with a majority
+ */
+function hasMajority(spans, count, tick) {
+  const active = spans.filter(({ kind, from, until }) => BLOCKING.includes(kind) && from <= tick && tick < (until ?? Infinity));
+  const blocked = new Set(active.flatMap(({ links, label }) => (links.length > 0 ? links : label.split(" ")[0])));
+  const healthy = Array.from({ length: count }, (_, id) => id).filter((id) => !blocked.has(`R${id}`));
+  const peersOf = (id) => healthy.filter((peer) => !blocked.has(`${id}to${peer}`) && !blocked.has(`${peer}to${id}`));
+  return healthy.some((id) => 2 * peersOf(id).length > count);
+}
+
 export class OutageTally {
   outages = 0;
   facts = 0;
@@ -144,34 +166,45 @@ export class OutageTally {
     const start = (other) => new run.constructor(other);
     const rows = play(run, ticks, "events");
     const script = calm === link ? acts : rows.flatMap(({ tick, act }) => (act ? [`${tick}.${act}`] : []));
-    const { outages, faults, outage_ticks: threshold } = run.strip(0, ticks, 1e6);
+    const { outages, faults, replicas, outage_ticks: threshold } = run.strip(0, ticks, 1e6);
     const clients = Array.from({ length: run.frame().client_count }, (_, id) => id);
+    const spans = run.fault_history(0);
+    const isTrue = (fact) => {
+      if (!/^(The|A) quorum/.test(fact.text)) return isInTrace(fact, rows);
+      return hasMajority(spans, replicas, fact.tick) !== fact.text.includes("lost");
+    };
     for (const { from, until, title } of outages) {
       const card = await cardOf(run, start, link, from);
       const place = `${withActs(link, acts)}&at=${ticks}, the outage from tick ${from} (${title})`;
       const fail = (text) => this.failures.push(`${text}\n  ${place}`);
       this.outages += 1;
       this.facts += card.facts.length;
-      for (const fact of card.facts) if (!isInTrace(fact, rows)) fail(`not in the trace at tick ${fact.tick}: ${fact.text}`);
+      for (const fact of card.facts) if (!isTrue(fact)) fail(`not in the trace at tick ${fact.tick}: ${fact.text}`);
       if (card.facts.some((fact, index) => fact.tick < card.facts[index - 1]?.tick)) fail("the facts are out of order");
       if (card.causes.length === 0) this.unproved.push(`${place}\n  ${card.facts.map(({ text }) => text).join(". ")}`);
       const [end, client] = [until ?? ticks, Number(/^C(\d) sent/m.exec(card.facts.map(({ text }) => text).join("\n"))?.[1] ?? clients[0])];
       const before = longestGap(rows, client, from, end);
       if (before <= threshold) fail(`the trace has no such outage: C${client} waited ${before} ticks`);
+      const gapWith = (actions) => {
+        const sorted = actions.toSorted((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
+        const replay = start(withActs(calm, sorted));
+        const gap = longestGap(play(replay, end, "marks"), client, from, end);
+        replay.free();
+        return gap;
+      };
       for (const { removal, proof } of card.causes) {
         const named = faults.filter(({ id }) => removal.faults.includes(id));
         const isNamed = (act) => named.some(({ from: tick, word }) => act.startsWith(`${tick}.`) && act.includes(".clog.") === (word === "clogged"));
-        const replay = start(
-          withActs(
-            calm,
-            script.filter((act) => !isNamed(act)),
-          ),
-        );
-        const after = longestGap(play(replay, end, "marks"), client, from, end);
-        replay.free();
+        const without = script.filter((act) => !isNamed(act));
+        const after = gapWith(without);
         this.causes += 1;
         const most = (/no outage/.test(proof) ? Math.min(threshold, before / 2) : before / 2) + IDLE_TICKS;
         if (named.length === 0 || after >= before || after > most) fail(`without “${removal.label}”, ${before} ticks become ${after}: ${proof}`);
+        const helps = (salt) => {
+          const reseed = `${removal.start + 1}.luck.${salt}`;
+          return gapWith([...script, reseed]) - gapWith([...without, reseed]) > before / 4;
+        };
+        if (2 * SALTS.filter(helps).length < SALTS.length) fail(`“${removal.label}” does not survive reseeding`);
       }
     }
     run.free();

@@ -31,5 +31,5 @@ test("a cause that the independent replay does not confirm fails the check", asy
   const tally = new OutageTally();
   // The replay is given a second crash, which the engine's trials never saw.
   await tally.check("v=1&load=1", ["100.crash.0"], 1000, "v=1&load=1&do=110.crash.0");
-  assert.match(tally.failures.join(), /without “R0 crashed”/);
+  assert.match(tally.failures.join(), /without “R0 crashed”.*does not survive reseeding/s);
 });

@@ -5,10 +5,12 @@ use crate::ids::Tick;
 use crate::scenario::{Action, Effect, Verb};
 use crate::sim::cluster::Cluster;
 use crate::trace::Actor;
-use crate::trace::activity::is_forgettable;
+use crate::trace::activity::{Service, is_forgettable};
 
 /// Old, brief incidents are forgotten at every multiple of this count.
 const THINNING_INTERVAL: usize = 512;
+/// The time before a fault with which the service during it is compared.
+const BEFORE_TICKS: u64 = 1_000;
 
 /// An action that took effect.
 #[derive(Clone, Copy)]
@@ -32,6 +34,15 @@ pub(crate) struct Incident {
     /// `None` for an action that does not last.
     pub(crate) fault: Option<Fault>,
     pub(crate) targets: Vec<Target>,
+    /// The targets on which it ended while it lasted on others, and when.
+    pub(crate) healed: Vec<(Target, Tick)>,
+    pub(crate) before: Service,
+}
+
+impl PartialEq for Incident {
+    fn eq(&self, other: &Self) -> bool {
+        self.id == other.id
+    }
 }
 
 impl Incident {
@@ -57,6 +68,32 @@ impl Incident {
         self.from <= until && self.until.is_none_or(|end| end >= from)
     }
 
+    /// Whether it is on this target, at a tick at which it lasts.
+    pub(crate) fn covers(&self, target: Target, tick: Tick) -> bool {
+        self.targets.contains(&target)
+            && !self.healed.iter().any(|it| it.0 == target && it.1 <= tick)
+    }
+
+    fn note_healed_targets(&mut self, active: &[Span], now: Tick) {
+        for &target in &self.targets {
+            let is_active = active
+                .iter()
+                .any(|span| span.target == target && self.has(span));
+            if !is_active && self.covers(target, now) {
+                self.healed.push((target, now));
+            }
+        }
+    }
+
+    /// Whether these spans are the reverse direction of its links.
+    fn is_mirrored_by(&self, spans: &[Span]) -> bool {
+        self.targets.len() == spans.len()
+            && spans.iter().all(|span| {
+                span.fault.kind.is_on_link()
+                    && self.targets.contains(&(span.target.1, span.target.0))
+            })
+    }
+
     fn has(&self, span: &Span) -> bool {
         (Some(span.fault), span.from) == (self.fault, self.from)
             && self.targets.contains(&span.target)
@@ -68,6 +105,8 @@ pub(crate) struct Incidents {
     open: Vec<Incident>,
     ended: Vec<Incident>,
     count: u32,
+    /// The latest end of a forgotten incident.
+    pub(crate) forgotten_until: Option<Tick>,
 }
 
 impl Incidents {
@@ -89,15 +128,24 @@ impl Incidents {
             ended.until = Some(ended.until.map_or(now, |end| end.min(now)));
             self.end(cluster, ended);
         }
+        for incident in &mut self.open {
+            incident.note_healed_targets(active, now);
+        }
         let (first_id, by) = (self.count, origin.map(|it| it.by));
-        for span in &active[active.len() - begun..] {
-            // A partition or a two-way clog can take several actions.
+        let new = &active[active.len() - begun..];
+        // A two-way clog or delay takes an action for each direction.
+        let mirrored = self
+            .open
+            .iter()
+            .rfind(|it| it.is_mirrored_by(new))
+            .map(|it| it.id);
+        for span in new {
             let known = self.open.iter().position(|it| {
                 (it.from, it.fault, it.by()) == (now, Some(span.fault), by)
-                    && (it.id >= first_id || span.fault.kind.is_on_link())
+                    && (it.id >= first_id || Some(it.id) == mirrored)
             });
             let index = known.unwrap_or_else(|| {
-                let incident = self.begin(now, span.until, Some(span.fault));
+                let incident = self.begin(cluster, span.until, Some(span.fault));
                 self.open.push(incident);
                 self.open.len() - 1
             });
@@ -109,13 +157,15 @@ impl Incidents {
                 .extend(origin.filter(|it| Some(it.action) != last));
         }
         if let Some(origin) = origin.filter(|it| begun == 0 && can_harm(it.action.verb)) {
-            let mut incident = self.begin(now, Some(now), None);
+            let mut incident = self.begin(cluster, Some(now), None);
             incident.origins.push(origin);
             self.end(cluster, incident);
         }
     }
 
-    fn begin(&mut self, from: Tick, until: Option<Tick>, fault: Option<Fault>) -> Incident {
+    fn begin(&mut self, cluster: &Cluster, until: Option<Tick>, fault: Option<Fault>) -> Incident {
+        let from = cluster.tick;
+        let earlier = Tick(from.0.saturating_sub(BEFORE_TICKS));
         self.count += 1;
         Incident {
             id: self.count - 1,
@@ -124,6 +174,8 @@ impl Incidents {
             origins: Vec::new(),
             fault,
             targets: Vec::new(),
+            healed: Vec::new(),
+            before: cluster.record().activity.service(earlier, from),
         }
     }
 
@@ -137,6 +189,7 @@ impl Incidents {
             let is_kept = !is_forgettable(it.from, it.until.unwrap_or(now), now);
             if !is_kept {
                 record.activity.brief_faults.add(it.from, 1);
+                self.forgotten_until = self.forgotten_until.max(it.until);
             }
             is_kept
         });

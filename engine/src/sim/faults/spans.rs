@@ -3,7 +3,7 @@
 
 use super::incidents::{Incidents, Origin};
 use crate::deployment::Region;
-use crate::ids::{Process, ReplicaId, Tick};
+use crate::ids::{GroupId, Process, ReplicaId, Tick};
 use crate::scenario::Action;
 pub use crate::scenario::fault::FaultKind;
 use crate::scenario::fault::Impact;
@@ -24,6 +24,8 @@ pub(crate) struct Fault {
     pub(crate) amount: u64,
     /// The message types of a filter or hold.
     pub(crate) messages: KindSet,
+    /// The only group that a filter or hold applies to.
+    pub(crate) group: Option<GroupId>,
 }
 
 impl Fault {
@@ -226,6 +228,7 @@ fn replica_faults(cluster: &Cluster, replica: ReplicaId, found: &mut Vec<(Fault,
                 kind,
                 amount,
                 messages,
+                group: None,
             },
             (at, at),
         ));
@@ -235,27 +238,24 @@ fn replica_faults(cluster: &Cluster, replica: ReplicaId, found: &mut Vec<(Fault,
 fn link_faults(cluster: &Cluster, target: Target, found: &mut Vec<(Fault, Target)>) {
     let link = &cluster.network.links[link_index(target.0, target.1)];
     let (manual, random, now) = (&link.manual, &link.random, cluster.tick);
-    let mut add = |is_active: bool, kind, amount, messages| {
+    let mut add = |is_active: bool, kind, amount, (group, messages)| {
         if is_active {
             found.push((
                 Fault {
                     kind,
                     amount,
                     messages,
+                    group,
                 },
                 target,
             ));
         }
     };
-    let none = KindSet::default();
+    let none = (None, KindSet::default());
     let (until, extra, fixed) = (
         manual.clogged_until,
         manual.extra_delay_ticks,
         manual.exact_delay_ticks,
-    );
-    let (filtered, held) = (
-        link.types.filtered.in_any_group(),
-        link.types.held.in_any_group(),
     );
     add(manual.cut, FaultKind::Cut, 0, none);
     add(is_clogged(until, now), FaultKind::Clog, until, none);
@@ -266,8 +266,16 @@ fn link_faults(cluster: &Cluster, target: Target, found: &mut Vec<(Fault, Target
         fixed.unwrap_or(0).into(),
         none,
     );
-    add(!filtered.is_empty(), FaultKind::Filter, 0, filtered);
-    add(!held.is_empty(), FaultKind::Hold, 0, held);
+    for (kind, types) in [
+        (FaultKind::Filter, &link.types.filtered),
+        (FaultKind::Hold, &link.types.held),
+    ] {
+        if !types.is_empty() {
+            for scope in types.by_scope() {
+                add(!scope.1.is_empty(), kind, 0, scope);
+            }
+        }
+    }
     add(random.partitioned, FaultKind::RandomPartition, 0, none);
     add(
         is_clogged(random.clogged_until, now),

@@ -33,6 +33,8 @@ const BRIEF_CLOG_TICKS: u64 = 100;
 #[derive(Clone, Debug)]
 pub struct Network<P> {
     pub(super) seed: u64,
+    /// Changes the delays of packets, and no random fault. It is zero in any run that a URL describes.
+    pub(crate) delay_salt: u64,
     pub(super) replica_count: u8,
     pub(crate) options: NetworkOptions,
     /// A flat matrix over all possible processes, with a row per sender and a column per receiver.
@@ -137,6 +139,7 @@ impl<P: Payload> Network<P> {
         let link_count = usize::from(PROCESSES_MAX) * usize::from(PROCESSES_MAX);
         Self {
             seed,
+            delay_salt: 0,
             replica_count,
             stable_until: u64::from(options.unpartition_stability_ticks),
             options,
@@ -212,7 +215,7 @@ impl<P: Payload> Network<P> {
     ) -> SubmitReport<P> {
         let (seed, options) = (self.seed, &self.options);
         let key = [index as u64, draw_key];
-        let mut rng = Rng::keyed(seed, Purpose::Delay, key);
+        let mut rng = Rng::keyed(seed ^ self.delay_salt, Purpose::Delay, key);
         let min = options.delay_min_ticks.max(1);
         let mut drawn = rng
             .draw()

@@ -48,6 +48,23 @@ impl ScopedKinds {
         within.chain(of_ops).fold(self.all_groups, KindSet::union)
     }
 
+    /// Splits [`Self::in_any_group`] by group. `None` stands for all groups.
+    pub(crate) fn by_scope(&self) -> Vec<(Option<GroupId>, KindSet)> {
+        let mut scopes = vec![(None, self.all_groups)];
+        scopes.extend(
+            self.by_group
+                .iter()
+                .map(|&(group, kinds)| (Some(group), kinds)),
+        );
+        for &(group, _, kinds) in &self.by_op {
+            match scopes.iter_mut().find(|it| it.0 == group) {
+                Some(scope) => scope.1 = scope.1.union(kinds),
+                None => scopes.push((group, kinds)),
+            }
+        }
+        scopes
+    }
+
     /// Replaces one group's message types. With `None`, replaces everything, per-op entries
     /// included.
     pub(crate) fn set(&mut self, kinds: KindSet, group: Option<GroupId>) {

@@ -13,8 +13,8 @@ const TIMEOUTS_PER_WAIT: u64 = 5;
 pub(crate) struct StoryRunner {
     /// The index of the next action.
     pub(crate) next: usize,
-    /// The tick of the previous action.
-    since: Tick,
+    /// The ticks of the previous actions.
+    pub(crate) ticks: Vec<Tick>,
     /// The counters as of the previous action, which relative conditions compare with.
     pub(super) baseline: Baseline,
     /// The wait for the next action. It starts once no warm-up is in progress.
@@ -175,7 +175,7 @@ impl StoryRunner {
 
     pub(crate) fn advance(&mut self, observer: &Observer) {
         self.next += 1;
-        self.since = observer.cluster.tick;
+        self.ticks.push(observer.cluster.tick);
         self.wait = None;
         self.baseline = Baseline::capture(observer);
     }
@@ -184,7 +184,9 @@ impl StoryRunner {
         let now = observer.cluster.tick;
         let is_due = match action.trigger {
             Trigger::At(tick) => now >= tick,
-            Trigger::After(ticks) => now.0 - self.since.0 >= u64::from(ticks),
+            Trigger::After(ticks) => {
+                now.0 - self.ticks.last().map_or(0, |it| it.0) >= u64::from(ticks)
+            }
             Trigger::When(awaited) => awaited.holds(observer, &self.baseline),
         };
         let wait = self.wait.get_or_insert(Wait {

@@ -421,9 +421,20 @@ fn set_subject(row: &mut Row, process: Process) {
 }
 
 fn describe_packet_outcome(what: &str, from: Process, to: Process, fate: PacketOutcome) -> String {
-    let (from, to) = (labels::process(from), labels::process(to));
+    match loss_reason(to, fate) {
+        Some(reason) => format!(
+            "could not deliver {what} to {}: {reason}",
+            labels::process(to)
+        ),
+        None => format!("received from {}: {what}", labels::process(from)),
+    }
+}
+
+/// Why a packet did not arrive, or `None` if it did.
+pub(crate) fn loss_reason(to: Process, fate: PacketOutcome) -> Option<String> {
+    let to = labels::process(to);
     let reason = match fate {
-        PacketOutcome::Delivered => return format!("received from {from}: {what}"),
+        PacketOutcome::Delivered => return None,
         PacketOutcome::Lost => "random packet loss".to_string(),
         PacketOutcome::Cut => "the link is cut".to_string(),
         PacketOutcome::Partitioned => "random network partition".to_string(),
@@ -433,7 +444,7 @@ fn describe_packet_outcome(what: &str, from: Process, to: Process, fate: PacketO
         PacketOutcome::Dropped => "dropped by a drop action".to_string(),
         PacketOutcome::InboxFull => format!("{to}'s inbox is full"),
     };
-    format!("could not deliver {what} to {to}: {reason}")
+    Some(reason)
 }
 
 fn describe_sourced_action(act: &SourcedAction) -> String {

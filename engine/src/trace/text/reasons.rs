@@ -384,7 +384,7 @@ fn ignore_reason(reason: &Ignored) -> String {
     }
 }
 
-fn drop_reason(reason: &RequestDropped) -> String {
+pub(crate) fn drop_reason(reason: &RequestDropped) -> String {
     match reason {
         RequestDropped::NotPrimary { primary, status } => match status {
             Status::Normal => format!("the primary is R{primary}"),
@@ -456,7 +456,7 @@ fn whose_turn(view: View, replica_count: u8) -> String {
     format!("R{primary}'s turn of {replica_count} replicas")
 }
 
-fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {
+pub(crate) fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {
     let primary = view.primary(replica_count);
     match cause {
         LeaveCause::PrimarySilent { ticks } => {
