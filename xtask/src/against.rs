@@ -15,7 +15,7 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 
 /// Number of times each binary runs each case.
-const ROUNDS: usize = 7;
+pub(crate) const ROUNDS: usize = 7;
 
 /// The exit code of a binary that does not support the given arguments.
 const USAGE_ERROR: i32 = 2;
@@ -123,7 +123,7 @@ fn compare(
     Ok(Some(rounds))
 }
 
-fn time(program: &Path, lines: &[Vec<String>]) -> Result<Option<f64>, Failure> {
+pub(crate) fn time(program: &Path, lines: &[Vec<String>]) -> Result<Option<f64>, Failure> {
     let started = Instant::now();
     for line in lines {
         let mut command = Command::new(program);
@@ -153,7 +153,7 @@ fn format_row(case: &str, rounds: &[[f64; 2]]) -> String {
     text
 }
 
-fn median(mut values: Vec<f64>) -> f64 {
+pub(crate) fn median(mut values: Vec<f64>) -> f64 {
     values.sort_by(f64::total_cmp);
     values[values.len() / 2]
 }

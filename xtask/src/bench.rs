@@ -8,18 +8,22 @@ use crate::arguments::Arguments;
 use crate::counts;
 use crate::failure::Failure;
 use crate::process;
+use crate::program;
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::site::{self, Profile};
 use crate::table::native_output;
+use std::ops::RangeInclusive;
 
 pub(crate) const HELP: &str = "\
 cargo xtask bench [--json]
 cargo xtask bench --against COMMIT|PROGRAM
 cargo xtask bench --count [--bless]
+cargo xtask bench --single-runs [--json]
 
 Measures simulation speed natively and in Chromium, the page's frame and seek times, its load time
-and its gzipped size.
+and its gzipped size. It also times single runs against one-seed sweeps, which report nothing of a run;
+--single-runs does only that.
 
   --json     print JSON Lines instead of a table
   --against  alternate with the workload-fuzz of another commit (built once), or with any program that
@@ -28,8 +32,19 @@ and its gzipped size.
   --count    count the instructions of a few runs with valgrind, and compare with cli/instructions.txt
   --bless    update that file";
 
+/// Single runs as (name, flags, seeds).
+const SINGLE_RUNS: [(&str, &str, RangeInclusive<u32>); 2] = [
+    ("swarm", "--faults swarm", 1..=12),
+    (
+        "iggy",
+        "--ticks 4000 --crash-prob 0.02 --restart-prob 0.08 --crash-primary",
+        211..=211,
+    ),
+];
+
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let is_json = arguments.flag("--json");
+    let only_single_runs = arguments.flag("--single-runs");
     let other = arguments.value("--against")?;
     let (counts, bless) = (arguments.flag("--count"), arguments.flag("--bless"));
     if bless && !counts {
@@ -42,6 +57,9 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     if counts {
         return count(project, bless);
     }
+    if only_single_runs {
+        return time_single_runs(project, is_json);
+    }
     let tools = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
     site::build(project, &tools, Profile::Release)?;
     let native = native_output(project, "bench")?;
@@ -50,7 +68,40 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     if is_json {
         command.arg("--json");
     }
-    process::run("the benchmark", &mut command)
+    process::run("the benchmark", &mut command)?;
+    time_single_runs(project, is_json)
+}
+
+/// Measures what a single run pays for its report, by alternating it with a sweep of the same seed.
+fn time_single_runs(project: &Project, is_json: bool) -> Result<(), Failure> {
+    let program = program::build_current(project)?;
+    for (case, flags, seeds) in SINGLE_RUNS {
+        let time = |command: &str| {
+            let words = |seed: u32| {
+                let line = format!("{command} {flags}").replace("SEED", &seed.to_string());
+                line.split(' ').map(str::to_owned).collect()
+            };
+            against::time(&program, &Vec::from_iter(seeds.clone().map(words)))?
+                .ok_or_else(|| Failure::work(format!("workload-fuzz rejects `{command} {flags}`")))
+        };
+        let (mut singles, mut sweeps) = (Vec::new(), Vec::new());
+        for _ in 0..against::ROUNDS {
+            singles.push(time("--seed SEED")?);
+            sweeps.push(time("sweep --seeds SEED..=SEED")?);
+        }
+        let (single, sweep) = (against::median(singles), against::median(sweeps));
+        let ratio = single / sweep;
+        if is_json {
+            println!(
+                r#"{{"single_runs":"{case}","seconds":{single},"sweep_seconds":{sweep},"ratio":{ratio}}}"#
+            );
+        } else {
+            println!(
+                "{case:<6} single runs {single:.3} s, one-seed sweeps {sweep:.3} s: {ratio:.2} times as long"
+            );
+        }
+    }
+    Ok(())
 }
 
 fn count(project: &Project, bless: bool) -> Result<(), Failure> {
