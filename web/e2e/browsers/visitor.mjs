@@ -7,7 +7,9 @@ const PATIENCE_MS = 120_000;
 const PICTURES = new URL("../pictures/", import.meta.url);
 
 /** Runs in the page: the centre of a visible element whose label or text matches, also in shadow roots and frames. */
-function locate({ selector, pattern }) {
+async function locate({ selector, pattern }) {
+  // Without new frames between two looks, a moving replica would seem to be at rest.
+  await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
   const search = (root, left, top) => {
     for (const element of root.querySelectorAll("*")) {
       const isCandidate = element.matches(selector) && !element.matches(":disabled, [aria-disabled=true]");
