@@ -9,14 +9,15 @@ use super::view::{Logs, MemberView};
 use crate::collections::VecMap;
 use crate::ids::{Op, ReplicaId};
 
-/// How many of its highest damaged ops are tracked per replica. Far more than I11 needs.
+/// Beyond this many damaged ops, a replica's lowest are forgotten once its checkpoint covers them.
 const FAULTS_KEPT: usize = 1_024;
 
 /// The damaged ops of each replica. The flag is set if the op was journaled again in this tick.
 #[derive(Debug, Default)]
 pub(super) struct DamagedOps {
     by_replica: Vec<VecMap<Op, bool>>,
-    journaled: u32,
+    /// Whether `clear_repaired` may have anything to remove.
+    needs_pruning: bool,
     /// Number of damaged ops that have been repaired.
     repaired: u64,
 }
@@ -30,9 +31,7 @@ impl DamagedOps {
         }
         let faults = &mut self.by_replica[index];
         faults.insert(op, false);
-        if faults.len() > FAULTS_KEPT {
-            faults.pop_first();
-        }
+        self.needs_pruning |= faults.len() > FAULTS_KEPT;
     }
 
     /// Whether `op` is damaged on the replica's disk and not yet repaired.
@@ -49,16 +48,15 @@ impl DamagedOps {
         let faults = self.by_replica.get_mut(usize::from(replica.0));
         if let Some(journaled) = faults.and_then(|faults| faults.get_mut(&op)) {
             *journaled = true;
-            self.journaled += 1;
+            self.needs_pruning = true;
         }
     }
 
     /// Marks as repaired the damaged ops that were journaled in this tick and are now on disk.
     pub(super) fn clear_repaired(&mut self, members: &[MemberView], logs: &dyn Logs) {
-        if self.journaled == 0 {
+        if !std::mem::take(&mut self.needs_pruning) {
             return;
         }
-        self.journaled = 0;
         for member in members {
             let Some(faults) = self.by_replica.get_mut(usize::from(member.replica.0)) else {
                 continue;
@@ -72,6 +70,10 @@ impl DamagedOps {
                 !is_repaired
             });
             self.repaired += (before - faults.len()) as u64;
+            let is_covered = |op: &Op| *op <= member.checkpoint;
+            while faults.len() > FAULTS_KEPT && faults.keys().next().is_some_and(is_covered) {
+                faults.pop_first();
+            }
         }
     }
 }
@@ -107,11 +109,17 @@ mod tests {
     }
 
     #[test]
-    fn damaged_ops_per_replica_are_bounded() {
+    fn damaged_ops_are_bounded_but_never_forgotten_above_the_checkpoint() {
+        let mut world = FakeCluster::new(3);
         let mut faults = DamagedOps::default();
         for op in 1..=5_000 {
             faults.insert(ONE, Op(op));
         }
+        faults.clear_repaired(&world.members, &world.logs);
+        assert!(faults.contains(ONE, Op(1)));
+        world.members[1].checkpoint = Op(4_990);
+        faults.insert(ONE, Op(5_001));
+        faults.clear_repaired(&world.members, &world.logs);
         assert_eq!(faults.by_replica[1].len(), FAULTS_KEPT);
         assert!(faults.contains(ONE, Op(5_000)));
         assert!(!faults.contains(ReplicaId(0), Op(5_000)));

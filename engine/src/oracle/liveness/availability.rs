@@ -274,7 +274,7 @@ impl Availability {
     fn track_backoff(&mut self, members: &[MemberView], connectivity: &Connectivity, now: Tick) {
         let period = connectivity.deadlines().retry_period();
         let is_long = |wait: &ClientWait| now.0 + CHECK_INTERVAL >= wait.requested_at.0 + period;
-        // A paused replica's timers stand still.
+        // A paused replica's timers do not run.
         if self.clients.iter().flatten().any(is_long) || members.iter().any(|it| it.paused) {
             self.backoff_until = self.backoff_until.max(Tick(now.0 + CALM_PERIODS * period));
         } else if now > self.backoff_until {

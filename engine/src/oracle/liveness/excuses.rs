@@ -40,7 +40,7 @@ impl DeliveredRetries {
         *last = now;
     }
 
-    /// A paused replica's timers stand still.
+    /// A paused replica's timers do not run.
     pub(super) fn on_resumed(&mut self, paused_ticks: u64) {
         self.until.0 += paused_ticks;
     }
