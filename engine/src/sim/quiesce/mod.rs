@@ -21,7 +21,7 @@ use crate::sim::settings;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
-use timeouts::{convergence_ticks, livelock_reason, unusable_timeouts};
+use timeouts::{convergence_ticks, leftover_ticks, livelock_reason, unusable_timeouts};
 
 /// The time until the deadline is split into this many intervals. A provable stall ends the wait
 /// early, once no log has advanced for a whole interval.
@@ -92,6 +92,7 @@ impl Quiesce {
         settings::set(cluster, clients, Setting::Load, load);
         healing::heal_core(cluster, &core);
         let ticks = convergence_ticks(cluster, clients);
+        let load_ticks = ticks.min(leftover_ticks(cluster) + ticks / PROGRESS_INTERVALS);
         let mut interval_ticks = ticks / PROGRESS_INTERVALS;
         if can_heal_more(cluster, &core) {
             interval_ticks = interval_ticks.min(FIRST_INTERVAL_TICKS_MAX);
@@ -107,7 +108,7 @@ impl Quiesce {
             last_progress: None,
             is_livelocked: stalled.as_ref().is_some_and(|it| it.is_livelocked),
             stall: stalled.and_then(|it| it.stall),
-            load_until: keeps_load.then_some(Tick(cluster.tick.0 + ticks / PROGRESS_INTERVALS)),
+            load_until: keeps_load.then_some(Tick(cluster.tick.0 + load_ticks)),
             change_steps: change_steps(cluster),
             has_change_outlasted_load: false,
             is_heal_due: false,

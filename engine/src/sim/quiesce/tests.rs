@@ -358,3 +358,10 @@ fn the_load_goes_on_while_a_change_waits_for_a_slow_rebuild() {
         simulate_to_convergence(&url, 2_002);
     }
 }
+
+#[test]
+fn the_load_goes_on_while_a_change_waits_for_an_old_timer() {
+    let url = "v=1&seed=1&load=0.1&view-change-wait=125\
+        &act=100.crash.0_100.crash.1_101.set.probe.20000_110.restart.0_110.restart.1_200.set.probe.25_201.members.0";
+    simulate_to_convergence(url, 202);
+}

@@ -30,15 +30,20 @@ pub(super) fn convergence_ticks(cluster: &Cluster, clients: &ClientPool) -> u64 
     if unusable_timeouts(cluster).is_some() {
         return TRIAL_TICKS;
     }
-    let delays = cluster.replica_ids().map(|replica| {
-        let disk = cluster.disk(replica);
-        cluster.old_timer_ticks(replica).max(disk.slow_ticks_left())
-    });
     let queued = |&group| clients.all.iter().map(|it| it.queued(group) as u64).sum();
     let requests: u64 = cluster.groups.iter().map(queued).max().unwrap_or(0);
     let backlog =
         ROUND_TRIPS_PER_REPAIR * repair_requests(cluster) + ROUND_TRIPS_PER_REQUEST * requests;
-    convergence_bound(cluster, backlog) + delays.max().unwrap_or(0)
+    convergence_bound(cluster, backlog) + leftover_ticks(cluster)
+}
+
+/// How long timers and disk operations from before the healing may still take.
+pub(super) fn leftover_ticks(cluster: &Cluster) -> u64 {
+    let delays = cluster.replica_ids().map(|replica| {
+        let disk = cluster.disk(replica);
+        cluster.old_timer_ticks(replica).max(disk.slow_ticks_left())
+    });
+    delays.max().unwrap_or(0)
 }
 
 /// The repair requests that the replica furthest behind must send, one after another. A state transfer covers
