@@ -233,7 +233,9 @@ impl Group {
     pub(super) fn on_asked_to_step_down(&mut self, replica: ReplicaId, tick: Tick) {
         let view = self.view_of(replica);
         if view.primary(self.sizes.machines) == replica {
-            self.step_downs[usize::from(replica.0)] = Some(StepDownRequest { view, tick });
+            // A request can outlive a handover, and repeating it meanwhile does not end it.
+            let request = &mut self.step_downs[usize::from(replica.0)];
+            request.get_or_insert(StepDownRequest { view, tick }).tick = tick;
         }
     }
 
