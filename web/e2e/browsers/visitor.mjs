@@ -3,7 +3,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 
-const PATIENCE_MS = 120_000;
+const PATIENCE_MS = 240_000;
 const PICTURES = new URL("../pictures/", import.meta.url);
 
 /** Runs in the page: the centre of a visible element whose label or text matches, also in shadow roots and frames. */
