@@ -344,17 +344,9 @@ fn a_request_to_step_down_excuses_nothing_once_it_has_ended() {
 
 #[test]
 fn a_request_to_step_down_that_is_repeated_during_a_handover_still_counts() {
-    let url = "v=1&seed=1280020602&replicas=5&clients=4&delay-mean=1&load=0&heartbeat=7&heartbeat-wait=20\
-        &view-change-wait=25&vote-resend=7&vote-expiry=30&prepare-resend=4&probe=13&repair-retry=13&pipeline=1\
-        &state-chunk=4096&durability=replicated&retry-to=all&members=012\
-        &act=1.step-down.0_1.fail-sync.1_42.write.c1.to2_211.write.c0.to2_281.write.c0.to2_285.write.c2.to2\
-        _351.members.2_351.write.c0.to2_355.write.c1.to2_359.write.c2.to2_364.fail-sync.1_364.crash.2\
-        _364.write.c0.to2_404.restart.2_434.crash.3_434.wipe.3_434.crash.4_484.restart.3_530.crash.2\
-        _782.restart.2_782.crash.3_787.wipe.3_799.restart.3_799.restart.4_887.members.0134_910.members.12\
-        _948.step-down.1\
-        _948.filter.2to0134c0c1c2c3.Request-DoViewChange-RequestStartView-RepairPrepare-RequestStateChunk\
-        _963.filter.2to0134c0c1c2c3.none_963.step-down.1";
-    let sim = crate::testing::simulate(url, 1_000);
+    let url = "v=1&seed=1&load=0&delay-mean=1&vote-expiry=30&vote-resend=7&heartbeat=7&heartbeat-wait=20\
+        &act=100.members.01_110.step-down.0_118.step-down.0_122.delay.1to0.40";
+    let sim = crate::testing::simulate(url, 200);
     let events = crate::testing::recorded_protocol_events(&sim);
     let steps_down = |event: &ProtocolEvent| {
         matches!(
@@ -368,7 +360,7 @@ fn a_request_to_step_down_that_is_repeated_during_a_handover_still_counts() {
     assert!(
         events
             .iter()
-            .any(|it| it.tick.0 > 990 && steps_down(&it.note))
+            .any(|it| it.tick.0 > 160 && steps_down(&it.note))
     );
     assert_eq!(sim.violations(), []);
 }
