@@ -4,32 +4,33 @@
  */
 
 import { html, render } from "lit";
-import { followAddress, showLook } from "./browser/address.js";
+import { Address } from "./browser/address.js";
 import { onFrame, wake } from "./browser/animation.js";
 import { preventDragSelection } from "./browser/dragging.js";
-import { restoreExplore } from "./browser/explore.js";
 import { loadFonts } from "./browser/fonts.js";
 import { listenToGifts } from "./browser/given.js";
 import { followSight, isEmbed, isSmallDevice } from "./browser/host.js";
 import { listenToKeys } from "./browser/keys.js";
 import { guardSliders } from "./browser/slider-swipes.js";
 import { listenToTouches } from "./browser/touches.js";
-import { showView } from "./browser/view-query.js";
-import { valueIn } from "./pure/link.js";
-import { screenOf } from "./pure/screens.js";
+import { SCREENS } from "./pure/routes.js";
 import { limitCheckpoints } from "./sim/engine.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
 import { followTheme } from "./browser/theme.js";
 import { lazy } from "./panels/lazy.js";
-import "./panels/layout/page.js";
-import "./panels/layout/way.js";
+import "./panels/shell/page.js";
+import { freePlayScreen } from "./panels/shell/secondary.js";
+import "./panels/shell/way.js";
 
-const earlierBuild = lazy("the earlier version", () => import("./panels/layout/earlier.js"));
+const earlierBuild = lazy("the earlier version", () => import("./panels/shell/earlier.js"));
 
 /** The checkpoint budget where memory is scarce. A post may have many embeds, and a phone kills a large tab without warning. */
 const SMALL_CHECKPOINT_BYTES = 16 * 1024 * 1024;
 if (isEmbed || isSmallDevice()) limitCheckpoints(SMALL_CHECKPOINT_BYTES);
+
+// A shared run may need free play, which then downloads beside the engine. If that fails, the screen tries again.
+if (!isEmbed && location.hash.length > 1) freePlayScreen.preload().catch(() => {});
 
 /** The page's element, and the read-only door by which tests look in. */
 class App extends HTMLElement {
@@ -43,12 +44,7 @@ class App extends HTMLElement {
     const { store, opener } = app;
     const query = new URLSearchParams(location.search);
     const calm = matchMedia("(prefers-reduced-motion: reduce)");
-    const open = async (/** @type {string} */ link, /** @type {import("./browser/address.js").Look | null} */ look) => {
-      const { search } = location;
-      const isShown = await opener.open(link, { isCalm: calm.matches, reusesBranch: true, words: look?.words ?? null });
-      if (!isShown) return;
-      if (look) showLook(app, look);
-      await showView(app, search, !look && valueIn(link, "at") === null);
+    const pressNextIfAsked = async () => {
       if (!document.documentElement.hasAttribute("data-next")) return;
       document.documentElement.removeAttribute("data-next");
       await app.audience.showCard(1);
@@ -56,27 +52,26 @@ class App extends HTMLElement {
     };
     // embed.html loads the chunk that defines vsr-embed before it creates this element.
     const draw = () => {
-      const { earlier } = store.state;
+      const { earlier } = store.state.run;
       render(html`${isEmbed ? html`<vsr-embed .app=${app}></vsr-embed>` : earlier ? earlierBuild(html`<vsr-earlier .app=${app}></vsr-earlier>`) : html`<vsr-page .app=${app}></vsr-page>`}<vsr-way .app=${app}></vsr-way>`, this);
     };
-    restoreExplore(store);
     const draft = isEmbed ? null : draftBeforeReload();
-    if (draft) store.openEditor({ kind: "restore", id: draft });
+    if (draft) store.route.openEditor({ kind: "restore", id: draft });
     let wasEarlier = false;
-    const redraw = store.subscribe(({ earlier }) => {
+    const redraw = store.subscribe(({ run: { earlier } }) => {
       if ((earlier !== null) === wasEarlier) return;
       wasEarlier = earlier !== null;
       draw();
     });
     draw();
-    const uncover = store.subscribe(({ phase, earlier }) => {
+    const uncover = store.subscribe(({ run: { phase, earlier } }) => {
       if (phase === "loading" && !earlier) return;
       document.querySelector("#loading")?.remove();
       uncover();
       // Any earlier, the fonts would take bandwidth from the engine.
       requestAnimationFrame(() => setTimeout(() => loadFonts().then(wake)));
     });
-    const followCalm = () => store.setCalm(calm.matches);
+    const followCalm = () => store.preferences.setCalm(calm.matches);
     followCalm();
     calm.addEventListener("change", followCalm);
     this.#leave = [
@@ -87,10 +82,9 @@ class App extends HTMLElement {
       preventDragSelection(),
       followTheme(store, query.get("theme")),
       listenToGifts(store, (text) => {
-        if (!isEmbed && screenOf(store.state) === "search") store.showScene("stage");
         void opener.open(text, { isCalm: true, isGiven: true });
       }),
-      ...(isEmbed ? [] : [listenToKeys(app), followAddress(app, open)]),
+      ...(isEmbed ? [] : [listenToKeys(app), app.places.follow(), new Address(app).follow(pressNextIfAsked)]),
       store.subscribe(wake),
       animate(this.#parts),
     ];
@@ -102,17 +96,17 @@ class App extends HTMLElement {
 
   /** @returns {string} the run hash at the shown place */
   get runHash() {
-    return this.#app.store.state.frame?.hash ?? "";
+    return this.#app.store.state.run.frame?.hash ?? "";
   }
 
   /** @returns {number} the shown tick */
   get tick() {
-    return this.#app.store.state.shown.tick;
+    return this.#app.store.state.run.shown.tick;
   }
 
   /** @returns {number} the farthest tick of the shown branch */
   get liveTick() {
-    const { branches, branch } = this.#app.store.state;
+    const { branches, branch } = this.#app.store.state.run;
     return branches.find(({ id }) => id === branch)?.live.tick ?? 0;
   }
 
@@ -141,7 +135,7 @@ class App extends HTMLElement {
    * @returns {string | null} the hash that was seen there
    */
   hashAt(tick) {
-    return this.#parts.recorder.hashAt(tick, this.#app.store.state.branch);
+    return this.#parts.recorder.hashAt(tick, this.#app.store.state.run.branch);
   }
 }
 
@@ -154,9 +148,11 @@ function animate({ app, recorder }) {
   let isMoving = false;
   return onFrame((time) => {
     recorder.fade(time);
-    const isShown = isSeen() && (isEmbed || screenOf(app.store.state) !== "search");
+    const isShown = isSeen() && (isEmbed || SCREENS[app.store.state.route.screen].hasRun);
     if (isShown) app.time.animate(time, !isMoving);
-    const { isPlaying, caption, dialog } = app.store.state;
+    const { isPlaying } = app.store.state.playback;
+    const { caption } = app.store.state.story;
+    const { dialog } = app.store.state.route;
     isMoving = isShown && (isPlaying || (dialog === null && Boolean(caption?.told.restMs)));
     return isMoving;
   });

@@ -1,144 +1,209 @@
 /**
- * The address bar: it carries the run once a person did something in it, seldom enough for every browser, and beside it,
- * in the browser's own entry, how the page looked; whatever else is put there is opened. Must never read anything but the
- * fragment and that entry.
+ * Keeps the address bar and the browser's history in step with the page.
+ *
+ * A visit is one run on one screen. It has a history entry, and one more for each layer that opens on top, so that Back closes the layer.
+ * Moving between the entries of a visit never changes the run. A page cannot delete an entry, so Back and Forward skip those whose layer was closed.
  */
 
+import { valueIn } from "../pure/link.js";
+import { PANEL_NAMES } from "../pure/routes.js";
+import { openLayers } from "../state/navigation/layers.js";
+import { pausedCard } from "../state/navigation/places.js";
 import { branchOf } from "../state/store.js";
-import { isSearchQuery, pageUrl, viewQuery } from "./view-query.js";
+import { pageUrl, showRoute, showView, viewQuery } from "./view-query.js";
+
+/** @import { App } from "../state/parts.js" */
+/** @import { State } from "../state/store.js" */
+
+/**
+ * @typedef {object} Entry what the URL of a history entry does not say. An earlier release may have written it, with other fields
+ * @property {string} visit
+ * @property {number} depth the number of open layers that it stands for
+ * @property {boolean} isFirst of its visit
+ * @property {State["route"]["panel"]} panel
+ * @property {number | null} pausedCard
+ * @property {string | null} words the text of a story that is too long for the URL
+ */
 
 /** Safari throws after a hundred changes in thirty seconds. */
 const WRITE_MS = 500;
 
-/** Performs the pending write, while the page follows the address. @type {(() => void) | null} */
-let flush = null;
-globalThis.addEventListener?.("vsr-reload", () => flush?.());
-
 /** Reloads the page as it is shown. Writes to the address are throttled, so a plain reload could lose the latest action or view. */
 export function reloadPage() {
-  flush?.();
+  dispatchEvent(new Event("vsr-reload"));
   location.reload();
 }
 
-/**
- * @typedef {object} Look what a link does not say, and a reload or a step back is to show again
- * @property {import("../state/store.js").Tab} tab
- * @property {boolean} isDrawerOpen
- * @property {string | null} group
- * @property {string} view the query that the URL carries
- * @property {boolean} hasCaption
- * @property {number} [card] the story card that is shown, or came last
- * @property {boolean} [isAtCard] whether playback is paused at that card
- * @property {string | null} words of the story that the run is of, where a link does not bring them
- */
+/** For the history, the editor is a layer on its run's screen. @param {State} state */
+const screenOf = ({ route }) => (route.screen === "editor" ? route.runScreen : route.screen);
 
-/**
- * @param {import("../state/store.js").State} state
- * @returns {Look}
- */
-function lookOf(state) {
-  const { tab, isDrawerOpen, group, caption } = state;
-  const story = { card: caption?.told.number ?? 0, isAtCard: caption?.step === "card" || caption?.step === "end" };
-  return { tab, isDrawerOpen, group, view: viewQuery(state), hasCaption: caption !== null, ...story, words: branchOf(state)?.telling?.words || null };
-}
+const newVisit = () => ({ visit: Math.random().toString(36).slice(2), depth: 0, isFirst: true });
 
-/**
- * Shows the page as it was left.
- * @param {import("../state/parts.js").App} app
- * @param {Look} look
- */
-export function showLook({ store, now, audience }, { tab, isDrawerOpen, group, hasCaption, card, isAtCard }) {
-  if (!hasCaption) audience.hide();
-  // Several cards can share the tick that the address names.
-  else if (card && isAtCard && branchOf(store.state)?.acts.length === 0) void audience.showCard(card);
-  store.change({ tab, isDrawerOpen });
-  if (group !== null) now.showGroup(group);
-}
+export class Address {
+  #app;
+  /** The state before the latest change, which is what a history entry that is being left must keep. */
+  #previous;
+  #position = newVisit();
+  /** The URL and the entry, as last opened or written. */
+  #known = { href: "", hash: "", entry: "" };
+  /** The number of history entries that are being opened. */
+  #restoring = 0;
+  #timer = 0;
+  #writtenAt = 0;
 
-/**
- * @param {import("../state/parts.js").App} app
- * @param {(link: string, look: Look | null) => void} open
- * @returns {() => void} lets go of it
- */
-export function followAddress({ store, now }, open) {
-  let timer = 0;
-  let writtenAt = 0;
-  let { given } = store.state;
-  /** The fragment as it was last opened or written. */
-  let known = "";
-  let look = "";
-  /** Whether the current entry is the search screen, which has an entry of its own. */
-  let isSearch = isSearchQuery(location.search);
-  const crossesSearch = () => isSearch !== (store.state.scene === "bug");
+  /** @param {App} app */
+  constructor(app) {
+    this.#app = app;
+    this.#previous = app.store.state;
+  }
 
-  /**
-   * @param {string | null} link nothing where the fragment stays
-   * @param {boolean} isNew a step back leads to what was there
-   */
-  const put = (link, isNew) => {
-    const seen = lookOf(store.state);
-    const isSame = !isNew && (link === null || `#${link}` === known) && JSON.stringify(seen) === look;
-    if (isSame) return;
-    // A new entry gets its query once its run is shown.
-    look = isNew ? "" : JSON.stringify(seen);
+  /** Opens the current URL, and follows the page from then on. @param {() => void} onOpened @returns {() => void} stops it */
+  follow(onOpened) {
+    const listeners = new AbortController();
+    const { signal } = listeners;
+    // Entries that differ in their query or state fire only popstate.
+    for (const type of ["popstate", "hashchange"]) addEventListener(type, () => this.#navigated(), { signal });
+    addEventListener("vsr-reload", () => this.#write(), { signal });
+    const unsubscribe = this.#app.store.subscribe((state) => this.#changed(state));
+    void this.#restore(false).then(onOpened);
+    return () => {
+      listeners.abort();
+      unsubscribe();
+      clearTimeout(this.#timer);
+    };
+  }
+
+  /** The bare address stays bare while the opening plays, since a visitor may want to copy or bookmark it. @param {State} state */
+  #linkOf({ run, story }) {
+    const isReading = this.#known.hash !== "" && (story.caption?.told.number ?? 0) > 0;
+    return run.hasActed || isReading ? this.#app.now.link() : this.#known.hash;
+  }
+
+  /** @param {State} state */
+  #changed(state) {
+    const previous = this.#previous;
+    this.#previous = state;
+    const { given, earlier } = state.run;
+    if (given && given !== previous.run.given) {
+      if (!earlier && this.#restoring === 0) this.#put("replaceState", previous);
+      this.#position = newVisit();
+      // The new entry gets its query once its run is shown.
+      const url = pageUrl(given.link, "");
+      this.#put(url === location.href ? "replaceState" : "pushState", state, url);
+    }
+    if (this.#restoring > 0) return;
+    const depth = openLayers(state).length;
+    if (this.#app.opener.isBusy || earlier) {
+      if (this.#position.isFirst) this.#position.depth = depth;
+    } else if (screenOf(state) !== screenOf(previous)) {
+      this.#push(previous, state, { ...newVisit(), depth });
+    } else if (depth > this.#position.depth) {
+      this.#push(previous, state, { ...this.#position, depth, isFirst: false });
+    } else if (this.#position.isFirst) {
+      this.#position.depth = depth;
+    }
+    // An action or a new run must survive a reload or Back that follows at once.
+    const isUrgent = branchOf(state)?.acts !== branchOf(previous)?.acts || state.run.hasActed !== previous.run.hasActed;
+    if (isUrgent) this.#writtenAt = -WRITE_MS;
+    if (isUrgent || this.#timer === 0) this.#writeIn(this.#writtenAt + WRITE_MS - performance.now());
+  }
+
+  /** @param {number} ms */
+  #writeIn(ms) {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#write(), Math.max(0, ms));
+  }
+
+  /** @param {State} previous @param {State} state @param {ReturnType<typeof newVisit>} position */
+  #push(previous, state, position) {
+    this.#put("replaceState", previous);
+    this.#position = position;
+    this.#put("pushState", state);
+  }
+
+  #write() {
+    clearTimeout(this.#timer);
+    this.#timer = 0;
+    const { store, now } = this.#app;
+    const { trap, earlier, phase } = store.state.run;
+    // If the fragment differs, the visitor has navigated, and the browser is about to say so.
+    if (location.hash !== this.#known.hash || this.#restoring > 0 || now.isBusy || trap || phase === "failed") return;
+    this.#writtenAt = performance.now();
+    // The query of an archived run, such as an experiment's keys, is for the build in the frame.
+    this.#put("replaceState", store.state, earlier ? new URL(`#${earlier.now}`, location.href).href : undefined);
+  }
+
+  /** @param {"pushState" | "replaceState"} method @param {State} state @param {string} url */
+  #put(method, state, url = pageUrl(this.#linkOf(state), viewQuery(state))) {
+    /** @type {Entry} */
+    const entry = { ...this.#position, panel: state.route.panel, pausedCard: pausedCard(state), words: branchOf(state)?.telling?.words || null };
+    if (method === "replaceState" && url === location.href && JSON.stringify(entry) === JSON.stringify(history.state)) return;
     try {
-      if (isNew) history.pushState(seen, "", pageUrl(link ?? "", ""));
-      // The query of an archived run, such as an experiment's keys, is for the build in the frame.
-      else if (store.state.earlier) history.replaceState(seen, "", `#${link}`);
-      else history[crossesSearch() ? "pushState" : "replaceState"](seen, "", pageUrl(link ?? location.hash, seen.view));
-      known = location.hash;
-      isSearch = isSearchQuery(location.search);
+      history[method](entry, "", url);
     } catch {
-      // A sandbox may refuse, and a browser that counts changes may be tired of them: the share dialog still has it.
+      // A sandbox may refuse, and so may a browser that counts changes. Share still has the URL.
     }
-  };
-  /** Reading a story counts, unless it is the opening at the bare address, which a visitor may want to copy or bookmark. */
-  const hasMovedOn = () => store.state.hasActed || (known !== "" && (store.state.caption?.told.number ?? 0) > 0);
-  const write = () => {
-    timer = 0;
-    writtenAt = performance.now();
-    const { trap, earlier } = store.state;
-    // Where the fragment is another, somebody went there, and the browser is about to say so.
-    if (location.hash !== known || now.isBusy || trap) return;
-    if (earlier) put(earlier.now, false);
-    else put(hasMovedOn() ? now.link() : null, false);
-  };
-  flush = () => {
-    if (timer === 0) return;
-    clearTimeout(timer);
-    write();
-  };
-  const stop = store.subscribe((state) => {
-    if (state.given !== given) {
-      given = state.given;
-      // What is left is to be found again as it was left.
-      if (hasMovedOn() && !state.earlier && !crossesSearch()) put(now.link(), false);
-      if (given) put(given.link, `#${given.link}` !== location.hash);
+    this.#accept();
+  }
+
+  #accept() {
+    this.#known = { href: location.href, hash: location.hash, entry: JSON.stringify(history.state) };
+  }
+
+  #navigated() {
+    if (location.href === this.#known.href && JSON.stringify(history.state) === this.#known.entry) return;
+    const { store, opener, now } = this.#app;
+    const isSettled = this.#restoring === 0 && !opener.isBusy && !store.state.run.earlier;
+    if (isSettled && history.state?.visit === this.#position.visit) return this.#moveWithinVisit(history.state);
+    const isSameRun = isSettled && history.state !== null && location.hash === (store.state.run.hasActed ? `#${now.link()}` : this.#known.hash);
+    const restored = this.#restore(isSameRun);
+    store.route.showDialog(null);
+    store.route.closeEditor();
+    return restored;
+  }
+
+  /** @param {Entry} entry */
+  #moveWithinVisit({ visit, depth, isFirst, panel }) {
+    const { store } = this.#app;
+    const isBack = depth < this.#position.depth;
+    const layers = openLayers(store.state);
+    this.#position = { visit, depth, isFirst };
+    this.#accept();
+    store.batch(() => {
+      if (isBack) for (const layer of layers.slice(0, Math.max(0, layers.length - depth))) layer.close(this.#app);
+      else if (panel) store.route.showPanel(panel);
+    });
+    this.#put("replaceState", store.state);
+    if (openLayers(store.state).length !== layers.length) return;
+    // A write could cancel the traversal.
+    this.#writeIn(WRITE_MS);
+    history.go(isBack ? -1 : 1);
+  }
+
+  /** Shows the current history entry. @param {boolean} isSameRun whether its run is already loaded */
+  async #restore(isSameRun) {
+    const { store, opener, audience } = this.#app;
+    /** @type {Partial<Entry> | null} */
+    const entry = history.state;
+    const [link, query] = [location.hash.slice(1), new URLSearchParams(location.search)];
+    const position = entry?.visit ? { visit: entry.visit, depth: entry.depth ?? 0, isFirst: entry.isFirst ?? true } : newVisit();
+    this.#position = position;
+    this.#accept();
+    this.#restoring += 1;
+    try {
+      const onShown = () => showRoute(this.#app, query, entry === null && valueIn(link, "at") === null);
+      const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, words: entry?.words ?? null, onShown };
+      if (isSameRun) onShown();
+      else if (!(await opener.open(link, how))) return;
+      if (entry?.panel && PANEL_NAMES.includes(entry.panel)) store.route.showPanel(entry.panel);
+      else if (entry) store.route.closePanel();
+      if (entry?.pausedCard && store.state.story.caption) void audience.showCard(entry.pausedCard);
+      await showView(this.#app, query);
+    } finally {
+      this.#restoring -= 1;
+      // What the URL itself opened has no entry of its own, or Back could not leave the page.
+      position.depth = Math.max(position.depth, openLayers(store.state).length);
+      this.#changed(store.state);
     }
-    // Back must work at once.
-    if (state.scene === "bug" && !isSearch && !now.isBusy && !state.earlier) put(hasMovedOn() ? now.link() : null, false);
-    if (timer !== 0 || now.isBusy) return;
-    if (!state.hasActed && (state.earlier ? `#${state.earlier.now}` === known : JSON.stringify(lookOf(state)) === look)) return;
-    timer = setTimeout(write, Math.max(0, writtenAt + WRITE_MS - performance.now()));
-  });
-  const changed = () => {
-    if (location.hash === known && isSearchQuery(location.search) === isSearch) return;
-    known = location.hash;
-    isSearch = isSearchQuery(location.search);
-    // The search must not get a new entry while the run of this one opens.
-    if (!isSearch && store.state.scene === "bug") store.showScene("stage");
-    open(known.slice(1), history.state);
-  };
-  // Entries that differ in their query too fire only popstate.
-  window.addEventListener("popstate", changed);
-  window.addEventListener("hashchange", changed);
-  known = location.hash;
-  open(known.slice(1), history.state);
-  return () => {
-    stop();
-    flush = null;
-    clearTimeout(timer);
-    window.removeEventListener("popstate", changed);
-    window.removeEventListener("hashchange", changed);
-  };
+  }
 }

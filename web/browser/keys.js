@@ -3,11 +3,12 @@
  * field.
  */
 
+import { closeCard } from "../state/navigation/layers.js";
+import { SCREENS } from "../pure/routes.js";
 import { restOf, sidesAct } from "../pure/acts.js";
 import { isValidSplit } from "../pure/faults.js";
 import { PACES } from "../pure/format.js";
 import { keyOf } from "../pure/keyboard.js";
-import { screenOf } from "../pure/screens.js";
 import { paceIndex } from "../pure/speed.js";
 import { hasPower } from "../pure/replica-state.js";
 
@@ -27,9 +28,10 @@ export const KEYS = [
   { keys: ["W"], text: "Send a write" },
   { keys: ["X"], text: "Isolate the selected replicas, or cut the selected link" },
   { keys: ["H"], text: "Heal the network and restart crashed replicas" },
+  { keys: ["Ctrl Z", "Ctrl Shift Z"], text: "Undo or redo your last action (⌘ on a Mac)" },
   { keys: ["F"], text: "Present in full screen" },
   { keys: ["Page Down", "Page Up"], text: "While presenting: next or previous card or milestone" },
-  { keys: ["Esc"], text: "Cancel, clear the selection, close the panel or history, or stop presenting" },
+  { keys: ["Esc"], text: "Cancel, clear the selection, close the card, or stop presenting" },
   { keys: ["?"], text: "Show this help" },
 ];
 
@@ -46,15 +48,28 @@ const REPEATED = new Set(["ArrowLeft", "ArrowRight", ",", ".", "[", "]"]);
 export function listenToKeys(app) {
   const { store } = app;
   const listener = (/** @type {KeyboardEvent} */ event) => {
-    if (store.state.phase !== "ready" || store.state.earlier || screenOf(store.state) === "search") return;
+    if (store.state.run.phase !== "ready" || store.state.run.earlier || !SCREENS[store.state.route.screen].hasRun) return;
+    if (undoByKey(event, app)) return;
     const key = keyOf(event);
-    if (key === null || store.state.dialog !== null || event.defaultPrevented) return;
-    if (!store.state.hasKeys && key !== "?") return;
+    if (key === null || store.state.route.dialog !== null || event.defaultPrevented) return;
+    if (!store.state.preferences.hasKeys && key !== "?") return;
     if (isTaken(event)) return;
     if (press(key, event, app)) event.preventDefault();
   };
   window.addEventListener("keydown", listener);
   return () => window.removeEventListener("keydown", listener);
+}
+
+/** A text field keeps its own undo. @param {KeyboardEvent} event @param {App} app @returns {boolean} whether the key was Undo or Redo */
+function undoByKey(event, { store, hand }) {
+  const letter = /^[a-z]$/i.test(event.key) ? event.key.toUpperCase() : event.code?.replace("Key", "");
+  const isShortcut = (event.ctrlKey && letter === "Y") || ((event.ctrlKey || event.metaKey) && letter === "Z");
+  const [target] = event.composedPath();
+  const isTyping = target instanceof Element && target.matches(":read-write");
+  if (!isShortcut || event.altKey || isTyping || event.defaultPrevented || store.state.route.dialog !== null) return false;
+  event.preventDefault();
+  if (!event.repeat) void (event.shiftKey || letter === "Y" ? hand.redo() : hand.undo());
+  return true;
 }
 
 /**
@@ -77,7 +92,7 @@ function isTaken(event) {
  */
 function press(key, { shiftKey, repeat }, app) {
   const { store, time, tools } = app;
-  const count = store.state.frame?.replica_count ?? 0;
+  const count = store.state.run.frame?.replica_count ?? 0;
   const replica = /^[1-9]$/.test(key) && Number(key) <= count ? Number(key) - 1 : null;
   /** @type {Record<string, () => unknown>} */
   const table = {
@@ -96,11 +111,11 @@ function press(key, { shiftKey, repeat }, app) {
     p: () => partition(app),
     g: () => tools.toggle("clog"),
     w: () => app.audience.write(),
-    f: () => store.setPresenting(true),
+    f: () => store.route.setPresenting(true),
     x: () => cut(app),
     h: () => tools.heal(),
-    "?": () => store.showDialog("keys"),
-    Escape: () => store.closeTopmost(),
+    "?": () => store.route.showDialog("keys"),
+    Escape: () => closeCard(store),
   };
   const work = replica === null ? table[key] : () => tools.pickNode(String(replica), shiftKey);
   if (!work) return false;
@@ -113,7 +128,7 @@ function press(key, { shiftKey, repeat }, app) {
  * @param {number} by
  */
 function changePace({ store, time }, by) {
-  const index = paceIndex(store.state.pace);
+  const index = paceIndex(store.state.playback.pace);
   const pace = PACES[Math.min(PACES.length - 1, Math.max(0, index + by))];
   if (pace !== undefined) time.setPace(pace);
 }
@@ -124,7 +139,8 @@ function changePace({ store, time }, by) {
  * @param {(replica: import("../pure/types.js").Replica) => boolean} canStop
  */
 async function stopOrRestart({ store, hand, tools }, verb, canStop) {
-  const { selection, frame } = store.state;
+  const { target: selection } = store.state.selection;
+  const { frame } = store.state.run;
   if (selection.kind === "none") tools.toggle(verb);
   if (selection.kind !== "replicas" || !frame) return;
   for (const replica of frame.replicas) if (selection.ids.includes(replica.id)) await hand.act(`${canStop(replica) ? verb : "restart"}.${replica.id}`);
@@ -132,7 +148,7 @@ async function stopOrRestart({ store, hand, tools }, verb, canStop) {
 
 /** Opens the partition builder, or applies its draft. @param {App} app */
 function partition({ store, tools }) {
-  const { tool } = store.state;
+  const { tool } = store.state.selection;
   if (tool?.kind === "partition" && isValidSplit(tool.draft)) tools.partition(tool.draft);
   else tools.toggle("partition");
 }
@@ -141,7 +157,8 @@ function partition({ store, tools }) {
  * @param {App} app
  */
 function cut({ store, hand }) {
-  const { selection, frame } = store.state;
+  const { target: selection } = store.state.selection;
+  const { frame } = store.state.run;
   if (!frame) return;
   if (selection.kind === "wire" && !selection.a.startsWith("c")) void hand.act(`cut.${selection.a}-${selection.b}`);
   if (selection.kind !== "replicas") return;

@@ -1,22 +1,16 @@
 /** The open panels and the selection, as the `panels` and `select` keys of a shared URL. */
 
+import { LOGS } from "../pure/table/choice.js";
+import { PANEL_NAMES } from "../pure/routes.js";
 import { nodeNames } from "../pure/stage/sides.js";
 import { LIST } from "../pure/strip/spans.js";
-import { inspectedOf } from "../state/store.js";
-
-/** The word for each side panel. @type {Record<import("../state/store.js").Tab, string>} */
-const TABS = { events: "event-log", run: "settings", faults: "faults", protocol: "rules", checks: "invariants", inspector: "inspector" };
+import { inspectedOf, showsTable } from "../state/store.js";
 
 /** @param {Readonly<import("../state/store.js").State>} state @param {URLSearchParams} query */
 export function writePanels(state, query) {
-  const { isExploring, scene, areEventsOpen, isDrawerOpen, tab, selection } = state;
+  const { target: selection } = state.selection;
   const span = inspectedOf(state);
-  const panels = [
-    isExploring && scene === "stage" && "explore",
-    areEventsOpen && "events",
-    span && (span.kind === "list" ? "list" : `${span.kind}-${span.id}-${span.tick}`),
-    isDrawerOpen && TABS[tab],
-  ].filter(Boolean);
+  const panels = [span && (span.kind === "list" ? "list" : `${span.kind}-${span.id}-${span.tick}`), state.route.panel].filter(Boolean);
   if (panels.length > 0) query.set("panels", panels.join("."));
   if (selection.kind === "replicas") query.set("select", selection.ids.join("") + (selection.op ? `.op${selection.op}` : ""));
   if (selection.kind === "client") query.set("select", `c${selection.id}`);
@@ -26,24 +20,26 @@ export function writePanels(state, query) {
 
 /** Ignores what the page or the run does not have. @param {import("../state/store.js").Store} store @param {URLSearchParams} query */
 export function showPanels(store, query) {
-  const panels = query.get("panels")?.split(/[., ]/) ?? [];
-  if (panels.includes("explore")) store.setExploring(true);
-  if (panels.includes("events")) store.setEventsOpen(true);
-  if (panels.includes("list")) store.inspect(LIST);
+  const panels = query.get("panels")?.replace("event-log", "events").split(/[., ]/) ?? [];
+  // In earlier releases, `explore` showed the log table, and the details of the selection.
+  const isExplore = panels.includes("explore");
+  if (isExplore && !showsTable(store.state, false)) store.selection.showTable(LOGS);
+  if (isExplore && query.has("select")) store.route.showPanel("inspector");
+  if (panels.includes("list")) store.selection.inspect(LIST);
   for (const word of panels) {
     const [, kind, id, tick] = /^(outage|fault)-(\d{1,7})-(\d{1,7})$/.exec(word) ?? [];
-    if (kind === "outage" || kind === "fault") store.inspect({ kind, id: Number(id), tick: Number(tick), isOpen: true });
+    if (kind === "outage" || kind === "fault") store.selection.inspect({ kind, id: Number(id), tick: Number(tick), isOpen: true });
   }
-  for (const [tab, word] of Object.entries(TABS)) if (panels.includes(word)) store.showTab(/** @type {keyof typeof TABS} */ (tab));
+  for (const panel of PANEL_NAMES) if (panels.includes(panel)) store.route.showPanel(panel);
 
-  const { frame } = store.state;
+  const { frame } = store.state.run;
   const name = query.get("select");
   if (!frame || !name) return;
   const link = frame.links.find(({ from, to }) => name === `${from}-${to}`);
   const [, id, op] = /^(\d)\.op(\d{1,9})$/.exec(name) ?? [];
-  if (frame.replicas[Number(id)]) store.selectEntry(Number(id), Number(op));
-  else if (link) store.selectWire(link.from, link.to);
-  else if (nodeNames(frame.client_count, "c").includes(name)) store.selectClient(Number(name.slice(1)));
-  else if (/^c?\dtoc?\d\.\d+$/.test(name)) store.selectPacket(name);
-  else if (/^\d+$/.test(name)) store.selectReplicas(frame.replicas.map(({ id }) => id).filter((id) => name.includes(String(id))));
+  if (frame.replicas[Number(id)]) store.selection.selectEntry(Number(id), Number(op));
+  else if (link) store.selection.selectWire(link.from, link.to);
+  else if (nodeNames(frame.client_count, "c").includes(name)) store.selection.selectClient(Number(name.slice(1)));
+  else if (/^c?\dtoc?\d\.\d+$/.test(name)) store.selection.selectPacket(name);
+  else if (/^\d+$/.test(name)) store.selection.selectReplicas(frame.replicas.map(({ id }) => id).filter((id) => name.includes(String(id))));
 }

@@ -1,5 +1,6 @@
-/** The URL that Share offers for the run on screen. */
+/** The URL that Share offers for what is on screen. */
 
+import { viewOf } from "../pure/routes.js";
 import { mergeLink } from "../pure/link.js";
 import { findPreview } from "../pure/share/preview-page.js";
 import { branchOf } from "../state/store.js";
@@ -13,12 +14,14 @@ import { pageUrl, viewQuery } from "./view-query.js";
  * @returns {string} on the public site, and by way of the run's preview page if it has one
  */
 export function shareUrl({ store: { state }, now, audience }, start = null) {
+  if (state.route.screen === "library") return publicUrl(pageUrl("", `view=${state.route.section}`));
   const link = start === null ? now.link() : mergeLink(now.link(), { at: start || null, hash: null });
   const url = new URL(pageUrl(link, viewQuery(state)));
   writePanels(state, url.searchParams);
   if (start === null && audience.laterCard) url.searchParams.set("card", String(audience.laterCard));
   // These name what happens only later.
   if (start !== null) for (const key of ["poll", "follow", "select"]) url.searchParams.delete(key);
-  const preview = findPreview(link, branchOf(state)?.telling, state.scene === "experiment" ? state.experiment : null);
+  const story = state.route.screen === "bugs" ? null : branchOf(state)?.telling;
+  const preview = findPreview(link, story, viewOf(state.route) === "experiment" ? state.jobs.experiment : null);
   return publicUrl(preview ? new URL(preview + url.search + url.hash, url).href : url.href);
 }

@@ -15,15 +15,15 @@ import { savedTheme, THEME_KEY } from "./saved-theme.js";
 export function followTheme(store, asked) {
   const system = matchMedia("(prefers-color-scheme: dark)");
   const kept = asked ?? (isEmbed ? null : savedTheme());
-  if (kept === "light" || kept === "dark") store.setTheme(kept);
+  if (kept === "light" || kept === "dark") store.preferences.setTheme(kept);
   const show = () => {
-    const { theme } = store.state;
+    const { theme } = store.state.preferences;
     const isDark = theme === "dark" || (theme === "system" && system.matches);
     document.documentElement.dataset.theme = isDark ? "dark" : "light";
     wake();
   };
-  let last = store.state.theme;
-  const stop = store.subscribe(({ theme }) => {
+  let last = store.state.preferences.theme;
+  const stop = store.subscribe(({ preferences: { theme } }) => {
     if (theme === last) return;
     last = theme;
     write(theme);
@@ -31,7 +31,7 @@ export function followTheme(store, asked) {
   });
   // What is chosen in another tab, or in a frame of this page, holds here too.
   const other = (/** @type {StorageEvent} */ { key, newValue }) => {
-    if (!isEmbed && key === THEME_KEY && (newValue === "light" || newValue === "dark" || newValue === "system")) store.setTheme(newValue);
+    if (!isEmbed && key === THEME_KEY && (newValue === "light" || newValue === "dark" || newValue === "system")) store.preferences.setTheme(newValue);
   };
   system.addEventListener("change", show);
   window.addEventListener("storage", other);

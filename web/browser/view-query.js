@@ -7,7 +7,7 @@ import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analy
 import { parseFollow } from "../pure/analysis/history.js";
 import { cursorOf, parseCursor } from "../pure/analysis/poll-cursor.js";
 import { onDemand } from "../pure/on-demand.js";
-import { scenes } from "../pure/screens.js";
+import { parseView, viewOf } from "../pure/routes.js";
 import { speedIn, speedParameters } from "../pure/speed.js";
 import { isAboutExecutor } from "../pure/story/playback.js";
 import { parseTable, writeTable } from "../pure/table/choice.js";
@@ -40,24 +40,26 @@ const NAME_LENGTH_MAX = 80;
 
 /**
  * @param {Readonly<import("../state/store.js").State>} state
+ * @param {import("../pure/routes.js").UrlView} view
  * @returns {string} empty for the default view
  */
-export function viewQuery(state) {
-  const { scene, group, beside, poll, shown, table, follow } = state;
+export function viewQuery(state, view = viewOf(state.route)) {
+  const { group, beside } = state.run;
+  const { table, follow } = state.selection;
   const query = new URLSearchParams();
-  if (scene !== "stage") query.set("view", scene);
+  if (view !== "overview") query.set("view", view);
   if (group !== null) query.set("group", group);
-  const cursor = scene === "executor" && cursorOf({ poll, shown });
+  const cursor = view === "executor" && cursorOf(state);
   if (cursor) query.set("poll", `${cursor.tick}.${cursor.name}`);
-  for (const [key, value] of speedParameters(state)) query.set(key, value);
-  if (state.isPresenting) query.set("present", "1");
+  for (const [key, value] of speedParameters(state.playback)) query.set(key, value);
+  if (state.route.isPresenting) query.set("present", "1");
   writeTable(table, query);
   if (follow !== null && follow !== cardFollow(state)) query.set("follow", follow);
   const branch = branchOf(state);
-  if (branch?.telling && hasClosedStory(branch.acts) !== (state.caption === null)) query.set("card", state.caption ? "on" : "off");
-  if (scene === "experiment" && state.experiment && branch) writeExperiment(state.experiment, linkOf(branch, null), query);
-  if (scene === "bug" && state.planted) {
-    const { bug, first, isFixed } = state.planted;
+  if (branch?.telling && hasClosedStory(branch.acts) !== (state.story.caption === null)) query.set("card", state.story.caption ? "on" : "off");
+  if (view === "experiment" && state.jobs.experiment && branch) writeExperiment(state.jobs.experiment, linkOf(branch, null), query);
+  if (view === "bug" && state.jobs.planted) {
+    const { bug, first, isFixed } = state.jobs.planted;
     query.set("bug", bug);
     if (first !== null) query.set("first", String(first));
     if (isFixed) query.set("fixed", "1");
@@ -71,46 +73,55 @@ export function viewQuery(state) {
   return query.toString();
 }
 
-/** @param {string} search a URL's query @returns {boolean} whether it opens “Plant a bug”, which earlier URLs call `view=fuzz` with a `bug` */
-export function isSearchQuery(search) {
-  const query = new URLSearchParams(search);
-  return query.get("view") === "bug" || (query.has("bug") && (query.get("view") ?? "fuzz") === "fuzz");
+/** @param {URLSearchParams} query @returns {import("../pure/routes.js").UrlView | null} */
+function viewIn(query) {
+  const view = parseView(query.get("view"));
+  // Earlier URLs of a planted bug have `view=fuzz`.
+  if (query.has("bug") && (view ?? "fuzz") === "fuzz") return "bug";
+  return view ?? (query.has("vary") ? "experiment" : null);
 }
 
 /**
- * Unknown views and groups are ignored: they must not keep the run from opening.
+ * Chooses the screen for a run that has just opened.
  * @param {import("../state/parts.js").App} app
- * @param {string} search
+ * @param {URLSearchParams} query
  * @param {boolean} isFromStart whether the URL has no position and is not a history entry being revisited, so that a story may choose the
  *   view
  */
-export async function showView({ store, now, beside, audience }, search, isFromStart) {
-  const query = new URLSearchParams(search);
+export function showRoute({ store, audience }, query, isFromStart) {
+  const { telling, acts = [] } = branchOf(store.state) ?? {};
   const card = query.get("card");
-  if (card === "off") audience.hide();
-  else if (card === "on") audience.resume();
-  else if (branchOf(store.state)?.telling?.cards[Number(card) - 1]) await audience.showCard(Number(card));
-  const isOfStory = isAboutExecutor(branchOf(store.state)?.telling);
-  const byStory = isFromStart && isOfStory ? "executor" : "stage";
-  const scene = isSearchQuery(search) ? "bug" : (scenes().find((each) => each === query.get("view")) ?? (query.has("vary") ? "experiment" : byStory));
-  // A story's own view is part of its screen, and needs no Explore.
-  if (scene === "executor" && isOfStory) store.change({ scene });
-  else store.showScene(scene);
-  showPlanted(store, query);
-  showExperiment(store, query);
-  store.change({ poll: parseCursor(query.get("poll"), store.state.shown) });
-  store.setSpeed(speedIn(query));
-  store.setPresenting(query.has("present"));
-  store.showTable(parseTable(query));
-  const group = store.state.frame?.groups.find(({ name }) => name === query.get("group"));
+  const isGuided = Boolean(telling) && card !== "off" && (card === "on" || Boolean(telling?.challenge) || !hasClosedStory(acts));
+  store.batch(() => {
+    if (isGuided) audience.resume();
+    else audience.hide();
+    showPlanted(store, query);
+    showExperiment(store, query);
+    store.route.showView(viewIn(query) ?? (isFromStart && isAboutExecutor(telling) ? "executor" : "overview"));
+  });
+}
+
+/**
+ * Applies the rest of the query. Unknown values are ignored: they must not keep the run from opening.
+ * @param {import("../state/parts.js").App} app
+ * @param {URLSearchParams} query
+ */
+export async function showView({ store, now, beside, audience }, query) {
+  const card = Number(query.get("card"));
+  if (branchOf(store.state)?.telling?.cards[card - 1]) await audience.showCard(card);
+  store.selection.selectPoll(parseCursor(query.get("poll"), store.state.run.shown));
+  store.playback.setSpeed(speedIn(query));
+  store.route.setPresenting(query.has("present"));
+  store.selection.showTable(parseTable(query));
+  const group = store.state.run.frame?.groups.find(({ name }) => name === query.get("group"));
   if (group) now.showGroup(group.name);
-  store.showHistory(parseFollow(query) ?? cardFollow(store.state));
+  store.selection.showHistory(parseFollow(query) ?? cardFollow(store.state));
   if (query.has("panels") || query.has("select")) {
     const panels = await onDemand("the panels", () => import("./panel-query.js")).catch(() => null);
     panels?.showPanels(store, query);
   }
   const compare = query.get("compare");
-  if (!compare) return;
+  if (!compare) return beside.close();
   const [here = "This run", there = "Other run"] = query.getAll("name").map((name) => name.slice(0, NAME_LENGTH_MAX));
   await beside.restore(decodeCompared(compare), [here, there]);
 }
@@ -123,14 +134,14 @@ export async function showView({ store, now, beside, audience }, search, isFromS
 export function showExperiment(store, query) {
   const branch = branchOf(store.state);
   const experiment = branch && parseExperiment(query, linkOf(branch, null));
-  if (experiment && JSON.stringify(experiment) !== JSON.stringify(store.state.experiment)) store.change({ experiment });
+  if (experiment && JSON.stringify(experiment) !== JSON.stringify(store.state.jobs.experiment)) store.jobs.requestExperiment(experiment);
 }
 
 /** An unchanged search keeps its results. @param {import("../state/store.js").Store} store @param {URLSearchParams} query */
 export function showPlanted(store, query) {
-  const [bug, digits, old] = [query.get("bug"), query.get("first") ?? "", store.state.planted];
+  const [bug, digits] = [query.get("bug"), query.get("first") ?? ""];
   const [first, isFixed] = [/^\d{1,9}$/.test(digits) ? Number(digits) : null, query.has("fixed")];
-  if (bug && !(old?.bug === bug && old.first === first && old.isFixed === isFixed)) store.change({ planted: { bug, first, isFixed }, isPlaying: false });
+  if (bug) store.jobs.plant({ bug, first, isFixed });
 }
 
 /** @param {string} text base64; anything else is left for the engine to read or reject */

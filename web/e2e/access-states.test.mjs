@@ -29,15 +29,15 @@ for (const [form, viewport] of [["wide", { width: 1440, height: 900 }], ...sized
     await person.open(GROUPS);
     await isClean(person, "many groups", { part: "main" });
     await person.visit(VIOLATED);
-    await person.tab("Invariants");
+    await person.panel("Invariants");
     await isClean(person, "a violation", { part: "main" });
     await person.visit(DISKS);
     await person.page.keyboard.press("2");
-    await person.tab("Inspector");
+    await person.panel("Inspector");
     await person.button("Show WAL and superblock").click();
     await person.page.locator("vsr-disks [data-cell='1.4']").waitFor();
     await isClean(person, "damaged disks", { part: "main" });
-    await person.tab("Faults");
+    await person.panel("Faults");
     await isClean(person, "what can be done to a disk", PANELS);
     await person.close();
   });
@@ -47,7 +47,7 @@ test("axe finds no weak colour in them on the dark page", async () => {
   const person = await Person.calm(site, { viewport: { width: 1440, height: 900 }, colorScheme: "dark" });
   for (const [state, link] of Object.entries({ "many groups": GROUPS, "a violation": VIOLATED, "damaged disks": DISKS })) {
     await person.visit(link);
-    await person.tab("Invariants");
+    await person.panel("Invariants");
     await isClean(person, state, { rules: COLOURS });
   }
   await person.close();
@@ -58,11 +58,11 @@ test("names contain their visible text, no heading level is skipped, and forced 
   await person.open(`v=1&seed=7&${QUICK}&act=300.clog.1to2.0&at=340`);
   await person.view("Charts");
   for (const tab of ["Events", "Inspector"]) {
-    await person.tab(tab);
+    await person.panel(tab);
     await isClean(person, tab, { rules: NAMES });
   }
-  await person.tab("Faults");
+  await person.button("Menu").click();
   const background = (/** @type {string} */ name) => person.button(name).evaluate((button) => getComputedStyle(button).backgroundColor);
-  assert.notEqual(await background("none"), await background("light"));
+  assert.notEqual(await background("System"), await background("Light"));
   await person.close();
 });

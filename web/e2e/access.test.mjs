@@ -30,11 +30,11 @@ test("axe finds nothing serious on the wide page", async () => {
   await person.page.getByRole("region", { name: "Replica 1", exact: true }).waitFor();
   await isClean(person, "a replica inspected", PANELS);
   for (const tab of ["Settings", "Faults", "Rules", "Invariants"]) {
-    await person.tab(tab);
+    await person.panel(tab);
     await isClean(person, tab, PANELS);
   }
   await person.page.keyboard.press("Escape");
-  await person.tab("Inspector");
+  await person.panel("Inspector");
   await person.link(1, 2).focus();
   await person.page.keyboard.press("Enter");
   await person.page.getByRole("region", { name: "From R1 to R2" }).waitFor();
@@ -45,7 +45,7 @@ test("axe finds nothing serious on the wide page", async () => {
   await person.page.getByRole("dialog").waitFor();
   await isClean(person, "the past, and the share dialog");
   await person.page.keyboard.press("Escape");
-  await person.button("Help").click();
+  await person.menu("Help");
   await isClean(person, "the list of keys", { part: "vsr-dialog-host" });
   await person.open("v=1&colour=red");
   await person.page.getByRole("alert").waitFor();
@@ -59,10 +59,10 @@ test("axe finds nothing serious on the narrow page", async () => {
   await isClean(person, "the opening");
   await person.visit(TROUBLE);
   await person.page.keyboard.press("2");
-  await person.tab("Inspector");
+  await person.panel("Inspector");
   await person.page.getByRole("region", { name: "Replica 1", exact: true }).waitFor();
   await isClean(person, "in trouble, a replica inspected");
-  await person.tab("Events");
+  await person.panel("Events");
   await isClean(person, "Events", PANELS);
   await person.button("Close the panel").click();
   await person.button("Share").click();
@@ -78,7 +78,7 @@ for (const viewport of [{ width: 1440, height: 900 }, ...sized([], [{ width: 390
     await isClean(person, "in trouble", { rules: COLOURS });
     await person.page.keyboard.press("2");
     for (const tab of ["Inspector", "Settings", "Faults", "Rules", "Invariants"]) {
-      await person.tab(tab);
+      await person.panel(tab);
       await isClean(person, tab, { ...PANELS, rules: COLOURS });
     }
     await person.button("Share").click();

@@ -23,7 +23,14 @@ export async function isClean(person, state, { part, rules } = {}) {
   if (!(await person.page.evaluate(() => "axe" in window))) await person.page.evaluate(SOURCE);
   // No page here has another's frame in it: a second page, in which to gather what is found in frames, only costs time.
   const axe = new AxeBuilder({ page: person.page, axeSource: "undefined" }).setLegacyMode().options({ resultTypes: ["violations"] });
-  if (part !== undefined) axe.include({ fromShadowDom: ["vsr-page", part] });
+  if (part !== undefined) {
+    const hosts = await person.page.locator(part).first().evaluate((element) => {
+      const names = [];
+      for (let { host } = element.getRootNode(); host; { host } = host.getRootNode()) names.unshift(host.localName);
+      return names;
+    });
+    axe.include({ fromShadowDom: [...hosts, part] });
+  }
   if (rules !== undefined) axe.withRules(rules);
   const { violations, passes } = await axe.analyze();
   assert.ok(passes.length > 0, `${state}: nothing was looked at`);
@@ -34,7 +41,7 @@ export async function isClean(person, state, { part, rules } = {}) {
 }
 
 /** The panels beside the stage. */
-export const PANELS = { part: "aside" };
+export const PANELS = { part: "vsr-details" };
 /** Themes differ in colours alone. */
 export const COLOURS = ["color-contrast", "link-in-text-block"];
 /** Rules that axe leaves out by default or rates as moderate. */

@@ -1,4 +1,4 @@
-/** Sets up regions and unsafe quorums in the Run tab, and fails and restores a region by touch. */
+/** Sets up regions and unsafe quorums in Settings, and fails and restores a region by touch. */
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -8,24 +8,24 @@ import { Person } from "./person.mjs";
 const site = await openSite();
 after(() => site.close());
 
-test("the Run tab starts a run with regions and unsafe quorums, and the stage marks both", async () => {
+test("Settings starts a run with regions and unsafe quorums, and the stage marks both", async () => {
   const person = await Person.shared(site);
   await person.open("v=1&replicas=4");
-  await person.tab("Settings");
-  const form = person.page.getByRole("form", { name: "Run settings" });
+  await person.settingsTab("All");
+  const form = person.card;
+  await form.getByText("Quorums, regions and retries").click();
   await form.getByLabel("Replication quorum", { exact: true }).selectOption("2");
   await form.getByText("share at least one replica").waitFor();
   await form.getByLabel("View change quorum", { exact: true }).selectOption("2");
   await form.getByText("R0, R1 can commit an op, and R2, R3 can start a view without it.").waitFor();
-  await form.getByLabel("Regions", { exact: true }).selectOption("two regions");
+  await form.getByLabel("Regions", { exact: true }).fill("2");
   await form.getByLabel("Region of R3").selectOption("C");
   await form.getByLabel("Region of C0").selectOption("B");
   await form.getByLabel("Region latency").fill("40-70");
-  await form.locator("details:has(#retry-to) > summary").click();
   await form.locator("#retry-to").selectOption("all replicas");
   await person.lastAct("");
   await person.button("Start").click();
-  await form.getByRole("alert").getByText("region-latency").waitFor();
+  await form.getByRole("alert").getByText("Region latency").waitFor();
   await form.getByLabel("Region latency").fill("40 ms-70-0.1s");
   await person.button("Start").click();
   await person.replica(3, ".*region C").waitFor();
@@ -47,7 +47,7 @@ test("on a phone, a region fails from a replica's card and its chip restores it"
   await person.close();
 });
 
-test("quorums that are no majority are named, and the Fuzz view expects unsafe ones to fail", async () => {
+test("quorums that are no majority are named, and Find bugs expects unsafe ones to fail", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=5&replicas=7&act=51.cut.056-1234&at=607");
   await person.button("Flexible quorums: 3 of 7 to commit, 5 to change view").click();

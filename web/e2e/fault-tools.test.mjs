@@ -102,19 +102,37 @@ test("kill, a power cut after it, a hung disk and partial writeback work by touc
   };
   const more = person.button("More faults");
   const close = person.button("Close the panel");
-  assert.equal(await perform(more, person.button("R1"), page.getByText("Unlike Crash, keeps the page cache"), person.button("Kill R1")), "kill.1");
-  assert.equal(await perform(person.button("Partial writeback"), close), "partial-writeback.1");
+  assert.equal(await perform(more, person.button("Kill"), person.replica(1)), "kill.1");
+  assert.equal(await perform(more, person.button("Partial writeback"), person.replica(1)), "partial-writeback.1");
   assert.equal(await perform(person.button("Crash"), page.getByText("Cuts the power: unsynced writes are lost."), person.replica(1, "killed")), "crash.1");
   await person.replica(1, "crashed").waitFor();
   assert.equal(await perform(person.replica(2), person.button("More…"), person.button("Hang disk"), close), "hang.2");
   assert.equal(await perform(person.button("Release disk of replica 2")), "hang.2.off");
-  assert.equal(await perform(more, person.button("R2"), person.button("Kill R2"), close), "kill.2");
-  assert.equal(await perform(person.button("Cut power to replica 2")), "crash.2");
+  assert.equal(await perform(more, person.button("Kill"), person.replica(2)), "kill.2");
+  assert.equal(await perform(person.replica(2), person.button("Cut power to replica 2")), "crash.2");
   assert.equal(await perform("1", "k"), "kill.0");
   await person.replica(0, "killed").waitFor();
   assert.equal(await perform("c"), "crash.0");
   await person.replica(0, "crashed").waitFor();
   assert.equal(await perform("k"), "restart.0");
+  await person.close();
+});
+
+test("More… finds a fault by its row, which then asks for its target, also by keyboard", async () => {
+  const person = await Person.shared(site);
+  await person.open(FIVE);
+  await person.replica(3).click();
+  await person.button("More faults").press("Enter");
+  await person.button("Quiesce").waitFor();
+  await isClean(person, "faults", { part: "vsr-details" });
+  await person.card.getByRole("searchbox").fill("wipe");
+  assert.deepEqual(await person.card.locator("li b").allInnerTexts(), ["Wipe disk"]);
+  await person.button("Wipe disk").press("Enter");
+  await person.page.getByText("A running replica is crashed first.").waitFor();
+  await person.replica(0).and(person.page.locator(":focus")).press("Enter");
+  await person.replica(0, "crashed").waitFor();
+  assert.deepEqual((await person.place()).acts, ["301.crash.0", "301.wipe.0"]);
+  await person.button("More faults").and(person.page.locator(":focus")).waitFor();
   await person.close();
 });
 
@@ -138,20 +156,29 @@ test("a tool accepts only valid targets, ends with its run, and passes axe", asy
   await person.open(`${FIVE}&act=200.crash.4`);
   await person.button("Crash").click();
   assert.equal(await person.replica(4).isDisabled(), true);
+  await person.page.getByText("R4: already down.").waitFor();
   await person.button("Clog").click();
-  await isClean(person, "clog armed", { part: ".work" });
+  await isClean(person, "clog armed", { part: "vsr-free-play" });
   assert.equal(await person.acts(person.link(2, 3)), "301.clog.3to2.1000");
   await person.button("More faults").click();
-  await person.button("Delay a link…").click();
+  await person.button("Delay a link").click();
   assert.equal(await person.acts(person.link(1, 2)), "301.delay.2to1.20");
   await person.replica(0).click();
   await person.button("Legend").click();
-  await isClean(person, "selection and legend", { part: ".work" });
+  await isClean(person, "selection and legend", { part: "vsr-free-play" });
   await person.button("Partition").click();
-  await isClean(person, "partition builder", { part: ".work" });
+  await isClean(person, "partition builder", { part: "vsr-free-play" });
   await person.page.evaluate(() => location.assign("#v=1&replicas=2&at=50"));
   await person.at(50);
   assert.equal(await person.button("Partition").getAttribute("aria-pressed"), "false");
+  await person.close();
+});
+
+test("in a challenge, the list of faults has only its tools", async () => {
+  const person = await Person.shared(site);
+  await person.open("challenge=choose-primary", "?panels=faults");
+  await person.card.getByRole("searchbox").waitFor();
+  assert.deepEqual(await person.card.locator("li b").allInnerTexts(), ["Crash", "Restart"]);
   await person.close();
 });
 

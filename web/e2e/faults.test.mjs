@@ -127,7 +127,7 @@ test("each act has its button, and its button its act", async () => {
 
   await person.replica(1, "backup").click();
   await person.button("More…").click();
-  assert.equal(await person.acts(person.button("Pause R1")), "205.pause.1");
+  assert.equal(await person.acts(person.card.getByRole("button", { name: "Pause" })), "205.pause.1");
   await person.button("Close the panel").click();
   await person.replica(1, "paused").waitFor();
   assert.equal(await person.acts(person.button("Resume replica 1")), "205.resume.1");
@@ -138,6 +138,7 @@ test("each act has its button, and its button its act", async () => {
   await page.keyboard.press("Enter");
   assert.equal(await person.acts(person.button("Delay R0–R2")), "205.delay.2to0.20");
   await person.link(0, 2, ": R0 to R2 delayed by 200 ms").waitFor();
+  await person.button("Details…").click();
   const there = page.getByRole("region", { name: "From R0 to R2" });
   assert.equal(await person.acts(there.getByRole("checkbox", { name: "Prepare", exact: true })), "205.filter.0to2.Prepare");
   await person.link(0, 2, ": .*filters Prepare").waitFor();
@@ -169,12 +170,12 @@ test("one packet is dropped, another delivered at once, another sent twice", asy
     ["Deliver this packet now", "deliver"],
   ]) {
     await person.open(SLOW);
-    await person.tab("Inspector");
+    await person.panel("Inspector");
     await packet.first().waitFor();
     const key = /Select packet (\S+):/.exec((await packet.first().textContent()) ?? "")?.[1];
     await packet.first().click();
     assert.equal(await person.acts(person.button(button ?? "")), `345.${verb}.${key}`);
-    await person.tab("Events");
+    await person.panel("Events");
     if (verb === "drop") await person.listEvents("lost packets");
     if (verb === "drop") await person.log.getByRole("button", { name: /dropped by a drop action/ }).waitFor();
   }

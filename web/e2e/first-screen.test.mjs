@@ -85,7 +85,7 @@ for (const [name, crashesFromMs] of [["crashes the primary", 15_000], ...sized([
   });
 }
 
-sweep("at every size, the first screen has the fault tools and Share, a laptop has the seed, and the card is an early tab stop", async () => {
+sweep("at every size, the first screen has the fault tools and Share, and the card is an early tab stop", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   for (const [width, height] of [
@@ -97,9 +97,8 @@ sweep("at every size, the first screen has the fault tools and Share, a laptop h
   ].filter((_, index) => index % sized(2, 1) === 0)) {
     await page.setViewportSize({ width, height });
     await person.open("");
-    const buttons = ["Crash", "Partition", "Clog", "Heal", "Invariants hold", "Stories", "Share", "Explore"].map((name) => person.button(name));
-    const fields = width > 900 ? [page.getByRole("textbox", { name: "seed" }), page.getByLabel("Random faults")] : [];
-    for (const control of [...buttons, ...fields]) {
+    const buttons = ["Crash", "Partition", "Clog", "Heal", "Invariants hold", "Stories", "Share", "Open in free play"].map((name) => person.button(name));
+    for (const control of buttons) {
       const box = await control.boundingBox();
       assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, `${control} at ${width}`);
     }
@@ -113,32 +112,24 @@ sweep("at every size, the first screen has the fault tools and Share, a laptop h
   await person.close();
 });
 
-test("Explore and the events stay as the visitor left them, and a URL that names a view opens it", async () => {
+test("a URL that names a view opens it under the story’s card, and a later visit starts small again", async () => {
   const person = await Person.calm(site, LAPTOP);
   const { page } = person;
-  const views = page.getByRole("tablist", { name: "Views" });
-  await person.open("v=1&at=50", "?view=charts");
-  await views.getByRole("tab", { name: "Charts", selected: true }).waitFor();
-  await person.view("Cluster");
+  const views = page.getByRole("tablist", { name: "View", exact: true });
+  await person.open("v=1&story=a1", "?view=messages");
+  await page.locator("vsr-diagram").waitFor();
+  await views.getByRole("tab", { name: "Cluster" }).click();
+  for (const part of [person.replica(0), person.button("Next")]) await part.waitFor();
   assert.ok(await views.isVisible(), "the tabs stay under the pointer");
   await person.open("v=1&at=50", "?group=meta");
   await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.open("v=1&story=a5&at=40", "?table=disk");
   await page.getByRole("button", { name: "Disk", pressed: true }).waitFor();
 
-  await person.open("v=1&story=a5");
-  assert.deepEqual([await views.count(), await person.log.count()], [0, 0]);
-  await person.button("Explore").click();
-  await person.button("Show events").click();
-  await person.button("Next").click();
-  await person.log.waitFor();
+  await person.view("Messages");
+  await person.listEvents();
   await person.open("");
-  await person.view("Fuzz");
-  assert.equal(await person.button("Explore").getAttribute("aria-expanded"), "true");
-  await person.button("Explore").click();
-  await person.replica(0).waitFor();
-  await person.open("");
-  assert.equal(await views.count(), 0);
+  assert.deepEqual([await page.getByRole("tab").count(), await person.log.count(), await person.steps.count()], [0, 0, 1]);
   await person.close();
 });
 
@@ -154,21 +145,24 @@ test("the events list decisions, and routine and lost messages are a filter away
   await person.close();
 });
 
-test("Settings lists changed settings first, in milliseconds, and counts the shown group's view changes", async () => {
+test("Settings lists the changed settings, and Runs and branches counts the shown group's view changes", async () => {
   const person = await Person.calm(site, LAPTOP);
   const { page } = person;
   await person.open("v=1&heartbeat-wait=200&act=100.crash.0&at=600");
-  await person.tab("Settings");
+  await person.settingsTab("Changed");
   const changed = page.getByRole("region", { name: "Changed settings" });
-  assert.deepEqual(await changed.locator("label, output").allInnerTexts(), ["Heartbeat timeout", "2000 ms"]);
-  await changed.getByText("Default: 5000 ms.").waitFor();
+  assert.deepEqual(await changed.locator("label").allInnerTexts(), ["Heartbeat timeout"]);
+  assert.equal(await changed.getByRole("textbox").inputValue(), "2 s");
+  await changed.getByText("Default: 5 s.").waitFor();
+  await person.view("Logs");
+  await person.panel("Runs and branches");
   await page.getByRole("tab", { name: /^metadata\s+view 1/ }).waitFor();
   assert.equal(await page.locator("dt:has-text('view changes') + dd").innerText(), "1");
 
   await person.button("Run until…").click();
   await person.button("Commit").click();
-  const [notice, tabs] = [await page.locator(".notice").boundingBox(), await page.getByRole("tablist", { name: "Views" }).boundingBox()];
-  assert.ok(notice.y > tabs.y + tabs.height, "the notice leaves the tabs free");
+  const [notice, header] = [await page.locator(".notice").boundingBox(), await page.locator("vsr-header").boundingBox()];
+  assert.ok(notice.y > header.y + header.height, "the notice leaves the header free");
   await person.close();
 });
 
@@ -180,7 +174,7 @@ test("on a phone, a replica's menu closes after an action, and the library opens
   await person.button("Crash replica 0").tap();
   await person.replica(0, "crashed").waitFor();
   assert.equal(await page.getByRole("toolbar", { name: "Actions" }).count(), 0);
-  await person.button("Stories").tap();
+  await person.library();
   await page.getByRole("heading", { name: "Start here" }).waitFor();
   assert.equal(await page.locator("input:focus").count(), 0);
   await person.close();

@@ -169,7 +169,7 @@ test("play, step, scrub, go back and return to live", async () => {
 test("the log is one stop for Tab, and arrows go through its rows", async () => {
   const person = await Person.shared(site);
   await person.open(RUNNING);
-  await person.button("Show events").press("Enter");
+  await person.button("As a list").press("Enter");
   await tabTo(person, /^Event log$/);
   const tickOf = async () => Number.parseInt(await focusedName(person), 10);
   await person.page.keyboard.press("ArrowUp");
@@ -230,13 +230,14 @@ test("keys never take a letter from a field or Space from a button, and can be s
   const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.page.keyboard.press("1");
-  await person.tab("Settings");
+  await person.panel("Runs and branches");
   const field = person.page.getByRole("textbox", { name: "URL or command line" });
   await field.focus();
   await person.page.keyboard.type("c x h l 12");
   assert.equal(await field.inputValue(), "c x h l 12");
   assert.deepEqual((await person.place()).acts, []);
 
+  await person.button("Menu").press("Space");
   await person.button("Help").focus();
   await person.page.keyboard.press("Space");
   const dialog = person.page.getByRole("dialog", { name: "Keyboard shortcuts and legend" });

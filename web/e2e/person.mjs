@@ -219,7 +219,7 @@ export class Person {
     return this.page.getByRole("slider", { name: "Steps" });
   }
 
-  /** @returns {Locator} the log table, which Explore shows */
+  /** @returns {Locator} the log table */
   get matrix() {
     return this.page.getByRole("table", { name: "Log matrix" });
   }
@@ -234,47 +234,108 @@ export class Person {
     return this.page.getByRole("combobox", { name: "Speed" });
   }
 
-  /** Opens Explore, unless it is open. It then stays open for the rest of the visit. */
-  async explore() {
-    if ((await this.button("Explore").getAttribute("aria-expanded")) === "false") await this.button("Explore").click();
+  /** Presses an item of the header's menu. @param {string} name */
+  async menu(name) {
+    await this.button(/^Menu/).click();
+    await this.page.getByRole("group", { name: "Menu" }).getByText(name, { exact: true }).click();
+    await this.loaded();
+  }
+
+  /** @param {"Learn" | "Free play" | "Find bugs"} name */
+  async goTo(name) {
+    const link = this.page.getByRole("navigation", { name: "Places" }).getByRole("link", { name });
+    if (await link.isVisible()) await link.click();
+    else await this.menu(name);
+    await this.stands();
+  }
+
+  /** Opens the story library. */
+  async library() {
+    if (!(await this.button("Stories").isVisible())) await this.goTo("Learn");
+    if (await this.button("Stories").isVisible()) await this.button("Stories").click();
+    await this.loaded();
+  }
+
+  /** Goes to free play, and takes a story's run along. */
+  async freePlay() {
+    if (await this.button("Open in free play").isVisible()) await this.button("Open in free play").click();
+    else if (!(await this.page.locator("vsr-free-play").isVisible())) await this.goTo("Free play");
+    await this.loaded();
+  }
+
+  /** On a phone, a panel hides the other controls. @param {Locator} control */
+  async #uncoverAndPress(control) {
+    if (!(await control.isVisible()) && (await this.button("Close the panel").isVisible())) await this.button("Close the panel").click();
+    await control.click();
     await this.loaded();
   }
 
   /** Opens the event log, and adds kinds of event to it. @param {string[]} filters */
   async listEvents(...filters) {
-    if (await this.page.locator(".guided-screen").isVisible()) await this.explore();
-    if (await this.button("Show events").isVisible()) await this.button("Show events").click();
+    await this.panel("Events");
     const events = this.page.locator("vsr-events");
     for (const name of ["Filter", ...filters, "Filter"]) await events.getByRole("button", { name, exact: true }).click();
   }
 
-  /** Opens the header's control for the size and load, unless it is open. */
-  async size() {
-    if (!(await this.button("All settings").isVisible())) await this.button(/^Settings: /).click();
+  /** @returns {Locator} the card beside the run */
+  get card() {
+    return this.page.locator("vsr-details");
   }
 
-  /** Opens a side panel. @param {string} name Events, Settings, Faults, Rules, Invariants or Inspector */
-  async tab(name) {
-    const tabs = this.page.getByRole("tablist", { name: "Panels" });
-    if (!(await tabs.isVisible())) {
-      await this.explore();
-      const opener = this.page
-        .getByRole("button", { name: /^(Settings|Details)$/, expanded: false })
-        .or(this.button(/^Settings: /))
-        .first();
-      const isPopover = (await opener.getAttribute("popovertarget")) !== null;
-      await opener.click();
-      if (isPopover) await this.button("All settings").click();
-    }
-    await tabs.getByRole("tab", { name, exact: true }).click();
+  /** Opens a panel, unless it is open. @param {string} name Events, Settings, Rules, Faults, Invariants, Inspector or Runs and branches */
+  async panel(name) {
+    if (name === "Rules") return this.settingsTab(name);
+    if (await this.card.locator(`section[aria-label="${name}"] > .panel`).isVisible()) return;
+    if (name === "Events" || name === "Settings") await this.freePlay();
+    const header = this.page.locator("vsr-header");
+    const opener = {
+      Events: this.button("As a list"),
+      Settings: header.getByRole("button", { name: /^Settings/ }),
+      Faults: this.page.getByRole("group", { name: "Fault tools" }).getByRole("button", { name: "More faults" }),
+      Invariants: header.locator("vsr-verdict button"),
+    }[name];
+    await (opener ? this.#uncoverAndPress(opener) : this.menu(name));
+  }
+
+  /** Opens a tab of Settings. @param {string} name Common, Changed, All or Rules @returns {Promise<void>} */
+  async settingsTab(name) {
+    await this.panel("Settings");
+    await this.card.getByRole("searchbox").fill("");
+    await this.card.getByRole("tab", { name }).click();
     await this.loaded();
   }
 
-  /** Switches the main view. @param {string} name Cluster, Messages, Charts or Fuzz */
+  /** Searches Settings. @param {string} label @returns {Promise<Locator>} that setting's field */
+  async setting(label) {
+    await this.panel("Settings");
+    await this.card.getByRole("searchbox").fill(label);
+    return this.card.getByLabel(label, { exact: true });
+  }
+
+  /** Chooses a picture or a level of the timeline, in free play. @param {string} name Cluster, Logs, Disks, Overview, Messages, Tasks or Charts */
   async view(name) {
-    await this.explore();
-    await this.page.getByRole("tablist", { name: "Views" }).getByRole("tab", { name, exact: true }).click();
+    await this.freePlay();
+    await this.#uncoverAndPress(this.page.getByRole("tab", { name, exact: true }));
+  }
+
+  /** Opens a tab of Find bugs. @param {string} name */
+  async findBugs(name) {
+    await this.goTo("Find bugs");
+    await this.page.getByRole("tablist", { name: "Find bugs" }).getByRole("tab", { name }).click();
     await this.loaded();
+  }
+
+  /** Opens a part of Share, and the dialog if it is closed. @param {"URL" | "Command line" | "Image" | "Clip" | "Playground" | "Figure"} part */
+  async share(part = "URL") {
+    const tab = { URL: "Link", "Command line": "Link", Image: "Picture", Clip: "Picture", Playground: "Embed", Figure: "Embed" }[part];
+    const dialog = this.page.getByRole("dialog", { name: "Share" });
+    if (!(await dialog.isVisible())) await this.button("Share").click();
+    for (const name of [tab, part]) {
+      const control = dialog.getByRole("tab", { name, exact: true });
+      if ((await control.getAttribute("aria-selected")) !== "true") await control.click();
+    }
+    await this.loaded();
+    return dialog;
   }
 
   /** Has client C0 write. @returns {Promise<string>} the act, with its tick */

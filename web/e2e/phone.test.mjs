@@ -61,28 +61,20 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
   await assertSwipesChangeNothing(person.speed, 0.9);
   await assertSwipesChangeNothing(person.timeline);
   // With the log table, there is something to scroll to.
-  await person.explore();
+  await person.view("Logs");
   const { x, y, width, height } = await stage.boundingBox();
   await swipe(x + 20, y + height / 2, width - 40, 0);
   assert.deepEqual((await person.place()).acts, [], "a drag cuts only once Partition is armed");
   await swipe(x + width / 2, y + height - 10, 0, -150);
-  await page.waitForFunction((top) => document.querySelector("vsr-page").shadowRoot.querySelector("vsr-stage").getBoundingClientRect().y < top, y);
+  await page.waitForFunction(([element, top]) => element.getBoundingClientRect().y < top, [await stage.elementHandle(), y]);
   await person.button("Clog").tap();
   await assertSwipesChangeNothing(person.replica(4));
   await person.button("Cancel").tap();
 
-  await person.tab("Settings");
-  await page.getByRole("tabpanel").locator("details:has([type=range]) summary").first().tap();
-  const slider = page.getByRole("tabpanel").getByRole("slider").first();
-  await assertSwipesChangeNothing(slider, 0.7);
-  await slider.tap();
-  const tapped = await person.lastAct("");
-  const box = await slider.boundingBox();
-  await swipe(box.x + box.width / 2, box.y + box.height / 2, 45, 4);
-  await person.lastAct(tapped);
-  assert.equal((await person.place()).acts.length, 2, "a tap and a sideways drag set it once each");
+  await person.panel("Settings");
+  await assertSwipesChangeNothing(person.button("More replicas"));
   await person.button("Close the panel").tap();
-  await person.button("Explore").tap();
+  await person.view("Cluster");
 
   const track = await person.timeline.boundingBox();
   await swipe(track.x + track.width * 0.7, track.y + 10, -track.width / 2, 5);
@@ -107,7 +99,7 @@ test("arming a tool moves no replica", async () => {
 
 /** Runs in the page. @returns the parts of the story's screen that are cut off, and where the card's buttons are */
 function inspect() {
-  const root = document.querySelector("vsr-page").shadowRoot;
+  const root = document.querySelector("vsr-page").shadowRoot.querySelector("vsr-guided").shadowRoot;
   const [stage, logs, card, transport] = ["stage", "matrix", "card", "transport"].map((name) => root.querySelector(`vsr-${name}`));
   const work = root.querySelector(".guided-screen").getBoundingClientRect();
   const stack = card.shadowRoot.querySelector(".stack");
@@ -203,39 +195,42 @@ test("what a card refers to is on its screen: a read's result, the group, timest
   await person.replica(0).waitFor();
 });
 
-test("a challenge's card leaves the whole cluster in view, and no card covers the Fuzz view", async () => {
+test("a challenge's card leaves the whole cluster in view, and no card covers Find bugs", async () => {
   await person.visit("v=1&challenge=disruptive-backup");
   const before = await person.replica(0).boundingBox();
-  await person.button("Show hint").tap();
-  await page.getByText("Hint 1.").waitFor();
+  await person.button("Hint").tap();
+  await page.getByText("Hint 1 of").waitFor();
   assert.deepEqual(await person.replica(0).boundingBox(), before);
-  await person.view("Fuzz");
+  await person.findBugs("Fuzz this run");
   assert.equal(await page.locator("vsr-card").count(), 0);
 });
 
 test("the Legend button covers none of nine replicas on a small phone", async () => {
-  await page.setViewportSize({ width: 360, height: 640 });
-  await person.visit("v=1&seed=3&replicas=9&at=300");
-  await person.view("Cluster");
-  await person.replica(8).waitFor();
-  const legend = await person.button("Legend").boundingBox();
-  for (let id = 0; id < 9; id += 1) {
-    const { x, y, width, height } = await person.replica(id).boundingBox();
-    const [across, down] = [
-      Math.min(x + width, legend.x + legend.width) - Math.max(x, legend.x),
-      Math.min(y + height, legend.y + legend.height) - Math.max(y, legend.y),
-    ];
-    // A replica's touch target is a little larger than its drawing.
-    assert.ok(Math.min(across, down) < 8, `R${id}`);
+  let shown = 0;
+  for (const [viewport, clients] of [
+    [{ width: 360, height: 640 }, 1],
+    [PHONE, 5],
+  ]) {
+    await page.setViewportSize(viewport);
+    await person.visit(`v=1&seed=3&replicas=9&clients=${clients}&at=300`);
+    await person.replica(8).waitFor();
+    // Without a free corner, the button is hidden.
+    if (!(await person.button("Legend").isVisible())) continue;
+    shown += 1;
+    const legend = await person.button("Legend").boundingBox();
+    for (const node of await person.button(/^(Replica|Client) \d, /).all()) {
+      const { x, y, width, height } = await node.boundingBox();
+      const across = Math.min(x + width, legend.x + legend.width) - Math.max(x, legend.x);
+      const down = Math.min(y + height, legend.y + legend.height) - Math.max(y, legend.y);
+      // A replica's touch target is a little larger than its drawing.
+      assert.ok(Math.min(across, down) < 8, await node.getAttribute("aria-label"));
+    }
   }
-  await page.setViewportSize(PHONE);
-  await person.visit("v=1&seed=5&replicas=9&clients=5&at=300");
-  await person.button("Legend").waitFor({ state: "hidden" });
+  assert.ok(shown > 0);
 });
 
 test("on a low screen, a story's table is whole, and the fault tools stay", async () => {
   await page.setViewportSize({ width: 360, height: 640 });
-  if (await page.getByRole("tablist", { name: "Views" }).isVisible()) await person.button("Explore").tap();
   await person.visit("v=1&story=a1");
   await goTo("R2's shorter log wins");
   await assertOnScreen(page.locator("vsr-view-change .notes p").last());

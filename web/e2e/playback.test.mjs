@@ -40,17 +40,16 @@ sweep("at the default speed, each phase of a failover can be read, and all take 
   const { page } = person;
   await person.open("");
   await page.clock.runFor(3000);
-  await person.acts(page.getByRole("article", { name: "Story" }).getByRole("button", { name: /^Close/ }));
+  await person.button("Open in free play").click();
+  if (await person.button("Play").isVisible()) await person.button("Play").click();
   await page.clock.runFor(1000);
   await watchFailover(person);
   if (!isSoak) return person.close();
 
-  for (const id of [3, 4]) {
-    await person.size();
-    await person.button("More replicas").click();
-    await person.replica(id).waitFor();
-  }
-  await page.keyboard.press("Escape");
+  await (await person.setting("Replicas")).fill("5");
+  await person.button("Start").click();
+  await person.replica(4).waitFor();
+  await person.button("Close the panel").click();
   await page.clock.runFor(3000);
   await watchFailover(person);
   await person.close();
@@ -72,7 +71,7 @@ test("paused actions share a tick, through undo, redo, a branch and the URL", as
   const prepares = page.getByRole("button", { name: /^Select packet/ }).filter({ hasText: /Prepare\b/ });
   const onFirstPrepare = async (name) => {
     await page.locator("body").press("Escape");
-    await person.tab("Inspector");
+    await person.panel("Inspector");
     await prepares.first().click();
     return person.acts(person.button(name));
   };
@@ -84,15 +83,14 @@ test("paused actions share a tick, through undo, redo, a branch and the URL", as
   await page.waitForURL(new RegExp(`\\?speed=0\\.1&idle=play#.*at=${tick}\\.2`));
 
   const history = async (name) => {
-    await person.tab("Settings");
     const { link } = await person.place();
     await person.button(name).click();
     await person.elsewhere(link);
     return person.place();
   };
-  assert.deepEqual((await history("Undo")).acts, [first]);
+  assert.deepEqual((await history(/^Undo: /)).acts, [first]);
   assert.equal((await history("Redo")).link, both.link);
-  await history("Undo");
+  await history(/^Undo: /);
   assert.equal(await onFirstPrepare(/^Delay this packet/), `${second.replace("drop", "delay-packet")}.20`);
   await person.seconds(1);
   const branch = await person.place();

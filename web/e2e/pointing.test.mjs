@@ -49,7 +49,8 @@ test("pointing at a cell of the matrix lights its packets and its events, on the
   const person = await Person.shared(site);
   const { page } = person;
   await person.open(SLOW);
-  await person.tab("Inspector");
+  await person.view("Logs");
+  await person.panel("Inspector");
   await page.getByRole("button", { name: /^Select packet/ }).filter({ hasText: "Prepare" }).first().waitFor();
   assert.deepEqual(await litPackets(person), []);
   const before = await inkOn(page);
@@ -61,7 +62,7 @@ test("pointing at a cell of the matrix lights its packets and its events, on the
   assert.ok(lit.length >= 2 && lit.every((text) => text === "Prepare 3"), lit.join());
   await page.getByRole("heading", { name: "Replicas" }).hover();
   await page.locator("vsr-roster .lit").first().waitFor({ state: "detached" });
-  await person.tab("Events");
+  await person.panel("Events");
   await person.listEvents("replication");
   await cell.hover();
   await page.locator("vsr-events li.lit").first().waitFor();
@@ -83,7 +84,7 @@ test("an entry in the drawing lights its op and opens its history, and the table
   await log.click({ position });
   await person.button("Follow op 3").click();
   await page.getByRole("region", { name: "History of op 3" }).waitFor();
-  await person.explore();
+  await person.view("Logs");
   await person.matrix.getByText("C0 #2", { exact: true }).waitFor();
   await entries.waitFor({ state: "detached" });
   await person.close();
@@ -93,7 +94,8 @@ test("the keyboard walks the matrix and lights what it stands on", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open(SLOW);
-  await person.tab("Inspector");
+  await person.view("Logs");
+  await person.panel("Inspector");
   const cells = page.locator("vsr-matrix td[tabindex='0']");
   assert.equal(await cells.count(), 1, "one cell takes part in the order of Tab");
   await cells.focus();
@@ -115,14 +117,14 @@ test("a story tells its steps in words, and so do the rows it makes", async () =
   const { page } = person;
   await person.open("v=1&story=a1&at=650");
   await person.listEvents();
-  await person.tab("Settings");
+  await person.panel("Runs and branches");
   const story = page.getByRole("region", { name: "Story" });
   await story.getByRole("heading", { name: "Divergent logs: the latest view beats the longest log" }).waitFor();
   const steps = await story.getByRole("listitem").allInnerTexts();
   assert.equal(steps.length, 12);
   assert.ok(steps.every((step) => /^[A-Z0-9][^_]*: [a-zRC0-9]/.test(step)), steps.join("\n"));
   assert.equal(await story.locator("[aria-current='step']").count(), 1);
-  await person.tab("Events");
+  await person.panel("Events");
   const rows = await person.log.getByRole("button", { name: /story: / }).allInnerTexts();
   assert.ok(rows.length > 0);
   assert.ok(rows.every((row) => !/expect-|when-|warm\.|\.to\d/.test(row)), rows.join("\n"));
@@ -145,11 +147,11 @@ test("on a phone, fault chips that do not fit can be scrolled to", async () => {
 test("the legend opens on request, from the stage and from Help", async () => {
   const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
-  await person.explore();
+  await person.view("Logs");
   const legend = person.page.getByRole("list", { name: "Legend" });
   for (const button of ["Legend", "Help"]) {
     await legend.waitFor({ state: "hidden" });
-    await person.button(button).click();
+    await (button === "Help" ? person.menu(button) : person.button(button).click());
     for (const label of ["Network partition", "Clog", "Crashed: a power cut", "Damaged ops", "Link cut both ways", "Paused", "Filter, hold or delay"]) {
       await legend.getByText(label, { exact: true }).waitFor();
     }

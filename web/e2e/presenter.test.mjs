@@ -40,9 +40,9 @@ function overflows(page) {
   });
 }
 
-/** @param {Page} page @returns {Promise<{ step: string, number: number, chosen: number | null, isPlaying: boolean }>} */
+/** @param {Page} page @returns {Promise<{ step: string, number: number, chosen: number | null }>} */
 function storyState(page) {
-  return page.locator("vsr-presenter").evaluate((/** @type {any} */ { state: { caption, isPlaying } }) => ({ step: caption.step, ...caption.told, isPlaying }));
+  return page.locator("vsr-presenter").evaluate((/** @type {any} */ { state: { story } }) => ({ step: story.caption.step, ...story.caption.told }));
 }
 
 for (const [story, viewport] of sized(STORIES.slice(1), STORIES)) {
@@ -53,7 +53,10 @@ for (const [story, viewport] of sized(STORIES.slice(1), STORIES)) {
     const numbers = new Set();
     const problems = new Set();
     for (let presses = 0; presses < 60; presses += 1) {
-      await page.waitForFunction((presenter) => !(/** @type {any} */ (presenter).state.isPlaying), await page.locator("vsr-presenter").elementHandle());
+      await page.waitForFunction(
+        (presenter) => !(/** @type {any} */ (presenter).state.playback.isPlaying),
+        await page.locator("vsr-presenter").elementHandle(),
+      );
       await person.stands();
       const { step, number } = await storyState(page);
       numbers.add(number);

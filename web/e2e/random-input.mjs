@@ -1,7 +1,7 @@
 /** Seeded random input for the page. Controls are discovered in the DOM, so new ones are covered without a change here. */
 
 const KEYS =
-  "Space Enter Escape Tab Shift+Tab ArrowLeft ArrowRight ArrowUp ArrowDown Shift+ArrowLeft Shift+ArrowRight Home End 1 2 3 5 9 Shift+Digit2 c x h l , . ?".split(
+  "Space Enter Escape Tab Shift+Tab ArrowLeft ArrowRight ArrowUp ArrowDown Shift+ArrowLeft Shift+ArrowRight Home End 1 2 3 5 9 Shift+Digit2 c x h l , . ? Control+z Control+Shift+z".split(
     " ",
   );
 const TEXTS = [
@@ -76,6 +76,10 @@ export class RandomInput {
       await page.goBack();
       return "go back";
     }
+    if (roll < 0.845) {
+      await page.evaluate(() => history.forward());
+      return "go forward";
+    }
     const key = this.#pick(KEYS);
     await page.keyboard.press(key);
     return `press ${key}`;
@@ -129,7 +133,7 @@ export class RandomInput {
  * @param {{ panel: number, item: number, along: number }} rolls
  */
 function pickControl({ panel, item, along }) {
-  const selector = "button, summary, select, textarea, input:not([type=file]), [role=button], [tabindex]";
+  const selector = "button, nav a, summary, select, textarea, input:not([type=file]), [role=button], [tabindex]";
   /** @type {Element[][]} */
   let groups = [];
   let modal = /** @type {Element | null} */ (null);

@@ -53,7 +53,7 @@ async function runSeed(site, seed, stories) {
   }, HANG_MS);
   try {
     await person.open("");
-    await person.explore();
+    if (seed % 3 !== 0) await person.freePlay();
     for (let step = 0; step < STEPS; step += 1) {
       log.push(await input.step());
       watchdog.refresh();

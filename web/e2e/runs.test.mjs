@@ -37,7 +37,7 @@ async function crash(replica) {
 
 /** @param {string} text */
 async function openText(text) {
-  await person.tab("Settings");
+  await person.panel("Runs and branches");
   await person.page.getByLabel("URL or command line").fill(text);
   await person.button("Open").click();
 }
@@ -45,10 +45,9 @@ async function openText(text) {
 test("the header starts new runs, and each control changes only what it names", async () => {
   const { page } = person;
   await person.open("");
-  await person.acts(person.button("Close the story"));
-  await person.size();
-  await change(() => person.button("More replicas").click());
-  const five = await change(() => person.button("More replicas").click());
+  await person.panel("Settings");
+  await person.button("More replicas").dblclick();
+  const five = await change(() => person.button("Start").click());
   await page.keyboard.press("Escape");
   assert.match(five.link, /^v=1&seed=211&replicas=5&.*heartbeat-wait=18&.*at=0&/, "the opening story's timeouts stay");
   assert.doesNotMatch(five.link, /story=|ordered=/);
@@ -71,7 +70,7 @@ test("from a story, the seed and the profile give the command line's run, and ot
   const choose = (/** @type {string} */ profile) => change(() => page.getByLabel("Random faults").selectOption(profile));
   const workload = "load=1&retry=50&offset-quorum=0.5&serial=yes&at=0&";
   await person.open("");
-  await person.button("Free play").waitFor();
+  await person.freePlay();
   await header.locator('optgroup[label*="10% packet loss"] option[value="heavy"]').waitFor({ state: "attached" });
   await choose("heavy");
   const seed = page.getByLabel("seed", { exact: true });
@@ -80,15 +79,36 @@ test("from a story, the seed and the profile give the command line's run, and ot
   await choose("swarm");
   assert.match((await choose("none")).link, new RegExp(`^v=1&seed=42&${workload}`));
   await navigate("v=1&seed=7&heartbeat-wait=200");
-  await person.size();
-  await person.button("All settings").click();
-  await page.getByRole("region", { name: "Changed settings" }).waitFor();
+  await person.settingsTab("Changed");
+  await page.getByRole("region", { name: "Changed settings" }).getByText("Default: 5 s.").waitFor();
 });
 
-test("closing a story or injecting a fault cancels its script, also in the URL", async () => {
+test("the header names the random faults of the shown tick, and a profile continues a run that has actions", async () => {
+  const menu = person.page.getByRole("combobox", { name: "Random faults" });
+  const says = (/** @type {string} */ text) => menu.locator("option:checked", { hasText: text }).waitFor({ state: "attached" });
+  await person.open("v=1&seed=7&cluster-crash=0.001&rot=0.1");
+  await says("faults: custom");
+  assert.match((await change(() => menu.selectOption("none"))).link, /^v=1&seed=7&at=0&/);
+  await says("no random faults");
+  const loss = await person.setting("Packet loss");
+  await loss.fill("20");
+  await loss.press("Enter");
+  await says("20% packet loss");
+  assert.match((await change(() => menu.selectOption("heavy"))).link, /act=1\.set\.loss\.200000_.*profile\.heavy/);
+  await says("faults: heavy");
+  await person.button("Undo: switch to fault profile heavy").click();
+  await person.button("Undo: set packet loss to 20%").waitFor();
+  await says("20% packet loss");
+  await menu.selectOption("swarm");
+  await says("faults: swarm");
+  await person.button("Return to the last run").waitFor();
+});
+
+test("Cancel the script, or a fault, ends a story's script, also in the URL", async () => {
   for (const closes of [true, false]) {
     await person.open("");
-    if (closes) await person.acts(person.button("Close the story"));
+    if (closes) await person.panel("Runs and branches");
+    if (closes) await person.acts(person.button("Cancel the script"));
     assert.deepEqual((await crash(2)).acts, ["1.end-story", "1.crash.2"]);
     await person.seconds(1);
     await person.open((await person.place()).link);
@@ -114,8 +134,9 @@ test("acting in the past forks, and both branches open after another run", async
   await person.page.getByText("Acting here forks the run.").waitFor();
   const fork = await crash(0);
   await navigate("v=1&story=a5");
-  await person.tab("Settings");
+  await person.panel("Runs and branches");
   assert.deepEqual(await change(() => person.button(/^crash R0 at/).click()), fork);
+  await person.panel("Runs and branches");
   assert.deepEqual(await change(() => person.button(/^seed 7, as opened/).click()), original);
 });
 
@@ -124,7 +145,7 @@ test("Back and Forward add no branches", async () => {
   await navigate("v=1&seed=2&at=60");
   await change(() => person.page.goBack());
   await change(() => person.page.goForward());
-  await person.tab("Settings");
+  await person.panel("Runs and branches");
   assert.equal(await person.button(/^seed \d, as opened/).count(), 2);
 });
 
@@ -154,7 +175,8 @@ test("Share pauses, and its URL keeps the view and the comparison", async () => 
   await person.seconds(-1);
   await crash(0);
   await person.view("Messages");
-  await person.button(/^Side by side with branch/).click();
+  await person.panel("Runs and branches");
+  await person.button(/^Side by side with seed/).click();
   await page.getByRole("group", { name: "Playback" }).getByRole("button", { name: "Pause" }).waitFor();
   await person.button("Share").click();
   const url = new URL(await page.getByRole("textbox", { name: "URL", exact: true }).inputValue());
@@ -177,9 +199,9 @@ test("a pasted command line opens verified, and Share gives one that reopens the
   const { hash } = await change(() => openText(`workload-fuzz ${flags}`));
   await page.getByText("verified", { exact: true }).waitFor();
   await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
+  await person.settingsTab("Changed");
   assert.equal(await page.getByRole("region", { name: "Changed settings" }).locator("#slots").inputValue(), "80");
-  await person.button("Share").click();
-  await page.getByRole("tab", { name: "Command line" }).click();
+  await person.share("Command line");
   await person.button("Copy command").click();
   const command = await page.getByRole("textbox", { name: "Command", exact: true }).inputValue();
   assert.match(command, /^workload-fuzz replay /);
@@ -187,8 +209,7 @@ test("a pasted command line opens verified, and Share gives one that reopens the
   await page.getByText(/^Real processes cannot play this run: .* only the simulator supports this setting/).waitFor();
   assert.ok(await real.isDisabled());
   await person.open("v=1&seed=7");
-  await person.button("Share").click();
-  await page.getByRole("tab", { name: "Command line" }).click();
+  await person.share("Command line");
   await real.check();
   await page.getByText("Plays this run on real processes").waitFor();
   assert.match(await page.getByRole("textbox", { name: "Command", exact: true }).inputValue(), /^vsr-node cluster --link 'v=1&seed=7\b.*'$/);

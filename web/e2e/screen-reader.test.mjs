@@ -63,11 +63,11 @@ test("stepping announces the events of the shown group only", async () => {
   const said = await page.locator("vsr-notices").evaluate(async (/** @type {any} */ { app: { store, time } }) => {
     /** @type {{ text: string, groups: string[] }[]} */
     const all = [];
-    store.say = (/** @type {string} */ text) => {
-      const rows = store.state.rows.filter((/** @type {any} */ row) => row.big && row.tick === store.state.shown.tick && text.endsWith(row.text));
+    store.notices.say = (/** @type {string} */ text) => {
+      const rows = store.state.run.rows.filter((/** @type {any} */ row) => row.big && row.tick === store.state.run.shown.tick && text.endsWith(row.text));
       all.push({ text, groups: rows.map((/** @type {any} */ row) => row.group) });
     };
-    while (store.state.frame.groups.some((/** @type {any} */ { view, primary }) => view === 0 || primary === null)) await time.stepEvent();
+    while (store.state.run.frame.groups.some((/** @type {any} */ { view, primary }) => view === 0 || primary === null)) await time.stepEvent();
     return all.filter(({ groups }) => groups.length > 0);
   });
   assert.ok(said.length > 0);

@@ -68,7 +68,7 @@ test("a row that has room for all, once the page's type has come, points to no m
   const isOpen = new Promise((resolve) => (letCome = resolve));
   await page.route("**/fonts/*", (route) => isOpen.then(() => route.continue()));
   await person.open("v=1");
-  await person.explore();
+  await person.view("Logs");
   await page.locator("vsr-groups vsr-strip").waitFor();
   letCome();
   await page.waitForFunction(() => document.fonts.size > 0);
@@ -229,7 +229,7 @@ test("at 400% zoom the page scrolls vertically to every control", async () => {
   const person = await Person.calm(site, { viewport: { width: 320, height: 240 } });
   await person.open("v=1&at=50");
   assert.equal(await person.page.evaluate(() => document.documentElement.scrollWidth), 320);
-  for (const name of ["Play", "Pause", "Explore", "Details", "Close the panel", "Share"]) await person.button(name).click();
+  for (const name of ["Play", "Pause", "As a list", "Close the panel", "Share"]) await person.button(name).click();
   await person.close();
 });
 
@@ -238,14 +238,14 @@ sweep("header and toolbar controls are whole and apart at every width", async ()
   const { page } = person;
   await person.open("v=1&story=opening&at=24");
   await page.waitForFunction(() => document.fonts.size > 0);
-  const controls = page.locator("vsr-header, .toolbar, .guided-tools, .guided-steps, vsr-card .row").locator("button:visible, a:visible, input:visible, select:visible");
-  for (const [height, isExploring] of [[390, false], [900, false], [390, true], [900, true]]) {
-    if (isExploring) await person.explore();
+  const controls = page.locator("vsr-header, .toolbar, vsr-transport .bar, .levels, .guided-tools, .guided-steps, vsr-card .row").locator("button:visible, a:visible, input:visible, select:visible");
+  for (const [height, isFree] of [[390, false], [900, false], [390, true], [900, true]]) {
+    if (isFree) await person.freePlay();
     for (const width of sized([320, 760, 1120], [320, 360, 390, 570, 600, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440])) {
       await page.setViewportSize({ width, height });
       await page.evaluate(() => new Promise(requestAnimationFrame));
       const boxes = await controls.evaluateAll((all) => all.map((each) => ({ ...each.getBoundingClientRect().toJSON(), name: each.textContent?.trim() })));
-      assert.ok(boxes.length >= (isExploring ? 11 : 10));
+      assert.ok(boxes.length >= (isFree ? 11 : 10));
       for (const [index, box] of boxes.entries()) {
         assert.ok(box.left >= 0 && box.right <= width, `${width}×${height}: ${box.name} is cut off`);
         for (const other of boxes.slice(index + 1)) assert.ok(isApart(box, other), `${width}×${height}: ${box.name} overlaps ${other.name}`);

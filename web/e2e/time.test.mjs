@@ -55,7 +55,7 @@ async function scrub(person, part) {
 test("one request, step by step: Request, Prepare, PrepareOk, Reply", async () => {
   const person = await Person.shared(site);
   await person.open("v=1&seed=7&load=0&act=1.warm.1&at=102");
-  await person.tab("Events");
+  await person.panel("Events");
   await person.listEvents("replication", "packets");
   assert.match(await person.write(), /\.write\.c0(\.queued)?$/);
   /** @type {string[]} */
@@ -192,10 +192,10 @@ sweep("where the hand stops that scrubs, the tables stop, too", async () => {
   assert.ok(tick < 1000, `tick ${tick}`);
   const fresh = await Person.calm(site);
   await fresh.open(link);
-  await fresh.explore();
+  await fresh.view("Logs");
   const text = await fresh.matrix.textContent();
   await fresh.close();
-  await person.explore();
+  await person.view("Logs");
   await person.page.waitForFunction(({ table, text }) => table?.textContent === text, { table: await person.matrix.elementHandle(), text });
   await person.close();
 });
@@ -252,8 +252,7 @@ test("undo goes back to before the act, redo forwards again", async () => {
   await person.acts(person.button("Crash replica 0"));
   await person.seconds(1);
   const crashed = await isAsReplayed(person);
-  await person.tab("Settings");
-  await person.button("Undo").click();
+  await person.button("Undo: crash R0").click();
   await person.at(200);
   assert.deepEqual((await isAsReplayed(person)).acts, []);
   await person.replica(0, "primary").waitFor();
@@ -294,7 +293,7 @@ sweep("from every checkpoint, going on and acting gives what a fresh replay give
   const end = await isAsReplayed(person);
   const all = await person.checkpoints();
   assert.ok(all.length >= 4, `checkpoints at ${all}`);
-  await person.tab("Settings");
+  await person.button("Whole run").click();
   const width = (await person.timeline.boundingBox())?.width ?? 0;
   assert.ok(width > 0);
   const ticksPerPixel = end.tick / width;
@@ -311,6 +310,7 @@ sweep("from every checkpoint, going on and acting gives what a fresh replay give
     await isAsReplayed(person);
     await person.seconds(1);
     await isAsReplayed(person);
+    await person.panel("Runs and branches");
     await person.button(/^seed 11, as opened/).click();
     await person.at(end.tick);
     assert.equal((await isAsReplayed(person)).hash, end.hash);
@@ -326,7 +326,7 @@ test("a link shows the place that it names, and nothing before", async () => {
     const look = () => {
       requestAnimationFrame(look);
       const app = /** @type {any} */ (document.querySelector("vsr-app"));
-      const page = document.querySelector("vsr-page")?.shadowRoot;
+      const page = document.querySelector("vsr-page")?.shadowRoot?.querySelector("vsr-free-play")?.shadowRoot;
       const where = page?.querySelector("vsr-transport")?.shadowRoot?.querySelector(".where")?.textContent;
       if (app?.runHash) seen.add(String(app.tick));
       if (where) seen.add(/tick (\S+)/.exec(where)?.[1] ?? where);

@@ -45,41 +45,49 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
       await page.keyboard.press("1");
       await person.acts(person.button("Crash replica 0"));
       await person.seconds(1);
-      await person.explore();
       for (const [way, press] of Object.entries(WAYS).slice(sized(1, 0))) {
         const see = (/** @type {Locator} */ found) => found.describe(`${found}, by ${way}`).waitFor();
-        const view = async (/** @type {string} */ name) => {
-          const tabs = page.getByRole("tablist", { name: "Views" });
+        const view = async (/** @type {string} */ name, list = "Timeline level") => {
+          const tabs = page.getByRole("tablist", { name: list });
           if (way !== "keys") return press(tabs.getByRole("tab", { name }));
           const selected = tabs.getByRole("tab", { selected: true });
           for (let left = await tabs.getByRole("tab").count(); left > 0 && (await selected.innerText()) !== name; left -= 1) await selected.press("ArrowRight");
+        };
+        const menu = async (/** @type {string} */ name) => {
+          const place = page.getByRole("link", { name });
+          if (await place.isVisible()) return press(place);
+          await press(person.button(/^Menu/));
+          await press(place.or(person.button(name)));
         };
         await view("Charts");
         await see(page.getByRole("group", { name: "Charts" }));
         await view("Messages");
         await see(page.getByRole("group", { name: "Messages over time" }));
-        await view("Cluster");
+        await view("Overview");
         await see(person.replica(0));
 
-        await press(page.getByRole("button", { name: /^Side by side with branch \d+/ }));
+        await menu("Runs and branches");
+        await press(person.button(/^Side by side with seed/));
         await see(person.button("Close the side-by-side view"));
         await press(person.button("Close the side-by-side view"));
         await person.button("Close the side-by-side view").waitFor({ state: "detached" });
         await page.keyboard.press("Escape");
 
-        await view("Fuzz");
+        await menu("Find bugs");
+        await view("Fuzz this run", "Find bugs");
+        if (await person.button("Deselect").isVisible()) await press(person.button("Deselect"));
+        await press(person.button("Failure probability"));
         const estimate = page.getByRole("region", { name: "Failure probability" });
-        await press(estimate.getByRole("button", { name: "Estimate" }));
         await press(estimate.getByRole("button", { name: "Stop" }));
         await see(estimate.getByText("The estimate is incomplete."));
-        if (way === "finger") await isClean(person, `Fuzz at ${viewport.width}`, { part: ".scene" });
+        if (way === "finger") await isClean(person, `Fuzz at ${viewport.width}`);
+        await press(person.button("Close the estimate"));
 
         const hunt = page.getByRole("region", { name: "Fuzz seeds" });
         await press(hunt.getByRole("button", { name: "Fuzz" }));
         await press(hunt.getByRole("button", { name: "Stop" }));
         await see(hunt.getByRole("button", { name: "Fuzz" }));
-        await view("Cluster");
-        await press(person.button("Close the estimate"));
+        await menu("Free play");
       }
       await person.close();
     },

@@ -151,17 +151,17 @@ test("a page without a clipboard at all does the same", async () => {
 test("storage that throws does not break the page", async () => {
   const person = await Person.calm(site);
   await person.page.addInitScript(() => {
-    Object.defineProperty(window, "localStorage", {
+    for (const storage of ["localStorage", "sessionStorage"]) Object.defineProperty(window, storage, {
       get: () => {
         throw new DOMException("refused", "SecurityError");
       },
     });
   });
   await person.open(RUNNING);
-  await person.explore();
-  await person.button(/^Theme: system/).click();
-  await person.button(/^Theme: light/).click();
-  await person.button(/^Theme: dark/).waitFor();
+  await person.goTo("Find bugs");
+  await person.goTo("Free play");
+  await person.replica(0, "crashed").waitFor();
+  await person.menu("Dark");
   assert.equal(await person.page.evaluate(() => document.documentElement.dataset.theme), "dark");
   await person.close();
 });

@@ -7,7 +7,7 @@ import { FRONT_PAGE, isEmbedsOnly } from "../browser/site.js";
 import { openInNewTab } from "../browser/new-tab.js";
 import { LISTENING, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
 import { FIGURE_THEME, isOn } from "../pure/embed-options.js";
-import { viewsIn } from "../pure/screens.js";
+import { screenQuery, viewsIn } from "../pure/share/embed-views.js";
 import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";
@@ -94,10 +94,10 @@ async function show() {
   const changes = query.get("settings");
   leave.href = FRONT_PAGE;
   leave.hash = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
-  const scene = setting("poll") ? "executor" : views[0];
-  const view = new URLSearchParams(/^(messages|charts|executor)$/.test(scene) ? `view=${scene}` : "");
-  for (const key of ["poll", "table", "ops", "group", "follow", "bug"]) if (setting(key)) view.set(key, setting(key));
-  if (views.includes("logs") && !view.has("table")) view.set("table", "logs");
+  const view = screenQuery(setting("poll") ? ["executor", ...views] : views);
+  for (const key of ["poll", "table", "ops", "group", "follow", "bug", "first"]) if (setting(key)) view.set(key, setting(key));
+  // An experiment's values have punctuation, at which `setting` stops.
+  for (const [key, value] of query) if (/^(vary|seeds|ticks|base)$/.test(key)) view.set(key, value);
   leave.search = `${view}`;
   // A story given as Markdown has no link until the engine has parsed it.
   leave.hidden = Boolean(title) || isEmbedsOnly;

@@ -10,13 +10,22 @@ import { onDemand } from "../pure/on-demand.js";
  * `charts(content)` shows a loading state, then the content or an error with Retry and Reload buttons.
  * @param {string} name
  * @param {() => Promise<unknown>} load imports the module that defines the content's elements
- * @returns {(content: unknown) => unknown}
+ * @returns {((content: unknown) => unknown) & { preload: () => Promise<void> }}
  */
 export function lazy(name, load) {
   let isLoaded = false;
   const loading = html`<p class="lazy" aria-busy="true">Loading ${name}…</p>`;
 
-  return directive(
+  /** Every use that shows a failure, since one retry serves them all. @type {Set<() => void>} */
+  const waiting = new Set();
+  const preload = async () => {
+    await onDemand(name, load);
+    isLoaded = true;
+    for (const show of waiting) show();
+    waiting.clear();
+  };
+
+  const view = directive(
     class extends AsyncDirective {
       /** @type {unknown} */
       #content;
@@ -34,9 +43,9 @@ export function lazy(name, load) {
       async #load() {
         this.#placeholder = loading;
         try {
-          await onDemand(name, load);
-          isLoaded = true;
+          await preload();
         } catch (error) {
+          waiting.add(() => this.#show());
           this.#placeholder = html`<p class="lazy" role="alert">${loadFailure(error, this.#retry)}</p>`;
         }
         this.#show();
@@ -57,6 +66,7 @@ export function lazy(name, load) {
       }
     },
   );
+  return Object.assign(view, { preload });
 }
 
 /**

@@ -79,7 +79,7 @@ export class Panel extends LitElement {
     if (this.#timer !== 0) return;
     const now = this.watched(state);
     if (now.length === this.#seen.length && now.every((value, index) => value === this.#seen[index])) return;
-    const isMoving = state.isPlaying || (this.isTable && comparePositions(state.shown, this.#place) !== 0);
+    const isMoving = state.playback.isPlaying || (this.isTable && comparePositions(state.run.shown, this.#place) !== 0);
     const rest = isMoving ? this.#drawnAt + this.restMs - performance.now() : 0;
     if (rest <= 0) {
       this.#draw(now);
@@ -94,7 +94,7 @@ export class Panel extends LitElement {
   /** @param {unknown[]} now */
   #draw(now) {
     this.#seen = now;
-    this.#place = this.state.shown;
+    this.#place = this.state.run.shown;
     this.#drawnAt = performance.now();
     this.requestUpdate();
   }

@@ -1,4 +1,4 @@
-/** The values of an embed's `controls` option, and its switches. `screens.js` reads `show`. */
+/** The values of an embed's `controls` option, and its switches. `share/embed-views.js` reads `show`. */
 
 import { controlName } from "./stage/tools.js";
 

@@ -1,7 +1,7 @@
 /** Filters and groups the entries of a long panel. */
 
 /** @type {(text: string) => string[]} */
-const wordsOf = (text) => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+export const wordsOf = (text) => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
 
 /**
  * Ignores case, punctuation and plurals. An id such as `I1` or `m8` must match whole.

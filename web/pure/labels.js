@@ -23,15 +23,6 @@ export function entryText(entry) {
   return `op ${entry.op}${view}, ${state}${isDamaged(entry) ? ", damaged on disk" : ""}`;
 }
 
-/**
- * What an acknowledged message survives, by its topic's durability setting.
- * @type {Record<string, string>}
- */
-export const DURABILITIES = {
-  persisted: "An acknowledged message is on the disks of a quorum: it survives a power loss on all replicas.",
-  replicated: "An acknowledged message is in the memory of a quorum: it is lost if a quorum crashes at once, and the next view reports the loss.",
-};
-
 /** Labels for the request mixes, by the engine's name for each. @type {Record<string, string>} */
 export const PLANES = {
   partition: "messages",

@@ -27,15 +27,3 @@ export class MemoTable {
     };
   }
 }
-
-/**
- * For a service whose code loads on demand, and of which each store has one.
- * @template {object} Key
- * @template T
- * @param {(key: Key) => T} create
- * @returns {(key: Key) => T}
- */
-export function oncePer(create) {
-  const created = new WeakMap();
-  return (key) => created.get(key) ?? created.set(key, create(key)).get(key);
-}

@@ -65,11 +65,8 @@ export function newRunLink(link, changes) {
   const old = valueIn(link, "faults");
   const implied = profile === undefined || setsWorkload(profile) ? {} : isSwarm(old) ? CLI_DEFAULTS : old === "chaos" ? FREE_PLAY : {};
   const workload = Object.fromEntries(Object.entries(implied).filter(([key]) => valueIn(link, key) === null));
-  // The form asks for milliseconds, where a URL's bare number means ticks.
-  const typed = changes["region-latency"];
-  const latency = typeof typed === "string" ? { "region-latency": typed.replaceAll(" ", "").replace(/\d(?=$|-)/g, "$&ms") } : {};
   // A smaller cluster keeps those of its members that still exist.
   const given = valueIn(base, "members");
   const members = given && changes.replicas ? { members: [...given].filter((id) => Number(id) < Number(changes.replicas)).join("") || null } : {};
-  return mergeLink(base, { ...size, ...members, ...workload, ...changes, ...(profile ? { faults: asOnCommandLine(profile) } : {}), ...latency });
+  return mergeLink(base, { ...size, ...members, ...workload, ...changes, ...(profile ? { faults: asOnCommandLine(profile) } : {}) });
 }

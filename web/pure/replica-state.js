@@ -27,6 +27,20 @@ export function diskFaults({ disk, log }) {
   return [...(damaged > 0 ? [`${damaged} damaged on disk`] : []), ...disk.faults.flatMap(({ label, is_on_disk }) => (is_on_disk ? [label] : []))];
 }
 
+/** @param {import("./types.js").Replica} replica @returns {string} the state of its disk, in a few words */
+export function diskText(replica) {
+  const { starts_again: startsAgain } = replica.disk;
+  return [...diskFaults(replica), ...(startsAgain === null ? [] : [`restarts at tick ${startsAgain}`])].join(", ") || "healthy";
+}
+
+/** @param {import("./types.js").Replica} replica @returns {string} its clock's offset and drift */
+export function clockText({ clock: { offset_micros: micros, drift_ppm: drift } }) {
+  const direction = micros > 0 ? "ahead" : "behind";
+  const offset = micros === 0 ? "no offset" : `${Math.abs(micros) / 1000} ms ${direction}`;
+  if (drift === 0) return offset;
+  return `${offset}, ${drift > 0 ? "gains" : "loses"} ${Math.abs(drift)} ppm`;
+}
+
 /** @param {string | undefined} role @returns {boolean} whether the role means that the process is not running */
 export const isDownRole = (role) => role === "crashed" || role === "killed" || role === "exited" || role === "halted";
 

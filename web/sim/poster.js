@@ -11,7 +11,7 @@ import { drawStripRange, STRIP_COLUMNS, stripRange } from "../pure/figure/forms.
 import { drawSequence, sequenceOf } from "../pure/figure/sequence.js";
 import { groupNameOf } from "../pure/groups.js";
 import { valueIn } from "../pure/link.js";
-import { figureViews } from "../pure/screens.js";
+import { figureViews } from "../pure/share/embed-views.js";
 import { figureOf } from "../pure/share/figure.js";
 import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf } from "../pure/share/figure-poster.js";
 import { detailedPictureOf } from "../pure/share/picture.js";
@@ -33,7 +33,7 @@ const TICKS_MAX = 1_000_000;
 const STORY_TICKS_MAX = 100_000;
 const LOOKAHEAD_EVENTS = 10_000;
 
-/** @type {Partial<Record<import("../pure/screens.js").ViewName, (subject: Subject) => Pane[]>>} */
+/** @type {Partial<Record<import("../pure/share/embed-views.js").ViewName, (subject: Subject) => Pane[]>>} */
 const PANES = { cluster: clusters, compare: () => [], messages, executor, experiment, crashes, clients: strip };
 
 /**

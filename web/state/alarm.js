@@ -32,7 +32,7 @@ export class Alarm {
     const [worst] = fresh;
     if (!worst) return;
     for (const { property } of fresh) this.#heard.add(property);
-    this.#store.change({ isPlaying: false, isSkipping: false });
-    this.#store.say(`${worst.first.words} Paused at tick ${worst.first.tick}.`);
+    this.#store.playback.pause();
+    this.#store.notices.say(`${worst.first.words} Paused at tick ${worst.first.tick}.`);
   }
 }

@@ -11,14 +11,15 @@ export function announceStatus(store) {
   let announced = "";
   let timer = 0;
   const announce = () => {
-    const { frame, caption } = store.state;
+    const { frame } = store.state.run;
+    const { caption } = store.state.story;
     const line = frame && statusLine(frame, { caption });
     // The alarm announces violations.
     if (!line || line.tone === "violated" || situation === announced) return;
     announced = situation;
-    store.say(`${line.loss} ${line.text}`.trim());
+    store.notices.say(`${line.loss} ${line.text}`.trim());
   };
-  store.subscribe(({ frame }) => {
+  store.subscribe(({ run: { frame } }) => {
     if (!frame) return;
     const { phase, cause, view, context } = frame.diagnosis;
     // The phases of a view change are one situation, and a client that retries is none.

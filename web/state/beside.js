@@ -61,13 +61,13 @@ export class Beside {
   /** Compares the shown story, which has rules disabled, with the same story with them enabled. */
   async openRules() {
     const withRules = this.#linkWithRules();
-    const count = this.#store.state.frame?.mutations.filter(({ on }) => on).length ?? 0;
+    const count = this.#store.state.run.frame?.mutations.filter(({ on }) => on).length ?? 0;
     const rules = count === 1 ? "the rule" : "the rules";
     if (withRules === null) return;
     await this.#open({
       other: withRules,
       names: [`Without ${rules}`, `With ${rules}`],
-      until: this.#store.state.shown.tick,
+      until: this.#store.state.run.shown.tick,
       isGood: () => this.#linkWithRules() === withRules,
     });
   }
@@ -77,7 +77,7 @@ export class Beside {
    * @param {number} id the other branch's id
    */
   async openBranch(id) {
-    const { branches } = this.#store.state;
+    const { branches } = this.#store.state.run;
     const [own, other] = [branchOf(this.#store.state), branches.find((branch) => branch.id === id)];
     if (!own || !other) return;
     const link = linkOf(own, null);
@@ -110,9 +110,9 @@ export class Beside {
   async restore(other, names) {
     const link = this.#shownLink();
     try {
-      await this.#open({ other: runOf(other), names, until: this.#store.state.shown.tick, isGood: () => this.#shownLink() === link }, false);
+      await this.#open({ other: runOf(other), names, until: this.#store.state.run.shown.tick, isGood: () => this.#shownLink() === link }, false);
     } catch (error) {
-      this.#store.notify(`The side-by-side run in this URL cannot be opened: ${messageOf(error)}`, "warn");
+      this.#store.notices.notify(`The side-by-side run in this URL cannot be opened: ${messageOf(error)}`, "warn");
     }
   }
 
@@ -133,14 +133,14 @@ export class Beside {
       parts.app.opener.open(other, { isCalm: true }),
     ]);
     if (!isWanted() || !isGood()) return;
-    this.#store.change({ beside: { app: parts.app, names, parting } });
-    this.#store.showTable(this.#store.state.table);
+    this.#store.run.set({ beside: { app: parts.app, names, parting } });
+    this.#store.selection.showTable(this.#store.state.selection.table);
     this.#follow(parts, isGood);
     if (!replays) return;
-    if (this.#store.state.scene !== "messages") this.#store.showScene("stage");
+    if (this.#store.state.route.level !== "messages") this.#store.route.showView("overview");
     if (parting === null) return;
     await this.#time.seek({ tick: Math.max(0, parting.tick - LEAD_TICKS), step: 0 });
-    if (isWanted()) this.#store.play();
+    if (isWanted()) this.#store.playback.play();
   }
 
   /** Closes the second run. */
@@ -148,7 +148,7 @@ export class Beside {
     this.#generation += 1;
     this.#unsubscribe?.();
     this.#unsubscribe = null;
-    if (this.#store.state.beside !== null) this.#store.change({ beside: null });
+    if (this.#store.state.run.beside !== null) this.#store.run.set({ beside: null });
   }
 
   /**
@@ -158,12 +158,12 @@ export class Beside {
   #follow({ app, travel }, isGood) {
     let seen = "";
     const go = () => {
-      const { shown } = this.#store.state;
+      const { shown } = this.#store.state.run;
       if (positionText(shown) === seen) return;
       seen = positionText(shown);
       // The runs have different events within a tick, so the second run waits at the start of the tick.
       const tick = shown.step > 0 ? shown.tick - 1 : shown.tick;
-      void travel.go(app.store.state.branch, { tick: Math.max(0, tick), step: 0 });
+      void travel.go(app.store.state.run.branch, { tick: Math.max(0, tick), step: 0 });
     };
     this.#unsubscribe = this.#store.subscribe(() => {
       // Opening another run, or acting in this one, invalidates the comparison.

@@ -17,9 +17,10 @@ export function messageOf(error) {
  * @param {string} link whose run it was
  * @param {number} tick the last that was good
  */
-export function tellTrap(store, error, link, tick = store.state.shown.tick) {
-  store.change({ phase: "ready", isPlaying: false, trap: { link, tick, text: error.message } });
-  store.say(`The engine crashed at tick ${tick}.`);
+export function tellTrap(store, error, link, tick = store.state.run.shown.tick) {
+  store.playback.pause();
+  store.run.set({ phase: "ready", trap: { link, tick, text: error.message } });
+  store.notices.say(`The engine crashed at tick ${tick}.`);
 }
 
 /**

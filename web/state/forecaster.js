@@ -46,7 +46,7 @@ export class Forecaster {
     this.#store = store;
     this.#travel = travel;
     store.subscribe((state) => {
-      const seen = [state.frame, state.tool, state.isPlaying, branchOf(state)?.acts];
+      const seen = [state.run.frame, state.selection.tool, state.playback.isPlaying, branchOf(state)?.acts];
       if (seen.every((value, index) => value === this.#seen[index])) return;
       // After a user action, predict at once instead of throttling.
       if (seen[1] !== this.#seen[1] || seen[3] !== this.#seen[3]) this.#throttledUntil = 0;
@@ -59,30 +59,31 @@ export class Forecaster {
 
   /** @returns {string[] | null} the actions of the partition that the user is building */
   #draftActs() {
-    const { frame, tool } = this.#store.state;
+    const { frame } = this.#store.state.run;
+    const { tool } = this.#store.state.selection;
     if (!frame || tool?.kind !== "partition") return null;
     return isValidSplit(tool.draft) ? partitionActs(frame, tool.draft) : [];
   }
 
   /** @param {Question} question @returns {string} a cache key: the prediction is valid while it stays the same */
   #keyOf(question) {
-    const { frame } = this.#store.state;
+    const { frame } = this.#store.state.run;
     if (question === "timeline" || !frame) return this.#runKey();
     return [this.#runKey(), situationOf(frame), question === "sides" && this.#draftActs()].join();
   }
 
   #runKey() {
-    const { branch, frame } = this.#store.state;
+    const { branch, frame } = this.#store.state.run;
     return [branch, this.#revision, frame?.group].join();
   }
 
   #faultsKey() {
-    const { frame } = this.#store.state;
+    const { frame } = this.#store.state.run;
     return [this.#runKey(), frame && lastingFaults(frame), this.#draftActs()].join();
   }
 
   #publish() {
-    const { frame, forecast: before } = this.#store.state;
+    const { frame, forecast: before } = this.#store.state.run;
     /** @type {import("../pure/stage/forecast.js").Forecast} */
     const forecast = {};
     for (const question of QUESTIONS) {
@@ -92,12 +93,13 @@ export class Forecaster {
       if (!frame || !prediction || !isValid) continue;
       if (question !== "timeline" || (prediction.from <= frame.tick && frame.tick < prediction.until)) forecast[question] = prediction;
     }
-    if (QUESTIONS.some((question) => forecast[question] !== before[question])) this.#store.change({ forecast });
+    if (QUESTIONS.some((question) => forecast[question] !== before[question])) this.#store.run.set({ forecast });
   }
 
   /** @returns {Question | undefined} the most urgent prediction that is missing or outdated */
   #nextQuestion() {
-    const { frame, isPlaying, pace, figure } = this.#store.state;
+    const { frame } = this.#store.state.run;
+    const { isPlaying, pace, figure } = this.#store.state.playback;
     if (!frame || (isPlaying && pace > PACE_MAX)) return undefined;
     const draft = this.#draftActs();
     const questions = questionsFor(frame, !draft && splitOf(clusterOf(frame)) !== null);
@@ -115,7 +117,7 @@ export class Forecaster {
   }
 
   #schedule() {
-    const { isPlaying } = this.#store.state;
+    const { isPlaying } = this.#store.state.playback;
     if (this.#isRunning || (isPlaying && this.#timer !== 0)) return;
     clearTimeout(this.#timer);
     this.#timer = 0;
@@ -139,10 +141,15 @@ export class Forecaster {
 
   /** @param {import("../sim/engine.js").Sim} sim @returns {Promise<number>} the milliseconds spent */
   async #answerNext(sim) {
-    const { frame: shown } = this.#store.state;
-    const isWanted = () => this.#travel.standing === sim && (this.#store.state.isPlaying || this.#store.state.frame === shown);
+    const { frame: shown } = this.#store.state.run;
+    const isWanted = () => this.#travel.standing === sim && (this.#store.state.playback.isPlaying || this.#store.state.run.frame === shown);
     await sim.prepareFork();
-    const [question, { frame }] = [this.#nextQuestion(), this.#store.state];
+    const [
+      question,
+      {
+        run: { frame },
+      },
+    ] = [this.#nextQuestion(), this.#store.state];
     if (!question || !frame || !isWanted()) return 0;
     const [key, faults] = [this.#keyOf(question), this.#faultsKey()];
     const isCurrent = () => isWanted() && key === this.#keyOf(question);

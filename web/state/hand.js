@@ -19,7 +19,8 @@ export class Hand {
   #opener;
   #travel;
   #player;
-  #history = new History();
+  /** By run. @type {Map<number | undefined, History>} */
+  #histories = new Map();
   /** Set while something may be about to replace the run; an action waits for it. @type {(() => Promise<void>) | null} */
   awaitRun = null;
 
@@ -43,7 +44,7 @@ export class Hand {
    */
   async act(...acts) {
     const refusal = await this.#apply(acts, true);
-    if (refusal) this.#store.notify(refusal, "warn");
+    if (refusal) this.#store.notices.notify(refusal, "warn");
   }
 
   /** Like `act`, but always finishes the tick, and returns the reason for a refusal instead of showing it. @param {string[]} acts */
@@ -51,20 +52,27 @@ export class Hand {
     return this.#apply(acts, false);
   }
 
-  /** @param {string[]} acts @param {boolean} mayShareTick */
-  async #apply(acts, mayShareTick) {
+  /** Like `act`, but returns the reason for a refusal. @param {string} name for Undo and the branch @param {string[]} acts */
+  actAs(name, ...acts) {
+    return this.#apply(acts, true, name);
+  }
+
+  /** @param {string[]} acts @param {boolean} mayShareTick @param {string} [name] in place of the engine's words */
+  async #apply(acts, mayShareTick, name) {
     if (this.awaitRun) await this.awaitRun();
     if (this.#opener.isBusy || acts.length === 0) return "";
-    this.#store.change({ hasActed: true });
+    this.#store.run.set({ hasActed: true });
     await this.#travel.settled();
     const branch = branchOf(this.#store.state);
     const { sim } = this.#travel;
-    if (!branch || !sim || this.#store.state.trap) return "";
-    const { shown } = this.#store.state;
+    if (!branch || !sim || this.#store.state.run.trap) return "";
+    const { shown } = this.#store.state.run;
     const isPast = comparePositions(shown, branch.live) < 0;
     const all = leavesStory(this.#store.state, acts) ? [END_STORY, ...acts] : acts;
     // The story paused the run, not the user, who now wants to see the reaction.
-    const { caption, isCalm, isPlaying } = this.#store.state;
+    const { caption } = this.#store.state.story;
+    const { isCalm } = this.#store.state.preferences;
+    const { isPlaying } = this.#store.state.playback;
     const startsAttempt = caption?.step === "challenge" && actsUpTo(branch.acts, isPast ? shown.tick : Number.POSITIVE_INFINITY).length === 0;
     const resumes = !isCalm && (startsAttempt || caption?.step === "card" || caption?.step === "end");
     // A challenge judges and undoes whole ticks.
@@ -82,19 +90,19 @@ export class Hand {
         refusal = messageOf(error);
         return;
       }
-      this.#store.dismissWarnings();
-      const words = done.slice(-acts.length).map((each) => each.words).join(", ");
+      this.#store.notices.dismissWarnings();
+      const words = name ?? done.slice(-acts.length).map((each) => each.words).join(", ");
       const on = isPast ? this.#fork(branch, shown, `${words} at tick ${positionText(shown)}`) : branch;
       this.#travel.continueAs(on.id);
       // A URL may have brought actions that are still to come.
       const merged = [...on.acts, ...done.map(({ act }) => act)].sort((a, b) => tickOf(a) - tickOf(b));
-      const branches = changeBranch(this.#store.state.branches, on.id, { acts: merged });
-      this.#history.add({ branch: on.id, at: shown, from: branch.id, words, acts: actsUpTo(on.acts, shown.tick) });
-      this.#store.change({ branches, ...this.#history.state });
+      const branches = changeBranch(this.#store.state.run.branches, on.id, { acts: merged });
+      this.#history.add({ branch: on.id, at: shown, from: branch.id, words, acts: actsUpTo(on.acts, shown.tick), result: merged });
+      this.#store.run.set({ branches });
       // The act is done in the next tick; going there at once is the answer to the click.
       if (!staysOpen) sim.advanceTicks(shown.step > 0 ? 2 : 1);
       this.#player.acted(staysOpen);
-      if (resumes) this.#store.play();
+      if (resumes) this.#store.playback.play();
       this.#travel.show(true);
     });
     return refusal;
@@ -112,12 +120,12 @@ export class Hand {
     this.#store.takeOver();
     await this.#travel.settled();
     const parent = branchOf(this.#store.state);
-    if (!parent || this.#store.state.trap) return false;
+    if (!parent || this.#store.state.run.trap) return false;
     const tick = tickOf(act);
     const acts = [...parent.acts.filter((other) => !isOutdated(other)), act].sort((a, b) => tickOf(a) - tickOf(b));
-    const fork = { ...forkBranch(parent, this.#store.nextBranch(), { tick: tick - 1, step: 0 }, `${words} in tick ${tick}`), acts };
-    this.#history.add({ branch: fork.id, at: this.#store.state.shown, from: parent.id, words });
-    this.#store.change({ branches: [...this.#store.state.branches, fork], ...this.#history.state });
+    const fork = { ...forkBranch(parent, this.#store.run.nextBranch(), { tick: tick - 1, step: 0 }, `${words} in tick ${tick}`), acts };
+    this.#history.add({ branch: fork.id, at: this.#store.state.run.shown, from: parent.id, words, result: acts });
+    this.#store.run.set({ branches: [...this.#store.state.run.branches, fork] });
     return this.#travel.go(fork.id, { tick, step: 0 });
   }
 
@@ -131,35 +139,54 @@ export class Hand {
     if (this.#opener.isBusy) return false;
     this.#store.takeOver();
     await this.#travel.settled();
-    const { branches, branch, shown } = this.#store.state;
+    const { branches, branch, shown } = this.#store.state.run;
     const known = branches.find((other) => other.parent === parent && other.acts.join() === acts.join());
-    const fork = known ?? { ...forkBranch(branchWith(branches, parent), this.#store.nextBranch(), at, name), acts };
-    if (fork.id !== branch) this.#history.add({ branch: fork.id, at: shown, from: branch, words: name });
-    this.#store.change({ branches: known ? branches : [...branches, fork], ...this.#history.state });
+    const fork = known ?? { ...forkBranch(branchWith(branches, parent), this.#store.run.nextBranch(), at, name), acts };
+    if (fork.id !== branch) this.#history.add({ branch: fork.id, at: shown, from: branch, words: name, result: acts });
+    this.#store.run.set({ branches: known ? branches : [...branches, fork] });
     return this.#travel.go(fork.id, to);
   }
 
-  /** Back to before the last act; what came of it stays as a branch. */
-  async undo() {
-    if (this.#opener.isBusy) return;
-    const entry = this.#history.undo();
-    if (!entry) return;
-    this.#store.change(this.#history.state);
-    this.#store.takeOver();
-    await this.#travel.settled();
-    const made = branchWith(this.#store.state.branches, entry.branch);
-    const id = entry.from === entry.branch ? this.#fork(made, entry.at, `undo ${entry.words}`, entry.acts).id : entry.from;
-    await this.#travel.go(id, entry.at);
+  get #history() {
+    const run = branchOf(this.#store.state)?.run;
+    const history = this.#histories.get(run) ?? new History();
+    this.#histories.set(run, history);
+    return history;
   }
 
-  /** Forwards again. */
-  async redo() {
-    if (this.#opener.isBusy) return;
-    const entry = this.#history.redo();
-    if (!entry) return;
-    this.#store.change(this.#history.state);
+  /** What Undo would take back. */
+  get undoable() {
+    const branch = branchOf(this.#store.state);
+    return branch ? this.#history.toUndo(branch, this.#store.state.run.shown) : undefined;
+  }
+
+  /** What Redo would restore. */
+  get redoable() {
+    const branch = branchOf(this.#store.state);
+    return branch ? this.#history.toRedo(branch) : undefined;
+  }
+
+  /** Goes back to before the last action. What came of it stays as a branch. */
+  async undo() {
+    await this.#travel.settled();
+    const step = this.undoable;
+    if (this.#opener.isBusy || !step) return;
     this.#store.takeOver();
-    await this.#travel.go(entry.branch, branchWith(this.#store.state.branches, entry.branch).live);
+    const { branches, branch, shown } = this.#store.state.run;
+    const isOnOwnBranch = step.from === step.branch;
+    const before = isOnOwnBranch ? this.#fork(branchWith(branches, branch), step.at, `undo ${step.words}`, step.acts) : branchWith(branches, step.from);
+    this.#history.undo({ words: step.words, branch, at: shown, result: before.acts });
+    await this.#travel.go(before.id, step.at);
+  }
+
+  /** Returns to where Undo was pressed. */
+  async redo() {
+    await this.#travel.settled();
+    const undone = this.redoable;
+    if (this.#opener.isBusy || !undone) return;
+    this.#history.redo();
+    this.#store.takeOver();
+    await this.#travel.go(undone.branch, undone.at);
   }
 
   /**
@@ -170,8 +197,8 @@ export class Hand {
    * @returns {Branch}
    */
   #fork(parent, at, name, acts = actsUpTo(parent.acts, at.tick)) {
-    const branch = { ...forkBranch(parent, this.#store.nextBranch(), at, name), acts };
-    this.#store.change({ branches: [...this.#store.state.branches, branch], branch: branch.id });
+    const branch = { ...forkBranch(parent, this.#store.run.nextBranch(), at, name), acts };
+    this.#store.run.set({ branches: [...this.#store.state.run.branches, branch], branch: branch.id });
     return branch;
   }
 }

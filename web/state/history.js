@@ -1,21 +1,29 @@
-/** Which acts can be taken back, and which of those done again. Pure: must never know the store. */
+/** The undo and redo stacks of one run. */
+
+import { actsUpTo, tickOf } from "../pure/link.js";
+import { minutesText } from "../pure/strip/time.js";
+
+/** @import { Position } from "../pure/link.js" */
+/** @import { Branch } from "./branches.js" */
 
 /**
- * @typedef {{ branch: number, at: import("../pure/link.js").Position, from: number, words: string, acts?: string[] }} Step what an act
- *   made, where it was done, and the act in words; acts: those before it, which may share its tick
+ * @typedef {object} Step
+ * @property {string} words what was done
+ * @property {number} from the branch on which it was done
+ * @property {Position} at
+ * @property {number} branch the branch that has the result
+ * @property {string[]} [acts] the actions before it, which may share its tick
+ * @property {string[]} result all actions after it
  */
 
-/** One for the page. */
+/** @typedef {{ words: string, branch: number, at: Position, result: string[] }} Undone where Undo was pressed, and the actions that it left */
+
+/** A step applies to a branch that has exactly its result, so that switching branches never offers another branch's action. */
 export class History {
   /** @type {Step[]} */
   #done = [];
-  /** @type {Step[]} */
+  /** @type {Undone[]} */
   #undone = [];
-
-  /** @returns {{ canUndo: boolean, canRedo: boolean }} */
-  get state() {
-    return { canUndo: this.#done.length > 0, canRedo: this.#undone.length > 0 };
-  }
 
   /** @param {Step} step */
   add(step) {
@@ -23,17 +31,36 @@ export class History {
     this.#undone = [];
   }
 
-  /** @returns {Step | undefined} */
-  undo() {
-    const step = this.#done.pop();
-    if (step) this.#undone.push(step);
-    return step;
+  /** @param {Branch} branch @param {Position} shown @returns {Step | undefined} */
+  toUndo(branch, shown) {
+    if (branch.acts.length === 0) return undefined;
+    const result = branch.acts.join();
+    return this.#done.findLast((step) => step.result.join() === result) ?? lastOfUrl(branch, shown);
   }
 
-  /** @returns {Step | undefined} */
-  redo() {
-    const step = this.#undone.pop();
-    if (step) this.#done.push(step);
-    return step;
+  /** @param {Branch} branch @returns {Undone | undefined} */
+  toRedo(branch) {
+    const undone = this.#undone.at(-1);
+    return undone?.result.join() === branch.acts.join() ? undone : undefined;
   }
+
+  /** @param {Undone} undone */
+  undo(undone) {
+    this.#undone.push(undone);
+  }
+
+  redo() {
+    this.#undone.pop();
+  }
+}
+
+/** Actions that came in a URL, as after a reload, are undone a tick at a time. @param {Branch} branch @param {Position} shown @returns {Step | undefined} */
+function lastOfUrl({ id, acts }, shown) {
+  const last = actsUpTo(acts, shown.tick).at(-1);
+  if (last === undefined || tickOf(last) === 0) return undefined;
+  const tick = tickOf(last);
+  const { length } = acts.filter((act) => tickOf(act) === tick);
+  const what = length === 1 ? last.split(".")[1] : `${length} actions`;
+  const words = `${what} at ${minutesText(tick, true)}`;
+  return { words, from: id, at: { tick: tick - 1, step: 0 }, branch: id, result: acts };
 }

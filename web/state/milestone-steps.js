@@ -26,7 +26,7 @@ export class MilestoneSteps {
    * @returns {Promise<Step | "none" | "cancelled">} going back, the start of the run is a step; cancelled if the run moved meanwhile
    */
   async find(direction) {
-    const { shown, frame } = this.#store.state;
+    const { shown, frame } = this.#store.state.run;
     const branch = branchOf(this.#store.state);
     if (!branch || !frame) return "cancelled";
     const link = linkOf(branch, null);
@@ -53,7 +53,7 @@ export class MilestoneSteps {
     };
     // An instance that trapped must not be called again.
     this.#replay = null;
-    const isWanted = () => this.#store.state.branch === branch.id && comparePositions(this.#store.state.shown, shown) === 0;
+    const isWanted = () => this.#store.state.run.branch === branch.id && comparePositions(this.#store.state.run.shown, shown) === 0;
     const found = await inSlices(search, isWanted).catch(ignoreTrap);
     if (found) this.#replay = replay;
     return found ?? "cancelled";

@@ -5,7 +5,6 @@
 
 import { withSource } from "../pure/story/url.js";
 import { Engine } from "../sim/engine.js";
-import { startRun } from "../sim/replay.js";
 import { guarded } from "./errors.js";
 import { branchOf, linkShown } from "./store.js";
 
@@ -34,7 +33,7 @@ export class Now {
 
   /** @returns {number} virtual time, in ticks with a fraction */
   get ticks() {
-    const { shown, isTickOpen } = this.#store.state;
+    const { shown, isTickOpen } = this.#store.state.run;
     // No packet has moved yet in an open tick.
     if (isTickOpen) return shown.tick - 1 + this.#player.fraction;
     return shown.tick + (shown.step > 0 ? 0 : this.#player.fraction);
@@ -125,11 +124,6 @@ export class Now {
     return this.#query((sim) => sim.catalog());
   }
 
-  /** @returns {Promise<import("../pure/types.js").SettingEntry[]>} the settings of a run whose URL sets none */
-  async defaultSettings() {
-    return (await startRun("v=1")).catalog().settings;
-  }
-
   /** @returns {import("../pure/types.js").Series | null} what the run did until now, second by second; nothing on the way to another place */
   series() {
     return this.#query((sim) => sim.series());
@@ -156,7 +150,7 @@ export class Now {
    * @param {string} group
    */
   showGroup(group) {
-    this.#store.change({ group });
+    this.#store.run.set({ group });
     if (!this.#travel.isUnderWay) guarded(this.#store, () => this.#travel.show(false));
   }
 }

@@ -7,7 +7,7 @@ import { actsOf, comparePositions, mergeLink, parsePosition, valueIn } from "../
 import { commandLink, newRunLink } from "../pure/new-run.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
 import { builtInStory, prefetchStory, StoryLoadError, storyIndex } from "../sim/stories.js";
-import { isOfStory, isWithoutRules, narrationFor } from "../pure/story/playback.js";
+import { isAboutExecutor, isOfStory, isWithoutRules, narrationFor } from "../pure/story/playback.js";
 import { withSource } from "../pure/story/url.js";
 import { branchOf, challengeOf } from "./store.js";
 import { findBranch, rootBranch } from "./branches.js";
@@ -47,25 +47,26 @@ export class Opener {
    * Opens what a person gives as a link or as a story; an empty text is the opening. Bad input is reported, and the current
    * run stays; without one, the default cluster opens.
    * @param {string} text
-   * @param {{ isCalm: boolean, isGiven?: boolean, reusesBranch?: boolean, words?: string | null, changes?: Record<string, string | null> }} how isCalm: nothing moves until asked; isGiven:
+   * @param {{ isCalm: boolean, isGiven?: boolean, reusesBranch?: boolean, words?: string | null, changes?: Record<string, string | null>, onShown?: () => void }} how isCalm: nothing moves until asked; isGiven:
    *   by hand, so that the address is still another; words: the story that the link is of, where it is known; changes: link keys to override;
-   *   reusesBranch: return to the branch with this run if there is one, as Back and Forward should
+   *   reusesBranch: return to the branch with this run if there is one, as Back and Forward should; onShown: chooses the screen, as part of
+   *   the same navigation. Without it, a run that the visitor opens is shown
    * @returns {Promise<boolean>} whether it is what is shown now
    */
-  async open(text, { isCalm, isGiven = false, reusesBranch = false, words = null, changes = {} }) {
+  async open(text, { isCalm, isGiven = false, reusesBranch = false, words = null, changes = {}, onShown }) {
     let isRejected = false;
-    const left = isGiven ? this.#runToLose() : null;
+    const { screen } = this.#store.state.route;
     prefetchStory(text);
     const isShown = await this.#take(text, async (isLast) => {
       const engine = await Engine.make();
       if (!isLast()) return;
       try {
-        if (this.#store.state.stories.length === 0) this.#store.change({ stories: storyIndex() });
+        if (this.#store.state.story.stories.length === 0) this.#store.story.setIndex(storyIndex());
         const { link, notes, story, warning } = await findRun(engine, text, { isGiven, words, changes });
         const builtIn = await builtInStory(valueIn(link, "story"));
         if (!isLast()) return;
-        if (builtIn) this.#store.change({ stories: storyIndex() });
-        if (isGiven) this.#store.change({ given: { link: withSource(link, story) } });
+        if (builtIn) this.#store.story.setIndex(storyIndex());
+        if (isGiven) this.#store.run.set({ given: { link: withSource(link, story) } });
         const epoch = await this.#openElsewhere(link, story, engine.epoch, isLast);
         if (epoch === "elsewhere") return;
         const sim = engine.start(link);
@@ -75,30 +76,31 @@ export class Opener {
         const telling = story?.challenge ? story : candidate && isOfStory(candidate, run) ? narrationFor(candidate, run) : null;
         const name = telling === null ? `seed ${valueIn(run, "seed")}, as opened` : isWithoutRules(telling, run) ? `without ${valueIn(run, "mutations")}` : telling.title;
         // A story goes on by itself, once its first card was read.
-        const isStill = isCalm && (telling === null || this.#store.state.isCalm);
+        const isStill = isCalm && (telling === null || this.#store.state.preferences.isCalm);
         await this.#begin(sim, link, { isCalm: isStill, name, isForeign: epoch !== null, telling, reusesBranch });
         if (!isLast()) return;
-        this.#store.change({ epoch, problems: words === null ? (telling?.problems.filter(({ warning }) => !warning) ?? []) : [] });
-        if (warning !== null) this.#store.notify(warning, "warn");
-        for (const note of notes) this.#store.notify(`Note: ${note}.`);
+        if (onShown) onShown();
+        else if (isGiven) this.#showGiven(screen, telling);
+        this.#store.notices.set({ epoch, problems: words === null ? (telling?.problems.filter(({ warning }) => !warning) ?? []) : [] });
+        if (warning !== null) this.#store.notices.notify(warning, "warn");
+        for (const note of notes) this.#store.notices.notify(`Note: ${note}.`);
       } catch (error) {
         if (error instanceof EngineTrap || !isLast()) throw error;
         const retry = error instanceof StoryLoadError ? () => this.open(text, { isCalm, isGiven: true, words, changes }) : null;
-        isRejected = this.#travel.sim !== null && !this.#store.state.trap;
+        isRejected = this.#travel.sim !== null && !this.#store.state.run.trap;
         if (isRejected) {
-          this.#store.change({ broken: { link: text, text: messageOf(error), isRunKept: true, retry } });
+          this.#store.notices.set({ broken: { link: text, text: messageOf(error), isRunKept: true, retry } });
           return;
         }
         // Another run would replace the URL in the address bar, and a reload could not retry it.
         if (retry && !isGiven) throw error;
         const cluster = newRunLink(engine.defaultLink, { faults: "none" });
         await this.#begin(engine.start(cluster), cluster, { isCalm, name: "default cluster" });
-        if (isLast()) this.#store.change({ broken: { link: text, text: messageOf(error), retry } });
+        if (isLast()) this.#store.notices.set({ broken: { link: text, text: messageOf(error), retry } });
       }
     });
     if (isRejected) return false;
-    if (isShown) this.#store.change({ hasActed: false });
-    if (isShown) this.#offerReturn(left);
+    if (isShown) this.#store.run.set({ hasActed: false });
     return isShown;
   }
 
@@ -114,7 +116,6 @@ export class Opener {
     const name = Object.entries(changes).flatMap(([key, value]) => (value === null ? [] : [`${key} ${value}`]));
     const telling = challengeOf(this.#store.state) && (branch?.telling ?? null);
     let hasBegun = false;
-    const left = this.#runToLose();
     await this.#take(newRunLink(cluster, changes), async (isLast) => {
       const engine = await Engine.make();
       if (!isLast()) return;
@@ -125,38 +126,29 @@ export class Opener {
         const link = leavesStory && isStory ? commandLink(chosen("seed") ?? "", chosen("faults") ?? "none") : newRunLink(settings, changes);
         const sim = engine.start(link);
         hasBegun = true;
-        this.#store.change({ given: { link: withSource(link, telling) } });
+        this.#store.run.set({ given: { link: withSource(link, telling) } });
         await this.#begin(sim, link, { isCalm: isPaused, name: name.join(", ") || "restarted", telling });
       } catch (error) {
         if (error instanceof EngineTrap) throw error;
-        this.#store.change({ runError: messageOf(error) });
+        this.#store.notices.set({ runError: messageOf(error) });
       }
     });
-    if (hasBegun) this.#store.change({ hasActed: true });
-    if (hasBegun) this.#offerReturn(left);
+    if (hasBegun) this.#store.run.set({ hasActed: true });
     return hasBegun;
   }
 
-  /** @returns {import("./branches.js").Branch | null} the shown branch, if the visitor has built it in free play */
-  #runToLose() {
-    const { state } = this.#store;
-    const branch = branchOf(state);
-    return branch && state.hasActed && state.caption === null && state.editor === null && branch.acts.length > 0 ? branch : null;
-  }
-
-  /** Says that a run was replaced, unless the new one has its actions. @param {import("./branches.js").Branch | null} left */
-  #offerReturn(left) {
-    if (!left || branchOf(this.#store.state)?.acts.join() === left.acts.join()) return;
-    const run = () => {
-      this.#store.takeOver();
-      return this.#travel.go(left.id, left.live);
-    };
-    this.#store.notify("This is a new run, without your actions.", "plain", { label: "Return to the last run", run });
+  /** @param {import("../pure/routes.js").Screen} from the screen on which the run was asked for @param {Telling | null} telling */
+  #showGiven(from, telling) {
+    const { route } = this.#store;
+    // The visitor may have gone to another screen while it was loading.
+    if (route.value.screen === from) route.showRun();
+    if (telling) route.closePanel();
+    if (route.value.screen !== from) route.setLevel(isAboutExecutor(telling) ? "executor" : "overview");
   }
 
   /** After a trap: a new instance, run to the last place that was good. */
   async reloadBefore() {
-    const { trap } = this.#store.state;
+    const { trap } = this.#store.state.run;
     if (trap) await this.open(mergeLink(trap.link, { at: Math.max(0, trap.tick) }), { isCalm: true });
   }
 
@@ -177,7 +169,7 @@ export class Opener {
     } catch (error) {
       if (!isLast()) return false;
       if (error instanceof EngineTrap) tellTrap(this.#store, error, link);
-      else this.#store.change({ phase: "failed", failure: messageOf(error) });
+      else this.#store.run.set({ phase: "failed", failure: messageOf(error) });
       return true;
     } finally {
       this.#opening -= 1;
@@ -190,7 +182,7 @@ export class Opener {
    * @param {Telling | null} story
    * @param {number} ours
    * @param {() => boolean} isLast
-   * @returns {Promise<"elsewhere" | import("./store.js").State["epoch"]>} what there is to say where it is played here
+   * @returns {Promise<"elsewhere" | import("./store.js").State["notices"]["epoch"]>} what there is to say where it is played here
    */
   async #openElsewhere(run, story, ours, isLast) {
     const theirs = Number(valueIn(run, "epoch") ?? ours);
@@ -207,7 +199,8 @@ export class Opener {
       if (!isLast()) return "elsewhere";
       if (is === "missing") return { theirs, ours, text };
       this.#travel.letGo();
-      this.#store.change({ isPlaying: false, earlier: { epoch: theirs, link, now: link, address: is === "there" ? address : null, text } });
+      this.#store.playback.pause();
+      this.#store.run.set({ earlier: { epoch: theirs, link, now: link, address: is === "there" ? address : null, text } });
       if (is === "there") return "elsewhere";
       await new Promise((resolve) => setTimeout(resolve, retryMs));
     }
@@ -222,20 +215,20 @@ export class Opener {
   async #begin(sim, link, how) {
     this.#runs += 1;
     const cluster = mergeLink(sim.link(), { act: null, at: null, hash: null });
-    const { branches, earlier } = this.#store.state;
+    const { branches, earlier } = this.#store.state.run;
     const at = parsePosition(valueIn(link, "at") ?? "");
     const known = how.reusesBranch ? findBranch(branches, cluster, actsOf(link), how.telling ?? null) : undefined;
-    const root = known ?? rootBranch(this.#store.nextBranch(), this.#runs, cluster, actsOf(link), how.name, how.telling);
-    this.#store.change({ branches: known ? branches : [...branches, root], ...(earlier ? { earlier: null, phase: "loading" } : {}) });
+    const root = known ?? rootBranch(this.#store.run.nextBranch(), this.#runs, cluster, actsOf(link), how.name, how.telling);
+    this.#store.run.set({ branches: known ? branches : [...branches, root], ...(earlier ? { earlier: null, phase: "loading" } : {}) });
     this.#travel.open(sim, root);
     const isThere = await this.#travel.go(root.id, at ?? { tick: 0, step: 0 });
     if (!isThere) {
       // Nobody saw it. One that trapped is told of by its branch.
-      if (!sim.isDead && !known) this.#store.change({ branches: this.#store.state.branches.filter(({ id }) => id !== root.id) });
+      if (!sim.isDead && !known) this.#store.run.set({ branches: this.#store.state.run.branches.filter(({ id }) => id !== root.id) });
       return;
     }
     if (!how.isForeign) this.#prove(sim, link);
-    if (!how.isCalm && !at) this.#store.play();
+    if (!how.isCalm && !at) this.#store.playback.play();
   }
 
   /**
@@ -248,7 +241,7 @@ export class Opener {
     const place = parsePosition(at ?? "");
     if (at === null || place === null || hash === null || sim.isDead || comparePositions(place, sim.place()) !== 0) return;
     const is = sim.hash() === hash ? "verified" : "differs";
-    this.#store.change({ proof: { is, at } });
-    this.#store.say(is === "verified" ? `Verified: the hash at tick ${at} matches.` : `The hash at tick ${at} differs.`);
+    this.#store.run.set({ proof: { is, at } });
+    this.#store.notices.say(is === "verified" ? `Verified: the hash at tick ${at} matches.` : `The hash at tick ${at} differs.`);
   }
 }

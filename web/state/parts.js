@@ -4,10 +4,12 @@
  */
 
 import { StoryNavigation } from "./story/navigation.js";
+import { Jobs } from "./analysis/jobs.js";
 import { announceStatus } from "./announcer.js";
 import { Beside } from "./beside.js";
 import { Forecaster } from "./forecaster.js";
 import { Hand } from "./hand.js";
+import { Places } from "./navigation/places.js";
 import { Now } from "./now.js";
 import { Opener } from "./opener.js";
 import { Player } from "./player.js";
@@ -46,5 +48,7 @@ export function makeParts(clock = null) {
   /** @type {() => import("./beside.js").Parts} */
   const makeOthers = () => makeParts(player);
   const beside = new Beside(store, time, makeOthers);
-  return { app: { store, opener, time, hand, tools, now, audience, beside }, travel, recorder, forecaster };
+  const places = new Places({ store, opener, now, audience });
+  const jobs = new Jobs(store);
+  return { app: { store, opener, time, hand, tools, now, audience, beside, places, jobs }, travel, recorder, forecaster };
 }

@@ -67,7 +67,7 @@ export class Player {
    * @returns {number} for how many ticks nothing has changed
    */
   observe(frame, played) {
-    if (played && this.#store.state.isAutoPace) this.#spotlight.add(played.milestones(this.#nextEvent));
+    if (played && this.#store.state.playback.isAutoPace) this.#spotlight.add(played.milestones(this.#nextEvent));
     this.#nextEvent = frame.next_event;
     this.#showMilestone();
     const signature = signatureOf(frame);
@@ -90,7 +90,8 @@ export class Player {
 
   /** Call this once per frame, playing or not. @param {number} ms since the last frame */
   pass(ms) {
-    const { isAutoPace, isPlaying, shown } = this.#store.state;
+    const { isAutoPace, isPlaying } = this.#store.state.playback;
+    const { shown } = this.#store.state.run;
     if (!isAutoPace) this.#spotlight.clear();
     this.#spotlight.pass(ms, shown.tick, isPlaying);
     this.#showMilestone();
@@ -98,13 +99,13 @@ export class Player {
     const now = { time: this.#frameAt, ticks: shown.tick - Math.sign(shown.step) + this.#fraction };
     const since = isPlaying ? this.#meter : null;
     if (since && now.time - since.time < METER_MS) return;
-    if (since) this.#store.change({ speed: (Math.max(0, now.ticks - since.ticks) * 1000) / (now.time - since.time) });
+    if (since) this.#store.playback.set({ speed: (Math.max(0, now.ticks - since.ticks) * 1000) / (now.time - since.time) });
     this.#meter = isPlaying ? now : null;
   }
 
   #showMilestone() {
     const milestone = this.#spotlight.shown;
-    if (milestone !== this.#store.state.milestone) this.#store.change({ milestone });
+    if (milestone !== this.#store.state.playback.milestone) this.#store.playback.set({ milestone });
   }
 
   /**
@@ -113,7 +114,7 @@ export class Player {
    * @returns {number} whole ticks to go
    */
   due(passed, asked) {
-    const { frame } = this.#store.state;
+    const { frame } = this.#store.state.run;
     if (!frame) return 0;
     const { dwellMs } = this.#spotlight;
     // A story knows when its next card comes: nothing is skipped on the way.
@@ -131,7 +132,7 @@ export class Player {
 
   #stopSkipping() {
     this.#skipSpeed = 0;
-    if (this.#store.state.isSkipping) this.#store.change({ isSkipping: false });
+    if (this.#store.state.playback.isSkipping) this.#store.playback.set({ isSkipping: false });
   }
 
   /**
@@ -140,8 +141,9 @@ export class Player {
    * @returns {number} ticks a second
    */
   #speed(frame, passed) {
-    const { isAutoPace, milestone, skipsQuiet, packets, isSkipping } = this.#store.state;
-    const pace = isAutoPace ? autoPace(frame, this.#routineMs, milestone !== null) : this.#store.state.pace;
+    const { isAutoPace, milestone, skipsQuiet, isSkipping } = this.#store.state.playback;
+    const { packets } = this.#store.state.run;
+    const pace = isAutoPace ? autoPace(frame, this.#routineMs, milestone !== null) : this.#store.state.playback.pace;
     const skips = skipsQuiet && pace < SKIP_TICKS_PER_SECOND;
     const { least, isIdle } = skips ? tempoOf(frame, packets, frame.tick - this.#changedAt, pace) : { least: pace, isIdle: false };
     if (!isIdle) {
@@ -151,7 +153,7 @@ export class Player {
     // Gathers speed, so that the eye sees the arcs run instead of a jump.
     const frames = (passed * 60) / 1000;
     this.#skipSpeed = Math.min(SKIP_TICKS_PER_SECOND, Math.max(least, this.#skipSpeed) * 1.09 ** frames + 0.3 * frames);
-    if (!isSkipping && this.#skipSpeed > pace * 3) this.#store.change({ isSkipping: true });
+    if (!isSkipping && this.#skipSpeed > pace * 3) this.#store.playback.set({ isSkipping: true });
     return this.#skipSpeed;
   }
 
@@ -163,7 +165,8 @@ export class Player {
    * @param {number} sliceMs the real time after which the remaining ticks are dropped
    */
   play(sim, due, ticksMax, sliceMs = SLICE_MS) {
-    const { frame, isAutoPace } = this.#store.state;
+    const { frame } = this.#store.state.run;
+    const { isAutoPace } = this.#store.state.playback;
     if (!frame) return;
     const isFast = this.#skipSpeed > 0;
     const limit = Math.min(ticksMax, isFast ? Math.max(1, skippableTicks(frame)) : due);

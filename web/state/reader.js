@@ -46,17 +46,19 @@ export class Reader {
    * @param {boolean} isAnew nothing was read yet from this simulator
    */
   arrive(sim, id, isAnew) {
-    const { branches, phase } = this.#store.state;
+    const { branches, phase } = this.#store.state.run;
     const to = branchWith(branches, id);
     const isOther = phase !== "ready" || this.#run !== to.run;
     this.#run = to.run;
-    if (isOther) this.#store.dismissWarnings();
+    if (isOther) this.#store.notices.dismissWarnings();
     if (isAnew) this.#recorder.forget();
     if (isAnew) this.#player.reset();
     this.#player.leave();
     if (isOther) this.#alarm.reset();
-    if (isOther) this.#teller.begin(to);
-    this.#store.change({ ...(isOther ? freshRun(sim) : {}), branch: id });
+    this.#store.batch(() => {
+      if (isOther) this.#begin(sim, to);
+      this.#store.run.set({ branch: id });
+    });
     this.read(sim, id, false);
   }
 
@@ -66,7 +68,8 @@ export class Reader {
    * @param {boolean} isMoving whether it came here by going on, so that losses burst and big events are said
    */
   read(sim, id, isMoving) {
-    const { group, branches, isPlaying } = this.#store.state;
+    const { group, branches } = this.#store.state.run;
+    const { isPlaying } = this.#store.state.playback;
     // A restored memory shows what was chosen when it was kept.
     if (group !== null) sim.selectGroup(group);
     const acts = actsUpTo(branchWith(branches, id).acts, sim.tick());
@@ -76,45 +79,31 @@ export class Reader {
     this.#player.observe(frame, isMoving && isPlaying ? sim : null);
     const fresh = this.#recorder.collect(sim, frame, isMoving && isPlaying);
     const marks = this.#recorder.collectMarks(sim, id, frame);
-    this.#store.change({ frame, packets, shown, isTickOpen: sim.isTickOpen(), poll: cursorOf({ poll: this.#store.state.poll, shown }) });
+    this.#store.batch(() => {
+      this.#store.run.set({ frame, packets, shown, isTickOpen: sim.isTickOpen() });
+      this.#store.selection.selectPoll(cursorOf(this.#store.state));
+    });
     this.#recorder.extend(frame, id);
     if (shown.step === 0) sim.maybeCheckpoint(shown.tick, id);
     this.#recorder.remember(frame, id);
     if (isMoving) this.#recorder.tell(fresh, marks);
     this.#teller.watch(frame, acts, sim);
     // A challenge pauses at its verdict instead. A violation on the way to the goal would look like the end of the attempt.
-    if (this.#store.state.caption?.step === "challenge" || this.#store.state.figure) this.#alarm.skip(frame);
+    if (this.#store.state.story.caption?.step === "challenge" || this.#store.state.playback.figure) this.#alarm.skip(frame);
     else if (acts.length > 0 || !this.#teller.willExplain(frame.tick)) this.#alarm.heed(frame);
   }
-}
 
-/**
- * @param {Sim} sim
- * @returns {Partial<import("./store.js").State>} what a run looks like when it is shown anew
- */
-function freshRun(sim) {
-  return {
-    phase: "ready",
-    earlier: null,
-    broken: null,
-    trap: null,
-    runError: null,
-    proof: null,
-    problems: [],
-    epoch: null,
-    caption: null,
-    isPlaying: false,
+  /** Clears what belonged to the last run. @param {Sim} sim @param {import("./branches.js").Branch} branch */
+  #begin(sim, branch) {
+    const { run, playback, selection, notices } = this.#store;
+    this.#teller.begin(branch);
+    playback.pause();
+    selection.reset();
+    notices.reset();
     // A metadata workload leaves the topic partitions idle.
-    group: valueIn(sim.link(), "plane") === "metadata" ? "meta" : null,
-    story: sim.story(),
-    selection: { kind: "none" },
-    lit: null,
-    table: null,
-    poll: null,
-    follow: null,
-    history: null,
-    inspected: null,
-  };
+    const group = valueIn(sim.link(), "plane") === "metadata" ? "meta" : null;
+    run.set({ phase: "ready", earlier: null, trap: null, proof: null, group, script: sim.story() });
+  }
 }
 
 /**

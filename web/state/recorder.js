@@ -53,8 +53,8 @@ export class Recorder {
    * @returns {EventRow[]}
    */
   collect(sim, frame, isPassing) {
-    const { rows } = this.#store.state;
-    if (this.#isCut) this.#store.change({ rowsVersion: this.#store.state.rowsVersion + 1 });
+    const { rows } = this.#store.state.run;
+    if (this.#isCut) this.#store.run.set({ rowsVersion: this.#store.state.run.rowsVersion + 1 });
     this.#isCut = false;
     const last = rows[rows.length - 1];
     const missing = last ? frame.next_event - last.number - 1 : Number.POSITIVE_INFINITY;
@@ -69,7 +69,7 @@ export class Recorder {
     const fresh = sim.events(from, frame.next_event - from, frame.groups);
     for (const row of fresh) rows.push(row);
     if (rows.length > ROWS_MAX * 1.5) rows.splice(0, rows.length - ROWS_MAX);
-    this.#store.change({ rowsVersion: this.#store.state.rowsVersion + 1 });
+    this.#store.run.set({ rowsVersion: this.#store.state.run.rowsVersion + 1 });
     return missing > window ? [] : fresh;
   }
 
@@ -78,7 +78,7 @@ export class Recorder {
    * @param {import("../sim/engine.js").Sim} sim
    */
   readBack(sim) {
-    const { rows, frame, rowsVersion } = this.#store.state;
+    const { rows, frame, rowsVersion } = this.#store.state.run;
     const first = rows[0]?.number ?? 0;
     if (!frame || first === 0 || rows.length >= ROWS_MAX * 1.5) return;
     const from = Math.max(0, first - ROWS_WINDOW);
@@ -86,7 +86,7 @@ export class Recorder {
     // The engine keeps only so many.
     if (earlier.length === 0) return;
     rows.unshift(...earlier);
-    this.#store.change({ rowsVersion: rowsVersion + 1 });
+    this.#store.run.set({ rowsVersion: rowsVersion + 1 });
   }
 
   /**
@@ -98,7 +98,7 @@ export class Recorder {
    * @returns {EventRow[]}
    */
   collectMarks(sim, id, frame, isTold = true) {
-    const branch = branchWith(this.#store.state.branches, id);
+    const branch = branchWith(this.#store.state.run.branches, id);
     const known = Math.max(branch.marks[branch.marks.length - 1]?.number ?? -1, this.#marked.get(id) ?? -1);
     const fresh = [];
     for (;;) {
@@ -122,7 +122,7 @@ export class Recorder {
    * @param {number} id
    */
   extend(frame, id) {
-    const branch = branchWith(this.#store.state.branches, id);
+    const branch = branchWith(this.#store.state.run.branches, id);
     const shown = { tick: frame.tick, step: frame.step };
     if (comparePositions(shown, branch.live) < 0) return;
     this.#change(id, { live: shown });
@@ -141,7 +141,7 @@ export class Recorder {
       this.#hashes.set(`${branch}@${frame.tick}`, frame.hash);
     } else if (seen !== frame.hash) {
       const text = `The replay differs at tick ${frame.tick}. This is a bug in the playground. Please report it with the URL.`;
-      this.#store.notify(text, "bad");
+      this.#store.notices.notify(text, "bad");
     }
   }
 
@@ -151,7 +151,7 @@ export class Recorder {
    * @returns {string | null} the hash seen at a whole tick of a branch, or of its past
    */
   hashAt(tick, branch) {
-    for (const ancestor of lineageOf(this.#store.state.branches, branch)) {
+    for (const ancestor of lineageOf(this.#store.state.run.branches, branch)) {
       const hash = tick <= ancestor.until ? this.#hashes.get(`${ancestor.branch}@${tick}`) : undefined;
       if (hash !== undefined) return hash;
     }
@@ -166,12 +166,13 @@ export class Recorder {
   tell(rows, marks) {
     const time = performance.now();
     for (const row of rows) {
-      if (row.refused !== null && row.by === "person") this.#store.notify(`Action rejected: ${row.refused}.`, "warn");
+      if (row.refused !== null && row.by === "person") this.#store.notices.notify(`Action rejected: ${row.refused}.`, "warn");
       if (row.packet !== null && row.fate !== null && row.fate !== "delivered") this.bursts.push({ row, at: time });
     }
     // During playback, the announcer sums events up in the status line.
-    const { frame, isPlaying } = this.#store.state;
-    if (!isPlaying) for (const row of marks) if (row.big && isShown(row, frame)) this.#store.say(rowText(row));
+    const { frame } = this.#store.state.run;
+    const { isPlaying } = this.#store.state.playback;
+    if (!isPlaying) for (const row of marks) if (row.big && isShown(row, frame)) this.#store.notices.say(rowText(row));
     if (this.bursts.length > BURSTS_MAX) this.bursts.splice(0, this.bursts.length - BURSTS_MAX);
   }
 
@@ -182,7 +183,7 @@ export class Recorder {
 
   /** @param {Position} at what came after it has not happened yet */
   forgetAfter(at) {
-    const { rows } = this.#store.state;
+    const { rows } = this.#store.state.run;
     let length = rows.length;
     while (length > 0 && comparePositions(rows[length - 1] ?? at, at) > 0) length -= 1;
     // A log that would begin in the middle is read anew.
@@ -193,9 +194,9 @@ export class Recorder {
 
   /** Another run begins. */
   forget() {
-    this.#store.state.rows.length = 0;
+    this.#store.state.run.rows.length = 0;
     this.bursts = [];
-    this.#store.change({ rowsVersion: this.#store.state.rowsVersion + 1 });
+    this.#store.run.set({ rowsVersion: this.#store.state.run.rowsVersion + 1 });
   }
 
   /**
@@ -203,6 +204,6 @@ export class Recorder {
    * @param {Partial<import("./branches.js").Branch>} change
    */
   #change(id, change) {
-    this.#store.change({ branches: changeBranch(this.#store.state.branches, id, change) });
+    this.#store.run.set({ branches: changeBranch(this.#store.state.run.branches, id, change) });
   }
 }

@@ -1,6 +1,8 @@
 /** Changes to a cluster that need a new run, and what they keep of the shown one. */
 
-import { actsUpTo, mergeLink } from "../pure/link.js";
+import { actsUpTo, mergeLink, valueIn } from "../pure/link.js";
+import { profileKey } from "../pure/new-run.js";
+import { belongsToProfile } from "../pure/settings/random-faults.js";
 import { branchOf, linkShown } from "./store.js";
 
 /** @typedef {import("./parts.js").App} App */
@@ -8,17 +10,36 @@ import { branchOf, linkShown } from "./store.js";
 export const MACHINES_MAX = 9;
 
 /**
- * Starts a new run that keeps the settings which the user changed during this one.
+ * Starts a new run that keeps the settings and rules which the user changed during this one.
  * @param {App} app
  * @param {Record<string, string | number>} changes by URL key
- * @param {boolean} isPaused
+ * @param {{ leavesStory?: boolean }} how
  */
-export function restartWith({ store: { state }, now, opener }, changes, isPaused) {
-  const acts = actsUpTo(branchOf(state)?.acts ?? [], state.shown.tick).map((act) => act.split("."));
-  const keys = acts.map(([, verb, key]) => (verb === "set" ? key : verb === "load" ? verb : null));
-  const kept = now.catalog()?.settings.filter(({ key }) => keys.includes(key)) ?? [];
-  const faults = acts.findLast(([, verb]) => verb === "profile")?.[2];
-  return opener.start({ ...(faults && { faults }), ...Object.fromEntries(kept.map(({ key, value }) => [key, value])), ...changes }, { isPaused });
+export function restartWith({ store, now, opener }, changes, { leavesStory = false } = {}) {
+  const { state } = store;
+  const acts = actsUpTo(branchOf(state)?.acts ?? [], state.run.shown.tick).map((act) => act.split("."));
+  const settings = now.catalog()?.settings ?? [];
+  /** @type {Record<string, string | null>} */
+  const kept = {};
+  for (const [, verb, argument] of acts) {
+    const key = verb === "set" ? argument : verb;
+    const setting = settings.find((each) => each.key === key);
+    if (setting && (verb === "set" || verb === "load")) kept[key] = setting.value;
+    if (verb === "mutate") kept.mutations = state.run.frame?.mutations.flatMap(({ id, on }) => (on ? id : [])).join("-") || null;
+    if (verb === "profile") {
+      for (const replaced of settings.filter(belongsToProfile)) kept[replaced.key] = null;
+      kept.faults = argument;
+    }
+  }
+  const { frame } = state.run;
+  const wasSwarm = profileKey(valueIn(branchOf(state)?.cluster ?? "", "faults") ?? "") === "swarm";
+  if (frame && wasSwarm && kept.faults) {
+    // Swarm chose the size, so the URL does not have it.
+    Object.assign(kept, { replicas: frame.replica_count, clients: frame.client_count, partitions: frame.partition_count });
+  }
+  // The loss of actions is then announced even if they came from a URL.
+  store.run.setActed(true);
+  return opener.start({ ...kept, ...changes }, { isPaused: state.preferences.isCalm, leavesStory });
 }
 
 /**
@@ -28,13 +49,14 @@ export function restartWith({ store: { state }, now, opener }, changes, isPaused
  * @returns {Promise<boolean>} whether that run is now shown
  */
 export async function addSpares({ store, now, opener }, count) {
-  const { frame, shown, isPlaying, group } = store.state;
+  const { frame, shown, group } = store.state.run;
+  const { isPlaying } = store.state.playback;
   if (!frame) return false;
   const first = now.catalog()?.settings.find(({ key }) => key === "members")?.value ?? "all";
   const members = first === "all" ? frame.replicas.map(({ id }) => id).join("") : first;
   const link = mergeLink(linkShown(store.state), { replicas: frame.replica_count + count, members, at: shown.tick });
   if (!(await opener.open(link, { isCalm: true, isGiven: true }))) return false;
   if (group !== null) now.showGroup(group);
-  if (isPlaying) store.play();
+  if (isPlaying) store.playback.play();
   return true;
 }

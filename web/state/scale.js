@@ -18,7 +18,7 @@ export const RAILS_MAX = 3;
  */
 export function endOf(state) {
   const live = Math.max(TICKS_MIN, liveOf(state).tick);
-  const others = railsOf(state.branches, state.branch).slice(0, RAILS_MAX);
+  const others = railsOf(state.run.branches, state.run.branch).slice(0, RAILS_MAX);
   const longest = Math.max(live, ...others.map(({ other }) => other.live.tick));
   return Math.min(longest, live * LENGTH_RATIO_MAX);
 }

@@ -22,7 +22,7 @@ const kept = new WeakMap();
 
 /** @param {Source} source */
 function keptFor({ store }) {
-  const { branch, frame } = store.state;
+  const { branch, frame } = store.state.run;
   const [scope, known] = [`${branch} ${frame?.group}`, kept.get(store)];
   if (known?.scope === scope) return known;
   /** @type {NonNullable<typeof known>} */
@@ -34,18 +34,19 @@ function keptFor({ store }) {
 /** @param {Source} source @param {number} from @param {number} until @param {number} columns @returns {Reading | undefined} nothing while seeking */
 function read({ store, now }, from, until, columns) {
   const strip = now.strip(from, until, columns);
-  return strip ? { from, until, columns, event: store.state.frame?.next_event ?? 0, strip } : undefined;
+  return strip ? { from, until, columns, event: store.state.run.frame?.next_event ?? 0, strip } : undefined;
 }
 
 /** @param {Source} source @param {Reading} reading @returns {boolean} whether the run stands beyond what was read */
 function isOutdated({ store: { state } }, { strip, event }) {
-  return state.shown.tick > strip.now || (state.frame?.next_event ?? 0) > event;
+  return state.run.shown.tick > strip.now || (state.run.frame?.next_event ?? 0) > event;
 }
 
 /** @param {Source} source @returns {Strip | undefined} the whole run, as far as it has been played */
 export function wholeStrip(source) {
   const known = keptFor(source);
-  const { shown, isPlaying } = source.store.state;
+  const { shown } = source.store.state.run;
+  const { isPlaying } = source.store.state.playback;
   const isRecent = isPlaying && shown.tick > FINE_TICKS && shown.tick < (known.whole?.strip.now ?? 0) * (1 + GROWTH);
   if (!known.whole || (isOutdated(source, known.whole) && !isRecent)) known.whole = read(source, 0, shown.tick, WHOLE_COLUMNS) ?? known.whole;
   return known.whole?.strip;

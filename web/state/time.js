@@ -37,14 +37,14 @@ export class Time {
       this.#teller.goOn();
       return;
     }
-    const { isPlaying } = this.#store.state;
+    const { isPlaying } = this.#store.state.playback;
     this.#store.takeOver();
-    if (!isPlaying) this.#store.play();
+    if (!isPlaying) this.#store.playback.play();
   }
 
   /** @param {number} pace ticks a second */
   setPace(pace) {
-    this.#store.setSpeed({ isAutoPace: false, pace, skipsQuiet: this.#store.state.skipsQuiet });
+    this.#store.playback.setSpeed({ isAutoPace: false, pace, skipsQuiet: this.#store.state.playback.skipsQuiet });
   }
 
   /** One event on: a delivery, a disk completion, a timer or an act. */
@@ -61,14 +61,14 @@ export class Time {
 
   /** One event back. */
   async stepEventBack() {
-    const { rows, shown } = this.#store.state;
+    const { rows, shown } = this.#store.state.run;
     const row = rows.findLast((before) => before.step > 0 && comparePositions(before, shown) < 0);
     await this.seek(row ? { tick: row.tick, step: row.step } : { tick: Math.max(0, shown.tick - 1), step: 0 });
   }
 
   /** @param {number} ticks to go, back if negative */
   async stepTicks(ticks) {
-    const { shown } = this.#store.state;
+    const { shown } = this.#store.state.run;
     const base = shown.step > 0 && ticks === 1 ? shown.tick - 1 : shown.tick;
     await this.seek({ tick: Math.max(0, base + ticks), step: 0 });
   }
@@ -77,7 +77,7 @@ export class Time {
   async seek(at) {
     if (this.#opener.isBusy) return;
     this.#store.takeOver();
-    await this.#travel.go(this.#store.state.branch, at);
+    await this.#travel.go(this.#store.state.run.branch, at);
   }
 
   /** Ends a long way; what was reached is shown. */
@@ -88,12 +88,12 @@ export class Time {
   /** Back to the farthest place of this branch. */
   async returnToLive() {
     const live = liveOf(this.#store.state);
-    if (comparePositions(this.#store.state.shown, live) !== 0) await this.seek(live);
+    if (comparePositions(this.#store.state.run.shown, live) !== 0) await this.seek(live);
   }
 
   /** @param {number} id */
   async switchBranch(id) {
-    const branch = this.#store.state.branches.find((other) => other.id === id);
+    const branch = this.#store.state.run.branches.find((other) => other.id === id);
     if (!branch || this.#opener.isBusy) return;
     this.#store.takeOver();
     await this.#travel.go(id, branch.live);
@@ -112,8 +112,8 @@ export class Time {
     if (isUnderWay || !sim) return;
     this.#teller.pass(passed);
     this.#player.pass(passed);
-    if (!state.isPlaying || this.#teller.isHolding) return;
-    const left = Math.min(this.#teller.ticksLeft(state.shown.tick), (state.figure?.to ?? Infinity) - state.shown.tick);
+    if (!state.playback.isPlaying || this.#teller.isHolding) return;
+    const left = Math.min(this.#teller.ticksLeft(state.run.shown.tick), (state.playback.figure?.to ?? Infinity) - state.run.shown.tick);
     if (left < 1) return;
     const due = this.#player.due(passed, this.#teller.pace(state));
     if (due < 1) return;

@@ -1,5 +1,6 @@
 /** The selected ("armed") fault tool, and what clicking a replica, client or link does with it. */
 
+import { viewOf } from "../pure/routes.js";
 import { activeFaults, isValidSplit, partitionActs } from "../pure/faults.js";
 import { arrangeLike } from "../pure/stage/partition-draft.js";
 import { isClient, nodeNames, sideOf, splitOf } from "../pure/stage/sides.js";
@@ -10,11 +11,15 @@ import { branchOf } from "./store.js";
 
 /**
  * @typedef {import("../pure/stage/sides.js").Split} Split
+ * @typedef {import("../pure/stage/tools.js").ReplicaFault} ReplicaFault
  * @typedef {{ kind: "link", name: string, from: string | null, isOneWay: boolean, clogTicks: number }} LinkTool from: the end that was picked first
- * @typedef {{ kind: "replica", name: string } | LinkTool | { kind: "partition", name: "partition", draft: Split }} Tool
+ * @typedef {{ kind: "replica", name: string, fault: ReplicaFault } | LinkTool | { kind: "partition", name: "partition", draft: Split }} Tool
  */
 
 export const DELAY_TICKS = 20;
+
+/** Only free play has room for another level under the cluster. @param {Readonly<import("./store.js").State>} state */
+const showsCluster = ({ route }) => route.screen === "free" || viewOf(route) === "overview";
 
 export class Tools {
   #store;
@@ -32,34 +37,47 @@ export class Tools {
     this.#store = store;
     this.#hand = hand;
     store.subscribe((state) => {
-      if (state.tool && (state.scene !== "stage" || branchOf(state)?.run !== this.#run)) this.cancel();
+      // A panel would hide the tool's prompt on a phone.
+      const isCovered = !showsCluster(state) || state.route.panel !== null;
+      if (state.selection.tool && (isCovered || branchOf(state)?.run !== this.#run)) this.cancel();
     });
   }
 
   /** Arms a tool, or cancels it if it is armed. @param {Tool["name"]} name */
   toggle(name) {
-    const { frame, tool } = this.#store.state;
-    if (!frame || tool?.name === name) {
-      this.cancel();
-      return;
-    }
-    this.#run = branchOf(this.#store.state)?.run;
-    this.#store.showScene("stage");
-    const armed = this.#create(name, frame);
-    this.#store.clearSelection();
-    this.#store.change({ tool: armed });
+    if (this.#store.state.selection.tool?.name === name) this.cancel();
+    else this.arm(name);
   }
 
-  /** @param {Tool["name"]} name @param {import("../pure/types.js").Frame} frame @returns {Tool} */
-  #create(name, frame) {
-    if (this.describe(name)?.needs === "link") return { kind: "link", name, from: null, isOneWay: false, clogTicks: clogTicksFor(this.#store.state) };
-    if (name !== "partition") return { kind: "replica", name };
-    const { selection } = this.#store.state;
+  /** @param {Tool["name"]} name @param {ReplicaFault} [fault] the engine's tool, with other arguments */
+  arm(name, fault = this.describe(name)) {
+    const { frame } = this.#store.state.run;
+    if (!frame) return;
+    this.#run = branchOf(this.#store.state)?.run;
+    if (!showsCluster(this.#store.state)) this.#store.route.showView("overview");
+    const armed = this.#create(name, fault, frame);
+    this.#store.selection.clear();
+    this.#store.route.closePanel();
+    this.#store.selection.set({ tool: armed });
+  }
+
+  /** @param {Tool["name"]} name @param {ReplicaFault | undefined} fault @param {import("../pure/types.js").Frame} frame @returns {Tool} */
+  #create(name, fault, frame) {
+    if (fault?.needs === "link")
+      return {
+        kind: "link",
+        name,
+        from: null,
+        isOneWay: false,
+        clogTicks: clogTicksFor({ ...this.#store.state.playback, frame: this.#store.state.run.frame }),
+      };
+    if (fault) return { kind: "replica", name, fault };
+    const { target: selection } = this.#store.state.selection;
     const current = this.arrange(splitOf(clusterOf(frame)));
     const selected = selection.kind === "replicas" ? selection.ids.map(String) : [];
     const others = current?.sides.slice(0, -1) ?? [selected];
     const last = [...nodeNames(frame.replica_count), ...(current?.sides.flat().filter(isClient) ?? [])].filter((node) => !others.flat().includes(node));
-    return { kind: "partition", name, draft: { sides: [...others, last], flow: current?.flow ?? "both", isDraft: true } };
+    return { kind: "partition", name: "partition", draft: { sides: [...others, last], flow: current?.flow ?? "both", isDraft: true } };
   }
 
   /** @param {Split | null} split @returns {Split | null} the partition, with its sides in the order that the user chose */
@@ -68,27 +86,35 @@ export class Tools {
   }
 
   cancel() {
-    if (this.#store.state.tool) this.#store.change({ tool: null });
+    if (this.#store.state.selection.tool) this.#store.selection.set({ tool: null });
   }
 
   /** @param {string} node @returns {boolean} whether the armed tool applies to it */
   accepts(node) {
-    const { tool } = this.#store.state;
-    if (tool?.kind === "replica") return this.#replicaActs(tool.name, node).length > 0;
+    const { tool } = this.#store.state.selection;
+    if (tool?.kind === "replica") return Boolean(this.useOf(tool.fault, Number(node))?.acts.length);
     if (tool?.kind === "link") return tool.from === null || tool.from === node || !isClient(tool.from) || !isClient(node);
     return tool !== null;
   }
 
   /** @param {string} name @returns {import("../pure/types.js").ToolText | undefined} the tool's row in the engine's table */
   describe(name) {
-    return this.#store.state.frame?.tools.find((tool) => tool.name === name);
+    return this.#store.state.run.frame?.tools.find((tool) => tool.name === name);
   }
 
-  /** @param {string} name @param {string} node */
-  #replicaActs(name, node) {
-    const replicas = this.#store.state.frame?.replicas ?? [];
-    const [tool, replica] = [this.describe(name), replicas[Number(node)]];
-    return tool && replica ? useOn(tool, replica, replicas.length).acts : [];
+  /** What a fault would do to a replica now. @param {ReplicaFault} fault @param {number} id */
+  useOf(fault, id) {
+    const { frame } = this.#store.state.run;
+    return frame?.replicas[id] && useOn(fault, frame.replicas[id], frame);
+  }
+
+  /** @param {ReplicaFault} fault @param {number} id */
+  async inject(fault, id) {
+    const acts = this.useOf(fault, id)?.acts ?? [];
+    this.cancel();
+    // The engine checks a batch against the state before it, so the crash must be a step of its own.
+    if (fault.crashesFirst) for (const act of acts) await this.#hand.act(act);
+    else await this.#hand.act(...acts);
   }
 
   /**
@@ -97,13 +123,12 @@ export class Tools {
    * @param {boolean} [extend] whether to add to the selection
    */
   pickNode(node, extend = false) {
-    const { tool } = this.#store.state;
+    const { tool } = this.#store.state.selection;
     if (!tool) {
-      if (isClient(node)) this.#store.selectClient(Number(node.slice(1)));
-      else this.#store.selectReplica(Number(node), extend);
+      if (isClient(node)) this.#store.selection.selectClient(Number(node.slice(1)));
+      else this.#store.selection.selectReplica(Number(node), extend);
     } else if (tool.kind === "replica") {
-      const acts = this.#replicaActs(tool.name, node);
-      if (acts.length > 0) this.#finish(acts);
+      if (this.accepts(node)) void this.inject(tool.fault, Number(node));
     } else if (tool.kind === "partition") {
       const next = sideOf(tool.draft, node) + 1;
       this.moveTo(node, next < tool.draft.sides.length ? next : isClient(node) ? -1 : 0);
@@ -113,8 +138,8 @@ export class Tools {
 
   /** Uses the armed tool on a link, or selects the link if no tool is armed. @param {string} from @param {string} to */
   pickLink(from, to) {
-    const { tool } = this.#store.state;
-    if (!tool) this.#store.selectWire(from, to);
+    const { tool } = this.#store.state.selection;
+    if (!tool) this.#store.selection.selectWire(from, to);
     if (tool?.kind !== "link") return;
     const lanes = tool.isOneWay ? [`${from}to${to}`] : [`${from}to${to}`, `${to}to${from}`];
     const action = tool.name === "clog" ? `clog.#.${tool.clogTicks}` : (this.describe(tool.name)?.action ?? "");
@@ -123,8 +148,8 @@ export class Tools {
 
   /** @param {Partial<LinkTool>} change */
   configure(change) {
-    const { tool } = this.#store.state;
-    if (tool?.kind === "link") this.#store.change({ tool: { ...tool, ...change } });
+    const { tool } = this.#store.state.selection;
+    if (tool?.kind === "link") this.#store.selection.set({ tool: { ...tool, ...change } });
   }
 
   /** @param {string} node @param {number} side an index into the draft's sides; -1 lets a client reach every side */
@@ -146,13 +171,13 @@ export class Tools {
 
   /** @param {(draft: Split) => Partial<Split>} edit */
   #editDraft(edit) {
-    const { tool } = this.#store.state;
-    if (tool?.kind === "partition") this.#store.change({ tool: { ...tool, draft: { ...tool.draft, ...edit(tool.draft) } } });
+    const { tool } = this.#store.state.selection;
+    if (tool?.kind === "partition") this.#store.selection.set({ tool: { ...tool, draft: { ...tool.draft, ...edit(tool.draft) } } });
   }
 
   /** Replaces the current partition. @param {Split} split */
   partition(split) {
-    const { frame } = this.#store.state;
+    const { frame } = this.#store.state.run;
     if (!frame || !isValidSplit(split)) return;
     if (split.isDraft) this.#applied = { draft: split, run: branchOf(this.#store.state)?.run };
     this.#finish(partitionActs(frame, split));
@@ -161,12 +186,12 @@ export class Tools {
   /** @returns {import("../pure/faults.js").Fault[]} */
   get faults() {
     const { state } = this.#store;
-    return state.frame ? activeFaults(state.frame) : [];
+    return state.run.frame ? activeFaults(state.run.frame) : [];
   }
 
   /** Undoes every active fault: heals the network, and restarts or resumes replicas. */
   heal() {
-    const acts = this.#store.state.frame?.heal ?? [];
+    const acts = this.#store.state.run.frame?.heal ?? [];
     this.#finish(acts.length > 0 ? acts : ["heal"]);
   }
 

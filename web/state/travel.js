@@ -99,7 +99,7 @@ export class Travel {
     this.#run = branch.run;
     this.#isAnew = true;
     // Tick 0 belongs to the root, so that every branch of the run can start from it.
-    const [root = branch] = pathTo(this.#store.state.branches, branch.id);
+    const [root = branch] = pathTo(this.#store.state.run.branches, branch.id);
     sim.maybeCheckpoint(0, root.id, true);
   }
 
@@ -153,7 +153,7 @@ export class Travel {
       try {
         const isThere = await this.#driveTo(goal);
         if (this.#goal !== goal || !isThere) continue;
-        const { live } = branchWith(this.#store.state.branches, goal.branch);
+        const { live } = branchWith(this.#store.state.run.branches, goal.branch);
         if (goal.at.tick > live.tick + FAR_TICKS) await nextSlice();
         if (this.#goal !== goal) continue;
         goal.isThere = true;
@@ -164,10 +164,10 @@ export class Travel {
       } catch (error) {
         this.#goal = null;
         if (!(error instanceof EngineTrap)) throw error;
-        const branch = branchWith(this.#store.state.branches, goal.branch);
+        const branch = branchWith(this.#store.state.run.branches, goal.branch);
         tellTrap(this.#store, error, linkOf(branch, { tick: this.#reached, step: 0 }), this.#reached);
       } finally {
-        if (this.#goal === null) this.#store.change({ seeking: null });
+        if (this.#goal === null) this.#store.run.set({ seeking: null });
       }
     }
   }
@@ -178,7 +178,7 @@ export class Travel {
    */
   async #driveTo(goal) {
     const { at } = goal;
-    const branch = branchWith(this.#store.state.branches, goal.branch);
+    const branch = branchWith(this.#store.state.run.branches, goal.branch);
     const sim = await this.#simOf(branch);
     if (this.#goal !== goal) return false;
     if (sim !== this.#sim) {
@@ -238,10 +238,11 @@ export class Travel {
     const soFarMs = performance.now() - since;
     if (soFarMs < QUICK_MS) return;
     const isLong = soFarMs > PATIENCE_MS;
-    const { branches, branch: shown, editor } = this.#store.state;
+    const { branches, branch: shown } = this.#store.state.run;
+    const { editor } = this.#store.state.route;
     // The loading screen would replace the editor while the author types.
     const isElsewhere = !editor && branches.find(({ id }) => id === shown)?.run !== branch.run;
-    this.#store.change({ seeking: { ...way, isLong }, ...(isLong && isElsewhere ? { phase: "loading" } : {}) });
+    this.#store.run.set({ seeking: { ...way, isLong }, ...(isLong && isElsewhere ? { phase: "loading" } : {}) });
   }
 
   /**
@@ -252,7 +253,7 @@ export class Travel {
    * @returns {number} the tick it starts from
    */
   #startTowards(sim, branch, at) {
-    const lineage = lineageOf(this.#store.state.branches, branch.id);
+    const lineage = lineageOf(this.#store.state.run.branches, branch.id);
     const whole = at.step > 0 ? at.tick - 1 : at.tick;
     const near = sim.nearest(whole, lineage);
     const here = sim.place();

@@ -19,10 +19,11 @@ export const UNTIL_TICKS_MAX = 60_000;
  */
 export async function runUntil({ store, time }, goal, signal, onProgress) {
   store.takeOver();
-  const { shown, frame } = store.state;
+  const { shown, frame } = store.state.run;
   const branch = branchOf(store.state);
   if (!branch || !frame) return { is: "cancelled" };
-  const isWanted = () => !signal.aborted && !store.state.isPlaying && store.state.branch === branch.id && comparePositions(store.state.shown, shown) === 0;
+  const isWanted = () =>
+    !signal.aborted && !store.state.playback.isPlaying && store.state.run.branch === branch.id && comparePositions(store.state.run.shown, shown) === 0;
   const sim = await startRun(linkOf(branch, null));
   // Reports a bad goal before the replay, which can be long.
   sim.setUntil(goal);
@@ -40,6 +41,6 @@ export async function runUntil({ store, time }, goal, signal, onProgress) {
   const at = sim.place();
   if (comparePositions(at, shown) === 0) return { is: "already" };
   await time.seek(at);
-  if (comparePositions(store.state.shown, at) !== 0) return { is: "cancelled" };
+  if (comparePositions(store.state.run.shown, at) !== 0) return { is: "cancelled" };
   return { is: "reached", text: `Tick ${at.tick}: ${reached.row ? rowText(reached.row) : `${goal} is true`}.` };
 }

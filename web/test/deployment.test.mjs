@@ -1,4 +1,4 @@
-/** Checks the page's preview of quorums and regions against the engine, and the layout of regions. */
+/** Checks the page's preview of regions against the engine, and the layout of regions. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -7,7 +7,7 @@ import { partitionActs, partitionPresets } from "../pure/faults.js";
 import { newRunLink } from "../pure/new-run.js";
 import { detailedPictureOf } from "../pure/share/picture.js";
 import { clusterOf } from "../pure/share/still.js";
-import { lettersOf, quorumsOf } from "../pure/stage/deployment.js";
+import { lettersOf } from "../pure/stage/deployment.js";
 import { frameLayout, nodesIn, regionActions, regionOf } from "../pure/stage/regions.js";
 import { withCacheFaults } from "../sim/frames.js";
 
@@ -21,18 +21,7 @@ function frameOf(settings, ticks = 0) {
   return frame;
 }
 
-test("the form previews the quorums and regions that the engine will use", () => {
-  for (const count of [1, 2, 4, 7]) {
-    for (const [replication, viewChange] of [
-      ["auto", "auto"],
-      ["1", "auto"],
-      ["auto", `${count}`],
-      ["1", "1"],
-    ]) {
-      const { quorums } = frameOf(`replicas=${count}&replication-quorum=${replication}&view-change-quorum=${viewChange}`);
-      assert.deepEqual(quorumsOf(count, replication, viewChange), [quorums.replication, quorums.view_change]);
-    }
-  }
+test("the form previews the regions that the engine will use", () => {
   for (const placement of ["2", "3", "bba", "c"]) {
     const frame = frameOf(`replicas=7&regions=${placement}`);
     assert.deepEqual(

@@ -6,6 +6,7 @@ import { axisValues } from "../pure/analysis/axis.js";
 import { columnsOf } from "../pure/analysis/charts.js";
 import { fuzzedRun, groupFailures, sweepCommand, sweepText } from "../pure/analysis/fuzzing.js";
 import { answerOf } from "../pure/analysis/probability.js";
+import { squaresOf } from "../pure/bugs/field.js";
 
 const cluster = { replicas: 5, clients: 2, mutations: ["M03"] };
 
@@ -37,6 +38,12 @@ test("failures are named as failures, and later findings move no row", () => {
     ],
   );
   assert.deepEqual([sweepText(5, 62), sweepText(0, 1)], ["5 of 62 seeds failed", "1 seed passed"]);
+});
+
+test("a square that stands for several runs shows their first failure", () => {
+  assert.deepEqual(squaresOf(3, [1]), { size: 1, runs: [0, 1, 2] });
+  const { size, runs } = squaresOf(2501, [4, 5, 2500]);
+  assert.deepEqual([size, runs.length, runs.slice(0, 3), runs.at(-1)], [3, 834, [0, 4, 6], 2500]);
 });
 
 /** @type {Record<number, [number, number]>} */

@@ -22,12 +22,12 @@ function watch(context, settings, seconds, actsOf = () => [], speed = AUTO, from
   const read = (played) => {
     const frame = run.frame();
     player.observe(frame, played);
-    store.change({ frame, shown: { tick: frame.tick, step: 0 }, packets: packetsOf(run.packets(), frame.groups) });
+    store.run.set({ frame, shown: { tick: frame.tick, step: 0 }, packets: packetsOf(run.packets(), frame.groups) });
   };
   run.advance_ticks(from);
   read(null);
-  store.setSpeed(speed);
-  store.play();
+  store.playback.setSpeed(speed);
+  store.playback.play();
   for (const act of actsOf(store.state)) run.act(act);
   return Array.from({ length: (seconds * 1000) / FRAME_MS }, (_, index) => {
     player.pass(player.passed((index + 1) * FRAME_MS));
@@ -40,7 +40,7 @@ function watch(context, settings, seconds, actsOf = () => [], speed = AUTO, from
   });
 }
 
-const kindsIn = (states) => [...new Set(states.map(({ milestone }) => milestone?.kind).filter(Boolean))];
+const kindsIn = (states) => [...new Set(states.map(({ playback }) => playback.milestone?.kind).filter(Boolean))];
 
 test("a failover shows every phase within 20 s, whatever the cluster, load and fault", (context) => {
   for (const [settings, act] of [
@@ -52,7 +52,10 @@ test("a failover shows every phase within 20 s, whatever the cluster, load and f
   ]) {
     const states = watch(context, settings, 20, () => [act]);
     for (const kind of ["timeout", "votes", "do-view-change", "merge", "start-view", "first-commit"]) {
-      assert.ok(states.filter(({ milestone }) => milestone?.kind === kind).length * FRAME_MS >= 1500, `${settings}: ${kind} in ${kindsIn(states)}`);
+      assert.ok(
+        states.filter(({ playback: { milestone } }) => milestone?.kind === kind).length * FRAME_MS >= 1500,
+        `${settings}: ${kind} in ${kindsIn(states)}`,
+      );
     }
   }
 });
@@ -63,8 +66,8 @@ test("a restart slows down for recovery and repair", (context) => {
 
 test("a run with random faults does not crawl", (context) => {
   const states = watch(context, `${QUICK}&faults=heavy&crash=0.005&restart=0.02`, 90).slice(600);
-  const slow = states.filter(({ speed }) => speed < 2).length / states.length;
-  const ticks = states.at(-1).shown.tick - states[0].shown.tick;
+  const slow = states.filter(({ playback: { speed } }) => speed < 2).length / states.length;
+  const ticks = states.at(-1).run.shown.tick - states[0].run.shown.tick;
   assert.ok(slow > 0.1 && slow < 0.45, `slow for ${slow} of the time`);
   assert.ok(ticks > 600, `${ticks} ticks in a minute`);
 });
@@ -72,15 +75,15 @@ test("a run with random faults does not crawl", (context) => {
 test("a clog ends within half a minute", (context) => {
   const slow = { isAutoPace: false, pace: 2, skipsQuiet: false };
   for (const [settings, speed] of [["seed=1"], ["load=1"], [QUICK], ["load=1", slow]]) {
-    const states = watch(context, settings, 30, (state) => [`clog.0to1.${clogTicksFor(state)}`], speed);
-    const clogged = states.map(({ frame }) => frame.links.some((link) => link.clogged));
+    const states = watch(context, settings, 30, ({ playback, run }) => [`clog.0to1.${clogTicksFor({ ...playback, frame: run.frame })}`], speed);
+    const clogged = states.map(({ run: { frame } }) => frame.links.some((link) => link.clogged));
     assert.ok(clogged.filter(Boolean).length * FRAME_MS > 3000 && !clogged.at(-1), settings);
   }
 });
 
 test("a fixed speed is kept, and measured", (context) => {
   const states = watch(context, QUICK, 5, () => ["crash.0"], { isAutoPace: false, pace: 20, skipsQuiet: false });
-  assert.deepEqual([states.at(-1).shown.tick, Math.round(states.at(-1).speed), kindsIn(states)], [400, 20, []]);
+  assert.deepEqual([states.at(-1).run.shown.tick, Math.round(states.at(-1).playback.speed), kindsIn(states)], [400, 20, []]);
 });
 
 test("a speed survives a URL, and nonsense means automatic", () => {
@@ -96,8 +99,8 @@ test("a speed survives a URL, and nonsense means automatic", () => {
 test("the first minute of chaos shows a failover, a partition and a recovery", (context) => {
   const complete = Array.from({ length: 20 }, (_, seed) => {
     const states = watch(context, `seed=${seed}&faults=chaos`, 60, undefined, AUTO, 0);
-    const shows = (kind) => states.some(({ milestone }) => milestone?.kind === kind);
-    return shows("start-view") && shows("recovery") && states.some(({ frame }) => frame.links.some(({ cut }) => cut));
+    const shows = (kind) => states.some(({ playback: { milestone } }) => milestone?.kind === kind);
+    return shows("start-view") && shows("recovery") && states.some(({ run: { frame } }) => frame.links.some(({ cut }) => cut));
   }).filter(Boolean).length;
   context.diagnostic(`${complete} of 20 seeds`);
   assert.ok(complete >= 18, `${complete}`);

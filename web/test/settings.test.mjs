@@ -1,30 +1,101 @@
-/** Checks the settings panels' controls against the engine's catalog, and tests their filter. */
+/** Checks typed settings, their search and the fault profiles against the engine. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { engine } from "../e2e/person.mjs";
 import { matches } from "../pure/filter.js";
 import { commandLink, freePlayLink, newRunLink } from "../pure/new-run.js";
-import { controlOf, numberOf } from "../pure/settings.js";
+import { customFaultsText, profileActs, profileLink } from "../pure/settings/random-faults.js";
+import { rowsOf } from "../pure/settings/rows.js";
+import { searchRows } from "../pure/settings/search.js";
+import { engineValue, parseValue, refusalText, valueText } from "../pure/settings/values.js";
 
 const { Playground, read_link: readLink } = await engine("settings");
 
-test("the engine accepts both ends of every slider and every menu option", () => {
-  /** @type {import("../pure/settings.js").Setting[]} */
-  const settings = new Playground("v=1").catalog().settings;
-  assert.equal(new Set(settings.filter(({ is_protocol }) => is_protocol).map(({ topic }) => topic)).size, 3);
-  for (const [index, setting] of settings.entries()) {
-    if (!setting.live) continue;
-    const { unit, min = 0, max, options } = controlOf(setting);
-    for (const value of unit ? [/^(heartbeat-wait|vote-expiry)$/.test(setting.key) ? 2 : min, max] : options ? Object.keys(options) : [setting.value]) {
-      // Some settings bound each other, so start from values that leave every range free.
-      const run = new Playground("v=1&delay-mean=50&heartbeat=1&vote-resend=1&vote-expiry=2000");
-      run.act(`set.${setting.key}.${value}`);
-      run.advance_ticks(1);
-      const changed = run.catalog().settings[index];
-      assert.equal(unit ? numberOf(changed) : changed.value, value, setting.key);
-      run.free();
+const read = (run) => ({ frame: run.frame(), settings: run.catalog().settings });
+const rows = rowsOf(read(new Playground("v=1")));
+const row = (key) => rows.find((each) => each.key === key);
+const presetOf = (run) => new Playground(profileLink(run.frame())).catalog().settings;
+const faultsText = (run) => customFaultsText(read(run), presetOf(run));
+
+test("every value that a row shows can be typed back, and the engine accepts every menu option", () => {
+  const run = new Playground("v=1&faults=swarm-4&seed=3&partition=0&loss=0.123457&region-latency=4-7-10");
+  for (const [index, shown] of rowsOf(read(run)).entries()) {
+    if (shown.kind !== "menu") assert.deepEqual(parseValue(shown, valueText(shown)), { value: engineValue(shown) }, shown.key);
+    if (!shown.isLive) continue;
+    for (const value of [...Object.keys(shown.options), engineValue(shown)]) {
+      run.act_now(`set.${shown.key}.${value}`);
+      assert.equal(engineValue(rowsOf(read(run))[index]), value, shown.key);
     }
+  }
+});
+
+test("a value takes units, and a bare number has the unit that its row shows", () => {
+  for (const [key, value, ...texts] of [
+    ["loss", "200000", "20%", "20", " 20,0 % ", "200000 ppm"],
+    ["heartbeat-wait", "250", "2.5 s", "2,5s", "2.5", "2500MS", "2,500 ms", "2,500 s", "250 ticks", "2.5 seconds"],
+    ["delay-mean", "15", "150ms", "150", ".15s"],
+    ["clock-offset-max", "60000", "1 min"],
+    ["region-latency", "4-7-10", "40 ms-70-0.1s"],
+  ]) {
+    for (const text of texts) assert.deepEqual(parseValue(row(key), text), { value }, text);
+  }
+  for (const [key, ...texts] of [
+    ["loss", "", "-1", "2 s", "1e3", "0.00001"],
+    ["delay-mean", "15", "20%", "1.2.3"],
+    ["capacity", "", "2.5", "8_crash", "8&seed=1"],
+  ]) {
+    for (const text of texts) assert.match(parseValue(row(key), text).error, /^Expected /, text);
+  }
+});
+
+test("the engine's refusals are shown with the rows' labels and units", () => {
+  const run = new Playground("v=1");
+  for (const [attempt, text] of [
+    [() => run.act("set.loss.2000000"), "Expected at most 100%."],
+    [() => run.act("set.heartbeat-wait.0"), "Expected 10 ms to 1000 s."],
+    [() => run.act("set.heartbeat-wait.10"), "Heartbeat timeout must be more than Heartbeat interval, 500 ms."],
+    [() => run.act("set.delay-min.200"), "Mean latency must be at least Minimum latency, 2 s."],
+    [() => new Playground("v=1&replicas=12"), "Replicas must be a whole number from 1 to 9."],
+  ]) {
+    assert.throws(attempt, ({ message }) => assert.equal(refusalText(message, rows), text) ?? true);
+  }
+});
+
+test("the search knows Raft's terms", () => {
+  const find = (query) => searchRows(rows, query).map(({ key }) => key);
+  assert.deepEqual(find("election timeout"), ["heartbeat-wait", "view-change-wait"]);
+  const terms = { leader: "abdicate", term: "view-change-wait", followers: "heartbeat-wait", AppendEntries: "prepare-resend", InstallSnapshot: "state-chunk" };
+  for (const [query, key] of Object.entries(terms)) assert.ok(find(query).includes(key), query);
+});
+
+test("a profile is named only while the run has its rates", () => {
+  for (const [link, text] of Object.entries({
+    "delay-mean=9&load=1&restart=0.1": null,
+    "faults=swarm-4&seed=3": null,
+    "act=1.profile.heavy": null,
+    "act=1.set.loss.200000": "20% packet loss",
+    "story=seed211": "faults: custom",
+    "rot=0.1": "faults: custom",
+    "clock-offset-max=500": "faults: custom",
+    "faults=heavy&loss=0": "heavy, modified",
+    "faults=light&unpartition=0": "light, modified",
+    "faults=chaos&act=1.set.view-change-crash.5": "chaos, modified",
+  })) {
+    const run = new Playground(`v=1&${link}`);
+    run.advance_ticks(2);
+    assert.equal(faultsText(run), text, link);
+  }
+});
+
+test("switching to no random faults ends all of them, and keeps the visitor's cut and latency", () => {
+  for (const link of ["faults=heavy", "faults=swarm-4&seed=4", "cluster-crash=0.02&cluster-restart=0.08"]) {
+    const run = new Playground(`v=1&${link}&delay-mean=20&act=399.cut.0-1`);
+    run.advance_ticks(400);
+    run.act_now(profileActs(read(run), presetOf(run), "none").join("_"));
+    run.advance_ticks(1000);
+    const { faults, active_faults: active } = run.frame();
+    assert.deepEqual([faultsText(run), faults.delay_mean_ticks, active.map(({ kind }) => kind)], [null, 20, ["cut"]], link);
   }
 });
 

@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { restOf, sidesAct } from "../pure/acts.js";
 import { clockText, listText, offsetText, paceText, percentText } from "../pure/format.js";
-import { initialState, Store, toggleReplica } from "../state/store.js";
+import { toggleReplica } from "../state/slices/selection.js";
+import { Store } from "../state/store.js";
 import { markOf } from "../state/marks.js";
 import { isQuiet, signatureOf, skippableTicks } from "../state/pacing.js";
 import { Player } from "../state/player.js";
@@ -44,20 +45,20 @@ test("a click selects one, a second click nothing, shift adds", () => {
 test("the store tells its listeners, and only those", () => {
   const store = new Store();
   const seen = /** @type {string[]} */ ([]);
-  const leave = store.subscribe((state) => seen.push(state.tab));
-  store.showTab("faults");
+  const leave = store.subscribe((state) => seen.push(state.route.panel));
+  store.route.showPanel("faults");
   leave();
-  store.showTab("run");
+  store.route.showPanel("settings");
   assert.deepEqual(seen, ["faults"]);
-  assert.equal(store.state.tab, "run");
-  assert.equal(initialState().tab, "inspector");
+  assert.equal(store.state.route.panel, "settings");
 });
 
 test("the first tick is over at once, and the second takes its time", () => {
   const store = new Store();
   const player = new Player(store);
   const due = (/** @type {number} */ tick) => {
-    store.change({ frame: { ...frame([]), tick, diagnosis: { phase: "normal", quorum: [0, 1], view: 0 } }, isAutoPace: false });
+    store.playback.set({ isAutoPace: false });
+    store.run.set({ frame: { ...frame([]), tick, diagnosis: { phase: "normal", quorum: [0, 1], view: 0 } } });
     player.leave();
     return player.due(16, null);
   };
@@ -112,4 +113,14 @@ test("marks come from what is big, replies and violations", () => {
   assert.equal(markOf(row({ class: "fault", big: true, replica: 0, up: true }))?.kind, "restart");
   assert.equal(markOf(row({ class: "fault", big: true }))?.kind, "wire");
   assert.equal(markOf(row({ class: "violation" }))?.kind, "violation");
+});
+
+test("listeners see only the end of a batch, and an earlier snapshot stays as it was", () => {
+  const store = new Store();
+  const [before, seen] = [store.state, []];
+  store.playback.play();
+  store.subscribe(({ route, playback }) => seen.push([route.screen, playback.isPlaying]));
+  store.route.showView("bug");
+  assert.deepEqual(seen, [["bugs", false]]);
+  assert.equal(before.route.screen, "free");
 });

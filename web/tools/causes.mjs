@@ -57,10 +57,10 @@ async function redraw(timeline, count) {
     }
     return totalMs / count;
   };
-  store.setSpeed({ isAutoPace: false, pace: 100, skipsQuiet: false });
-  const frameMs = await meanMs(() => store.play());
+  store.playback.setSpeed({ isAutoPace: false, pace: 100, skipsQuiet: false });
+  const frameMs = await meanMs(() => store.playback.play());
   store.takeOver();
   const stepMs = await meanMs(() => time.stepTicks(1));
-  const { tick } = timeline.state.shown;
+  const { tick } = timeline.state.run.shown;
   return { frameMs, stepMs, bytes: JSON.stringify(now.strip(tick - 6000, tick, 670)).length + timeline.renderRoot.innerHTML.length };
 }

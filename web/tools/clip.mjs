@@ -27,10 +27,10 @@ try {
   await page.goto(site.url + search + hash);
   await page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app"))?.runHash);
   // A URL that the page rejects opens the default cluster instead.
-  const problem = await page.evaluate(() => /** @type {any} */ (document.querySelector("vsr-page"))?.state.broken?.text);
+  const problem = await page.evaluate(() => /** @type {any} */ (document.querySelector("vsr-page"))?.state.notices.broken?.text);
   if (problem) throw new Error(problem);
   await page.getByRole("button", { name: "Share", exact: true }).click();
-  await page.getByRole("tab", { name: "Clip" }).click();
+  await page.getByRole("tab", { name: "Picture" }).click();
   await page.locator("vsr-clip .summary").waitFor();
   await page.locator("vsr-clip").evaluate((clip, siteUrl) => void Object.assign(clip, { siteUrl }), url);
   const downloaded = page.waitForEvent("download", { timeout: 0 }).catch(() => null);

@@ -20,6 +20,6 @@ export async function withFirstPaint(folder, page) {
     return `<img class="${look}" width="${SIZE.width}" height="${SIZE.height}" alt="A cluster of three replicas and a client" src="data:image/svg+xml,${svg}" />`;
   });
   const { title, hook } = story;
-  const card = `<section id="first-card">${images.join("")}<h2>${escapeHtml(title)}</h2><p>${escapeHtml(hook)}</p><button>Next</button></section>`;
+  const card = `<section id="first-card"><h2>${escapeHtml(title)}</h2><p>${escapeHtml(hook)}</p>${images.join("")}<button>Next</button></section>`;
   return page.replace("<!-- first card -->", () => card);
 }

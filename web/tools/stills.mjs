@@ -3,7 +3,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { comparisonOf } from "../pure/comparison.js";
-import { EMBEDDABLE } from "../pure/screens.js";
+import { EMBEDDABLE } from "../pure/share/embed-views.js";
 import { groupNameOf } from "../pure/groups.js";
 import { posterCode } from "../pure/share/poster-code.js";
 import { codeOf } from "../pure/share/still-code.js";

@@ -78,7 +78,7 @@ function watch() {
   const seen = { shownMs: 0, movingMs: 0 };
   /** @type {any} */ (globalThis).firstSeen = seen;
   const look = () => {
-    const state = /** @type {any} */ (document.querySelector("vsr-page"))?.app?.store.state;
+    const state = /** @type {any} */ (document.querySelector("vsr-page"))?.app?.store.state.run;
     // State seen in this animation frame was painted in the previous one.
     if (state?.frame) seen.shownMs ||= performance.now();
     if (state?.shown.tick > 0 && state.packets.length > 0) {

@@ -17,7 +17,8 @@ export const shownPrimary = (frame) => frame?.groups.find(({ name }) => name ===
  * @returns {Promise<string>} why none of them was applied, or else an empty string
  */
 export async function actForHost({ store, hand }, script) {
-  const { frame, shown, isPlaying } = store.state;
+  const { frame, shown } = store.state.run;
+  const { isPlaying } = store.state.playback;
   const branch = branchOf(store.state);
   if (!branch) return "No run is open.";
   const [primary, next] = [shownPrimary(frame), shown.tick + 1];
@@ -45,6 +46,6 @@ export async function actForHost({ store, hand }, script) {
     return messageOf(error);
   }
   await hand.continueWith({ parent: branch.id, at: shown, acts, name: script }, { tick: next, step: 0 });
-  if (isPlaying) store.play();
+  if (isPlaying) store.playback.play();
   return "";
 }

@@ -13,5 +13,5 @@ export async function openComparison({ store, beside }, compare) {
   if (!branch) return;
   const comparison = comparisonOf(linkOf(branch, null), compare, branch.telling?.rules ?? []);
   if (comparison) await beside.restore(comparison.other, comparison.names);
-  else store.notify('There is no second run to show side by side. Set "compare" to a URL or to settings such as seed=8.', "warn");
+  else store.notices.notify('There is no second run to show side by side. Set "compare" to a URL or to settings such as seed=8.', "warn");
 }

@@ -1,9 +1,10 @@
 /** Runs an embed: opens the run in the frame's URL with the build for its engine epoch, and executes the host page's commands in order. */
 
+import { parseView } from "../../pure/routes.js";
 import { parseFollow } from "../../pure/analysis/history.js";
 import { parseTable, tableCues } from "../../pure/table/choice.js";
 import { FIGURE_THEME, isOn } from "../../pure/embed-options.js";
-import { figureViews, scenes, VIEWS, viewsIn } from "../../pure/screens.js";
+import { figureViews, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
 import { speedIn } from "../../pure/speed.js";
@@ -100,19 +101,19 @@ export class EmbedController {
   start() {
     const { store, audience } = this.#app;
     downloadEarly();
-    if (this.isFigure && !this.options.get("theme")) store.setTheme(FIGURE_THEME);
+    if (this.isFigure && !this.options.get("theme")) store.preferences.setTheme(FIGURE_THEME);
     window.addEventListener("message", ({ source, data }) => {
       const command = source === window.parent ? (SLIDE_MESSAGES.get(data) ?? readCommand(data)) : null;
       if (command) this.enqueue(command);
     });
     window.addEventListener("hashchange", () => this.enqueue({ type: "load", run: runInUrl() }));
-    store.subscribe(({ caption }) => {
+    store.subscribe(({ story: { caption } }) => {
       if (this.#isHostStepping && (caption?.told?.restMs ?? null) !== null) queueMicrotask(() => audience.touch());
     });
     store.subscribe((state) => {
       if (!this.#isPlayDeferred || !branchOf(state)?.acts.length) return;
       this.#isPlayDeferred = false;
-      queueMicrotask(() => store.play());
+      queueMicrotask(() => store.playback.play());
     });
     listenToEmbedKeys(this.#app);
     reportStatus(this.#app);
@@ -145,14 +146,14 @@ export class EmbedController {
         const source = { run: command.run.startsWith("<h1") ? storyFromHtml(command.run) : command.run, settings: command.settings ?? "" };
         const kept = this.#source;
         this.#source = source;
-        const playsOn = store.state.isPlaying && isOn(this.options, "autoplay");
+        const playsOn = store.state.playback.isPlaying && isOn(this.options, "autoplay");
         await this.#open(source);
-        if (store.state.broken?.isRunKept) this.#source = kept;
-        else if (playsOn && !(await this.#waitsForReader())) store.play();
+        if (store.state.notices.broken?.isRunKept) this.#source = kept;
+        else if (playsOn && !(await this.#waitsForReader())) store.playback.play();
         return this.#onChange();
       }
       case "start":
-        if (store.state.figure) return;
+        if (store.state.playback.figure) return;
         if (!(await this.#waitsForReader()) && !this.#isMomentUnseen()) await this.#playFromPoster();
         this.#isFresh = false;
         this.#isPlayDeferred = Boolean(challengeOf(store.state)) && branchOf(store.state)?.acts.length === 0;
@@ -160,7 +161,7 @@ export class EmbedController {
       case "restore":
         return this.#open({ run: command.link, settings: "" }, true);
       case "reset": {
-        const { isPlaying } = store.state;
+        const { isPlaying } = store.state.playback;
         await this.#open(this.#source);
         if (isPlaying && !(await this.#waitsForReader())) await this.#control({ type: "play" });
         return;
@@ -170,15 +171,15 @@ export class EmbedController {
         const mode = () => `${this.isFigure} ${isOn(this.options, "steps")}`;
         const before = { comparison: comparison(), poll: this.options.get("poll"), speed: JSON.stringify(speedIn(this.options)), mode: mode() };
         this.#query = command.query;
-        this.#showScene();
+        this.#showView();
         this.#onChange();
         if (comparison() !== before.comparison || this.options.get("poll") !== before.poll || mode() !== before.mode) return this.#open(this.#source);
-        if (JSON.stringify(speedIn(this.options)) !== before.speed) store.setSpeed(speedIn(this.options));
-        if (store.state.figure) await this.#figure.configure(this.options);
+        if (JSON.stringify(speedIn(this.options)) !== before.speed) store.playback.setSpeed(speedIn(this.options));
+        if (store.state.playback.figure) await this.#figure.configure(this.options);
         break;
       }
       case "theme":
-        store.setTheme(command.theme === "auto" ? "system" : command.theme);
+        store.preferences.setTheme(command.theme === "auto" ? "system" : command.theme);
         break;
       case "visible":
         setHiddenByHost(!command.isVisible);
@@ -191,13 +192,13 @@ export class EmbedController {
 
   async #playFromPoster() {
     const { store } = this.#app;
-    const { earlier, shown } = store.state;
+    const { earlier, shown } = store.state.run;
     const tick = earlier || shown.tick > 0 || this.options.get("still") ? 0 : await posterTick(branchOf(store.state)?.cluster ?? "");
     // An empty embed's poster does not show the story, so there is no tick to match.
     if (tick === 0 || this.isEmpty) return this.#execute({ type: "play" });
     await this.#execute({ type: "seek", tick });
     // Playback first holds the card at that tick for its reading time, and then continues.
-    store.play();
+    store.playback.play();
   }
 
   /**
@@ -206,21 +207,23 @@ export class EmbedController {
   async #waitsForReader() {
     const { state } = this.#app.store;
     if (this.options.has("poll") || this.hidesRun) return true;
-    return state.earlier ? isChallenge(state.earlier.link) : Boolean(challengeOf(state));
+    return state.run.earlier ? isChallenge(state.run.earlier.link) : Boolean(challengeOf(state));
   }
 
   /** Whether the author chose a tick that the poster could not show. The embed then starts paused at it. */
   #isMomentUnseen() {
-    const { earlier, shown } = this.#app.store.state;
+    const { earlier, shown } = this.#app.store.state.run;
     const tick = earlier ? Number(valueIn(earlier.link, "at")) : shown.tick;
     return tick > 0 && !this.options.has("autoplay") && (!this.options.get("still") || this.views.includes("executor"));
   }
 
   /** Applies the view options. The cluster takes precedence over other views, because the fault tools work only in it. */
-  #showScene() {
-    this.#app.store.showScene(scenes().find((scene) => scene === this.views[0]) ?? "stage");
-    this.#app.store.showTable(parseTable(this.options));
-    this.#app.store.showHistory(parseFollow(this.options) ?? cardFollow(this.#app.store.state));
+  #showView() {
+    // Find bugs pauses the run, so it is the screen only if no other view plays it.
+    const view = this.views.find((name) => !VIEWS[name].hidesRun) ?? this.views[0];
+    this.#app.store.route.showView(parseView(view) ?? "overview");
+    this.#app.store.selection.showTable(parseTable(this.options));
+    this.#app.store.selection.showHistory(parseFollow(this.options) ?? cardFollow(this.#app.store.state));
     showExperiment(this.#app.store, this.options);
     showPlanted(this.#app.store, this.options);
   }
@@ -235,13 +238,15 @@ export class EmbedController {
     this.#isFresh = true;
     this.#isPlayDeferred = false;
     this.#isHostStepping = false;
-    const { figure } = store.state;
+    const { figure } = store.state.playback;
     // The actions of the last run were its author's, or are discarded on purpose, so the reader gets no offer to return to them.
-    store.change({ figure: null, hasActed: false });
-    if (!(await opener.open(run, how))) return store.change({ figure });
+    store.playback.setFigure(null);
+    store.run.setActed(false);
+    if (!(await opener.open(run, how))) return store.playback.setFigure(figure);
     beside.close();
-    store.setSpeed(speedIn(this.options));
-    const { earlier, theme } = store.state;
+    store.playback.setSpeed(speedIn(this.options));
+    const { earlier } = store.state.run;
+    const { theme } = store.state.preferences;
     if (earlier?.address && earlier.epoch >= FIRST_EMBED_EPOCH) {
       const query = new URLSearchParams(this.options);
       for (const key of ["autoplay", "at", "settings"]) query.delete(key);
@@ -252,10 +257,10 @@ export class EmbedController {
         this.exactReplay = earlier.link;
         await opener.open(mergeLink(earlier.link, { epoch: null, hash: null }), { isCalm: true });
       }
-      const group = store.state.frame?.groups.find(({ name }) => name === this.options.get("group"));
+      const group = store.state.run.frame?.groups.find(({ name }) => name === this.options.get("group"));
       if (group) now.showGroup(group.name);
       if (this.#hasSecondRun) await openComparison(this.#app, this.options.get("compare") ?? "");
-      this.#showScene();
+      this.#showView();
       if (this.isFigure) await this.#figure.open(this.options, isRestored);
       await showPoll(this.#app, this.options.get("poll"));
       if (this.isFigure && !isRestored && !(await this.#waitsForReader())) await this.#figure.playOn();
@@ -266,15 +271,16 @@ export class EmbedController {
   /** @param {Command} command */
   async #control(command) {
     const { store, time, audience } = this.#app;
-    const { caption, isPlaying } = store.state;
+    const { caption } = store.state.story;
+    const { isPlaying } = store.state.playback;
     const isAtCard = caption?.step === "card" || caption?.step === "end";
     const isFresh = this.#isFresh;
     this.#isFresh = false;
     this.#isHostStepping = command.type === "step";
     switch (command.type) {
       case "play":
-        if (store.state.figure) await this.#figure.play();
-        else if (!isAtCard) store.play();
+        if (store.state.playback.figure) await this.#figure.play();
+        else if (!isAtCard) store.playback.play();
         else if (!isFresh) time.togglePlay();
         return;
       case "pause":

@@ -32,12 +32,12 @@ export class FigurePlayer {
     const { hasSteps } = figureOf(options);
     if (!hasSteps) audience.hide();
     this.#acts = branchOf(store.state)?.acts.join() ?? "";
-    if (!isRestored) this.#from = store.state.shown.tick;
+    if (!isRestored) this.#from = store.state.run.shown.tick;
     this.#apply(options);
     if (hasSteps) void this.#findRange();
     if (isRestored) return;
     if (hasSteps) await audience.showCard(1);
-    else await this.#seek(store.state.isCalm && Number.isFinite(this.#given.to) ? this.#given.to : this.#from);
+    else await this.#seek(store.state.preferences.isCalm && Number.isFinite(this.#given.to) ? this.#given.to : this.#from);
   }
 
   /** @param {URLSearchParams} options */
@@ -51,21 +51,25 @@ export class FigurePlayer {
 
   /** Goes to the end of the range, by playing if that is ahead. */
   async playOn() {
-    const { figure, shown, isCalm } = this.#app.store.state;
+    const { figure } = this.#app.store.state.playback;
+    const { shown } = this.#app.store.state.run;
+    const { isCalm } = this.#app.store.state.preferences;
     if (!figure) return;
-    if (!isCalm && shown.tick < figure.to) this.#app.store.play();
+    if (!isCalm && shown.tick < figure.to) this.#app.store.playback.play();
     else if (Number.isFinite(figure.to)) await this.#seek(figure.to);
   }
 
   /** At the end of the range, this replays it. */
   async play() {
     const { store, audience } = this.#app;
-    const { figure, shown, caption, isPlaying } = store.state;
+    const { figure, isPlaying } = store.state.playback;
+    const { shown } = store.state.run;
+    const { caption } = store.state.story;
     if (figure?.hasSteps && caption) {
       if (hasStoryEnded(caption)) await audience.showCard(1);
       else if (!isPlaying && caption.step !== "outcome") return audience.goOn();
     } else if (figure && shown.tick >= figure.to) await this.#seek(this.#from);
-    store.play();
+    store.playback.play();
   }
 
   /** @param {URLSearchParams} options */
@@ -82,14 +86,14 @@ export class FigurePlayer {
   #setRange(range) {
     const { store } = this.#app;
     this.#given = { ...this.#given, range };
-    for (const each of [store, store.state.beside?.app.store]) each?.change({ figure: this.#given });
+    for (const each of [store, store.state.run.beside?.app.store]) each?.playback.setFigure(this.#given);
   }
 
   async #findRange() {
     const { store, audience } = this.#app;
     const story = branchOf(store.state)?.telling;
     const [from, to] = await Promise.all([1, story?.cards.length ?? 0].map((card) => audience.findCard(card)));
-    if (from === null || story !== branchOf(store.state)?.telling || !store.state.figure?.hasSteps) return;
+    if (from === null || story !== branchOf(store.state)?.telling || !store.state.playback.figure?.hasSteps) return;
     this.#stepRange = { from, to: to ?? Number.POSITIVE_INFINITY };
     this.#setRange(this.#stepRange);
   }
@@ -101,7 +105,9 @@ export class FigurePlayer {
 
   #follow() {
     const { store, now } = this.#app;
-    const { figure, shown, isPlaying, isCalm } = store.state;
+    const { figure, isPlaying } = store.state.playback;
+    const { shown } = store.state.run;
+    const { isCalm } = store.state.preferences;
     const isAtEnd = figure !== null && isPlaying && shown.tick >= figure.to;
     if (!isAtEnd) {
       clearTimeout(this.#timer);
@@ -113,7 +119,7 @@ export class FigurePlayer {
       // The reader wants to see the reaction, so it gets as much time as the range has.
       this.#acts = acts;
       const to = shown.tick + this.#given.to - this.#from;
-      store.change({ figure: { ...figure, loops: false, to, range: { from: this.#from, to } } });
+      store.playback.setFigure({ ...figure, loops: false, to, range: { from: this.#from, to } });
       void this.playOn();
     } else if (isAtEnd && figure.loops && !isCalm) this.#timer ||= setTimeout(() => this.play(), LOOP_REST_MS);
     else if (isAtEnd) store.takeOver();

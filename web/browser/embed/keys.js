@@ -1,18 +1,20 @@
 /** The keyboard shortcuts of an embed: Space and Escape. Other keys are left to the focused control or to the host page. */
 
+import { closeCard } from "../../state/navigation/layers.js";
 import { report } from "./parent.js";
 
 /** Keys that always go to the host: those of a presentation remote, and Escape for closing its dialogs. */
 const HOST_KEYS = ["PageUp", "PageDown", "Escape"];
 
 /** @param {import("../../state/parts.js").App} app */
-export function listenToEmbedKeys({ store, time }) {
+export function listenToEmbedKeys({ store, time, tools }) {
   window.addEventListener("keydown", (event) => {
-    const { phase, tool, selection, follow } = store.state;
+    const { phase } = store.state.run;
+    const { tool, target: selection, follow } = store.state.selection;
     const target = /** @type {Element} */ (event.composedPath()[0]);
     if (phase !== "ready" || event.defaultPrevented) return;
-    if (event.key === "Escape" && tool) store.change({ tool: null });
-    else if (event.key === "Escape" && (selection.kind !== "none" || follow)) store.closeTopmost();
+    if (event.key === "Escape" && tool) tools.cancel();
+    else if (event.key === "Escape" && (selection.kind !== "none" || follow)) closeCard(store);
     else if (event.key !== " " || target.closest("input, select, button, a, summary, [role=button]")) return;
     else if (!event.repeat) time.togglePlay();
     event.preventDefault();

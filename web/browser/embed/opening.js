@@ -34,8 +34,8 @@ export function optionsOf(query, run) {
  */
 export async function showPoll({ store, time }, poll) {
   const tick = Number.parseInt(poll ?? "", 10);
-  if (tick > 1 && store.state.shown.tick === 0) await time.seek({ tick: tick - 1, step: 0 });
-  store.change({ poll: parseCursor(poll, store.state.shown) });
+  if (tick > 1 && store.state.run.shown.tick === 0) await time.seek({ tick: tick - 1, step: 0 });
+  store.selection.selectPoll(parseCursor(poll, store.state.run.shown));
 }
 
 /**

@@ -24,7 +24,9 @@ export function reportStatus({ store, now }) {
   let sentAt = 0;
   let timer = 0;
   const send = () => {
-    const { phase, isPlaying, shown, caption, frame, earlier, trap, branch } = store.state;
+    const { phase, shown, frame, earlier, trap, branch } = store.state.run;
+    const { isPlaying } = store.state.playback;
+    const { caption } = store.state.story;
     clearTimeout(timer);
     if (earlier) known = "";
     if (phase !== "ready" || earlier) return;
@@ -73,14 +75,15 @@ export function reportState({ store, now }) {
   let timer = 0;
   let known = "";
   const send = () => {
-    const { isPlaying, trap, earlier } = store.state;
+    const { isPlaying } = store.state.playback;
+    const { trap, earlier } = store.state.run;
     if (earlier) known = "";
     if (isPlaying || trap || earlier || now.isBusy || branchOf(store.state) === null) return;
     const link = now.link();
     if (link !== known) report({ type: "state", link });
     known = link;
   };
-  const stop = store.subscribe(({ isPlaying }) => {
+  const stop = store.subscribe(({ playback: { isPlaying } }) => {
     clearTimeout(timer);
     if (!isPlaying) timer = setTimeout(send, STATE_MS);
   });
@@ -91,7 +94,7 @@ export function reportState({ store, now }) {
 }
 
 /** @param {Readonly<import("../../state/store.js").State>} state @returns {string} why the embed does not show what its author asked for */
-export function failureOf({ phase, failure, broken, figure }) {
+export function failureOf({ run: { phase, failure }, notices: { broken }, playback: { figure } }) {
   if (phase === "failed") return `The simulator could not start. ${failure}`;
   if (broken) return `The run cannot be opened. ${broken.text}`;
   return figure?.error ? `This figure’s ${figure.error}.` : "";

@@ -36,8 +36,9 @@ for (const [where, options] of /** @type {const} */ ([
       .waitFor();
     const crash = diagram.locator("path", { hasText: "crashed" });
     await crash.waitFor({ state: "attached" });
-    await isClean(person, "messages over time", { part: ".scene" });
-    await person.view("Cluster");
+    await isClean(person, "messages over time", { part: ".level" });
+    await person.button("Close the history").click();
+    await person.view("Overview");
     await person.button(/^Replica 1, primary/).waitFor();
     await person.close();
   });
@@ -48,7 +49,7 @@ test("only the faults that last into the visible part are labelled", async () =>
   await person.open("v=1&load=0.05&act=100.crash.1_150.cut.2-0_180.fill.0_260.restart.1_300.clog.0to1.80_400.heal_420.hang.2&at=520");
   await person.view("Messages");
   const label = (/** @type {string} */ text) => person.page.locator(".band-text", { hasText: text });
-  for (const viewport of [{ width: 1440, height: 900 }, phone.viewport]) {
+  for (const viewport of [{ width: 1050, height: 900 }, phone.viewport]) {
     await person.page.setViewportSize(viewport);
     await person.page.waitForFunction(
       (text) => text && text.getBoundingClientRect().top > 0 && text.getBoundingClientRect().left > 0,
@@ -78,7 +79,8 @@ test("a diagram with little room follows the timeline without hanging", { timeou
   const person = await Person.calm(site, { viewport: { width: 390, height: 700 } });
   await person.open("v=1&seed=7&load=0.2&at=400");
   await person.view("Messages");
-  await person.tab("Settings");
+  await person.button("Show cluster").click();
+  await person.timeline.scrollIntoViewIfNeeded();
   const box = await person.page.getByRole("group", { name: "Messages over time" }).boundingBox();
   assert.ok(box.height < 200, `${box.height} px`);
   const timeline = await person.page.getByRole("slider", { name: "Timeline" }).boundingBox();

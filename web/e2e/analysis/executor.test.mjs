@@ -109,7 +109,7 @@ test("a spinning task is reported as a failure, and the run goes on", async () =
 test("the story path opens in the Executor view, which follows the cards", async () => {
   const person = await Person.calm(host.site);
   await person.open("v=1&at=1");
-  await person.button("Stories").click();
+  await person.library();
   await person.page.getByRole("searchbox").fill("poll");
   await person.page.getByText("One tick, poll by poll").click();
   await see(person, "A poll runs one async task");

@@ -1,4 +1,4 @@
-/** The Compare view: from the bare page to a single run and back, its URL, CSV, embed and errors, and its figures against the CLI's. */
+/** “Compare settings”: from the bare page to a single run and back, its URL, CSV, embed and errors, and its figures against the CLI's. */
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -43,16 +43,16 @@ test("the bare page compares cluster sizes; a point opens its run, and URL, CSV 
   const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
   const { page } = person;
   await person.open("v=1&story=opening");
-  await person.explore();
-  assert.equal(await page.getByRole("tablist", { name: "Views" }).getByRole("tab").count(), 6);
-  await person.view("Compare");
-  await page.getByLabel("Seeds").fill("12");
+  await person.findBugs("Compare settings");
+  assert.equal(await page.getByLabel("Values").inputValue(), "3, 5");
+  await page.getByLabel("Values").fill("3, 5, 7");
+  await page.getByLabel("Seeds", { exact: true }).fill("12");
   await person.button("Compare").click();
   await finished(page, 36);
   assert.deepEqual(await figures(page).locator("thead th").allInnerTexts(), ["3 replicas", "5 replicas", "7 replicas"]);
   const table = await figures(page).textContent();
   const lead = await figures(page).locator(".lead th").innerText();
-  await isClean(person, "the results of an experiment", { part: ".scene" });
+  await isClean(person, "the results of an experiment");
 
   await page.getByText(/^Scenario: .* Settings: .*heartbeat-wait 180\sms/).waitFor();
   const strip = page.getByRole("slider", { name: /^Runs of 7 replicas/ });
@@ -63,7 +63,7 @@ test("the bare page compares cluster sizes; a point opens its run, and URL, CSV 
   await person.stands();
   assert.match((await person.place()).link, new RegExp(`seed=${seed}&replicas=7&`));
 
-  await person.view("Compare");
+  await person.findBugs("Compare settings");
   const [download] = await Promise.all([page.waitForEvent("download"), person.button("Export CSV").click()]);
   await person.button("Share").click();
   const url = await page.getByLabel("URL", { exact: true }).inputValue();
@@ -89,7 +89,7 @@ test("the bare page compares cluster sizes; a point opens its run, and URL, CSV 
   await close();
 });
 
-test("by touch: bad input keeps the run and the results, Cancel keeps what was measured, and the library starts an experiment", async () => {
+test("by touch: bad input keeps the run and the results, Stop keeps what was measured, and the library starts an experiment", async () => {
   const person = await Person.calm(host.site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   const { page } = person;
   await person.open("v=1&replicas=5&act=50.crash.4&at=60", "?vary=retry=1s,2s&seeds=2");
@@ -103,27 +103,24 @@ test("by touch: bad input keeps the run and the results, Cancel keeps what was m
   ]) {
     await page.getByLabel("Vary").selectOption(vary);
     await page.getByLabel("Values").fill(values);
-    await page.getByLabel("Seeds").fill(seeds);
+    await page.getByLabel("Seeds", { exact: true }).fill(seeds);
     await person.button("Compare").tap();
     await page.getByRole("alert").filter({ hasText: message }).waitFor();
     await finished(page, 4);
   }
-  await page.getByLabel("Seeds").fill("10000");
+  await page.getByLabel("Seeds", { exact: true }).fill("10000");
   await person.button("Compare").tap();
   await figures(page).getByText("loss 1%").waitFor();
-  await person.button("Cancel").tap();
+  await person.button("Stop").tap();
   await page.getByText(/^Stopped: [1-9].* of 20.000 runs/).waitFor();
   assert.equal((await person.place()).hash, hash);
 
-  await person.button("Stories").tap();
+  await person.library();
   await page.getByLabel("Search the stories").fill("cluster size experiment");
-  await page
-    .getByRole("dialog")
-    .getByRole("button", { name: /^Cluster size/ })
-    .tap();
+  await page.getByRole("button", { name: /^Cluster size/ }).tap();
   await page.getByRole("heading", { name: /^Cluster size/ }).waitFor();
   await page.getByRole("slider", { name: /^Runs of 3 replicas/ }).waitFor();
-  await person.button("Cancel").tap();
+  await person.button("Stop").tap();
   await page.getByRole("slider", { name: /^Runs of 3 replicas/ }).tap();
   await person.replica(0).waitFor();
   await person.stands();
@@ -138,7 +135,7 @@ test("Charts and the status line show the outage that Compare measured", async (
   const outage = (await figures(page).getByRole("row", { name: "Longest outage" }).getByRole("cell").innerText()).trim();
   assert.match(outage, /^1\d\.\d+ s$/);
   await person.open("v=1&seed=82&replicas=7&act=300.crash.0&at=2700");
-  await person.view("Cluster");
+  await person.view("Overview");
   await page.getByText(`requests resumed after ${outage}.`).first().waitFor();
   await person.view("Charts");
   await page
@@ -152,10 +149,9 @@ test("the form compares a run with and without a verb, and rejects a verb that t
   const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
   const { page } = person;
   await person.open("v=1&act=100.crash.0&at=200");
-  await person.explore();
-  await person.view("Compare");
+  await person.findBugs("Compare settings");
   await page.getByLabel("Vary").selectOption("omit");
-  await page.getByLabel("Seeds").fill("2");
+  await page.getByLabel("Seeds", { exact: true }).fill("2");
   await person.button("Compare").click();
   await finished(page, 4);
   assert.deepEqual(await figures(page).locator("thead th").allInnerTexts(), ["all actions", "without crash"]);

@@ -1,4 +1,4 @@
-/** The Fuzz and Charts views: fuzzing with and without workers, shrinking, failure probability, latency and comparisons. */
+/** “Fuzz this run”, crash points and Charts: fuzzing with and without workers, shrinking, failure probability, latency and comparisons. */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -14,7 +14,7 @@ before(async () => {
 after(() => site?.close());
 
 /** @param {Person} person @param {number} seeds @param {number} [first] */
-async function hunt(person, seeds, first = 1) {
+async function fuzz(person, seeds, first = 1) {
   const { page } = person;
   const panel = page.getByRole("region", { name: "Fuzz seeds" });
   for (const [name, value] of /** @type {const} */ ([
@@ -29,12 +29,13 @@ async function hunt(person, seeds, first = 1) {
   return panel;
 }
 
-test("every strategy is the default, and its failure opens as a violated run", async () => {
+test("a failure of every strategy opens as a violated run, and Back returns to the results", async () => {
   const person = await Person.shared(site);
   await person.open("v=1&seed=5&mutations=M25&at=10", "?view=fuzz");
-  const panel = await hunt(person, 5);
+  await person.page.getByRole("combobox", { name: "Faults" }).selectOption("all");
+  const panel = await fuzz(person, 5);
   await panel.getByText("workload-fuzz sweep --all --seeds 1..=5 --mutations M25").waitFor();
-  assert.equal(await panel.getByLabel("Fault ticks").count(), 0);
+  assert.equal(await panel.getByLabel("Length (ticks)").count(), 0);
   await panel
     .getByRole("button", { name: /^Open seed/ })
     .first()
@@ -43,18 +44,22 @@ test("every strategy is the default, and its failure opens as a violated run", a
     .getByRole("button", { name: /violated/ })
     .first()
     .waitFor();
+  await person.page.goBack();
+  await panel.getByRole("heading", { name: /of 5 seeds failed/ }).waitFor();
+  await panel.getByText("3 replicas, seed 5, M25 disabled").waitFor();
+  assert.equal(await panel.getByLabel("Seeds", { exact: true }).inputValue(), "5");
   await person.close();
 });
 
 test("a disabled rule fails seeds, which shrink to steps in words, a URL that verifies and a test", async () => {
   const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
   await person.open("v=1&seed=5&at=100");
-  await person.view("Fuzz");
-  await person.page.locator("select[name=faults]:not([aria-label])").selectOption("storm");
+  await person.findBugs("Fuzz this run");
   await person.page.getByLabel("Disabled rule").selectOption("M25");
-  const panel = await hunt(person, 10);
-  await panel.getByText(/^\d+ of 10 seeds failed$/).waitFor();
-  await panel.getByRole("listitem").filter({ hasText: "Durability violated (I4)" }).getByRole("button", { name: "Shrink" }).click();
+  const panel = await fuzz(person, 10);
+  await panel.getByText(/^\d+ of 10 seeds failed\.$/).waitFor();
+  await person.button(/^Durability violated \(I4\) in \d+ seed/).click();
+  await person.button(/^Shrink seed/).click();
   const finding = person.page.getByRole("region", { name: "Shrink" });
   const summary = await finding.getByText(/^Seed \d+ shrank to \d+ steps\.$/).innerText({ timeout: 90_000 });
   const steps = await finding.getByRole("listitem").allInnerTexts();
@@ -62,7 +67,7 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   for (const step of steps) assert.match(step, /^At (tick \d+|the start): \w+ /);
   assert.doesNotMatch(steps.join("\n"), /packet #/);
   await finding.getByText(/^At tick \d+: .*was acknowledged and then lost/).waitFor();
-  await isClean(person, "a shrunk failure", { part: ".scene" });
+  await isClean(person, "a shrunk failure");
   const clipboard = () => person.page.evaluate(() => navigator.clipboard.readText());
   await finding.getByRole("button", { name: "Copy Rust test" }).click();
   await finding.getByText("Copied.").waitFor();
@@ -82,7 +87,7 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   await friend.close();
 });
 
-test("without workers, fuzzing runs in time slices while playback continues", async () => {
+test("without workers, fuzzing runs in time slices, and the run still plays", async () => {
   const person = await Person.calm(site);
   await person.page.addInitScript(() => {
     // @ts-expect-error: simulates a sandboxed frame, in which creating a worker throws
@@ -93,9 +98,10 @@ test("without workers, fuzzing runs in time slices while playback continues", as
     };
   });
   await person.open("v=1&seed=5&at=100");
-  await person.view("Fuzz");
-  const panel = await hunt(person, 4);
+  await person.findBugs("Fuzz this run");
+  const panel = await fuzz(person, 4);
   await panel.getByText("4 seeds passed").waitFor();
+  await person.button("Back to the run").click();
   await person.button("Play").click();
   await person.page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 102);
   await person.close();
@@ -120,9 +126,9 @@ test("a seed that crashes the engine is reported, and fuzzing continues after it
     };
   });
   await person.open("v=1&seed=5&at=100");
-  await person.view("Fuzz");
-  const panel = await hunt(person, 6);
-  await panel.getByRole("heading", { name: "Engine error" }).waitFor();
+  await person.findBugs("Fuzz this run");
+  const panel = await fuzz(person, 6);
+  await panel.getByRole("button", { name: "Engine error in 1 seed" }).waitFor();
   await panel.getByText("1 of 6 seeds failed").waitFor();
   await person.close();
 });
@@ -130,20 +136,46 @@ test("a seed that crashes the engine is reported, and fuzzing continues after it
 test("a run that loses a write shrinks, and its estimate leads to the decisive action", async () => {
   const person = await Person.calm(site);
   const { page } = person;
-  await person.open("v=1&story=a9&mutations=M02&at=1600");
-  await person.view("Fuzz");
+  await person.open("v=1&story=a9&mutations=M02&at=1600", "?card=off");
+  await person.findBugs("Fuzz this run");
   await person.button("Shrink this run").click();
   await page.getByRole("list", { name: "Steps" }).getByText("partition R0, R1 and R2 from R3 and R4").waitFor({ timeout: 60_000 });
-  await page.getByRole("button", { name: "Estimate", exact: true }).click();
-  const odds = page.getByRole("region", { name: "Failure probability" });
-  await odds.getByText("The probability jumps at tick 64 (story: partition R0, R1 and R2 from R3 and R4)").waitFor({ timeout: 60_000 });
-  await odds.getByRole("button", { name: "Go to tick 64" }).click();
-  await isClean(person, "an estimate over the timeline", { part: ".time" });
+  await person.button("Failure probability").click();
+  const estimate = page.getByRole("region", { name: "Failure probability" });
+  await estimate.getByText("The probability jumps at tick 64 (story: partition R0, R1 and R2 from R3 and R4)").waitFor({ timeout: 60_000 });
+  await estimate.getByRole("button", { name: "Go to tick 64" }).click();
+  await isClean(person, "an estimate over the timeline", { part: "vsr-probability-strip" });
   await person.stands();
   assert.equal((await person.place()).tick, 64);
-  await odds.getByRole("button", { name: "Close the estimate" }).click();
-  await person.view("Fuzz");
+  await person.findBugs("Fuzz this run");
   assert.equal(await person.acts(page.getByRole("button", { name: "Reseed and play" })), "65.luck.1");
+  await person.close();
+});
+
+test("crash points find an ack before its fsync, a failure has its own estimate, and a long range stops", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await page.addInitScript(() => Object.defineProperty(navigator, "hardwareConcurrency", { value: 3 }));
+  await person.open("v=1&seed=211&load=0.1&mutations=M17&at=150", "?view=crashes");
+  assert.equal(await page.getByLabel("From tick").inputValue(), "51");
+  await page.getByLabel("To tick").fill("80");
+  await person.button("Try every crash").click();
+  await page.getByRole("heading", { name: /^\d+ crashes: \d+ failed/ }).waitFor({ timeout: 60_000 });
+  await isClean(person, "crash points");
+  await person.button("Failure probability").click();
+  await person.button("Stop").click();
+  await person.button(/^Open crash/).click();
+  await person
+    .button(/violated/)
+    .first()
+    .waitFor();
+  await person.button("Close the estimate").click();
+  await page.goBack();
+  await page.getByLabel("To tick").fill("2000");
+  await person.button("Try every crash").click();
+  await page.getByRole("heading", { name: /crashes tried/ }).waitFor();
+  await person.button("Stop").click();
+  await page.getByText("Ticks 51 to 2000. Stopped.").waitFor();
   await person.close();
 });
 
@@ -161,7 +193,7 @@ test("charts have axes that seek, and the slowest request leads to its messages"
   await latency.locator(".x").getByText("10").click();
   await person.elsewhere(link);
   assert.ok(Math.abs((await person.place()).tick - 1000) < 15);
-  await isClean(person, "charts", { part: ".scene" });
+  await isClean(person, "charts", { part: ".level" });
   await charts.getByRole("button", { name: "20.15 s: C0, op 2" }).click();
   // Move the pointer away, or the caption would describe the hovered arrow.
   await page.mouse.move(0, 0);
@@ -189,7 +221,7 @@ test("two branches are compared on one time axis, with their first difference de
   await person.view("Messages");
   const diagram = page.getByRole("group", { name: "Messages over time" });
   await diagram.getByText("runs diverge").waitFor();
-  await isClean(person, "two futures", { part: ".scene" });
+  await isClean(person, "two futures", { part: ".level" });
   await person.button("Close the side-by-side view").click();
   await told.waitFor({ state: "detached" });
   await person.close();

@@ -35,9 +35,8 @@ test("an event expands in place and opens its op's history, which Messages highl
   await detail.getByText(/^engine\/src\/vsr\/view_change\/[a-z_]+\.rs:[1-9]\d*$/).waitFor();
   const manual = new URL(await detail.getByRole("link", { name: "5. Choosing the new view's log" }).getAttribute("href"), site.url);
   assert.ok((await (await page.request.get(manual.href)).text()).includes(`id="${manual.hash.slice(1)}"`));
-  assert.equal(await page.getByRole("region", { name: "Selection" }).count(), 0);
   assert.equal(await person.log.getByText(/its own ack|not waiting for that ack/).count(), 0);
-  await isClean(person, "an expanded event", { part: "aside" });
+  await isClean(person, "an expanded event", { part: "vsr-details" });
 
   await detail.getByRole("button", { name: "Follow op 3" }).click();
   const history = page.getByRole("region", { name: "History of op 3" });
@@ -48,7 +47,7 @@ test("an event expands in place and opens its op's history, which Messages highl
   await page.waitForURL(/\?follow=3#/);
 
   // Every mode of the log table opens an op's history, by mouse and by keyboard.
-  await person.explore();
+  await person.view("Logs");
   const cell = (op) => page.locator(`vsr-matrix td[data-op="${op}"]`).first();
   for (const mode of ["Logs", "Disk", "View change"]) {
     await person.button(mode).click();
@@ -91,9 +90,9 @@ test("on a phone, a failure that was fuzzed and shrunk is one press from its fir
   await page.getByRole("button", { name: /^Violated at / }).tap();
   const step = page.getByRole("region", { name: /^History of op \d+/ }).getByRole("button", { name: /First wrong step: R\d skipped rule M25/ });
   await step.waitFor();
-  const [marked, panel] = [await step.boundingBox(), await page.getByRole("tabpanel").boundingBox()];
+  const [marked, panel] = [await step.boundingBox(), await person.card.boundingBox()];
   assert.ok(marked.y + marked.height <= panel.y + panel.height + 1, "the marked step is in view");
-  await isClean(person, "the history of a violation", { part: "aside" });
+  await isClean(person, "the history of a violation", { part: "vsr-details" });
   const { link } = await person.place();
   await step.tap();
   await person.elsewhere(link);
@@ -125,7 +124,7 @@ test("on a phone, a write, a cell and a packet open a history over the cluster, 
   await person.replica(0).waitFor();
 
   await person.open("v=1&seed=7&load=0&delay-min=9&delay-mean=9&act=1.send.c0.hello&at=15");
-  await person.tab("Inspector");
+  await person.panel("Inspector");
   await page
     .getByRole("button", { name: /^Select packet/ })
     .filter({ hasText: /Prepare 1/ })

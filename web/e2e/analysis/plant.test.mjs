@@ -1,4 +1,4 @@
-/** The search screen, and the path through it: a bug, its seeds, a replay, and the fix. `test/bugs/` checks what the replays say. */
+/** “Plant a bug”, and the path through it: a bug, its seeds, a replay, and the fix. `test/bugs/` checks what the replays say. */
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -73,7 +73,7 @@ test("by keyboard, the focus follows into a replay, and Back, Forward and a relo
   const { page } = person;
   await keepSearching(person, 10);
   await person.open("v=1&seed=5&at=10");
-  await page.getByRole("link", { name: "Plant a bug" }).press("Enter");
+  await page.getByRole("link", { name: "Find bugs" }).press("Enter");
   await title(person, /^Plant a bug, and/);
   await page.goBack();
   await person.replica(0).waitFor();
@@ -108,20 +108,27 @@ test("a URL names the bug and its seeds, the search stops, and any seed opens", 
   await person.page.getByText("Stopped.").waitFor();
   const { link } = await person.place();
   await field(person).press("End");
-  await person.button("Open this run").click();
+  await person.page.getByText("The search has not reached it.").waitFor();
+  await person.button("Open seed 1499").click();
   await person.elsewhere(link);
   assert.match((await person.place()).link, /seed=1499&.*mutations=M08/);
   await person.close();
 });
 
-test("a search ends by itself, and all other options are one press away", async () => {
+test("a search ends by itself, and any other rule can be planted", async () => {
   const person = await Person.calm(site);
   await person.open("", "?bug=early-reply&first=1");
   await person.page.getByText(/That was \d+ minutes in/).waitFor(SLOW);
   await title(person, /^\d+ of 1.000 clusters/);
   await field(person).click({ position: { x: 300, y: 100 } });
   await person.page.getByText(/^Seed [1-9]\d\d$/).waitFor();
-  await person.button("All rules and options").click();
-  await person.page.getByRole("region", { name: "Fuzz seeds" }).waitFor();
+  await person.button(/^Break any rule/).click();
+  await person.page.getByRole("searchbox", { name: "Search the rules" }).fill("fsync ack");
+  await isClean(person, "the list of rules");
+  await person.button(/^fsync before ack/).click();
+  await person.page.waitForURL(/bug=M17&first=\d+/);
+  await title(person, /^\d+ of \d+ clusters? failed\.$/);
+  await person.button(/^Open seed/).click();
+  await person.page.waitForURL(/#.*mutations=M17/);
   await person.close();
 });

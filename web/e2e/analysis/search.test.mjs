@@ -36,8 +36,8 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
     .filter({ hasText: /^At tick \d+: C0 (sends|writes)/ })
     .waitFor();
   assert.deepEqual(await person.place(), start);
-  await isClean(person, "a search result", { part: ".scene" });
-  await person.button("Copy URL of this branch").click();
+  await isClean(person, "a search result");
+  await person.button("Copy URL").click();
   await panel.getByText("Copied.").waitFor();
   const url = await page.evaluate(() => navigator.clipboard.readText());
 
@@ -51,27 +51,25 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
   assert.ok(url.endsWith(`&hash=${goal.hash}`), url);
   assert.deepEqual([goal.acts.slice(0, 2), goal.acts.length], [start.acts.slice(0, 2), 4]);
 
-  await person.tab("Settings");
-  await person.button("Undo").click();
+  await person.button(/^Undo/).click();
   await person.at(100);
   assert.deepEqual(await person.place(), start);
-  await person.view("Fuzz");
+  await person.findBugs("Search from here");
   await person.button("Play from tick 100").click();
   await page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 100);
   assert.deepEqual((await person.place()).acts, goal.acts);
   await person.close();
 });
 
-test("by touch: a search pauses the run, bad input changes nothing, and stopping says how much was tried", async () => {
+test("by touch: the run pauses, bad input changes nothing, and stopping says how much was tried", async () => {
   const person = await Person.calm(site, { hasTouch: true, isMobile: true, viewport: { width: 390, height: 844 } });
   await person.open("v=1&load=0&at=100");
-  await person.view("Fuzz");
-  const panel = panelOf(person);
   await person.button("Play").tap();
+  await person.findBugs("Search from here");
+  const panel = panelOf(person);
   await person.button("Search").tap();
-  await person.button("Play").waitFor();
   await panel.getByText(/^[1-9]\d* attempts/).waitFor({ timeout: 30_000 });
-  await person.button("Stop the search").tap();
+  await person.button("Stop").tap();
   await panel.getByText(/^Stopped\. Nothing found from tick/).waitFor();
   await panel.getByText(/attempts \(.* simulated .*The goal may still be reachable/).waitFor();
 

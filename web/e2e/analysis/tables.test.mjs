@@ -15,14 +15,14 @@ test("a view change shows which log won and why, and can be dismissed and recall
   const person = await Person.calm(site, { forcedColors: "active" });
   const { page } = person;
   await person.open("v=1&seed=211&story=a1&at=1622");
-  await person.explore();
+  await person.view("Logs");
   const table = page.getByRole("table", { name: "View change to view 2" });
   await page.getByText("R2’s log wins: it has the newest log_view (like a Raft term), although R0 has more ops.").waitFor();
   await page.getByText("Ops 10–11 dropped: R2’s log ends earlier.").waitFor();
   assert.equal(await table.getByRole("cell", { name: /^R0, .*not in the new log/ }).count(), 3);
   await person.button("Earlier view change").click();
   await page.getByRole("table", { name: "View change to view 1" }).waitFor();
-  await page.waitForURL(/\?table=view-change\.1#/);
+  await page.waitForURL(/\?table=view-change\.1&card=off#/);
   await person.button("Logs").click();
   const fill = (name) =>
     person.matrix
@@ -32,7 +32,7 @@ test("a view change shows which log won and why, and can be dismissed and recall
       .evaluate((cell) => getComputedStyle(cell).backgroundColor);
   assert.equal(await fill(/committed/), "rgb(0, 0, 0)");
   assert.notEqual(await fill(/prepared/), "rgb(0, 0, 0)");
-  await person.open("v=1&seed=211&story=a1&at=1700", "?table=logs");
+  await person.open("v=1&seed=211&story=a1&at=1700", "?table=logs&card=off");
   await person.matrix.getByText("R0 truncated ops 9–11.").waitFor();
   await person.close();
 });

@@ -103,7 +103,7 @@ test("a side of a partition keeps its label through a view change", async () => 
   );
   const labels = await embed.locator("vsr-stage").evaluate(async (stage) => {
     const seen = new Set();
-    while (stage.state.shown.tick < 90) {
+    while (stage.state.run.shown.tick < 90) {
       for (const { textContent } of stage.shadowRoot.querySelectorAll("text")) if (/quorum|running/.test(textContent)) seen.add(textContent);
       await new Promise(requestAnimationFrame);
     }
@@ -119,8 +119,7 @@ test("from the front page, eight actions and some sentences make a stepped figur
   const { page } = person;
   await person.open("");
   const openTab = async () => {
-    await person.button("Share").click();
-    await page.getByRole("tab", { name: "Figure" }).click();
+    await person.share("Figure");
   };
   await person.button("Clog").click();
   await page.getByRole("button", { name: /^Link/ }).first().press("Enter");

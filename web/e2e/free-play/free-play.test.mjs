@@ -13,20 +13,27 @@ for (const [name, options, press] of [
   ["keyboard", {}, (control) => control.press("Enter")],
   ["touch", { viewport: { width: 390, height: 844 }, hasTouch: true }, (control) => control.tap()],
 ]) {
-  test(`by ${name}, free play is one press away, keeps its load when resized, and says what a crash cost`, async () => {
+  test(`by ${name}, free play opens from the header, keeps its load when resized, and says what a crash cost`, async () => {
     const person = await Person.calm(site, options);
     const { page } = person;
     await person.open("");
-    await press(person.button("Free play"));
-    await press(person.button("Settings: 3 replicas, 1 client"));
-    await page.getByRole("slider", { name: "load" }).fill("6");
-    await person.lastAct("");
+    if (options.hasTouch) await press(person.button(/^Menu/));
+    await press(page.getByRole("link", { name: "Free play" }));
+    await press(person.button("Settings · 3 replicas"));
+    const [card, last] = [await person.card.boundingBox(), await page.getByLabel("Packet loss").boundingBox()];
+    assert.ok(last.y + last.height < card.y + card.height, "the common settings need no scrolling");
+    const load = page.getByRole("textbox", { name: "Load" });
+    await (options.hasTouch ? load.tap() : load.focus());
+    await page.keyboard.type("100\n");
+    assert.equal(await person.lastAct(""), "1.load.1000000");
     await press(person.button("More replicas"));
-    await person.replica(3).waitFor();
+    await person.setting("Topic partitions");
     await press(person.button("More topic partitions"));
+    await press(person.button("Start"));
+    await person.replica(3).waitFor();
     await page.getByRole("tab", { name: /^topic partition 1/ }).waitFor();
     assert.match((await person.place()).link, /replicas=4&partitions=2&load=1&.*ordered=yes/);
-    await press(person.button("Settings: 4 replicas, 1 client"));
+    await press(person.button("Settings · 4 replicas"));
     await person.seconds(1);
     await press(person.replica(0));
     await press(person.button("Crash replica 0"));

@@ -9,7 +9,8 @@ import { RandomInput } from "../random-input.mjs";
 
 const [first, last] = process.argv[2]?.split("..").map(Number) ?? [1, sized(3, 12)];
 const STARTS = ["", "v=1&story=rescue&at=36", "v=1&faults=chaos&at=700", "v=1&story=a5&at=40"];
-const PANELS = "card span-card events inspector faults run protocol checks history matrix send stage diagram charts executor fuzz experiment";
+const PANELS =
+  "card span-card events inspector faults settings runs checks history matrix send stage diagram charts executor guided free-play library find-bugs";
 const STEPS = 10;
 
 const site = await openSite();
@@ -20,7 +21,7 @@ async function screenOf(person) {
   const panels = page.locator(PANELS.replace(/\S+/g, "vsr-$&").replaceAll(" ", ","));
   return {
     hash: (await person.place()).hash,
-    card: (await page.locator("vsr-card .words > :is(h2, .title), vsr-challenge-card h2").allInnerTexts()).join(),
+    card: (await page.locator("vsr-card .words > :is(h2, .title)").allInnerTexts()).join(),
     panels: await panels.evaluateAll((all) => all.map(({ localName }) => localName)),
   };
 }
@@ -35,7 +36,7 @@ async function share(person, loading) {
     await page.waitForTimeout(200);
   }
   // A draft is not shared.
-  if ((await page.locator("main.editing").count()) > 0) {
+  if ((await page.locator("vsr-editor").count()) > 0) {
     if (await person.button("Close the panel").isVisible()) await person.button("Close the panel").click();
     await person.button("Close the editor").click();
   }

@@ -83,7 +83,7 @@ test("a card names no cause by chance, selects its outage's group, and measures 
   await cardOf(person).getByText("No replay showed a cause.").waitFor();
   await openLast("v=1&load=0.2&partitions=2&act=300.filter.0to12.all.g1&at=700", "Outage");
   await cardOf(person).getByText("Cause: R0 → R1, R2 drops everything in g1.").waitFor();
-  assert.equal(await person.page.locator("vsr-span-card").evaluate((card) => card.state.frame.group), "g1");
+  assert.equal(await person.page.locator("vsr-span-card").evaluate((card) => card.state.run.frame.group), "g1");
   await openLast("v=1&load=1&act=500.delay.0to12.70&at=3000", "delayed");
   await cardOf(person, "Fault").getByText("During it: 1.2 replies/s").waitFor();
   await person.close();
@@ -114,8 +114,7 @@ test("an embed shows the strip with its cards, and Share saves it as an image", 
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
   await page.setViewportSize({ width: 1280, height: 720 });
   await person.open(SCRIPT);
-  await person.button("Share").click();
-  await page.getByRole("dialog").getByRole("tab", { name: /image/i }).click();
+  await person.share("Image");
   await page.getByLabel("Content").selectOption("Run strip");
   const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save as SVG").click()]);
   const svg = Buffer.concat(await (await download.createReadStream()).toArray()).toString();
@@ -128,13 +127,13 @@ test("a new size says that it replaced the visitor's run, and offers it back", a
   await person.open("v=1&load=1&at=100");
   await person.replica(0).click();
   const crash = await person.acts(person.button("Crash replica 0"));
-  await person.size();
-  await person.button("More replicas").click();
+  await (await person.setting("Replicas")).fill("4");
+  await person.button("Start").click();
   await person.replica(3).waitFor();
   await person.button("Return to the last run").click();
   await person.replica(0, "crashed").waitFor();
   assert.deepEqual((await person.place()).acts, [crash]);
   await person.open("v=1&replicas=4&members=012&act=10.members.013&at=300");
-  await person.button("Settings: 3 replicas, 1 client").waitFor();
+  await person.button(/^Settings.*3 replicas/).waitFor();
   await person.close();
 });

@@ -34,8 +34,7 @@ test("a clip shows the change", async () => {
   });
   page.setDefaultTimeout(120_000);
   await person.open(`${SPARES}&act=20.members.013&at=110`);
-  await person.button("Share").click();
-  await page.getByRole("tab", { name: "Clip" }).click();
+  await person.share("Clip");
   await Promise.all([page.waitForEvent("download"), person.button("Save as GIF").click()]);
   const drawn = (await page.evaluate(() => [...window.drawn])).join("\n");
   assert.match(drawn, /safe to switch off/);
@@ -52,6 +51,7 @@ test("Compare varies the members, and Fuzz finds a disabled rule of the handover
 
   await person.open("v=1&seed=5&mutations=M82&at=10", "?view=fuzz");
   const panel = page.getByRole("region", { name: "Fuzz seeds" });
+  await panel.getByRole("combobox", { name: "Faults" }).selectOption("all");
   await panel.getByLabel("Seeds", { exact: true }).fill("20");
   await panel.getByRole("button", { name: "Fuzz" }).click();
   await panel.getByText("Finished.").waitFor({ timeout: 120_000 });
@@ -70,7 +70,8 @@ test("Compare varies the members, and Fuzz finds a disabled rule of the handover
 
 test("Search reaches a goal by changing the members", async () => {
   const person = await Person.calm(site);
-  await person.open(`${SPARES}&at=100`, "?view=fuzz");
+  await person.open(`${SPARES}&at=100`);
+  await person.findBugs("Search from here");
   const panel = person.page.getByRole("region", { name: "Search from here" });
   await panel.getByLabel("Goal").selectOption("");
   await panel.getByRole("textbox", { name: "Condition" }).fill("r3-member");

@@ -76,28 +76,33 @@ test("no view, table or panel shows a packed view, and Settings starts a run wit
     assert.doesNotMatch(await page.evaluate(allText), /.{0,60}\b(\d{8,10}|Cnull|undefined|NaN)\b.{0,20}/);
   };
   await person.open(`${SPARES}&act=40.step-down.0_100.members.134_170.crash.1&at=260`);
-  await person.explore();
+  await person.view("Logs");
   await check(person.matrix);
   await person.button("View change").click();
   await check(page.getByRole("table", { name: /^View change to view \d+ of configuration 2/ }));
-  await person.button("Disk").click();
+  await person.view("Disks");
   await check(page.locator("vsr-disks table"));
   for (const id of [1, 3]) {
     await person.replica(id).press("Enter");
-    await person.tab("Inspector");
+    await person.panel("Inspector");
     await check(page.getByRole("region", { name: `Replica ${id}` }));
   }
-  for (const [tab, element] of Object.entries({ Events: "vsr-events", Faults: "vsr-faults", Invariants: "vsr-checks", Settings: "vsr-run" })) {
-    await person.tab(tab);
+  for (const [tab, element] of Object.entries({
+    Events: "vsr-events",
+    Faults: "vsr-faults",
+    Invariants: "vsr-checks",
+    Settings: "vsr-settings",
+    "Runs and branches": "vsr-runs",
+  })) {
+    await person.panel(tab);
     await check(page.locator(`${element} *`).filter({ visible: true }));
   }
-  for (const [view, element] of Object.entries({ Messages: "vsr-diagram svg", Charts: "vsr-charts svg", Executor: "vsr-executor button" })) {
+  for (const [view, element] of Object.entries({ Messages: "vsr-diagram svg", Charts: "vsr-charts svg", Tasks: "vsr-executor button" })) {
     await person.view(view);
     await check(page.locator(element).filter({ visible: true }));
   }
-  await person.view("Cluster");
-  await person.tab("Settings");
-  await page.getByRole("form", { name: "Run settings" }).getByLabel("Members", { exact: true }).fill("234");
+  await person.view("Overview");
+  await (await person.setting("Members")).fill("234");
   await person.button("Start").click();
   await person.replica(2, "primary, view 0").waitFor();
   await person.replica(0, "spare").waitFor();

@@ -70,7 +70,7 @@ test("the address carries a run once something was done in it, and steps back le
   await person.page.getByText("verified", { exact: true }).waitFor();
   assert.equal(await fragment(person), acted);
 
-  await person.tab("Settings");
+  await person.panel("Runs and branches");
   await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`${site.url}#v=1&seed=5&${QUICK}&at=70`);
   await person.button("Open").click();
   await person.at(70);
@@ -116,7 +116,7 @@ test("a reload returns to the story's card, also if another card has the same ti
     await card.getByRole("button", { name: "Skip ahead" }).evaluateAll(([button]) => button?.textContent.includes("Skip ahead") && button.click());
     await card.getByRole("heading", { name: title }).waitFor();
     const { link } = await person.place();
-    await page.waitForFunction(([link, card]) => location.hash === `#${link}` && history.state.card === card, [link, index + 1]);
+    await page.waitForFunction(([link, card]) => location.hash === `#${link}` && history.state.pausedCard === card, [link, index + 1]);
     await page.reload();
     await person.stands();
     await card.getByRole("heading", { name: title }).waitFor();

@@ -25,8 +25,7 @@ const CRASHED = `v=1&${QUICK}&act=200.crash.0&at=210`;
 /** @param {Person} person */
 async function openClip(person) {
   person.page.setDefaultTimeout(120_000);
-  await person.button("Share").click();
-  await person.page.getByRole("tab", { name: "Clip" }).click();
+  await person.share("Clip");
 }
 
 /** @param {Person} person @param {string} from @param {string} to */

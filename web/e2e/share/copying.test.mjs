@@ -25,7 +25,7 @@ test("the link is copied from within the dialog, and the focus stays", async () 
   await dialog.getByText("Copied.").waitFor();
   assert.ok(await copy.evaluate((button) => button.matches(":focus")));
   await page.keyboard.press("Escape");
-  await person.tab("Settings");
+  await person.panel("Runs and branches");
   const field = page.getByRole("textbox", { name: "URL or command line" });
   await field.focus();
   await page.keyboard.press("ControlOrMeta+V");

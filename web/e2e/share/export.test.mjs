@@ -17,8 +17,7 @@ after(() => site?.close());
 async function share(way) {
   const person = await Person.calm(site);
   await person.open("v=1&story=a1&at=640");
-  await person.button("Share").click();
-  await person.page.getByRole("tab", { name: way }).click();
+  await person.share(way);
   return { person, page: person.page };
 }
 
@@ -44,7 +43,7 @@ test("the cluster or the logs are saved as an image, for a post or a slide", asy
 });
 
 test("where the clipboard is refused, the code for a post is selected instead", async () => {
-  const { person, page } = await share("Embed");
+  const { person, page } = await share("Playground");
   await page.evaluate(() => {
     Object.defineProperty(navigator, "clipboard", { value: { writeText: () => Promise.reject(new DOMException("refused", "NotAllowedError")) } });
     document.execCommand = () => false;

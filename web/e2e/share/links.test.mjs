@@ -31,7 +31,7 @@ async function copied() {
   assert.equal(address, await dialog.getByRole("textbox", { name: "URL" }).inputValue());
   assert.ok(address.startsWith(`${site.url}?speed=0.5&select=0#v=1&`), address);
   assert.match(address, /[A-Za-z0-9]$/);
-  assert.match(await dialog.innerText(), new RegExp(`${address.length} characters`));
+  await dialog.getByText(`${address.length} characters`).waitFor();
   await dialog.getByRole("button", { name: "Close" }).click();
   await person.close();
   return new URL(address).hash.slice(1);
@@ -107,7 +107,7 @@ sweep("each broken link has its own message, beside a default cluster that works
 test("a link pasted into the run panel is opened, and a broken one refused in words", async () => {
   const person = await Person.calm(site);
   await person.open("v=1");
-  await person.tab("Settings");
+  await person.panel("Runs and branches");
   const field = person.page.getByRole("textbox", { name: "URL or command line" });
   await field.fill("https://example.org/playground/#v=1&seed=99&at=40");
   await person.button("Open").click();
@@ -125,7 +125,7 @@ test("a link opens as people paste, save and drop it, and what was left out is t
   await person.page.getByText("ignored fbclid").waitFor();
   assert.match((await person.place()).link, /seed=7&at=50/);
 
-  await person.tab("Settings");
+  await person.panel("Runs and branches");
   await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`see <${site.url}#v=1&amp;seed=8&amp;at=60>, it is odd.`);
   await person.button("Open").click();
   await person.at(60);
@@ -153,62 +153,61 @@ test("a link opens as people paste, save and drop it, and what was left out is t
   await person.close();
 });
 
-/** @param {Person} person @param {string} name */
-const field = (person, name) => person.page.getByRole("form", { name: "Run settings" }).getByLabel(name, { exact: true });
-
 test("what is edited for another run starts nothing before Start, and then one run", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=5&at=40");
-  await person.tab("Settings");
+  await person.panel("Settings");
   const before = await person.place();
-  for (const [name, value] of /** @type {const} */ ([["Seed", "77"], ["Replicas, 1 to 9", "5"], ["Clients, 1 to 8", "3"]])) {
-    await field(person, name).fill(value);
-    await field(person, name).press("Tab");
+  for (const [name, value] of /** @type {const} */ ([["Seed", "77"], ["Replicas", "5"], ["Clients", "3"]])) {
+    await (await person.setting(name)).fill(value);
+    await person.page.keyboard.press("Tab");
   }
-  await field(person, "Fault profile").selectOption("light");
-  await person.page.locator("summary", { hasText: "Workload" }).click();
+  await person.card.getByRole("searchbox").fill("shell");
   await person.page.locator("#shell").selectOption("yes");
+  await person.button("Start").focus();
   await person.seconds(1);
-  assert.equal(await field(person, "Seed").inputValue(), "77", "an edit outlives what goes on meanwhile");
+  assert.equal(await (await person.setting("Seed")).inputValue(), "77", "an edit outlives what goes on meanwhile");
   assert.match((await person.place()).link, /^v=1&seed=5&at=140&/);
   await person.button("Start").click();
-  await person.button("Pause").click();
-  assert.match((await person.place()).link, /^v=1&seed=77&replicas=5&clients=3&.*faults=light.*shell=1/);
-  const branches = person.page.getByRole("button", { name: /^seed 5, as opened|^seed 77/ });
+  await person.at(0);
+  assert.match((await person.place()).link, /^v=1&seed=77&replicas=5&clients=3&.*shell=1/);
+  await person.panel("Runs and branches");
+  const branches = person.page.getByRole("button", { name: /^seed 5, as opened|^replicas 5, clients 3, seed 77/ });
   assert.equal(await branches.count(), 2, "the run before, and this one");
+  await person.button("Close the panel").click();
   await person.page.goBack();
   await person.at(before.tick + 100);
 
-  await field(person, "Seed").fill("6");
+  await (await person.setting("Seed")).fill("6");
   await person.button("Discard changes").click();
-  assert.equal(await field(person, "Seed").inputValue(), "5");
-  await person.button("Random seed").click();
-  const thrown = await field(person, "Seed").inputValue();
-  assert.notEqual(thrown, "5");
-  await field(person, "Seed").press("Enter");
-  await person.button("Pause").click();
-  assert.ok((await person.place()).link.includes(`seed=${thrown}&`));
+  assert.equal(await (await person.setting("Seed")).inputValue(), "5");
+  const { link } = await person.place();
+  await person.button("New run with a random seed").click();
+  await person.elsewhere(link);
+  const seed = await (await person.setting("Seed")).inputValue();
+  assert.notEqual(seed, "5");
+  assert.ok((await person.place()).link.includes(`seed=${seed}&`));
   await person.close();
 });
 
-test("a bad number in the run panel is refused in words, and the run goes on as it was", async () => {
+test("a bad number in Settings is refused in words, and the run goes on as it was", async () => {
   const person = await Person.calm(site);
   await person.open("v=1&seed=5&at=40");
-  await person.tab("Settings");
+  await person.panel("Settings");
   for (const [name, value, words] of /** @type {const} */ ([
-    ["Seed", "18446744073709551616", /seed: .*2\^64/],
-    ["Seed", "seven", /seed: seven/],
-    ["Replicas, 1 to 9", "10", /replicas: 10; expected .*1 to 9/],
-    ["Clients, 1 to 8", "0", /clients: 0; expected .*1 to 8/],
+    ["Seed", "18446744073709551616", /2\^64/],
+    ["Seed", "seven", /2\^64/],
+    ["Replicas", "10", /1 to 9/],
+    ["Clients", "0", /1 to 8/],
   ])) {
-    await field(person, name).fill(value);
-    await field(person, name).press("Enter");
+    await (await person.setting(name)).fill(value);
+    await person.page.keyboard.press("Enter");
     await alert(person).filter({ hasText: words }).waitFor();
     await person.button("Discard changes").click();
     await alert(person).waitFor({ state: "detached" });
   }
   assert.match((await person.place()).link, /seed=5&/);
-  await field(person, "Seed").fill("18446744073709551615");
+  await (await person.setting("Seed")).fill("18446744073709551615");
   await person.button("Start").click();
   await alert(person).waitFor({ state: "detached" });
   assert.match((await person.place()).link, /seed=18446744073709551615&/);

@@ -132,7 +132,7 @@ test("on a local server Share warns, and remembers the public address for URLs a
   await page.getByLabel("Format").selectOption("element");
   assert.match(await code(), /^<script src="https:\/\/example\.org\/lab\/embed\.js">(?!.*127\.0)/s);
   await page.frameLocator('iframe[title="Preview"]').getByRole("button", { name: "Play" }).waitFor();
-  await page.getByRole("tab", { name: "Clip" }).click();
+  await person.share("Clip");
   await page.getByRole("button", { name: "Copy Markdown", disabled: false }).waitFor();
   assert.match(await page.getByLabel("Markdown").inputValue(), /\]\(https:\/\/example\.org\/lab\/#v=1/);
   await page.reload();

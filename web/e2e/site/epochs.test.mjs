@@ -112,16 +112,17 @@ epochTest([3], "a story URL from 74866c6 can be edited in that build, and in the
   const snippets = JSON.parse(await readFile(new URL("../data/embeds-74866c6.json", import.meta.url), "utf8"));
   const link = /#([^"]*)/.exec(snippets.find(({ name }) => name === "own story").html)[1].replaceAll("&amp;", "&");
   const person = await Person.calm(site, { viewport: { width: 1280, height: 1200 } });
-  const edit = async (root) => {
-    await root.getByRole("button", { name: "Edit this story" }).click();
+  const showsEditor = async (root) => {
     await root.getByRole("textbox", { name: "Story Markdown" }).getByText("How many replicas were needed?").waitFor();
     await root.getByText("No errors.").waitFor();
   };
   await person.page.goto(`${site.url}#${link}`);
-  await edit(frameOf(person));
+  await frameOf(person).getByRole("button", { name: "Edit this story" }).click();
+  await showsEditor(frameOf(person));
   await person.page.getByRole("link", { name: "Open in the current build" }).click();
   await person.stands();
-  await edit(person.page);
+  await person.menu("Edit this story");
+  await showsEditor(person.page);
   await person.close();
 });
 

@@ -133,7 +133,7 @@ test("the copy for embeds only is small, and runs every view without a missing f
   const embeds = [
     ['figure steps story="await" show="executor"', "vsr-executor vsr-picture"],
     ['story="a3" show="cluster logs messages charts clients summary" table="disk" follow="2" at="90"', "vsr-history"],
-    ['challenge="lose-hi"', "vsr-dare-card"],
+    ['challenge="lose-hi"', "vsr-card .copies"],
     ['vary="replicas=3" seeds="2" ticks="100"', "vsr-distribution"],
     ['bug="retry"', "vsr-plant"],
   ];

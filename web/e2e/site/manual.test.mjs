@@ -104,7 +104,7 @@ test("the tutorial's first steps work in its embeds, with the buttons that it na
   await page.goto(`${base}docs/tutorial.html`);
   const named = await page.locator("article strong").allInnerTexts();
   // story/dare.test.mjs and analysis/plant.test.mjs press these in the page.
-  const inPage = ["Try to lose it", "Crash R0", "Plant a bug", "Reply too early", "Watch it happen", "Play it with the fix"];
+  const inPage = ["Try to lose it", "Crash R0", "Find bugs", "Reply too early", "Watch it happen", "Play it with the fix"];
   assert.deepEqual(named, ["Play", "Next", "Lost", "Survives", ...inPage, "Break it"]);
   const [crash, rule] = await page.locator("vsr-playground").all();
   const start = async (embed) => {
@@ -136,21 +136,21 @@ test("the tutorial's first steps work in its embeds, with the buttons that it na
 });
 
 test("the header, glossary terms, invariants and rules link to the manual", async () => {
-  const { page, close } = await site.open({ reducedMotion: "reduce" });
+  const person = await Person.calm(site);
+  const { page, close } = person;
   await page.goto(`${base}#v=1&story=opening&at=24`);
   const follow = async (link, url) => {
     const [tab] = await Promise.all([page.context().waitForEvent("page"), link.click()]);
     await tab.waitForURL(url);
     await tab.close();
   };
-  await page.getByRole("button", { name: "Explore" }).click();
   await follow(page.getByRole("link", { name: "Docs", exact: true }), `${base}docs/index.html`);
   await page.locator("vsr-card vsr-term button").first().hover();
   await follow(page.getByRole("link", { name: "Read more" }), /protocol\.html#/);
   await page.getByRole("button", { name: "Invariants hold" }).click();
   await follow(page.getByRole("link", { name: "I4", exact: true }), `${base}docs/invariants.html#i4`);
-  await page.getByRole("tab", { name: /^Rules/ }).click();
-  await page.getByLabel("Filter rules").fill("M03");
+  await person.panel("Rules");
+  await page.getByLabel("Search settings and rules").fill("M03");
   await follow(page.getByRole("link", { name: "Docs for M03" }), `${base}docs/rules.html#m03`);
   await close();
 });

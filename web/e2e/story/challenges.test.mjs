@@ -66,7 +66,7 @@ sweep(`${sized("the first three", "all")} built-in challenges are solved in orde
   const person = await Person.calm(host.site);
   await person.open("");
   await press(person, "Stories");
-  await person.page.getByRole("dialog").getByRole("button", { name: "Challenges", exact: true }).click();
+  await person.button("Challenges").click();
   await person.button(/Trigger a failover/).click();
   for (const [id, steps] of Object.entries(SOLUTIONS).slice(0, sized(3, undefined))) {
     if (id !== "failover") await press(person, "Next challenge");
@@ -83,11 +83,12 @@ test("the verdict follows hints, undo, rewind, reload and cheating", async () =>
   const person = await Person.hasty(host.site, CLIPBOARD);
   const { page } = person;
   await person.open("challenge=failover");
-  await press(person, "Show hint");
-  await shows(person, "Hint 1.");
-  assert.equal(await page.getByText("Hint 2.").or(person.button("Partition")).or(person.button("Send")).count(), 0);
+  await press(person, "Hint");
+  await shows(person, "Hint 1 of 2.");
+  assert.equal(await page.getByText("Hint 2 of").or(person.button("Partition")).or(person.button("Send")).count(), 0);
   await press(person, "Crash, R0, Crash, R1");
-  await shows(person, /Not solved\. Over budget .* 2 actions used, 1 allowed/);
+  await cardOf(person).getByRole("heading", { name: "Not solved." }).waitFor();
+  await shows(person, /Over budget .* 2 actions used, 1 allowed/);
   await isClean(person, "a failed challenge", { part: "vsr-card" });
   await press(person, "Undo, Play");
   await shows(person, /^Solved\.$/);
@@ -109,12 +110,44 @@ test("the verdict follows hints, undo, rewind, reload and cheating", async () =>
 
   await press(person, "Try again, Crash, R1");
   await shows(person, "1 of 1 action");
-  await person.tab("Settings");
-  await person.button(/^Undo/).click();
-  await press(person, "Close the panel");
+  await page.keyboard.press("ControlOrMeta+z");
   await shows(person, "0 of 1 action");
-  await press(person, "Leave the challenge");
+  await press(person, "Open in free play");
   await person.button("Partition").waitFor();
+  await page.goBack();
+  await shows(person, "0 of 1 action");
+  await person.close();
+});
+
+test("at every size, a player can step, a prompt leaves the task in view, the result is the headline, and nothing moves", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  await person.open("challenge=failover");
+  const boxes = (...selectors) => Promise.all(selectors.map((selector) => page.locator(selector).boundingBox()));
+  const layout = () => boxes("vsr-stage", "vsr-fault-tools", "vsr-card .row");
+  for (const [width, height, size] of [
+    [1280, 720, "wide"],
+    [390, 844, "upright"],
+    [844, 390, "short"],
+  ]) {
+    await page.setViewportSize({ width, height });
+    await page.locator(`.guided-screen.${size}`).waitFor();
+    const [before, { tick }] = [await layout(), await person.place()];
+    await press(person, size === "wide" ? "Step one tick" : "Step and speed…, Step one tick");
+    await person.at(tick + 1);
+    assert.ok((await person.speed.isVisible()) && (await person.button("Run until…").isVisible()), size);
+    await page.keyboard.press("Escape");
+    await press(person, "Hint, Crash");
+    const [task, prompt] = await boxes("vsr-card .stack", "vsr-tool-prompt .bar");
+    assert.ok(prompt.y >= task.y + task.height || prompt.x >= task.x + task.width, size);
+    await press(person, "R0");
+    await shows(person, "Goal not reached yet.");
+    assert.deepEqual(await layout(), before, size);
+    await skipToSolution(person);
+    await cardOf(person).getByRole("heading", { name: "Solved." }).waitFor();
+    assert.deepEqual(await layout(), before, size);
+    await press(person, "Try again");
+  }
   await person.close();
 });
 
@@ -148,7 +181,7 @@ test("a teacher's file is checked, shared by URL and solved on a phone", async (
   await shows(person, "R2 is primary");
   const paper = person.page.getByRole("link", { name: "paper" });
   assert.equal(await paper.or(person.page.getByText("1 problem")).count(), 0);
-  await press(person, "Show hint", "tap");
+  await press(person, "Hint", "tap");
   assert.equal(await paper.getAttribute("href"), "https://example.org/vr");
   await person.open((await person.place()).link);
   await press(person, "Crash, R3, Try again, Partition, R0, R1, Apply partition", "tap");

@@ -40,8 +40,10 @@ for (const [how, options] of Object.entries({ click: {}, tap: PHONE })) {
     await person.button("Try to lose it")[how]();
     await title(person, "4 copies left");
     assert.equal(await page.getByText("Hint 1.").count(), 0);
+    const before = await copies(person).boundingBox();
     await person.button("Hint")[how]();
     await page.getByText("Hint 1.").waitFor();
+    assert.deepEqual(await copies(person).boundingBox(), before, "a shorter text moves no button");
     await isClean(person, "the dare");
     await person.button("Partition")[how]();
     await person.button(/^Replica 1, /)[how]();

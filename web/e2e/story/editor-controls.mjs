@@ -5,10 +5,11 @@ import { readFile } from "node:fs/promises";
 export const editor = ({ page }) => page.getByRole("region", { name: "Story editor" });
 export const text = ({ page }) => page.getByRole("textbox", { name: "Story Markdown" });
 
-/** A first visitor finds the authoring buttons in the story library. */
+/** Outside the editor and the library, the authoring buttons are in the menu. */
 export async function pressAuthoring(person, button) {
-  if (button !== "Add my actions" && !(await person.button(button).isVisible())) await person.button("Stories").click();
-  await person.button(button).last().click();
+  const isInMenu = ["Make a story from this run", "Edit this story", "Drafts"].includes(button);
+  if (isInMenu && !(await person.button(button).isVisible())) await person.menu(button);
+  else await person.button(button).click();
 }
 
 export async function openEditor(person, button = "Make a story from this run") {

@@ -7,7 +7,7 @@ import { valueIn } from "../../pure/link.js";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
-import { chooseFile, download, dropFile, editor, openEditor, replaceText, shownText, text } from "./editor-controls.mjs";
+import { chooseFile, download, dropFile, editor, openEditor, pressAuthoring, replaceText, shownText, text } from "./editor-controls.mjs";
 
 const CARD = "## One\n\n    50.crash.0\n";
 
@@ -28,7 +28,7 @@ test("drafts stored by 74866c6 open whole, as epoch 3", async () => {
   assert.equal(localStorage.length, 4);
   for (const { name, value } of localStorage) {
     const markdown = JSON.parse(value).text;
-    await person.button("Drafts").click();
+    await pressAuthoring(person, "Drafts");
     await person.button(new RegExp(`^${markdown.split("\n")[0].slice(2)} `)).click();
     assert.equal(await shownText(person), markdown);
     await editor(person)

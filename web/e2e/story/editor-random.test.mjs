@@ -24,7 +24,7 @@ after(() => site?.close());
 async function recoverAll(person) {
   const found = new Set();
   const rows = person.page.getByRole("list", { name: "Drafts" }).locator(".draft");
-  await person.button("Drafts").click();
+  await pressAuthoring(person, "Drafts");
   await rows.first().waitFor();
   for (let index = 0, count = await rows.count(); index < count; index += 1) {
     await rows.nth(index).click();
@@ -118,7 +118,7 @@ for (let seed = 1; seed <= SEEDS; seed += 1) {
         tab = tabs.find((other) => other !== tab);
         await tab.page.bringToFront();
         if ((await text(tab).isVisible()) && below(2)) return;
-        await tab.button("Drafts").click();
+        await pressAuthoring(tab, "Drafts");
         await tab.page.locator(".draft").first().click();
       },
     };

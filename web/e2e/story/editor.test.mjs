@@ -9,7 +9,7 @@ import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { engine, Person, QUICK } from "../person.mjs";
-import { download, editor, openEditor, replaceText, text } from "./editor-controls.mjs";
+import { download, editor, openEditor, pressAuthoring, replaceText, text } from "./editor-controls.mjs";
 
 /** @type {import("../host-page.mjs").Host} */
 let host;
@@ -53,7 +53,7 @@ test("partition, send, heal, make a story, edit a caption, and play its embed on
   const code = await page.evaluate(() => navigator.clipboard.readText());
   await person.button("Close").click();
   await page.goBack();
-  await editor(person).getByText("The cluster shows another run.").waitFor();
+  await page.locator("vsr-free-play").waitFor();
   await person.stands();
   assert.equal((await person.place()).hash, hash);
   await person.close();
@@ -141,7 +141,7 @@ test("errors are marked by line, words complete, and drafts survive", async () =
   await person.button(/^Line 6: .*timed out/).waitFor();
   await page.goto(`${person.url}#v=1&seed=9&at=70`);
   await person.at(70);
-  await person.button("Drafts").click();
+  await pressAuthoring(person, "Drafts");
   await openEditor(person);
   await person.button("Drafts").click();
   await person.button("Delete Mine").click();
@@ -163,9 +163,44 @@ test("on a phone with blocked storage, the editor warns and keeps the draft", as
   await openEditor(person);
   await editor(person).getByText("Not saved: this browser blocks storage.").waitFor();
   await replaceText(person, "# Mine\n\n## One\n\n    9.heal\n\nStill here.");
-  for (const name of ["Close the editor", "Drafts", /^Mine Not saved/]) await person.button(name).tap();
+  await person.button("Close the editor").tap();
+  await person.menu("Drafts");
+  await person.button(/^Mine Not saved/).tap();
   await text(person).getByText("Still here.").tap();
   await card(person).getByText("Still here.").waitFor();
+  await person.button("Enlarge the preview").tap();
+  await person.acts(person.button("Send"));
+  for (const name of ["More faults", "Close the panel", "Back to the editor"]) await person.button(name).tap();
+  await person.button("Add my actions").waitFor();
+  await person.close();
+});
+
+test("the preview is the guided screen, and a draft survives presenting, another place and Back", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  await person.open("v=1&at=1", "?view=charts");
+  await person.library();
+  await openEditor(person, "New story");
+  await replaceText(person, "# Mine\n\n## One\n\n    50.crash.0\n\nTyped");
+  await page.locator("vsr-guided").getByRole("heading", { name: "One" }).waitFor();
+  await person.replica(0, "crashed").waitFor();
+  await person.timeline.press("ArrowLeft");
+  await person.at(49);
+  await person.menu("Present");
+  await person.button("Exit").click();
+
+  for (const [word, leave] of Object.entries({ away: () => person.goTo("Find bugs"), back: () => page.goBack() })) {
+    await text(person).press("ControlOrMeta+End");
+    await page.keyboard.insertText(` ${word}`);
+    await leave();
+    await openEditor(person, "Continue editing");
+  }
+  await text(person).getByText("Typed away back").waitFor();
+  await person.button("Close the editor").press("Enter");
+  await page.locator("vsr-card :focus").waitFor();
+  await person.menu("Drafts");
+  await person.button("Close the editor").press("Enter");
+  await person.button("Menu").and(page.locator(":focus")).waitFor();
   await person.close();
 });
 

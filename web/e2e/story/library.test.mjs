@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
+import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -21,8 +22,8 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     const person = await Person.calm(site, { viewport, colorScheme });
     const { page } = person;
     await person.open("");
-    await person.button("Stories").click();
-    const shelf = page.getByRole("dialog", { name: "Stories" });
+    await person.library();
+    const shelf = page.locator("vsr-library");
     await shelf.getByRole("heading", { name: "Start here" }).waitFor();
     assert.equal(await shelf.getByRole("listitem").count(), 9);
     await person.picture(`shelf-${form}`);
@@ -43,9 +44,9 @@ test("sections, tags and sources can be browsed by touch", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   await person.open("");
   await person.button("Stories").tap();
-  const library = person.page.getByRole("dialog", { name: "Stories" });
+  const library = person.page.locator("vsr-library");
   await library.getByRole("button", { name: "Real bugs" }).tap();
-  assert.deepEqual(await library.getByRole("heading", { level: 3 }).allInnerTexts(), ["Real bugs"]);
+  assert.deepEqual(await library.getByRole("heading", { level: 3 }).allInnerTexts(), ["Real bugs", "Articles", "Write your own"]);
   await library.getByRole("button", { name: "Storage faults", exact: true }).tap();
   await library.getByRole("button", { name: "Search for torn write" }).first().tap();
   await library.getByText("best match first").waitFor();
@@ -62,7 +63,7 @@ test("a rule links to the violation that disabling it causes", async () => {
   const person = await Person.hasty(site, { reducedMotion: "no-preference" });
   const { page } = person;
   await person.open("");
-  await person.tab("Rules");
+  await person.panel("Rules");
   await page.locator("summary", { hasText: "View change" }).click();
   await person.picture("shelf-rules");
   await person.button("Break it without M08").click();
@@ -74,16 +75,24 @@ test("a rule links to the violation that disabling it causes", async () => {
   await person.close();
 });
 
-test("a search without results says so", async () => {
+test("Back returns to the same section and search, Continue to the story, and a search without results says so", async () => {
   const person = await Person.calm(site);
   await person.open("");
-  await person.button("Stories").click();
-  await person.page.getByRole("searchbox", { name: "Search the stories" }).waitFor();
+  await person.library();
+  const { page } = person;
+  await person.button("Real bugs").click();
+  await isClean(person, "the library");
+  await page.getByRole("searchbox").fill("split brain");
+  await person.button(/^Split brain/).click();
+  await person.button("Next").waitFor();
+  await page.goBack();
+  await page.getByText("best match first").waitFor();
+  assert.equal(await page.getByRole("searchbox").inputValue(), "split brain");
   await person.page.keyboard.type("blockchain");
   await person.page.getByText("No stories match.").waitFor();
-  // The first Escape only clears the search box.
-  await person.page.keyboard.press("Escape");
-  await person.page.keyboard.press("Escape");
-  await person.page.getByRole("dialog").waitFor({ state: "hidden" });
+  await page.keyboard.press("Escape");
+  await page.getByRole("heading", { name: "Real bugs" }).waitFor();
+  await person.button(/^Continue: Split brain/).click();
+  await page.locator("vsr-card").getByRole("heading", { name: "Split brain" }).waitFor();
   await person.close();
 });

@@ -80,11 +80,11 @@ async function isAnswered(person, title, text) {
   if ((await person.place()).link.includes("story=rescue")) await isSmall(person);
 }
 
-/** The first screen has room for 40 words and three controls on the card, besides its close button. @param {Person} person */
+/** The first screen has room for 40 words and three controls on the card. @param {Person} person */
 async function isSmall(person) {
   const words = (await cardOf(person).innerText()).split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word));
   assert.ok(words.length <= 40, `${words.length} words: ${words.join(" ")}`);
-  assert.ok((await cardOf(person).locator("button:visible:not(.close), a:visible").count()) <= 3, words.join(" "));
+  assert.ok((await cardOf(person).locator("button:visible, a:visible").count()) <= 3, words.join(" "));
 }
 
 /** @param {Person} person @param {number} seconds @returns {Promise<Map<string, number>>} when each title was first seen */
@@ -169,9 +169,7 @@ test("after the crash the answer follows a reload, a share URL, a rewind and an 
   await isAt(person, TITLE);
   await page.locator("body").press("Shift+ArrowRight");
   await isAt(person, "It survived");
-  await person.tab("Settings");
-  await person.button("Undo").click();
-  await person.button("Close the panel").click();
+  await page.keyboard.press("ControlOrMeta+z");
   await isAt(person, QUESTION);
 
   await person.open(link);
@@ -236,17 +234,16 @@ test("a URL shows the answer of its run: lost to wipes, lost to ignored fsyncs, 
   await person.close();
 });
 
-test("under reduced motion it opens paused, and a closed story stays closed after a reload", async () => {
+test("under reduced motion it opens paused, and a story that was opened in free play stays there after a reload", async () => {
   const person = await Person.calm(site);
   await person.open("");
   await isAt(person, TITLE);
   await person.page.waitForTimeout(500);
   assert.equal((await person.place()).tick, 0);
-  await person.acts(cardOf(person).getByRole("button", { name: "Close the story" }));
-  await person.button("Explore").click();
+  await person.view("Logs");
   const groups = person.page.getByRole("tablist", { name: "Shown group" });
   await groups.getByRole("tab", { name: /^metadata/ }).click();
-  await person.page.waitForFunction(() => history.state?.group === "meta");
+  await person.page.waitForURL(/group=meta/);
   await person.page.reload();
   await person.stands();
   assert.equal(await cardOf(person).count(), 0);
@@ -307,9 +304,7 @@ sweep("no card is untrue while somebody presses whatever there is", async () => 
     const count = await buttons.count();
     const one = buttons.nth(random % Math.max(1, count));
     const name = count === 0 ? "" : await one.evaluate((it) => it.getAttribute("aria-label") ?? it.textContent ?? "");
-    // A side panel hides the card, and so does the Fuzz view.
-    if (count === 0) await person.button("Close the panel").or(page.getByRole("tab", { name: "Cluster" })).last().dispatchEvent("click");
-    else if (!/close/i.test(name)) await one.dispatchEvent("click");
+    if (count > 0 && !/free play/.test(name)) await one.dispatchEvent("click");
     await page.clock.runFor(3000);
     await person.stands();
     cards += Number(await isTrue(person, glue, "a5"));

@@ -214,7 +214,7 @@ test("a story with an invalid line names it, plays the rest, and executes none o
   await notice.getByRole("button", { name: "Close" }).click();
   await notice.waitFor({ state: "detached" });
 
-  await person.page.waitForFunction(() => history.state.card === 2);
+  await person.page.waitForFunction(() => history.state.pausedCard === 2);
   await person.page.reload();
   await person.stands();
   await card.getByText("The next primary knows least").waitFor();

@@ -43,22 +43,22 @@ export class Send extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame?.client_count, challengeOf(state)];
+    return [state.run.frame?.client_count, challengeOf(state)];
   }
 
   get #client() {
-    return this.#chosenClient < (this.state.frame?.client_count ?? 0) ? this.#chosenClient : 0;
+    return this.#chosenClient < (this.state.run.frame?.client_count ?? 0) ? this.#chosenClient : 0;
   }
 
   get #error() {
     const bytes = new TextEncoder().encode(this.#text).length;
-    const limit = this.state.frame?.data.message_bytes_max ?? 0;
+    const limit = this.state.run.frame?.data.message_bytes_max ?? 0;
     return bytes > limit ? `Message too long: ${bytes} bytes. The limit is ${limit}.` : "";
   }
 
   /** @override */
   render() {
-    const { frame } = this.state;
+    const { frame } = this.state.run;
     const [canSend, canRead] = ["send", "read"].map((tool) => challengeOf(this.state)?.tools.includes(tool) ?? true);
     if (!frame?.client_count || !(canSend || canRead)) return nothing;
     const error = this.#error;
@@ -100,10 +100,10 @@ export class Send extends Panel {
     event.preventDefault();
     if (this.#error) return;
     const text = this.#text;
-    const { branches } = this.state;
+    const { branches } = this.state.run;
     await this.#act(sendAction(this.#client, text.trim() === "" ? DEFAULT_TEXT : text));
     // A rejected action changes no branch, and the text stays for another try.
-    if (this.state.branches !== branches && this.#text === text) this.#text = "";
+    if (this.state.run.branches !== branches && this.#text === text) this.#text = "";
     this.requestUpdate();
   }
 
@@ -112,7 +112,7 @@ export class Send extends Panel {
    * @param {string} action
    */
   #act(action) {
-    const { group = "g0", groups = [] } = this.state.frame ?? {};
+    const { group = "g0", groups = [] } = this.state.run.frame ?? {};
     if (group === "meta" && groups.length > 1) this.app.now.showGroup("g0");
     return this.app.hand.act(group === "meta" || group === "g0" ? action : `${action}.${group}`);
   }

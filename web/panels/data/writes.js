@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { clockText } from "../../pure/format.js";
-import { short, upright } from "../layout/sizes.js";
+import { short, upright } from "../controls/sizes.js";
 import { figure, Panel, shared } from "../panel.js";
 
 const STATES = {
@@ -114,13 +114,14 @@ export class Writes extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ frame, isPlaying }) {
+  watched({ run: { frame }, playback: { isPlaying } }) {
     return [JSON.stringify(frame?.data), frame?.client_count, isPlaying];
   }
 
   /** @override */
   render() {
-    const { frame, isPlaying } = this.state;
+    const { frame } = this.state.run;
+    const { isPlaying } = this.state.playback;
     if (!frame) return nothing;
     const { read } = frame.data;
     if (this.only === "read") return html`<div role="status">${read ? readLine(read) : nothing}</div>`;
@@ -160,7 +161,7 @@ function writeRow({ client, text, state, op }, withClient, { store }) {
   return html`<li class=${state}>
     <bdi title=${text ?? nothing}>${text ?? "write"}</bdi>
     ${withClient ? html`<span class="soft num">C${client}</span>` : nothing}
-    ${op === null ? nothing : html`<button class="link soft num" aria-label="Follow op ${op}" title="Follow op ${op}" @click=${() => store.followOp(op)}>op ${op}</button>`}
+    ${op === null ? nothing : html`<button class="link soft num" aria-label="Follow op ${op}" title="Follow op ${op}" @click=${() => store.selection.followOp(op)}>op ${op}</button>`}
     <span class="state" title=${help}><span aria-hidden="true">${sign}</span> ${state}</span>
   </li>`;
 }

@@ -29,7 +29,7 @@ export class Authoring extends Panel {
 
   /** @override @param {Readonly<import("../panel.js").State>} state */
   watched(state) {
-    return [branchOf(state)?.telling, state.editor];
+    return [branchOf(state)?.telling, state.route.editor];
   }
 
   /** @override */
@@ -50,7 +50,7 @@ export class Authoring extends Panel {
   /** @param {"run" | "story" | "drafts"} kind */
   #open(kind) {
     const branch = branchOf(this.state);
-    if (branch) this.app.store.openEditor({ kind, branch });
+    if (branch) this.app.store.route.openEditor({ kind, branch });
   }
 }
 

@@ -4,6 +4,7 @@ import { html, LitElement, nothing } from "lit";
 import { describeDifference, titleOf } from "../../pure/editor/versions.js";
 import { drafts } from "../../state/editor/session.js";
 import { shared } from "../panel.js";
+import "./authoring.js";
 import { listStyles } from "./styles.js";
 
 /** @typedef {import("../../state/editor/drafts.js").Draft} Draft */

@@ -35,7 +35,7 @@ export class StoryEditor extends Panel {
   static styles = [shared, editorStyles];
 
   #session = /** @type {EditorSession} */ (/** @type {unknown} */ (null));
-  /** @type {import("../panel.js").State["editor"]} */
+  /** @type {import("../panel.js").State["route"]["editor"]} */
   #request = null;
   /** @type {import("@codemirror/view").EditorView | null} */
   #view = null;
@@ -45,6 +45,8 @@ export class StoryEditor extends Panel {
   #viewOf = 0;
   #versionsOf = 0;
   #listeners = new AbortController();
+  /** The author pressed Close, and did not leave by Back or for another place. */
+  #isClosing = false;
 
   constructor() {
     super();
@@ -74,9 +76,19 @@ export class StoryEditor extends Panel {
     super.disconnectedCallback();
     this.#listeners.abort();
     const { draft } = this.#session;
-    // The page is rebuilt after a long seek. The next editor panel must reopen this draft instead of creating another.
-    if (draft && this.state.editor === this.#request) this.app.store.openEditor({ kind: "restore", id: draft.id });
     this.#session.open(null);
+    if (!draft) return;
+    const { route, notices } = this.app.store;
+    // The page is rebuilt after a long seek. The next editor panel must reopen this draft instead of creating another.
+    if (this.state.route.editor === this.#request) route.openEditor({ kind: "restore", id: draft.id });
+    if (this.state.route.editor !== null || this.#isClosing) return;
+    const reopen = { label: "Continue editing", run: () => route.openEditor({ kind: "draft", id: draft.id }) };
+    notices.notify(`“${titleOf(draft.text)}” is under Drafts.`, "plain", reopen);
+  }
+
+  #close() {
+    this.#isClosing = true;
+    this.app.store.route.closeEditor();
   }
 
   /** Files, and a story that is dropped or pasted outside any text field, become drafts. @param {Event} event @param {DataTransfer | null} data */
@@ -103,7 +115,7 @@ export class StoryEditor extends Panel {
     drafts.keep(session.draft);
     if (drafts.failure(session.draft.id)) session.edit(session.draft.text);
     if (drafts.failure(session.draft.id)) void this.#download(session.draft);
-    else this.app.store.notify("Saved in this browser. Press Download for a file.");
+    else this.app.store.notices.notify("Saved in this browser. Press Download for a file.");
   }
 
   #reconcile() {
@@ -113,12 +125,12 @@ export class StoryEditor extends Panel {
 
   /** @override @param {Readonly<import("../panel.js").State>} state */
   watched(state) {
-    return [state.editor, branchOf(state)?.telling, branchOf(state)?.acts.length];
+    return [state.route.editor, branchOf(state)?.telling, branchOf(state)?.acts.length];
   }
 
   /** @override */
   willUpdate() {
-    const { editor } = this.state;
+    const { editor } = this.state.route;
     if (!editor || editor === this.#request || !this.isConnected) return;
     this.#request = editor;
     void this.#session.start(editor);
@@ -132,7 +144,7 @@ export class StoryEditor extends Panel {
       <div class="bar">
         <h2 tabindex="-1" class=${draft ? "optional" : ""}>${draft || isLoading ? "Story editor" : "Drafts"}</h2>
         <div class="tools">${this.#buttons(draft)}</div>
-        <button class="quiet close" aria-label="Close the editor" @click=${() => this.app.store.closeEditor()}>×</button>
+        <button class="quiet close" aria-label="Close the editor" @click=${this.#close}>×</button>
       </div>
       ${warning ? html`<p class="warning" role="alert">${warning}</p>` : nothing}
       ${draft ? this.#text(draft) : isLoading ? html`<p class="list" role="status">Preparing the story…</p>` : html`<vsr-drafts .session=${session} .app=${this.app}></vsr-drafts>`}
@@ -158,8 +170,8 @@ export class StoryEditor extends Panel {
         draft
           ? html`<span>
               <button @click=${() => this.#download(draft)}>Download</button>
-              <button @click=${() => this.#fromStart(() => store.share("post"))}>Embed</button>
-              <button class="main" @click=${() => this.#fromStart(() => store.share("link"))}>Share URL</button>
+              <button @click=${() => this.#fromStart(() => store.route.share("post"))}>Embed</button>
+              <button class="main" @click=${() => this.#fromStart(() => store.route.share("link"))}>Share URL</button>
             </span>`
           : nothing
       }`;
@@ -188,7 +200,7 @@ export class StoryEditor extends Panel {
     if (await this.#session.rewind()) return then();
     const [problem] = this.#session.errors;
     if (!problem) return;
-    this.app.store.notify(`Fix the error on line ${problem.line} first. You can still download the text.`, "warn");
+    this.app.store.notices.notify(`Fix the error on line ${problem.line} first. You can still download the text.`, "warn");
     await this.#goTo(problem.line);
   }
 
@@ -218,8 +230,8 @@ export class StoryEditor extends Panel {
       <div class="foot">
         <span role="status">${status} ${failure ? "" : "Draft saved."}</span>
         ${stale.length > 0 ? html`<button class="link" @click=${() => this.#replace(session.withFreshCaptions())}>Update captions</button>` : nothing}
-        ${canAddActions ? html`<button class="link" @click=${() => this.app.store.openEditor({ kind: "run", branch })}>Add my actions</button>` : nothing}
-        <button class="link" @click=${() => this.#fromStart(() => this.app.store.play())}>Play story</button>
+        ${canAddActions ? html`<button class="link" @click=${() => this.app.store.route.openEditor({ kind: "run", branch })}>Add my actions</button>` : nothing}
+        <button class="link" @click=${() => this.#fromStart(() => this.app.store.playback.play())}>Play story</button>
         <a href="docs/stories.html#format" target="_blank">Syntax</a>
       </div>`;
   }

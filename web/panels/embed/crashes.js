@@ -5,7 +5,7 @@ import { FRONT_PAGE, isEmbedsOnly } from "../../browser/site.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { cellText, crashesText, drawCrashGrid, NO_CRASHES } from "../../pure/figure/crash-grid.js";
 import { mergeLink } from "../../pure/link.js";
-import { crashEverywhere } from "../../state/analysis/figure-data.js";
+import { CrashTester } from "../../state/analysis/crash-tester.js";
 import { linkOf } from "../../state/branches.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
@@ -42,9 +42,6 @@ export class Crashes extends Panel {
   ];
 
   #key = "";
-  #cancel = () => {};
-  #crashes = NO_CRASHES;
-  #error = "";
   /** @type {import("../../pure/figure/crash-grid.js").Cell[]} */
   #cells = [];
   /** @type {Case | null} */
@@ -52,42 +49,42 @@ export class Crashes extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [branchOf(state), state.figure];
+    return [branchOf(state), state.playback.figure, state.jobs.crashes];
   }
 
   /** @override */
   disconnectedCallback() {
     super.disconnectedCallback();
-    this.#cancel();
+    this.app.jobs.get(CrashTester).stop();
     this.#key = "";
   }
 
   /** @override */
   willUpdate() {
-    const [{ figure, shown }, branch] = [this.state, branchOf(this.state)];
+    const { figure } = this.state.playback;
+    const { shown } = this.state.run;
+    const branch = branchOf(this.state);
     const range = figure?.range ?? { from: shown.tick, to: Number.POSITIVE_INFINITY };
     const link = branch ? linkOf(branch, null) : "";
     const key = JSON.stringify([link, range]);
     if (key === this.#key || !branch) return;
-    this.#cancel();
-    [this.#key, this.#crashes, this.#selected] = [key, NO_CRASHES, null];
-    this.#cancel = crashEverywhere(link, range, (crashes, error) => {
-      [this.#crashes, this.#error] = [crashes, error];
-      this.requestUpdate();
-    });
+    [this.#key, this.#selected] = [key, null];
+    // One worker reports the cases in order, so no cell moves.
+    this.app.jobs.get(CrashTester).start(range, { workers: 1 });
   }
 
   /** @override */
   render() {
-    const [crashes, selected] = [this.#crashes, this.#selected];
-    if (this.#error) return html`<p role="alert">Cannot try the crashes: ${this.#error}</p>`;
+    const { results: crashes = NO_CRASHES, error } = this.state.jobs.crashes ?? {};
+    const selected = this.#selected;
+    if (error) return html`<p role="alert">Cannot try the crashes: ${error}</p>`;
     if (crashes === NO_CRASHES) return nothing;
     const draw = (/** @type {import("../../pure/figure/forms.js").Form} */ form) => {
       const { markup, cells } = drawCrashGrid(crashes, form, selected);
       this.#cells = cells;
       return markup;
     };
-    const text = selected && cellText(this.#cells[this.#index], this.state.frame?.checks ?? []);
+    const text = selected && cellText(this.#cells[this.#index], this.state.run.frame?.checks ?? []);
     return html`<vsr-picture role="slider" tabindex="0" aria-label=${crashesText(crashes)} aria-valuemin="0" aria-valuemax=${crashes.count}
         aria-valuenow=${this.#index + 1} aria-valuetext=${text ?? "No crash is selected"} .draw=${draw} @click=${this.#press} @keydown=${this.#move}></vsr-picture>
       <p>${selected ? html`${text} ${replayLink(selected)}` : html`<span class="soft">Press a cell to open its crash.</span>`}</p>`;

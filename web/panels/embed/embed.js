@@ -3,16 +3,16 @@
 import { html, nothing } from "lit";
 import "../data/send.js";
 import "../data/writes.js";
-import "../layout/groups.js";
-import "../layout/overlays.js";
-import "../layout/pair.js";
+import "../timeline/groups.js";
+import "../shell/overlays.js";
+import "../stage/pair.js";
 import "../share/leave.js";
 import "../stage/active-faults.js";
 import "../stage/fault-tools.js";
 import "../stage/matrix.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
-import "../tabs/account.js";
+import "../details/account.js";
 import "../timeline/timeline.js";
 import "../timeline/transport.js";
 import { FRONT_PAGE } from "../../browser/site.js";
@@ -21,13 +21,13 @@ import { preferredHeight, report } from "../../browser/embed/parent.js";
 import { failureOf } from "../../browser/embed/reports.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options.js";
-import { VIEWS } from "../../pure/screens.js";
+import { VIEWS } from "../../pure/share/embed-views.js";
 import { pictureText } from "../../pure/share/picture.js";
 import { clusterOf } from "../../pure/share/still.js";
 import { branchOf } from "../../state/store.js";
 import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
 import { dockStyles, historyDock } from "../history/dock.js";
-import { RENDER } from "../layout/views.js";
+import { RENDER } from "../shell/views.js";
 import { Panel, shared } from "../panel.js";
 import "./crashes.js";
 import { FIGURE_ICONS } from "./figure-steps.js";
@@ -55,19 +55,19 @@ export class Embed extends Panel {
 
   /** @override @param {State} state */
   watched(state) {
-    const { phase, earlier, beside, frame, seeking } = state;
+    const { phase, earlier, beside, frame, seeking } = state.run;
     return [
       phase,
       earlier,
       beside,
-      state.follow === null,
+      state.selection.follow === null,
       seeking?.isLong,
-      state.caption?.step,
+      state.story.caption?.step,
       frame?.replica_count,
       branchOf(state)?.telling,
-      state.figure,
-      state.broken,
-      state.figure && figureButton(state),
+      state.playback.figure,
+      state.notices.broken,
+      state.playback.figure && figureButton(state),
     ];
   }
 
@@ -75,45 +75,45 @@ export class Embed extends Panel {
   render() {
     const { app, state } = this;
     const controller = this.#controller;
-    if (state.phase === "failed") return html`<p class="note" role="alert">${failureOf(state)}</p>`;
-    if (state.earlier) return state.earlier.address ? nothing : html`<p class="note" role="status">${state.earlier.text}</p>`;
-    if (state.phase === "loading" || !controller) return nothing;
+    if (state.run.phase === "failed") return html`<p class="note" role="alert">${failureOf(state)}</p>`;
+    if (state.run.earlier) return state.run.earlier.address ? nothing : html`<p class="note" role="status">${state.run.earlier.text}</p>`;
+    if (state.run.phase === "loading" || !controller) return nothing;
     const { options, exactReplay } = controller;
     const views = this.#views();
     if (controller.isFigure) return this.#figure(controller);
-    const isFree = isFreeRun(state.caption, state.beside !== null);
+    const isFree = isFreeRun(state.story.caption, state.run.beside !== null);
     const controls = controlsIn(options.get("controls"), isFree);
     // Offer the fault tools only with the cluster view, where their targets are picked.
     const hasCluster = controller.views.includes("cluster");
-    const unknown = state.frame ? unknownControls(controls, state.frame) : [];
+    const unknown = state.run.frame ? unknownControls(controls, state.run.frame) : [];
     const faults = controls.filter((name) => hasCluster && !["send", "read", "reset", ...unknown].includes(name));
     const hasSend = controls.includes("send") || controls.includes("read");
     const panes = views.filter(({ height }) => height);
-    const dock = state.follow === null ? nothing : historyDock(app);
-    const caption = options.get("caption") ?? (state.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
+    const dock = state.selection.follow === null ? nothing : historyDock(app);
+    const caption = options.get("caption") ?? (state.story.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
     if (controller.hidesRun) {
       // These views do not play the run, so omit the tools, the timeline and the story's title.
       return html`<vsr-banners .app=${app}></vsr-banners>
         <main class="views">${views[0].render(app, [])}</main>
-        <footer><span class="credit" dir="auto">${options.get("caption")}</span><vsr-leave .app=${app}></vsr-leave></footer>`;
+        <footer><span class="credit" dir="auto">${options.get("caption")}</span><vsr-leave .app=${app} .views=${controller.views}></vsr-leave></footer>`;
     }
-    const hasNarration = (isFree || (state.caption?.step === "broke" && !state.beside)) && hasCluster;
+    const hasNarration = (isFree || (state.story.caption?.step === "broke" && !state.run.beside)) && hasCluster;
     const parts = {
       tools: html`${faults.length > 0 ? html`<vsr-fault-tools .app=${app} .controls=${faults}></vsr-fault-tools>` : nothing}
         ${hasSend ? html`<vsr-send .app=${app}></vsr-send>` : nothing}`,
-      picture: html`<main class="views ${panes.length > 1 || state.beside ? "crowded" : ""}" ?hidden=${panes.length === 0}>${panes.map((view) => view.render(app, faults, controller.views.includes("logs")))}${panes.length > 0 ? dock : nothing}</main>`,
+      picture: html`<main class="views ${panes.length > 1 || state.run.beside ? "crowded" : ""}" ?hidden=${panes.length === 0}>${panes.map((view) => view.render(app, faults, controller.views.includes("logs")))}${panes.length > 0 ? dock : nothing}</main>`,
       table: html`<div class="rows" ?hidden=${views.every(({ height }) => height)}>${views.map((view) => (view.height ? nothing : view.render(app, faults)))}${panes.length === 0 ? dock : nothing}</div>`,
-      reaction: html`<div class="reaction" ?hidden=${state.caption?.step === "end"}>
+      reaction: html`<div class="reaction" ?hidden=${state.story.caption?.step === "end"}>
         ${faults.length > 0 ? html`<vsr-active-faults .app=${app} .controls=${faults}></vsr-active-faults>` : nothing}
         ${hasNarration ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
       </div>`,
-      writes: hasSend || state.caption ? html`<vsr-writes .app=${app} .only=${hasSend ? null : "read"}></vsr-writes>` : nothing,
+      writes: hasSend || state.story.caption ? html`<vsr-writes .app=${app} .only=${hasSend ? null : "read"}></vsr-writes>` : nothing,
       steps: html`<vsr-transport .app=${app}></vsr-transport>
         ${controller.views.includes("clients") ? html`<span class="credit"></span>` : scrubber(app)}
         ${controls.includes("reset") ? html`<button @click=${() => controller.enqueue({ type: "reset" })}>Reset</button>` : nothing}
-        <vsr-leave .app=${app}></vsr-leave>`,
+        <vsr-leave .app=${app} .views=${controller.views}></vsr-leave>`,
     };
-    const screen = state.caption
+    const screen = state.story.caption
       ? guidedScreen(app, "embed", { ...parts, status: html`<vsr-groups .app=${app}></vsr-groups>${parts.reaction}${parts.writes}` })
       : html`<div class="tools" ?hidden=${faults.length === 0 && !hasSend}>${parts.tools}</div>
           ${parts.picture}<vsr-tool-prompt .app=${app}></vsr-tool-prompt>${parts.reaction}${parts.table}${parts.writes}
@@ -134,19 +134,19 @@ export class Embed extends Panel {
     const { app, state } = this;
     const { options, views } = controller;
     // The run that opened in its place would contradict the text around it.
-    if (state.broken && !state.broken.isRunKept) return html`<p class="note" role="alert">${failureOf(state)}</p>`;
+    if (state.notices.broken && !state.notices.broken.isRunKept) return html`<p class="note" role="alert">${failureOf(state)}</p>`;
     const controls = controlsIn(options.get("controls"), false);
-    const hasSteps = Boolean(state.figure?.hasSteps && state.caption);
-    const isPlayed = !options.has("poll") && !controller.hidesRun && state.figure?.from !== state.figure?.to;
+    const hasSteps = Boolean(state.playback.figure?.hasSteps && state.story.caption);
+    const isPlayed = !options.has("poll") && !controller.hidesRun && state.playback.figure?.from !== state.playback.figure?.to;
     const label = figureButton(state);
     // A picture takes no press, key or swipe from its host.
     const isPicture = !controller.hidesRun && controls.length === 0;
-    const description = options.get("caption") || (state.frame ? pictureText(clusterOf(state.frame)) : "");
+    const description = options.get("caption") || (state.run.frame ? pictureText(clusterOf(state.run.frame)) : "");
     return html`<vsr-banners .app=${app}></vsr-banners>
-      ${state.figure?.error ? html`<p class="note" role="alert">${failureOf(state)}</p>` : nothing}
+      ${state.playback.figure?.error ? html`<p class="note" role="alert">${failureOf(state)}</p>` : nothing}
       <p class="unseen">${isPicture ? description : nothing}</p>
       <main class="views" ?inert=${isPicture}>${this.#views().map((view) => view.render(app, controls, views.includes("logs")))}</main>
-      <button class="toggle" ?hidden=${!isPlayed || hasSteps} aria-label=${label} title=${label} @click=${() => controller.enqueue({ type: state.isPlaying ? "pause" : "play" })}>
+      <button class="toggle" ?hidden=${!isPlayed || hasSteps} aria-label=${label} title=${label} @click=${() => controller.enqueue({ type: state.playback.isPlaying ? "pause" : "play" })}>
         <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${FIGURE_ICONS[label]} /></svg>
       </button>
       ${hasSteps ? html`<vsr-figure-steps .app=${app} @command=${(/** @type {CustomEvent<"play" | "pause">} */ { detail }) => controller.enqueue({ type: detail })}></vsr-figure-steps>` : nothing}
@@ -156,9 +156,9 @@ export class Embed extends Panel {
   /** @override */
   updated() {
     document.documentElement.classList.toggle("figure", this.#controller?.isFigure ?? false);
-    const { phase, earlier, seeking } = this.state;
+    const { phase, earlier, seeking } = this.state.run;
     if (phase !== "loading" || earlier || seeking?.isLong) document.querySelector("#still")?.remove();
-    this.style.setProperty("--replicas", String(this.state.frame?.replica_count ?? 3));
+    this.style.setProperty("--replicas", String(this.state.run.frame?.replica_count ?? 3));
     this.#sizes.disconnect();
     for (const child of [...this.renderRoot.children, ...this.renderRoot.querySelectorAll(".guided-picture")]) this.#sizes.observe(child);
   }
@@ -166,7 +166,8 @@ export class Embed extends Panel {
   /** While a comparison is open, it takes the place of the cluster. */
   #views() {
     const names = (this.#controller?.views ?? []).filter((name) => name !== "compare");
-    const { beside, figure } = this.state;
+    const { beside } = this.state.run;
+    const { figure } = this.state.playback;
     const shown = beside && names.includes("cluster") ? /** @type {const} */ (["compare", ...names.filter((name) => name !== "cluster")]) : names;
     // Only the page's diagram can scroll on without end, or show two runs.
     const hasRange = Number.isFinite(figure?.range.to) && !beside;
@@ -183,7 +184,7 @@ export class Embed extends Panel {
     const grid = this.renderRoot.querySelector(".views");
     if (!grid || innerWidth === 0 || this.#controller?.isFigure) return;
     const rows = new Set([...grid.querySelectorAll(":scope > :not(.dock)")].map((view) => view.getBoundingClientRect().top)).size;
-    const rowHeight = Math.max(...this.#views().map(({ height }) => height?.(this.state.frame?.replica_count ?? 0, innerWidth) ?? 0));
+    const rowHeight = Math.max(...this.#views().map(({ height }) => height?.(this.state.run.frame?.replica_count ?? 0, innerWidth) ?? 0));
     const table = this.renderRoot.querySelector(".rows:not([hidden])");
     const heightOf = (/** @type {Element | null} */ element) => element?.getBoundingClientRect().height ?? 0;
     const whole = [...this.renderRoot.children].reduce((sum, child) => sum + (child.matches("vsr-notices") ? 0 : heightOf(child)), 0);
@@ -198,7 +199,7 @@ export class Embed extends Panel {
 }
 
 /** @param {State} state */
-function figureButton({ isPlaying, shown, figure }) {
+function figureButton({ playback: { isPlaying, figure }, run: { shown } }) {
   return isPlaying ? "Pause" : figure && shown.tick >= figure.to ? "Replay" : "Play";
 }
 

@@ -76,12 +76,13 @@ export class FigureSteps extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.caption, state.isPlaying, branchOf(state)?.telling];
+    return [state.story.caption, state.playback.isPlaying, branchOf(state)?.telling];
   }
 
   /** Hidden copies of all sentences keep the picture's height constant. @override */
   render() {
-    const { caption, isPlaying } = this.state;
+    const { caption } = this.state.story;
+    const { isPlaying } = this.state.playback;
     const story = branchOf(this.state)?.telling;
     if (!caption || !story) return nothing;
     const { title, text } = lingeringCard(caption, story) ?? caption;

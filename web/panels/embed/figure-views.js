@@ -27,7 +27,7 @@ class FigureView extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.figure, state.seeking];
+    return [state.run.frame, state.playback.figure, state.run.seeking];
   }
 }
 
@@ -37,7 +37,8 @@ export class StripFigure extends FigureView {
 
   /** @override */
   render() {
-    const { figure, shown } = this.state;
+    const { figure } = this.state.playback;
+    const { shown } = this.state.run;
     if (!figure) return nothing;
     const range = stripRange(figure.range, shown.tick);
     const strip = this.app.now.strip(range.from, range.to, STRIP_COLUMNS);
@@ -54,7 +55,9 @@ export class SequenceFigure extends FigureView {
 
   /** @override */
   async updated() {
-    const [{ figure, frame }, branch] = [this.state, branchOf(this.state)];
+    const { figure } = this.state.playback;
+    const { frame } = this.state.run;
+    const branch = branchOf(this.state);
     if (!figure || !frame || !branch) return;
     const link = linkOf(branch, null);
     const key = JSON.stringify([link, frame.group, figure.range]);
@@ -68,7 +71,9 @@ export class SequenceFigure extends FigureView {
 
   /** @override */
   render() {
-    const [{ figure, shown }, sequence] = [this.state, this.#sequence];
+    const { figure } = this.state.playback;
+    const { shown } = this.state.run;
+    const sequence = this.#sequence;
     if (!figure || !sequence) return nothing;
     return html`<vsr-picture .draw=${(/** @type {Form} */ form) => drawSequence(sequence, { ...form, now: shown.tick, hidesNames: figure.hidesNames })}></vsr-picture>`;
   }

@@ -1,7 +1,7 @@
 /** The styles of the embed layout. If the frame is too short, the views shrink first; then the content scrolls. */
 
 import { css } from "lit";
-import { logsHeight, logsMinHeight } from "../layout/sizes.js";
+import { logsHeight, logsMinHeight } from "../controls/sizes.js";
 
 export const embedStyles = css`
   :host {

@@ -39,7 +39,7 @@ export class ExecutorView extends Panel {
 
   /** @override @param {Readonly<import("../panel.js").State>} state */
   watched(state) {
-    return [state.frame, state.poll, state.selection, state.figure];
+    return [state.run.frame, state.selection.poll, state.selection.target, state.playback.figure];
   }
 
   /** @override */
@@ -62,13 +62,13 @@ export class ExecutorView extends Panel {
   /** @override */
   updated() {
     // During playback, a finished replay must not trigger the next one, which would bypass the redraw throttle.
-    if (!(this.#isReplayed && this.state.isPlaying)) this.#stepper?.refresh();
+    if (!(this.#isReplayed && this.state.playback.isPlaying)) this.#stepper?.refresh();
     this.#isReplayed = false;
     const selected = this.#stepper?.selected ?? null;
     if (selected === this.#drawn) return;
     this.#drawn = selected;
     this.#reveal(".phases", this.renderRoot.querySelector('[aria-current="true"]'));
-    if (!this.state.isPlaying) void this.#revealInLanes();
+    if (!this.state.playback.isPlaying) void this.#revealInLanes();
   }
 
   async #revealInLanes() {
@@ -99,7 +99,7 @@ export class ExecutorView extends Panel {
     const selected = stepper?.selected;
     if (!stepper || !selected) return html`<p class="soft">Replaying this tick…</p>`;
     const { schedule, moment } = selected;
-    if (this.state.figure) return figureLanes(selected);
+    if (this.state.playback.figure) return figureLanes(selected);
     const polls = moment.poll
       ? `poll ${moment.poll.number} of ${count(schedule.polls)}`
       : `${count(schedule.polls)} ${schedule.polls === 1 ? "poll" : "polls"}`;
@@ -110,7 +110,7 @@ export class ExecutorView extends Panel {
         <b class="num" data-testid="poll">Tick ${schedule.tick}, ${polls}</b>
       </div>
       <ol class="phases" aria-label="Phases of this tick">${this.#phases(selected)}</ol>
-      <p class="summary" aria-live=${this.state.isPlaying ? "off" : "polite"}>${summary(selected)}</p>
+      <p class="summary" aria-live=${this.state.playback.isPlaying ? "off" : "polite"}>${summary(selected)}</p>
       <div class="body">
         ${this.#failures(selected)} ${this.#alternatives(selected)} ${this.#lanes(selected)}
         <ul class="unseen" aria-label="Tasks">${tasksAfter(schedule, selected.index).map((task) => html`<li>${taskLabel(task, schedule.shards)}: ${taskStatus(task)}</li>`)}</ul>
@@ -192,7 +192,7 @@ export class ExecutorView extends Panel {
     return html`<details>
       <summary>Inject an executor bug</summary>
       ${Object.entries(BUGS).map(([id, label]) => {
-        const isOn = this.state.frame?.mutations.some((rule) => rule.id === id && rule.on) ?? false;
+        const isOn = this.state.run.frame?.mutations.some((rule) => rule.id === id && rule.on) ?? false;
         const toggle = () => this.app.hand.actAndFinishTick(`mutate.${id}${isOn ? ".off" : ""}`);
         return html`<p><label class="check"><input type="checkbox" .checked=${live(isOn)} @change=${toggle} />${label} <span class="soft">${id}</span></label></p>`;
       })}

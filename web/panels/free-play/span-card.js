@@ -1,6 +1,7 @@
 /** The card of the run strip: an outage's facts and proved cause, a fault that can be removed, or all spans as a list. */
 
 import { html, nothing } from "lit";
+import { focusedElement } from "../controls/focus.js";
 import { isEmbed } from "../../browser/host.js";
 import { repeat } from "lit/directives/repeat.js";
 import { factTime, LIST, lengthText, listOf } from "../../pure/strip/spans.js";
@@ -55,7 +56,7 @@ export class SpanCard extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [inspectedOf(state), state.shown, state.seeking === null, state.isPlaying, state.branch, state.frame?.group];
+    return [inspectedOf(state), state.run.shown, state.run.seeking === null, state.playback.isPlaying, state.run.branch, state.run.frame?.group];
   }
 
   /** Asks again when the subject or the run's actions change. @override */
@@ -89,11 +90,17 @@ export class SpanCard extends Panel {
 
   /** An outage that had not ended is examined again once it has, or once the run pauses. */
   #catchUp() {
-    const [inspected, { shown, isPlaying }] = [inspectedOf(this.state), this.state];
+    const [
+      inspected,
+      {
+        run: { shown },
+        playback: { isPlaying },
+      },
+    ] = [inspectedOf(this.state), this.state];
     if (inspected?.kind !== "outage" || !inspected.isOpen || shown.tick <= inspected.tick) return;
     const outage = this.app.now.strip(inspected.id, inspected.id, 1)?.outages.find(({ from }) => from === inspected.id);
     if (outage && (outage.until !== null || !isPlaying))
-      this.app.store.inspect({ ...inspected, tick: outage.until ?? shown.tick, isOpen: outage.until === null });
+      this.app.store.selection.inspect({ ...inspected, tick: outage.until ?? shown.tick, isOpen: outage.until === null });
   }
 
   /** @override */
@@ -103,7 +110,7 @@ export class SpanCard extends Panel {
     const isList = inspected === null || inspected.kind === "list";
     const title = isList ? "What happened" : (outage?.title ?? fault?.label ?? (inspected.kind === "outage" ? "Outage" : "Fault"));
     const close = () => {
-      this.app.store.inspect(!isList && this.#isFromList ? LIST : null);
+      this.app.store.selection.inspect(!isList && this.#isFromList ? LIST : null);
       this.#isFromList = false;
     };
     const body = isList ? this.#list() : outage ? this.#outage(outage) : inspected.kind === "fault" && "removal" in this.#findings ? this.#fault() : nothing;
@@ -124,7 +131,7 @@ export class SpanCard extends Panel {
 
   /** @param {import("../../pure/types.js").OutageCard} card */
   #outage({ since, facts, causes, trial, is_forgotten: isForgotten }) {
-    const { tick: shown } = this.state.shown;
+    const { tick: shown } = this.state.run.shown;
     const current = facts.findLastIndex(({ tick }) => tick <= shown);
     const fact = (/** @type {(typeof facts)[number]} */ { tick, text }, /** @type {number} */ index) =>
       html`<li class=${index <= current ? "past" : ""}><button title="Go to tick ${tick}" aria-current=${index === current ? "step" : nothing} @click=${() => this.#seek(tick)}>
@@ -146,7 +153,7 @@ export class SpanCard extends Panel {
         ${service ? html`<p class="num">${service}</p>` : nothing}`;
     if (!removal) return when ?? html`<p>No action injected this, so it cannot be removed.</p>`;
     // A challenge's setup is not the visitor's to change.
-    const canRemove = this.state.caption?.step !== "challenge";
+    const canRemove = this.state.story.caption?.step !== "challenge";
     return html`${when}<div class="causes">
       ${canRemove ? html`<button class="wide" title="Opens the same run without it, as a branch" @click=${() => removeFault(this.app, removal)}>Remove this fault</button>` : nothing}
       <button class="wide" @click=${() => watchBoth(this.app, removal)}>Watch both runs</button>
@@ -159,19 +166,13 @@ export class SpanCard extends Panel {
     const open = (/** @type {(typeof entries)[number]} */ { from, inspected }) => {
       this.#isFromList = inspectedOf(this.state) !== null;
       void this.#seek(from);
-      if (inspected) this.app.store.inspect(inspected);
+      if (inspected) this.app.store.selection.inspect(inspected);
     };
     const item = (/** @type {(typeof entries)[number]} */ entry) =>
       html`<li class=${entry.kind}><button @click=${() => open(entry)}><time class="num">${minutesText(entry.from, true)}</time> <span>${entry.text}</span></button></li>`;
     return html`<ol class="spans">${repeat(entries, ({ kind, from, inspected, text }) => `${kind} ${from} ${inspected?.id ?? text}`, item)}</ol>
       ${strip?.brief_faults.length ? html`<p class="soft small">Brief random faults, such as lost packets, are not listed.</p>` : nothing}`;
   }
-}
-
-function focusedElement() {
-  let focused = document.activeElement;
-  while (focused?.shadowRoot?.activeElement) focused = focused.shadowRoot.activeElement;
-  return focused;
 }
 
 customElements.define("vsr-span-card", SpanCard);

@@ -18,7 +18,7 @@ export class Totals extends Panel {
       h2 {
         margin: 0;
         overflow: hidden;
-        font-size: 19px;
+        font-size: 16px;
         text-overflow: ellipsis;
       }
       .harmed {
@@ -46,7 +46,7 @@ export class Totals extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ frame, seeking }) {
+  watched({ run: { frame, seeking } }) {
     return [frame, seeking];
   }
 

@@ -11,23 +11,26 @@ export { guidedStyles } from "./styles.js";
  * @typedef {object} Parts templates; each but the picture may be missing
  * @property {unknown} picture
  * @property {unknown} [words] in place of the card, for a run without a story
+ * @property {unknown} [tabs] that choose the picture
  * @property {unknown} [table] beside or under the picture
  * @property {unknown} [status]
  * @property {unknown} [tools]
  * @property {unknown} [steps]
+ * @property {boolean} [isStacked] at the wide size, the steps have a row of their own
  */
 
-/** @param {import("../../state/store.js").Caption | null} caption @returns {boolean} whether the run follows its story's cards */
+/** @param {import("../../state/slices/story.js").Caption | null} caption @returns {boolean} whether the run follows its story's cards */
 export const isOnSteps = (caption) => ["card", "way", "end", "outcome"].includes(caption?.step ?? "");
 
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
-export function guidedScreen(app, size, { picture, words, table, status, tools, steps }) {
-  const { caption } = app.store.state;
+export function guidedScreen(app, size, { picture, words, tabs, table, status, tools, steps, isStacked }) {
+  const { caption } = app.store.state.story;
   const kind = caption?.step === "challenge" ? "challenge" : "story";
   // The card comes first, so that its buttons are early tab stops.
-  return html`<div class="guided-screen ${size} ${kind}">
-    ${caption ? html`<vsr-card .app=${app} guided=${size} class=${kind}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
+  return html`<div class="guided-screen ${size} ${kind} ${isStacked ? "stacked" : ""}">
+    ${caption ? html`<vsr-card .app=${app} size=${size}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
     <div class="guided-tools">${tools ?? nothing}</div>
+    ${tabs ? html`<div class="guided-tabs">${tabs}</div>` : nothing}
     <div class="guided-picture">${picture}${table ?? nothing}</div>
     <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
     <div class="guided-status">${status ?? nothing}</div>
@@ -37,5 +40,5 @@ export function guidedScreen(app, size, { picture, words, table, status, tools, 
 
 /** A slider of the story's steps, or the run strip once the run has left them. @param {import("../panel.js").App} app */
 export function scrubber(app) {
-  return isOnSteps(app.store.state.caption) ? html`<vsr-steps .app=${app}></vsr-steps>` : html`<vsr-timeline .app=${app} compact></vsr-timeline>`;
+  return isOnSteps(app.store.state.story.caption) ? html`<vsr-steps .app=${app}></vsr-steps>` : html`<vsr-timeline .app=${app} compact></vsr-timeline>`;
 }

@@ -70,13 +70,13 @@ export class Steps extends Panel {
   #wanted = null;
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ caption }) {
+  watched({ story: { caption } }) {
     return [caption];
   }
 
   /** @override */
   render() {
-    const { caption } = this.state;
+    const { caption } = this.state.story;
     if (!caption) return nothing;
     const shown = this.app.audience.steps;
     const [steps, current] = [this.#dragged ?? shown.steps.slice(this.first), this.#wanted ?? Math.max(0, shown.current - this.first)];

@@ -1,14 +1,21 @@
 /** The guided screen's grid at each size. The card has no box of its own: its head, words and buttons are items of this grid. */
 
 import { css } from "lit";
-import { logsHeight } from "../layout/sizes.js";
+import { logsHeight } from "../controls/sizes.js";
+
+const embedInTwoRows = css`
+  grid-template: "head" auto "words" auto "tools" auto "picture" 1fr "status" auto "steps" var(--row) "next" var(--row) / minmax(0, 1fr);
+  .guided-steps {
+    bottom: var(--row);
+    margin-bottom: var(--row);
+  }
+`;
 
 export const guidedStyles = css`
   .guided-screen {
-    --title-size: clamp(24px, 4.2dvh, 38px);
-    --text-size: clamp(16px, 2.15dvh, 19px);
-    --words-height: 38dvh;
-    --card-background: none;
+    --title-size: clamp(24px, min(4.45cqh, 3.8cqw), 38px);
+    --text-size: clamp(16px, min(2.3cqh, 2cqw), 19px);
+    --words-height: 40cqh;
     position: relative;
     display: grid;
     grid-template:
@@ -16,7 +23,7 @@ export const guidedStyles = css`
       "words words words" auto
       "picture picture picture" minmax(0, 1fr)
       "status status status" auto
-      "tools steps next" minmax(clamp(56px, 9dvh, 80px), auto) / minmax(350px, 1fr) clamp(200px, 28%, 400px) minmax(0, 1fr);
+      "tools steps next" minmax(clamp(56px, 9.5cqh, 80px), auto) / minmax(350px, 1fr) clamp(200px, 32%, 480px) minmax(0, 1fr);
     min-width: 0;
     min-height: 0;
     background: var(--stage);
@@ -28,24 +35,19 @@ export const guidedStyles = css`
     border-top: 1px solid var(--rule);
     background: var(--paper);
   }
-  .guided-screen > vsr-card.story {
-    display: contents;
-  }
-  .guided-words,
-  .guided-screen > vsr-card.challenge {
+  .guided-words {
     grid-area: words;
     justify-self: center;
     width: min(100%, 860px);
   }
-  /* A fixed height, so that a hint or the verdict moves nothing. */
-  .guided-screen > vsr-card.challenge {
-    height: clamp(176px, 25dvh, 215px);
+  .guided-tabs {
+    grid-area: head;
+    justify-self: var(--words-align, start);
+    margin: 4px 12px 0;
   }
   .guided-screen > vsr-tool-prompt {
-    grid-area: head;
-    justify-self: center;
+    grid-area: status;
     width: min(100%, 900px);
-    margin-top: 4px;
   }
   .guided-picture {
     grid-area: picture;
@@ -120,27 +122,64 @@ export const guidedStyles = css`
     flex: 1;
     min-width: 0;
   }
-  .wide.challenge .guided-steps {
-    grid-area: steps / steps / next / next;
-    padding: 0 20px 6px 0;
+  .wide {
+    --head-display: flex;
+    --words-align: center;
+    --words-padding: 0 20px 6px;
   }
-  .wide.challenge {
-    grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) 0;
+  .wide:has(.guided-tabs) {
+    --head-margin: 200px;
+  }
+  .wide .guided-tabs {
+    justify-self: end;
+  }
+  /* The prompt is taller than the status line, and must cover neither the tools nor the replicas. */
+  .wide > vsr-tool-prompt {
+    align-self: end;
+    top: -60px;
+  }
+  .wide .guided-status {
+    margin-top: 12px;
+  }
+  .wide.stacked {
+    grid-template:
+      "head head" auto
+      "words words" auto
+      "picture picture" minmax(0, 1fr)
+      "status status" auto
+      "steps steps" auto
+      "tools next" minmax(54px, auto) / minmax(0, 1fr) min(44%, 480px);
+  }
+  .wide.stacked .guided-steps {
+    padding: 6px 20px 0;
+  }
+  .wide.stacked .guided-tools {
+    padding-block: 6px;
   }
   .upright {
-    --title-size: clamp(17px, 2.9dvh, 26px);
-    --text-size: clamp(14px, 1.85dvh, 17px);
+    --words-align: center;
+    --title-size: clamp(17px, 3.05cqh, 26px);
+    --text-size: clamp(14px, 1.95cqh, 17px);
     grid-template: "head" auto "words" auto "picture" minmax(125px, 1fr) "status" auto "steps" auto "next" auto "tools" auto / minmax(0, 1fr);
   }
-  .upright:has(.guided-table) {
-    --title-size: clamp(16px, 2.3dvh, 22px);
-    --text-size: clamp(14px, 1.7dvh, 16px);
+  @container (height >= 720px) {
+    .upright.story:not(:has(.guided-table, .guided-tabs)) {
+      --head-display: flex;
+      --words-padding: 0 14px 4px;
+    }
   }
+  .upright:has(.guided-table) {
+    --title-size: clamp(16px, 2.4cqh, 22px);
+    --text-size: clamp(14px, 1.8cqh, 16px);
+  }
+  .wide.stacked::before,
   .upright::before {
     grid-area: steps / 1 / -1 / -1;
   }
-  .upright > vsr-card.challenge {
-    height: clamp(190px, 31dvh, 260px);
+  .upright.challenge {
+    --title-size: clamp(17px, 2.7cqh, 26px);
+    --text-size: clamp(14px, 1.7cqh, 17px);
+    grid-template-rows: auto minmax(0, max-content) minmax(max(125px, 28%), 1fr) repeat(4, max-content);
   }
   :is(.upright, .embed) :is(.guided-picture, .guided-status) {
     flex-direction: column;
@@ -173,9 +212,6 @@ export const guidedStyles = css`
   .upright .guided-steps {
     padding-block: 4px 2px;
   }
-  .upright.challenge .guided-tools {
-    padding-top: 4px;
-  }
   .upright .guided-tools {
     padding-bottom: 8px;
   }
@@ -193,7 +229,7 @@ export const guidedStyles = css`
       display: none;
     }
   }
-  .upright.story vsr-narration {
+  .upright vsr-narration {
     --narrow-height: 38px;
   }
   .short {
@@ -206,12 +242,8 @@ export const guidedStyles = css`
       "next status status" auto
       "steps steps tools" minmax(46px, auto) / 35% 10% minmax(0, 1fr);
   }
-  .short > vsr-card.challenge {
-    grid-area: head / head / next / next;
-    height: auto;
-  }
   .short > vsr-tool-prompt {
-    grid-area: status;
+    top: -8px;
   }
   .short .guided-table {
     flex-basis: 55%;
@@ -241,21 +273,23 @@ export const guidedStyles = css`
     border-top: 1px solid var(--rule);
     background: var(--paper);
   }
-  .embed.challenge {
-    grid-template-columns: minmax(0, 1fr) 0;
+  @media (width >= 640px) {
+    .embed.challenge .reaction {
+      --narrow-height: 38px;
+      display: flex;
+      gap: 14px;
+      align-items: center;
+    }
   }
-  .embed > vsr-card.challenge {
-    --bar-height: var(--row);
-    --buttons-background: var(--stage);
-    height: auto;
+  /* A challenge's four buttons leave its timeline no room, so it gets two rows sooner. */
+  @media (width < 800px) {
+    .embed.challenge {
+      ${embedInTwoRows}
+    }
   }
   @media (width < 640px) {
-    .embed.story {
-      grid-template: "head" auto "words" auto "tools" auto "picture" 1fr "status" auto "steps" var(--row) "next" var(--row) / minmax(0, 1fr);
-    }
-    .embed.story .guided-steps {
-      bottom: var(--row);
-      margin-bottom: var(--row);
+    .embed {
+      ${embedInTwoRows}
     }
   }
 `;

@@ -1,10 +1,10 @@
 /**
- * Shows the history panel inside a view where there is no side column: in an embed, on a small screen or beside the story editor. It goes
+ * Shows the history panel inside a view where there is no room for a card: in an embed, on a small screen or beside the story editor. It goes
  * beside the view if there is room, and otherwise covers it, so that the logs and the story card do not move.
  */
 
 import { css, html } from "lit";
-import { historyPanel } from "../layout/secondary.js";
+import { historyPanel } from "../shell/secondary.js";
 
 /** Styles for the grid that holds the view. With the class `crowded`, the history covers the view at any width. */
 export const dockStyles = css`

@@ -86,11 +86,11 @@ export class EventDetail extends Panel {
     if (!row) return nothing;
     const { store, time } = this.app;
     const detail = this.#detail;
-    const op = isShown(row, this.state.frame) ? row.op : null;
+    const op = isShown(row, this.state.run.frame) ? row.op : null;
     return html`${typeof detail === "string" ? html`<dl aria-busy="true"><dt>Cause</dt><dd>${detail}</dd></dl>` : details(detail)}
       <p>
         <button class="small" @click=${() => time.seek({ tick: row.tick, step: row.step })}>Go to this event</button>
-        ${op ? html`<button class="small" @click=${() => store.followOp(op)}>Follow op ${op}</button>` : nothing}
+        ${op ? html`<button class="small" @click=${() => store.selection.followOp(op)}>Follow op ${op}</button>` : nothing}
       </p>`;
   }
 }

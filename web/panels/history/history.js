@@ -146,16 +146,16 @@ export class HistoryPanel extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ follow, history, shown, tool }) {
+  watched({ selection: { follow, history, tool }, run: { shown } }) {
     return [follow, history, shown, tool === null];
   }
 
   /** An embed must not scroll its host, so there only this panel scrolls. @override */
   updated() {
-    const { follow, history, tool } = this.state;
+    const { follow, history, tool } = this.state.selection;
     // Close the history if it covers the cluster while a fault tool needs a target.
     const view = this.docked && tool ? this.parentElement?.parentElement?.firstElementChild : null;
-    if (view && getComputedStyle(view).visibility === "hidden") this.app.store.showHistory(null);
+    if (view && getComputedStyle(view).visibility === "hidden") this.app.store.selection.showHistory(null);
     if (!history || this.#revealed === follow) return;
     this.#revealed = follow;
     if (this.docked && !isEmbed) this.scrollIntoView({ block: "nearest" });
@@ -168,7 +168,7 @@ export class HistoryPanel extends Panel {
 
   /** @override */
   render() {
-    const { follow, history } = this.state;
+    const { follow, history } = this.state.selection;
     if (follow === null) return nothing;
     const title = this.#title(follow);
     return html`<section aria-label=${title} aria-busy=${history === null}>
@@ -182,12 +182,13 @@ export class HistoryPanel extends Panel {
 
   #close() {
     if (this.#trigger instanceof HTMLElement && this.shadowRoot?.activeElement?.matches(":focus-visible")) this.#trigger.focus({ preventScroll: true });
-    this.app.store.showHistory(null);
+    this.app.store.selection.showHistory(null);
   }
 
   /** @param {string} follow */
   #title(follow) {
-    const { history, frame } = this.state;
+    const { history } = this.state.selection;
+    const { frame } = this.state.run;
     const op = follow.startsWith("I") ? (history?.op ?? null) : follow;
     const group = frame && typeof history?.group === "number" ? groupNameOf(frame.groups, history.group) : frame?.group;
     return `${op === null ? `Steps before ${follow}` : `History of op ${op}`}${group && group !== frame?.group ? ` in ${groupText(group)}` : ""}`;
@@ -200,7 +201,7 @@ export class HistoryPanel extends Panel {
   #history({ lines, violation, omitted }, follow) {
     if (lines.length === 0)
       return html`<p>${follow.startsWith("I") ? `${follow} is not violated in this run.` : `No primary has prepared op ${follow} yet.`}</p>`;
-    const { shown } = this.state;
+    const { shown } = this.state.run;
     const current = lines.findLast((line) => comparePositions(line, shown) === 0);
     const first = lines.find(({ departure }) => departure !== null);
     return html`${violation === null || this.inline ? nothing : html`<p>${violation}</p>`}
@@ -224,7 +225,8 @@ export class HistoryPanel extends Panel {
 
   /** @param {import("../../pure/link.js").Position} position */
   #go(position) {
-    const { history, frame } = this.state;
+    const { history } = this.state.selection;
+    const { frame } = this.state.run;
     const group = frame?.groups.find(({ id }) => id === history?.group);
     if (group && group.name !== frame?.group) this.app.now.showGroup(group.name);
     void this.app.time.seek(position);

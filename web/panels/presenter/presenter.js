@@ -7,7 +7,7 @@ import { MilestoneSteps } from "../../state/milestone-steps.js";
 import { showsTable } from "../../state/store.js";
 import "../executor/executor.js";
 import { guidedScreen, guidedStyles, isOnSteps, scrubber } from "../guided/screen.js";
-import "../layout/pair.js";
+import "../stage/pair.js";
 import { Panel, shared } from "../panel.js";
 import "../stage/matrix.js";
 import { presenterStyles } from "./styles.js";
@@ -46,12 +46,11 @@ export class Presenter extends Panel {
     document.addEventListener("fullscreenchange", () => (document.fullscreenElement ? this.requestUpdate() : this.#leave()), { signal });
     if (navigator.userActivation?.isActive) enterFullScreen();
     // As with reduced motion, every card waits for a key.
-    store.setCalm(true);
+    store.preferences.setCalm(true);
     audience.touch();
     tools.cancel();
-    store.closeEditor();
-    store.clearSelection();
-    if (this.state.caption) store.change({ isPlaying: false, isSkipping: false });
+    store.selection.clear();
+    if (this.state.story.caption) store.playback.pause();
   }
 
   /** @override */
@@ -59,44 +58,45 @@ export class Presenter extends Panel {
     super.disconnectedCallback();
     this.#listeners.abort();
     this.#sizes.disconnect();
-    this.app.store.setCalm(matchMedia("(prefers-reduced-motion: reduce)").matches);
+    this.app.store.preferences.setCalm(matchMedia("(prefers-reduced-motion: reduce)").matches);
     if (document.fullscreenElement) void document.exitFullscreen();
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ caption, scene, beside, group, frame, isDrawerOpen }) {
-    return [caption, scene, beside, group, frame?.replica_count, isDrawerOpen, this.#milestone, this.#hasTable];
+  watched({ story: { caption }, route: { level }, run: { beside, group, frame } }) {
+    return [caption, level, beside, group, frame?.replica_count, this.#milestone, this.#hasTable];
   }
 
-  /** A slide has no Explore. */
   get #hasTable() {
-    return showsTable({ ...this.state, isExploring: false }, false);
+    return showsTable(this.state, false);
   }
 
   get #milestone() {
-    return this.#step && comparePositions(this.#step.at, this.state.shown) === 0 ? this.#step.milestone : null;
+    return this.#step && comparePositions(this.#step.at, this.state.run.shown) === 0 ? this.#step.milestone : null;
   }
 
   /** @override */
   render() {
     const { app } = this;
-    const { caption, scene, beside, group } = this.state;
+    const { caption } = this.state.story;
+    const { level } = this.state.route;
+    const { beside, group } = this.state.run;
     const view = beside
       ? html`<vsr-pair .app=${app}></vsr-pair>`
-      : scene === "executor"
+      : level === "executor"
         ? html`<vsr-executor .app=${app}></vsr-executor>`
         : html`<vsr-stage .app=${app} .hasTable=${this.#hasTable}></vsr-stage>`;
     const narration = html`<vsr-narration .app=${app} .milestone=${this.#milestone}></vsr-narration>`;
     const screen = guidedScreen(app, innerWidth < innerHeight ? "upright" : "wide", {
       words: narration,
       picture: html`<div class="view">${view}</div>`,
-      table: beside || scene === "executor" || !this.#hasTable ? nothing : html`<div class="guided-table"><vsr-matrix .app=${app}></vsr-matrix></div>`,
+      table: beside || level === "executor" || !this.#hasTable ? nothing : html`<div class="guided-table"><vsr-matrix .app=${app}></vsr-matrix></div>`,
       status: html`<vsr-verdict labelled .app=${app}></vsr-verdict>
         ${group === null ? nothing : html`<span class="soft small">${group === "meta" ? "" : "topic "}${groupText(group)}</span>`}
         <vsr-writes .app=${app} .only=${"read"}></vsr-writes>${caption ? narration : nothing}`,
       tools: html`<nav aria-label="Presenter controls">
         ${caption && BEFORE_CARD.includes(caption.step) ? nothing : html`${this.#button("Back", () => this.#press(-1))}${this.#button("Next", () => this.#press(1))}`}
-        ${this.#button("Keys", () => app.store.showDialog("keys"))}
+        ${this.#button("Keys", () => app.store.route.showDialog("keys"))}
         ${document.fullscreenEnabled && !document.fullscreenElement ? this.#button("Full screen", enterFullScreen) : nothing}
         ${this.#button("Exit", () => this.#leave())}
       </nav>`,
@@ -121,10 +121,8 @@ export class Presenter extends Panel {
 
   /** @override */
   updated() {
-    // A button asked for a side panel, which only the page has.
-    if (this.state.isDrawerOpen) this.#leave();
     const { width, height } = innerWidth < innerHeight ? PORTRAIT : LANDSCAPE;
-    this.style.setProperty("--replicas", String(this.state.frame?.replica_count ?? 3));
+    this.style.setProperty("--replicas", String(this.state.run.frame?.replica_count ?? 3));
     this.style.setProperty("--scale", String(Math.min(innerWidth / width, innerHeight / height)));
     // Observing anew reports the size at once.
     this.#sizes.disconnect();
@@ -138,12 +136,13 @@ export class Presenter extends Panel {
   }
 
   #onKey = (/** @type {KeyboardEvent} */ event) => {
-    const { dialog, tool, selection } = this.state;
+    const { dialog } = this.state.route;
+    const { tool, target: selection } = this.state.selection;
     if (dialog !== null || event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key === "PageDown" || event.key === "PageUp") {
       event.preventDefault();
       if (!event.repeat) this.#press(event.key === "PageDown" ? 1 : -1);
-    } else if (event.key === "f" && this.state.hasKeys) {
+    } else if (event.key === "f" && this.state.preferences.hasKeys) {
       enterFullScreen();
     } else if (event.key === "Escape" && !tool && selection.kind === "none") {
       const isInPopover = event.composedPath().some((node) => node instanceof ShadowRoot && node.querySelector(":popover-open"));
@@ -159,21 +158,21 @@ export class Presenter extends Panel {
   /** @param {1 | -1} direction */
   async #go(direction) {
     const { store, audience, time } = this.app;
-    const step = this.state.caption?.step ?? "";
+    const step = this.state.story.caption?.step ?? "";
     if (direction < 0 && AFTER_CARD.includes(step)) return audience.back();
     if (BEFORE_CARD.includes(step)) return audience.goOn();
     // One press too many must not take the last card off the screen.
     if (step === "end") return;
     store.takeOver();
     const found = await this.#steps?.find(direction);
-    if (found === "none") store.notify("No milestone in the next minute. Inject a fault, or press Space to play.");
+    if (found === "none") store.notices.notify("No milestone in the next minute. Inject a fault, or press Space to play.");
     if (typeof found !== "object") return;
     this.#step = found;
     await time.seek(found.at);
   }
 
   #leave() {
-    this.app.store.setPresenting(false);
+    this.app.store.route.setPresenting(false);
   }
 }
 

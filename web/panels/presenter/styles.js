@@ -29,7 +29,7 @@ export const presenterStyles = css`
     --words-height: none;
     grid-template-rows: auto auto minmax(0, 1fr) auto 52px;
   }
-  main .wide.story {
+  main .wide {
     grid-template-columns: 30% 25% 45%;
   }
   main .upright {

@@ -1,4 +1,4 @@
-/** The Clip tab of the Share dialog: a range, a preview, buttons that save a GIF or a video, and Markdown that links the GIF to its run. */
+/** Share's clip: a range, a preview, buttons that save a GIF or a video, and Markdown that links the GIF to its run. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
@@ -116,6 +116,7 @@ export class ClipExport extends Panel {
   #ticks = { from: "", to: "" };
   /** @type {import("../../pure/stage/palette.js").Look} */
   #look = document.documentElement.dataset.theme === "dark" ? "dark" : "light";
+  #isDetailed = false;
   /** @type {Plan} */
   #plan = {};
   #planned = Promise.resolve();
@@ -202,10 +203,16 @@ export class ClipExport extends Panel {
       this.#look = value === "dark" ? "dark" : "light";
       this.#redraw();
     };
+    const toggleDetails = () => {
+      this.#isDetailed = !this.#isDetailed;
+      const { clip } = this.#plan;
+      if (clip) this.#replan(() => clip);
+    };
     return html`<fieldset class="fields" ?disabled=${!choices || this.#job !== null}>
       <label>Range<select @change=${this.#edit(choose)}>${options(ranges, this.#choice)}</select></label>
       ${tickField("From tick", "from")} ${tickField("To tick", "to")}
       <label>Theme<select @change=${this.#edit(setLook)}>${options({ light: "light", dark: "dark" }, this.#look)}</select></label>
+      <label class="check" ?hidden=${this.#choice === "story"}><input type="checkbox" @change=${this.#edit(toggleDetails)} />Detailed captions</label>
     </fieldset>`;
   }
 
@@ -262,7 +269,7 @@ export class ClipExport extends Panel {
       if (!clip) return;
       plan.clip = clip;
       this.requestUpdate();
-      const storyboard = await storyboardOf(clip.run, clip.range, isWanted);
+      const storyboard = await storyboardOf({ ...clip.run, isDetailed: this.#isDetailed }, clip.range, isWanted);
       Object.assign(plan, storyboard);
       if (plan.fitsUntil !== undefined) throw new Error(TOO_LONG);
       if (isWanted()) this.#preview(lengthOf(plan.shots ?? []) / 2);
@@ -288,7 +295,7 @@ export class ClipExport extends Panel {
 
   /** @param {Clip} clip @param {string} extension */
   #fileName({ range }, extension) {
-    return `vsr-${this.state.frame?.seed}-${range.from}-${range.to}.${extension}`;
+    return `vsr-${this.state.run.frame?.seed}-${range.from}-${range.to}.${extension}`;
   }
 
   /** The URL opens the run where the clip starts. @param {Clip} clip */
@@ -296,7 +303,7 @@ export class ClipExport extends Panel {
     const { run, range } = clip;
     const telling = branchOf(this.state)?.telling;
     const link = withSource(mergeLink(run.link, { at: range.from || null }), telling);
-    const page = publicUrl(pageUrl(link, this.state.group === null || run.group === null ? "" : `group=${run.group}`));
+    const page = publicUrl(pageUrl(link, this.state.run.group === null || run.group === null ? "" : `group=${run.group}`));
     const caption = telling?.title ?? "A Viewstamped Replication cluster";
     return codeFor("image-markdown", { address: page, page, image: this.#fileName(clip, "gif"), caption, height: 0 });
   }

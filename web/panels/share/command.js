@@ -1,6 +1,7 @@
 /** The command line that replays the current run in the CLI, or plays it on real processes. */
 
 import { css, html } from "lit";
+import { viewOf } from "../../pure/routes.js";
 import { copyText } from "../../browser/clipboard.js";
 import { compareCommand } from "../../pure/analysis/experiment.js";
 import { messageOf } from "../../state/errors.js";
@@ -37,7 +38,7 @@ export class Command extends Panel {
   }
 
   get experiment() {
-    return this.state.scene === "experiment" ? this.state.experimentState?.request : undefined;
+    return viewOf(this.state.route) === "experiment" ? this.state.jobs.experimentState?.request : undefined;
   }
 
   /** @override */

@@ -1,8 +1,9 @@
-/** The Figure tab of the Share dialog: a live preview, the range and steps on the run strip, and the code to paste. */
+/** Share's figure editor: a live preview, the range and steps on the run strip, and the code to paste. */
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { live } from "lit/directives/live.js";
+import { viewOf } from "../../pure/routes.js";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { copyText } from "../../browser/clipboard.js";
 import { facesInline } from "../../browser/fonts.js";
@@ -12,7 +13,7 @@ import { writeExperiment } from "../../pure/analysis/experiment.js";
 import { proposedSentence, STEPS_MAX } from "../../pure/figure/steps.js";
 import { SANS } from "../../pure/fonts.js";
 import { written } from "../../pure/messages.js";
-import { VIEWS } from "../../pure/screens.js";
+import { VIEWS } from "../../pure/share/embed-views.js";
 import { LAYERS } from "../../pure/share/figure.js";
 import { POSTER_SIZE, STEPS } from "../../pure/share/figure-poster.js";
 import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
@@ -98,13 +99,13 @@ export class FigureMaker extends Panel {
   connectedCallback() {
     super.connectedCallback();
     const { options, recording } = this.#draft;
-    if (!recording) options.show = this.#views.find((view) => VIEWS[view].scene === this.state.scene) ?? "cluster";
+    if (!recording) options.show = this.#views.find((view) => view === viewOf(this.state.route)) ?? "cluster";
     this.#making = this.#draft.record(this.state, () => this.isConnected).catch(this.#fail);
     this.#edit(() => {});
   }
 
   get #views() {
-    return FIGURE_VIEWS.filter((view) => view !== "experiment" || this.state.experimentState);
+    return FIGURE_VIEWS.filter((view) => view !== "experiment" || this.state.jobs.experimentState);
   }
 
   #fail = (/** @type {unknown} */ error) => {
@@ -130,8 +131,8 @@ export class FigureMaker extends Panel {
 
   /** A figure has the page's speed, and its experiment. */
   #pageOptions() {
-    const query = new URLSearchParams(speedParameters(this.state));
-    const request = this.#draft.options.show === "experiment" && this.state.experimentState?.request;
+    const query = new URLSearchParams(speedParameters(this.state.playback));
+    const request = this.#draft.options.show === "experiment" && this.state.jobs.experimentState?.request;
     if (request) writeExperiment(request, "", query);
     return Object.fromEntries(query);
   }

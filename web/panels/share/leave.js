@@ -5,7 +5,12 @@ import { FRONT_PAGE, isEmbedsOnly } from "../../browser/site.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { viewQuery } from "../../browser/view-query.js";
 import { cursorOf } from "../../pure/analysis/poll-cursor.js";
+import { parseView } from "../../pure/routes.js";
+import { screenQuery } from "../../pure/share/embed-views.js";
+import { showsTable } from "../../state/store.js";
 import { shared, Panel } from "../panel.js";
+
+/** @import { ViewName } from "../../pure/share/embed-views.js" */
 
 /** Its `href` is computed only when the link is about to be used. */
 export class OpenInPlayground extends Panel {
@@ -50,6 +55,9 @@ export class OpenInPlayground extends Panel {
     `,
   ];
 
+  /** What the embed shows. @type {ViewName[]} */
+  views = ["cluster"];
+
   /** @override */
   render() {
     const updateHref = (/** @type {Event} */ event) => this.#updateHref(/** @type {HTMLAnchorElement} */ (event.currentTarget));
@@ -62,7 +70,15 @@ export class OpenInPlayground extends Panel {
 
   /** Points the link at the current tick and view. @param {HTMLAnchorElement} link */
   #updateHref(link) {
-    const query = viewQuery(cursorOf(this.state) ? { ...this.state, scene: "executor" } : this.state);
+    const { state } = this;
+    const screen = screenQuery(this.views);
+    // A table in the URL would override the ones that a story's cards ask for.
+    if (showsTable(state, true)) screen.delete("table");
+    const hasPoll = this.views.includes("executor") && cursorOf(state) !== null;
+    const view = hasPoll ? "executor" : (parseView(screen.get("view")) ?? "overview");
+    const parameters = new URLSearchParams(viewQuery(state, view));
+    for (const [key, value] of screen) if (!parameters.has(key)) parameters.set(key, value);
+    const query = parameters.toString();
     link.href = `${FRONT_PAGE}${query && `?${query}`}#${this.app.now.link()}`;
   }
 }

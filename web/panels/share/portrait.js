@@ -21,7 +21,7 @@ const SUBJECTS = { stage: "Cluster", logs: "Logs", strip: "Run strip" };
  * @param {string} extension
  * @returns {string} the file name for an image of that tick
  */
-export function imageName({ frame, shown }, extension) {
+export function imageName({ run: { frame, shown } }, extension) {
   return `vsr-${frame?.seed ?? ""}-${shown.tick}.${extension}`;
 }
 
@@ -41,7 +41,7 @@ export class ImageExport extends Panel {
   /** @type {keyof typeof SUBJECTS} */
   #subject = "stage";
   /** @type {import("../../pure/stage/palette.js").Look} */
-  #theme = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  #theme = document.documentElement.dataset.theme === "dark" ? "dark" : "light";
   /** @type {SlideSize} */
   #size = "post";
   #hasCaption = true;
@@ -53,6 +53,7 @@ export class ImageExport extends Panel {
   /** @override */
   connectedCallback() {
     super.connectedCallback();
+    if (this.state.route.screen === "free" && this.state.selection.table) this.#subject = "logs";
     void facesInline().then((faces) => {
       this.#fontFaces = faces;
       this.requestUpdate();
@@ -67,7 +68,8 @@ export class ImageExport extends Panel {
   }
 
   #picture() {
-    const { frame, packets, caption, forecast } = this.state;
+    const { frame, packets, forecast } = this.state.run;
+    const { caption } = this.state.story;
     if (!frame) return null;
     const words = this.#hasCaption && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
     const still = captionedStill(frame, packets, this.app.now.ticks, { sentence: `${words.title} ${words.text}`, forecast });
@@ -108,13 +110,13 @@ export class ImageExport extends Panel {
         ${choice("Size", sizes, this.#size, (value) => (this.#size = /** @type {SlideSize} */ (value)))}
         ${choice("Theme", { light: "light", dark: "dark" }, this.#theme, (value) => (this.#theme = /** @type {import("../../pure/stage/palette.js").Look} */ (value)))}
         ${
-          this.state.caption
+          this.state.story.caption
             ? html`<label class="check"><input type="checkbox" .checked=${this.#hasCaption} @change=${() => this.#set(() => (this.#hasCaption = !this.#hasCaption))} /><span>Include the story text</span></label>`
             : nothing
         }
       </div>
       <img class="preview" alt="Preview" src=${this.#addressOf(picture.svg)} />
-      <div class="row">
+      <div class="row ${isPngOnly ? "" : "copy"}">
         <button class="main" @click=${() => this.#save(picture, "png")}>Save as PNG</button>
         <button ?hidden=${isPngOnly} @click=${() => this.#save(picture, "svg")}>Save as SVG</button>
         <span role="status">${this.#status}</span>

@@ -1,8 +1,9 @@
-/** The Embed tab of the Share dialog: a live preview, options and the code to paste. */
+/** Share's embedded playground: a live preview, options and the code to paste. */
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { live } from "lit/directives/live.js";
+import { viewOf } from "../../pure/routes.js";
 import { copyText } from "../../browser/clipboard.js";
 import { publicUrl } from "../../browser/public-address.js";
 import { shareUrl } from "../../browser/share-url.js";
@@ -11,8 +12,8 @@ import { writeExperiment } from "../../pure/analysis/experiment.js";
 import { AUTOMATIC, cuedTable, tableCues, writeTable } from "../../pure/table/choice.js";
 import { comparisonOf } from "../../pure/comparison.js";
 import { CONTROLS, controlsIn, isFreeRun } from "../../pure/embed-options.js";
-import { EMBEDDABLE, VIEWS, viewsIn } from "../../pure/screens.js";
-import { runOf } from "../../pure/link.js";
+import { EMBEDDABLE, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
+import { mergeLink, runOf, valueIn } from "../../pure/link.js";
 import { posterCode } from "../../pure/share/poster-code.js";
 import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
 import { captionedStill } from "../../pure/share/picture.js";
@@ -66,7 +67,7 @@ export class Post extends Panel {
   #height = null;
   /** Null until the author sets it. @type {string | null} */
   #controls = null;
-  /** @type {import("../../pure/screens.js").ViewName[]} */
+  /** @type {import("../../pure/share/embed-views.js").ViewName[]} */
   #views = [];
   #compare = "";
   #second = { still: "", error: "" };
@@ -75,22 +76,44 @@ export class Post extends Panel {
   /** @override */
   connectedCallback() {
     super.connectedCallback();
-    const { scene, beside, table } = this.state;
+    const { beside } = this.state.run;
     const other = beside && branchOf(beside.app.store.state);
-    const variants = scene === "experiment" ? this.state.experimentState?.summaries.map(({ label }) => label).join(" vs ") : undefined;
-    this.#caption = variants?.slice(0, CAPTION_MAX) ?? branchOf(this.state)?.telling?.title ?? "A Viewstamped Replication cluster";
-    this.#views = variants
-      ? ["experiment"]
-      : viewsIn(scene === "stage" && (table || this.#storyShowsLogs) ? "cluster logs" : scene === "experiment" ? null : scene, other !== null);
+    const task = this.#task;
+    this.#caption = this.#defaultCaption().slice(0, CAPTION_MAX);
+    this.#views = task ? [task] : viewsIn(this.#shownViews(), other !== null);
     this.#compare = other ? linkOf(other, null) : "";
     void this.#loadSecondRun();
+  }
+
+  /** The open tab of Find bugs, if an embed can show it. */
+  get #task() {
+    const view = viewOf(this.state.route);
+    if (view === "experiment" && !this.state.jobs.experimentState) return undefined;
+    return EMBEDDABLE.find((name) => name === view && VIEWS[name].hidesRun);
+  }
+
+  /** @returns {string} the run's picture and level, as a value of `show` */
+  #shownViews() {
+    const { level } = this.state.route;
+    const { table } = this.state.selection;
+    if (level !== "overview") return table ? `${level} logs` : level;
+    return table || this.#storyShowsLogs ? "cluster logs" : "cluster";
+  }
+
+  #defaultCaption() {
+    const task = this.#task;
+    const variants = this.state.jobs.experimentState?.summaries ?? [];
+    if (task === "experiment") return variants.map(({ label }) => label).join(" vs ");
+    if (task) return VIEWS[task].label;
+    return branchOf(this.state)?.telling?.title ?? "A Viewstamped Replication cluster";
   }
 
   /** @override */
   render() {
     const address = this.#address();
     if (address === null) return nothing;
-    const isTall = this.#views.length > 1 || this.#views.includes("executor") || this.#views.includes("experiment") || this.state.caption?.step === "challenge";
+    const isTall =
+      this.#views.length > 1 || this.#views.some((view) => view === "executor" || VIEWS[view].hidesRun) || this.state.story.caption?.step === "challenge";
     const height = this.#height ?? (isTall ? HEIGHT.combined : HEIGHT.usual);
     const code = codeFor(this.#kind, {
       address: publicUrl(address),
@@ -123,7 +146,7 @@ export class Post extends Panel {
   /** @param {number} height */
   #fields(height) {
     const isCompared = this.#views.includes("compare");
-    const controls = controlsIn(this.#controls, isFreeRun(this.state.caption, isCompared));
+    const controls = controlsIn(this.#controls, isFreeRun(this.state.story.caption, isCompared));
     const setViews = (/** @type {string} */ list) => {
       this.#views = viewsIn(list, false);
       void this.#loadSecondRun();
@@ -143,7 +166,7 @@ export class Post extends Panel {
       </label>
       ${this.#checkboxes(
         "Show",
-        EMBEDDABLE.filter((view) => (view === "experiment" ? this.state.experimentState : !VIEWS[view].hidesRun)),
+        EMBEDDABLE.filter((view) => (view === "experiment" ? this.state.jobs.experimentState : view === this.#task || !VIEWS[view].hidesRun)),
         this.#views,
         (view) => VIEWS[view].label,
         setViews,
@@ -199,30 +222,46 @@ export class Post extends Panel {
     };
   }
 
+  /** @returns {string} the run that the embed opens */
+  #link() {
+    const link = this.app.now.link();
+    const show = this.#views.join(" ");
+    const { crashes } = this.state.jobs;
+    // A planted bug has its own runs, so the reader need not wait for a replay of this one.
+    if (show === "bug") return mergeLink("v=1", { epoch: valueIn(link, "epoch") });
+    // An embed tries the crashes from its tick on.
+    const hasCrashes = show === "crashes" && crashes?.branch === this.state.run.branch;
+    return hasCrashes ? mergeLink(link, { at: crashes.range.from, hash: null }) : link;
+  }
+
   /** @returns {string | null} the URL of the frame */
   #address() {
-    const { frame, packets, rows, group, forecast } = this.state;
+    const { frame, packets, rows, group, forecast } = this.state.run;
     const { now } = this.app;
     if (!frame) return null;
-    const experiment = this.#views.includes("experiment") ? this.state.experimentState : null;
+    const experiment = this.#views.includes("experiment") ? this.state.jobs.experimentState : null;
     const branch = branchOf(this.state);
     const isOtherRun = experiment && branch && runOf(linkOf(branch, null)) !== runOf(experiment.request.base);
-    const link = isOtherRun ? experiment.request.base : now.link();
+    const link = isOtherRun ? experiment.request.base : this.#link();
     const address = new URL(`embed.html#${link}`, location.href);
     const query = address.searchParams;
     if (experiment) writeExperiment(experiment.request, experiment.request.base, query);
-    const choice = this.state.table ?? cuedTable(branchOf(this.state)?.telling?.cues, this.state.caption) ?? AUTOMATIC;
+    if (this.#views.includes("bug")) {
+      const planted = new URLSearchParams(viewQuery(this.state, "bug"));
+      for (const [key, value] of planted) if (key === "bug" || key === "first") query.set(key, value);
+    }
+    const choice = this.state.selection.table ?? cuedTable(branchOf(this.state)?.telling?.cues, this.state.story.caption) ?? AUTOMATIC;
     const moment = { frame, rows, seconds: now.series()?.seconds ?? [], choice, tables: now, experiment };
-    const { title = "", text = "" } = this.state.caption ?? {};
+    const { title = "", text = "" } = this.state.story.caption ?? {};
     const cluster = captionedStill(frame, packets, now.ticks, { sentence: `${title}. ${text}`, forecast });
     query.set("still", posterCode(this.#views, moment, codeOf(cluster), this.#second.still));
     if (this.#theme !== "auto") query.set("theme", this.#theme);
     query.set("caption", this.#caption);
     if (this.#views.join(" ") !== "cluster" || this.#storyShowsLogs) query.set("show", this.#views.join(" "));
     if (this.#views.includes("compare") && this.#compare !== "") query.set("compare", this.#compare);
-    const poll = this.#views.includes("executor") && new URLSearchParams(viewQuery({ ...this.state, scene: "executor" })).get("poll");
+    const poll = this.#views.includes("executor") && new URLSearchParams(viewQuery(this.state, "executor")).get("poll");
     if (poll) query.set("poll", poll);
-    if (this.#views.includes("logs")) writeTable(this.state.table, query);
+    if (this.#views.includes("logs")) writeTable(this.state.selection.table, query);
     const follow = new URLSearchParams(viewQuery(this.state)).get("follow");
     if (follow) query.set("follow", follow);
     if (group !== null) query.set("group", group);
@@ -237,7 +276,7 @@ export class Post extends Panel {
     this.#second = second;
     const comparison = comparisonOf(linkOf(branch, null), this.#compare, branch.telling?.rules ?? []);
     try {
-      if (comparison) second.still = await stillAt(comparison.other, this.state.shown.tick, () => this.isConnected && this.#second === second);
+      if (comparison) second.still = await stillAt(comparison.other, this.state.run.shown.tick, () => this.isConnected && this.#second === second);
       else second.error = "Enter how the second run differs from this one.";
     } catch (error) {
       second.error = messageOf(error);

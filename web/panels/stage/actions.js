@@ -12,7 +12,7 @@ import { addSpares, MACHINES_MAX } from "../../state/resize.js";
 import { DELAY_TICKS } from "../../state/tools.js";
 import { hasPower } from "../../pure/replica-state.js";
 import { memberActions, membersAct, targetMembers } from "../../pure/stage/membership.js";
-import { wide } from "../layout/sizes.js";
+import { wide } from "../controls/sizes.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel, icon } from "./controls.js";
 
@@ -78,24 +78,24 @@ export class Actions extends FaultPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.selection, state.caption, state.pace, state.isAutoPace];
+    return [state.run.frame, state.selection.target, state.story.caption, state.playback.pace, state.playback.isAutoPace];
   }
 
   /** @override */
   render() {
-    const card = this.state.frame && this.#card(this.state.frame);
+    const card = this.state.run.frame && this.#card(this.state.run.frame);
     if (!card || card.buttons.every((button) => button === nothing)) return nothing;
     return html`<div class="card ${card.isSteady ? "steady" : ""}" role="toolbar" aria-label="Actions">
       <b>${card.title}</b>
       ${card.buttons}
       ${card.note ? html`<small>${card.note}</small>` : nothing}
-      <button class="quiet close" aria-label="Deselect" @click=${() => this.app.store.clearSelection()}>${icon("close")}</button>
+      <button class="quiet close" aria-label="Deselect" @click=${() => this.app.store.selection.clear()}>${icon("close")}</button>
     </div>`;
   }
 
   /** @param {Frame} frame @returns {Card | null} */
   #card(frame) {
-    const { selection } = this.state;
+    const { target: selection } = this.state.selection;
     switch (selection.kind) {
       case "replicas":
         return selection.op ? this.#entry(selection.ids[0], selection.op, frame) : this.#replicas(selection.ids, frame);
@@ -116,16 +116,16 @@ export class Actions extends FaultPanel {
     const copies = now.copies(op)?.[id];
     if (!copies) return null;
     const button = (/** @type {string} */ control, /** @type {string} */ label, /** @type {string | false} */ act) =>
-      this.allows(control) ? html`<button aria-disabled=${!act} @click=${() => (act ? hand.act(act) : store.notify(`R${id} has no intact copy on disk.`))}>${label}</button>` : nothing;
+      this.allows(control) ? html`<button aria-disabled=${!act} @click=${() => (act ? hand.act(act) : store.notices.notify(`R${id} has no intact copy on disk.`))}>${label}</button>` : nothing;
     const follow = () => {
-      store.clearSelection();
-      store.followOp(op);
+      store.selection.clear();
+      store.selection.followOp(op);
     };
     const buttons = [
       button("corrupt", "Corrupt on disk", copies.in_wal && inGroup(`corrupt.${id}.op${op}.prepare`, frame)),
       frame.replicas[id].up ? button("crash", `Crash R${id}`, `crash.${id}`) : button("restart", `Restart R${id}`, `restart.${id}`),
       copies.in_snapshot ? button("corrupt-snapshot", "Corrupt snapshot", inGroup(`corrupt-snapshot.${id}`, frame)) : nothing,
-      this.state.caption?.step === "challenge" ? nothing : html`<button class="quiet" @click=${follow}>Follow op ${op}</button>`,
+      this.state.story.caption?.step === "challenge" ? nothing : html`<button class="quiet" @click=${follow}>Follow op ${op}</button>`,
     ];
     if (copies.in_snapshot && !copies.in_wal) buttons[0] = nothing;
     return { title: `Op ${op}`, buttons, note: `R${id} ${copies.text}`, isSteady: true };
@@ -168,7 +168,7 @@ export class Actions extends FaultPanel {
       ...this.regionActions.filter(({ region }) => ids.every((id) => region.replicas.includes(id))).map(({ label, hint, act }) => html`<button title=${hint} @click=${(/** @type {MouseEvent} */ event) => this.#act(event, act)}>${label}</button>`),
       canStepDown ? this.#button("step-down", "Step down", `Step down ${title}`, `step-down.${only.id}`) : nothing,
       ...changes,
-      only && this.offered?.includes("corrupt") && lastOp ? html`<button @click=${() => this.app.store.selectEntry(only.id, lastOp)}>Op ${lastOp}…</button>` : nothing,
+      only && this.offered?.includes("corrupt") && lastOp ? html`<button @click=${() => this.app.store.selection.selectEntry(only.id, lastOp)}>Op ${lastOp}…</button>` : nothing,
       isListed ? this.#opens("faults", "More…") : nothing,
       this.#opens("inspector", "Details…"),
     ];
@@ -190,7 +190,7 @@ export class Actions extends FaultPanel {
     const title = `${nodeLabel(a)}–${nodeLabel(b)}`;
     const wires = [wireOf(frame, a, b), wireOf(frame, b, a)].filter((wire) => wire !== undefined);
     const clogged = wires.filter((wire) => staysClogged(wire, frame.tick));
-    const clogTicks = clogTicksFor(this.state);
+    const clogTicks = clogTicksFor({ ...this.state.playback, frame: this.state.run.frame });
     const acts = (/** @type {string} */ verb, /** @type {number} */ ticks, on = wires) => on.map(({ from, to }) => `${verb}.${from}to${to}.${ticks}`);
     const buttons = [
       hasCut(frame, a, b) ? this.#button("partition", "Rejoin", `Rejoin ${title}`, `join.${a}-${b}`) : this.#button("partition", "Cut", `Cut ${title}`, `cut.${a}-${b}`),
@@ -207,7 +207,7 @@ export class Actions extends FaultPanel {
 
   /** @param {string} key @returns {Card | null} */
   #packet(key) {
-    const packet = this.state.packets.find((other) => other.key === key);
+    const packet = this.state.run.packets.find((other) => other.key === key);
     if (!packet) return null;
     const buttons = [
       this.#button("drop", "Drop", "Drop this packet", `drop.${key}`),
@@ -225,7 +225,7 @@ export class Actions extends FaultPanel {
     const replicas = nodeNames(frame.replica_count);
     const [label, verb] = replicas.some((replica) => hasCut(frame, `c${id}`, replica)) ? ["Rejoin", "join"] : ["Isolate", "cut"];
     // The client may have become busy since this was rendered.
-    const write = (/** @type {MouseEvent} */ event) => this.#act(event, writeAct(this.state.frame ?? frame, id));
+    const write = (/** @type {MouseEvent} */ event) => this.#act(event, writeAct(this.state.run.frame ?? frame, id));
     const buttons = [
       this.allows("more") ? html`<button aria-label="Write from C${id}" @click=${write}>Write</button>` : nothing,
       this.#button("partition", label, `${label} C${id}`, `${verb}.c${id}-${replicas.join("")}`),
@@ -234,9 +234,9 @@ export class Actions extends FaultPanel {
     return { title: `C${id}`, buttons };
   }
 
-  /** @param {import("../../state/store.js").Tab} tab @param {string} label */
+  /** @param {import("../../pure/routes.js").PanelName} tab @param {string} label */
   #opens(tab, label) {
-    return isEmbed ? nothing : html`<button class="quiet" @click=${() => this.app.store.showTab(tab)}>${label}</button>`;
+    return isEmbed ? nothing : html`<button class="quiet" @click=${() => this.app.store.route.showPanel(tab)}>${label}</button>`;
   }
 
   /** @param {import("./controls.js").Control} control @param {string} label @param {string} name @param {string[]} acts */
@@ -252,7 +252,7 @@ export class Actions extends FaultPanel {
    */
   async #act(event, ...acts) {
     await this.app.hand.act(...acts);
-    if (event.detail > 0 && (this.state.isPlaying || !matchMedia(wide.cssText).matches)) this.app.store.selectReplicas([]);
+    if (event.detail > 0 && (this.state.playback.isPlaying || !matchMedia(wide.cssText).matches)) this.app.store.selection.selectReplicas([]);
   }
 }
 
@@ -264,9 +264,9 @@ export function followButton({ store, now }, packet) {
   const { kind, op, group } = packet;
   if (!isAboutOp(kind) || op < 1) return nothing;
   const follow = () => {
-    if (!isShown(packet, store.state.frame)) now.showGroup(group);
-    store.clearSelection();
-    store.followOp(op);
+    if (!isShown(packet, store.state.run.frame)) now.showGroup(group);
+    store.selection.clear();
+    store.selection.followOp(op);
   };
   return html`<button @click=${follow}>Follow op ${op}</button>`;
 }

@@ -1,10 +1,11 @@
 /** One chip per active fault, each with a button that undoes it. The row has a fixed height, so the stage never jumps. */
 
 import { css, html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
 import { repeat } from "lit/directives/repeat.js";
 import { isDamaged } from "../../pure/replica-state.js";
 import { isStoryOnly } from "../../state/store.js";
-import "../layout/strip.js";
+import "../controls/strip.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel } from "./controls.js";
 
@@ -69,19 +70,22 @@ export class ActiveFaults extends FaultPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.caption, isStoryOnly(state)];
+    return [state.run.frame, state.story.caption, isStoryOnly(state)];
   }
 
   /** @override */
   render() {
     const { faults } = this.app.tools;
     // On a touch screen, dragging scrolls instead of partitioning.
-    const canPartition = this.allows("partition") && !matchMedia("(pointer: coarse)").matches && (this.state.frame?.replica_count ?? 0) > 1;
-    const hasDamage = this.state.frame?.replicas.some(({ log }) => log.some(isDamaged));
+    const canPartition = this.allows("partition") && !matchMedia("(pointer: coarse)").matches && (this.state.run.frame?.replica_count ?? 0) > 1;
+    const hasDamage = this.state.run.frame?.replicas.some(({ log }) => log.some(isDamaged));
+    // Random loss has no chip, so “no active faults” would be false.
+    const loss = this.state.run.frame?.faults.loss_per_million ?? 0;
+    const network = loss > 0 ? `Links lose ${loss / 10_000}% of packets.` : "No active faults.";
     return html`<div role="group" aria-label="Active faults" tabindex="-1">
       ${
         faults.length === 0
-          ? html`<p class="soft" ?hidden=${isStoryOnly(this.state)}>${hasDamage ? "A disk has damaged data." : "No active faults."}${canPartition ? " Drag across the cluster to partition it." : ""}</p>`
+          ? html`<p class="soft" ?hidden=${!isEmbed && isStoryOnly(this.state)}>${hasDamage ? "A disk has damaged data." : network}${canPartition ? " Drag across the cluster to partition it." : ""}</p>`
           : html`<vsr-strip>${repeat(
               faults,
               ({ split, label }) => (split ? "partition" : label),

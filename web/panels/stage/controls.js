@@ -29,7 +29,7 @@ export class FaultPanel extends Panel {
 
   /** @returns {Control[] | null} the controls that both the embed and the challenge allow, or null if neither restricts them */
   get offered() {
-    const { frame } = this.state;
+    const { frame } = this.state.run;
     const [own, allowed] = [this.controls, challengeOf(this.state)?.tools].map((names) => names?.map((name) => controlName(frame ?? { aliases: [] }, name)));
     // An embed need not list the special tools of its challenge.
     return (own && allowed ? allowed.filter((name) => own.includes(name) || !CONTROLS.some((it) => it === name)) : (own ?? allowed)) ?? null;
@@ -42,13 +42,13 @@ export class FaultPanel extends Panel {
 
   /** An embed also offers changes of members with Crash, if its run has spares. */
   get allowsMembers() {
-    const hasSpares = isPacked(this.state.frame?.diagnosis.view ?? 0);
+    const hasSpares = isPacked(this.state.run.frame?.diagnosis.view ?? 0);
     return this.allows("members") || (hasSpares && this.allows("crash") && !challengeOf(this.state));
   }
 
   /** The actions that fail or restore a region. An embed also offers them with Crash. */
   get regionActions() {
-    const { frame } = this.state;
+    const { frame } = this.state.run;
     const isAllowed = this.allows("fail-region") || (this.allows("crash") && !challengeOf(this.state));
     return frame && isAllowed ? regionActions(frame) : [];
   }

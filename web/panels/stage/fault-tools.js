@@ -82,8 +82,8 @@ export class FaultTools extends FaultPanel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ tool, frame, caption, isDrawerOpen, tab }) {
-    return [tool?.name, frame, caption, isDrawerOpen, tab];
+  watched({ selection: { tool }, run: { frame }, story: { caption }, route: { panel } }) {
+    return [tool?.name, frame, caption, panel];
   }
 
   /** @override */
@@ -108,7 +108,7 @@ export class FaultTools extends FaultPanel {
   /** @param {"crash" | "restart" | "partition" | "clog"} name @param {string} label @param {string} hint */
   #tool(name, label, hint) {
     if (!this.allows(name)) return nothing;
-    return html`<button aria-pressed=${this.state.tool?.name === name} title=${hint} @click=${() => this.app.tools.toggle(name)}>${icon(name)}${label}</button>`;
+    return html`<button aria-pressed=${this.state.selection.tool?.name === name} title=${hint} @click=${() => this.app.tools.toggle(name)}>${icon(name)}${label}</button>`;
   }
 
   /** Each tool that an embed or a challenge names gets a button of its own. */
@@ -117,7 +117,7 @@ export class FaultTools extends FaultPanel {
     const buttons = (this.offered?.filter((id) => !TOOLBAR.includes(id)) ?? []).map((id) => {
       if (id === "fail-region")
         return this.regionActions.map(({ label, hint, act }) => html`<button title=${hint} @click=${() => this.app.hand.act(act)}>${label}</button>`);
-      if (id === "members" && !isEmbed) return html`<button @click=${() => store.showDialog("members")}>Change members…</button>`;
+      if (id === "members" && !isEmbed) return html`<button @click=${() => store.route.showDialog("members")}>Change members…</button>`;
       if (MENU_HINTS[id]) return html`<small>${MENU_HINTS[id]}</small>`;
       const tool = tools.describe(id === "one-way" ? "cut" : id);
       if (!tool) return nothing;
@@ -126,16 +126,21 @@ export class FaultTools extends FaultPanel {
         tools.toggle(name);
         tools.configure({ isOneWay: id === "one-way" });
       };
-      return html`<button aria-pressed=${this.state.tool?.name === name} title=${hint} @click=${arm}>${id === "one-way" ? "One-way cut" : label}</button>`;
+      return html`<button aria-pressed=${this.state.selection.tool?.name === name} title=${hint} @click=${arm}>${id === "one-way" ? "One-way cut" : label}</button>`;
     });
-    return [buttons, buttons.includes(nothing) && !isEmbed ? html`<button @click=${() => store.showTab("faults")}>All faults…</button>` : nothing];
+    return [buttons, buttons.includes(nothing) && !isEmbed ? html`<button @click=${() => store.route.showPanel("faults")}>All faults…</button>` : nothing];
   }
 
   #more() {
     const { store } = this.app;
-    const { isDrawerOpen, tab } = this.state;
-    const isOpen = isDrawerOpen && tab === "faults";
-    return html`<button aria-label="More faults" aria-expanded=${isOpen} @click=${() => (isOpen ? store.closeDrawer() : store.showTab("faults"))}>More…</button>`;
+    const { panel } = this.state.route;
+    const isOpen = panel === "faults";
+    const toggle = () => {
+      // From here, a fault asks for its target, whichever replica was selected before.
+      store.selection.clear();
+      store.route.togglePanel("faults");
+    };
+    return html`<button aria-label="More faults" aria-expanded=${isOpen} @click=${toggle}>More…</button>`;
   }
 }
 

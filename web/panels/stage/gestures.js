@@ -28,7 +28,7 @@ export class Gestures {
   /** The node being dragged in the partition builder, and where it is. */
   get dragged() {
     const press = this.#press;
-    return press?.isDrag && press.node && this.#stage.state.tool?.kind === "partition" ? { [press.node]: press.to } : null;
+    return press?.isDrag && press.node && this.#stage.state.selection.tool?.kind === "partition" ? { [press.node]: press.to } : null;
   }
 
   /**
@@ -37,7 +37,7 @@ export class Gestures {
    */
   get stroke() {
     const press = this.#press;
-    const kind = this.#stage.state.tool?.kind;
+    const kind = this.#stage.state.selection.tool?.kind;
     if (press?.isTouch && kind !== "partition") return null;
     return press?.isDrag && (press.node ? kind === "link" : (kind ?? "partition") === "partition" && this.#stage.allows("partition")) ? press : null;
   }
@@ -48,16 +48,16 @@ export class Gestures {
     if (!layout || event.button !== 0 || !event.isPrimary) return;
     const point = this.#pointOf(event);
     const isTouch = event.pointerType !== "mouse";
-    const node = nodeNear(layout, point, state.tool && state.tool.kind !== "link" ? 20 : 5);
+    const node = nodeNear(layout, point, state.selection.tool && state.selection.tool.kind !== "link" ? 20 : 5);
     // Packets move, so record the one under the pointer at press time.
-    const packet = state.tool ? undefined : this.#stage.packetNear(point, isTouch ? 18 : 11)?.key;
+    const packet = state.selection.tool ? undefined : this.#stage.packetNear(point, isTouch ? 18 : 11)?.key;
     this.#press = { from: point, to: point, node, packet, isDrag: false, isTouch };
     /** @type {Element} */ (event.currentTarget).setPointerCapture(event.pointerId);
   };
 
   move = (/** @type {PointerEvent} */ event) => {
     const press = this.#press;
-    if (event.pointerType === "mouse") this.#hover(press || this.#stage.state.tool ? null : (this.#stage.entryAt(this.#pointOf(event))?.op ?? null));
+    if (event.pointerType === "mouse") this.#hover(press || this.#stage.state.selection.tool ? null : (this.#stage.entryAt(this.#pointOf(event))?.op ?? null));
     if (!press) return;
     press.to = this.#pointOf(event);
     press.isDrag ||= distance(press.from, press.to) > TAP_SLOP;
@@ -70,7 +70,7 @@ export class Gestures {
   #hover(op) {
     if (op === this.#hovered) return;
     this.#hovered = op;
-    this.#stage.app.store.light(op);
+    this.#stage.app.store.selection.light(op);
   }
 
   cancel = () => {
@@ -104,18 +104,18 @@ export class Gestures {
     this.#press = null;
     // Assistive technology clicks without a pointer.
     if (!press && event.detail === 0) this.#activate(event);
-    if (!press || !layout || !state.frame) return;
-    const link = linkNear(layout, visibleLinks(clusterOf(state.frame), layout), press.from, state.tool ? 22 : 13);
+    if (!press || !layout || !state.run.frame) return;
+    const link = linkNear(layout, visibleLinks(clusterOf(state.run.frame), layout), press.from, state.selection.tool ? 22 : 13);
     const entry = this.#stage.entryAt(press.from);
     // The entries of a strip are too small to aim at.
-    const isAimed = entry && !state.tool && entry.width >= 20;
-    if (isAimed && this.#stage.allows("corrupt")) app.store.selectEntry(entry.id, entry.op);
-    else if (isAimed) app.store.followOp(entry.op);
-    else if (entry && !press.node && state.tool?.kind === "replica") app.tools.pickNode(String(entry.id));
+    const isAimed = entry && !state.selection.tool && entry.width >= 20;
+    if (isAimed && this.#stage.allows("corrupt")) app.store.selection.selectEntry(entry.id, entry.op);
+    else if (isAimed) app.store.selection.followOp(entry.op);
+    else if (entry && !press.node && state.selection.tool?.kind === "replica") app.tools.pickNode(String(entry.id));
     else if (press.node) app.tools.pickNode(press.node, event.shiftKey || event.ctrlKey || event.metaKey);
-    else if (press.packet) app.store.selectPacket(press.packet);
-    else if (link && !(state.tool?.kind === "link" && state.tool.isOneWay)) app.tools.pickLink(link.a, link.b);
-    else if (!state.tool) app.store.clearSelection();
+    else if (press.packet) app.store.selection.selectPacket(press.packet);
+    else if (link && !(state.selection.tool?.kind === "link" && state.selection.tool.isOneWay)) app.tools.pickLink(link.a, link.b);
+    else if (!state.selection.tool) app.store.selection.clear();
   };
 
   key = (/** @type {KeyboardEvent} */ event) => {

@@ -5,6 +5,7 @@
  */
 
 import { css, html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
 import { followedOp } from "../../pure/analysis/history.js";
 import { entryName, fullLabel, logColumns } from "../../pure/data.js";
 import { offsetText } from "../../pure/format.js";
@@ -16,7 +17,7 @@ import { brokenOps } from "../../pure/violations.js";
 import { membershipNote } from "../../pure/stage/membership.js";
 import { shortViewText, viewText } from "../../pure/views.js";
 import { branchOf, showsTable, tableChoice } from "../../state/store.js";
-import { short } from "../layout/sizes.js";
+import { short } from "../controls/sizes.js";
 import { lazy } from "../lazy.js";
 import { cellStyles, followCell } from "../table/cells.js";
 import { alarmSign, crack } from "./glyphs.js";
@@ -265,7 +266,7 @@ export class Matrix extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.selection, state.lit, followedOp(state), state.table, state.caption?.step, state.caption?.told.number];
+    return [state.run.frame, state.selection.target, state.selection.lit, followedOp(state), state.selection.table, state.story.caption?.step, state.story.caption?.told.number];
   }
 
   /** @override */
@@ -296,12 +297,12 @@ export class Matrix extends Panel {
 
   /** @override */
   render() {
-    const { frame } = this.state;
+    const { frame } = this.state.run;
     if (!frame) return nothing;
     const { app } = this;
     const changes = app.now.recentChanges() ?? this.#changes;
     this.#changes = changes;
-    const cued = cuedTable(branchOf(this.state)?.telling?.cues, this.state.caption);
+    const cued = cuedTable(branchOf(this.state)?.telling?.cues, this.state.story.caption);
     const choice = tableChoice(this.state);
     // A view change hides neither a violation's evidence nor the cell that has the keyboard focus.
     const isPinned = frame.violations.length > 0 || this.shadowRoot?.querySelector("td:focus-visible");
@@ -313,10 +314,10 @@ export class Matrix extends Panel {
     const choose = (next) => {
       const { ops } = choice;
       // Without a choice, the table would vanish under the pointer.
-      const isOnlyChosen = !showsTable({ ...this.state, table: null }, false);
-      if (next !== "logs") app.store.showTable({ mode: next, view: null, ops });
-      else if (current !== null || cued?.mode || isOnlyChosen) app.store.showTable({ mode: next, view: changes.views.at(-1) ?? 0, ops });
-      else app.store.showTable(ops && { ...AUTOMATIC, ops });
+      const isOnlyChosen = !isEmbed && !showsTable({ ...this.state, selection: { ...this.state.selection, table: null } }, false);
+      if (next !== "logs") app.store.selection.showTable({ mode: next, view: null, ops });
+      else if (current !== null || cued?.mode || isOnlyChosen) app.store.selection.showTable({ mode: next, view: changes.views.at(-1) ?? 0, ops });
+      else app.store.selection.showTable(ops && { ...AUTOMATIC, ops });
     };
     const tables = {
       logs: () => this.#logs(frame, choice.ops, width),
@@ -357,7 +358,7 @@ export class Matrix extends Panel {
     const { ops, tagged } = fitColumns(logs, Math.max(head, ...truncated.map(({ entry }) => entry.op)), pinned, room, COLUMN, range !== null);
     const truncation = truncationText(truncated);
     const notes = isNarrow ? [truncation, ...repairs.map((fetch) => fetchText(fetch, frame.replicas[fetch.replica]?.asked)), timestamps.length > 0 && "Δt is the op’s timestamp minus the previous op’s."].filter(Boolean).join(" ") : "";
-    const lit = this.state.lit ?? this.#selectedOp() ?? followed;
+    const lit = this.state.selection.lit ?? this.#selectedOp() ?? followed;
     const lost = new Set(frame.data.writes.filter(({ state }) => state === "lost").map(({ checksum }) => checksum));
     const columnClass = (/** @type {number} */ op) => `${op === lit ? "lit" : ""} ${op === this.parted ? "parts" : ""} ${tagged.has(op) ? "tagged" : ""}`;
     this.#at = { row: Math.min(this.#at.row, frame.replica_count - 1), op: ops.find((op) => op >= (this.#op ?? head)) ?? ops.at(-1) ?? 1 };
@@ -420,7 +421,8 @@ export class Matrix extends Panel {
 
   /** @returns {number | null} the op of the selected packet */
   #selectedOp() {
-    const { selection, packets } = this.state;
+    const { target: selection } = this.state.selection;
+    const { packets } = this.state.run;
     if (selection.kind !== "packet") return null;
     const packet = packets.find(({ key }) => key === selection.key);
     return packet && isAboutOp(packet.kind) && packet.op >= 0 ? packet.op : null;
@@ -440,7 +442,7 @@ export class Matrix extends Panel {
     const text = isFolded ? `op ${op}, in the checkpoint` : entry ? entryText(entry) : "";
     // Its title is the cell's name. Words in the cell would be laid out, unseen as they are, and there are hundreds of cells.
     const title = [text, entry?.label && fullLabel(entry.label), isBroken && "an invariant is violated here"].filter(Boolean).join(", ");
-    const isHandover = entry?.label ? entry.label.hands_over_to !== undefined : isFolded && this.state.frame?.membership.handovers.includes(op);
+    const isHandover = entry?.label ? entry.label.hands_over_to !== undefined : isFolded && this.state.run.frame?.membership.handovers.includes(op);
     const withoutBody = isFolded ? (isHandover ? "handover" : "snapshot") : view === null ? "missing" : "header";
     const label = entry?.label ? entryName(entry.label) : entry || isFolded ? withoutBody : "";
     return html`<td class="${kind} ${isHandover ? "handover" : ""}" data-op=${op} data-row=${row} tabindex=${isHere ? 0 : -1} title=${title || nothing}>
@@ -460,12 +462,12 @@ export class Matrix extends Panel {
       return;
     }
     this.#own = Number(cell.dataset.op);
-    this.app.store.light(this.#own);
+    this.app.store.selection.light(this.#own);
   }
 
   /** What was lit elsewhere stays lit. */
   #unlight() {
-    if (this.#own !== null && this.#own === this.state.lit) this.app.store.light(null);
+    if (this.#own !== null && this.#own === this.state.selection.lit) this.app.store.selection.light(null);
     this.#own = null;
   }
 
@@ -483,7 +485,7 @@ export class Matrix extends Panel {
     if (!step || event.shiftKey) return;
     event.preventDefault();
     event.stopPropagation();
-    const rows = this.state.frame?.replica_count ?? 1;
+    const rows = this.state.run.frame?.replica_count ?? 1;
     const row = Math.min(rows - 1, Math.max(0, this.#at.row + (step[0] ?? 0)));
     this.#op = ops[ops.indexOf(this.#at.op) + (step[1] ?? 0)] ?? this.#at.op;
     this.#at = { row, op: this.#op };

@@ -8,7 +8,7 @@ import { regionOf } from "../../pure/stage/regions.js";
 import { addSpares, MACHINES_MAX } from "../../state/resize.js";
 import { branchOf, challengeOf } from "../../state/store.js";
 import { shared } from "../panel.js";
-import { Dialog } from "../share/dialogs.js";
+import { Dialog } from "../controls/dialog.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 
@@ -85,14 +85,16 @@ export class MembersDialog extends Dialog {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    const { frame, dialog } = state;
+    const { frame } = state.run;
+    const { dialog } = state.route;
     if (dialog !== "members" || !frame) return [false];
     return [true, branchOf(state)?.run, JSON.stringify([frame.membership, frame.replicas.map((replica) => roleInTruth(replica, frame))])];
   }
 
   /** @override */
   render() {
-    const { frame, dialog } = this.state;
+    const { frame } = this.state.run;
+    const { dialog } = this.state.route;
     if (dialog !== "members") this.#chosen = null;
     return this.frame("Change members", frame && dialog === "members" ? this.#form(frame) : nothing);
   }

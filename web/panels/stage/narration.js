@@ -160,27 +160,30 @@ export class Narration extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ frame, forecast, isPlaying, milestone, caption }) {
+  watched({ run: { frame, forecast }, playback: { isPlaying, milestone }, story: { caption } }) {
     return [frame, forecast, isPlaying, milestone, caption];
   }
 
   /** @override */
   willUpdate() {
-    const { frame, isPlaying } = this.state;
+    const { frame } = this.state.run;
+    const { isPlaying } = this.state.playback;
     this.#stalledSince = !frame?.diagnosis.is_stalled ? null : isPlaying ? (this.#stalledSince ?? performance.now()) : Number.NEGATIVE_INFINITY;
   }
 
   /** @override */
   render() {
-    const { frame, caption, milestone } = this.state;
+    const { frame } = this.state.run;
+    const { caption } = this.state.story;
+    const { milestone } = this.state.playback;
     if (!frame) return nothing;
-    const line = statusLine(frame, { ...this.state, milestone: this.milestone ?? milestone });
+    const line = statusLine(frame, { forecast: this.state.run.forecast, caption: this.state.story.caption, milestone: this.milestone ?? milestone });
     // The empty line keeps its height, so that a stall does not move the cluster.
     if (!line) return html`<div class="line"></div>`;
     const { tone, label, loss, text } = line;
     if (tone === "violated") {
       const [{ property }, ...others] = violatedProperties(frame.violations);
-      return html`<button class="line ${caption?.step === "broke" ? "brief" : ""}" title=${text} @click=${() => (isEmbed ? this.app.store.showHistory(property) : this.app.store.showTab("checks"))}>
+      return html`<button class="line ${caption?.step === "broke" ? "brief" : ""}" title=${text} @click=${() => (isEmbed ? this.app.store.selection.showHistory(property) : this.app.store.route.showPanel("invariants"))}>
         <span class="text"><b>${label}:</b> ${text}</span>
         ${others.length === 0 ? nothing : html`<u>${others.length} more</u>`}
       </button>`;

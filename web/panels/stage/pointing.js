@@ -18,7 +18,9 @@ const SILENT = ["challenge", "over", "aside"];
  * @returns {import("../../pure/share/still.js").Still} without its packets
  */
 export function shownStill(state, frame, isGuided) {
-  const { caption, milestone, forecast, figure } = state;
+  const { caption } = state.story;
+  const { milestone, figure } = state.playback;
+  const { forecast } = state.run;
   if (figure) return figure.draw(frame, [], frame.tick, cardSentence(state));
   const op = followedOp(state);
   if (isGuided) return guidedStill(frame, [], frame.tick, { sentence: cardSentence(state), op });
@@ -30,7 +32,7 @@ export function shownStill(state, frame, isGuided) {
 
 /** @param {Readonly<import("../../state/store.js").State>} state */
 function cardSentence(state) {
-  const { caption } = state;
+  const { caption } = state.story;
   const story = branchOf(state)?.telling;
   const words = caption && (lingeringCard(caption, story) ?? caption);
   return caption && words && !SILENT.includes(caption.step) ? `${words.title}. ${words.text}` : "";

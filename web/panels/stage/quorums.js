@@ -49,13 +49,6 @@ export const quorumStyles = css`
   }
 `;
 
-/** @param {number} count the number of replicas @param {number} toElect the view change quorum */
-function diskLossWarning(count, toElect) {
-  if (count === 1 || (toElect > 1 && toElect < count)) return "";
-  const reason = toElect === 1 ? "a wiped replica is never rebuilt" : "a wiped primary is never replaced, because it cannot vote";
-  return ` One lost disk can be fatal: ${reason}.`;
-}
-
 /** @param {number[]} members @param {number} toCommit the replication quorum @param {number} toElect the view change quorum */
 export function quorumPicture(members, toCommit, toElect) {
   const [names, count] = [members.map((id) => `R${id}`), members.length];
@@ -72,7 +65,7 @@ export function quorumPicture(members, toCommit, toElect) {
       ${names.map((name) => html`<span class="member ${shared.includes(name) ? "shared" : ""}">${name}</span>`)}
       <span class="elect" .style=${`grid-area: 3 / span ${toElect} / 4 / -1`}>view change quorum</span>
     </div>
-    <figcaption>${meaning}${diskLossWarning(count, toElect)}</figcaption>
+    <figcaption>${meaning}</figcaption>
   </figure>`;
 }
 

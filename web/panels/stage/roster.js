@@ -86,12 +86,12 @@ export class Roster extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.lit];
+    return [state.run.frame, state.selection.lit];
   }
 
   /** @override */
   render() {
-    const { frame, packets } = this.state;
+    const { frame, packets } = this.state.run;
     if (!frame) return nothing;
     const { store } = this.app;
     const touched = frame.links.filter((wire) => wireWords(wire) !== "");
@@ -100,7 +100,7 @@ export class Roster extends Panel {
         <ul>
           ${frame.replicas.map(
             (replica) => html`<li>
-              <button class=${hueOf(replica.view)} @click=${() => store.selectReplica(replica.id, false)}>
+              <button class=${hueOf(replica.view)} @click=${() => store.selection.selectReplica(replica.id, false)}>
                 <span class="unseen">Select replica ${replica.id}:</span>
                 <b>R${replica.id}</b>
                 <span class="grow">${roleInTruth(replica, frame)}</span>
@@ -115,7 +115,7 @@ export class Roster extends Panel {
         <ul>
           ${frame.clients.map(
             (client) => html`<li>
-              <button @click=${() => store.selectClient(client.id)}>
+              <button @click=${() => store.selection.selectClient(client.id)}>
                 <span class="unseen">Select client ${client.id}:</span>
                 <span class="grow">C${client.id}: ${client.state}</span>
                 <span class="soft num">${client.replies} ${client.replies === 1 ? "reply" : "replies"}</span>
@@ -132,7 +132,7 @@ export class Roster extends Panel {
               <ul>
                 ${touched.map(
                   (wire) => html`<li>
-                    <button @click=${() => store.selectWire(wire.from, wire.to)}>
+                    <button @click=${() => store.selection.selectWire(wire.from, wire.to)}>
                       <span class="unseen">Select link ${nodeLabel(wire.from)} to ${nodeLabel(wire.to)}:</span>
                       <span class="grow">${wireWords(wire)}</span>
                     </button>
@@ -145,7 +145,7 @@ export class Roster extends Panel {
         <h3>Links</h3>
         <p class="pairs">
           ${pairsOf(frame.replica_count).map(
-            ([a, b]) => html`<button class="quiet num" aria-label="Select link R${a}–R${b}" @click=${() => store.selectWire(a, b)}>R${a}–R${b}</button>`,
+            ([a, b]) => html`<button class="quiet num" aria-label="Select link R${a}–R${b}" @click=${() => store.selection.selectWire(a, b)}>R${a}–R${b}</button>`,
           )}
         </p>
       </section>
@@ -154,7 +154,7 @@ export class Roster extends Panel {
         <ul>
           ${packets.slice(0, PACKETS_MAX).map(
             (packet) => html`<li>
-              <button class="${hueOf(packet.view)} ${this.#isLit(packet) ? "lit" : ""}" @click=${() => store.selectPacket(packet.key)}>
+              <button class="${hueOf(packet.view)} ${this.#isLit(packet) ? "lit" : ""}" @click=${() => store.selection.selectPacket(packet.key)}>
                 <span class="unseen">Select packet ${packet.key}:</span>
                 <span class="grow">${packetText(packet.kind, packet.op, packet.to, packet.message)}</span>
                 <span class="soft num">${groupOf(packet, frame)}${nodeLabel(packet.from)} → ${nodeLabel(packet.to)}, due at tick ${packet.due}</span>
@@ -170,7 +170,8 @@ export class Roster extends Panel {
    * @returns {boolean} about the op that is pointed at
    */
   #isLit({ kind, op, group }) {
-    const { lit, frame } = this.state;
+    const { lit } = this.state.selection;
+    const { frame } = this.state.run;
     return lit !== null && op === lit && isAboutOp(kind) && isShown({ group }, frame);
   }
 }

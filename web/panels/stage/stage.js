@@ -4,6 +4,7 @@
  */
 
 import { html, nothing, svg } from "lit";
+import { isEmbed } from "../../browser/host.js";
 import { onFrame, wake } from "../../browser/animation.js";
 import { followedOp } from "../../pure/analysis/history.js";
 import { primaryOf } from "../../pure/faults.js";
@@ -86,7 +87,7 @@ export class Stage extends FaultPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.frame, state.selection, state.tool, state.lit, state.isPlaying, state.forecast, isStoryOnly(state), state.caption, state.milestone, state.table, followedOp(state), listsFaults(state), state.figure];
+    return [state.run.frame, state.selection.target, state.selection.tool, state.selection.lit, state.playback.isPlaying, state.run.forecast, isStoryOnly(state), state.story.caption, state.playback.milestone, state.selection.table, followedOp(state), listsFaults(state), state.playback.figure];
   }
 
   /** @override */
@@ -112,7 +113,7 @@ export class Stage extends FaultPanel {
   }
 
   #cancelOnEscape = (/** @type {KeyboardEvent} */ event) => {
-    if (event.key !== "Escape" || this.state.dialog) return;
+    if (event.key !== "Escape" || this.state.route.dialog) return;
     this.#gestures.cancel();
     this.app.tools.cancel();
   };
@@ -139,7 +140,7 @@ export class Stage extends FaultPanel {
 
   /** Only the first of two runs side by side has cards, and both must look alike. */
   get #isGuided() {
-    return this.state.figure?.isGuided ?? (this.state.caption !== null && !this.isHalf);
+    return this.state.playback.figure?.isGuided ?? (this.state.story.caption !== null && !this.isHalf);
   }
 
   #measure() {
@@ -152,7 +153,9 @@ export class Stage extends FaultPanel {
 
   /** @override */
   willUpdate() {
-    const { frame, tool, isPlaying, pace, isAutoPace, skipsQuiet } = this.state;
+    const { frame } = this.state.run;
+    const { tool } = this.state.selection;
+    const { isPlaying, pace, isAutoPace, skipsQuiet } = this.state.playback;
     if (!frame || this.#size.width === 0) return;
     const isFlickering = isPlaying && (isAutoPace || skipsQuiet || pace >= FAST_PACE);
     const cluster = clusterOf(frame);
@@ -164,7 +167,7 @@ export class Stage extends FaultPanel {
     const isBegun = draft && (dragged || draft !== this.#firstDraft);
     const split = isBegun ? draft : this.app.tools.arrange(splitOf({ ...cluster, lanes }));
     // The same log is never shown twice. A table without a mode shows the logs, except during a view change.
-    const hasStrips = (this.hasTable || (this.isHalf && !this.state.figure)) && (tableChoice(this.state).mode ?? "logs") === "logs";
+    const hasStrips = (this.hasTable || (this.isHalf && !this.state.playback.figure)) && (tableChoice(this.state).mode ?? "logs") === "logs";
     // A change of members can bring the note on quorums, and must not move the cluster.
     const hasNote = hasMinorityQuorum(frame) || isPacked(frame.diagnosis.view);
     const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips, isGuided: this.#isGuided };
@@ -183,10 +186,11 @@ export class Stage extends FaultPanel {
   /** @override */
   render() {
     const { app, layout } = this;
-    const { frame, tool, selection, lit, forecast } = this.state;
+    const { frame, forecast } = this.state.run;
+    const { tool, target: selection, lit } = this.state.selection;
     const { down, move, up, cancel, leave, click, key, stroke } = this.#gestures;
     const split = layout?.split;
-    const cluster = frame && { ...shownStill(this.state, frame, this.#isGuided), outlooks: outlooksOf(frame, forecast, split?.isDraft), isPredicting: this.state.figure !== null && !forecast.sides };
+    const cluster = frame && { ...shownStill(this.state, frame, this.#isGuided), outlooks: outlooksOf(frame, forecast, split?.isDraft), isPredicting: this.state.playback.figure !== null && !forecast.sides };
     const isReady = frame && cluster && layout;
     const colours = PALETTES[currentLook()];
     const layers = isReady && layersOf(cluster, layout, colours, this.#layers.begin(layout, currentLook()));
@@ -212,7 +216,7 @@ export class Stage extends FaultPanel {
         ${stroke ? ["stroke", "stroke stripes"].map((kind) => svg`<path class=${kind} d="M${stroke.from.x} ${stroke.from.y}L${stroke.to.x} ${stroke.to.y}"/>`) : nothing}
       </svg>
       <div class="actions">${selection.kind === "none" || tool || listsFaults(this.state) ? nothing : actions(html`<vsr-actions .app=${app} .controls=${this.controls}></vsr-actions>`)}</div>
-      ${this.isHalf || this.state.figure || tool || this.controls?.length === 0 || isStoryOnly(this.state) ? nothing : this.#legend()}
+      ${this.isHalf || this.state.playback.figure || tool || this.controls?.length === 0 || (!isEmbed && isStoryOnly(this.state)) ? nothing : this.#legend()}
       ${frame && !tool && hasMinorityQuorum(frame) ? this.#quorums(frame) : nothing}
     `;
   }
@@ -253,7 +257,8 @@ export class Stage extends FaultPanel {
   }
 
   #placeActions() {
-    const { selection, packets } = this.state;
+    const { target: selection } = this.state.selection;
+    const { packets } = this.state.run;
     if (selection.kind === "none" || !this.#transition) return;
     const { key, to: layout } = this.#transition;
     const cardKey = key + JSON.stringify(selection);
@@ -270,7 +275,8 @@ export class Stage extends FaultPanel {
 
   /** A tool armed by keyboard moves the focus to a target, and back to its button when it is done. */
   #moveFocus() {
-    const { tool, frame } = this.state;
+    const { tool } = this.state.selection;
+    const { frame } = this.state.run;
     if (tool?.name === this.#toolName || !frame || !this.layout) return;
     this.#toolName = tool?.name;
     let focused = document.activeElement;
@@ -289,7 +295,10 @@ export class Stage extends FaultPanel {
 
   /** @param {number} time */
   #paint(time) {
-    const { frame, pace, selection, lit, caption, packets, figure } = this.state;
+    const { frame, packets } = this.state.run;
+    const { pace, figure } = this.state.playback;
+    const { target: selection, lit } = this.state.selection;
+    const { caption } = this.state.story;
     if (!this.layout || !frame || !this.#drawn) return;
     this.#painter?.paint({
       ...this.#drawn,
@@ -324,8 +333,8 @@ function legendCorner(layout) {
 }
 
 /** @param {Readonly<import("../../state/store.js").State>} state @returns {boolean} whether the list of faults stands in for a replica's menu */
-function listsFaults({ isDrawerOpen, tab, selection }) {
-  return isDrawerOpen && tab === "faults" && selection.kind === "replicas";
+function listsFaults({ route: { panel }, selection: { target: selection } }) {
+  return panel === "faults" && selection.kind === "replicas";
 }
 
 function currentLook() {

@@ -22,7 +22,7 @@ import { viewText } from "../../pure/views.js";
 
 /** @param {App} app @param {Frame} frame @param {import("../../pure/share/still.js").Still} cluster @param {Layout} layout */
 export function nodeTargets({ store, tools }, frame, cluster, layout) {
-  const { tool, selection } = store.state;
+  const { tool, target: selection } = store.state.selection;
   const { split } = layout;
   const quorums = split ? quorumsBySide(cluster, split) : [];
   const selected = tool?.kind === "link" ? [tool.from] : selectedNodes(selection);
@@ -38,7 +38,7 @@ export function nodeTargets({ store, tools }, frame, cluster, layout) {
   });
 }
 
-/** @param {import("../../state/store.js").Selection} selection */
+/** @param {import("../../state/slices/selection.js").Selection} selection */
 export function selectedNodes(selection) {
   return selection.kind === "replicas" ? selection.ids.map(String) : selection.kind === "client" ? [`c${selection.id}`] : [];
 }
@@ -68,7 +68,7 @@ function describeNode(frame, node) {
 
 /** @param {App} app @param {Frame} frame @param {Layout} layout */
 export function linkTargets({ store }, frame, layout) {
-  const { tool, selection } = store.state;
+  const { tool, target: selection } = store.state.selection;
   // A link's line has no direction, so a one-way fault is placed by picking its two ends instead.
   if (tool && (tool.kind !== "link" || tool.isOneWay)) return nothing;
   return guard([layout, selection, clusterOf(frame).lanes.length, frame.links.map(wireWords).join(""), ...frame.clients.map(({ target }) => target)], () =>
@@ -76,7 +76,7 @@ export function linkTargets({ store }, frame, layout) {
   );
 }
 
-/** @param {Frame} frame @param {Layout} layout @param {import("../../state/store.js").Selection} selection */
+/** @param {Frame} frame @param {Layout} layout @param {import("../../state/slices/selection.js").Selection} selection */
 function linkButtons(frame, layout, selection) {
   return repeat(
     visibleLinks(clusterOf(frame), layout),

@@ -8,7 +8,7 @@ import { isValidSplit, partitionPresets } from "../../pure/faults.js";
 import { durationText } from "../../pure/format.js";
 import { clogTicksFor } from "../../pure/speed.js";
 import { nodeLabel, nodeNames } from "../../pure/stage/sides.js";
-import "../layout/strip.js";
+import "../controls/strip.js";
 import { Panel, shared } from "../panel.js";
 import { controlStyles, icon } from "./controls.js";
 
@@ -62,6 +62,10 @@ export class ToolPrompt extends Panel {
         font-size: inherit;
         font-weight: 400;
       }
+      b {
+        color: var(--ink);
+        font-weight: 400;
+      }
       .hint {
         flex-basis: 100%;
       }
@@ -92,6 +96,7 @@ export class ToolPrompt extends Panel {
       }
       @container (max-width: 460px) {
         .bar {
+          min-height: 72px;
           font-size: 13px;
         }
         vsr-strip button {
@@ -102,24 +107,38 @@ export class ToolPrompt extends Panel {
   ];
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ tool }) {
-    return [tool, this.#hasTarget()];
+  watched({ selection: { tool } }) {
+    return [tool, this.#hasTarget(), this.#notes()];
+  }
+
+  /** Says why a replica cannot be picked, or what else picking it does: "R1, R2: already down." */
+  #notes() {
+    const { tool } = this.state.selection;
+    if (tool?.kind !== "replica") return "";
+    if (tool.fault.crashesFirst) return "A running replica is crashed first.";
+    const notes = this.state.run.frame?.replicas.map(({ id }) => this.app.tools.useOf(tool.fault, id)?.note) ?? [];
+    const sentences = [...new Set(notes)].filter(Boolean).map((note) => {
+      const names = notes.flatMap((other, id) => (other === note ? `R${id}` : []));
+      return `${names.join(", ")}: ${note}.`;
+    });
+    return sentences.join(" ");
   }
 
   #hasTarget() {
-    return nodeNames(this.state.frame?.replica_count ?? 0).some((node) => this.app.tools.accepts(node));
+    return nodeNames(this.state.run.frame?.replica_count ?? 0).some((node) => this.app.tools.accepts(node));
   }
 
   /** @override */
   render() {
-    const { tool } = this.state;
+    const { tool } = this.state.selection;
     if (!tool) return nothing;
     const cancel = html`<button class="quiet" aria-label="Cancel" title="Cancel (Esc)" @click=${() => this.app.tools.cancel()}>${icon("close")}</button>`;
     if (tool.kind === "partition") return this.#builder(tool.draft, cancel);
     if (tool.kind === "link") return this.#link(tool, cancel);
-    const { label = "", hint = "" } = this.app.tools.describe(tool.name) ?? {};
+    const { label, hint } = tool.fault;
     return html`<div class="bar">
-      <p role="status" class="purpose"><span>${label}: ${this.#hasTarget() ? "pick a replica" : "it applies to no replica now"}</span> <small>${hint}.</small></p>
+      <p role="status" class="purpose"><span>${label}: ${this.#hasTarget() ? "pick a replica" : "it applies to no replica now"}</span>
+        <small>${hint}. <b>${this.#notes()}</b></small></p>
       ${cancel}
     </div>`;
   }
@@ -128,7 +147,10 @@ export class ToolPrompt extends Panel {
   #link({ name, from, isOneWay, clogTicks }, cancel) {
     const { tools } = this.app;
     const first = isOneWay ? "Pick the sender, then the receiver" : `Pick a link to ${name}, or its two ends`;
-    const durations = [...[...new Set([clogTicksFor(this.state), clogTicks, ...CLOG_TICKS])].filter(Boolean).sort((a, b) => a - b), 0];
+    const durations = [
+      ...[...new Set([clogTicksFor({ ...this.state.playback, frame: this.state.run.frame }), clogTicks, ...CLOG_TICKS])].filter(Boolean).sort((a, b) => a - b),
+      0,
+    ];
     const setDuration = (/** @type {Event} */ event) => tools.configure({ clogTicks: Number(/** @type {HTMLSelectElement} */ (event.target).value) });
     return html`<div class="bar">
       <p role="status">${from === null ? first : `From ${nodeLabel(from)}: now pick the other end`}</p>
@@ -152,7 +174,7 @@ export class ToolPrompt extends Panel {
   #builder(draft, cancel) {
     const { tools } = this.app;
     // Recomputed on click, because the primary may have changed since the render.
-    const presets = () => (this.state.frame ? partitionPresets(this.state.frame) : []);
+    const presets = () => (this.state.run.frame ? partitionPresets(this.state.run.frame) : []);
     return html`<div class="bar" role="group" aria-label="Partition builder">
       <p class="hint">Pick replicas to move them, or drag across the cluster</p>
       <vsr-strip role="group" aria-label="Presets">
@@ -164,7 +186,7 @@ export class ToolPrompt extends Panel {
         ${FLOWS.map(([flow, label, name]) => html`<button aria-pressed=${flow === draft.flow} aria-label=${name} title=${name} ?disabled=${draft.sides.length > 2} @click=${() => tools.setFlow(flow)}>${label}</button>`)}
       </div>
       <div class="group end">
-        <button ?disabled=${draft.sides.length >= (this.state.frame?.replica_count ?? 0) || draft.sides.some((side) => side.length === 0)} @click=${() => tools.addSide()}>Add side</button>
+        <button ?disabled=${draft.sides.length >= (this.state.run.frame?.replica_count ?? 0) || draft.sides.some((side) => side.length === 0)} @click=${() => tools.addSide()}>Add side</button>
         <button class=${isValidSplit(draft) ? "main" : ""} aria-label="Apply partition" ?disabled=${!isValidSplit(draft)} @click=${() => tools.partition(draft)}>Apply</button>
         ${cancel}
       </div>

@@ -1,39 +1,46 @@
-/** The story card's styles: in Explore's side column, and on a phone. The guided screen overrides some. */
+/** The card's styles. The guided screen provides the grid areas and the sizes of the text. */
 
 import { css } from "lit";
-import { short, upright } from "../layout/sizes.js";
 
-export const cardStyles = css`
-  /* As tall as its text. When space runs out, the text scrolls and the buttons stay visible. */
-  :host {
-    display: flex;
-    flex-direction: column;
-    min-height: 0;
-  }
+const words = css`
+  :host,
   article {
-    position: relative;
-    display: grid;
-    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
-    min-height: 0;
-    background: var(--sheet);
-    flex: auto;
-    padding: 12px 18px 18px;
+    display: contents;
   }
-  .content {
+  .head {
+    grid-area: head;
+    display: var(--head-display, none);
+    gap: 10px;
+    justify-content: var(--head-align, center);
     min-width: 0;
-    min-height: 0;
-    display: flex;
-    flex-direction: column;
+    min-height: 20px;
+    margin-top: clamp(4px, 1.6cqh, 16px);
+    margin-inline: var(--head-margin, 20px);
+    color: var(--soft);
+    font-size: 13.5px;
+    white-space: nowrap;
+  }
+  .head span:first-child {
+    overflow: hidden;
+    text-overflow: ellipsis;
   }
   .stack {
-    flex: auto;
+    grid-area: words;
+    justify-self: center;
     display: grid;
     grid-template-columns: minmax(0, 1fr);
+    align-content: start;
+    width: min(100%, 900px);
     min-height: 0;
+    max-height: var(--words-height);
+    padding: var(--words-padding, 10px 14px 4px);
     overflow: auto;
-    overscroll-behavior: contain;
-    margin: 0 -5px -4px;
-    padding: 0 5px 4px;
+    container-type: inline-size;
+    outline-offset: -2px;
+    font-size: var(--text-size);
+    line-height: 1.35;
+    text-align: var(--words-align, start);
+    overflow-wrap: anywhere;
   }
   .stack > * {
     grid-area: 1 / 1;
@@ -44,33 +51,19 @@ export const cardStyles = css`
   [data-text]::before {
     content: attr(data-text);
   }
-  .head {
-    display: flex;
-    gap: 10px;
-    margin-right: 24px;
-    min-height: 20px;
-    color: var(--soft);
-    font-size: 13.5px;
-  }
-  .head span:first-child {
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
-  }
-  .head .num {
-    white-space: nowrap;
-  }
   h2,
   .title {
-    font: 600 21px/1.25 var(--serif);
+    margin: 0 0 0.18em;
+    font: 600 var(--title-size) / 1.18 var(--serif);
     letter-spacing: -0.003em;
-    margin: 8px 0 6px;
     text-wrap: balance;
-    overflow-wrap: anywhere;
   }
   p {
+    color: var(--soft);
     text-wrap: pretty;
-    overflow-wrap: anywhere;
+  }
+  :host([size="wide"]) p {
+    text-wrap: balance;
   }
   p + p {
     margin-top: 6px;
@@ -86,15 +79,30 @@ export const cardStyles = css`
     color: var(--soft);
     text-decoration-color: var(--bad);
   }
+  a {
+    color: inherit;
+  }
+  .sources {
+    margin-top: 6px;
+    font-size: 12.5px;
+  }
+`;
+
+const answers = css`
   .answers {
-    display: grid;
+    display: flex;
+    flex-wrap: wrap;
     gap: 6px;
-    margin-top: 10px;
-    scroll-margin-bottom: 44px;
+    justify-content: var(--words-align, start);
+    margin-top: 0.5em;
+    font-size: max(14px, 0.85em);
   }
   .answers button {
+    padding: 2px 9px;
     text-align: left;
     white-space: normal;
+  }
+  :host([size="wide"]) .answers button {
     padding: 5px 11px;
   }
   .answers [aria-disabled="true"] {
@@ -107,42 +115,125 @@ export const cardStyles = css`
     border-color: var(--ink);
     font-weight: 600;
   }
-  .sources {
-    display: block;
-    margin-top: 6px;
-    color: var(--soft);
-    font-size: 12.5px;
-  }
-  .words a {
-    color: inherit;
-  }
   .answers .wrong {
     text-decoration: line-through;
-  }
-  .row {
-    margin-top: 12px;
-  }
-  .row button {
-    position: relative;
-    overflow: hidden;
-  }
-  .choices {
-    display: flex;
   }
   .choices button {
     flex: 1 1 0;
     min-width: fit-content;
     max-width: 12em;
+    min-height: 2.4em;
     border-color: var(--ink);
     font-weight: 600;
     text-align: center;
   }
-  .row .step {
-    min-width: 7.2em;
+`;
+
+const challenge = css`
+  /* A verdict can have any length. Only the spacers set the height, and longer text scrolls. */
+  .fixed .words {
+    contain: size;
+    display: flex;
+    flex-direction: column;
   }
-  .row .long {
-    flex: 0 1 auto;
-    text-overflow: ellipsis;
+  .fixed b {
+    color: var(--ink);
+    font-weight: 600;
+  }
+  .solved {
+    color: var(--ok);
+  }
+  .detail {
+    margin-top: 0.3em;
+    font-size: max(13.5px, 0.85em);
+  }
+  .terms {
+    display: flex;
+    flex-wrap: wrap;
+    column-gap: 1.2em;
+    justify-content: var(--words-align, start);
+  }
+  .score {
+    flex: 0 1 9.5em;
+    line-height: 1.15;
+    text-align: center;
+  }
+  .row:has(.score) button {
+    flex-shrink: 0;
+  }
+  /* The copies are at the bottom, so that a shorter status line does not move their buttons. */
+  .copies,
+  .copies-room {
+    flex: none;
+    display: grid;
+    grid-template: minmax(0, 1fr) / repeat(3, minmax(0, 1fr));
+    gap: clamp(6px, 2cqw, 18px);
+    height: 124px;
+    margin: auto 0 0;
+    padding: 6px 0 0;
+    list-style: none;
+    font-size: 13.5px;
+    line-height: 1.1;
+  }
+  .copies li {
+    display: grid;
+    grid-template: 33px 33px minmax(0, 1fr) / minmax(0, 1fr);
+    gap: 3px;
+  }
+  .copies span {
+    grid-column: 1 / -1;
+    overflow: hidden;
+  }
+  .copies button {
+    padding: 0 3px;
+    border-color: var(--v0);
+    background: var(--v0);
+    color: var(--on);
+    white-space: normal;
+    transition: background 0.6s;
+  }
+  .copies button[aria-disabled="true"] {
+    border: 1px dashed var(--edge);
+    background: transparent;
+    color: var(--soft);
+    cursor: default;
+    transition: none;
+  }
+  @container (width > 560px) {
+    .copies,
+    .copies-room {
+      height: 73px;
+    }
+    .copies li {
+      grid-template: 33px minmax(0, 1fr) / 1fr 1fr;
+    }
+  }
+`;
+
+const buttons = css`
+  .row {
+    grid-area: next;
+    flex-wrap: nowrap;
+    gap: 6px;
+    min-width: 0;
+    min-height: 50px;
+    padding: 4px 10px 6px;
+    font-size: 14px;
+  }
+  .row button {
+    position: relative;
+    min-height: 40px;
+    padding: 0 9px;
+    line-height: 1.1;
+    white-space: normal;
+  }
+  .row button:first-child {
+    flex-grow: 1;
+    font-weight: 600;
+  }
+  :host(:not([size="wide"])) .optional,
+  .row:has(> :nth-child(4)) .optional {
+    display: none;
   }
   /* The progress bar of the auto-advance countdown. */
   i {
@@ -161,85 +252,39 @@ export const cardStyles = css`
       transform: scaleX(0);
     }
   }
-  .close {
-    position: absolute;
-    top: 7px;
-    right: 7px;
-    padding: 0;
-    width: 28px;
-    min-height: 28px;
-  }
-  @media ${upright}, ${short} {
-    article {
-      padding: 7px 12px 2px;
-      font-size: 14px;
-      line-height: 1.35;
-    }
-    h2,
-    .title {
-      font-size: 16px;
-      margin: 0 0 2px;
-    }
-    .stack {
-      overscroll-behavior: auto;
-    }
-    .answers {
-      display: flex;
-      flex-wrap: wrap;
-      margin-top: 6px;
-    }
-    .answers button {
-      padding: 2px 9px;
-    }
+  :host([size="wide"]) {
     .row {
-      margin: 0;
-      padding: 6px 0;
-    }
-    .close {
-      top: 2px;
-    }
-    .more {
-      display: none;
-    }
-  }
-  @media ${upright} {
-    /* Reserve space for the active faults and the status line, which the page puts in the slot. */
-    .spacer {
-      min-height: 184px;
-    }
-    /* A short screen has no space to reserve for them while the story's cards are showing. */
-    @media (height < 760px) {
-      .content:has(.counts) .spacer {
-        min-height: 0;
-      }
-    }
-    .words {
-      display: flex;
-      flex-direction: column;
-      contain: size;
-    }
-    .words > * {
-      flex: none;
-    }
-    .head {
-      position: absolute;
-      inset: auto 12px 12px auto;
-      margin: 0;
-    }
-    .head span:first-child,
-    .head:not(.counts),
-    .row .optional {
-      display: none;
-    }
-    h2,
-    .title {
-      margin-right: 24px;
-    }
-    .row {
-      gap: 6px;
+      flex-direction: row-reverse;
+      padding: 0 20px 0 10px;
+      font-size: 15px;
     }
     .row button {
-      padding-inline: 9px;
+      min-height: 42px;
+      padding-inline: 11px;
+    }
+    .row button:first-child {
+      max-width: 190px;
+    }
+  }
+  :host([size="embed"]) {
+    .row {
+      grid-row: 1 / -1;
+      align-self: end;
+      position: sticky;
+      bottom: 0;
+      z-index: 2;
+      height: var(--row);
+      min-height: 0;
+      padding-block: 0;
+      background: var(--paper);
+      @media (width >= 640px) {
+        border-top: 1px solid var(--rule);
+      }
+    }
+    .row button {
+      min-height: 32px;
     }
   }
 `;
+
+export const cardStyles = [words, answers, challenge, buttons];

@@ -1,7 +1,7 @@
 /** Renders a story's text from the spans that the parser found. No text is ever interpreted as HTML. */
 
 import { html } from "lit";
-import { explain } from "../layout/term.js";
+import { explain } from "../controls/term.js";
 
 /** @typedef {import("../../pure/types.js").Span} Span */
 

@@ -11,7 +11,7 @@ export function followCell({ store }, event) {
   const op = Number(/** @type {Element} */ (event.target).closest("td")?.dataset.op);
   if (!op) return;
   event.preventDefault();
-  store.followOp(op);
+  store.selection.followOp(op);
 }
 
 export const cellStyles = css`

@@ -17,7 +17,7 @@ import {
   superblockSummary,
   superblockText,
 } from "../../pure/table/disk-text.js";
-import "../layout/term.js";
+import "../controls/term.js";
 import { hueOf, shared } from "../panel.js";
 import { crack } from "../stage/glyphs.js";
 import { cellStyles } from "./cells.js";
@@ -139,7 +139,7 @@ export class Disks extends TableMode {
     this.#disks = this.app.now.disks() ?? this.#disks;
     // Recovery's decisions could give away the answer to a quiz.
     const disks = isQuizOpen(this.state) ? this.#disks.map((disk) => ({ ...disk, recovery: [] })) : this.#disks;
-    const replicas = this.state.frame?.replicas ?? [];
+    const replicas = this.state.run.frame?.replicas ?? [];
     const slots = disks[0]?.durable.slots ?? 1;
     const fetches = this.changes?.fetches ?? [];
     const notes = recoveryNotes(disks);
@@ -152,7 +152,7 @@ export class Disks extends TableMode {
     const [first = 1, last = 1] = [ops[0], ops.at(-1)];
     /** @param {number} end */
     const showUpTo = (end) => () =>
-      this.app.store.showTable({ mode: "disk", view: null, ops: end >= newest ? null : [Math.max(1, end - count + 1), Math.max(end, count)] });
+      this.app.store.selection.showTable({ mode: "disk", view: null, ops: end >= newest ? null : [Math.max(1, end - count + 1), Math.max(end, count)] });
     const runStart = ops.filter((op) => !ops.includes(op - 1)).at(-1) ?? first;
     const lines = [
       ...notes.map(({ text }, index) => html`<p><i class="badge">${index + 1}</i>${text}</p>`),
@@ -205,7 +205,7 @@ export class Disks extends TableMode {
 }
 
 /** @param {Readonly<import("../../state/store.js").State>} state */
-function isQuizOpen({ caption }) {
+function isQuizOpen({ story: { caption } }) {
   return caption !== null && caption.told.answers.length > 0 && caption.told.chosen === null;
 }
 

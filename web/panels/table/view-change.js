@@ -79,7 +79,7 @@ export class ViewChange extends TableMode {
     if (read !== undefined) this.#table = read;
     const table = this.#table;
     const show = (/** @type {number | undefined} */ other) =>
-      other === undefined ? null : () => this.app.store.showTable({ mode: "view-change", view: other === views.at(-1) ? null : other, ops: null });
+      other === undefined ? null : () => this.app.store.selection.showTable({ mode: "view-change", view: other === views.at(-1) ? null : other, ops: null });
     const pager = this.pager("view change", show(views.filter((other) => other < (view ?? 0)).at(-1)), show(views.find((other) => other > (view ?? 0))));
     if (!table) {
       const isForgotten = view !== undefined && withoutMembers(view) < withoutMembers(views[0] ?? 0);

@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { RAILS_MAX, railsOf } from "../../state/scale.js";
-import { short, upright } from "../layout/sizes.js";
+import { short, upright } from "../controls/sizes.js";
 import { figure } from "../panel.js";
 
 /** The room that a rail's name leaves for its button. */
@@ -83,7 +83,7 @@ export const railStyles = css`
  * @param {number} end the last tick of the axis
  */
 export function rails(app, x, end) {
-  const others = railsOf(app.store.state.branches, app.store.state.branch).slice(0, RAILS_MAX);
+  const others = railsOf(app.store.state.run.branches, app.store.state.run.branch).slice(0, RAILS_MAX);
   if (others.length === 0) return nothing;
   const rail = (/** @type {(typeof others)[number]} */ { other: { id, name, live }, from: start }) => {
     const from = x(start);

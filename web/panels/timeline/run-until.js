@@ -106,7 +106,7 @@ export class RunUntil extends Panel {
   #openSearch() {
     const { store } = this.app;
     store.takeOver();
-    store.showScene("fuzz");
+    store.route.showView("search");
     this.dispatchEvent(new Event("reached"));
   }
 
@@ -133,8 +133,8 @@ export class RunUntil extends Panel {
       if (result.is === "already") problem = `${goal} is already true.`;
       if (result.is === "never") problem = `${never} within ${LIMIT}, so the run stays where it is.`;
       if (result.is === "reached") {
-        this.app.store.dismiss(this.#notice);
-        this.#notice = this.app.store.notify(result.text);
+        this.app.store.notices.dismiss(this.#notice);
+        this.#notice = this.app.store.notices.notify(result.text);
         this.dispatchEvent(new Event("reached"));
       }
     } catch (error) {

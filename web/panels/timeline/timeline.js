@@ -19,7 +19,7 @@ import { BUTTON_WIDTH, railStyles, rails } from "./rails.js";
 /** The height of a replica's lane, and the share of the window's height that all of them aim for. */
 const LANE = { min: 13, max: 20, share: 0.15 };
 /** The width of the buttons beside the key. */
-const BUTTONS_WIDTH = 130;
+const BUTTONS_WIDTH = 150;
 /** No letter of a label is wider. */
 const LETTER_WIDTH = 12;
 /** Half the width of a violation's marker. */
@@ -149,15 +149,15 @@ export class Timeline extends Panel {
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     return [
-      state.shown,
-      state.branches,
-      state.branch,
-      state.frame?.group,
-      state.history,
-      state.inspected,
-      state.beside,
-      state.isPlaying,
-      state.seeking === null,
+      state.run.shown,
+      state.run.branches,
+      state.run.branch,
+      state.run.frame?.group,
+      state.selection.history,
+      state.selection.inspected,
+      state.run.beside,
+      state.playback.isPlaying,
+      state.run.seeking === null,
     ];
   }
 
@@ -166,11 +166,11 @@ export class Timeline extends Panel {
   }
 
   get #height() {
-    return stripHeight(this.state.frame?.replica_count ?? 1, this.#lane, this.#rows);
+    return stripHeight(this.state.run.frame?.replica_count ?? 1, this.#lane, this.#rows);
   }
 
   get #lane() {
-    const replicas = this.state.frame?.replica_count ?? 1;
+    const replicas = this.state.run.frame?.replica_count ?? 1;
     const room = this.room === null ? innerHeight * LANE.share : this.room - stripHeight(0, 1, this.#rows) - KEY_HEIGHT;
     return this.hasLanes ? Math.max(LANE.min, Math.min(LANE.max, Math.floor(room / replicas))) : 0;
   }
@@ -197,7 +197,7 @@ export class Timeline extends Panel {
 
   /** @override */
   render() {
-    const { branches, shown } = this.state;
+    const { branches, shown } = this.state.run;
     if (branches.length === 0) return nothing;
     this.#rows = outageRows(wholeStrip(this.app));
     const [live, end, length] = [liveOf(this.state).tick, endOf(this.state), windowTicks(this.#width)];
@@ -256,13 +256,13 @@ export class Timeline extends Panel {
     };
     return html`<div class="buttons">
       ${isLong ? html`<button class="quiet" @click=${toggleWhole}>${this.#isWhole ? "Zoom in" : "Whole run"}</button>` : nothing}
-      <button class="quiet" aria-label="List outages, faults and primaries" aria-expanded=${isListed} @click=${() => this.app.store.inspect(isListed ? null : LIST)}>List</button>
+      <button class="quiet" aria-label="List outages, faults and primaries" aria-expanded=${isListed} @click=${() => this.app.store.selection.inspect(isListed ? null : LIST)}>Outages</button>
     </div>`;
   }
 
   /** The run that plays beside this one, on the same axis. */
   #secondRun() {
-    const { beside } = this.state;
+    const { beside } = this.state.run;
     if (!beside) return nothing;
     const strip = wholeStrip(beside.app);
     const markup = strip ? drawStrip(strip, { ...this.#range, width: this.#width - this.#gutter, live: strip.now, lane: 0, colours: PAGE_COLOURS }).markup : "";
@@ -271,7 +271,7 @@ export class Timeline extends Panel {
 
   /** @returns {{ tick: number, at: number }[]} of violations that would cover each other, only the first */
   #violations() {
-    const { branches, branch, frame } = this.state;
+    const { branches, branch, frame } = this.state.run;
     const { from, until } = this.#range;
     const found = historyOf(branches, branch, frame?.group).marks.filter(({ kind, tick }) => kind === "violation" && tick >= from && tick <= until);
     const places = found.map(({ tick }) => ({ tick, at: Math.min(this.#width - this.#gutter - HEAD, Math.max(HEAD, this.#x(tick))) }));
@@ -302,7 +302,7 @@ export class Timeline extends Panel {
       const isMouse = event.pointerType === "mouse";
       const target = this.#targetAt(event, isMouse ? 2 : REACH.touch / 2);
       if (!isMouse) this.#seek(event, REACH.touch);
-      if (target) this.app.store.inspect(target.inspected);
+      if (target) this.app.store.selection.inspect(target.inspected);
     }
     this.#down = null;
     this.#isDragging = false;
@@ -331,7 +331,7 @@ export class Timeline extends Panel {
   /** @param {KeyboardEvent} event */
   #keyed(event) {
     const live = liveOf(this.state);
-    const { shown } = this.state;
+    const { shown } = this.state.run;
     const far = Math.max(10, Math.round(live.tick / 20));
     /** @type {Record<string, number>} */
     const steps = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageDown: -far, PageUp: far };

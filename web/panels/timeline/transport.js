@@ -10,7 +10,6 @@ import { AUTO } from "../../pure/speed.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { liveOf } from "../../state/store.js";
 import { isEmbed } from "../../browser/host.js";
-import { short, upright, wide } from "../layout/sizes.js";
 import { lazy } from "../lazy.js";
 import { shared, Panel } from "../panel.js";
 import { placePopover, popoverStyles } from "../stage/controls.js";
@@ -31,7 +30,7 @@ const ICONS = {
 /** Playback controls and the clock, around the timeline in its slot. */
 export class Transport extends Panel {
   /** @override */
-  static properties = { ...Panel.properties, hasLanes: { attribute: false }, isBrief: { attribute: false } };
+  static properties = { ...Panel.properties, isBrief: { attribute: false }, stepping: { attribute: false } };
 
   /** @override */
   static styles = [
@@ -40,31 +39,27 @@ export class Transport extends Panel {
     css`
       .frame {
         display: grid;
-        grid-template: "bar where end" auto "bar track end" auto / auto minmax(0, 1fr) auto;
-        gap: 0 20px;
+        grid-template: "bar where note title end" 42px "track track track track track" auto / auto minmax(0, 1fr) auto auto auto;
+        gap: 0 10px;
+        align-items: center;
       }
-      slot:not([name="title"]) {
+      slot {
         display: block;
       }
       slot:not([name]) {
         grid-area: track;
       }
-      ::slotted([slot="title"]) {
-        min-width: 0;
-        margin-inline: auto;
+      slot[name="title"] {
+        grid-area: title;
       }
       slot[name="end"] {
         grid-area: end;
-        align-self: start;
-        margin-top: 10px;
       }
       .bar {
         grid-area: bar;
         display: flex;
-        gap: 4px;
+        gap: 2px;
         align-items: center;
-        align-self: start;
-        margin-top: 9px;
       }
       .icon {
         padding: 0;
@@ -78,7 +73,9 @@ export class Transport extends Panel {
         height: 15px;
       }
       .icon.main {
-        width: 44px;
+        flex: none;
+        min-height: 34px;
+        border-radius: 50%;
       }
       .flip svg {
         transform: scaleX(-1);
@@ -112,15 +109,10 @@ export class Transport extends Panel {
         flex: 1;
         min-width: 0;
       }
-      .brief slot[name="end"] {
-        align-self: center;
-        margin: 0;
-      }
-      .brief .icon.main {
-        flex: none;
-        width: 34px;
-        min-height: 34px;
-        border-radius: 50%;
+      .brief .tick {
+        min-width: 5em;
+        margin-left: 8px;
+        white-space: nowrap;
       }
       .compact {
         display: flex;
@@ -158,95 +150,78 @@ export class Transport extends Panel {
         color: var(--soft);
         line-height: 17px;
       }
+      .note {
+        grid-area: note;
+        justify-self: end;
+        color: var(--soft);
+        font-size: 13px;
+        white-space: nowrap;
+      }
       .past {
-        margin-left: auto;
+        margin-right: 6px;
         padding: 1px 8px;
-        overflow: hidden;
         border-radius: 5px;
         background: var(--mark);
-        text-overflow: ellipsis;
+        color: var(--ink);
       }
-      @container (width < 600px) {
-        .long,
-        .where:has(.past) :is(.clock, .proof) {
+      .note button {
+        padding: 0;
+        color: var(--ink);
+      }
+      @container (width < 400px) {
+        .long {
           display: none;
         }
       }
-      @container (width < 900px) {
-        .where:has(.past) .long {
+      @container (width < 200px) {
+        .where:has(.proof) .clock {
           display: none;
         }
       }
-      @container (width < 700px) {
-        .where:has(.past) slot {
-          display: none;
-        }
-      }
-      @media ${wide} {
-        .lanes {
-          grid-template: "bar where end" 40px "track track track" auto / auto minmax(0, 1fr) auto;
-          align-items: center;
-        }
-        .lanes :is(.bar, slot[name="end"]) {
-          align-self: center;
-          margin-top: 0;
-        }
-      }
-      @media ${short} {
+      @container transport (width < 1200px) {
         .frame {
-          column-gap: 6px;
-        }
-        .bar {
-          margin-top: 4px;
+          grid-template: "bar where end" 38px "title title note" 24px "track track track" auto / auto minmax(0, 1fr) auto;
         }
       }
-      @media ${upright} {
-        .frame {
-          grid-template: "where where" "track track" "bar end" / minmax(0, 1fr) auto;
-          column-gap: 4px;
-        }
-        slot[name="end"] {
-          align-self: end;
-          margin: 0 0 1px;
-        }
-        .bar {
+      @container transport (width < 800px) {
+        .where {
           flex-wrap: wrap;
-          margin-top: 6px;
+          gap: 0 6px;
+          justify-content: end;
+          align-content: center;
+          height: 40px;
+          line-height: 1.15;
+        }
+        .bar {
+          gap: 0;
         }
         .speed {
-          margin-left: 0;
+          margin-left: 2px;
         }
-        .icon.quiet {
-          width: min(34px, 7.5vw);
-        }
-        @media (width < 360px) {
-          .bar {
-            gap: 0;
-          }
-        }
-        @media (width < 440px) {
-          .speed output {
-            display: none;
-          }
-        }
-        /* The story card needs the room, and has its own Next and Back. */
-        .story {
-          grid-template: "where where where" "bar track end" / auto minmax(0, 1fr) auto;
-          column-gap: 8px;
-        }
-        .story .bar {
-          margin-top: 0;
-        }
-        .story .bar > :not(.main, [popovertarget], [popover]) {
+        .speed output {
           display: none;
         }
-        @media (height < 760px) {
-          .story .where {
-            display: none;
-          }
-          .story {
-            padding-top: 4px;
-          }
+        .icon.quiet {
+          width: min(30px, 7.5vw);
+        }
+      }
+      @container transport (width < 610px) {
+        .frame {
+          grid-template: "bar where" 40px "end end" auto "track track" auto "title title" minmax(24px, auto) / auto minmax(0, 1fr);
+          gap: 2px 6px;
+        }
+        .note,
+        slot[name="title"] {
+          justify-self: center;
+        }
+      }
+      /* Without room for both, the note about the past takes the title's place. */
+      @container transport ((width < 610px) or (1200px <= width < 1380px)) {
+        .note {
+          grid-area: title;
+        }
+        .note:not(:has(.past)), .note:has(.past) + slot {
+          visibility: hidden;
         }
       }
     `,
@@ -256,28 +231,31 @@ export class Transport extends Panel {
 
   constructor() {
     super();
-    /** Whether the timeline has lanes, and so takes the whole width. */
-    this.hasLanes = false;
     /** Whether it is only Play beside a story's steps. */
     this.isBrief = false;
+    /** Where the brief form has the step buttons, Run until and the speed. @type {"inline" | "menu" | null} */
+    this.stepping = null;
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.proof, state.isPlaying, state.isAutoPace, state.pace, state.speed, state.skipsQuiet, state.isSkipping, state.shown, state.branches, state.seeking, state.caption === null];
+    return [state.run.proof, state.playback.isPlaying, state.playback.isAutoPace, state.playback.pace, state.playback.speed, state.playback.skipsQuiet, state.playback.isSkipping, state.run.shown, state.run.branches, state.run.seeking];
   }
 
   /** @override */
   render() {
-    const { isPlaying, isAutoPace, pace, speed, isSkipping, isTickOpen, shown, seeking, proof } = this.state;
+    const { isPlaying, isAutoPace, pace, speed, isSkipping } = this.state.playback;
+    const { isTickOpen, shown, seeking, proof } = this.state.run;
     const { time } = this.app;
     const isPast = comparePositions(shown, liveOf(this.state)) < 0;
     const current = html`<output class="num ${isSkipping && !isEmbed ? "skips" : ""}" aria-live="off" aria-label="Current speed" title="Current speed, relative to real time">${paceText(isPlaying ? speed : isAutoPace ? 0 : pace)}</output>`;
     const play = icon(isPlaying ? "Pause" : "Play", isPlaying ? ICONS.pause : ICONS.play, () => time.togglePlay(), "main");
     if (isEmbed) return html`<div class="compact">${play} ${this.#until()} ${current}</div>`;
-    const verified = proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(this.state.frame)}</span>` : nothing;
-    if (this.isBrief) return html`<div class="brief">${play}<slot></slot>${verified}<slot name="end"></slot></div>`;
-    return html`<div class="frame ${this.state.caption ? "story" : ""} ${this.hasLanes ? "lanes" : ""}">
+    const verified = proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(this.state.run.frame)}</span>` : nothing;
+    if (this.isBrief) return html`<div class="brief">${play}${this.#briefStepping()}<slot></slot>${verified}<slot name="end"></slot></div>`;
+    const isSharing = isTickOpen && !isPlaying;
+    const past = html`<span class="past">Acting here forks the run.</span> <button class="link" @click=${() => time.returnToLive()}>Return to live</button>`;
+    return html`<div class="frame">
       <div class="bar" role="group" aria-label="Playback">
         ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)} ${play}
         ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")} ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet")} ${this.#until()}
@@ -288,29 +266,44 @@ export class Transport extends Panel {
         <span class="soft">tick <span>${positionText(shown)}</span></span>
         ${verified}
         ${seeking ? html`<span class="soft long">replaying tick ${seeking.at} of ${seeking.to}</span>` : nothing}
-        ${isTickOpen && !isPlaying && !isPast ? html`<span class="soft"><span class="long">Until you step or play, </span>actions share this tick</span>` : nothing}
-        <slot name="title"></slot>
-        ${
-          isPast
-            ? html`<span class="past"><span class="long">You are in the past. </span>Acting here forks the run.</span>
-                <button class="link" @click=${() => time.returnToLive()}>Return to live</button>`
-            : nothing
-        }
       </div>
-      <slot></slot>
+      <p class="note" ?hidden=${!isPast && !isSharing}>${isPast ? past : "More actions join this tick."}</p>
+      <slot name="title"></slot>
       <slot name="end"></slot>
+      <slot></slot>
     </div>`;
+  }
+
+  #briefStepping() {
+    if (this.stepping === null) return nothing;
+    const { time } = this.app;
+    const { shown } = this.state.run;
+    const controls = html`<div class="bar" role="group" aria-label="Playback">
+      ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)}
+      ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")}
+      ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet")} ${this.#until()}
+      <span class="speed">${this.#speedMenu()}</span>
+      <span class="tick soft num" title=${clockText(shown.tick)}>tick <span>${positionText(shown)}</span></span>
+    </div>`;
+    if (this.stepping === "inline") return controls;
+    const menu = () => /** @type {HTMLElement} */ (this.renderRoot.querySelector("#stepping"));
+    const place = (/** @type {Event} */ event) => placePopover(menu(), /** @type {Element} */ (event.currentTarget), UNTIL_WIDTH);
+    const keepEscape = (/** @type {KeyboardEvent} */ event) => event.key === "Escape" && menu().matches(":popover-open") && event.stopPropagation();
+    return html`<button class="icon quiet" aria-label="Step and speed…" title="Step and speed…" popovertarget="stepping" @click=${place} @keydown=${keepEscape}>
+        <svg viewBox="0 0 16 16" aria-hidden="true">${ICONS.tick}</svg>
+      </button>
+      <div id="stepping" popover @keydown=${keepEscape}>${controls}</div>`;
   }
 
   /** Auto, a few fixed speeds, and the current one with idle time played or skipped instead. A URL or a key may add a speed. */
   #speedMenu() {
-    const { isAutoPace, pace, skipsQuiet } = this.state;
+    const { isAutoPace, pace, skipsQuiet } = this.state.playback;
     const paces = [...new Set([...MENU_PACES, pace])].sort((a, b) => a - b);
     const fixed = paces.map((each) => ({ isAutoPace: false, pace: each, skipsQuiet }));
     const other = { isAutoPace: false, pace: isAutoPace ? 100 : pace, skipsQuiet: !skipsQuiet };
     const option = (/** @type {import("../../pure/speed.js").Speed} */ speed) =>
       html`<option .selected=${live(!isAutoPace && speed.pace === pace && speed.skipsQuiet === skipsQuiet)}>${paceText(speed.pace)}${speed.skipsQuiet ? "" : " steady"}</option>`;
-    const choose = (/** @type {Event} */ event) => this.app.store.setSpeed([AUTO, ...fixed, other][/** @type {HTMLSelectElement} */ (event.target).selectedIndex] ?? AUTO);
+    const choose = (/** @type {Event} */ event) => this.app.store.playback.setSpeed([AUTO, ...fixed, other][/** @type {HTMLSelectElement} */ (event.target).selectedIndex] ?? AUTO);
     const heading = (/** @type {boolean} */ skips) => (skips ? "Skip idle time" : "Play idle time too");
     return html`<select aria-label="Speed" title="Speed, relative to real time. Auto hurries through timeouts, and slows down for view changes and repairs" @change=${choose}>
       <option .selected=${live(isAutoPace)}>Auto</option>

@@ -1,7 +1,8 @@
-/** Text for the Compare view: suggested values, metric names and notes. */
+/** Text for Compare settings: suggested values, metric names and notes. */
 
 import { countText, durationText } from "../format.js";
-import { controlOf, numberOf } from "../settings.js";
+import { rowOf } from "../settings/rows.js";
+import { engineValue } from "../settings/values.js";
 
 /** @typedef {import("../types.js").VariantSummary} Summary */
 /** @typedef {import("../types.js").Metric} Metric */
@@ -35,16 +36,17 @@ const SUGGESTED = {
 };
 
 /**
- * @param {import("../settings.js").Setting} setting
+ * @param {import("../types.js").SettingEntry} setting
  * @returns {string} a comma-separated list of values around the current one
  */
 export function suggestedValues(setting) {
-  const { key, value, is_probability } = setting;
-  const { unit, options } = controlOf(setting);
+  const { key, value, unit, is_probability } = setting;
+  const row = rowOf(setting);
   if (SUGGESTED[key]) return SUGGESTED[key];
-  if (options) return Object.keys(options).join(", ");
+  // Most counts of replicas would not fit the cluster.
+  if (row.kind === "menu" && !("2" in row.options)) return Object.keys(row.options).join(", ");
   if (value === "yes" || value === "no") return "no, yes";
-  const current = numberOf(setting);
+  const current = Number(engineValue(row));
   if (is_probability) return current === 0 ? "0, 0.1%, 1%" : [...new Set([0, Math.ceil(current / 2), current])].map((ppm) => `${ppm / 10_000}%`).join(", ");
   if (Number.isNaN(current)) return value;
   const values = current === 0 ? [0, 10, 100] : [...new Set([Math.ceil(current / 2), current, current * 2])];

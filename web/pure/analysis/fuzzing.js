@@ -8,9 +8,9 @@ import { clusterOf, mergeLink, valueIn } from "../link.js";
 
 /** @type {Record<FaultMode, string>} */
 export const FAULT_MODES = {
-  all: "Every strategy, any cluster",
   storm: "Crashes and network faults",
   here: "This run’s random faults",
+  all: "Every strategy, any cluster",
   swarm: "Swarm: random faults, any cluster",
 };
 

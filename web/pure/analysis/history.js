@@ -2,7 +2,7 @@
 
 import { isNarrating } from "../table/choice.js";
 
-/** @typedef {{ history: import("../types.js").History | null, frame: import("../types.js").Frame | null }} Shown */
+/** @typedef {{ selection: { follow: string | null, history: import("../types.js").History | null }, run: { frame: import("../types.js").Frame | null } }} Shown */
 
 /**
  * Reads the `follow` parameter. Invalid values are ignored.
@@ -29,14 +29,14 @@ export function cuedFollow(cues, caption) {
  * @param {Shown} state
  * @returns {import("../types.js").History | null} the history, if it is about the group on screen
  */
-export function shownHistory({ history, frame }) {
+export function shownHistory({ selection: { history }, run: { frame } }) {
   return frame?.groups.some(({ id, name }) => id === history?.group && name === frame.group) ? history : null;
 }
 
 /**
- * @param {Shown & { follow: string | null }} state
+ * @param {Shown} state
  * @returns {number | null} the op of the group on screen whose history is open
  */
 export function followedOp(state) {
-  return Number(state.follow) || (shownHistory(state)?.op ?? null);
+  return Number(state.selection.follow) || (shownHistory(state)?.op ?? null);
 }

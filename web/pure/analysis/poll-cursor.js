@@ -3,10 +3,10 @@
 /** @typedef {import("./schedule.js").PollCursor} PollCursor */
 
 /**
- * @param {{ poll: PollCursor | null, shown: import("../link.js").Position }} state
+ * @param {{ selection: { poll: PollCursor | null }, run: { shown: import("../link.js").Position } }} state
  * @returns {PollCursor | null} the selected poll; null once the timeline has moved elsewhere
  */
-export function cursorOf({ poll, shown }) {
+export function cursorOf({ selection: { poll }, run: { shown } }) {
   return poll?.at.tick === shown.tick && poll.at.step === shown.step ? poll : null;
 }
 

@@ -42,11 +42,11 @@ export function answerOf({ of, moments, jumps }) {
 }
 
 /**
- * @param {Estimate & { isUnderWay: boolean, trouble: string }} estimate
+ * @param {Estimate & { isRunning: boolean, error: string }} estimate
  * @returns {string} its progress, error or conclusion
  */
 export function statusOf(estimate) {
-  return estimate.trouble || (estimate.isUnderWay ? `Sampling point ${estimate.moments.length + 1}…` : answerOf(estimate).text);
+  return estimate.error || (estimate.isRunning ? `Sampling point ${estimate.moments.length + 1}…` : answerOf(estimate).text);
 }
 
 /**

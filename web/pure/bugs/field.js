@@ -1,4 +1,4 @@
-/** Draws the seeds of a search as a field of squares, for the page and for posters. */
+/** Draws the runs of a search as a field of squares, for the page and for posters. */
 
 import { at, line, tag } from "../stage/svg.js";
 
@@ -6,10 +6,12 @@ import { at, line, tag } from "../stage/svg.js";
 
 /** The side of a cell with its gap. */
 export const CELL = 20;
+export const SQUARES_MAX = 1000;
 
 /** @param {number} seeds @returns {{ columns: number, width: number, height: number }} */
 export function fieldSize(seeds) {
-  const columns = seeds > 200 ? 50 : 20;
+  // A multiple of five that makes the field about 2.5 times as wide as it is high.
+  const columns = Math.max(20, 5 * Math.round(Math.sqrt(seeds / 10)));
   return { columns, width: columns * CELL, height: Math.ceil(seeds / columns) * CELL };
 }
 
@@ -53,4 +55,17 @@ export function drawField(outcomes, { bad, on, ink, rule, ok }, selected = -1) {
     line(crosses + checks, on, 2) +
     (selected < 0 ? "" : at(cellCentre(selected, outcomes.length), ring))
   );
+}
+
+/**
+ * Fits any number of runs into a field. A square that stands for several shows its first failure, or else its first run.
+ * @param {number} count
+ * @param {Iterable<number>} failures the indexes of the runs that failed
+ * @returns {{ size: number, runs: number[] }} the number of runs in a square, and the index of the one that each shows
+ */
+export function squaresOf(count, failures) {
+  const size = Math.max(1, Math.ceil(count / SQUARES_MAX));
+  const runs = Array.from({ length: Math.ceil(count / size) }, (_, square) => square * size);
+  for (const index of [...failures].sort((a, b) => b - a)) runs[Math.floor(index / size)] = index;
+  return { size, runs };
 }

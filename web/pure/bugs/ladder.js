@@ -104,7 +104,7 @@ const FAULTS =
 /** @param {Bug} bug @param {boolean} isFixed @returns {string} the link of each seed's run, without the seed */
 export const bugRun = ({ rule, settings }, isFixed) => mergeLink(`${CLUSTER}&${FAULTS}`, { ...settings, mutations: isFixed ? null : rule });
 
-/** @param {Bug} bug @param {boolean} isEmbed @returns {number} */
+/** @param {Pick<Bug, "embedSeeds">} bug @param {boolean} isEmbed @returns {number} */
 export const seedCount = ({ embedSeeds }, isEmbed) => (isEmbed && embedSeeds) || SEEDS;
 
 /** @param {Bug} bug @param {import("../types.js").Finding} finding */

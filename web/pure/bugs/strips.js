@@ -15,8 +15,8 @@ const MARGIN = 12;
 const NOTES_HEIGHT = 16;
 const NOTE_SIZE = 12.5;
 
-/** @param {number} lane @param {boolean} hasKey the last strip has the key, and a row for notes */
-export const runHeight = (lane, hasKey) => stripHeight(3, lane, 0) + (hasKey ? KEY_HEIGHT + NOTES_HEIGHT : 0);
+/** @param {number} replicas @param {number} lane @param {boolean} hasKey the last strip has the key, and a row for notes */
+export const runHeight = (replicas, lane, hasKey) => stripHeight(replicas, lane, 0) + (hasKey ? KEY_HEIGHT + NOTES_HEIGHT : 0);
 
 /** @param {Strip} strip @returns {number} crashes, partitions and lost packets */
 export const faultCount = ({ faults, brief_faults: brief }) => faults.filter(({ by }) => by !== null).length + brief.reduce((sum, [, count]) => sum + count, 0);

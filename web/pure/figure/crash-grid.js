@@ -20,7 +20,7 @@ const CELL_MAX = 26;
 /** The length of a range that has no end. */
 const OPEN_TICKS = 100;
 
-/** @param {string} run @param {import("./forms.js").Range} range @returns {import("../types.js").Order} */
+/** @param {string} run @param {import("./forms.js").Range} range @returns {Extract<import("../types.js").Order, { kind: "crash-points" }>} */
 export const crashJob = (run, { from, to }) => ({
   kind: "crash-points",
   run,

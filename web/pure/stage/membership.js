@@ -52,14 +52,3 @@ export function memberActions(frame, id) {
     ...(others.length === 0 ? [] : [{ label: "Remove", name: `Remove R${id} from the members`, act: membersAct(others) }]),
   ];
 }
-
-/**
- * @param {string} setting a value of `members`, possibly mistyped
- * @param {number} machines
- * @returns {number[]} the machines that it names, or all if it names none
- */
-export function parseMembers(setting, machines) {
-  const all = Array.from({ length: machines }, (_, id) => id);
-  const named = all.filter((id) => setting.includes(String(id)));
-  return named.length > 0 ? named : all;
-}

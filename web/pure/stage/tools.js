@@ -1,14 +1,19 @@
 /** Turns the engine's table of tools into actions, and decides which of them an embed or a challenge offers. */
 
+import { inGroup, restOf } from "../acts.js";
 import { hasPower } from "../replica-state.js";
 
 /**
  * @typedef {import("../types.js").Frame} Frame
  * @typedef {import("../types.js").Replica} Replica
  * @typedef {import("../types.js").ToolText} ToolText
+ * @typedef {ToolText & { crashesFirst?: boolean, hasArguments?: boolean }} ReplicaFault crashesFirst: it needs a replica that is
+ *   down, and crashes one that is not; hasArguments: using it again applies the new ones, and does not end the fault
  */
 
 const REPLICAS_MAX = 9;
+/** These damage the data of one group. The other disk faults affect the whole disk. */
+const DAMAGE = ["corrupt", "corrupt-snapshot", "corrupt-superblock", "punch", "misdirect"];
 /** The verbs that belong to a tool of another name. @type {Record<string, string>} */
 const GROUPS = { cut: "partition", mute: "one-way", write: "send", "read-back": "read" };
 
@@ -18,21 +23,39 @@ export function controlName({ aliases }, name) {
   return GROUPS[verb] ?? verb;
 }
 
+/** @param {number} count the number of replicas */
+const wrongSize = (count) => (count < REPLICAS_MAX ? count + 1 : count - 1);
+
+/** @param {ReplicaFault} tool @param {Replica} replica @param {number} count @returns {string} why the tool does not apply, if so */
+function obstacle({ name, needs, action, crashesFirst }, replica, count) {
+  if ((needs === "running" && !replica.up) || (needs === "power" && !hasPower(replica))) return "already down";
+  if (needs === "down" && replica.up && !crashesFirst) return "still running";
+  if (name === "pause" && replica.paused) return "already paused";
+  if (action.includes("*") && count === 1) return "the only replica";
+  if (action.includes("%") && replica.id >= wrongSize(count)) return "not part of a smaller cluster";
+  return "";
+}
+
 /**
- * @param {ToolText} tool
+ * @param {ReplicaFault} tool in its action, `#` is the replica, `*` the others, `@` its last op and `%` a wrong cluster size
  * @param {Replica} replica
- * @param {number} count the number of replicas
- * @returns {{ label: string, acts: string[], isUndo: boolean }} the tool, or its undo if its fault is active. No actions if it does not apply
+ * @param {Frame} frame
+ * @returns {{ label: string, acts: string[], note: string }} the tool, or its undo if its fault is active. No actions if it
+ *   does not apply. The note gives the reason, or says what else will happen
  */
-export function useOn({ name, needs, action, label }, replica, count) {
+export function useOn(tool, replica, frame) {
+  const { name, action, label } = tool;
   const { id, up, disk, log } = replica;
-  const active = disk.faults.find(({ tool }) => tool === name && tool !== "restart");
-  if (active) return { label: active.button, acts: active.undo, isUndo: true };
-  const wrongSize = count < REPLICAS_MAX ? count + 1 : count - 1;
-  const fits = { running: up, power: hasPower(replica), down: !up, disk: true, clock: true, link: false }[needs];
+  const count = frame.replica_count;
+  const active = disk.faults.find((fault) => fault.tool === name && name !== "restart");
+  if (active && !tool.hasArguments) return { label: active.button, acts: active.undo, note: "active now, so this ends it" };
+  const note = obstacle(tool, replica, count);
+  if (note) return { label, acts: [], note };
   const act = action
     .replace("#", String(id))
+    .replace("*", restOf([id], count).join(""))
     .replace("@", String(log.at(-1)?.op ?? 1))
-    .replace("%", String(wrongSize));
-  return { label, acts: fits && (wrongSize > id || !action.includes("%")) ? [act] : [], isUndo: false };
+    .replace("%", String(wrongSize(count)));
+  if (tool.crashesFirst && up) return { label, acts: [`crash.${id}`, act], note: "will be crashed first" };
+  return { label, acts: [DAMAGE.includes(name) ? inGroup(act, frame) : act], note: "" };
 }

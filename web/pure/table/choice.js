@@ -13,6 +13,8 @@ export const TABLE_MODES = /** @type {const} */ (["logs", "view-change", "disk"]
 
 /** @type {TableChoice} */
 export const AUTOMATIC = { mode: null, view: null, ops: null };
+/** The logs, which give way to each view change. Unlike `AUTOMATIC`, a URL can name it. @type {TableChoice} */
+export const LOGS = { mode: "logs", view: 0, ops: null };
 
 /**
  * Reads the `table` and `ops` parameters. Invalid values are ignored.

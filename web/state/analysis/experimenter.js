@@ -24,14 +24,14 @@ import { branchOf } from "../store.js";
 /** The minimum time between two summaries. Slow summaries are spaced further apart, to leave the CPU to the workers. */
 const REFRESH_MS = 200;
 
-/** @type {WeakMap<object, Experimenter>} */
-const instances = new WeakMap();
-
 export class Experimenter {
   /** The last request that was started or rejected. @type {ExperimentRequest | null} */
-  requested = null;
-
+  #requested = null;
+  /** The request in the store that was last acted on. @type {ExperimentRequest | null} */
+  #seen = null;
   #store;
+  /** @type {(() => void) | undefined} */
+  #unsubscribe;
   /** @type {import("../../pure/types.js").ExperimentResults | null} */
   #results = null;
   /** @type {() => void} */
@@ -39,16 +39,26 @@ export class Experimenter {
   /** The link of the run that was last opened from the results. */
   #opened = "";
 
-  /** The instance outlives the view, so results survive a visit to one of their runs. @param {import("../store.js").Store} store */
-  static of(store) {
-    const instance = instances.get(store) ?? new Experimenter(store);
-    instances.set(store, instance);
-    return instance;
-  }
-
   /** @param {import("../store.js").Store} store */
   constructor(store) {
     this.#store = store;
+  }
+
+  /** Acts on requests from now on. */
+  follow() {
+    const check = () => queueMicrotask(() => this.#check());
+    this.#unsubscribe ??= this.#store.subscribe(check);
+    check();
+  }
+
+  /** A URL, an embed or the library asks for an experiment through the store. */
+  #check() {
+    const { experiment } = this.#store.state.jobs;
+    if (!experiment || experiment === this.#seen) return;
+    this.#seen = experiment;
+    const [, key = "", values = ""] = /^([^=]*)=?(.*)$/s.exec(experiment.vary) ?? [];
+    this.#store.jobs.fillForm("experiment", { key, values, seeds: experiment.seeds, ticks: experiment.ticks });
+    void this.start(experiment);
   }
 
   /** @returns {string} the run that a new experiment repeats: the shown one, unless that is a run of the last experiment */
@@ -56,24 +66,23 @@ export class Experimenter {
     const { state } = this.#store;
     const branch = branchOf(state);
     const shown = branch ? runOf(linkOf(branch, null)) : "";
-    return shown === this.#opened && state.experiment ? state.experiment.base : shown;
+    return shown === this.#opened && state.jobs.experiment ? state.jobs.experiment.base : shown;
   }
 
   /**
    * A rejected request leaves the last experiment as it is.
    * @param {ExperimentRequest} request
-   * @returns {Promise<string>} why it was rejected; empty if it started
    */
   async start(request) {
-    this.requested = request;
+    this.#requested = request;
     let results;
     try {
       results = (await Engine.make()).experiment(request);
     } catch (error) {
-      return messageOf(error);
+      if (this.#requested === request) this.#store.jobs.set({ experimentError: messageOf(error) });
+      return;
     }
-    if (this.requested === request) this.#run(request, results);
-    return "";
+    if (this.#requested === request) this.#run(request, results);
   }
 
   /** Stops the workers, and keeps the results so far. */
@@ -106,7 +115,7 @@ export class Experimenter {
     let [done, refreshAt, error] = [0, 0, ""];
     const publish = () => {
       const began = performance.now();
-      this.#store.change({ experimentState: { request, plan, summaries: results.summaries(), table: results.table(), done, isRunning: pool.isBusy, error } });
+      this.#store.jobs.set({ experimentState: { request, plan, summaries: results.summaries(), table: results.table(), done, isRunning: pool.isBusy, error } });
       refreshAt = done === 0 ? 0 : began + Math.max(REFRESH_MS, 20 * (performance.now() - began));
     };
     const finish = () => {
@@ -124,14 +133,16 @@ export class Experimenter {
         } else if (report.kind === "over") {
           if (pool.isBusy) return;
           finish();
-          this.#store.say("The experiment has finished.");
+          this.#store.notices.say("The experiment has finished.");
         } else {
           error = report.kind === "refused" ? report.text : "The engine crashed. This is a bug in the playground.";
           finish();
         }
       });
     this.#cancel = finish;
-    this.#store.change({ experiment: request });
+    this.#seen = request;
+    this.#store.jobs.set({ experiment: request, experimentError: "" });
+    this.#store.jobs.fillForm("experiment", { distribution: "" });
     publish();
   }
 }

@@ -1,66 +1,67 @@
-/** Estimates failure probability over time by reseeding copies of the shown run at many ticks, with no further actions. */
+/** Estimates failure probability over time by reseeding copies of a run at many ticks, with no further actions. */
 
-import { oncePer } from "../../pure/memo.js";
+import { pairsOf, runOf } from "../../pure/link.js";
 import { WorkerPool } from "../../sim/jobs.js";
-import { linkOf } from "../branches.js";
-import { branchOf, liveOf } from "../store.js";
 
-/** @typedef {"violation" | "new-view" | "never-reply"} Question */
+/** @import { Jump, Moment } from "../../pure/types.js" */
+/** @import { State, Store } from "../store.js" */
 
 /**
- * @typedef {object} Odds
- * @property {Question} of
- * @property {number} branch the id of the branch that is reseeded
+ * @typedef {object} Estimate
+ * @property {string} of the outcome, a key of `QUESTIONS`
+ * @property {string} run the link of the run that is reseeded
  * @property {number} end the last tick to sample
- * @property {import("../../pure/types.js").Moment[]} moments
- * @property {import("../../pure/types.js").Jump[]} jumps
- * @property {boolean} isUnderWay
- * @property {string} trouble
+ * @property {Moment[]} moments
+ * @property {Jump[]} jumps
+ * @property {boolean} isRunning
+ * @property {string} error
  */
 
 /** Reseeded runs per sampled tick. */
 const RUNS_PER_TICK = 16;
 
-/** Runs the estimate as a worker job, and publishes its progress in `state.odds`. */
-class FailureEstimator {
+/** The engine and the page write a link's keys in different orders. @param {string} link */
+const runKey = (link) => pairsOf(runOf(link)).sort().join();
+
+/** @param {State} state @param {string} link @returns {Estimate | null} the estimate, if it is about this run */
+export function estimateFor({ jobs: { estimate } }, link) {
+  return estimate && runKey(estimate.run) === runKey(link) ? estimate : null;
+}
+
+export class FailureEstimator {
   #store;
   #pool = new WorkerPool();
 
-  /** @param {import("../store.js").Store} store */
+  /** @param {Store} store */
   constructor(store) {
     this.#store = store;
   }
 
-  /** @param {Question} of */
-  ask(of) {
-    const { frame } = this.#store.state;
-    const branch = branchOf(this.#store.state);
-    if (!frame || !branch) return;
+  /** @param {string} link @param {Estimate["of"]} of @param {number} end */
+  start(link, of, end) {
+    const run = runOf(link);
     this.#pool.cancel();
-    const broken = of === "violation" ? frame.violations[0]?.tick : undefined;
-    const end = broken ?? liveOf(this.#store.state).tick;
-    this.#store.change({ odds: { of, branch: branch.id, end, moments: [], jumps: [], isUnderWay: true, trouble: "" } });
-    const change = (/** @type {Partial<Odds>} */ change) => this.#store.update("odds", change);
-    this.#pool.start({ kind: "odds", run: linkOf(branch, null), of, end, futures: RUNS_PER_TICK }, (report) => {
-      if (report.kind === "asked") change({ moments: report.moments });
-      else if (report.kind === "jumped") change({ jumps: report.jumps });
-      else if (report.kind === "over") change({ isUnderWay: false });
-      else if (report.kind === "refused") change({ isUnderWay: false, trouble: report.text });
-      else if (report.kind === "trapped") change({ isUnderWay: false, trouble: "The engine crashed in a reseeded run." });
+    this.#store.jobs.set({ estimate: { of, run, end, moments: [], jumps: [], isRunning: true, error: "" } });
+    const update = (/** @type {Partial<Estimate>} */ change) => this.#store.jobs.update("estimate", change);
+    this.#pool.start({ kind: "odds", run, of, end, futures: RUNS_PER_TICK }, (report) => {
+      if (report.kind === "asked") update({ moments: report.moments });
+      else if (report.kind === "jumped") update({ jumps: report.jumps });
+      else if (report.kind === "over") update({ isRunning: false });
+      else if (report.kind === "refused") update({ isRunning: false, error: report.text });
+      else if (report.kind === "trapped") update({ isRunning: false, error: "The engine crashed in a reseeded run." });
     });
   }
 
   /** Stops the job, and keeps the results so far. */
   stop() {
+    if (!this.#pool.isBusy) return;
     this.#pool.cancel();
-    if (this.#store.state.odds?.isUnderWay) this.#store.update("odds", { isUnderWay: false, trouble: "Stopped. The estimate is incomplete." });
+    this.#store.jobs.update("estimate", { isRunning: false, error: "Stopped. The estimate is incomplete." });
   }
 
   /** Stops the job, and discards its results. */
   close() {
     this.#pool.cancel();
-    this.#store.change({ odds: null });
+    this.#store.jobs.set({ estimate: null });
   }
 }
-
-export const estimatorOf = oncePer((/** @type {import("../store.js").Store} */ store) => new FailureEstimator(store));

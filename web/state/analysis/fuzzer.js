@@ -1,150 +1,157 @@
-/** Fuzzes seeds and shrinks failures in the background, without changing the shown run. Results stay until fuzzing starts again. */
+/** Sweeps a range of seeds in workers, for “Fuzz this run” and for a planted bug. The shown run does not change. */
 
-import { oncePer } from "../../pure/memo.js";
 import { fuzzedRun, sweepCommand } from "../../pure/analysis/fuzzing.js";
-import { violatedProperties } from "../../pure/violations.js";
 import { poolSize, WorkerPool } from "../../sim/jobs.js";
-import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
+import { Examiner } from "./examiner.js";
 
-/** @typedef {import("../../pure/types.js").Finding} Finding */
-/** @typedef {import("../../pure/analysis/fuzzing.js").FaultMode} FaultMode */
+/** @import { FaultMode } from "../../pure/analysis/fuzzing.js" */
+/** @import { Finding } from "../../pure/types.js" */
+/** @import { Store } from "../store.js" */
+/** @import { Result } from "./examiner.js" */
+/** @import { Jobs } from "./jobs.js" */
 
 /**
- * @typedef {object} Hunt
- * @property {number} seeds the number of seeds to run
- * @property {string[]} mutations the disabled rules
- * @property {string} command the same sweep on the command line, or "" unless it uses every strategy
- * @property {number} played
+ * @typedef {object} SweepPlan
+ * @property {string} run a link without a seed
+ * @property {string[]} mutations the rules that it disables
+ * @property {boolean} isAll whether to use every strategy, and keep only the run's disabled rules
+ * @property {number} first
+ * @property {number} seeds
+ * @property {number} ticks of the fault phase
+ * @property {number} [branch] the id of the branch that it was derived from
+ * @property {number[]} [failedBefore] the seeds that failed before the bug was fixed
+ */
+
+/**
+ * @typedef {object} SweepProgress
+ * @property {number} done seeds
  * @property {number[]} next for each worker, the next seed that it will run. They take turns
- * @property {number} perSecond
- * @property {boolean} isUnderWay
+ * @property {number} elapsed seconds
  * @property {Finding[]} found
- * @property {string} trouble the error that ended it early
+ * @property {boolean} isRunning
+ * @property {boolean} [isChoosing] a planted bug's failure is being examined for a replay
+ * @property {string} error why it ended early
  */
 
-/**
- * @typedef {object} Small the progress and result of shrinking a failed run
- * @property {number | string} seed
- * @property {string} stage the current phase; empty once finished
- * @property {number} left the number of actions that remain
- * @property {import("../../pure/types.js").Shrunk | null} result
- * @property {string} trouble
- */
+/** @typedef {SweepPlan & SweepProgress} Sweep */
+/** @typedef {"sweep" | "plantedSweep"} SweepKey */
 
-/** After this long, shrinking returns the smallest run found so far. */
-const SHRINK_SECONDS = 60;
+/** @param {Sweep} sweep @param {number} seed */
+export const hasRunSeed = ({ first, next }, seed) => seed < next[(seed - first) % next.length];
 
-/** Runs fuzzing and shrinking as worker jobs, and publishes their progress in the store. */
-class Fuzzer {
+/** @param {Sweep} sweep @param {number} seed @returns {Result} */
+export function seedResult(sweep, seed) {
+  const { run, found, isAll, mutations, ticks } = sweep;
+  const finding = found.find((each) => each.seed === seed);
+  const result = { name: `seed ${seed}`, number: seed, hasFailed: Boolean(finding), isUnchecked: !hasRunSeed(sweep, seed) };
+  if (finding) return { ...result, link: finding.link, invariant: finding.property?.[0], text: finding.words };
+  if (!isAll) return { ...result, link: `${run}&seed=${seed}&at=${ticks}` };
+  const verdict = result.isUnchecked ? "The search has not reached it." : "It passed.";
+  return { ...result, link: "", text: `${verdict} With every strategy, only a failing seed has a URL. To run this one: ${sweepCommand(mutations, seed, 1)}` };
+}
+
+export class Fuzzer {
   #store;
-  #sweepPool = new WorkerPool();
-  #shrinkPool = new WorkerPool();
+  #examiner;
+  #pool = new WorkerPool();
+  /** Where the latest sweep is published. @type {SweepKey} */
+  #key = "sweep";
 
-  /** @param {import("../store.js").Store} store */
-  constructor(store) {
+  /** @param {Store} store @param {Jobs} jobs */
+  constructor(store, jobs) {
     this.#store = store;
+    this.#examiner = jobs.get(Examiner);
   }
 
   /**
+   * Fuzzes the shown run, and selects its first failure.
    * @param {FaultMode} faultMode
-   * @param {{ first: number, seeds: number, ticks: number }} range
-   * @param {string} [rule] a rule to disable, instead of those disabled in the shown run
+   * @param {Pick<SweepPlan, "first" | "seeds" | "ticks">} range
+   * @param {string} rule a rule to disable instead of the run's own, or empty
    */
-  start(faultMode, range, rule) {
-    const { frame } = this.#store.state;
+  fuzzShown(faultMode, range, rule) {
+    const { frame } = this.#store.state.run;
     const branch = branchOf(this.#store.state);
     if (!frame || !branch) return;
     const mutations = rule ? [rule] : frame.mutations.filter(({ on }) => on).map(({ id }) => id);
     const run = fuzzedRun(branch.cluster, { replicas: frame.replica_count, clients: frame.client_count, mutations }, faultMode);
-    this.#store.change({ planted: null, small: null });
-    this.sweep(run, mutations, range, faultMode === "all");
-  }
-
-  /**
-   * @param {string} run a link without a seed
-   * @param {string[]} mutations the rules that it disables
-   * @param {{ first: number, seeds: number, ticks: number }} range
-   * @param {boolean} isAll whether to use every strategy, and keep only the run's disabled rules
-   */
-  sweep(run, mutations, { first, seeds, ticks }, isAll) {
-    this.stop();
-    this.stopShrinking();
-    const began = performance.now();
-    const [step, last] = [poolSize(seeds), first + seeds - 1];
-    const next = Array.from({ length: step }, (_, worker) => first + worker);
-    const command = isAll ? sweepCommand(mutations, first, seeds) : "";
-    this.#store.change({ hunt: { seeds, mutations, command, played: 0, next, perSecond: 0, isUnderWay: true, found: [], trouble: "" } });
-    const add = (/** @type {number} */ played, /** @type {Finding[]} */ found) => {
-      const { hunt } = this.#store.state;
-      if (!hunt) return;
-      const all = hunt.played + played;
-      this.#store.update("hunt", { played: all, perSecond: all / Math.max(0.001, (performance.now() - began) / 1000), found: [...hunt.found, ...found] });
-      for (const { words } of found.slice(0, 1)) if (hunt.found.length === 0) this.#store.say(`A seed failed. ${words}`);
-    };
-    /**
-     * Runs every `step`-th seed in one worker. If the engine crashes, it retries one seed at a time, reports the culprit and continues
-     * after it.
-     */
-    const runSeeds = (/** @type {number} */ from, isSingle = false) => {
-      let seed = from;
-      this.#sweepPool.start({ kind: "sweep", run, first: from, last, step, ticks, isAll, isSingle }, (report) => {
-        if (report.kind === "played") {
-          seed = report.next;
-          next[(from - first) % step] = seed;
-          add(report.seeds, report.found);
-        } else if (report.kind === "trapped" && seed <= last) {
-          // The actions that a fuzzing strategy generated are lost when the engine crashes, so there is no link. The CLI command reproduces it.
-          const link = isAll ? "" : `${run}&seed=${seed}`;
-          if (isSingle)
-            add(1, [{ seed, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link }]);
-          runSeeds(isSingle ? seed + step : seed, !isSingle);
-        } else {
-          const trouble = this.#store.state.hunt?.trouble || (report.kind === "refused" ? report.text : "");
-          this.#store.update("hunt", { isUnderWay: this.#sweepPool.isBusy, trouble });
-        }
-      });
-    };
-    for (let worker = 0; worker < step; worker += 1) runSeeds(first + worker);
-  }
-
-  /** Stops fuzzing, and keeps the failures found so far. */
-  stop() {
-    this.#sweepPool.cancel();
-    if (this.#store.state.hunt?.isUnderWay) this.#store.update("hunt", { isUnderWay: false });
-  }
-
-  /** Shrinks the shown run, up to its first violation. */
-  shrinkShown() {
-    const { frame } = this.#store.state;
-    const branch = branchOf(this.#store.state);
-    const violation = violatedProperties(frame?.violations ?? [])[0]?.first;
-    this.#store.change({ planted: null });
-    if (frame && branch && violation) this.shrink({ seed: frame.seed, link: linkOf(branch, { tick: violation.tick, step: 0 }) }, violation.property);
-  }
-
-  /**
-   * Shrinks a failed run to the few actions that cause the failure.
-   * @param {{ seed: number | string, link: string }} run
-   * @param {string} [invariant] the id of the violated invariant that the user was shown
-   */
-  shrink({ seed, link }, invariant = "") {
-    this.#shrinkPool.cancel();
-    this.#store.change({ small: { seed, stage: "replaying", left: 0, result: null, trouble: "" } });
-    const change = (/** @type {Partial<Small>} */ change) => this.#store.update("small", change);
-    this.#shrinkPool.start({ kind: "shrink", run: link, invariant, seconds: SHRINK_SECONDS }, (report) => {
-      if (report.kind === "shrinking") change({ stage: report.stage, left: report.left });
-      else if (report.kind === "shrunk") change({ stage: "", result: report });
-      else if (report.kind === "refused") change({ stage: "", trouble: report.text });
-      else if (report.kind === "trapped") change({ stage: "", trouble: "The engine crashed while shrinking." });
+    void this.#examiner.select("fuzz", null);
+    this.start("sweep", { ...range, run, mutations, isAll: faultMode === "all", branch: branch.id }, (seed) => {
+      if (!this.#store.state.jobs.selected.fuzz) this.choose(seed);
     });
   }
 
-  /** Cancels shrinking. A finished result is kept. */
-  stopShrinking() {
-    this.#shrinkPool.cancel();
-    if (this.#store.state.small?.stage) this.#store.change({ small: null });
+  /** Selects a seed of “Fuzz this run”. @param {number} seed */
+  choose(seed) {
+    const { sweep } = this.#store.state.jobs;
+    if (sweep) void this.#examiner.select("fuzz", seedResult(sweep, seed));
+  }
+
+  /**
+   * A sweep uses every core, so it stops the one before it.
+   * @param {SweepKey} key
+   * @param {SweepPlan} plan
+   * @param {(seed: number) => void} [onFirstFailure]
+   */
+  start(key, plan, onFirstFailure) {
+    this.stop();
+    this.#key = key;
+    const { jobs, notices } = this.#store;
+    const { run, first, seeds, ticks, isAll } = plan;
+    const began = performance.now();
+    const [step, last] = [poolSize(seeds), first + seeds - 1];
+    const next = Array.from({ length: step }, (_, worker) => first + worker);
+    jobs.set({ [key]: { ...plan, done: 0, next, elapsed: 0, found: [], isRunning: true, error: "" } });
+    const add = (/** @type {number} */ count, /** @type {Finding[]} */ findings) => {
+      const { done = 0, found = [] } = jobs.value[key] ?? {};
+      jobs.update(key, { done: done + count, elapsed: (performance.now() - began) / 1000, found: [...found, ...findings] });
+      this.#updateVerdict();
+      if (found.length > 0 || findings.length === 0) return;
+      notices.say(`A seed failed. ${findings[0].words}`);
+      onFirstFailure?.(findings[0].seed);
+    };
+    /** If the engine crashes, the worker retries one seed at a time, reports the culprit and continues after it. */
+    const runSeeds = (/** @type {number} */ worker, isSingle = false) => {
+      this.#pool.start({ kind: "sweep", run, first: next[worker], last, step, ticks, isAll, isSingle }, (report) => {
+        const seed = next[worker];
+        if (report.kind === "played") {
+          next[worker] = report.next;
+          add(report.seeds, report.found);
+        } else if (report.kind === "trapped" && seed <= last) {
+          if (isSingle) {
+            next[worker] += step;
+            add(1, [engineFault(plan, seed)]);
+          }
+          runSeeds(worker, !isSingle);
+        } else {
+          if (report.kind === "refused") jobs.update(key, { error: report.text });
+          jobs.update(key, { isRunning: this.#pool.isBusy });
+        }
+      });
+    };
+    for (const worker of next.keys()) runSeeds(worker);
+  }
+
+  /** A seed can be selected before the sweep reaches it. */
+  #updateVerdict() {
+    const { jobs } = this.#store.state;
+    const sweep = jobs[this.#key];
+    const task = this.#key === "sweep" ? "fuzz" : "bug";
+    const { number: seed = 0, isUnchecked } = jobs.selected[task] ?? {};
+    if (sweep && isUnchecked && hasRunSeed(sweep, seed)) void this.#examiner.select(task, seedResult(sweep, seed));
+  }
+
+  /** Keeps the failures found so far. */
+  stop() {
+    this.#pool.cancel();
+    this.#store.jobs.update(this.#key, { isRunning: false });
   }
 }
 
-export const fuzzerOf = oncePer((/** @type {import("../store.js").Store} */ store) => new Fuzzer(store));
+/** @param {SweepPlan} plan @param {number} seed @returns {Finding} */
+function engineFault({ run, isAll }, seed) {
+  // The actions that a strategy generated are lost with the engine, so only the CLI command reproduces them.
+  const link = isAll ? "" : `${run}&seed=${seed}`;
+  return { seed, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link };
+}

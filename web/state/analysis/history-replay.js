@@ -1,4 +1,4 @@
-/** Keeps `state.history` up to date for the selected op or violation, by replaying the run in a second engine instance. */
+/** Keeps `selection.history` up to date for the selected op or violation, by replaying the run in a second engine instance. */
 
 import { resumable } from "../../sim/replay.js";
 import { linkOf } from "../branches.js";
@@ -22,7 +22,8 @@ const replayEvents = (link) => resumable((engine) => engine.events(link));
  * @returns {{ key: string, link: string, subject: string, group: number, isOp: boolean, live: number } | null}
  */
 function requestOf(state) {
-  const { follow: subject, frame } = state;
+  const { follow: subject } = state.selection;
+  const { frame } = state.run;
   const branch = subject === null ? null : branchOf(state);
   if (subject === null || !branch || !frame) return null;
   const isOp = !subject.startsWith("I");
@@ -51,10 +52,10 @@ class HistoryReplay {
       try {
         await this.#update(request);
       } catch (error) {
-        this.#store.showHistory(null);
-        this.#store.notify(`The history could not be built: ${/** @type {Error} */ (error).message}.`, "warn");
+        this.#store.selection.showHistory(null);
+        this.#store.notices.notify(`The history could not be built: ${/** @type {Error} */ (error).message}.`, "warn");
       }
-      if (this.#store.state.isPlaying) await new Promise((resolve) => setTimeout(resolve, REST_MS));
+      if (this.#store.state.playback.isPlaying) await new Promise((resolve) => setTimeout(resolve, REST_MS));
     }
     this.#isWorking = false;
   }
@@ -63,7 +64,7 @@ class HistoryReplay {
   #outdated() {
     const { state } = this.#store;
     const request = requestOf(state);
-    if (request?.key !== this.#replay?.key || !state.history) this.#replay = null;
+    if (request?.key !== this.#replay?.key || !state.selection.history) this.#replay = null;
     return request && request.live > (this.#replay?.until ?? -1) ? request : null;
   }
 
@@ -75,7 +76,7 @@ class HistoryReplay {
     const isWanted = () => requestOf(store.state)?.key === key;
     const history = await resume((advance) => advance(until), isWanted);
     this.#replay = history && { key, resume: isOp ? resume : null, until: history.violation === null ? until : Number.POSITIVE_INFINITY };
-    if (history && JSON.stringify(history) !== JSON.stringify(store.state.history)) store.change({ history });
+    if (history && JSON.stringify(history) !== JSON.stringify(store.state.selection.history)) store.selection.set({ history });
   }
 }
 

@@ -24,7 +24,7 @@ import { branchOf, liveOf } from "../store.js";
 export async function inquire({ store, now }, { kind, id, tick }, isWanted, report) {
   const [branch, sim] = [branchOf(store.state), now.sim];
   if (!branch || !sim) return;
-  const past = { sim, lineage: lineageOf(store.state.branches, branch.id), acts: branch.acts, isWanted };
+  const past = { sim, lineage: lineageOf(store.state.run.branches, branch.id), acts: branch.acts, isWanted };
   try {
     if (kind === "outage") await proveOutage(past, id, tick, (outage) => report({ outage }));
     else {
@@ -39,7 +39,7 @@ export async function inquire({ store, now }, { kind, id, tick }, isWanted, repo
 
 /** Shows the group in which clients waited, unless it has been deleted. @param {App} app @param {number} id */
 export function showOutageGroup({ store, now }, id) {
-  const { frame } = store.state;
+  const { frame } = store.state.run;
   const group = frame?.groups.find((group) => group.id === id);
   if (group && group.name !== frame?.group) now.showGroup(group.name);
 }
@@ -49,15 +49,15 @@ const nameOf = ({ label }) => `Without “${label}”`;
 
 /** Plays the run beside the same one without the faults. @param {App} app @param {Removal} removal */
 export function watchBoth({ store, beside }, removal) {
-  store.inspect(null);
+  store.selection.inspect(null);
   return beside.openVariant(removal.acts, nameOf(removal), removal.start);
 }
 
 /** Opens the run without the faults as a branch, at the same length. @param {App} app @param {Removal} removal */
 export function removeFault({ store, hand }, removal) {
-  const { branch } = store.state;
+  const { branch } = store.state.run;
   const acts = removal.acts === "" ? [] : removal.acts.split("_");
-  store.inspect(null);
+  store.selection.inspect(null);
   return hand.continueWith(
     { parent: branch, at: { tick: removal.start - 1, step: 0 }, acts, name: nameOf(removal) },
     { tick: liveOf(store.state).tick, step: 0 },

@@ -1,196 +1,149 @@
-/** Runs “Plant a bug”: fuzzes the seeds that `state.planted` names, and meanwhile shrinks and explains one of them. */
+/** “Plant a bug”: starts the sweep that `jobs.planted` asks for, and meanwhile picks a failure to shrink and explain. */
 
 import { Course } from "../../pure/bugs/course.js";
 import { BUGS, bugRun, hasHarm, seedCount, TICKS } from "../../pure/bugs/ladder.js";
 import { lessonOf, replayOf } from "../../pure/bugs/story.js";
-import { valueIn } from "../../pure/link.js";
+import { mergeLink } from "../../pure/link.js";
 import { randomSeed } from "../../pure/new-run.js";
-import { WorkerPool } from "../../sim/jobs.js";
-import { eachTick, replayTo, startRun } from "../../sim/replay.js";
-import { messageOf } from "../errors.js";
-import { fuzzerOf } from "./fuzzer.js";
+import { eachTick, startRun } from "../../sim/replay.js";
+import { Examiner } from "./examiner.js";
+import { Fuzzer, seedResult } from "./fuzzer.js";
 
-/**
- * @typedef {import("../../pure/types.js").Finding} Finding
- * @typedef {import("../../pure/bugs/ladder.js").Bug} Bug
- * @typedef {import("../../pure/bugs/strips.js").Summary} Summary
- * @typedef {object} Selected the seed that is shown below the field
- * @property {number} seed
- * @property {string} link
- * @property {boolean} isBusy
- * @property {Summary} [whole]
- * @property {Summary} [shrunk] the smallest run so far
- * @property {import("../../pure/bugs/story.js").Replay | null} [replay]
- * @property {string} [trouble]
- * @typedef {object} Planted
- * @property {string} bug its id
- * @property {number | null} first the first seed; null for fresh ones
- * @property {boolean} isFixed
- * @property {number[]} [failed] with the fix, the seeds that were seen to fail without it
- * @property {Selected | null} [selected]
- * @property {boolean} [isChoosing] a failure is being examined for a replay
- */
+/** @import { Finding } from "../../pure/types.js" */
+/** @import { Planted } from "../slices/jobs.js" */
+/** @import { Store } from "../store.js" */
+/** @import { Jobs } from "./jobs.js" */
 
-const SHRINK_SECONDS = 30;
-const STRIP_COLUMNS = 700;
 const EVENTS_MAX = 2000;
+const OTHER_RULE = { embedSeeds: 120 };
 
 export class Planter {
   #store;
-  #isEmbed;
-  #shrinkPool = new WorkerPool();
-  /** The search that was last started. */
-  #started = { bug: "", first: 0, isFixed: false };
-  /** The failures that were examined. Null once the visitor has chosen a seed, or stopped. @type {Set<number> | null} */
+  #fuzzer;
+  #examiner;
+  #isEmbed = false;
+  /** @type {(() => void) | undefined} */
+  #unsubscribe;
+  /** The request that was last acted on. @type {Planted | null} */
+  #started = null;
+  /** The failures that were examined. Null once one is chosen, or the visitor has stopped. @type {Set<number> | null} */
   #tried = null;
-  /** Identifies the latest selection, so that earlier ones end. */
-  #selection = {};
 
-  /** @param {import("../store.js").Store} store @param {boolean} isEmbed */
-  constructor(store, isEmbed) {
+  /** @param {Store} store @param {Jobs} jobs */
+  constructor(store, jobs) {
     this.#store = store;
+    this.#fuzzer = jobs.get(Fuzzer);
+    this.#examiner = jobs.get(Examiner);
+  }
+
+  /** Acts on requests from now on, also while a replay is shown. @param {boolean} isEmbed an embed runs fewer seeds */
+  follow(isEmbed) {
+    const check = () => queueMicrotask(() => this.#check());
     this.#isEmbed = isEmbed;
-    store.subscribe(() => queueMicrotask(() => this.#follow()));
-    queueMicrotask(() => this.#follow());
+    this.#unsubscribe ??= this.#store.subscribe(check);
+    check();
   }
 
-  get bug() {
-    return BUGS.find(({ id }) => id === this.#store.state.planted?.bug);
+  /** The planted bug, if it is one of those that have their own faults and a replay. */
+  get preset() {
+    return BUGS.find(({ id }) => id === this.#store.state.jobs.planted?.bug);
   }
 
-  /** Whether `state.hunt` is the search that `state.planted` names. */
-  get isStarted() {
-    const [{ planted }, { bug, first, isFixed }] = [this.#store.state, this.#started];
-    return planted?.bug === bug && planted.first === first && planted.isFixed === isFixed;
+  /** The rule that the planted bug breaks. */
+  get rule() {
+    const { run, jobs } = this.#store.state;
+    const wanted = this.preset?.rule ?? jobs.planted?.bug;
+    return run.frame?.mutations.find(({ id }) => id === wanted);
+  }
+
+  /** The sweep of the current request, once it has started. */
+  get sweep() {
+    const { planted, plantedSweep } = this.#store.state.jobs;
+    return planted === this.#started ? plantedSweep : null;
   }
 
   /** @param {string} bug @param {number | null} first */
   plant(bug, first = null) {
-    this.#started = { ...this.#started, bug: "" };
-    this.#store.change({ planted: { bug, first, isFixed: false } });
-    this.#follow();
+    this.#store.jobs.set({ planted: { bug, first, isFixed: false } });
+    this.#check();
   }
 
   stop() {
-    this.#tried = null;
-    this.#cancelSelection();
-    fuzzerOf(this.#store).stop();
-    const selected = this.#store.state.planted?.selected;
-    this.#store.update("planted", { isChoosing: false, selected: selected && !selected.isBusy ? selected : null });
+    this.#stopChoosing();
+    this.#examiner.stopShrinking("bug");
+    if (this.#store.state.jobs.plantedSweep?.isRunning) this.#fuzzer.stop();
   }
 
   /** @param {number} seed */
   choose(seed) {
+    this.#stopChoosing();
+    void this.#select(seed);
+  }
+
+  #stopChoosing() {
     this.#tried = null;
-    this.#store.update("planted", { isChoosing: false });
-    if (this.bug) void this.#select(this.bug, seed);
+    this.#store.jobs.update("plantedSweep", { isChoosing: false });
   }
 
-  #cancelSelection() {
-    this.#selection = {};
-    this.#shrinkPool.cancel();
-  }
-
-  #follow() {
-    const { bug } = this;
-    const { planted, hunt } = this.#store.state;
-    if (!planted || !bug) {
-      this.#started = { ...this.#started, bug: "" };
-      this.#tried = null;
-      this.#cancelSelection();
-      return;
-    }
-    if (!this.isStarted) return this.#start(bug, planted);
+  #check() {
+    const { jobs, run } = this.#store.state;
+    if (jobs.planted && jobs.planted !== this.#started && run.frame) return this.#start(jobs.planted);
+    const { sweep, preset } = this;
     const tried = this.#tried;
-    if (!tried || !hunt || planted.isChoosing || planted.selected?.replay) return;
-    const next = hunt.found.find((finding) => !tried.has(finding.seed) && hasHarm(bug, finding));
-    if (!next) return;
-    tried.add(next.seed);
-    void this.#consider(bug, next, () => this.#tried === tried);
+    if (!tried || !sweep || sweep.isChoosing) return;
+    const next = sweep.found.find((finding) => !tried.has(finding.seed) && (!preset || hasHarm(preset, finding)));
+    if (next) void this.#consider(next, tried);
   }
 
-  /** Selects a failure if it shows the bug's harm, which is quicker to see than to shrink it. @param {Bug} bug @param {Finding} finding @param {() => boolean} isWanted */
-  async #consider(bug, { seed, link }, isWanted) {
-    this.#store.update("planted", { isChoosing: true });
-    const lesson = await lessonOf(bug, link, (run, ticks) => courseOf(run, ticks, isWanted)).catch(() => null);
-    if (lesson && isWanted()) await this.#select(bug, seed);
-    if (isWanted()) this.#store.update("planted", { isChoosing: false });
+  /** A preset needs a failure that shows its harm, which is quicker to see than to shrink. @param {Finding} finding @param {Set<number>} tried */
+  async #consider({ seed, link }, tried) {
+    const { preset } = this;
+    if (!preset) return this.choose(seed);
+    const { jobs } = this.#store;
+    const isWanted = () => this.#tried === tried;
+    tried.add(seed);
+    jobs.update("plantedSweep", { isChoosing: true });
+    const lesson = await lessonOf(preset, link, (run, ticks) => courseOf(run, ticks, isWanted)).catch(() => null);
+    if (lesson && isWanted()) await this.#select(seed);
+    if (!isWanted()) return;
+    const { replay, shrunk, error } = jobs.value.selected.bug ?? {};
+    const wasStopped = lesson && !shrunk && !error;
+    if (replay || wasStopped) this.#tried = null;
+    jobs.update("plantedSweep", { isChoosing: false });
   }
 
-  /** @param {Bug} bug @param {Planted} planted */
-  #start(bug, { first: given, isFixed, selected }) {
-    const isSameRange = this.#started.bug === bug.id && this.#started.first === given;
-    const store = this.#store;
-    const first = given ?? Number(randomSeed());
-    const failed = isSameRange && isFixed ? (store.state.hunt?.found.map(({ seed }) => seed) ?? []) : [];
-    this.#started = { bug: bug.id, first, isFixed };
+  /** @param {Planted} request */
+  #start(request) {
+    const { preset, rule } = this;
+    const { plantedSweep, selected } = this.#store.state.jobs;
+    const { bug, isFixed } = request;
+    const first = request.first ?? Number(randomSeed());
+    const isRetest = isFixed && this.#started?.bug === bug && this.#started.first === first;
+    this.stop();
+    this.#started = { bug, first, isFixed };
+    this.#store.jobs.set({ planted: this.#started, plantedSweep: null });
+    void this.#examiner.select("bug", null);
+    if (!rule) return;
     this.#tried = isFixed ? null : new Set();
-    this.#cancelSelection();
-    store.change({ planted: { bug: bug.id, first, isFixed, failed }, small: null });
-    fuzzerOf(store).sweep(bugRun(bug, isFixed), isFixed ? [] : [bug.rule], { first, seeds: seedCount(bug, this.#isEmbed), ticks: TICKS }, false);
-    if (isSameRange && isFixed && selected) void this.#select(bug, selected.seed);
+    const mutations = isFixed ? [] : [rule.id];
+    // A preset's faults never reach most other rules, such as those about disks.
+    const faults = preset ? { run: bugRun(preset, isFixed), isAll: false } : { run: mergeLink("v=1", { mutations: mutations[0] ?? null }), isAll: true };
+    const seeds = seedCount(preset ?? OTHER_RULE, this.#isEmbed);
+    const failedBefore = isRetest && plantedSweep ? plantedSweep.found.map(({ seed }) => seed) : [];
+    this.#fuzzer.start("plantedSweep", { ...faults, mutations, first, seeds, ticks: TICKS, failedBefore });
+    if (isRetest && preset && selected.bug?.number !== undefined) void this.#select(selected.bug.number);
   }
 
-  /** @param {Bug} bug @param {number} seed */
-  async #select(bug, seed) {
-    const store = this.#store;
-    this.#cancelSelection();
-    const selection = this.#selection;
-    const isWanted = () => this.#selection === selection;
-    const finding = store.state.hunt?.found.find((each) => each.seed === seed);
-    /** @type {Selected} */
-    let selected = { seed, link: finding?.link || `${bugRun(bug, this.#started.isFixed)}&seed=${seed}&at=${TICKS}`, isBusy: true };
-    const publish = (/** @type {Partial<Selected>} */ change) => {
-      selected = { ...selected, ...change };
-      if (isWanted()) store.update("planted", { selected });
-    };
-    publish({});
-    try {
-      const whole = await summaryOf(selected.link, isWanted);
-      if (whole) publish({ whole });
-      if (finding?.property && isWanted()) {
-        const link = await this.#shrink(finding.link, finding.property[0], isWanted, (shrunk) => publish({ shrunk }));
-        publish({ replay: await replayOf(bug, link, (run, ticks) => courseOf(run, ticks, isWanted)) });
-      }
-      publish({ isBusy: false });
-    } catch (error) {
-      publish({ isBusy: false, trouble: messageOf(error) });
-    }
+  /** @param {number} seed */
+  async #select(seed) {
+    const { sweep, preset } = this;
+    if (!sweep) return;
+    const result = seedResult(sweep, seed);
+    // A preset's headline and replay say what went wrong.
+    void this.#examiner.select("bug", preset ? { ...result, text: "" } : result);
+    if (!preset) return this.#examiner.shrink("bug");
+    await this.#examiner.shrink("bug", (link, isWanted) => replayOf(preset, link, (run, ticks) => courseOf(run, ticks, isWanted)));
   }
-
-  /**
-   * @param {string} run
-   * @param {string} invariant
-   * @param {() => boolean} isWanted
-   * @param {(summary: Summary) => void} show gets smaller and smaller runs, as quickly as they can be summarised
-   * @returns {Promise<string>} the shrunk run; never, if it is cancelled
-   */
-  #shrink(run, invariant, isWanted, show) {
-    let [latest, shown, showing] = [run, run, Promise.resolve()];
-    const showLatest = async () => {
-      if (shown === latest) return;
-      shown = latest;
-      const summary = await summaryOf(shown, isWanted);
-      if (summary) show(summary);
-    };
-    return new Promise((resolve, reject) => {
-      this.#shrinkPool.start({ kind: "shrink", run, invariant, isFaultsOnly: true, seconds: SHRINK_SECONDS }, (report) => {
-        if (report.kind === "refused" || report.kind === "trapped") reject(new Error("text" in report ? report.text : "The engine crashed while shrinking."));
-        if (report.kind === "over") void showing.then(() => resolve(latest));
-        if (report.kind !== "shrunk") return;
-        latest = report.link;
-        showing = showing.then(showLatest).catch(reject);
-      });
-    });
-  }
-}
-
-/** @param {string} link @param {() => boolean} isWanted @returns {Promise<Summary | null>} of the run up to its `at` */
-async function summaryOf(link, isWanted) {
-  const [sim, end] = [await startRun(link), Number(valueIn(link, "at"))];
-  if (!(await replayTo(sim, end, isWanted))) return null;
-  const [violation] = sim.frame().violations;
-  return { strip: sim.strip(0, end, STRIP_COLUMNS), violator: violation ? (violation.replicas[0] ?? 0) : null };
 }
 
 /** @param {string} link @param {number} ticks @param {() => boolean} isWanted */

@@ -67,9 +67,9 @@ export class PollStepper {
         const from = direction > 0 ? schedule.tick + span : schedule.tick - 2 * span + 1;
         const tick = (await this.#replay.busyTicks(state, Math.max(1, from), from + span - 1)).at(end);
         const moment = tick && (await this.#replay.trace(state, tick))?.moments.filter(({ poll }) => poll).at(end);
-        if (moment && state.branch === this.#app.store.state.branch) return this.#show(tick, moment);
+        if (moment && state.run.branch === this.#app.store.state.run.branch) return this.#show(tick, moment);
       }
-      if (!this.#replay.isClosed) this.#app.store.notify(`No task runs in the ${direction > 0 ? "next" : "previous"} 10 seconds.`);
+      if (!this.#replay.isClosed) this.#app.store.notices.notify(`No task runs in the ${direction > 0 ? "next" : "previous"} 10 seconds.`);
     });
   }
 
@@ -97,7 +97,7 @@ export class PollStepper {
   /** @param {string} stream the PRNG stream to reseed in a new branch, which then plays beside the original */
   async reseed(stream) {
     const { store, hand, beside } = this.#app;
-    const { branch, branches, shown } = store.state;
+    const { branch, branches, shown } = store.state.run;
     // Clock skew is drawn only once, at the start, so reseed it at tick 1.
     const tick = stream === "clock" ? 1 : Math.max(1, shown.tick);
     const used = branches.flatMap(({ acts }) => acts).map((act) => Number(/\.luck\.(\d+)/.exec(act)?.[1]));
@@ -111,23 +111,23 @@ export class PollStepper {
     this.#queue = this.#queue
       .then(job)
       .then(() => this.#load())
-      .catch((error) => void this.#app.store.notify(`Cannot replay this tick: ${messageOf(error)}`, "warn"));
+      .catch((error) => void this.#app.store.notices.notify(`Cannot replay this tick: ${messageOf(error)}`, "warn"));
   }
 
   /** @param {number} tick @param {import("../../pure/analysis/schedule.js").Moment} moment */
   async #show(tick, moment) {
     const at = positionOf(tick, moment);
     await this.#app.time.seek(at);
-    this.#app.store.change({ poll: { tick, name: momentName(moment), at } });
+    this.#app.store.selection.selectPoll({ tick, name: momentName(moment), at });
   }
 
   async #load() {
     const { state } = this.#app.store;
-    if (state.phase !== "ready" || state.trap || !branchOf(state)) return;
+    if (state.run.phase !== "ready" || state.run.trap || !branchOf(state)) return;
     const cursor = cursorOf(state);
-    const { tick, step } = state.shown;
+    const { tick, step } = state.run.shown;
     const now = cursor?.tick ?? Math.max(1, tick);
-    const range = !state.figure ? { from: 1, to: now } : cursor ? { from: now, to: now } : state.figure.range;
+    const range = !state.playback.figure ? { from: 1, to: now } : cursor ? { from: now, to: now } : state.playback.figure.range;
     const around = await this.#replay.traceRange(state, ...windowAround(now, range));
     const schedule = around.find((each) => each.tick === now);
     if (!schedule) return;

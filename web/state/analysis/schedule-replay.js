@@ -40,7 +40,7 @@ export class ScheduleReplay {
    * @returns {Promise<Replayed[]>} fewer if the replay was abandoned, or the run ends
    */
   async traceRange(state, first, last) {
-    const isKnown = this.#link === linkOf(branchWith(state.branches, state.branch), null) && this.#last.some(({ tick }) => tick === first);
+    const isKnown = this.#link === linkOf(branchWith(state.run.branches, state.run.branch), null) && this.#last.some(({ tick }) => tick === first);
     const sim = isKnown ? this.#sim : await this.#seek(state, first - 1);
     while (sim && (this.#last.at(-1)?.tick ?? 0) < last) {
       const schedule = sim.traceTick();
@@ -68,7 +68,7 @@ export class ScheduleReplay {
    * @param {Readonly<import("../store.js").State>} state
    * @param {number} tick
    */
-  async #seek({ branches, branch: id }, tick) {
+  async #seek({ run: { branches, branch: id } }, tick) {
     const branch = branchWith(branches, id);
     const link = linkOf(branch, null);
     this.#last = [];

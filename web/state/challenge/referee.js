@@ -1,4 +1,4 @@
-/** Keeps the verdict on a challenge attempt (`state.ruling`) up to date, by running the engine's judge in a second instance. */
+/** Keeps the verdict on a challenge attempt (`story.ruling`) up to date, by running the engine's judge in a second instance. */
 
 import { ticksToVerdict } from "../../pure/story/challenge.js";
 import { CHUNK_TICKS, resumable } from "../../sim/replay.js";
@@ -41,32 +41,32 @@ export class Referee {
     if (!branch?.telling) return;
     const attempt = linkOf(branch, null);
     if (attempt !== this.#attempt) void this.#update(branch.telling, attempt);
-    else if (this.ticksLeft(state.shown.tick - 1) === 1) this.#store.change({ isPlaying: false, isSkipping: false });
+    else if (this.ticksLeft(state.run.shown.tick - 1) === 1) this.#store.playback.pause();
   }
 
   /** @param {number} tick @returns {number} how many ticks playback may advance; 0 while the judge is running */
   ticksLeft(tick) {
-    const { isJudging, ruling } = this.#store.state;
+    const { isJudging, ruling } = this.#store.state.story;
     return isJudging ? 0 : ticksToVerdict(ruling, tick);
   }
 
   /** Call this when another run opens. */
   end() {
     this.#attempt = "";
-    this.#store.change({ ruling: null, isJudging: false });
+    this.#store.story.set({ ruling: null, isJudging: false });
   }
 
   /** @param {Telling} story @param {string} attempt */
   async #update(story, attempt) {
     this.#attempt = attempt;
     const isWanted = () => this.#attempt === attempt;
-    this.#store.change({ isJudging: true });
+    this.#store.story.set({ isJudging: true });
     let ruling = attempt === story.link ? story.challenge?.idle : null;
     try {
       ruling ??= (await judge(story, attempt, isWanted))?.ruling;
     } catch (error) {
-      this.#store.notify(`This attempt could not be judged. ${messageOf(error)}`, "warn");
+      this.#store.notices.notify(`This attempt could not be judged. ${messageOf(error)}`, "warn");
     }
-    if (isWanted()) this.#store.change({ ruling: ruling ?? null, isJudging: false });
+    if (isWanted()) this.#store.story.set({ ruling: ruling ?? null, isJudging: false });
   }
 }

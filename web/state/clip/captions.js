@@ -3,6 +3,9 @@
 import { narrate } from "../../pure/stage/narration.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { readingMs } from "../../pure/story/playback.js";
+import { shortViewText } from "../../pure/views.js";
+
+/** @import { Milestone, MilestoneKind } from "../../pure/types.js" */
 
 /**
  * @typedef {import("./storyboard.js").Shot} Shot
@@ -34,14 +37,31 @@ export function cardCaptions({ title, text, answers = [] }) {
   ];
 }
 
-/** @param {import("../../pure/types.js").Milestone | null} milestone @returns {Caption | null} null unless it stands for a fault */
+/** @param {Milestone | null} milestone @returns {Caption | null} null unless it stands for a fault */
 export function faultCaption(milestone) {
   return milestone && /** @type {string} */ (milestone.kind) === "fault" ? { kind: "event", title: `${milestone.row.text}.`, text: "" } : null;
 }
 
+/** The phases of a view change, short enough to read in two seconds. @type {Partial<Record<MilestoneKind, (view: string) => string>>} */
+const BRIEF = {
+  timeout: (view) => `voted for view ${view}`,
+  votes: () => "began the view change",
+  "do-view-change": () => "sent its log",
+  merge: () => "merged the logs",
+  "start-view": () => "became the new primary",
+  "first-commit": (view) => `committed in view ${view}`,
+};
+
+/** @param {Milestone | null} milestone @returns {Milestone | null} without its details, if it is a phase of a view change */
+export function shortened(milestone) {
+  if (!milestone || milestone.view === null) return milestone;
+  const text = BRIEF[milestone.kind]?.(shortViewText(milestone.view)) ?? milestone.row.text;
+  return { ...milestone, row: { ...milestone.row, text } };
+}
+
 /**
  * @param {import("../../pure/types.js").Frame} frame
- * @param {import("../../pure/types.js").Milestone | null} milestone
+ * @param {Milestone | null} milestone
  * @returns {Caption} what the page's status line says without a story
  */
 export function statusCaption(frame, milestone) {

@@ -22,7 +22,8 @@ const BRIEF_TICKS = 1000;
  * @returns {Promise<ClipChoices | null>} null if cancelled
  */
 export async function clipChoices({ store, now }, isWanted) {
-  const { frame, caption } = store.state;
+  const { frame } = store.state.run;
+  const { caption } = store.state.story;
   const branch = branchOf(store.state);
   if (!frame || !branch) return null;
   const shown = { tick: frame.tick, faults: now.faultHistory(0) ?? frame.active_faults, violation: frame.violations[0]?.tick };

@@ -10,7 +10,7 @@ import { cuedTable } from "../../pure/table/choice.js";
 import { inSlices, replayTo, startRun } from "../../sim/replay.js";
 import { Player } from "../player.js";
 import { Store } from "../store.js";
-import { cardCaptions, faultCaption, HOLD_MS_MAX, holdMs, lengthOf, makeReadable, SHOT_MS, statusCaption } from "./captions.js";
+import { cardCaptions, faultCaption, HOLD_MS_MAX, holdMs, lengthOf, makeReadable, SHOT_MS, shortened, statusCaption } from "./captions.js";
 import { tableOf } from "./table.js";
 
 /**
@@ -32,6 +32,7 @@ import { tableOf } from "./table.js";
  * @property {string} link
  * @property {string | null} group null for the engine's choice
  * @property {string} [title]
+ * @property {boolean} [isDetailed] a view change has the page's full captions, which take twice as long to read
  * @property {Story} [story] whose cards narrate the run
  * @property {Asked} [asked] the card that the run's actions answer
  * @property {(ClipRun & { asked: Required<Asked> })[]} [detours] runs that answer a card in the middle of the story, which then goes on
@@ -45,6 +46,9 @@ const ENDING_MS_MAX = 2 * HOLD_MS_MAX;
 const CARD_PACE = 5;
 /** A long stretch under one caption slows down for about this many ticks at its end. */
 const EASE_TICKS = 3;
+/** A first commit this close to the end keeps its caption, and the last frame then rests only briefly. */
+const CLOSING_TICKS = 100;
+const CLOSING_MS = 500;
 /** @type {Caption} */
 const REWOUND = { kind: "card", title: "Back to the story", text: "It goes on without that action." };
 
@@ -100,7 +104,7 @@ export async function storyboardOf(run, range, isWanted) {
  * @param {Map<number, Generator<Shot, void>>} detours by the card that they follow
  * @returns {Generator<Shot, void>}
  */
-function* play(sim, { group, story, asked }, to, detours) {
+function* play(sim, { group, story, asked, isDetailed }, to, detours) {
   const store = new Store();
   const player = new Player(store);
   const ticks = story?.ticks ?? [];
@@ -120,20 +124,28 @@ function* play(sim, { group, story, asked }, to, detours) {
     const frame = sim.frame();
     table = tableAt(before, frame);
     player.observe(frame, played);
-    store.change({ frame, packets: sim.packets(frame.groups), shown: { tick: frame.tick, step: 0 } });
+    store.run.set({ frame, packets: sim.packets(frame.groups), shown: { tick: frame.tick, step: 0 } });
     return frame;
   };
-  store.play();
+  store.playback.play();
   let frame = read(null);
   const latest = cards[cardsAt(ticks, frame.tick).before];
   /** The last card or outcome. */
   let card = latest ? cardCaptions(latest).at(-1) : undefined;
   /** Whether the run plays on while that card is read. */
   let isFlowing = false;
-  const current = (milestone = store.state.milestone) =>
-    faultCaption(milestone) ?? (card && frame.tick <= narratedUntil ? card : statusCaption(frame, milestone));
+  /** The last milestone that was shown. */
+  let previous = store.state.playback.milestone;
+  /** Whether the clip is about to end on a view's first commit, which a closing status line would only repeat. */
+  const endsOnCommit = () => !isDetailed && previous?.kind === "first-commit" && to - previous.row.tick <= CLOSING_TICKS && frame.diagnosis.cause === null;
+  const current = (milestone = store.state.playback.milestone) => {
+    previous = milestone ?? previous;
+    const shown = endsOnCommit() ? previous : milestone;
+    const narration = frame.tick <= narratedUntil ? card : undefined;
+    return faultCaption(shown) ?? narration ?? statusCaption(frame, isDetailed ? shown : shortened(shown));
+  };
   /** @param {number} ms @param {Caption} [caption] @returns {Shot} */
-  const shot = (ms, caption = current()) => ({ ms, frame, packets: store.state.packets, now: frame.tick + Math.min(1, player.fraction), caption, table });
+  const shot = (ms, caption = current()) => ({ ms, frame, packets: store.state.run.packets, now: frame.tick + Math.min(1, player.fraction), caption, table });
 
   /** @returns {Generator<Shot, void>} */
   function* arrive() {
@@ -187,7 +199,7 @@ function* play(sim, { group, story, asked }, to, detours) {
       yield* arrive();
     } else {
       const closing = (asked && outcomeCaption(sim, asked)) ?? current(null);
-      yield shot(holdMs(closing), closing);
+      yield shot(endsOnCommit() ? CLOSING_MS : holdMs(closing), closing);
       return;
     }
   }

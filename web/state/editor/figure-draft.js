@@ -61,18 +61,18 @@ export class FigureDraft {
    * @param {() => boolean} isWanted
    */
   async record(state, isWanted) {
-    const [branch, shown] = [branchOf(state), state.shown.tick];
-    if (!branch || !state.frame) return;
+    const [branch, shown] = [branchOf(state), state.run.shown.tick];
+    if (!branch || !state.run.frame) return;
     const { cluster, acts, live } = branch;
     const kept = this.#isEdited ? this.steps.map(({ tick }) => tick) : [];
     const ahead = Math.max(live.tick, Math.max(0, ...acts.map(tickOf)) + REACH.action);
     const axis = { from: Math.max(1, Math.min(shown - REACH.shown, ...kept)), to: Math.max(Math.min(ahead, shown + REACH.shown), ...kept) };
     const [settings, sim] = await Promise.all([callParser("story_settings", cluster), startRun(cluster)]);
     sim.plan(acts);
-    const moments = await recordMoments(sim, { acts, end: axis.to, group: state.frame.group, cards: [], stops: "" }, isWanted);
+    const moments = await recordMoments(sim, { acts, end: axis.to, group: state.run.frame.group, cards: [], stops: "" }, isWanted);
     if (!isWanted()) return;
     this.recording = { settings, moments, axis, strip: sim.strip(axis.from, axis.to, STRIP_COLUMNS) };
-    [this.#link, this.#group] = [mergeLink(linkOf(branch, null), { at: null, hash: null }), state.group ?? ""];
+    [this.#link, this.#group] = [mergeLink(linkOf(branch, null), { at: null, hash: null }), state.run.group ?? ""];
     if (!this.#isEdited) this.steps = proposeSteps(this.recording, defaultRange(this.recording, shown), []);
   }
 

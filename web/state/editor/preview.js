@@ -1,7 +1,7 @@
 /** Shows the story being edited in the page's cluster, at a chosen card. */
 
 import { mergeLink, runOf } from "../../pure/link.js";
-import { isWithoutRules } from "../../pure/story/playback.js";
+import { isAboutExecutor, isWithoutRules } from "../../pure/story/playback.js";
 import { packStory } from "../../pure/story/url.js";
 import { branchOf } from "../store.js";
 
@@ -17,6 +17,8 @@ export class Preview {
   #run = null;
   #queue = Promise.resolve();
   #requests = 0;
+  /** The view in which a reader would get the story. The author may then choose another. @type {"executor" | "overview" | null} */
+  #level = null;
 
   /** @param {import("../parts.js").App} app */
   constructor(app) {
@@ -42,6 +44,7 @@ export class Preview {
 
   /** Stops the next preview from replacing the run on screen, which then stays in the browser history and the branch list. */
   release() {
+    this.#level = null;
     this.#run = null;
   }
 
@@ -49,6 +52,7 @@ export class Preview {
   async #show({ story, ticks }, card) {
     const { store, audience } = this.#app;
     const packed = await packStory(story.words);
+    if (store.state.route.screen !== "editor") return;
     const branch = branchOf(store.state);
     const shown = branch?.telling && !isWithoutRules(branch.telling, branch.cluster) ? branch.telling : null;
     const isChallenge = Boolean(story.challenge_fields ?? shown?.challenge_fields);
@@ -58,7 +62,10 @@ export class Preview {
     if (branch && isCurrent && runOf(branch.cluster) === runOf(story.link)) this.#run = branch.run;
     else if (isTextEdit) audience.revise({ ...story, packed });
     else if (!(await this.#open(story, story.challenge_fields ? null : ticks[card]))) return;
-    if (store.state.caption === null) audience.resume();
+    if (store.state.story.caption === null) audience.resume();
+    const level = isAboutExecutor(story) ? "executor" : "overview";
+    if (level !== this.#level) store.route.setLevel(level);
+    this.#level = level;
     await audience.showCard(card);
     // This updates the address bar, so that a reload shows the same card.
     store.takeOver();
@@ -72,12 +79,12 @@ export class Preview {
   async #open({ link, words }, tick) {
     const { store, opener } = this.#app;
     const previous = this.#run;
-    const isReplaced = branchOf(store.state)?.run === previous && !store.state.branches.some(({ run, acts }) => run === previous && acts.length > 0);
+    const isReplaced = branchOf(store.state)?.run === previous && !store.state.run.branches.some(({ run, acts }) => run === previous && acts.length > 0);
     const isShown = await opener.open(mergeLink(link, { at: tick }), { isCalm: true, isGiven: !isReplaced, words });
     const run = branchOf(store.state)?.run ?? null;
     if (!isShown || run === previous) return false;
     this.#run = run;
-    if (isReplaced) store.change({ branches: store.state.branches.filter((branch) => branch.run !== previous) });
+    if (isReplaced) store.run.discard(previous);
     return true;
   }
 }

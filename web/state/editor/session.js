@@ -14,7 +14,10 @@ import { storyFromRun } from "./from-run.js";
 import { Preview } from "./preview.js";
 
 /** @typedef {import("./drafts.js").Draft} Draft */
-/** @typedef {{ kind: "run" | "story", branch: import("../branches.js").Branch } | { kind: "drafts" } | { kind: "restore", id: string }} EditorRequest */
+/**
+ * @typedef {{ kind: "run" | "story", branch: import("../branches.js").Branch } | { kind: "drafts" } | { kind: "new" }
+ *   | { kind: "draft" | "restore", id: string }} EditorRequest restore: opens a draft, but leaves the run on screen
+ */
 
 const TYPING_PAUSE_MS = 300;
 const TEMPLATE = `# Untitled story
@@ -90,17 +93,18 @@ export class EditorSession {
 
   /** @param {EditorRequest} request */
   async start(request) {
-    if (request.kind === "restore") return this.open(drafts.list().find(({ id }) => id === request.id) ?? null, false);
+    if ("id" in request) return this.open(drafts.list().find(({ id }) => id === request.id) ?? null, request.kind === "draft");
     this.open(null);
     if (request.kind === "drafts") return;
     const version = this.#version;
     this.isLoading = true;
     try {
+      if (request.kind === "new") return await this.create();
       const { telling } = request.branch;
       const { markdown, warning } =
         request.kind === "story" && telling
           ? { markdown: telling.words || (await builtInMarkdown(`${telling.challenge_fields ? "challenge-" : ""}${telling.name}`)), warning: "" }
-          : await storyFromRun(request.branch, this.#app.store.state.frame?.group ?? "g0", () => version === this.#version);
+          : await storyFromRun(request.branch, this.#app.store.state.run.frame?.group ?? "g0", () => version === this.#version);
       const epoch = await currentEpoch();
       if (version !== this.#version) return;
       this.open(drafts.create(markdown, epoch));

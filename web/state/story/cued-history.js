@@ -8,7 +8,7 @@ import { branchOf } from "../store.js";
  * @returns {string | null} the op or invariant that the current card's `Follow:` line names
  */
 export function cardFollow(state) {
-  return cuedFollow(branchOf(state)?.telling?.cues, state.caption);
+  return cuedFollow(branchOf(state)?.telling?.cues, state.story.caption);
 }
 
 /** @param {import("../store.js").Store} store */
@@ -18,11 +18,11 @@ export function openCuedHistories(store) {
   /** @type {number | undefined} */
   let card;
   store.subscribe((state) => {
-    const [before, isSameCard] = [cued, card === state.caption?.told.number];
-    [cued, card] = [cardFollow(state), state.caption?.told.number];
+    const [before, isSameCard] = [cued, card === state.story.caption?.told.number];
+    [cued, card] = [cardFollow(state), state.story.caption?.told.number];
     if (cued === before && (isSameCard || cued === null)) return;
     // A share URL can open a history before its card is known. The URL's choice then takes precedence.
-    const isChosen = state.follow !== null && state.follow !== before;
-    if (!isChosen || (cued !== null && state.followedAt !== state.shown.tick)) store.showHistory(cued);
+    const isChosen = state.selection.follow !== null && state.selection.follow !== before;
+    if (!isChosen || (cued !== null && state.selection.followedAt !== state.run.shown.tick)) store.selection.showHistory(cued);
   });
 }

@@ -25,7 +25,7 @@ export function hasClosedStory(acts) {
  */
 export function isStoryRunning(state) {
   const branch = branchOf(state);
-  const { frame } = state;
+  const { frame } = state.run;
   if (!branch?.telling || !frame) return false;
   return frame.story.done < frame.story.steps && !hasEndedStory(actsUpTo(branch.acts, frame.tick));
 }

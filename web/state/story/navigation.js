@@ -2,13 +2,12 @@
 
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
-import { freePlayLink } from "../../pure/new-run.js";
 import { DARE_ID, OPENING_ID } from "../../pure/story/library.js";
 import { brokenLink, isAboutExecutor, playbackSetting, storyAfter } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
 import { quiesceAction } from "./lookahead.js";
-import { branchOf, hidesRun } from "../store.js";
+import { branchOf } from "../store.js";
 import { END_STORY, isStoryRunning } from "./exit.js";
 
 /** @typedef {{ card: number } | { branch: number, tick: number }} Step a card, or where an outcome begins */
@@ -23,7 +22,7 @@ export class StoryNavigation {
   #travel;
   #hand;
   #playback;
-  /** @type {import("../store.js").Caption | null} */
+  /** @type {import("../slices/story.js").Caption | null} */
   #caption = null;
 
   /**
@@ -45,7 +44,8 @@ export class StoryNavigation {
 
   /** Applies a `Group:` line once per card, so that the reader can still look at another group. @param {import("../now.js").Now} now */
   #showCardGroup(now) {
-    const { caption, frame } = this.#store.state;
+    const { caption } = this.#store.state.story;
+    const { frame } = this.#store.state.run;
     if (caption === this.#caption) return;
     const isSameCard = caption?.told.number === this.#caption?.told.number && caption?.told.story === this.#caption?.told.story;
     this.#caption = caption;
@@ -61,13 +61,13 @@ export class StoryNavigation {
    * reader, it presses the first button, unless the run already has an answer. It then steps through the outcomes, and returns to the story.
    */
   async goOn() {
-    const { caption } = this.#store.state;
+    const { caption } = this.#store.state.story;
     const button = caption?.told.isWaiting && branchOf(this.#store.state)?.telling?.cards[caption.told.number - 1]?.invites[0];
     if (caption?.told.isWaiting && caption.told.isReplay) await this.#watch();
     else if (button) await this.perform(button.act);
     else if (this.#playback.isHolding) this.#playback.goOn();
     else if (caption?.step === "outcome") await this.#leaveOutcome(caption.told.number);
-    else if (!this.#store.state.isPlaying) this.#store.play();
+    else if (!this.#store.state.playback.isPlaying) this.#store.playback.play();
     else await this.skip();
   }
 
@@ -75,8 +75,8 @@ export class StoryNavigation {
   async #watch() {
     const tick = tickOf(this.#playback.nextAct ?? "");
     this.#store.takeOver();
-    await this.#travel.go(this.#store.state.branch, { tick, step: 0 });
-    this.#store.play();
+    await this.#travel.go(this.#store.state.run.branch, { tick, step: 0 });
+    this.#store.playback.play();
   }
 
   /** @param {number} card the one that waited */
@@ -86,7 +86,7 @@ export class StoryNavigation {
     await this.#playback.outcomesFound;
     const tick = this.#playback.nextOutcomeTick;
     if (tick === undefined) return this.#goTo(card + 1);
-    await this.#travel.go(this.#store.state.branch, { tick, step: 0 });
+    await this.#travel.go(this.#store.state.run.branch, { tick, step: 0 });
   }
 
   /** Seeks to the next card. */
@@ -111,7 +111,8 @@ export class StoryNavigation {
 
   /** @returns {{ steps: Step[], current: number }} the cards, with the outcomes of the reader's actions after the card that waited for them */
   get steps() {
-    const { caption, branch, shown } = this.#store.state;
+    const { caption } = this.#store.state.story;
+    const { branch, shown } = this.#store.state.run;
     const { number = 0, count = 0 } = caption?.told ?? {};
     const ticks = caption?.step === "outcome" ? this.#playback.outcomeTicks : [];
     const cards = Array.from({ length: count + 1 }, (_, card) => ({ card }));
@@ -130,7 +131,7 @@ export class StoryNavigation {
 
   /** Seeks to the previous card, or from an outcome to the card that waited. */
   async back() {
-    const { caption } = this.#store.state;
+    const { caption } = this.#store.state.story;
     if (caption?.step === "outcome") return this.#goTo(caption.told.number);
     const isAtCard = this.#playback.isHolding || caption?.told.isWaiting;
     await this.#goTo(isAtCard ? this.#playback.last - 1 : this.#playback.last);
@@ -142,37 +143,37 @@ export class StoryNavigation {
    */
   async open(story) {
     const { link, words } = story;
-    this.#revealCard();
-    if (isAboutExecutor(story)) this.#store.change({ scene: "executor" });
-    else if (this.#store.state.scene === "executor") this.#store.showScene("stage");
-    await this.#opener.open(link, { isCalm: this.#store.state.isCalm, isGiven: true, words: words || null });
+    const onShown = () => {
+      this.#store.route.showView(isAboutExecutor(story) ? "executor" : "overview");
+      this.#store.route.closePanel();
+    };
+    await this.#opener.open(link, { isCalm: this.#store.state.preferences.isCalm, isGiven: true, words: words || null, onShown });
   }
 
-  /** Leaves the story for a new, healthy cluster. */
-  async playFreely() {
-    const { frame, isCalm } = this.#store.state;
-    this.#store.closeDrawer();
-    this.#store.showScene("stage");
-    await this.#opener.open(freePlayLink(frame?.seed ?? 0), { isCalm, isGiven: true });
+  /** Takes the run to free play, where its script goes on without the cards. */
+  openInFreePlay() {
+    this.#store.run.setActed(true);
+    this.#store.batch(() => {
+      this.hide();
+      this.#store.route.closeEditor();
+    });
   }
 
   /** Opens the story that the page begins with. */
   async opening() {
-    const story = this.#store.state.stories.find(({ name }) => name === OPENING_ID);
+    const story = this.#store.state.story.stories.find(({ name }) => name === OPENING_ID);
     if (story) await this.open(story);
   }
 
   /** Opens the game that follows the opening. @param {string} id of one of its versions */
   async dare(id = DARE_ID) {
-    this.#revealCard();
     await this.#opener.open(`challenge=${id}`, { isCalm: true, isGiven: true });
   }
 
   /** Opens “Plant a bug”. The search of the same bug keeps its seeds. @param {{ bug: string, isFixed: boolean }} [wanted] */
   plantBug(wanted) {
-    const { planted } = this.#store.state;
-    if (wanted) this.#store.change({ planted: { first: null, ...(planted?.bug === wanted.bug && planted), ...wanted } });
-    this.#store.showScene("bug");
+    if (wanted) this.#store.jobs.plant(wanted);
+    this.#store.route.showView("bug");
   }
 
   /**
@@ -181,14 +182,14 @@ export class StoryNavigation {
    * @param {string | null} rule the disabled one; null for the run with the fix
    */
   async replayBug(markdown, rule) {
-    this.#revealCard();
     if (await this.#opener.open(markdown, { isCalm: true, isGiven: true, changes: { mutations: rule } })) await this.showCard(1);
   }
 
   /** @returns {number | null} the shown card, if an earlier one has the same tick, so that a URL must name it */
   get laterCard() {
     const card = this.#playback.last;
-    const { caption, shown } = this.#store.state;
+    const { caption } = this.#store.state.story;
+    const { shown } = this.#store.state.run;
     const isUntouched = branchOf(this.#store.state)?.acts.length === 0;
     return caption && isUntouched && this.#playback.tickOf(card - 1) === shown.tick ? card : null;
   }
@@ -200,7 +201,7 @@ export class StoryNavigation {
 
   /** Opens the next story in the library. */
   async next() {
-    const story = storyAfter(this.#store.state.stories, branchOf(this.#store.state)?.telling?.name ?? null);
+    const story = storyAfter(this.#store.state.story.stories, branchOf(this.#store.state)?.telling?.name ?? null);
     if (story) await this.open(story);
   }
 
@@ -212,19 +213,19 @@ export class StoryNavigation {
   /** Replays the story from its cover. */
   async again() {
     await this.#goTo(0);
-    if (!this.#store.state.isCalm) this.#store.play();
+    if (!this.#store.state.preferences.isCalm) this.#store.playback.play();
   }
 
   /** Sends a write for the user, and resumes playback to show its progress. */
   async write() {
-    const { frame } = this.#store.state;
+    const { frame } = this.#store.state.run;
     if (frame) await this.perform(writeAct(frame));
   }
 
   /** @param {string} action an action that a card suggests */
   async perform(action) {
     await this.#hand.act(...action.split("_"));
-    this.#store.play();
+    this.#store.playback.play();
   }
 
   /** @param {{ text: string, act: string }} button one of several with the same action */
@@ -249,7 +250,7 @@ export class StoryNavigation {
     this.hide();
     await this.#travel.settled();
     if (isStoryRunning(this.#store.state)) await this.#hand.act(END_STORY);
-    if (wasHolding && !this.#store.state.isCalm) this.#store.play();
+    if (wasHolding && !this.#store.state.preferences.isCalm) this.#store.playback.play();
   }
 
   /**
@@ -258,7 +259,7 @@ export class StoryNavigation {
    */
   revise(telling) {
     const run = branchOf(this.#store.state)?.run;
-    this.#store.change({ branches: this.#store.state.branches.map((branch) => (branch.run === run ? { ...branch, telling } : branch)) });
+    this.#store.run.reviseStory(run, telling);
     this.#playback.revise(telling);
   }
 
@@ -269,7 +270,6 @@ export class StoryNavigation {
 
   /** Shows the cards again after `hide`. */
   resume() {
-    this.#revealCard();
     this.#playback.resume();
   }
 
@@ -287,25 +287,22 @@ export class StoryNavigation {
 
   /** @param {import("../../pure/types.js").StoryEntry} story the story to play with its rules disabled */
   async breakStory(story) {
-    this.#revealCard();
     const without = brokenLink(story);
     // A failed download is reported by `opener.open` below.
     const { broken, isBrokenRun } = (await builtInStory(story.name).catch(() => null)) ?? story;
     const isNarrated = Boolean(broken || isBrokenRun);
     const act = isNarrated ? null : await quiesceAction(without);
-    await this.#opener.open(mergeLink(without, { act }), { isCalm: isNarrated && this.#store.state.isCalm, isGiven: true, words: story.words || null });
+    await this.#opener.open(mergeLink(without, { act }), {
+      isCalm: isNarrated && this.#store.state.preferences.isCalm,
+      isGiven: true,
+      words: story.words || null,
+    });
   }
 
   /** Reopens the story with its rules enabled. */
   async mend() {
     const { telling } = branchOf(this.#store.state) ?? {};
     if (telling) await this.open(telling);
-  }
-
-  /** Closes whatever hides the card or the run: the side panel and some views. */
-  #revealCard() {
-    this.#store.closeDrawer();
-    if (hidesRun(this.#store.state.scene)) this.#store.showScene("stage");
   }
 
   /** @param {number} card */
@@ -315,25 +312,25 @@ export class StoryNavigation {
     // The user may open another story during the awaits below.
     const hasLeftRun = () => this.#opener.isBusy || branchOf(this.#store.state)?.run !== run;
     if (tick === null || hasLeftRun()) return;
-    this.#store.change({ isPlaying: false, isSkipping: false });
+    this.#store.playback.pause();
     await this.#travel.settled();
     if (hasLeftRun()) return;
     const { isBroken } = this.#playback;
-    await this.#travel.go(isBroken ? this.#store.state.branch : this.#branchWithoutActions(), { tick, step: 0 });
+    await this.#travel.go(isBroken ? this.#store.state.run.branch : this.#branchWithoutActions(), { tick, step: 0 });
     if (!isBroken && !hasLeftRun()) this.#playback.stand(card);
   }
 
   /** @returns {number} the id of a branch of this run without user actions, created if necessary */
   #branchWithoutActions() {
-    const { branches } = this.#store.state;
+    const { branches } = this.#store.state.run;
     const branch = branchOf(this.#store.state);
     if (!branch) throw new Error("no branch is shown");
     if (branch.acts.length === 0) return branch.id;
     const other = branches.find(({ run, acts }) => run === branch.run && acts.length === 0);
     if (other) return other.id;
     const at = { tick: Math.max(0, tickOf(branch.acts[0] ?? "0") - 1), step: 0 };
-    const fork = forkBranch(branch, this.#store.nextBranch(), at, branch.telling?.title ?? "the story");
-    this.#store.change({ branches: [...branches, fork] });
+    const fork = forkBranch(branch, this.#store.run.nextBranch(), at, branch.telling?.title ?? "the story");
+    this.#store.run.addBranch(fork);
     return fork.id;
   }
 }

@@ -16,7 +16,7 @@ import { hasClosedStory, hasEndedStory } from "./exit.js";
 
 /** @typedef {import("../../pure/types.js").Frame} Frame */
 /** @typedef {import("../../pure/types.js").StoryCard} StoryCard */
-/** @typedef {import("../store.js").Caption} Caption */
+/** @typedef {import("../slices/story.js").Caption} Caption */
 /** @typedef {import("../../sim/engine.js").Sim} Sim */
 /** @typedef {{ telling: import("../../pure/types.js").Telling, isBroken: boolean, given: string[], cards: StoryCard[], lookahead: StoryLookahead }} ActiveStory
  *   isBroken: the story's rules are disabled and no cards narrate that; given: actions that came with such a run, not from the user */
@@ -33,7 +33,7 @@ const LEFT = { title: "You left the story.", text: "The rest of its script is ca
 const UNANSWERED = { title: "Watch the cluster.", text: "" };
 const CHANGED = { title: "You changed the run.", text: "The story’s script continues, but its outcome may differ." };
 
-/** Drives the story card in `state.caption`. It does nothing in a run without a story. */
+/** Drives the story card in `story.caption`. It does nothing in a run without a story. */
 export class StoryPlayback {
   #store;
   #playAhead;
@@ -82,7 +82,7 @@ export class StoryPlayback {
 
   /** @returns {number} the current or most recent card; -1 before the first */
   get last() {
-    return this.#card ?? this.lastAt(this.#store.state.shown.tick);
+    return this.#card ?? this.lastAt(this.#store.state.run.shown.tick);
   }
 
   /** @returns {number[]} the ticks at which the outcome changes, as far as known */
@@ -92,7 +92,7 @@ export class StoryPlayback {
 
   /** @returns {number | undefined} the next tick at which the outcome changes, as far as known */
   get nextOutcomeTick() {
-    return this.outcomeTicks.find((tick) => tick > this.#store.state.shown.tick);
+    return this.outcomeTicks.find((tick) => tick > this.#store.state.run.shown.tick);
   }
 
   /** @returns {string | undefined} the user's next action, if the run has one after the shown tick */
@@ -141,6 +141,8 @@ export class StoryPlayback {
     this.#prediction = NO_PREDICTION;
     this.#referee?.end();
     this.#referee = telling?.challenge?.makeReferee(this.#store) ?? null;
+    this.#store.story.set({ caption: null });
+    this.#store.route.setGuided(telling !== null && !this.#isDismissed);
     if (!telling || this.#referee) return;
     const lookahead = new StoryLookahead(this.#playAhead, () => this.#refresh());
     const isBroken = isWithoutRules(telling, cluster) && !telling.isBrokenRun;
@@ -162,13 +164,19 @@ export class StoryPlayback {
   dismiss() {
     this.#isDismissed = true;
     this.#card = null;
-    if (this.#story || this.#referee) this.#store.change({ caption: null });
+    this.#store.batch(() => {
+      this.#store.story.set({ caption: null });
+      this.#store.route.setGuided(false);
+    });
   }
 
   /** Shows the cards again after `dismiss`. */
   resume() {
     this.#isDismissed = false;
-    this.#refresh();
+    this.#store.batch(() => {
+      this.#store.route.setGuided(Boolean(this.#story ?? this.#referee));
+      this.#refresh();
+    });
   }
 
   /**
@@ -188,14 +196,14 @@ export class StoryPlayback {
     const { tick, step } = frame;
     if (tick !== this.#read.tick) this.#read = NOTHING_READ;
     // A card stays visible while the user steps through the polls of its tick in the Executor view.
-    const showsCards = !isBroken && acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.scene === "executor"));
+    const showsCards = !isBroken && acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.route.level === "executor"));
     const standing = showsCards ? cardsAt(lookahead.ticks, tick).standing.filter((card) => this.#pausesAt(card)) : [];
     const card = standing.find((index) => index > this.#read.card);
-    if (card !== undefined && this.#card === null && this.#store.state.isPlaying && this.#playsThrough(card)) {
+    if (card !== undefined && this.#card === null && this.#store.state.playback.isPlaying && this.#playsThrough(card)) {
       this.#read = { card, tick };
       this.#enter(card);
       this.#show(this.#questionCaption(this.#story, frame, sim) ?? this.#playingCaption(this.#story, frame));
-      this.#store.say(spoken(this.#story.cards[card]));
+      this.#store.notices.say(spoken(this.#story.cards[card]));
     } else if (card === undefined) {
       this.#card = null;
       this.#show(this.#questionCaption(this.#story, frame, sim) ?? this.#playingCaption(this.#story, frame));
@@ -211,26 +219,29 @@ export class StoryPlayback {
   stand(card) {
     const content = this.#story?.cards[card];
     if (!content || this.#isDismissed || !this.#pausesAt(card)) return;
-    const { isCalm, isPlaying } = this.#store.state;
+    const { isCalm } = this.#store.state.preferences;
+    const { isPlaying } = this.#store.state.playback;
     this.#enter(card);
     this.#card = card;
     this.#chosen = null;
     this.#prediction = NO_PREDICTION;
     const staysOpen = this.#waitsAt(card) ? this.nextAct === undefined : this.#isLast(card);
     this.#autoAdvanceMs = isCalm || !isPlaying || staysOpen ? null : readingMs(content);
-    this.#store.change({ isPlaying: false, isSkipping: false });
+    this.#store.playback.pause();
     this.#show(this.#pausedCaption(card, content));
   }
 
   /** A card's `Show:` directive overrides a table mode that the user chose at another tick. @param {number} card */
   #enter(card) {
-    const { table, shown } = this.#store.state;
-    if (table && table.tick !== shown.tick && tableCues(this.#story?.telling.cues).some((cue) => cue.card === card)) this.#store.showTable(null);
+    const { table } = this.#store.state.selection;
+    const { shown } = this.#store.state.run;
+    if (table && table.tick !== shown.tick && tableCues(this.#story?.telling.cues).some((cue) => cue.card === card)) this.#store.selection.showTable(null);
   }
 
   /** Whether playback continues under this card. With reduced motion or a manual speed, every card pauses. @param {number} card */
   #playsThrough(card) {
-    const { isCalm, isAutoPace } = this.#store.state;
+    const { isCalm } = this.#store.state.preferences;
+    const { isAutoPace } = this.#store.state.playback;
     const isAlone = this.tickOf(card + 1) !== this.tickOf(card);
     return this.#story !== null && !isCalm && isAutoPace && isAlone && playsThrough(this.#story.telling, card);
   }
@@ -243,9 +254,9 @@ export class StoryPlayback {
       this.answer(-1);
       return;
     }
-    const { tick } = this.#store.state.shown;
+    const { tick } = this.#store.state.run.shown;
     this.#read = { card, tick };
-    this.#store.play();
+    this.#store.playback.play();
     if (this.tickOf(card + 1) === tick) {
       this.stand(card + 1);
       return;
@@ -260,10 +271,10 @@ export class StoryPlayback {
     const content = card === null ? undefined : this.#story?.cards[card];
     if (card === null || !content || this.#chosen !== null) return;
     this.#chosen = answer;
-    this.#autoAdvanceMs = this.#isLast(card) || this.#store.state.isCalm ? null : ANSWERED_MS;
+    this.#autoAdvanceMs = this.#isLast(card) || this.#store.state.preferences.isCalm ? null : ANSWERED_MS;
     this.#show(this.#pausedCaption(card, content));
     const right = content.answers.filter((answer) => answer.is_right).map(({ text }) => text);
-    this.#store.say(`${verdictOf(content, answer)} ${right.join(", ")}`);
+    this.#store.notices.say(`${verdictOf(content, answer)} ${right.join(", ")}`);
   }
 
   /** Call this after the button's action. @param {string} label of the button that the reader pressed */
@@ -276,15 +287,15 @@ export class StoryPlayback {
   touch() {
     if (this.#autoAdvanceMs === null) return;
     this.#autoAdvanceMs = null;
-    const { caption } = this.#store.state;
-    if (caption) this.#store.change({ caption: { ...caption, told: { ...caption.told, restMs: null } } });
+    const { caption } = this.#store.state.story;
+    if (caption) this.#store.story.set({ caption: { ...caption, told: { ...caption.told, restMs: null } } });
   }
 
   /** @param {number} ms the time elapsed since the last call, for the auto-advance countdown */
   pass(ms) {
-    if (this.#card === null || this.#store.state.dialog !== null) return;
+    if (this.#card === null || this.#store.state.route.dialog !== null) return;
     // If the user pressed Play at a card, pause again and start its countdown.
-    if (this.#store.state.isPlaying) this.stand(this.#card);
+    if (this.#store.state.playback.isPlaying) this.stand(this.#card);
     if (this.#autoAdvanceMs === null) return;
     this.#autoAdvanceMs -= ms;
     if (this.#autoAdvanceMs <= 0) this.goOn();
@@ -294,11 +305,11 @@ export class StoryPlayback {
    * @param {import("../store.js").State} state
    * @returns {number | null} the story's speed in ticks per second; null to use the user's speed
    */
-  pace({ pace, shown, skipsQuiet, isAutoPace }) {
+  pace({ playback: { pace, skipsQuiet, isAutoPace }, run: { shown } }) {
     if (this.#referee) return isAutoPace ? this.#challengePace() : null;
     const left = this.ticksLeft(shown.tick);
     // Skipping idle time would hurry the reader.
-    if (left === Number.POSITIVE_INFINITY && this.#store.state.caption?.told.isWaiting && this.nextAct === undefined) return pace;
+    if (left === Number.POSITIVE_INFINITY && this.#store.state.story.caption?.told.isWaiting && this.nextAct === undefined) return pace;
     if (!this.#story || !skipsQuiet || left === Number.POSITIVE_INFINITY) return null;
     const { telling, cards, lookahead } = this.#story;
     const last = this.lastAt(shown.tick);
@@ -386,7 +397,7 @@ export class StoryPlayback {
     const question = first === undefined ? questionAt(telling, before) : telling.questions.find(({ card }) => isAnswerable(card));
     if (!question || isBroken) return null;
     // The simulator has moved on from this frame, and the next `watch` is on its way.
-    if (sim.isDead || sim.tick() !== frame.tick) return this.#store.state.caption;
+    if (sim.isDead || sim.tick() !== frame.tick) return this.#store.state.story.caption;
     const { card, conditions } = question;
     const chosen = sim.outcome(conditions, this.tickOf(card) ?? 0);
     const outcome = chosen && shownOutcome(telling, question, chosen, frame, sim);
@@ -460,7 +471,7 @@ export class StoryPlayback {
 
   /**
    * @param {number} card
-   * @returns {import("../store.js").Told}
+   * @returns {import("../slices/story.js").Told}
    */
   #cardState(card) {
     const { telling, cards } = this.#story ?? {};
@@ -485,12 +496,12 @@ export class StoryPlayback {
 
   /** @param {Caption} caption */
   #show(caption) {
-    const before = this.#store.state.caption;
+    const before = this.#store.state.story.caption;
     const isSameText = before?.title === caption.title && before.text === caption.text;
     const isSame = isSameText && before.step === caption.step && SHOWN_KEYS.every((key) => before.told[key] === caption.told[key]);
     if (isSame && caption.step !== "card" && caption.step !== "end") return;
-    this.#store.change({ caption });
-    if (!isSameText && caption.title !== "") this.#store.say(spoken(caption));
+    this.#store.story.set({ caption });
+    if (!isSameText && caption.title !== "") this.#store.notices.say(spoken(caption));
   }
 }
 

@@ -91,6 +91,23 @@ test("a failover shows the fault and every phase for long enough to read, wherev
   }
 });
 
+test("one failover takes at most 20 s, however long the run is, unless detailed captions are asked for", async () => {
+  const free = "seed=211&load=0.1&retry=50&ordered=yes";
+  for (const [settings, tick] of [
+    ["act=200.crash.0", 1500],
+    ["act=200.crash.0_900.restart.0", 6000],
+    ["replicas=5&act=200.cut.0-1234", 300],
+  ]) {
+    const { shots } = await suggested(`${free}&${settings}`, tick);
+    assert.ok(lengthOf(shots) <= 20_000, `${settings}: ${lengthOf(shots)} ms`);
+    assert.equal(shots.at(-1).caption.text, "R1 committed in view 1.");
+  }
+  const run = { link: `v=1&${free}&act=200.crash.0`, group: null, isDetailed: true };
+  const { shots } = await storyboardOf(run, { from: 680, to: 720 }, always);
+  assertReadable(shots);
+  assert.ok(shots.some(({ caption }) => caption.text.includes("a view change needs 2 logs")));
+});
+
 test("without a recovery to wait for, the last shot says what happened instead", async () => {
   for (const [settings, tick, ending, last] of [
     [QUICK, 500, "no-fault", /R0 is the primary of view 0/],

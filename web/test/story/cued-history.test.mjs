@@ -15,10 +15,11 @@ test("the follow parameter names an op or an invariant, and anything else is ign
 function storyWith(cues) {
   const store = new Store();
   openCuedHistories(store);
-  store.change({ branches: [{ id: 1, telling: { cues } }], branch: 1 });
+  store.run.set({ branches: [{ id: 1, telling: { cues } }], branch: 1 });
   const show = (number, tick, step = "card") => {
-    store.change({ caption: { step, told: { number } }, shown: { tick, step: 0 } });
-    return store.state.follow;
+    store.run.set({ shown: { tick, step: 0 } });
+    store.story.set({ caption: { step, told: { number } } });
+    return store.state.selection.follow;
   };
   return { store, show };
 }
@@ -43,8 +44,8 @@ test("a card's history lasts until the next card, and a line above the first car
 test("the reader's own choice outlasts the card, until a later card names a history", () => {
   const { store, show } = storyWith([1, 3, 4].map((card) => ({ card, query: "follow=9" })));
   show(0, 10, "way");
-  store.showHistory("5");
+  store.selection.showHistory("5");
   assert.deepEqual([show(1, 10), show(2, 20), show(3, 30)], ["5", "5", "9"]);
-  store.showHistory(null);
+  store.selection.showHistory(null);
   assert.deepEqual([show(3, 35, "way"), show(4, 40)], [null, "9"]);
 });

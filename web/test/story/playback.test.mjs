@@ -47,7 +47,7 @@ const DONE = [1, 3, 8, 20];
  */
 async function tell(telling = story(), cluster = RUN, { violatedAt = 0, done = DONE, isCalm = false } = {}) {
   const store = new Store();
-  store.setCalm(isCalm);
+  store.preferences.setCalm(isCalm);
   const teller = new StoryPlayback(store, async (_link, ticksMax, see) => {
     let stops = [];
     for (let tick = 0; tick <= ticksMax; tick += 1) {
@@ -64,19 +64,19 @@ async function tell(telling = story(), cluster = RUN, { violatedAt = 0, done = D
     }
   });
   const branch = rootBranch(0, 0, cluster, [], "", telling);
-  store.change({ branches: [branch], phase: "ready" });
+  store.run.set({ branches: [branch], phase: "ready" });
   const at = (/** @type {number} */ tick, /** @type {string[]} */ acts = [], step = 0) => {
-    store.change({ shown: { tick, step } });
+    store.run.set({ shown: { tick, step } });
     teller.watch(/** @type {any} */ ({ tick, step, mutations: [], violations: violatedAt > 0 && tick >= violatedAt ? [{}] : [] }), acts);
   };
   teller.begin(branch);
   at(0);
-  if (!isCalm) store.play();
+  if (!isCalm) store.playback.play();
   await new Promise((resolve) => setTimeout(resolve));
-  const says = () => store.state.caption?.title;
+  const says = () => store.state.story.caption?.title;
   /** Advances as the page does, until a card pauses playback. */
   const play = () => {
-    while (store.state.isPlaying && !teller.isHolding) at(store.state.shown.tick + Math.min(7, teller.ticksLeft(store.state.shown.tick)));
+    while (store.state.playback.isPlaying && !teller.isHolding) at(store.state.run.shown.tick + Math.min(7, teller.ticksLeft(store.state.run.shown.tick)));
   };
   return { store, teller, at, says, play };
 }
@@ -84,17 +84,17 @@ async function tell(telling = story(), cluster = RUN, { violatedAt = 0, done = D
 test("a story plays from its cover to its end without input", async () => {
   const { store, teller, says, play } = await tell();
   const told = /** @type {string[]} */ ([]);
-  for (let turns = 0; turns < 200 && store.state.caption?.step !== "end"; turns += 1) {
-    const before = `${says()} ${store.state.shown.tick}`;
+  for (let turns = 0; turns < 200 && store.state.story.caption?.step !== "end"; turns += 1) {
+    const before = `${says()} ${store.state.run.shown.tick}`;
     if (told.at(-1) !== before) told.push(before);
     teller.pass(100);
     play();
   }
   assert.deepEqual(told, ["A death 0", "All agree 3", "Dead 8"]);
   assert.equal(says(), "The end");
-  assert.equal(store.state.shown.tick, 20);
+  assert.equal(store.state.run.shown.tick, 20);
   teller.pass(1_000_000);
-  assert.equal(store.state.isPlaying, false, "a story ends");
+  assert.equal(store.state.playback.isPlaying, false, "a story ends");
 });
 
 test("playback pauses exactly at a card's tick", async () => {
@@ -103,43 +103,43 @@ test("playback pauses exactly at a card's tick", async () => {
   assert.equal(teller.ticksLeft(0), 3);
   assert.equal(says(), "", "what a card said is not said of what comes after");
   play();
-  assert.deepEqual([store.state.shown.tick, says(), teller.isHolding], [3, "All agree", true]);
+  assert.deepEqual([store.state.run.shown.tick, says(), teller.isHolding], [3, "All agree", true]);
 });
 
 test("a quiz waits longer than its reading time, and says whether the answer was right", async () => {
   const { store, teller, at } = await tell();
-  store.play();
+  store.playback.play();
   at(8);
   teller.pass(10_000);
-  assert.equal(store.state.caption?.told.chosen, null);
+  assert.equal(store.state.story.caption?.told.chosen, null);
   teller.answer(1);
-  assert.equal(store.state.caption?.told.verdict, "Not quite.");
-  assert.equal(store.state.isPlaying, false, "the right answer is seen first");
+  assert.equal(store.state.story.caption?.told.verdict, "Not quite.");
+  assert.equal(store.state.playback.isPlaying, false, "the right answer is seen first");
   teller.pass(3000);
-  assert.equal(store.state.isPlaying, true);
+  assert.equal(store.state.playback.isPlaying, true);
   at(8);
   at(7);
   at(8);
   teller.goOn();
-  assert.deepEqual([store.state.caption?.told.chosen, store.state.caption?.told.verdict], [-1, ""], "to be shown is no answer");
+  assert.deepEqual([store.state.story.caption?.told.chosen, store.state.story.caption?.told.verdict], [-1, ""], "to be shown is no answer");
 });
 
 test("user input cancels a card's auto-advance", async () => {
   const { store, teller } = await tell();
   teller.pass(100);
-  assert.notEqual(store.state.caption?.told.restMs, null);
+  assert.notEqual(store.state.story.caption?.told.restMs, null);
   teller.touch();
   teller.pass(1_000_000);
-  assert.equal(store.state.isPlaying, false);
+  assert.equal(store.state.playback.isPlaying, false);
   teller.goOn();
-  assert.equal(store.state.isPlaying, true);
+  assert.equal(store.state.playback.isPlaying, true);
 });
 
 test("with reduced motion, cards do not auto-advance", async () => {
   const { store, teller, says, play } = await tell(story(), RUN, { isCalm: true });
   for (const title of ["A death", "All agree", "Dead"]) {
     teller.pass(1_000_000);
-    assert.deepEqual([says(), store.state.isPlaying], [title, false]);
+    assert.deepEqual([says(), store.state.playback.isPlaying], [title, false]);
     teller.goOn();
     play();
   }
@@ -152,10 +152,10 @@ test("cards of the same tick are shown in turn, with playback paused", async () 
   const { store, teller, says } = await tell(story([card("One", 0), card("Two", 0), card("Three", 1)]));
   for (const title of ["One", "Two"]) {
     teller.goOn();
-    assert.deepEqual([says(), store.state.shown.tick, store.state.isPlaying], [title, 0, false]);
+    assert.deepEqual([says(), store.state.run.shown.tick, store.state.playback.isPlaying], [title, 0, false]);
   }
   teller.goOn();
-  assert.equal(store.state.isPlaying, true);
+  assert.equal(store.state.playback.isPlaying, true);
 });
 
 test("a tick shows the same card however it was reached", async () => {
@@ -167,7 +167,7 @@ test("a tick shows the same card however it was reached", async () => {
   }
   assert.deepEqual(said, ["The end", "Dead", "All agree", "", "All agree", "A death"]);
   at(8, [], 2);
-  assert.equal(store.state.caption?.step, "way", "inside a tick nothing has come about yet");
+  assert.equal(store.state.story.caption?.step, "way", "inside a tick nothing has come about yet");
 });
 
 test("a card reached by seeking does not auto-advance", async () => {
@@ -175,13 +175,13 @@ test("a card reached by seeking does not auto-advance", async () => {
   store.takeOver();
   at(3);
   teller.pass(1_000_000);
-  assert.deepEqual([says(), store.state.shown.tick, store.state.isPlaying], ["All agree", 3, false]);
+  assert.deepEqual([says(), store.state.run.shown.tick, store.state.playback.isPlaying], ["All agree", 3, false]);
 });
 
 test("if a story starts idle, the run plays under the cover for its reading time", async () => {
   const cover = { ...story(), title: "A death in the family of three", hook: "One two three four five six seven eight nine ten eleven." };
   const { store, teller, at, says } = await tell(cover, RUN, { done: [50, 50, 60, 70] });
-  assert.deepEqual([says(), store.state.isPlaying, teller.isHolding], [cover.title, true, false]);
+  assert.deepEqual([says(), store.state.playback.isPlaying, teller.isHolding], [cover.title, true, false]);
   let seconds = 0;
   for (let tick = 0; tick < 49; tick += 1) {
     at(tick);
@@ -198,20 +198,20 @@ test("if a story starts idle, the run plays under the cover for its reading time
 test("a user action hides the cards after it, but not those before it", async () => {
   const { at, store, teller } = await tell();
   at(5, ["5.cut.1-2"]);
-  assert.deepEqual([store.state.caption?.step, store.state.caption?.told.number], ["aside", 1]);
+  assert.deepEqual([store.state.story.caption?.step, store.state.story.caption?.told.number], ["aside", 1]);
   assert.equal(teller.ticksLeft(5), Number.POSITIVE_INFINITY);
   at(8, ["5.cut.1-2"]);
   assert.equal(teller.isHolding, false);
   at(3);
-  assert.equal(store.state.caption?.step, "card");
+  assert.equal(store.state.story.caption?.step, "card");
 });
 
 test("with its rules disabled, a story plays to the violation without cards", async () => {
   const { at, store, teller } = await tell(story(), `${RUN}&mutations=M08`, { violatedAt: 100 });
   at(3);
-  assert.deepEqual([store.state.caption?.step, teller.ticksLeft(3)], ["without", 97]);
+  assert.deepEqual([store.state.story.caption?.step, teller.ticksLeft(3)], ["without", 97]);
   at(100);
-  assert.equal(store.state.caption?.step, "broke");
+  assert.equal(store.state.story.caption?.step, "broke");
 });
 
 test("a card with Pause: no stays for its reading time while the run plays, except with reduced motion", async () => {
@@ -219,7 +219,7 @@ test("a card with Pause: no stays for its reading time while the run plays, exce
   const { at, store, teller } = await tell({ ...story(), playback });
   teller.goOn();
   at(3);
-  assert.deepEqual([store.state.isPlaying, teller.isHolding, store.state.caption.told.number], [true, false, 1]);
+  assert.deepEqual([store.state.playback.isPlaying, teller.isHolding, store.state.story.caption.told.number], [true, false, 1]);
   assert.equal(teller.pace(store.state), 2);
   at(5);
   assert.equal(teller.pace(store.state), 2.5, "five ticks in two seconds");
@@ -240,7 +240,7 @@ test("a Speed: line sets the speed from its card on, unless the visitor chose on
   const [cued, plain] = [await tell({ ...story(), playback }), await tell()];
   const paceAt = ({ at, teller, store }, tick, chosen = {}) => {
     at(tick);
-    return teller.pace({ ...store.state, ...chosen });
+    return teller.pace({ ...store.state, playback: { ...store.state.playback, ...chosen } });
   };
   assert.equal(paceAt(cued, 5), 50);
   for (const tick of [2, 10]) assert.equal(paceAt(cued, tick), paceAt(plain, tick));

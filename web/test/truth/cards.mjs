@@ -9,7 +9,7 @@ import { rawFaults, replan } from "./future.mjs";
 import { isUnsafe } from "./guarantees.mjs";
 
 /** @typedef {import("../../pure/types.js").Playground} Run */
-/** @typedef {{ caption: import("../../state/store.js").Caption | null, isChanged: boolean }} Card isChanged: the run is no longer the one that the author narrated */
+/** @typedef {{ caption: import("../../state/slices/story.js").Caption | null, isChanged: boolean }} Card isChanged: the run is no longer the one that the author narrated */
 
 /** The words with which a sentence goes beyond what has happened. */
 const GUARANTEE = /\b(always|never|can only|cannot lose|overlap|any one)\b|because it merges/i;
@@ -54,7 +54,7 @@ export async function cardReader(link, stories, open) {
     for (let tick = 0; tick <= ticksMax && onTick(sim, tick); tick += 1) own.advance_ticks(1);
   });
   const branch = rootBranch(0, 0, cluster, actsOf(link), "", telling);
-  store.change({ branches: [branch], phase: "ready" });
+  store.run.set({ branches: [branch], phase: "ready" });
   playback.begin(branch);
   await new Promise(setImmediate);
   isSearching = false;
@@ -62,12 +62,12 @@ export async function cardReader(link, stories, open) {
   return (run) => {
     const frame = run.frame();
     const acts = actsUpTo(branch.acts, frame.tick);
-    store.change({ shown: { tick: frame.tick, step: frame.step } });
+    store.run.set({ shown: { tick: frame.tick, step: frame.step } });
     const sim = simOf(run);
     playback.watch(frame, acts, sim);
     // Playback looks again when a search ends, and by then the run may be freed.
     Object.assign(sim, { isDead: true });
-    return { caption: store.state.caption, isChanged: hasOtherRules || acts.length > 0 };
+    return { caption: store.state.story.caption, isChanged: hasOtherRules || acts.length > 0 };
   };
 }
 

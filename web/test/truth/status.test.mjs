@@ -98,10 +98,10 @@ test("a failover is announced in three sentences, not one for each phase or comm
   const frames = await framesAt("load=1&act=200.crash.0", ...Array.from({ length: 300 }, (_, index) => 100 + 4 * index));
   mock.timers.enable({ apis: ["setTimeout"] });
   const store = new Store();
-  const say = mock.method(store, "say", () => {});
+  const say = mock.method(store.notices, "say", () => {});
   announceStatus(store);
   for (const frame of frames) {
-    store.change({ frame });
+    store.run.set({ frame });
     mock.timers.tick(100);
   }
   mock.timers.reset();

@@ -1,0 +1,85 @@
+/** What a visitor can do, and the visible controls that lead there. A redesign may change a path, but must not remove a row. */
+
+import assert from "node:assert/strict";
+import { after } from "node:test";
+import { sized, sweep } from "../../test/soak.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+const site = await openSite();
+after(() => site.close());
+
+const RUN = "v=1&seed=4&load=0.1&act=100.crash.2&at=200";
+const STORY = "v=1&story=a1&at=640";
+const PLACES = ["Learn", "Free play", "Find bugs"];
+
+/** From each run: what to do, the controls to press, and the controls that must then be offered. Each is the start of a name. */
+const ABILITIES = {
+  [RUN]: [
+    ["inject, heal and undo faults", [], ["Crash", "Partition", "Clog", "Heal", "Undo", "Restart"]],
+    ["write and read", [], ["Message", "Send", "Read"]],
+    ["play, step and scrub", [], ["Play", "Step one event", "Step one tick", "One event back", "Speed", "Timeline"]],
+    ["choose a seed and a fault profile", [], ["seed", "New run with a random seed", "Random faults"]],
+    ["run until an event", ["Run until"], ["View change", "Condition"]],
+    ["inject any other fault", ["More faults"], ["Wipe", "Kill", "Corrupt an op", "Skew", "Cut inbound", "Change members", "Quiesce"]],
+    ["change settings", ["Settings"], ["Replicas", "Clients", "Load", "Heartbeat timeout", "Packet loss", "Changed", "All", "Rules"]],
+    ["inspect a replica", ["Replica 0", "Details"], ["Show WAL and superblock"]],
+    ["list replicas and packets", ["Menu", "Inspector"], ["Select packet"]],
+    ["check the invariants", ["Invariants hold"], ["Filter invariants"]],
+    ["remove a fault, or watch without it", ["List outages", "0:01.0 R2 crashed"], ["Remove this fault", "Watch both runs"]],
+    ["see logs, view changes, disks and groups", ["Logs"], ["View change", "Disks", "metadata"]],
+    ["filter events", ["As a list", "Filter"], ["Search events", "packets"]],
+    ["see messages and charts", ["Messages"], ["Heartbeats", "Charts"]],
+    ["step by polls", ["Tasks"], ["Next poll"]],
+    ["open a URL, reset and switch branches", ["Menu", "Runs and branches"], ["URL or command line", "Reset", "seed 4"]],
+    ["present, get help and choose a theme", ["Menu"], ["Present", "Help", "Dark", "Docs", "Article", "Make a story"]],
+    ["share", ["Share"], ["Copy URL", "Picture", "Embed"]],
+    ["plant a bug, search and compare", ["Find bugs"], ["Reply too early", "Search from here", "Crash at every step", "Compare settings"]],
+    ["fuzz, and estimate a failure probability", ["Find bugs", "Fuzz this run"], ["Fuzz$", "Seeds", "Failure probability"]],
+  ],
+  [STORY]: [
+    ["follow a story, and inject faults", [], ["Steps", "Back", "Play", "Crash", "More faults", "Safe, may stall"]],
+    ["edit or present it", ["Menu"], ["Edit this story", "Present"]],
+    ["examine its run, or cancel its script", ["Open in free play", "Menu", "Runs and branches"], ["Show the story", "Cancel the script"]],
+    ["browse stories and challenges", ["Stories"], ["Search", "Challenges", "Lose a write"]],
+  ],
+};
+
+function control({ page }, start) {
+  const name = new RegExp(`^${start}`);
+  const roles = ["button", "tab", "link", "textbox", "searchbox", "spinbutton", "combobox", "checkbox", "slider"];
+  return roles
+    .map((role) => page.getByRole(role, { name }))
+    .reduce((all, each) => all.or(each))
+    .first();
+}
+
+for (const viewport of [
+  { width: 390, height: 844 },
+  ...sized(
+    [],
+    [
+      { width: 844, height: 390 },
+      { width: 1280, height: 720 },
+    ],
+  ),
+]) {
+  sweep(`every ability is reachable by touch at ${viewport.width}×${viewport.height}`, async () => {
+    const person = await Person.calm(site, { viewport, hasTouch: true });
+    const missing = [];
+    for (const [link, abilities] of Object.entries(ABILITIES)) {
+      for (const [ability, path, offered] of abilities) {
+        await person.visit(link);
+        for (const name of path) await (PLACES.includes(name) ? person.goTo(name) : control(person, name).tap());
+        for (const name of offered)
+          await control(person, name)
+            .waitFor()
+            .catch(() => missing.push(`${ability}: ${name}`));
+        await person.page.keyboard.press("Escape");
+        await person.button("Dismiss").evaluateAll((all) => all.map((button) => button.click()));
+      }
+    }
+    assert.deepEqual(missing, []);
+    await person.close();
+  });
+}

@@ -1,0 +1,71 @@
+/** Find bugs: everything about many runs, with one tab for each task. */
+
+import { css, html } from "lit";
+import { tabList, tabStyles } from "../controls/tab-list.js";
+import { Panel, shared } from "../panel.js";
+import "./crash-points.js";
+import "./experiment.js";
+import "./fuzz.js";
+import "./plant.js";
+import "./search.js";
+
+/** @import { BugTask } from "../../pure/routes.js" */
+/** @import { App, State } from "../panel.js" */
+
+/** @type {Record<BugTask, { label: string, render: (app: App) => unknown }>} */
+const TASKS = {
+  bug: { label: "Plant a bug", render: (app) => html`<vsr-plant .app=${app}></vsr-plant>` },
+  fuzz: { label: "Fuzz this run", render: (app) => html`<vsr-fuzz .app=${app}></vsr-fuzz>` },
+  search: { label: "Search from here", render: (app) => html`<vsr-search .app=${app}></vsr-search>` },
+  crashes: { label: "Crash at every step", render: (app) => html`<vsr-crash-points .app=${app}></vsr-crash-points>` },
+  experiment: { label: "Compare settings", render: (app) => html`<vsr-experiment .app=${app}></vsr-experiment>` },
+};
+
+export class FindBugs extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    tabStyles,
+    css`
+      :host {
+        display: grid;
+        grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
+      }
+      [role="tablist"] {
+        justify-content: safe center;
+        box-shadow: inset 0 -1px var(--rule);
+      }
+      [role="tabpanel"] {
+        display: grid;
+      }
+      @media (width < 720px) {
+        button[role="tab"] {
+          flex: 1 1 auto;
+          min-height: 48px;
+          padding: 0 4px;
+          font-size: min(14px, 3.7vw);
+          line-height: 1.15;
+          white-space: normal;
+        }
+        button[role="tab"] + button {
+          border-left: 1px solid var(--rule);
+        }
+      }
+    `,
+  ];
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    return [state.route.task];
+  }
+
+  /** @override */
+  render() {
+    const { app } = this;
+    const { task } = this.state.route;
+    return html`${tabList("Find bugs", TASKS, task, (name) => app.store.route.showView(name))}
+      <div role="tabpanel" aria-label=${TASKS[task].label}>${TASKS[task].render(app)}</div>`;
+  }
+}
+
+customElements.define("vsr-find-bugs", FindBugs);

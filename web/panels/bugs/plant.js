@@ -1,0 +1,185 @@
+/** “Plant a bug”: a ladder of bugs, a field of seeds that fills as they run, and one failure as it shrinks. */
+
+import { html, nothing } from "lit";
+import { FRONT_PAGE, isEmbedsOnly, sourceUrl } from "../../browser/site.js";
+import { isEmbed } from "../../browser/host.js";
+import { BUGS, hasHarm, TICKS } from "../../pure/bugs/ladder.js";
+import { counted } from "../../pure/bugs/text.js";
+import { TICK_MS } from "../../pure/format.js";
+import { ruleUrl } from "../../pure/help/manual.js";
+import { Planter } from "../../state/analysis/planter.js";
+import { emptyField, seedField } from "./field.js";
+import { plantStyles } from "./plant-styles.js";
+import "./rule-picker.js";
+import "./selected-run.js";
+import { Task } from "./task.js";
+
+/** @import { Bug } from "../../pure/bugs/ladder.js" */
+/** @import { Mutation } from "../../pure/types.js" */
+/** @import { Sweep } from "../../state/analysis/fuzzer.js" */
+/** @import { Planted } from "../../state/slices/jobs.js" */
+/** @import { State } from "../panel.js" */
+
+/** @typedef {[label: string, work: (() => unknown) | null]} Action */
+
+const RUN_SECONDS = (TICKS * TICK_MS) / 1000;
+
+export class Plant extends Task {
+  /** @override */
+  static styles = [...Task.styles, plantStyles];
+
+  #isPicking = false;
+
+  get #planter() {
+    return this.app.jobs.get(Planter);
+  }
+
+  /** @override */
+  get isRunning() {
+    return this.#planter.sweep?.isRunning ?? false;
+  }
+
+  /** @override @param {Readonly<State>} state */
+  watched({ playback, jobs }) {
+    return [playback.figure, jobs.planted, jobs.plantedSweep, jobs.selected.bug];
+  }
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    this.#planter.follow(isEmbed);
+  }
+
+  /** @override */
+  render() {
+    const { sweep, preset, rule } = this.#planter;
+    const { planted, selected } = this.state.jobs;
+    const isFixed = planted?.isFixed ?? false;
+    return this.layout({
+      name: "Plant a bug",
+      headline: sweep ? headline(sweep, preset, isFixed) : "Plant a bug, and let the simulator find it.",
+      explanation: sweep ? explanation(sweep) : this.#invitation(),
+      progress: sweep ? sweep.done / sweep.seeds : 0,
+      options: this.state.playback.figure && rule ? null : this.#ladder(isFixed),
+      results: sweep ? seedField(sweep, selected.bug?.number, (seed) => this.#planter.choose(seed)) : emptyField(),
+      details: html`<vsr-selected-run .app=${this.app} task="bug"></vsr-selected-run>
+        <footer class=${sweep ? "started" : ""}>${sweep && planted ? [this.#pageLink(planted), this.#buttons(sweep, planted)] : nothing}</footer>`,
+    });
+  }
+
+  #invitation() {
+    if (this.state.jobs.planted && !this.#planter.rule) return "The URL names an unknown bug. Choose one of these.";
+    return "Each bug breaks one rule of the protocol, and only a fault exposes it. Choose one.";
+  }
+
+  /** @param {boolean} isFixed */
+  #ladder(isFixed) {
+    const { preset, rule } = this.#planter;
+    const other = preset ? undefined : rule;
+    const rung = (/** @type {Bug} */ { id, name, note }) =>
+      html`<button aria-pressed=${id === preset?.id} @click=${() => this.#planter.plant(id)}><b>${name}</b> <span class="soft small">${note}</span></button>`;
+    return html`<div class="ladder">
+      <div class="rungs" role="group" aria-label="Bugs" ?inert=${this.#isPicking}>
+        ${BUGS.map(rung)}
+        <button class="other" ?hidden=${isEmbed} aria-pressed=${Boolean(other)} @click=${this.#openPicker}>
+          <b>Break any rule…</b> <span class="soft small">${other?.id ?? counted(this.state.run.frame?.mutations.length ?? 0, "rule")}</span>
+        </button>
+      </div>
+      <div class="diff" ?inert=${this.#isPicking}>${preset && diffOf(preset, isFixed)}${other && ruleText(other, isFixed)}</div>
+      ${this.#isPicking ? html`<vsr-rule-picker .app=${this.app} @pick=${this.#pick}></vsr-rule-picker>` : nothing}
+    </div>`;
+  }
+
+  #openPicker() {
+    this.#isPicking = true;
+    this.requestUpdate();
+  }
+
+  /** @param {CustomEvent<string | null>} event */
+  async #pick({ detail: id }) {
+    if (id) this.#planter.plant(BUGS.find(({ rule }) => rule === id)?.id ?? id);
+    this.#isPicking = false;
+    this.requestUpdate();
+    await this.updateComplete;
+    /** @type {HTMLElement} */ (this.renderRoot.querySelector(".other")).focus();
+  }
+
+  /** @param {Planted} planted */
+  #pageLink({ bug, first }) {
+    if (!this.state.playback.figure || isEmbedsOnly) return nothing;
+    return html`<a href="${FRONT_PAGE}?bug=${bug}&first=${first}" target="_blank" rel="noopener">Open in the playground</a>`;
+  }
+
+  /**
+   * Two places, whose buttons change with the search, so that neither the focus nor a finger loses its target.
+   * @param {Sweep} sweep
+   * @param {Planted} planted
+   */
+  #buttons({ first, seeds, found, isRunning, isChoosing }, { bug, isFixed }) {
+    const { audience, places, store } = this.app;
+    const planter = this.#planter;
+    const { preset } = planter;
+    const { replay, shrinking } = this.state.jobs.selected.bug ?? {};
+    /** @type {Action} */
+    const more = ["Try other seeds", () => planter.plant(bug, first + seeds)];
+
+    let second = more;
+    if (isRunning) second = ["Stop", () => planter.stop()];
+    else if (isFixed) second = ["Plant it again", () => planter.plant(bug, first)];
+    else if (found.length > 0) second = ["Fix it, and run the same seeds", () => store.jobs.plant({ bug, isFixed: true })];
+
+    let main = more;
+    if (isFixed) main = ["Go on to free play", () => places.go("free")];
+    else if (preset && replay) main = ["Watch it happen", () => audience.replayBug(replay.markdown, preset.rule)];
+    else if (preset && (isRunning || isChoosing || shrinking || second === more)) main = ["Watch it happen", null];
+
+    const button = (/** @type {string} */ kind, /** @type {Action} */ [label, work]) =>
+      html`<button class=${kind} aria-disabled=${!work} @click=${() => work?.()}>${label}</button>`;
+    return html`${button("", second)}${isEmbed || main === second ? nothing : button("main", main)}`;
+  }
+}
+
+/** @param {Sweep} sweep @param {Bug | undefined} preset @param {boolean} isFixed */
+function headline({ done, found, error, isRunning }, preset, isFixed) {
+  if (error || done === 0) return error || (isRunning ? "Starting…" : "Stopped.");
+  const clusters = counted(done, "cluster");
+  if (found.length === 0 && isFixed) return `With the fix, ${clusters} passed.`;
+  if (found.length === 0) return `${clusters} passed${isRunning ? " so far" : ", but the bug is still there"}.`;
+  const harmed = preset && !isFixed ? found.filter((finding) => hasHarm(preset, finding)).length : 0;
+  if (harmed === found.length) return `${harmed} of ${clusters} ${preset?.harm}.`;
+  return `${found.length} of ${clusters} failed.${harmed > 0 ? ` ${harmed} ${preset?.harm}.` : ""}`;
+}
+
+/** @param {Sweep} sweep */
+function explanation({ seeds, done, found, elapsed, failedBefore = [], isAll, isRunning }) {
+  const run = isAll ? "a random cluster with random faults" : `up to ${RUN_SECONDS} seconds of random faults`;
+  const square = `Each square is ${run}, from its own seed.`;
+  if (isRunning || done === 0) return square;
+  if (done < seeds) return `${square} Stopped.`;
+  if (found.length === 0 && failedBefore.length > 0) return `These are the same seeds, including the ${failedBefore.length} that failed with the bug.`;
+  if (isAll) return `${square} Finished.`;
+  const ticks = found.reduce((sum, { tick }) => sum + tick, (done - found.length) * TICKS);
+  return `${square} That was ${counted(Math.round((ticks * TICK_MS) / 60_000), "minute")} in ${elapsed.toFixed(1)}\u00a0s.`;
+}
+
+/** @param {Mutation} mutation @param {boolean} isFixed */
+function ruleText({ id, rule, instead }, isFixed) {
+  return html`<ins class=${isFixed ? "" : "planted"}><small>${isFixed ? "fix" : "bug"}</small>${isFixed ? rule : instead}</ins>
+    <p class="soft small"><a href=${ruleUrl(id)} target="_blank">The rule</a>${isFixed ? nothing : `: ${rule}`}</p>`;
+}
+
+/** @param {Bug} bug @param {boolean} isFixed */
+function diffOf({ id, text, diff, rule }, isFixed) {
+  const [removed, added] = isFixed ? diff.toReversed() : diff;
+  const { path, line } = BUG_LINES[id];
+  const place = `${path.split("/").slice(-2).join("/")}:${line}`;
+  return html`<p class="soft">${text}</p>
+    <del class="mono">- ${removed}</del>
+    <ins class="mono ${isFixed ? "" : "planted"}">+ ${added}<small>${isFixed ? "fix" : "bug"}</small></ins>
+    <p class="soft small">
+      Simplified from ${sourceUrl === "" ? html`<span title=${path}>${place}</span>` : html`<a href="${sourceUrl}${path}#L${line}" target="_blank" rel="noopener noreferrer">${place}</a>`}.
+      <a href=${ruleUrl(rule)} target="_blank">The rule</a>
+    </p>`;
+}
+
+customElements.define("vsr-plant", Plant);

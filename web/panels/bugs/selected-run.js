@@ -1,0 +1,218 @@
+/** The selected result of a task, or else this run: its strip, the same run as it shrinks, and its failure probability. */
+
+import { css, html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { drawRun, faultCount, runHeight } from "../../pure/bugs/strips.js";
+import { capitalised, counted } from "../../pure/bugs/text.js";
+import { clusterOf, mergeLink, pairsOf } from "../../pure/link.js";
+import { PAGE_COLOURS } from "../../pure/strip/marks.js";
+import { Examiner, lastTick, STRIP_COLUMNS, shownResult } from "../../state/analysis/examiner.js";
+import { estimateFor, FailureEstimator } from "../../state/analysis/failure-estimator.js";
+import { Panel, shared } from "../panel.js";
+import "../picture.js";
+import "./probability.js";
+import { copyButtons, stepList, stepStyles } from "./steps.js";
+import { openRun } from "./task.js";
+
+/** @import { Summary } from "../../pure/bugs/strips.js" */
+/** @import { BugTask } from "../../pure/routes.js" */
+/** @import { Shrunk } from "../../pure/types.js" */
+/** @import { Selected } from "../../state/analysis/examiner.js" */
+/** @import { State } from "../panel.js" */
+
+const COLOURS = { ...PAGE_COLOURS, bad: "var(--bad)" };
+/** @type {Selected} */
+const NO_RUN = { name: "", link: "", hasFailed: false };
+
+export class SelectedRun extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    stepStyles,
+    css`
+      p {
+        min-height: 24px;
+        overflow-wrap: anywhere;
+      }
+      .title {
+        justify-content: space-between;
+        row-gap: 2px;
+      }
+      .actions {
+        gap: 6px;
+        min-height: 30px;
+        font-size: 14px;
+      }
+      .reproduction {
+        display: grid;
+        gap: 6px;
+        padding: 6px 0 12px;
+        font-size: 14px;
+      }
+      @media (width < 600px) {
+        p {
+          font-size: 14px;
+        }
+        :host([task="bug"]) .actions {
+          width: 100%;
+        }
+        .actions button {
+          padding-inline: 7px;
+        }
+      }
+    `,
+  ];
+
+  /** The selector of the part that the visitor has asked for, which may be below the fold. */
+  #awaited = "";
+  #wasShrinking = false;
+
+  get #task() {
+    return /** @type {BugTask} */ (this.getAttribute("task"));
+  }
+
+  get #selected() {
+    return this.state.jobs.selected[this.#task];
+  }
+
+  /** @override @param {Readonly<State>} state */
+  watched({ jobs, run }) {
+    return [this.#selected, jobs.planted, jobs.estimate?.run, run.frame, run.seeking];
+  }
+
+  /** @override */
+  firstUpdated() {
+    if (this.#task !== "bug" && this.#selected?.shrinking) this.#awaited = "section";
+  }
+
+  /** Scrolls when shrinking starts and ends, but not for each report. @override */
+  updated() {
+    const isShrinking = Boolean(this.#selected?.shrinking);
+    const isProgress = this.#awaited === "section" && isShrinking && this.#wasShrinking;
+    const part = this.#awaited && this.renderRoot.querySelector(this.#awaited);
+    if (part && !isProgress) requestAnimationFrame(() => part.scrollIntoView({ block: "nearest" }));
+    if (!isShrinking || this.#awaited !== "section") this.#awaited = "";
+    this.#wasShrinking = isShrinking;
+  }
+
+  /** @override */
+  render() {
+    // A planted bug shrinks by itself, so both strips keep their room while they are empty, and nothing moves.
+    const isPlanted = this.#task === "bug";
+    const run = this.#selected ?? (isPlanted ? NO_RUN : this.#shownRun());
+    const hasShrink = isPlanted || Boolean(run.shrinking || run.reproduction);
+    const probability = html`<vsr-probability .app=${this.app} .link=${run.link}></vsr-probability>`;
+    return html`<div class="row title">
+        <p class="num">${this.#title(run)}</p>
+        ${isEmbed ? nothing : html`<div class="row actions">${this.#actions(run)}</div>`}
+      </div>
+      ${run.text ? html`<p class=${run.hasFailed ? "bad" : "soft"}>${run.text}</p>` : nothing}
+      ${run.error ? html`<p role="alert">${run.error}</p>` : nothing}
+      ${strip(run, run.whole, !hasShrink)} ${hasShrink ? this.#shrinkSection(run) : nothing}
+      ${estimateFor(this.state, run.link) ? probability : nothing}`;
+  }
+
+  /** @returns {Selected} */
+  #shownRun() {
+    const { now } = this.app;
+    const soFar = now.strip(0, this.state.run.shown.tick, STRIP_COLUMNS);
+    if (!soFar && now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
+    return { ...shownResult(this.state), whole: soFar && { strip: soFar, violator: null } };
+  }
+
+  /** @param {Selected} run */
+  #title(run) {
+    const { planted } = this.state.jobs;
+    if (run === NO_RUN)
+      return html`<span class="soft">${planted ? "Press a square to see its run." : "A failing seed will appear here, and be shrunk."}</span>`;
+    const name = html`<b>${capitalised(run.name)}</b>`;
+    const isSeed = this.#selected && (this.#task === "bug" || this.#task === "fuzz");
+    if (!run.whole || !isSeed) return name;
+    const faults = counted(faultCount(run.whole.strip), "fault");
+    if (run.hasFailed || run.whole.violator !== null) return html`${name} had ${faults} before it failed.`;
+    if (run.isUnchecked) return html`${name} has ${faults}. The search has not reached it.`;
+    return html`${name} passed, with ${faults}${this.#task === "bug" && planted?.isFixed ? " and the bug fixed" : ""}.`;
+  }
+
+  /** @param {Selected} run */
+  #actions(run) {
+    const { app } = this;
+    const { name, link, invariant, shrinking } = run;
+    const isResult = Boolean(this.#selected);
+    const deselect = () => app.jobs.get(Examiner).select(this.#task, null);
+    // A search's result opens as a branch, from its steps.
+    const canOpen = isResult && link && this.#task !== "search";
+    return html`<button ?hidden=${!canOpen} aria-label="Open ${name}" @click=${() => openRun(app, link)}>Open</button>
+      <button ?hidden=${!invariant} aria-label=${shrinking ? nothing : `Shrink ${name}`} title="Reduce it to a few steps, a URL and a Rust test"
+        @click=${this.#shrink}>${shrinking ? "Stop shrinking" : "Shrink"}</button>
+      <button ?hidden=${!link || (isResult && !run.hasFailed)} @click=${() => this.#estimate(run)}>Failure probability</button>
+      <button ?hidden=${!isResult || this.#task === "bug"} class="quiet" @click=${deselect}>Deselect</button>`;
+  }
+
+  #shrink() {
+    const examiner = this.app.jobs.get(Examiner);
+    if (this.#selected?.shrinking) return examiner.stopShrinking(this.#task);
+    this.#awaited = "section";
+    if (this.#selected) void examiner.shrink(this.#task);
+    else examiner.shrinkShown(this.#task);
+  }
+
+  /** @param {Selected} run */
+  #estimate(run) {
+    const isStall = run.hasFailed && !run.invariant;
+    if (!estimateFor(this.state, run.link)) this.app.jobs.get(FailureEstimator).start(run.link, isStall ? "never-reply" : "violation", lastTick(run));
+    this.#awaited = "vsr-probability";
+    this.requestUpdate();
+  }
+
+  /** @param {Selected} run */
+  #shrinkSection(run) {
+    return html`<section aria-label="Shrink">
+      <p class="num" role="status" aria-busy=${Boolean(run.shrinking)}>${shrinkText(run)}</p>
+      ${strip(run, run.shrunk, true)} ${run.reproduction ? this.#reproduction(run.reproduction) : nothing}
+    </section>`;
+  }
+
+  /** @param {Shrunk} reproduction */
+  #reproduction({ link, steps, replicas, clients, failure, notes, test }) {
+    const cluster = mergeLink(clusterOf(link), { v: null, seed: null, replicas: null, clients: null });
+    const settings = pairsOf(cluster).map((pair) => pair.join("="));
+    return html`<div class="reproduction">
+      <p class="soft">${counted(replicas, "replica")}, ${counted(clients, "client")} <code class="mono">${settings.join(" ")}</code></p>
+      ${stepList("Steps", steps)} ${failure && html`<p class="bad">${failure}</p>`}
+      ${notes.map((note) => html`<p class="soft">${note}</p>`)}
+      <p class="row" ?hidden=${isEmbed}>
+        <button class="main" @click=${() => openRun(this.app, link)}>Open the shrunk run</button>${copyButtons(link, test)}
+      </p>
+    </div>`;
+  }
+}
+
+/** Both strips of a run have the same time axis. @param {Selected} run @param {Summary | null | undefined} summary @param {boolean} isLast */
+function strip({ whole, shrunk, replay, reproduction, hasFailed }, summary, isLast) {
+  const replicas = summary?.strip.replicas ?? 3;
+  const lane = innerHeight < 850 || replicas > 5 ? 14 : 20;
+  const until = Math.max(1, whole?.strip.now ?? 0, shrunk?.strip.now ?? 0);
+  const form = { lane, until, hasKey: isLast || !hasFailed, colours: COLOURS };
+  const harm = isLast && !reproduction ? replay : null;
+  const draw = (/** @type {{ width: number }} */ { width }) => (summary ? drawRun(summary, { ...form, width }, harm) : "");
+  return html`<vsr-picture .minHeight=${runHeight(replicas, lane, isLast)} .draw=${draw}></vsr-picture>`;
+}
+
+/** @param {Selected} run */
+function shrinkText({ name, whole, shrunk, shrinking, reproduction, replay }) {
+  if (reproduction) {
+    const { steps, isMinimal } = reproduction;
+    const outcome = steps.length === 0 ? "fails with these settings alone" : `shrank to ${counted(steps.length, "step")}`;
+    return html`<b>${capitalised(name)} ${outcome}.</b> ${isMinimal ? nothing : "Time ran out, so a shorter run may exist."}`;
+  }
+  if (shrinking?.stage) return html`<b>Shrinking:</b> ${shrinking.stage}${shrinking.left > 0 ? `, ${counted(shrinking.left, "step")} left` : ""}…`;
+  const smallest = shrunk ?? (shrinking && whole);
+  if (!smallest) return nothing;
+  const count = faultCount(smallest.strip);
+  if (shrinking) return html`<b>Shrinking:</b> ${counted(count, "fault")} left…`;
+  const harm = replay ? html`<span class="unseen">Op ${replay.write.op} is ${replay.outcome}.</span>` : "This one has no replay in steps.";
+  return html`<b>Shrunk:</b> ${counted(count, "fault")} ${count === 1 ? "is" : "are"} enough. ${harm}`;
+}
+
+customElements.define("vsr-selected-run", SelectedRun);

@@ -1,0 +1,233 @@
+/** The page's screen for a story or a challenge, and the story editor's preview. */
+
+import { css, html, nothing } from "lit";
+import { LEVELS } from "../../pure/routes.js";
+import { isAboutExecutor } from "../../pure/story/playback.js";
+import { branchOf, challengeOf, showsGroups, showsTable } from "../../state/store.js";
+import { short, upright } from "../controls/sizes.js";
+import { segmentStyles, tabList } from "../controls/tab-list.js";
+import "../data/writes.js";
+import { openCard } from "../details/details.js";
+import { dockStyles, historyDock } from "../history/dock.js";
+import { shared } from "../panel.js";
+import { Screen } from "../shell/screen.js";
+import { freePlay, logTable, pair } from "../shell/secondary.js";
+import { RENDER } from "../shell/views.js";
+import "../stage/active-faults.js";
+import "../stage/disabled-rules.js";
+import "../stage/fault-tools.js";
+import "../stage/narration.js";
+import "../stage/tool-prompt.js";
+import "../timeline/timeline.js";
+import "../timeline/transport.js";
+import { guidedScreen, guidedStyles, scrubber } from "./screen.js";
+
+/** @import { Level } from "../../pure/routes.js" */
+/** @import { State } from "../panel.js" */
+
+/** The least widths at which the bar fits into one row, and the tools fit beside the card's buttons. */
+const ONE_ROW_WIDTH = 1120;
+const TWO_ROWS_WIDTH = 660;
+/** The least width at which the card fits beside the cluster on a short screen. */
+const TWO_COLUMNS_WIDTH = 600;
+/** The most that an open panel takes, with its margin. */
+const PANEL_WIDTH = 436;
+const VIEWS = { ...LEVELS, overview: { label: "Cluster" } };
+/** In these steps the story explains the run, so the active faults are not listed. */
+const NARRATED = ["card", "way", "end", "stuck"];
+
+const styles = css`
+  :host {
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr) auto;
+    container-type: size;
+  }
+  .scene {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  .context {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    min-width: 0;
+  }
+  vsr-groups {
+    min-width: 0;
+  }
+  :is(.guided-tools, .context) > [aria-busy="true"] {
+    display: none;
+  }
+  button[slot="end"] {
+    padding-inline: 7px;
+  }
+  .upright.challenge .guided-status {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    & > :is(vsr-narration, vsr-writes) {
+      grid-column: 1 / -1;
+    }
+    .context {
+      grid-area: 1 / 2;
+    }
+  }
+  .guided-tools > vsr-send {
+    flex: 1 1 190px;
+    min-width: 0;
+  }
+  .wide vsr-send {
+    max-width: 340px;
+  }
+  :host([preview]) .wide {
+    --head-align: start;
+    --head-margin: 20px 330px;
+  }
+  /* The author's controls leave a small window no room for the log table, so the preview scrolls. */
+  :host([preview="full"]) {
+    overflow: hidden auto;
+    .upright:only-child:has(.guided-table) {
+      min-height: 720px;
+    }
+  }
+  /* A preview that shares a phone with the editor has room for the card and its picture. */
+  :host([preview="small"]) .upright {
+    grid-template: "words" auto "picture" minmax(0, 1fr) "next" auto / minmax(0, 1fr);
+    vsr-tool-prompt {
+      grid-area: next;
+    }
+    & > :not(vsr-card, vsr-tool-prompt, .guided-picture), &::before, .guided-table {
+      display: none !important;
+    }
+  }
+  @media ${upright} {
+    :host {
+      grid-template: minmax(0, 36fr) / minmax(0, 1fr);
+      grid-auto-rows: minmax(0, 64fr);
+    }
+  }
+  @media ${short} {
+    vsr-details {
+      width: 340px;
+    }
+  }
+  @media ${upright}, ${short} {
+    .guided-screen:has(+ vsr-details) {
+      grid-template: "picture" minmax(0, 1fr) / minmax(0, 1fr);
+      & > :not(.guided-picture), &::before, .guided-table {
+        display: none !important;
+      }
+    }
+  }
+`;
+
+export class Guided extends Screen {
+  /** @override */
+  static properties = { ...Screen.properties, preview: {} };
+
+  /** @override */
+  static styles = [shared, segmentStyles, dockStyles, guidedStyles, styles];
+
+  #width = 0;
+  #sizes = new ResizeObserver(([{ contentRect }]) => {
+    this.#width = contentRect.width;
+    // Rendering at once would resize elements that have observers of their own.
+    requestAnimationFrame(() => this.requestUpdate());
+  });
+  /** The view that this run was shown in. Its tab stays while the visitor looks at the cluster. @type {{ run: unknown, level: Level } | null} */
+  #otherView = null;
+
+  constructor() {
+    super();
+    /** Set in the editor, whose author can also send, go to any tick and choose any view. @type {"full" | "small" | null} */
+    this.preview = null;
+  }
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    this.#sizes.observe(this);
+  }
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.#sizes.disconnect();
+  }
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    const { story, run, route } = state;
+    return [openCard(state), this.#hasTable, showsGroups(state), branchOf(state)?.telling, story.caption?.step, run.beside, route.level];
+  }
+
+  /** On a small screen, nothing may move under the finger. */
+  get #hasTable() {
+    return showsTable(this.state, this.size !== "wide");
+  }
+
+  /** @override */
+  willUpdate() {
+    this.#width ||= this.clientWidth;
+    const { level } = this.state.route;
+    const { run, telling } = branchOf(this.state) ?? {};
+    if (level !== "overview") this.#otherView = { run, level };
+    else if (this.#otherView?.run !== run) this.#otherView = isAboutExecutor(telling) ? { run, level: "executor" } : null;
+  }
+
+  /** @override */
+  render() {
+    const { app, state } = this;
+    const { level } = state.route;
+    const isPair = state.run.beside !== null;
+    const hasTable = !isPair && level !== "executor" && this.#hasTable;
+    const hasDock = openCard(state) === "history" && (this.size !== "wide" || this.preview !== null);
+    const hasCard = openCard(state) !== null && !hasDock;
+    const width = this.#width - (hasCard && this.size === "wide" ? PANEL_WIDTH : 0);
+    const size = width < (this.size === "wide" ? TWO_ROWS_WIDTH : TWO_COLUMNS_WIDTH) ? "upright" : this.size;
+    const controlsTime = this.preview !== null || challengeOf(state) !== null;
+    const stepping = size === "wide" ? "inline" : "menu";
+    const viewName = level === "overview" ? "cluster" : level;
+    const view = isPair ? pair(RENDER.compare(app, null)) : RENDER[viewName](app, null, hasTable);
+    const screen = guidedScreen(app, size, {
+      isStacked: controlsTime || width < ONE_ROW_WIDTH,
+      tabs: isPair ? null : this.#tabs(),
+      picture: html`<section class="scene ${size === "short" || width < TWO_ROWS_WIDTH ? "crowded" : ""}" aria-label=${VIEWS[level].label}>
+        ${view}${hasDock ? historyDock(app) : nothing}
+      </section>`,
+      table: hasTable ? html`<div class="guided-table">${logTable(html`<vsr-matrix .app=${app}></vsr-matrix>`)}</div>` : nothing,
+      status: this.#status(),
+      tools: level === "overview" && !isPair ? this.#tools() : nothing,
+      steps: html`<vsr-transport .app=${app} .isBrief=${true} .stepping=${controlsTime ? stepping : null}>
+        ${controlsTime ? html`<vsr-timeline .app=${app} compact></vsr-timeline>` : scrubber(app)}
+        <button slot="end" class="quiet" @click=${() => app.audience.openInFreePlay()}>Open in free play</button>
+      </vsr-transport>`,
+    });
+    return html`${screen}${hasCard ? html`<vsr-details .app=${app}></vsr-details>` : nothing}`;
+  }
+
+  #tabs() {
+    const other = this.#otherView?.level;
+    const offered = other && { overview: VIEWS.overview, [other]: VIEWS[other] };
+    const views = this.preview ? VIEWS : offered;
+    return views && tabList("View", views, this.state.route.level, (level) => this.app.store.route.setLevel(level));
+  }
+
+  #status() {
+    const { app, state } = this;
+    const isNarrated = NARRATED.includes(state.story.caption?.step ?? "");
+    return html`<vsr-active-faults class=${isNarrated ? "narrated" : ""} .app=${app}></vsr-active-faults>
+      <vsr-narration .app=${app}></vsr-narration>
+      <vsr-writes .app=${app} .only=${"read"}></vsr-writes>
+      <div class="context">
+        <vsr-disabled-rules .app=${app}></vsr-disabled-rules>
+        ${showsGroups(state) ? freePlay(html`<vsr-groups .app=${app}></vsr-groups>`) : nothing}
+      </div>`;
+  }
+
+  #tools() {
+    const { app } = this;
+    const hasSend = challengeOf(this.state)?.tools.some((tool) => tool === "send" || tool === "read") ?? this.preview !== null;
+    return html`<vsr-fault-tools .app=${app}></vsr-fault-tools>${hasSend ? freePlay(html`<vsr-send .app=${app}></vsr-send>`) : nothing}`;
+  }
+}
+
+customElements.define("vsr-guided", Guided);

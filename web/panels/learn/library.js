@@ -1,0 +1,271 @@
+/** Learn's own screen: the stories and challenges, by section or ranked by a search, the articles, and the ways into the editor. */
+
+import { html, nothing } from "lit";
+import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
+import { pictureOf } from "../../pure/share/picture.js";
+import { readStill } from "../../pure/share/still-code.js";
+import { sectionsOf } from "../../pure/story/library.js";
+import { StorySearch } from "../../pure/story/search.js";
+import { withSource } from "../../pure/story/url.js";
+import { branchOf } from "../../state/store.js";
+import { Panel, shared } from "../panel.js";
+import "../editor/authoring.js";
+import { openReady } from "../bugs/open-ready.js";
+import { sourceLinks } from "../story/sources.js";
+import { libraryStyles } from "./styles.js";
+
+/** @import { Telling } from "../../pure/types.js" */
+/** @import { State } from "../panel.js" */
+
+const THUMB = { width: 264, height: 176 };
+const TAGS_SHOWN = 3;
+const CHALLENGES = { title: "Challenges", description: "Reach a goal with a few tools and a limited number of actions. Easiest first.", isNumbered: true };
+const CHALLENGES_INDEX = 1;
+const FLAG = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M18 25V8h14l-3 4.5 3 4.5H18" fill="none" stroke="currentColor" stroke-linejoin="round" /></svg>`;
+const BARS = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M14 7v18m0-14h9m-9 5h20m-20 5h14" fill="none" stroke="currentColor" /></svg>`;
+/** The search finds the ready experiments of Find bugs too. They have only the fields that the list and the search read. */
+const EXPERIMENTS = READY_EXPERIMENTS.map(
+  ({ title, hook, tags }) => /** @type {Telling} */ (/** @type {unknown} */ ({ title, hook, tags, shelf: "Experiments", rules: [], sources: [], cards: [] })),
+);
+
+/** Where the visitor is in the library. It outlives the screen, so that Back from a story returns there. */
+const place = { view: "", section: 0, query: "", scrollTop: 0 };
+
+/** On a touch screen, a focused search box raises the keyboard over the list. */
+const isTouch = () => matchMedia("(pointer: coarse)").matches;
+
+export class Library extends Panel {
+  /** @override */
+  static styles = [shared, libraryStyles];
+
+  /** @type {Telling[]} */
+  #stories = [];
+  /** @type {Telling[]} */
+  #challenges = [];
+  /** @type {"idle" | "pending" | "done" | Error} */
+  #download = "idle";
+  /** @type {StorySearch | null} built on the first search */
+  #search = null;
+  /** @type {Record<string, string> | null} the poster code of each story's thumbnail, loaded when the library first opens */
+  #stills = null;
+  /** @type {Map<string, string>} */
+  #drawn = new Map();
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    return [state.route.section, state.preferences.theme, this.app.places.lastStory];
+  }
+
+  /** @override */
+  willUpdate() {
+    if (!this.#stills) void this.#loadStills();
+    if (this.#download === "idle") void this.#loadStories();
+    // An earlier search must not hide the section that a button or a URL asks for.
+    const view = this.state.route.section;
+    if (view !== place.view) Object.assign(place, { view, query: "", scrollTop: 0 });
+  }
+
+  /** @override */
+  firstUpdated() {
+    if (isTouch()) return;
+    const input = this.renderRoot.querySelector("input");
+    input?.focus({ preventScroll: true });
+    input?.select();
+  }
+
+  /** @override */
+  render() {
+    const found = this.#find();
+    const clear = html`<p class="all"><button @click=${() => this.#replaceQuery("")}>Clear the search</button></p>`;
+    return html`<div class="top">
+        <div>
+          <h2>Learn consensus by breaking it</h2>
+          <p class="soft">Short stories and challenges. Each one runs the real Rust code in this tab.</p>
+        </div>
+        ${this.#mainButton()}
+      </div>
+      <div class="find">
+        <input
+          type="search"
+          aria-label="Search the stories"
+          placeholder="Search all stories: fsync, split brain, M08…"
+          .value=${place.query}
+          @input=${(/** @type {Event} */ event) => this.#setQuery(/** @type {HTMLInputElement} */ (event.target).value)}
+        />
+        ${found ? nothing : this.#shortcuts()}
+      </div>
+      <p class="soft" role="status" tabindex="-1">${found ? summaryOf(found) : nothing}</p>
+      ${found ? [this.#list(found.stories, false), clear] : this.#sections()}
+      ${this.#download === "pending" ? nothing : this.#extras()}`;
+  }
+
+  #mainButton() {
+    const { places, audience } = this.app;
+    if (!places.lastStory) return html`<button class="main" @click=${() => audience.opening()}>Start the first story</button>`;
+    return html`<button class="main" @click=${() => places.resume("learn")}>Continue: <bdi>${places.lastStory}</bdi></button>`;
+  }
+
+  #shortcuts() {
+    const { audience } = this.app;
+    const jumpTo = (/** @type {string} */ id) => () => this.shadowRoot?.getElementById(id)?.focus();
+    return html`<div class="shortcuts">
+      <button class="quiet" title="The opening story" @click=${() => audience.opening()}>Crash it</button>
+      <button class="quiet" title="Destroy every copy of a write" @click=${() => audience.dare()}>Lose a write</button>
+      <button class="quiet" @click=${jumpTo("articles")}>Two articles</button>
+      <button class="quiet" @click=${jumpTo("write")}>Write your own</button>
+    </div>`;
+  }
+
+  #extras() {
+    const title = branchOf(this.state)?.telling?.title;
+    return html`<div class="extras">
+      <section id="articles" tabindex="-1" aria-label="Articles">
+        <h3>Articles</h3>
+        <p><a href="article.html">How not to lose a write</a><br /><span class="hook">Consensus, from one machine up.</span></p>
+        <p><a href="simulation.html">How to test it</a><br /><span class="hook">Deterministic simulation testing.</span></p>
+      </section>
+      <section id="write" tabindex="-1" aria-label="Write your own">
+        <h3>Write your own</h3>
+        <p class="hook">
+          A <a href="docs/stories.html" target="_blank">story</a> or a <a href="docs/challenges.html" target="_blank">challenge</a> is
+          a Markdown file that fits into a URL. Start from a template, or from your last run${title ? `, “${title}”` : ""}.
+        </p>
+        <div class="row">
+          <button @click=${() => this.app.store.route.openEditor({ kind: "new" })}>New story</button>
+          <vsr-authoring .app=${this.app}></vsr-authoring>
+        </div>
+      </section>
+    </div>`;
+  }
+
+  #find() {
+    if (place.query.trim() === "" || this.#download !== "done") return null;
+    const { frame } = this.state.run;
+    // Rule and invariant names come with the first frame. An index without them is not kept.
+    const search = this.#search ?? new StorySearch([...this.#stories, ...this.#challenges, ...EXPERIMENTS], frame ?? { mutations: [], checks: [] });
+    if (frame) this.#search = search;
+    return search.find(place.query);
+  }
+
+  /** @param {string} query */
+  #setQuery(query) {
+    place.query = query;
+    this.requestUpdate();
+  }
+
+  /**
+   * The pressed button disappears with the old list, so focus moves to the search box, or on a touch screen to the result count.
+   * @param {string} query
+   */
+  #replaceQuery(query) {
+    this.#setQuery(query);
+    /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(isTouch() ? "[role=status]" : "input"))?.focus();
+  }
+
+  #sections() {
+    if (this.#download instanceof Error) return html`<p class="lazy" role="alert">${this.#download.message} <button @click=${this.#retry}>Retry</button></p>`;
+    if (this.#download !== "done") return html`<p class="lazy" aria-busy="true">Loading the story library…</p>`;
+    const sections = sectionsOf(this.#stories);
+    sections.splice(CHALLENGES_INDEX, 0, { ...CHALLENGES, stories: this.#challenges });
+    const shown = place.view === "challenges" ? CHALLENGES_INDEX : place.section;
+    const { title, description, stories, isNumbered } = sections[shown];
+    const choose = (/** @type {number} */ index) => {
+      if (index !== CHALLENGES_INDEX) place.section = index;
+      this.app.store.route.showView(index === CHALLENGES_INDEX ? "challenges" : "stories");
+      this.requestUpdate();
+    };
+    return html`<nav aria-label="Library sections">
+        ${sections.map((section, index) => html`<button aria-pressed=${index === shown} @click=${() => choose(index)}>${section.title}</button>`)}
+      </nav>
+      <h3>${title}</h3>
+      <p class="soft">${description}</p>
+      ${this.#list(stories, isNumbered)}`;
+  }
+
+  /**
+   * Tags are left out of the tab order: typing one does the same, and they would more than double the tab stops.
+   * @param {Telling[]} stories
+   * @param {boolean} isNumbered
+   */
+  #list(stories, isNumbered) {
+    return html`<ol>
+      ${stories.map(
+        (story, index) => html`<li>
+          <button class="story" @click=${() => this.#open(story)}>
+            ${this.#picture(story)}<b>${isNumbered ? `${index + 1}. ` : prefixOf(story)}${story.title}</b><span class="hook">${story.hook}</span>
+          </button>
+          <div class="tags">
+            <span class="level">${story.level ?? (EXPERIMENTS.includes(story) ? "experiment" : "")}</span>
+            ${story.tags.slice(0, TAGS_SHOWN).map((tag) => html`<button tabindex="-1" aria-label="Search for ${tag}" @click=${() => this.#replaceQuery(tag)}>${tag}</button>`)}
+          </div>
+          ${story.sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(story.sources)}</p>` : nothing}
+        </li>`,
+      )}
+    </ol>`;
+  }
+
+  async #loadStories() {
+    this.#download = "pending";
+    try {
+      [this.#stories, this.#challenges] = await Promise.all([this.app.audience.library(), this.app.audience.challenges()]);
+      this.#download = "done";
+    } catch (error) {
+      this.#download = /** @type {Error} */ (error);
+    }
+    this.requestUpdate();
+    await this.updateComplete;
+    this.renderRoot.querySelector("nav [aria-pressed=true]")?.scrollIntoView({ block: "nearest", inline: "center" });
+    this.scrollTop = place.scrollTop;
+    place.scrollTop = 0;
+  }
+
+  #retry = () => {
+    this.#download = "idle";
+    this.#stills = null;
+    this.#replaceQuery(place.query);
+  };
+
+  async #loadStills() {
+    this.#stills = {};
+    const response = await fetch(new URL(STILLS.thumbnails, import.meta.url)).catch(() => null);
+    // Thumbnails are optional.
+    if (!response?.ok) return;
+    this.#stills = await response.json();
+    this.requestUpdate();
+  }
+
+  /** @param {Telling} story */
+  #picture(story) {
+    if (story.challenge_fields) return FLAG;
+    if (EXPERIMENTS.includes(story)) return BARS;
+    const name = story.name ?? "";
+    const look = document.documentElement.dataset.theme === "dark" ? "dark" : "light";
+    const key = `${look} ${name}`;
+    if (!this.#drawn.has(key)) {
+      const still = readStill(this.#stills?.[name] ?? "");
+      if (!still) return html`<span class="blank"></span>`;
+      this.#drawn.set(key, `data:image/svg+xml,${encodeURIComponent(pictureOf(still, { ...THUMB, look }))}`);
+    }
+    return html`<img alt="" loading="lazy" src=${this.#drawn.get(key) ?? ""} />`;
+  }
+
+  /** @param {Telling} story */
+  #open(story) {
+    place.scrollTop = this.scrollTop;
+    const ready = READY_EXPERIMENTS[EXPERIMENTS.indexOf(story)];
+    if (ready) void openReady(this.app, ready);
+    else void this.app.audience.open({ ...story, link: withSource(story.link, story) });
+  }
+}
+
+/** @param {Telling} story */
+const prefixOf = (story) => (story.challenge_fields ? "Challenge: " : "");
+
+/** @param {ReturnType<StorySearch["find"]>} found */
+function summaryOf({ stories, isPartial }) {
+  if (stories.length === 0) return "No stories match. Try a broader term, such as partition, crash or disk.";
+  if (isPartial) return "No story matches every word. These match some of them.";
+  return stories.length === 1 ? "1 story" : `${stories.length} stories, best match first`;
+}
+
+customElements.define("vsr-library", Library);

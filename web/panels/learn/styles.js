@@ -1,0 +1,190 @@
+/** The styles of the library. */
+
+import { css } from "lit";
+
+export const libraryStyles = css`
+  :host {
+    padding: clamp(16px, 4.5dvh, 44px) max(14px, 3%, 50% - 590px) 40px;
+    overflow: hidden auto;
+  }
+  .top,
+  .find {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 12px 18px;
+    align-items: center;
+  }
+  .top {
+    justify-content: space-between;
+  }
+  h2 {
+    margin-bottom: 4px;
+    font-size: clamp(23px, 2.7vw, 38px);
+  }
+  .top p {
+    font-size: clamp(15px, 1.35vw, 19px);
+  }
+  .top button {
+    max-width: min(100%, 440px);
+    min-height: 48px;
+    padding-inline: 28px;
+    overflow: hidden;
+    font-size: 17px;
+    font-weight: 600;
+    text-overflow: ellipsis;
+  }
+  .find {
+    row-gap: 4px;
+    margin: clamp(12px, 2.6dvh, 24px) 0 12px;
+  }
+  input {
+    width: min(100%, 382px);
+    padding: 9px 14px;
+    border: 1px solid var(--edge);
+    border-radius: 8px;
+    background: var(--sheet);
+    font-size: 16px;
+  }
+  nav,
+  .shortcuts {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 6px;
+  }
+  nav button {
+    flex: none;
+    padding: 2px 12px;
+    border-radius: 15px;
+    font-size: 14px;
+  }
+  nav button[aria-pressed="true"] {
+    border-color: var(--ink);
+    background: var(--ink);
+    color: var(--on);
+  }
+  h3 {
+    margin: 20px 0 2px;
+    font-size: 22px;
+  }
+  ol,
+  .extras {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(min(340px, 100%), 1fr));
+    gap: clamp(10px, 1.2vw, 18px);
+    margin: 12px 0 0;
+    padding: 0;
+    list-style: none;
+  }
+  li,
+  section {
+    display: grid;
+    border: 1px solid var(--rule);
+    border-radius: 12px;
+    background: var(--sheet);
+  }
+  li {
+    grid-template: 1fr auto auto / minmax(0, 1fr);
+  }
+  li:has(.story:hover) {
+    border-color: var(--ink);
+  }
+  li .story {
+    display: grid;
+    grid-template: auto 1fr / minmax(0, 1fr) 88px;
+    gap: 4px 12px;
+    align-content: start;
+    padding: 14px 16px 10px;
+    border: 0;
+    border-radius: 12px;
+    background: none;
+    text-align: left;
+    white-space: normal;
+  }
+  img,
+  .blank {
+    grid-area: 1 / 2 / 3;
+    width: 88px;
+    aspect-ratio: 3 / 2;
+    border-radius: 6px;
+    background: var(--stage);
+  }
+  b {
+    font: 600 17px/1.25 var(--serif);
+  }
+  .hook {
+    color: var(--soft);
+    font-size: 14px;
+    line-height: 1.4;
+    text-wrap: pretty;
+  }
+  .tags,
+  .sources {
+    margin: 0 16px 10px;
+    color: var(--soft);
+    font-size: 12.5px;
+    overflow-wrap: anywhere;
+  }
+  .tags {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 4px;
+  }
+  .tags button {
+    min-height: 24px;
+    padding: 0 8px;
+    border-color: var(--rule);
+    border-radius: 12px;
+    font: inherit;
+  }
+  .level {
+    margin-right: 4px;
+    text-transform: capitalize;
+  }
+  .all {
+    margin-top: 12px;
+  }
+  a {
+    color: inherit;
+  }
+  .extras {
+    grid-template-columns: repeat(auto-fit, minmax(min(340px, 100%), 1fr));
+    margin-top: 36px;
+  }
+  section {
+    gap: 10px;
+    align-content: start;
+    padding: 18px 22px;
+    overflow-wrap: anywhere;
+  }
+  section h3 {
+    margin: 0;
+  }
+  section button {
+    font-size: 13.5px;
+  }
+  @media (width <= 560px), (height < 520px) {
+    nav {
+      position: relative;
+      flex-wrap: nowrap;
+      margin: -4px;
+      padding: 4px;
+      overflow-x: auto;
+    }
+  }
+  @media (width <= 560px) {
+    .top button,
+    .shortcuts,
+    input {
+      flex: auto;
+    }
+    .shortcuts {
+      gap: 0;
+      justify-content: space-between;
+      font-size: 14px;
+    }
+    .shortcuts button {
+      padding-inline: 3px;
+    }
+  }
+`;

@@ -1,0 +1,99 @@
+/** Base of the panels that list the engine's rules, settings or invariants: the catalog, and a search box. */
+
+import { css, html, nothing } from "lit";
+import { Panel } from "../panel.js";
+
+export const catalogStyles = css`
+  :host {
+    padding: 0 18px 24px;
+  }
+  .filter {
+    position: sticky;
+    top: 0;
+    z-index: 1;
+    padding: 4px 0 6px;
+    background: var(--sheet);
+  }
+  .filter input {
+    width: 100%;
+    min-height: 32px;
+    padding: 3px 10px;
+    border: 1px solid var(--edge);
+    border-radius: 7px;
+    background: var(--sheet);
+  }
+  section {
+    margin: 6px 0 18px;
+  }
+  section * {
+    scroll-margin-top: 80px;
+  }
+  .lead {
+    margin-bottom: 10px;
+    color: var(--soft);
+  }
+  details {
+    border-top: 1px solid var(--rule);
+  }
+  details[open] {
+    padding-bottom: 8px;
+  }
+  summary {
+    padding: 7px 0;
+    font-weight: 600;
+    cursor: pointer;
+  }
+  summary span {
+    float: right;
+    font-weight: 400;
+    line-height: 21px;
+  }
+  ul {
+    margin: 0;
+    padding: 0;
+    list-style: none;
+  }
+`;
+
+export class CatalogPanel extends Panel {
+  query = "";
+  /** @type {import("../../pure/types.js").Catalog} */
+  catalog = { rules: [], settings: [], invariants: [] };
+
+  /** @override */
+  get restMs() {
+    return 250;
+  }
+
+  /** The engine cannot be read during a seek, so the last catalog stays until it ends. @override */
+  willUpdate() {
+    const catalog = this.app.now.catalog();
+    if (catalog) this.catalog = catalog;
+    if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
+  }
+
+  /**
+   * @param {string} label
+   * @param {boolean} hasMatches
+   */
+  filterBox(label, hasMatches) {
+    return searchBox(this, label, hasMatches);
+  }
+}
+
+/**
+ * @param {Panel & { query: string }} panel
+ * @param {string} label
+ * @param {boolean} hasMatches
+ * @param {unknown} [note] stays in view with the box
+ */
+export function searchBox(panel, label, hasMatches, note) {
+  const type = (/** @type {Event} */ event) => {
+    panel.query = /** @type {HTMLInputElement} */ (event.target).value.trim();
+    panel.requestUpdate();
+    // The best match is the first.
+    panel.parentElement?.scrollTo(0, 0);
+  };
+  return html`<div class="filter"><input type="search" aria-label=${label} placeholder=${label} @input=${type} />${note}</div>
+    ${hasMatches || panel.query === "" ? nothing : html`<p class="soft" role="status">Nothing matches this filter.</p>`}`;
+}

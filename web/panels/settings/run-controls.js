@@ -1,0 +1,192 @@
+/** Free play's controls in the header: the seed, the random faults and the Settings button. */
+
+import { css, html, nothing } from "lit";
+import { live } from "lit/directives/live.js";
+import { PROFILES, profileKey, randomSeed } from "../../pure/new-run.js";
+import { customFaultsText, profileLink } from "../../pure/settings/random-faults.js";
+import { restartWith } from "../../state/resize.js";
+import { chooseProfile, settingsVersion } from "../../state/settings/changes.js";
+import { Preview } from "../../state/settings/preview.js";
+import { short } from "../controls/sizes.js";
+import { Panel, shared } from "../panel.js";
+
+/** @import { Frame } from "../../pure/types.js" */
+/** @import { State } from "../panel.js" */
+
+const styles = css`
+  form {
+    display: flex;
+    gap: 8px;
+    height: 34px;
+    font-size: 14px;
+  }
+  form > :is(.seed, select, button) {
+    flex: none;
+    border: 1px solid var(--rule);
+    border-radius: 8px;
+    background-color: var(--sheet);
+  }
+  form > :is(:hover, [aria-expanded="true"]) {
+    border-color: var(--edge);
+  }
+  /* The descriptions of the profiles would widen the menu. WebKit's own arrow and padding would clip its text. */
+  form > select[name] {
+    flex: 0 1 auto;
+    width: 10em;
+    padding: 0 16px 0 8px;
+    appearance: none;
+    background: conic-gradient(from -40deg at bottom, currentColor 80deg, transparent 0) right 7px center / 8px 5px no-repeat var(--sheet);
+    text-overflow: ellipsis;
+    cursor: pointer;
+    @media (forced-colors: active) {
+      padding: 0;
+      appearance: auto;
+    }
+  }
+  .seed {
+    display: flex;
+    align-items: center;
+    padding-left: 9px;
+  }
+  .seed input {
+    width: 7.5ch;
+    min-height: 26px;
+    padding: 0 0 0 5px;
+    border: 0;
+    text-overflow: ellipsis;
+    outline-offset: -1px;
+  }
+  .seed button {
+    display: grid;
+    place-items: center;
+    width: 26px;
+    min-height: 28px;
+    padding: 0;
+  }
+  svg {
+    width: 14px;
+    fill: none;
+    stroke: currentColor;
+    stroke-width: 1.5;
+    stroke-linecap: round;
+    stroke-linejoin: round;
+  }
+  @media (width < 1200px), ${short} {
+    form {
+      gap: 4px;
+      height: 30px;
+      font-size: 13px;
+    }
+    form > button {
+      padding: 0 6px;
+    }
+    form > .seed {
+      padding-left: 6px;
+    }
+  }
+  @media (width < 660px) {
+    form > select[name] {
+      flex-grow: 1;
+    }
+  }
+  @media (width < 385px), (660px <= width < 760px), (1040px <= width < 1120px) {
+    .size {
+      display: none;
+    }
+  }
+`;
+
+export class RunControls extends Panel {
+  /** @override */
+  static styles = [shared, styles];
+
+  #preset = new Preview(() => this.requestUpdate());
+  /** What the menu says in place of a profile's name. @type {string | null} */
+  #custom = "faults: …";
+  /** The seed while it is being typed, which a render must not overwrite. @type {string | null} */
+  #typedSeed = null;
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    return [...settingsVersion(state), state.route.panel];
+  }
+
+  /** The engine cannot be read during a seek, so the last text stays until it ends. @override */
+  willUpdate() {
+    const { now } = this.app;
+    const { frame } = this.state.run;
+    if (now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
+    const settings = now.catalog()?.settings;
+    if (!frame || !settings) return;
+    const preset = frame.faults.profile === "none" ? null : this.#preset.of(profileLink(frame));
+    this.#custom = customFaultsText({ frame, settings }, preset?.settings);
+  }
+
+  /** @override */
+  render() {
+    const { frame } = this.state.run;
+    if (!frame) return nothing;
+    return html`<form aria-label="Current run" @submit=${(/** @type {Event} */ event) => event.preventDefault()}>
+      ${this.#seed(frame)} ${this.#profiles(frame)} ${this.#settings(frame)}
+    </form>`;
+  }
+
+  /** @param {Frame} frame */
+  #seed({ seed }) {
+    const type = (/** @type {Event} */ event) => {
+      this.#typedSeed = valueOfField(event);
+    };
+    const start = (/** @type {string} */ next) => this.#finish(restartWith(this.app, { seed: next }, { leavesStory: true }));
+    return html`<span class="seed" title="Another seed starts a new run">
+      <label for="seed" class="soft">seed</label>
+      <input id="seed" class="num" type="text" inputmode="numeric" autocomplete="off" .value=${live(this.#typedSeed ?? String(seed))}
+        @input=${type} @blur=${this.#forgetSeed} @change=${(/** @type {Event} */ event) => start(valueOfField(event).trim())} />
+      <button type="button" class="quiet" aria-label="New run with a random seed" title="New run with a random seed"
+        @click=${() => start(randomSeed())}>
+        <svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1 4h2c5 0 4 8 9 8h3M1 12h2c5 0 4-8 9-8h3M13 2l2 2-2 2M13 10l2 2-2 2" /></svg>
+      </button>
+    </span>`;
+  }
+
+  #forgetSeed() {
+    this.#typedSeed = null;
+  }
+
+  /** @param {Frame} frame */
+  #profiles({ faults }) {
+    const chosen = this.#custom ? "custom" : profileKey(faults.profile);
+    /** @type {(name: string, text: string, description: string) => unknown} */
+    const option = (name, text, description) =>
+      html`<optgroup label=${description}><option value=${name} .selected=${live(name === chosen)}>${text}</option></optgroup>`;
+    const choose = (/** @type {Event} */ event) => {
+      const name = valueOfField(event);
+      if (name in PROFILES) void this.#finish(chooseProfile(this.app, name));
+    };
+    return html`<select name="faults" aria-label="Random faults" @change=${choose}>
+      ${this.#custom ? option("custom", this.#custom, "The rates are in Settings, under Changed") : nothing}
+      ${Object.entries(PROFILES).map(([name, text]) => option(name, name === "none" ? "no random faults" : `faults: ${name}`, text))}
+    </select>`;
+  }
+
+  /** Counts the members, since a spare is not a replica. @param {Frame} frame */
+  #settings({ membership: { members } }) {
+    const { route } = this.app.store;
+    const isOpen = this.state.route.panel === "settings" || this.state.route.panel === "rules";
+    const size = `${members.length} ${members.length === 1 ? "replica" : "replicas"}`;
+    return html`<button type="button" aria-expanded=${isOpen}
+      @click=${() => (isOpen ? route.closePanel() : route.showPanel("settings"))}>Settings<span class="size"> · ${size}</span></button>`;
+  }
+
+  /** A rejected value is reported, and reverts to the run's. @param {Promise<unknown>} change */
+  async #finish(change) {
+    await change;
+    this.app.store.notices.notifyRunError();
+    this.#forgetSeed();
+    this.requestUpdate();
+  }
+}
+
+/** @param {Event} event */
+const valueOfField = (event) => /** @type {HTMLInputElement} */ (event.target).value;
+
+customElements.define("vsr-run-controls", RunControls);

@@ -1,0 +1,168 @@
+/** Share's URL: where it starts, and buttons that copy, send or save it. */
+
+import { css, html, nothing } from "lit";
+import { copyText } from "../../browser/clipboard.js";
+import { save } from "../../browser/picture-files.js";
+import { shareUrl } from "../../browser/share-url.js";
+import { countText } from "../../pure/format.js";
+import { SCREENS } from "../../pure/routes.js";
+import { startsBefore } from "../../pure/share/starts.js";
+import { branchOf } from "../../state/store.js";
+import "../editor/authoring.js";
+import { Panel, shared } from "../panel.js";
+import "./public-address.js";
+
+/** Chats cut longer links; longer still is better sent as a file. */
+const LONG = 1800;
+const TOO_LONG = 8000;
+
+const RELATIVE_PREVIEWS = html`<p class="warn soft small">
+  Some apps will show this URL without its preview image, because the site was built without its address.
+  <a href="docs/hosting.html" target="_blank">How to set it</a>
+</p>`;
+
+/** Every page of a site gets its address in the same step, so this one stands for the story pages too. */
+function hasRelativePreviews() {
+  return document.querySelector('meta[property="og:image"]')?.getAttribute("content")?.startsWith(".") ?? false;
+}
+
+/** @param {number} length of the URL */
+function lengthWarning(length) {
+  if (length <= LONG) return nothing;
+  return length > TOO_LONG
+    ? html`<p class="warn">This URL is too long for most apps. Save it as a file, and drop the file on the page to open it.</p>`
+    : html`<p class="warn">Some chat apps truncate URLs longer than ${countText(LONG)} characters. A file is safer.</p>`;
+}
+
+export class ShareLink extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      a {
+        color: inherit;
+      }
+      textarea {
+        width: 100%;
+        height: min(7.2em, 18vh);
+        resize: vertical;
+        margin: 10px 0;
+        word-break: break-all;
+      }
+      vsr-authoring {
+        margin-top: 14px;
+        padding-top: 12px;
+        border-top: 1px solid var(--rule);
+      }
+      .start {
+        display: grid;
+        grid-template-columns: auto minmax(0, 1fr);
+        gap: 8px;
+        align-items: center;
+        margin-bottom: 8px;
+      }
+      .warn {
+        border-left: 3px solid var(--edge);
+        padding-left: 10px;
+        margin-top: 10px;
+      }
+    `,
+  ];
+
+  #url = "";
+  #status = "";
+  /** The tick at which the URL opens; null for the one on screen. @type {number | null} */
+  #start = null;
+
+  get #hasRun() {
+    return SCREENS[this.state.route.screen].hasRun;
+  }
+
+  get #field() {
+    return /** @type {HTMLTextAreaElement} */ (this.renderRoot.querySelector("textarea"));
+  }
+
+  /** @override */
+  render() {
+    const { route, run } = this.state;
+    this.#url = shareUrl(this.app, this.#start);
+    return html`${this.#hasRun && run.shown.tick > 0 ? this.#startField() : nothing}
+      <p class="soft">This URL ${this.#purpose()}</p>
+      <textarea readonly aria-label="URL" .value=${this.#url} @focus=${() => this.#field.select()}></textarea>
+      <div class="row">
+        <button class="main" @click=${this.#copy}>Copy URL</button>
+        ${"share" in navigator ? html`<button @click=${this.#send}>Send to an app…</button>` : nothing}
+        ${route.screen === "library" ? nothing : html`<button @click=${this.#save}>Save as a file</button>`}
+        <span class="soft num">${countText(this.#url.length)} characters</span>
+        <span role="status">${this.#status}</span>
+      </div>
+      ${lengthWarning(this.#url.length)}
+      ${hasRelativePreviews() ? RELATIVE_PREVIEWS : nothing}
+      <vsr-public-address @change=${() => this.#say("")}></vsr-public-address>
+      ${this.#hasRun && !route.editor ? html`<vsr-authoring .app=${this.app}></vsr-authoring>` : nothing}`;
+  }
+
+  /** @override */
+  focus() {
+    void this.updateComplete.then(() => this.renderRoot.querySelector("button")?.focus());
+  }
+
+  #purpose() {
+    const { route, run, jobs } = this.state;
+    if (route.screen === "library") return "opens the story library.";
+    if (route.screen === "bugs") {
+      if (route.task === "experiment" && jobs.experiment) return "runs the same experiment, with the same results.";
+      if (route.task === "bug") return jobs.planted ? "plants the same bug and searches for it." : "opens Plant a bug.";
+      return "opens this tab of Find bugs on the same run, without your results.";
+    }
+    if (this.#start === null) return `replays the run up to tick ${run.shown.tick}, verifies its hash and opens the same view.`;
+    if (this.#start === 0) return "plays the run from its beginning, with all your actions.";
+    return `opens paused at tick ${this.#start}. Play shows what happened next.`;
+  }
+
+  #startField() {
+    const starts = [...startsBefore(this.app.now.faultHistory(0) ?? []), { tick: 0, label: "The beginning" }];
+    const choose = (/** @type {Event} */ event) => {
+      const { value } = /** @type {HTMLSelectElement} */ (event.target);
+      this.#start = value === "" ? null : Number(value);
+      this.#say("");
+    };
+    return html`<label class="start">Start at
+      <select @change=${choose}>
+        <option value="">This moment: tick ${this.state.run.shown.tick}</option>
+        ${starts.map(({ tick, label }) => html`<option value=${tick} ?selected=${tick === this.#start}>${label}</option>`)}
+      </select>
+    </label>`;
+  }
+
+  /** @param {string} status */
+  #say(status) {
+    this.#status = status;
+    this.requestUpdate();
+  }
+
+  async #copy() {
+    if (await copyText(this.#url, this.renderRoot)) return this.#say("Copied.");
+    this.#field.focus();
+    this.#say("Clipboard access was denied. The text is selected: copy it with your keyboard or menu.");
+  }
+
+  /** Opens the system's share sheet. */
+  async #send() {
+    const story = this.#hasRun ? branchOf(this.state)?.telling : null;
+    try {
+      await navigator.share({ title: story?.title ?? document.title, url: this.#url });
+    } catch (error) {
+      const isCancelled = error instanceof DOMException && error.name === "AbortError";
+      if (!isCancelled) this.#say("The browser could not share the URL. Copy it instead.");
+    }
+  }
+
+  #save() {
+    const { frame, shown } = this.state.run;
+    save(new Blob([`${this.#url}\n`], { type: "text/plain" }), `vsr-run-${frame?.seed ?? ""}-${shown.tick}.txt`);
+    this.#say("Saved.");
+  }
+}
+
+customElements.define("vsr-share-link", ShareLink);

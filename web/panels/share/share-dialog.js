@@ -1,0 +1,82 @@
+/** The Share dialog: three tabs of two parts each. It hangs from the top and only its body scrolls, so the tabs never move. */
+
+import { css, html, nothing } from "lit";
+import { keyed } from "lit/directives/keyed.js";
+import { SCREENS } from "../../pure/routes.js";
+import { Dialog } from "../controls/dialog.js";
+import { tabList, tabStyles } from "../controls/tab-list.js";
+import { shared } from "../panel.js";
+import { PARTS, partsOf, TABS } from "./share-tab.js";
+
+/** @import { State } from "../panel.js" */
+
+export class ShareDialog extends Dialog {
+  /** @override */
+  static styles = [
+    shared,
+    Dialog.dialogStyles,
+    tabStyles,
+    css`
+      dialog[open] {
+        --gap: clamp(8px, 10vh - 48px, 64px);
+        --side: clamp(14px, 4vw, 22px);
+        display: flex;
+        flex-direction: column;
+        max-width: none;
+        max-height: calc(100dvh - 2 * var(--gap));
+        margin-top: var(--gap);
+        padding: min(18px, 2vh) 0 0;
+      }
+      .top {
+        margin: 0 var(--side);
+      }
+      [role="tablist"] {
+        flex: none;
+        padding: 0 var(--side);
+        border-bottom: 1px solid var(--rule);
+      }
+      [role="tab"] {
+        flex: 1;
+      }
+      [role="tabpanel"] {
+        padding: 14px var(--side) 20px;
+        overflow: auto;
+        overscroll-behavior: contain;
+        /* A focused field must clear the sticky Copy button. */
+        scroll-padding-bottom: 50px;
+      }
+    `,
+  ];
+
+  /** @override */
+  get dialogName() {
+    return /** @type {const} */ ("share");
+  }
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    return [...super.watched(state), state.route.shareTab];
+  }
+
+  /** @override */
+  render() {
+    const { dialog, screen, shareTab } = this.state.route;
+    const title = SCREENS[screen].hasRun ? "Share this run" : "Share";
+    if (dialog !== "share") return this.frame(title, nothing);
+    const { route } = this.app.store;
+    const { tab } = PARTS[shareTab];
+    const tabs = tabList("Ways to share", TABS, tab, (next) => next !== tab && route.share(partsOf(next)[0][0]));
+    const body = html`<vsr-share-tab role="tabpanel" aria-label=${TABS[tab].label} .app=${this.app}></vsr-share-tab>`;
+    // A new body starts scrolled to its top.
+    return this.frame(title, html`${tabs}${keyed(tab, body)}`);
+  }
+
+  /** @override */
+  updated() {
+    const wasOpen = this.renderRoot.querySelector("dialog")?.open;
+    super.updated();
+    if (!wasOpen) /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("vsr-share-tab"))?.focus();
+  }
+}
+
+customElements.define("vsr-share-dialog", ShareDialog);

@@ -1,0 +1,196 @@
+/** What a challenge puts on the card: its task, budget, hints and verdict. The author's text is never treated as HTML. */
+
+import { html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
+import { progressAt, ticksToVerdict } from "../../pure/story/challenge.js";
+import { withSource } from "../../pure/story/url.js";
+import { branchOf } from "../../state/store.js";
+import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
+import { proseOf } from "./prose.js";
+import { sourceLinks } from "./sources.js";
+import { UrlCopier } from "./url-copier.js";
+
+/** @import { Challenge, Ruling } from "../../pure/story/challenge.js" */
+/** @import { Telling } from "../../pure/types.js" */
+/** @import { CardButton, CardContent } from "./card-source.js" */
+
+const SKIP_TICKS = 500;
+const NOT_REACHED = "Goal not reached yet.";
+const PAUSED = `${NOT_REACHED} Play or skip to let time pass.`;
+
+/** The number of the hint on show, by title. It outlives the card, which another screen removes. @type {Map<string, number>} */
+const shownHints = new Map();
+
+export class ChallengeContent extends CardSource {
+  #copier = new UrlCopier(this.card);
+  /** @type {Ruling | null} */
+  #announced = null;
+
+  /** @override */
+  watched() {
+    return [this.#acts.length, this.#write, ...Object.values(this.#progress)];
+  }
+
+  get #progress() {
+    const { ruling, isJudging } = this.state.story;
+    const { shown } = this.state.run;
+    const progress = progressAt(ruling, shown);
+    return isJudging ? { ...progress, verdict: null } : progress;
+  }
+
+  /** The state of the user's last message. A small screen has no room for the list of writes. */
+  get #write() {
+    const write = this.state.run.frame?.data.writes.findLast(({ by, text }) => by === "person" && text !== null);
+    return write ? `“${write.text}”: ${write.state}.` : "";
+  }
+
+  get #acts() {
+    return actsUpTo(branchOf(this.state)?.acts ?? [], this.state.run.shown.tick);
+  }
+
+  /** @override @param {Telling} story @returns {CardContent} */
+  content(story) {
+    const { verdict, used } = this.#progress;
+    const challenge = /** @type {Challenge} */ (story.challenge);
+    const prose = (/** @type {string} */ text) => paragraphs(text, story.formatted ?? [], new Set());
+    const sources = story.sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(story.sources)}</p>` : nothing;
+    const detail = verdict ? story.title : story.level;
+    const common = {
+      head: html`<span>Challenge${detail ? ` · ${detail}` : ""}</span>`,
+      headline: verdict ? html`<span class=${verdict.outcome}>${headlineOf(verdict)}</span>` : story.title,
+      text: verdict ? html`<p><b>${verdict.reason}</b></p>` : prose(taskOf(story)),
+      spacers: spacers(story, challenge),
+    };
+    if (verdict?.outcome === "solved") {
+      const body = html`${valuesOf(story, "explanation").map(prose)}${this.#copier.field("Solution URL")}${sources}`;
+      return { ...common, body, buttons: this.#solvedButtons(story, verdict) };
+    }
+    const terms = termsOf(challenge, used).map(([name, value]) => html`<span>${name} <b>${value}</b></span> `);
+    const body = html`<p class="detail terms num">${terms}</p>${sources}${this.#status(challenge)}${hintOf(story)}`;
+    return { ...common, body, buttons: this.#buttons(story) };
+  }
+
+  /** @override */
+  updated() {
+    const { verdict } = this.#progress;
+    if (verdict === this.#announced) return;
+    this.#announced = verdict;
+    this.#copier.clear();
+    this.scrollTo("start");
+    if (verdict) this.app.store.notices.say(`${headlineOf(verdict)} ${verdict.reason}`);
+  }
+
+  /** @param {Challenge} challenge */
+  #status({ hold_ticks: hold }) {
+    const { verdict, heldSeconds } = this.#progress;
+    if (verdict || this.#acts.length === 0) return nothing;
+    if (heldSeconds > 0) return html`<p class="detail num">The goal has held for ${heldSeconds} of ${hold / 100} s.</p>`;
+    return html`<p class="detail"><b><bdi>${this.#write}</bdi></b> ${this.state.playback.isPlaying ? NOT_REACHED : PAUSED}</p>`;
+  }
+
+  /** @param {Telling} story @returns {CardButton[]} */
+  #buttons(story) {
+    const last = this.#acts.at(-1);
+    const undo = () => this.#open(this.#linkAt(story, tickOf(last ?? "1") - 1));
+    return [
+      { label: "Skip 5 s", hint: "Let five simulated seconds pass", isOff: this.state.story.isJudging, work: () => this.#skip() },
+      ...(valuesOf(story, "hint").length > 0 ? [{ label: "Hint", work: () => this.#showNextHint(story) }] : []),
+      { label: "Undo", hint: "Take back your last action", isOff: !last, work: undo },
+      { ...this.#retry(story), isMain: this.#progress.verdict !== null },
+    ];
+  }
+
+  /** @param {Telling} story @param {Ruling} solution */
+  #solvedButtons(story, solution) {
+    const next = story.challenge?.next;
+    const onward = next
+      ? { label: "Next challenge", hint: next.title, work: () => this.#open(`challenge=${next.name}`) }
+      : { label: "More challenges", work: () => this.app.store.route.showView("challenges") };
+    const url = new URL(`${isEmbed ? "./" : location.pathname}#${this.#linkAt(story, solution.tick)}`, location.href).href;
+    const copy = { label: "Copy solution URL", work: () => this.#copier.copy(url, "Solution URL copied.") };
+    const leading = next ? [onward, copy] : [copy, onward];
+    return withMain([...(isEmbed ? [copy] : leading), this.#retry(story)]);
+  }
+
+  /** @param {Telling} story */
+  #retry(story) {
+    return { label: "Try again", work: () => this.#open(withSource(story.link, story)) };
+  }
+
+  /** The first hint follows the last. @param {Telling} story */
+  async #showNextHint(story) {
+    const hints = valuesOf(story, "hint");
+    const index = (shownHints.get(story.title) ?? 0) % hints.length;
+    shownHints.set(story.title, index + 1);
+    this.app.store.notices.say(hints[index]);
+    this.card.requestUpdate();
+    await this.card.updateComplete;
+    this.scrollTo("end");
+  }
+
+  /** @param {Telling} story @param {number} tick @returns {string} this attempt, cut off after that tick */
+  #linkAt(story, tick) {
+    const act = actsUpTo(this.#acts, tick).join("_") || null;
+    return withSource(mergeLink(branchOf(this.state)?.cluster ?? story.link, { act, at: tick }), story);
+  }
+
+  /** @param {string} link */
+  #open(link) {
+    return this.app.opener.open(link, { isCalm: true, isGiven: true });
+  }
+
+  async #skip() {
+    const { ruling } = this.state.story;
+    const { shown } = this.state.run;
+    const { isPlaying } = this.state.playback;
+    const left = ticksToVerdict(ruling, shown.tick);
+    await this.app.time.seek({ tick: shown.tick + Math.min(SKIP_TICKS, left), step: 0 });
+    if (isPlaying && left > SKIP_TICKS) this.app.store.playback.play();
+  }
+}
+
+/** @param {Telling} story @param {string} field */
+export function valuesOf(story, field) {
+  return (story.challenge_fields ?? []).filter(({ name }) => name === field).map(({ value }) => value);
+}
+
+/** @param {Telling} story */
+function taskOf({ hook, cards }) {
+  return [hook, ...cards.map(({ text }) => text)].filter(Boolean).join("\n");
+}
+
+/** @param {Challenge} challenge @param {number} used */
+function termsOf({ named_goal, tools, budget: { max, unit } }, used) {
+  const units = (max ?? used) === 1 ? unit : `${unit}s`;
+  return [
+    ["Goal:", named_goal],
+    ["Tools:", tools.join(", ").replace("one-way", "one-way cut")],
+    ["Used:", max === null ? `${used} ${units}` : `${used} of ${max} ${units}`],
+  ];
+}
+
+/** @param {Telling} story */
+function hintOf(story) {
+  const [hints, number] = [valuesOf(story, "hint"), shownHints.get(story.title) ?? 0];
+  const label = html`<b>Hint ${number} of ${hints.length}.</b> `;
+  const explained = new Set();
+  const lines = hints[number - 1]?.split("\n") ?? [];
+  return lines.map((line, index) => html`<p class="detail">${index === 0 ? label : nothing}${proseOf(line, story.formatted ?? [], explained)}</p>`);
+}
+
+/** Room for the task with each of its hints, and for the explanation. @param {Telling} story @param {Challenge} challenge */
+function spacers(story, challenge) {
+  const terms = termsOf(challenge, 0).map((term) => html`<b data-text=${term.join(" ")}></b>`);
+  const sources = story.sources.length > 0 ? html`<p class="sources" data-text="Source"></p>` : nothing;
+  const details = html`<p class="detail terms">${terms}</p>${sources}<p class="detail" data-text=${PAUSED}></p>`;
+  const hints = valuesOf(story, "hint").map((hint) => html`<p class="detail" data-text="Hint 0 of 0. ${hint}"></p>`);
+  const playing = [nothing, ...hints].map((hint) => spacer(story.title, taskOf(story), [details, hint]));
+  return [...playing, spacer("Solved.", [NOT_REACHED, ...valuesOf(story, "explanation")].join("\n"), sources)];
+}
+
+/** @param {Ruling} ruling */
+function headlineOf({ outcome }) {
+  if (outcome === "solved") return "Solved.";
+  return outcome === "invalid-challenge" ? "Invalid challenge." : "Not solved.";
+}

@@ -1,0 +1,234 @@
+/** What a story puts on the card: its text, quiz and navigation buttons. The text is untrusted, so it is never rendered as HTML. */
+
+import { html, nothing } from "lit";
+import { guard } from "lit/directives/guard.js";
+import { isEmbed } from "../../browser/host.js";
+import { OPENING_ID, pathEnding, plantedBugOf } from "../../pure/story/library.js";
+import { isPrediction, questionAt } from "../../pure/story/outcomes.js";
+import { cardsOf, lingeringCard, storyAfter } from "../../pure/story/playback.js";
+import { parseSources } from "../../pure/story/sources.js";
+import { branchOf } from "../../state/store.js";
+import { explain } from "../controls/term.js";
+import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
+import { proseOf } from "./prose.js";
+import { sourceLinks } from "./sources.js";
+
+/** @import { StoryAnswer, Telling } from "../../pure/types.js" */
+/** @import { Caption, CaptionStep, Told } from "../../state/slices/story.js" */
+/** @import { CardButton, CardContent, Formatted } from "./card-source.js" */
+
+export class StoryContent extends CardSource {
+  /** The answers last scrolled into view. @type {Told["answers"] | undefined} */
+  #answers;
+
+  /** @override */
+  watched() {
+    return [this.state.run.beside];
+  }
+
+  /** @override @param {Telling} story @param {Caption} caption @returns {CardContent} */
+  content(story, caption) {
+    const { told, step } = caption;
+    const formatted = told.outcome?.formatted ?? story.formatted?.filter(({ card }) => card === told.number) ?? [];
+    // Each glossary term is a button, and the first screen has no room for more.
+    const seen = story.name === OPENING_ID ? null : new Set();
+    const buttons = this.#buttons(step, told);
+    const choices = buttons.filter(({ kind }) => kind === "choice");
+    const previous = lingeringCard(caption, story);
+    const { title, text } = previous ?? caption;
+    const verdict = told.verdict ? html`<strong>${told.verdict}</strong>` : nothing;
+    return {
+      head: head(caption),
+      headline: title && proseOf(title, formatted, null),
+      isStale: Boolean(previous),
+      text: step === "broke" ? html`<p>${explain(text, new Set())}</p>` : paragraphs(text, formatted, seen),
+      body: html`${previous ? answersOf(previous.answers, formatted, -1) : nothing}
+        ${step === "end" && endingOf(story) ? html`<p><strong>${endingOf(story)}</strong></p>` : nothing}
+        ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
+        ${answersOf(told.answers, formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
+        ${predictions(choices)} ${this.#offers(caption)} ${this.#sources(caption)}`,
+      spacers: guard([story], () => spacers(story)),
+      buttons: choices.length > 0 ? [] : buttons,
+      note: choices.length > 0 ? html`<span class="soft">Choose an answer above.</span>` : verdict,
+    };
+  }
+
+  /**
+   * The card's action links. Those of a card that waits for the reader are its main buttons instead.
+   * @param {Caption} caption
+   */
+  #offers({ step, told }) {
+    const story = branchOf(this.state)?.telling;
+    const offers = story?.cards[told.number - 1]?.invites ?? [];
+    if (offers.length === 0 || told.isWaiting || !["card", "end", "over"].includes(step)) return nothing;
+    return html`<div class="answers" role="group" aria-label="Suggested actions">
+      ${offers.map(({ text, act }) => html`<button @click=${() => this.app.audience.perform(act)}>${text}</button>`)}
+    </div>`;
+  }
+
+  /**
+   * Shown at the end, and on the cover except in embeds, where height is scarce.
+   * @param {Caption} caption
+   */
+  #sources({ step, title, told }) {
+    const sources = branchOf(this.state)?.telling?.sources ?? [];
+    const isShown = ["end", "over", "broke"].includes(step) || (title === told.story && !isEmbed);
+    return isShown && sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(sources)}</p>` : nothing;
+  }
+
+  /** @override */
+  updated() {
+    const answers = this.state.story.caption?.told.answers;
+    if (answers === this.#answers || (answers?.length === 0 && this.#answers?.length === 0)) return;
+    this.#answers = answers;
+    // A long quiz overflows a small screen.
+    this.scrollTo(answers?.length ? "end" : "start");
+  }
+
+  /** @param {string | undefined} title of the next story @returns {CardButton[]} where the end of this story leads */
+  #onward(title) {
+    const { audience } = this.app;
+    const story = branchOf(this.state)?.telling;
+    if (story?.name !== OPENING_ID) return [{ label: "Next story", hint: title, work: () => audience.next() }];
+    return [
+      { label: "Try to lose it", work: () => audience.dare() },
+      { label: "Plant a bug", work: () => audience.plantBug() },
+    ];
+  }
+
+  /** @returns {CardButton[] | null} where the end of a found bug's replay leads */
+  #afterBug() {
+    const { audience } = this.app;
+    const story = branchOf(this.state)?.telling;
+    const bug = plantedBugOf(story);
+    if (!story || !bug || isEmbed) return null;
+    const replay = (/** @type {string | null} */ rule) => () => audience.replayBug(story.words, rule);
+    const search = (/** @type {boolean} */ isFixed) => () => audience.plantBug({ bug, isFixed });
+    return withMain(
+      story.isBrokenRun
+        ? [
+            { label: "Play it with the fix", work: replay(null) },
+            { label: "Back to the search", work: search(false) },
+          ]
+        : [
+            { label: "Run all seeds with the fix", work: search(true) },
+            { label: "See the bug again", work: replay(story.rules[0]) },
+          ],
+    );
+  }
+
+  /**
+   * @param {CaptionStep} step
+   * @param {Told} told
+   * @returns {CardButton[]} the card's buttons, the main one first
+   */
+  #buttons(step, { number, count, answers, chosen, hasRules, isWaiting, isReplay, outcome, isLost, ahead }) {
+    const { audience } = this.app;
+    const { beside } = this.state.run;
+    const { isPlaying } = this.state.playback;
+    const { stories } = this.state.story;
+    const goOn = () => audience.goOn();
+    const back = number > 0 ? [{ label: "Back", work: () => audience.back() }] : [];
+    const story = branchOf(this.state)?.telling;
+    const offersChallenge = endingOf(story) !== undefined;
+    /** @type {CardButton} */
+    const again = { label: "Replay", work: () => audience.again(), ...(offersChallenge && { kind: "optional" }) };
+    const mend = { label: "Restore the rule", work: () => audience.mend(), isMain: step === "broke" };
+    const nextTitle = storyAfter(stories, story?.name ?? null)?.title;
+    // An embed shows only its author's story, so it has no "Next story" button.
+    const next = isEmbed ? [] : this.#onward(nextTitle);
+    const breakIt = hasRules ? [{ label: "Break it", work: () => audience.breakIt() }] : [];
+    const compare = { label: "Show side by side", hint: "With and without the rule", work: () => this.app.beside.openRules(), isMain: true };
+    const broke = beside ? [{ ...mend, isMain: true }, ...next] : [compare, { ...mend, isMain: false }, ...next];
+    /** @type {CardButton[]} */
+    const endButtons = this.#afterBug() ?? (story?.isBrokenRun ? broke : withMain([...breakIt, ...next, again]));
+    if (offersChallenge) endButtons.push({ label: "Try a challenge", work: async () => this.app.store.route.showView("challenges") });
+    const isQuizOpen = answers.length > 0 && chosen === null;
+    if (isWaiting && isReplay)
+      return withMain([
+        { label: "Watch what happened", work: goOn },
+        { label: "Try it yourself", work: () => audience.showCard(number) },
+      ]);
+    const asked = isWaiting ? (story?.cards[number - 1]?.invites ?? []) : [];
+    // Neither prediction is the main button, which would suggest an answer.
+    if (isPrediction(asked)) return asked.map((button) => ({ label: button.text, work: () => audience.predict(button), kind: "choice" }));
+    const choices = [...asked, ...(outcome?.invites ?? [])].map(({ text, act }) => ({ label: text, work: () => audience.perform(act) }));
+    if (choices.length > 0 && step !== "outcome") return withMain([...choices, ...back]);
+    const clip = isLost && !isEmbed ? [{ label: "Save the clip", work: () => this.app.store.route.share("clip") }] : null;
+    const onward = number < count ? [...(clip ?? []), { label: "Next", work: () => audience.showCard(number + 1) }] : (clip ?? [...breakIt, ...next]);
+    const retry = choices.length > 0 ? [] : [{ label: "Try again", work: () => audience.back() }];
+    /** @type {Record<CaptionStep, CardButton[]>} */
+    const buttons = {
+      card: [{ label: isQuizOpen ? "Show me" : "Next", work: goOn, isMain: !isQuizOpen }, ...back],
+      way: [{ label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying }, ...back],
+      challenge: [],
+      end: endButtons,
+      outcome: ahead === "nothing" ? withMain([...choices, ...onward, ...retry]) : [...choices, { label: "Skip ahead", work: goOn }, ...retry],
+      over: endButtons,
+      stuck: [again, ...back, ...next],
+      aside: [{ label: "Back to the story", work: () => audience.comeBack(), isMain: true }],
+      // "Skip ahead" is disabled, not hidden, until its target is known, so that a click does not hit the next button instead.
+      without: ahead === "nothing" ? [mend] : [{ label: "Skip ahead", work: () => audience.skip(), isOff: ahead === "sought" }, mend],
+      broke,
+    };
+    return buttons[step];
+  }
+}
+
+/**
+ * The closing text of a learning path. Embeds and "Break it" runs have none.
+ * @param {Telling | null | undefined} story
+ */
+function endingOf(story) {
+  return isEmbed || story?.isBrokenRun ? undefined : pathEnding(story?.name);
+}
+
+/** @param {Caption} caption */
+function head({ title, step, told: { story, number, count, prediction } }) {
+  if (prediction) return html`<span>You predicted: <bdi>${prediction}</bdi></span>`;
+  if (step === "outcome") return nothing;
+  const position = number === 0 ? nothing : html`<span class="num">${number} of ${count}</span>`;
+  return html`<span>${title === story ? "Story" : story}</span>${position}`;
+}
+
+/** One for each card and outcome. @param {Telling} story */
+function spacers(story) {
+  const cards = cardsOf(story);
+  const sources = `Source: ${story.sources
+    .flatMap(parseSources)
+    .map(({ label }) => label)
+    .join(" · ")}`;
+  return [...cards, ...story.questions.flatMap(({ outcomes }) => outcomes)].map(({ title, text, answers, invites }, index) => {
+    const isInRow = index >= cards.length || questionAt(story, index) !== undefined;
+    const isLast = index === cards.length - 1 && !isInRow;
+    const arePredictions = index < cards.length && isPrediction(invites);
+    const buttons = [answers, isInRow && !arePredictions ? [] : invites].filter(({ length }) => length > 0);
+    const body = html`
+      ${isLast && endingOf(story) ? html`<p><strong data-text=${endingOf(story)}></strong></p>` : nothing}
+      ${buttons.map((each) => html`<div class="answers ${isInRow && arePredictions ? "choices" : ""}">${each.map(({ text }) => html`<button data-text=${text}></button>`)}</div>`)}
+      ${story.sources.length > 0 && (isLast || (index === 0 && !isEmbed)) ? html`<p class="sources" data-text=${sources}></p>` : nothing}`;
+    return spacer(title, text, body);
+  });
+}
+
+/**
+ * @param {StoryAnswer[]} answers
+ * @param {Formatted} formatted
+ * @param {number | null} chosen -1 shows the right answer
+ * @param {(answer: number) => void} take
+ */
+function answersOf(answers, formatted, chosen, take = () => {}) {
+  if (answers.length === 0) return nothing;
+  const markOf = (/** @type {number} */ index) => (answers[index]?.is_right ? "right" : index === chosen ? "wrong" : "");
+  return html`<div class="answers" role="group" aria-label="Answers">
+    ${answers.map(({ text }, index) => html`<button class=${chosen === null ? "" : markOf(index)} aria-disabled=${chosen !== null} @click=${() => take(index)}>${proseOf(text, formatted, null)}</button>`)}
+  </div>`;
+}
+
+/** @param {CardButton[]} choices */
+function predictions(choices) {
+  if (choices.length === 0) return nothing;
+  return html`<div class="answers choices" role="group" aria-label="Predictions">
+    ${choices.map(({ label, work }) => html`<button @click=${work}>${label}</button>`)}
+  </div>`;
+}

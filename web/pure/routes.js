@@ -1,0 +1,70 @@
+/** The page's places and screens, and their names in a URL. `panels/shell/page.js` has each screen's component. */
+
+import { freePlayLink } from "./new-run.js";
+
+export const FREE_PLAY_SEED = 211;
+
+/** The header's navigation. */
+export const PLACES = {
+  learn: { label: "Learn", href: "?view=stories" },
+  free: { label: "Free play", href: `?#${freePlayLink(FREE_PLAY_SEED)}` },
+  bugs: { label: "Find bugs", href: "?view=bug" },
+};
+
+/** A screen without `hasRun` pauses the run, and has no playback keys. */
+export const SCREENS = /** @type {const} */ ({
+  guided: { place: "learn", hasRun: true },
+  library: { place: "learn", hasRun: false },
+  editor: { place: "learn", hasRun: true },
+  free: { place: "free", hasRun: true },
+  bugs: { place: "bugs", hasRun: false },
+});
+
+/** The timeline's tabs. */
+export const LEVELS = {
+  overview: { label: "Overview" },
+  messages: { label: "Messages" },
+  executor: { label: "Tasks" },
+  charts: { label: "Charts" },
+};
+
+/** What each value of the URL's `view` opens. A level leaves the screen to the run. */
+export const VIEW_ROUTES = /** @type {const} */ ({
+  overview: { level: "overview" },
+  messages: { level: "messages" },
+  executor: { level: "executor" },
+  charts: { level: "charts" },
+  stories: { screen: "library", section: "stories" },
+  challenges: { screen: "library", section: "challenges" },
+  bug: { screen: "bugs", task: "bug" },
+  fuzz: { screen: "bugs", task: "fuzz" },
+  search: { screen: "bugs", task: "search" },
+  crashes: { screen: "bugs", task: "crashes" },
+  experiment: { screen: "bugs", task: "experiment" },
+});
+
+/** The panels that open as a card beside the run, by their word in the URL's `panels`. */
+export const PANEL_NAMES = /** @type {const} */ (["events", "settings", "rules", "faults", "invariants", "inspector", "runs"]);
+
+/**
+ * @typedef {keyof typeof PLACES} Place
+ * @typedef {keyof typeof SCREENS} Screen
+ * @typedef {keyof typeof LEVELS} Level
+ * @typedef {keyof typeof VIEW_ROUTES} UrlView
+ * @typedef {Extract<(typeof VIEW_ROUTES)[UrlView], { screen: "bugs" }>["task"]} BugTask
+ * @typedef {(typeof PANEL_NAMES)[number]} PanelName
+ */
+
+/** @param {string | null} name @returns {UrlView | null} */
+export function parseView(name) {
+  return name !== null && Object.hasOwn(VIEW_ROUTES, name) ? /** @type {UrlView} */ (name) : null;
+}
+
+const URL_VIEWS = /** @type {UrlView[]} */ (Object.keys(VIEW_ROUTES));
+
+/** @param {{ screen: Screen, level: Level } & Record<string, unknown>} route @returns {UrlView} */
+export function viewOf(route) {
+  if (SCREENS[route.screen].hasRun) return route.level;
+  const opensRoute = (/** @type {UrlView} */ view) => Object.entries(VIEW_ROUTES[view]).every(([key, value]) => route[key] === value);
+  return URL_VIEWS.find((view) => "screen" in VIEW_ROUTES[view] && opensRoute(view)) ?? route.level;
+}
