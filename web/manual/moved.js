@@ -32,6 +32,7 @@ export const MOVED = {
   "sweeps.html#in-the-browser": "sweeps.html",
   "stories.html#extending-the-library": "adding.html#a-story",
   "challenges.html#adding-a-built-in-challenge": "adding.html#a-challenge",
+  "invariants.html#steps-that-come-too-early": "invariants.html#wrong-steps",
   "protocol.html#9-topic-durability": "replicated.html",
   "protocol.html#the-longest-surviving-prefix": "replicated.html#the-longest-surviving-prefix",
   "protocol.html#wiped-replicas-in-a-replicated-group": "replicated.html#wiped-replicas",

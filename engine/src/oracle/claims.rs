@@ -1,5 +1,18 @@
 //! Checkers relax their demands on a replica that says it is, for example, rebuilding a wiped disk.
 //! This module verifies such claims, so that a buggy replica cannot use one to avoid a check.
+//!
+//! These claims are false:
+//!
+//! - A checkpoint or a loaded snapshot that was never written to its disk (I18).
+//! - The end of a rebuild, without an op that was executed before the wipe (I7).
+//! - A write in flight, while its disk is idle and has space (I14).
+//! - Rebuilding, although no fault has destroyed its superblock (I16).
+//! - Having lost acks from memory, if it never crashed in a `replicated` group, or has since
+//!   regained the whole log and a healthy primary (I16).
+//! - Needing state transfer, with a healthy primary and no newer checkpoint anywhere (I13).
+//!
+//! The last four are violations only once they have been false on a healthy replica for longer than
+//! the liveness bound.
 
 use super::invariant::Invariant;
 use super::liveness::active_faults::Connectivity;

@@ -1,6 +1,10 @@
 //! Tracks the copies of log entries that injected faults destroyed in a group that acks from
 //! memory. The simulator compares memories and disks before and after each fault, so the protocol
 //! under test cannot influence which losses I4 permits.
+//!
+//! A copy is a body in a log or a WAL slot, or a state machine or intact snapshot that includes the
+//! op. One that survived the faults is disregarded if it was then overwritten in a view that had
+//! already been replaced.
 
 use super::canonical_log::CanonicalLog;
 use super::configurations::ReplicationQuorums;

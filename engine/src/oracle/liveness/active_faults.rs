@@ -1,4 +1,7 @@
 //! The faults active on replicas and links, which decide whether progress can be required.
+//!
+//! After a timeout is changed, a replica is not healthy until its timers with the old value have
+//! expired. The same holds after a slow disk recovers, until its slow operations have completed.
 
 use std::cell::OnceCell;
 

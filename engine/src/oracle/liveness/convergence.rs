@@ -3,6 +3,10 @@
 //! checker and sets the deadline.
 //!
 //! Exception: a core that lacks voters or a required prepare is expected to stall, which I17 proves.
+//!
+//! The deadline starts again for as long as the core provably needs a replica outside it. If a timeout is
+//! too short for the latency, the stall is expected, and the healed cluster is checked again with the
+//! timeouts reset.
 
 use crate::ids::{GROUP_METADATA, GroupId, ReplicaId};
 use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};

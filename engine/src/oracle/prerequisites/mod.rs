@@ -3,6 +3,21 @@
 //!
 //! Like a replica's own assertions (I0), these checks end once a rule has been disabled, so that the run shows
 //! what the rule protects. They also assume quorums that intersect, and faults within the fault atlas.
+//!
+//! What each step needs:
+//!
+//! - Promising a view or an incarnation (I7), or reporting a commit number as synced (I18): that value in the
+//!   superblock.
+//! - An ack in a `persisted` group (I11): the entry in both WAL rings, or a checkpoint that covers it.
+//!   Injected damage is exempt.
+//! - A checkpoint (I18): its snapshot.
+//! - Opening a topic partition (I7): the commit that created it, on a replication quorum.
+//! - Ending a rebuild (I7): enough responses to confirm the view.
+//! - Marking a disk as rebuilt (I7): every op that was executed before the wipe.
+//! - Marking a disk as rebuilt, or starting a view (I7): the incarnations of earlier rebuilds, which void
+//!   those replicas' old votes.
+//! - A `StartViewChange` after a rebuild (I7): the end of the rebuild in the superblock.
+//! - Nacking again after losing acks from memory (I17): every body of the view's log.
 
 mod reported_logs;
 

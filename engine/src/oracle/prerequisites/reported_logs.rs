@@ -1,5 +1,8 @@
 //! Checks the log in each DoViewChange and StartView as it is sent. A wrong report loses an op only if its sender is
 //! the op's last witness, which a fuzzer rarely achieves.
+//!
+//! A sender must not nack a committed op that it acked in its `log_view` (I17), nor list an entry that does not
+//! belong to that log's view (I8).
 
 use std::collections::VecDeque;
 use std::rc::Rc;

@@ -2,6 +2,8 @@
 //! configured limits.
 //!
 //! Exception: packets held by the user do not count towards a link's capacity.
+//!
+//! After the capacity is lowered, packets already in flight may exceed it until they arrive.
 
 use crate::ids::{Process, ReplicaId};
 use crate::oracle::invariant::Invariant;

@@ -15,6 +15,9 @@
 //! In a `persisted` group, unreadable copies and wiped disks are no exception. A replica that cannot read an op
 //! abstains, and a wiped one neither votes nor acks until it is rebuilt. Both may stall the group forever, but
 //! must never lose data.
+//!
+//! Ignored fsyncs excuse a loss even if the op's last holder sent its `DoViewChange` before it became
+//! unreachable, because that message has the op's header but not its body.
 
 use std::collections::VecDeque;
 use std::fmt;

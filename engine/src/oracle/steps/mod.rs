@@ -3,6 +3,24 @@
 //!
 //! The checks read the input, the effects and the replica's memory, and call none of its guards. Like those in
 //! `prerequisites/`, they need quorums that intersect and faults within the fault atlas, and most need every rule enabled.
+//!
+//! The promises:
+//!
+//! - A stale message changes nothing.
+//! - The queue holds one request per client, and they are prepared in order.
+//! - A rebuild's log and responses were sent after the wipe, and its incarnation voids the earlier votes.
+//! - A fetched snapshot is not from a newer view. In a `replicated` group, it was offered in the replica's view. This
+//!   is checked even with a rule disabled.
+//! - A write replaces neither the checkpoint's snapshot, nor a WAL slot that belongs to another op.
+//! - The log grows by children of its head, from the primary. Only a new view's log lowers its head or commit number.
+//! - An acked entry and those before it are stored, and the next checkpoint is not overdue. The primary counts only
+//!   acks of that entry.
+//! - A vote describes the log truly. An inventory covers every body, and any pending snapshot.
+//! - A new view's log comes from a quorum of valid votes. Its primary holds every entry before it serves, and prepares
+//!   no request twice.
+//! - A message's sender has the role and status that it implies, and is not its receiver.
+//! - A replica appends the next entry, follows a newer view, and serves the log, entry or snapshot that it has.
+//! - A spare executes nothing in a `replicated` group.
 
 mod gate;
 mod handover;
