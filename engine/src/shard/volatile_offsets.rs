@@ -1,5 +1,6 @@
 //! Consumer offsets that a primary keeps only in memory. Storing one takes a single round trip, but
 //! a crash loses it. Such requests never enter the log.
+//! They are served at once, even if the primary has yet to open their session.
 
 use std::rc::Rc;
 

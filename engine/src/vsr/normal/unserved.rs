@@ -1,5 +1,8 @@
 //! Replacing a primary that serves nobody (protocol section 4). One that gets no request has no op to abdicate for, and
 //! its heartbeats would prevent a view change forever. Only the backups see its clients retry.
+//!
+//! Arrivals of a request count at most once per retry period: `heartbeat-wait` or half of `abdicate`, whichever is
+//! longer. The first two set the pace. An interval of over 2.5 times the one before starts the count again.
 
 use crate::collections::VecMap;
 use crate::ids::{ClientId, Op, RequestNumber};

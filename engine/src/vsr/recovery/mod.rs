@@ -1,5 +1,9 @@
 //! Formatting, recovery from disk, and finding the current primary (protocol section 6). Recovery must never
 //! execute or discard an entry whose status is unverified.
+//!
+//! If the two WAL rings hold different entries for one op, the replica waits until the hash chain proves the
+//! one in the prepare ring, and then rewrites the slot, even if it executed that entry at boot. Until then
+//! it does not serve the entry, which may be the only copy.
 
 mod backoff;
 pub(super) mod earlier_acks;

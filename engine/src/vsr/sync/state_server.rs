@@ -1,6 +1,8 @@
 //! The sending side of state transfer (protocol section 7). A replica offers only a durable
 //! checkpoint, and pins it for that receiver. The pin has no timeout, so neither a newer checkpoint
 //! nor a slow network restarts the transfer. This costs at most one snapshot in memory per peer.
+//!
+//! A pin lasts until the receiver needs a later snapshot, or this replica restarts.
 
 use std::rc::Rc;
 

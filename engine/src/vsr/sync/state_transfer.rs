@@ -7,6 +7,12 @@
 //! peer is asked next, so the transfer completes if one peer stays up and responds, however slowly.
 //!
 //! The receiver must not drop an entry until the snapshot that replaces it is durable.
+//!
+//! A snapshot becomes too old only if the receiver adopts a longer log, so it asks for none during
+//! the transfer. It prefers a snapshot within one WAL of its head, but in the end takes any that
+//! advances it, because the only reachable peer may be lagging too.
+//!
+//! A rebuilding replica still asks for logs meanwhile, but adopts only that of a newer view.
 
 use std::rc::Rc;
 

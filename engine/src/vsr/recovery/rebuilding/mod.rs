@@ -21,6 +21,12 @@
 //! quorum that includes a responder. A response stops counting if its sender is wiped too.
 //!
 //! All of this needs a new incarnation to be higher than every earlier one, which `claim.rs` ensures.
+//!
+//! # Messages
+//!
+//! A replica sends `ClaimIncarnation` until it has its incarnation, and `RequestRebuild` from then on. Backups respond
+//! with `ClaimAnswer` and `RebuildAnswer`, and a primary with `RebuildOffer`. In a `replicated` group, a replica makes
+//! no claim, but waits for the incarnation that it is granted in the metadata group.
 
 mod claim;
 
