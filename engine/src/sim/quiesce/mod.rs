@@ -2,6 +2,12 @@
 //! stay broken. The core must converge. If it provably cannot, everything is healed, and then the
 //! whole cluster must converge, unless a fault outside the fault atlas destroyed data that it needs.
 //! A change of members that is in progress must finish first, under the run's load.
+//!
+//! A change of members excuses no stall. The proof `primary-unreachable` applies to any wiped
+//! machine that a group needs, because it gets its incarnation from the metadata group's primary,
+//! whether or not it is a member there. While a topic partition is provably stalled, the next
+//! request may wait. The metadata group must still serve, and the request must complete once every
+//! fault is healed.
 
 pub(super) mod final_checks;
 mod stall_proof;

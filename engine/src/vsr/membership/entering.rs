@@ -3,6 +3,12 @@
 //! One rule says when: a replica enters a configuration in the superblock write that makes a snapshot of it the
 //! checkpoint. It takes that snapshot itself when it executes the handover, or fetches it from a machine that has
 //! entered. No primary is needed for that.
+//!
+//! A member clears its corrupt WAL slots after it has entered, and before it stores a view's log. It has acked
+//! nothing in the new configuration, so they hide no op. After a restart they would look like the loss of an
+//! acked op, which a smaller replication quorum may not survive.
+//!
+//! For a topic partition that it does not have, a spare redirects clients to the metadata group's members.
 
 use std::rc::Rc;
 

@@ -1,4 +1,8 @@
 //! Ending a configuration: the wish for other members, and the handover op.
+//!
+//! A primary abdicates, as if the handover were waiting to commit, if it hears no replication
+//! quorum or its WAL has no room for the handover. So does one whose survey shows that it would get
+//! too few acks while a backup could hand over, and it then steps down to that backup.
 
 use std::rc::Rc;
 

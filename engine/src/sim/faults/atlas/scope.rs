@@ -1,4 +1,14 @@
 //! When a configuration's limits begin to apply during a change of members (`docs/membership.md`, "What the fuzzer excuses").
+//!
+//! In each group, the new configuration's limits begin as follows:
+//!
+//! - Corrupt WAL slots and snapshots: when that machine begins to enter.
+//! - Stopping a primary that a wiped member cannot do without: when that primary begins to enter.
+//! - Failed fsyncs, and `min-survivors`: when the handover is executed.
+//! - Wipes: when the handover is prepared. Before that, a wipe is limited only if the primary could still act on a
+//!   survey report whose sender has been wiped, or is about to be.
+//!
+//! A request also forbids wipes of the old members, if one could stall the change with their quorums.
 
 use crate::ids::{GroupId, ReplicaId, View};
 use crate::oracle::SurveyRound;
