@@ -4,6 +4,12 @@
 //! unsynced op. A message stays in the network for as long as anyone could act on it, which covers loss,
 //! delay, reordering and duplication. Logs are chosen by the real `dvc_merge::merge`. Superblock writes and
 //! repair are atomic here.
+//!
+//! A wiped replica that stays silent deadlocks the group. A committed op that a replica still holds is
+//! truncated if the wiped one is counted by its `RequestRebuild`, sends its log without the promise, or
+//! keeps the promise only in memory. With a persisted promise, neither happens.
+//!
+//! Run it with `cargo test -p engine --lib rebuilding::model`.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;

@@ -4,6 +4,9 @@
 //! entry of the view before it, or restore one that that view replaced. The model tracks the committed entries that
 //! have a copy left, from the disks and memories alone. Every later view must contain them, and the healed cluster
 //! must execute them.
+//!
+//! Each view has 60 choices: which backup misses it, how far it gets, and which partition or crashes end it.
+//! `cargo test -p engine --lib deep_model -- --ignored` plays all histories of three views, and some of eight.
 
 use std::rc::Rc;
 

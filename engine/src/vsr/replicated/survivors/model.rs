@@ -4,6 +4,10 @@
 //! from memory, each op reaches one disk or none, and replicas crash. A view change follows. The
 //! model then works out which ops have a copy left, from the disks and memories alone, and requires the
 //! new view's log to be exactly the longest prefix of those.
+//!
+//! In the first round, both ackers of three ops crash. The third replica lags, and stays up, crashes or
+//! is wiped. In the second, a backup misses the view, which acks at most one op before its primary
+//! crashes with any of the backups.
 
 use crate::ids::Checksum;
 use crate::vsr::Replica;
