@@ -67,6 +67,9 @@ test("by touch: the run pauses, bad input changes nothing, and stopping says how
   await person.button("Play").tap();
   await person.findBugs("Search from here");
   const panel = panelOf(person);
+  // Only Stop may end this search, so its goal is out of reach and its limit far away.
+  await panel.getByLabel("Goal").selectOption("A violation");
+  await panel.getByLabel("Time limit").selectOption("5 min");
   await person.button("Search").tap();
   await panel.getByText(/^[1-9]\d* attempts/).waitFor({ timeout: 30_000 });
   await person.button("Stop").tap();
