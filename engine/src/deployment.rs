@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::ids::{Process, REPLICAS_MAX};
+use crate::ids::{ClientId, Process, REPLICAS_MAX};
 
 /// The settings for the first members, quorum sizes, regions and client retries. Change them through
 /// [`Setting`](crate::Setting).
@@ -21,6 +21,8 @@ pub struct Deployment {
     pub retries_to_all: bool,
     /// A bit for each machine that starts as a member, or 0 for all of them.
     pub(crate) members: u32,
+    /// Whether C0 sends only the requests that actions give it.
+    pub(crate) has_own_client: bool,
 }
 
 impl Deployment {
@@ -33,7 +35,13 @@ impl Deployment {
         region_delays: RegionDelays::NONE,
         retries_to_all: false,
         members: 0,
+        has_own_client: false,
     };
+
+    /// The client that is exempt from background load and random logins.
+    pub(crate) fn own_client(self) -> Option<ClientId> {
+        self.has_own_client.then_some(ClientId(0))
+    }
 
     /// Returns the region that a replica or client is in.
     #[must_use]

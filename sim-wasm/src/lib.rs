@@ -7,6 +7,7 @@
 //! A call that documents no errors fails only if serialization does.
 
 mod compat;
+mod details;
 mod experiment;
 mod history;
 mod judge;

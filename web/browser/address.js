@@ -21,6 +21,7 @@ import { pageUrl, showRoute, showView, viewQuery } from "./view-query.js";
  * @property {number} depth the number of open layers that it stands for
  * @property {boolean} isFirst of its visit
  * @property {State["route"]["panel"]} panel
+ * @property {State["selection"]["target"]} [target]
  * @property {number | null} pausedCard
  * @property {string | null} words the text of a story that is too long for the URL
  */
@@ -136,7 +137,13 @@ export class Address {
   /** @param {"pushState" | "replaceState"} method @param {State} state @param {string} url */
   #put(method, state, url = pageUrl(this.#linkOf(state), viewQuery(state))) {
     /** @type {Entry} */
-    const entry = { ...this.#position, panel: state.route.panel, pausedCard: pausedCard(state), words: branchOf(state)?.telling?.words || null };
+    const entry = {
+      ...this.#position,
+      panel: state.route.panel,
+      target: state.selection.target,
+      pausedCard: pausedCard(state),
+      words: branchOf(state)?.telling?.words || null,
+    };
     if (method === "replaceState" && url === location.href && JSON.stringify(entry) === JSON.stringify(history.state)) return;
     try {
       history[method](entry, "", url);
@@ -163,7 +170,7 @@ export class Address {
   }
 
   /** @param {Entry} entry */
-  #moveWithinVisit({ visit, depth, isFirst, panel }) {
+  #moveWithinVisit({ visit, depth, isFirst, panel, target }) {
     const { store } = this.#app;
     const isBack = depth < this.#position.depth;
     const layers = openLayers(store.state);
@@ -172,6 +179,7 @@ export class Address {
     store.batch(() => {
       if (isBack) for (const layer of layers.slice(0, Math.max(0, layers.length - depth))) layer.close(this.#app);
       else if (panel) store.route.showPanel(panel);
+      else if (target) store.selection.select(target);
     });
     this.#put("replaceState", store.state);
     if (openLayers(store.state).length !== layers.length) return;
@@ -195,10 +203,14 @@ export class Address {
       const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, words: entry?.words ?? null, onShown };
       if (isSameRun) onShown();
       else if (!(await opener.open(link, how))) return;
-      if (entry?.panel && PANEL_NAMES.includes(entry.panel)) store.route.showPanel(entry.panel);
+      const panel = PANEL_NAMES.find((name) => name === entry?.panel);
+      if (panel) store.route.showPanel(panel);
       else if (entry) store.route.closePanel();
       if (entry?.pausedCard && store.state.story.caption) void audience.showCard(entry.pausedCard);
       await showView(this.#app, query);
+      // A history in the URL has taken the place of the panel that was open over it.
+      if (panel && query.has("follow")) store.route.showPanel(panel);
+      if (entry?.target?.kind === "verdict") store.selection.select(entry.target);
     } finally {
       this.#restoring -= 1;
       // What the URL itself opened has no entry of its own, or Back could not leave the page.

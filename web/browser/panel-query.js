@@ -10,9 +10,16 @@ import { inspectedOf, showsTable } from "../state/store.js";
 export function writePanels(state, query) {
   const { target: selection } = state.selection;
   const span = inspectedOf(state);
-  const panels = [span && (span.kind === "list" ? "list" : `${span.kind}-${span.id}-${span.tick}`), state.route.panel].filter(Boolean);
+  const panels = [
+    span && (span.kind === "list" ? "list" : `${span.kind}-${span.id}-${span.tick}`),
+    selection.kind === "verdict" && "invariants",
+    selection.kind === "cluster" && "inspector",
+    state.route.panel,
+  ].filter(Boolean);
   if (panels.length > 0) query.set("panels", panels.join("."));
-  if (selection.kind === "replicas") query.set("select", selection.ids.join("") + (selection.op ? `.op${selection.op}` : ""));
+  if (selection.kind === "replicas") query.set("select", selection.ids.join("") + (selection.event ? `.e${selection.event}` : ""));
+  if (selection.kind === "entry" && selection.replica !== null) query.set("select", `${selection.replica}.op${selection.op}`);
+  if (selection.kind === "write") query.set("select", `w${selection.id}`);
   if (selection.kind === "client") query.set("select", `c${selection.id}`);
   if (selection.kind === "wire") query.set("select", `${selection.a}-${selection.b}`);
   if (selection.kind === "packet") query.set("select", selection.key);
@@ -21,23 +28,30 @@ export function writePanels(state, query) {
 /** Ignores what the page or the run does not have. @param {import("../state/store.js").Store} store @param {URLSearchParams} query */
 export function showPanels(store, query) {
   const panels = query.get("panels")?.replace("event-log", "events").split(/[., ]/) ?? [];
-  // In earlier releases, `explore` showed the log table, and the details of the selection.
+  // In earlier releases, `explore` showed the log table.
   const isExplore = panels.includes("explore");
   if (isExplore && !showsTable(store.state, false)) store.selection.showTable(LOGS);
-  if (isExplore && query.has("select")) store.route.showPanel("inspector");
+  if (panels.includes("inspector")) store.selection.selectCluster();
+  select(store, query.get("select"));
   if (panels.includes("list")) store.selection.inspect(LIST);
   for (const word of panels) {
     const [, kind, id, tick] = /^(outage|fault)-(\d{1,7})-(\d{1,7})$/.exec(word) ?? [];
     if (kind === "outage" || kind === "fault") store.selection.inspect({ kind, id: Number(id), tick: Number(tick), isOpen: true });
   }
+  if (panels.includes("invariants") && store.state.selection.target.kind !== "verdict") store.selection.selectVerdict();
   for (const panel of PANEL_NAMES) if (panels.includes(panel)) store.route.showPanel(panel);
+}
 
+/** @param {import("../state/store.js").Store} store @param {string | null} name */
+function select(store, name) {
   const { frame } = store.state.run;
-  const name = query.get("select");
   if (!frame || !name) return;
   const link = frame.links.find(({ from, to }) => name === `${from}-${to}`);
   const [, id, op] = /^(\d)\.op(\d{1,9})$/.exec(name) ?? [];
+  const [, decider, event] = /^(\d)\.e(\d{1,9})$/.exec(name) ?? [];
   if (frame.replicas[Number(id)]) store.selection.selectEntry(Number(id), Number(op));
+  else if (frame.replicas[Number(decider)]) store.selection.selectDecision(Number(decider), Number(event));
+  else if (/^w\d{1,9}$/.test(name)) store.selection.selectWrite(Number(name.slice(1)));
   else if (link) store.selection.selectWire(link.from, link.to);
   else if (nodeNames(frame.client_count, "c").includes(name)) store.selection.selectClient(Number(name.slice(1)));
   else if (/^c?\dtoc?\d\.\d+$/.test(name)) store.selection.selectPacket(name);

@@ -33,7 +33,7 @@ for (const [form, viewport] of [["wide", { width: 1440, height: 900 }], ...sized
     await isClean(person, "a violation", { part: "main" });
     await person.visit(DISKS);
     await person.page.keyboard.press("2");
-    await person.panel("Inspector");
+    await person.button("All fields").click();
     await person.button("Show WAL and superblock").click();
     await person.page.locator("vsr-disks [data-cell='1.4']").waitFor();
     await isClean(person, "damaged disks", { part: "main" });
@@ -57,7 +57,7 @@ test("names contain their visible text, no heading level is skipped, and forced 
   const person = await Person.calm(site, { viewport: { width: 1440, height: 900 }, forcedColors: "active" });
   await person.open(`v=1&seed=7&${QUICK}&act=300.clog.1to2.0&at=340`);
   await person.view("Charts");
-  for (const tab of ["Events", "Inspector"]) {
+  for (const tab of ["Events", "Cluster as a list"]) {
     await person.panel(tab);
     await isClean(person, tab, { rules: NAMES });
   }

@@ -26,7 +26,6 @@ test("axe finds nothing serious on the wide page", async () => {
   await person.visit(TROUBLE);
   await isClean(person, "in trouble");
   await person.page.keyboard.press("2");
-  await person.button("Details…").click();
   await person.page.getByRole("region", { name: "Replica 1", exact: true }).waitFor();
   await isClean(person, "a replica inspected", PANELS);
   for (const tab of ["Settings", "Faults", "Rules", "Invariants"]) {
@@ -34,9 +33,9 @@ test("axe finds nothing serious on the wide page", async () => {
     await isClean(person, tab, PANELS);
   }
   await person.page.keyboard.press("Escape");
-  await person.panel("Inspector");
   await person.link(1, 2).focus();
   await person.page.keyboard.press("Enter");
+  await person.button("More…").click();
   await person.page.getByRole("region", { name: "From R1 to R2" }).waitFor();
   await isClean(person, "a link inspected", PANELS);
   await person.page.keyboard.press("Home");
@@ -59,7 +58,6 @@ test("axe finds nothing serious on the narrow page", async () => {
   await isClean(person, "the opening");
   await person.visit(TROUBLE);
   await person.page.keyboard.press("2");
-  await person.panel("Inspector");
   await person.page.getByRole("region", { name: "Replica 1", exact: true }).waitFor();
   await isClean(person, "in trouble, a replica inspected");
   await person.panel("Events");
@@ -77,7 +75,9 @@ for (const viewport of [{ width: 1440, height: 900 }, ...sized([], [{ width: 390
     await person.open(TROUBLE);
     await isClean(person, "in trouble", { rules: COLOURS });
     await person.page.keyboard.press("2");
-    for (const tab of ["Inspector", "Settings", "Faults", "Rules", "Invariants"]) {
+    await person.button("All fields").waitFor();
+    await isClean(person, "a replica", { ...PANELS, rules: COLOURS });
+    for (const tab of ["Settings", "Faults", "Rules", "Invariants"]) {
       await person.panel(tab);
       await isClean(person, tab, { ...PANELS, rules: COLOURS });
     }

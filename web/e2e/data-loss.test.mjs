@@ -17,14 +17,13 @@ const POWER_LOSS =
   "v=1&load=0&delay-mean=1&durability=replicated&do=0.warm.3_a100.slow.0.1000_a0.slow.1.1000_a0.slow.2.1000_a0.write.c0" +
   "_when-replied-c0-4.crash.0_a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1_a10.restart.0_a0.restart.1_a0.restart.2";
 
-test("a lost acknowledged op is shown under the cluster and named in the Invariants tab", async () => {
+test("a lost acknowledged op is shown under the cluster and named in the verdict's card", async () => {
   const person = await Person.shared(site);
   await person.open(`${POWER_LOSS}&at=2000`);
   assert.match(await person.page.locator("vsr-narration .line").innerText(), /1 acknowledged op lost/);
   await person.button("Data lost").click();
-  await person.page.locator("vsr-checks li", { hasText: "Durability" }).getByText("data lost outside the fault model").waitFor();
+  await person.page.locator("vsr-verdict-card li", { hasText: "Durability" }).getByText("data lost outside the fault model").waitFor();
   await person.page.getByText("Acknowledged but lost: op 5 in g0").waitFor();
-  await person.page.locator("vsr-checks").getByRole("button", { name: "Show history" }).click();
   await person.page.getByRole("button", { name: /lost power without having fsynced op 5/ }).waitFor();
 });
 
@@ -41,5 +40,5 @@ test("a run that is rewound to before its violation does not say that the invari
   await person.button("1 invariant violated").waitFor();
   await person.page.keyboard.press("Home");
   await person.button("No violation yet").click();
-  await person.page.getByText("An invariant is violated later, at tick 2.").waitFor();
+  await person.page.getByText("An invariant is violated later, at 0.02 s.").waitFor();
 });

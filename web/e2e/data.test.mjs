@@ -16,7 +16,7 @@ after(() => site?.close());
 /** @param {Person} person */
 const box = (person) => person.page.getByRole("textbox", { name: "Message", exact: true });
 /** @param {Person} person @param {RegExp} text */
-const write = (person, text) => person.page.getByRole("region", { name: "Your writes" }).getByRole("listitem").filter({ hasText: text });
+const write = (person, text) => person.page.getByRole("list", { name: "Latest writes" }).getByRole("listitem").filter({ hasText: text });
 /** @param {Person} person @param {string} text */
 const read = (person, text) => person.page.getByTestId("read-back").filter({ hasText: text });
 

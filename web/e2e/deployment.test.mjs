@@ -39,6 +39,7 @@ test("on a phone, a region fails from a replica's card and its chip restores it"
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   await person.open("v=1&replicas=5&regions=3&at=100");
   await person.replica(3).tap();
+  await person.button("More…").tap();
   await person.button("Fail region A").tap();
   await person.replica(0, "crashed").waitFor();
   await person.button("Restart: Region A down (R0, R3)").tap();

@@ -106,8 +106,8 @@ test("kill, a power cut after it, a hung disk and partial writeback work by touc
   assert.equal(await perform(more, person.button("Partial writeback"), person.replica(1)), "partial-writeback.1");
   assert.equal(await perform(person.button("Crash"), page.getByText("Cuts the power: unsynced writes are lost."), person.replica(1, "killed")), "crash.1");
   await person.replica(1, "crashed").waitFor();
-  assert.equal(await perform(person.replica(2), person.button("More…"), person.button("Hang disk"), close), "hang.2");
-  assert.equal(await perform(person.button("Release disk of replica 2")), "hang.2.off");
+  assert.equal(await perform(person.replica(2), person.button("More…"), person.button("All faults…"), person.button("Hang disk"), close), "hang.2");
+  assert.equal(await perform(person.button("More…"), person.button("Release disk of replica 2")), "hang.2.off");
   assert.equal(await perform(more, person.button("Kill"), person.replica(2)), "kill.2");
   assert.equal(await perform(person.replica(2), person.button("Cut power to replica 2")), "crash.2");
   assert.equal(await perform("1", "k"), "kill.0");

@@ -53,10 +53,12 @@ test("a link cut one way: its other direction still carries packets", async () =
   const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.link(0, 1).click();
+  await person.button("More…").click();
   assert.equal(await person.acts(person.button("Cut R0 → R1")), "205.mute.0-1");
   await person.link(0, 1, ": R0 to R1 cut$").waitFor();
   await person.listEvents("lost packets");
   await person.playUntil(person.log.getByRole("button", { name: /R1.*the link is cut/ }).first());
+  await person.link(0, 1).press("Enter");
   assert.match(await person.acts(person.button("Rejoin R0–R1")), /\.join\.0-1$/);
   await person.link(0, 1, "$").waitFor();
   await person.close();
@@ -84,13 +86,13 @@ test("what a replica sends, or hears, is cut by one button each", async () => {
   const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.replica(2, "backup").click();
-  await person.button("More…").click();
+  await person.allFaults();
   assert.equal(await person.acts(person.button("Cut outbound")), "205.mute.2-01");
   await person.button("Rejoin: R2 → R0 R1 cut").waitFor();
   await person.button("Close the panel").click();
   assert.equal(await person.acts(person.button("Rejoin R2")), "205.join.2-01");
   await person.link(0, 2, "$").waitFor();
-  await person.button("More…").click();
+  await person.allFaults();
   assert.equal(await person.acts(person.button("Cut inbound")), "205.mute.01-2");
   await person.button("Rejoin: R2 ← R0 R1 cut").waitFor();
   await person.close();
@@ -126,7 +128,7 @@ test("each act has its button, and its button its act", async () => {
   const { page } = person;
 
   await person.replica(1, "backup").click();
-  await person.button("More…").click();
+  await person.allFaults();
   assert.equal(await person.acts(person.card.getByRole("button", { name: "Pause" })), "205.pause.1");
   await person.button("Close the panel").click();
   await person.replica(1, "paused").waitFor();
@@ -138,7 +140,7 @@ test("each act has its button, and its button its act", async () => {
   await page.keyboard.press("Enter");
   assert.equal(await person.acts(person.button("Delay R0–R2")), "205.delay.2to0.20");
   await person.link(0, 2, ": R0 to R2 delayed by 200 ms").waitFor();
-  await person.button("Details…").click();
+  await person.button("More…").click();
   const there = page.getByRole("region", { name: "From R0 to R2" });
   assert.equal(await person.acts(there.getByRole("checkbox", { name: "Prepare", exact: true })), "205.filter.0to2.Prepare");
   await person.link(0, 2, ": .*filters Prepare").waitFor();
@@ -170,10 +172,11 @@ test("one packet is dropped, another delivered at once, another sent twice", asy
     ["Deliver this packet now", "deliver"],
   ]) {
     await person.open(SLOW);
-    await person.panel("Inspector");
+    await person.menu("Cluster as a list");
     await packet.first().waitFor();
     const key = /Select packet (\S+):/.exec((await packet.first().textContent()) ?? "")?.[1];
     await packet.first().click();
+    if (verb === "deliver") await person.button("More…").click();
     assert.equal(await person.acts(person.button(button ?? "")), `345.${verb}.${key}`);
     await person.panel("Events");
     if (verb === "drop") await person.listEvents("lost packets");

@@ -166,7 +166,7 @@ test("Settings lists the changed settings, and Runs and branches counts the show
   await person.close();
 });
 
-test("on a phone, a replica's menu closes after an action, and the library opens without the keyboard", async () => {
+test("on a phone, a replica's card closes after an action, and the library opens without the keyboard", async () => {
   const person = await Person.calm(site, PHONE);
   const { page } = person;
   await person.open(`v=1&seed=7&${QUICK}&at=204`);

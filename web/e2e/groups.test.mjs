@@ -77,7 +77,7 @@ test("what is done to a log is done to that of the shown group", async () => {
   await person.seconds(1);
   await page.getByRole("row", { name: /replica 0/ }).getByRole("cell", { name: /^op 1 of view 0/ }).waitFor();
   await person.replica(1, "backup").click();
-  await person.button("More…").click();
+  await person.allFaults();
   assert.match(await person.acts(person.button("Corrupt an op")), /\.corrupt\.1\.op\d+\.prepare\.g1$/);
   await page.getByRole("cell", { name: /damaged on disk/ }).waitFor();
   await groupTab(person, "partition 0").click();

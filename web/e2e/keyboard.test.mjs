@@ -71,6 +71,7 @@ test("crash, cut, clog and heal by Tab and Enter", async () => {
   await person.open(RUNNING);
   await tabTo(person, /^Replica 0, primary/);
   await person.page.keyboard.press("Enter");
+  await person.loaded();
   await tabTo(person, /^Crash replica 0$/);
   assert.equal(await actsBy(person, "Enter"), "205.crash.0");
   assert.equal(await focusedName(person), "Restart replica 0", "the focus stays on the button");
@@ -84,8 +85,11 @@ test("crash, cut, clog and heal by Tab and Enter", async () => {
   });
   await tabTo(person, /^Link R0–R2$/);
   await person.page.keyboard.press("Enter");
+  await person.loaded();
   await tabTo(person, /^Cut R0–R2$/);
   assert.equal(await actsBy(person, "Enter"), "205.cut.0-2");
+  await tabTo(person, /^More…$/);
+  await person.page.keyboard.press("Enter");
   await tabTo(person, /^Clog R0 → R2$/);
   assert.equal(await actsBy(person, "Enter"), "205.clog.0to2.100");
   await tabTo(person, /^Heal$/);

@@ -263,9 +263,11 @@ export class Person {
     await this.loaded();
   }
 
-  /** On a phone, a panel hides the other controls. @param {Locator} control */
+  /** On a phone, a panel or a card hides the other controls. @param {Locator} control */
   async #uncoverAndPress(control) {
-    if (!(await control.isVisible()) && (await this.button("Close the panel").isVisible())) await this.button("Close the panel").click();
+    for (const close of [this.button("Close the panel"), this.button("Close the card")]) {
+      if (!(await control.isVisible()) && (await close.isVisible())) await close.click();
+    }
     await control.click();
     await this.loaded();
   }
@@ -282,7 +284,7 @@ export class Person {
     return this.page.locator("vsr-details");
   }
 
-  /** Opens a panel, unless it is open. @param {string} name Events, Settings, Rules, Faults, Invariants, Inspector or Runs and branches */
+  /** Opens a panel, unless it is open. @param {string} name Events, Settings, Rules, Faults, Invariants or Runs and branches */
   async panel(name) {
     if (name === "Rules") return this.settingsTab(name);
     if (await this.card.locator(`section[aria-label="${name}"] > .panel`).isVisible()) return;
@@ -295,6 +297,12 @@ export class Person {
       Invariants: header.locator("vsr-verdict button"),
     }[name];
     await (opener ? this.#uncoverAndPress(opener) : this.menu(name));
+  }
+
+  /** Opens the list of faults for the replica whose card is open. */
+  async allFaults() {
+    await this.button("More…").click();
+    await this.button("All faults…").click();
   }
 
   /** Opens a tab of Settings. @param {string} name Common, Changed, All or Rules @returns {Promise<void>} */

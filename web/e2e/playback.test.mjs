@@ -71,7 +71,7 @@ test("paused actions share a tick, through undo, redo, a branch and the URL", as
   const prepares = page.getByRole("button", { name: /^Select packet/ }).filter({ hasText: /Prepare\b/ });
   const onFirstPrepare = async (name) => {
     await page.locator("body").press("Escape");
-    await person.panel("Inspector");
+    await person.menu("Cluster as a list");
     await prepares.first().click();
     return person.acts(person.button(name));
   };

@@ -50,18 +50,18 @@ test("pointing at a cell of the matrix lights its packets and its events, on the
   const { page } = person;
   await person.open(SLOW);
   await person.view("Logs");
-  await person.panel("Inspector");
+  await person.menu("Cluster as a list");
   await page.getByRole("button", { name: /^Select packet/ }).filter({ hasText: "Prepare" }).first().waitFor();
   assert.deepEqual(await litPackets(person), []);
   const before = await inkOn(page);
   const cell = page.getByRole("row", { name: /replica 0/ }).getByRole("cell", { name: "op 3 of view 0, prepared" });
   await cell.hover();
-  await page.locator("vsr-roster .lit").first().waitFor();
+  await page.locator("vsr-cluster-card .lit").first().waitFor();
   assert.ok((await inkOn(page)) > before + 100, "rings and names around its packets");
   const lit = await litPackets(person);
   assert.ok(lit.length >= 2 && lit.every((text) => text === "Prepare 3"), lit.join());
   await page.getByRole("heading", { name: "Replicas" }).hover();
-  await page.locator("vsr-roster .lit").first().waitFor({ state: "detached" });
+  await page.locator("vsr-cluster-card .lit").first().waitFor({ state: "detached" });
   await person.panel("Events");
   await person.listEvents("replication");
   await cell.hover();
@@ -82,7 +82,6 @@ test("an entry in the drawing lights its op and opens its history, and the table
   await log.hover({ position });
   await page.locator("vsr-stage .lit").nth(2).waitFor();
   await log.click({ position });
-  await person.button("Follow op 3").click();
   await page.getByRole("region", { name: "History of op 3" }).waitFor();
   await person.view("Logs");
   await person.matrix.getByText("C0 #2", { exact: true }).waitFor();
@@ -95,7 +94,7 @@ test("the keyboard walks the matrix and lights what it stands on", async () => {
   const { page } = person;
   await person.open(SLOW);
   await person.view("Logs");
-  await person.panel("Inspector");
+  await person.menu("Cluster as a list");
   const cells = page.locator("vsr-matrix td[tabindex='0']");
   assert.equal(await cells.count(), 1, "one cell takes part in the order of Tab");
   await cells.focus();

@@ -55,9 +55,8 @@ async function scrub(person, part) {
 test("one request, step by step: Request, Prepare, PrepareOk, Reply", async () => {
   const person = await Person.shared(site);
   await person.open("v=1&seed=7&load=0&act=1.warm.1&at=102");
-  await person.panel("Events");
-  await person.listEvents("replication", "packets");
   assert.match(await person.write(), /\.write\.c0(\.queued)?$/);
+  await person.listEvents("replication", "packets");
   /** @type {string[]} */
   const seen = [];
   for (let step = 0; step < 40 && !seen.some((text) => /got the reply to request #2/.test(text)); step += 1) {

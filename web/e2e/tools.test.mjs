@@ -75,7 +75,6 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
 
         await menu("Find bugs");
         await view("Fuzz this run", "Find bugs");
-        if (await person.button("Deselect").isVisible()) await press(person.button("Deselect"));
         await press(person.button("Failure probability"));
         const estimate = page.getByRole("region", { name: "Failure probability" });
         await press(estimate.getByRole("button", { name: "Stop" }));

@@ -51,6 +51,7 @@ test("a press that is refused says why once, and leaves nothing in the link", as
   const before = await person.place();
   await person.link(0, 1, ": ").focus();
   await person.page.keyboard.press("Enter");
+  await person.button("More…").click();
   const cut = person.button("Cut R0 → R1");
   for (let press = 0; press < 3; press += 1) await cut.click();
   const notice = person.page.getByRole("status").getByText(/^Action rejected: .*already/);

@@ -59,3 +59,15 @@ export function sendAction(client, text) {
   const digits = Array.from(new TextEncoder().encode(text), (byte) => byte.toString(16).padStart(2, "0"));
   return `send.c${client}.hex.${digits.join("")}`;
 }
+
+/** @param {Write} write @returns {RequestState | "queued"} */
+export const writeState = ({ state, stage }) => (stage === "queued" ? stage : state);
+
+/**
+ * @param {import("./types.js").Frame} frame
+ * @returns {Write | undefined} the word that the visitor's own client is sending, or else its last one
+ */
+export function ownWrite({ data, own_client: own }) {
+  const words = data.writes.filter(({ client, text }) => client === own && text !== null);
+  return words.find(({ state }) => state === "pending") ?? words.at(-1);
+}

@@ -115,6 +115,8 @@ export type CacheFaults = {
   killed: boolean,
   /** Every fault of the replica's process, disk and clock. */
   faults: Array<ReplicaFault>,
+  /** The ops of the selected group that are in the page cache only, whatever the replica believes. */
+  cached_ops: Array<Op>,
 };
 
 /** One step of a story. Its strings are plain text; see [`Formatted`] for emphasis and links. */
@@ -260,6 +262,19 @@ export type CompactFrame = {
   checks: Array<CheckCounts>,
 };
 
+export type Compared = {
+  "is": "tally",
+  of: Counted,
+  have: number,
+  need: number,
+}
+  | {
+  "is": "values",
+  of: string,
+  theirs: string,
+  ours: string,
+};
+
 export type ConnectionState = "idle"
   | "registering"
   | "registered"
@@ -282,6 +297,20 @@ export type Continuation = {
   /** Whether shrinking ran to completion. */
   minimal: boolean,
 };
+
+/** A timer, with `left` of `of` ticks remaining. */
+export type Countdown = {
+  /** Such as `gives up in 4.9 s`. */
+  label: string,
+  left: number,
+  of: number,
+};
+
+export type Counted = "votes"
+  | "logs"
+  | "acks"
+  | "nacks"
+  | "intact-logs";
 
 /** The first commit of an op. A later primary may commit it again, with other acks. */
 export type CountedAcks = {
@@ -331,12 +360,63 @@ export type DataFrame = {
   message_bytes_max: number,
 };
 
+/** A tally, a refusal or a truncation at one replica. */
+export type Decision = {
+  replica: ReplicaId,
+  kind: DecisionKind,
+  /** Such as `1 of 2 logs`, or `view 0 is older than mine, 1`. */
+  label: string,
+  compared: Compared | null,
+  op: Op | null,
+  /** When it last changed. */
+  tick: Tick,
+  /** The number of the event in which it did, if that is retained. */
+  event: number | null,
+  /** Whether the replica is still counting. */
+  is_open: boolean,
+  /** Whether it is part of serving generated load, or of any view change. */
+  is_routine: boolean,
+};
+
+/** In order of importance. */
+export type DecisionKind = "truncation"
+  | "logs"
+  | "votes"
+  | "refusal"
+  | "acks";
+
 /** Why a step is to blame for a violation. */
 export type Departure = {
   /** The disabled rule, or none for a fault outside the fault model. */
   rule: MutationId | null,
   /** What the rule demands, or what the fault was. */
   text: string,
+};
+
+/** What a card says about one thing. Unstable. */
+export type Details = {
+  title: string,
+  subtitle: string,
+  headline: string,
+  /** Sentences that support the headline. May be empty. */
+  text: string,
+  timer: Countdown | null,
+  /** The faults that are in the way. */
+  faults: Array<FaultSpan>,
+  fields: Fields,
+  all_fields: Fields,
+  /** A replica's memory, page cache and disk. */
+  layers: Array<StorageLayer>,
+  sessions: Fields,
+  /** The first packets on a link, by their names in scripts. */
+  packets: Fields,
+  /** Oldest first. For a message, what its receiver did with it. */
+  moments: Array<Moment>,
+  /** The event whose rule and code explain it best. */
+  event: number | null,
+  op: Op | null,
+  /** Whether a message is still on its link. */
+  is_in_flight: boolean,
 };
 
 /** A [`Frame`] with the selected group's diagnosis and the active faults. */
@@ -369,6 +449,14 @@ export type DiagnosedFrame = {
   payloads: Array<Payload>,
   /** The entries that its replicas truncated recently. */
   truncated: Array<TruncatedEntry>,
+  /** What its replicas are counting or have just decided, the most important first. */
+  decisions: Array<Decision>,
+  /** The client that sends only what the user types. */
+  own_client: ClientId | null,
+  /** By replica, what its view number stands for. */
+  views: Array<ViewParts>,
+  /** The same for the view of the diagnosis. */
+  view: ViewParts,
   /** For how long, and why, each liveness check was suspended. Unstable. */
   suspensions: Array<Suspension>,
   tick: Tick,
@@ -621,6 +709,8 @@ export type FaultSpan = {
   button: string,
   /** The tool that an embed or a challenge must allow to get that button. */
   tool: string,
+  /** Its id on the run strip, while it is active. Null for random clogs and holds. */
+  incident: number | null,
 };
 
 export type FaultsView = {
@@ -707,6 +797,9 @@ export type Field = {
   name: string,
   value: string,
 };
+
+/** Names with their values. */
+export type Fields = Array<[string, string]>;
 
 /** A seed that failed. */
 export type Finding = {
@@ -822,6 +915,8 @@ export type HistoryLine = {
   tick: Tick,
   /** The step within the tick, or zero for the end of the tick. */
   step: number,
+  /** The kind of its first event, if that is a moment. */
+  kind: MomentKind | null,
   text: string,
   /** The numbers of the events that the line summarizes. */
   events: Array<number>,
@@ -978,6 +1073,7 @@ export type LinkFrame = {
 export type LogRow = {
   /** Whether the log hides the row by default. */
   routine: boolean,
+  moment?: MomentKind,
   /** Whether a primary assigned an op to a request. */
   is_prepare?: boolean,
   /** Whether a replica entered a configuration. Such a row has a view and an op, like the start of a view. */
@@ -1178,6 +1274,8 @@ export type Milestone = {
   /** For a phase of a view change or a change of members, the view that it leads to. */
   view: View | null,
   row: Row,
+  /** A few words, without a full stop. */
+  title: string,
 };
 
 /** What a [`Milestone`] marks. The first six are the phases of a view change, in order. */
@@ -1193,6 +1291,85 @@ export type MilestoneKind = "timeout"
   | "violation"
   | "handover"
   | "configuration";
+
+/** One thing that happened. Unstable. */
+export type Moment = {
+  /** The event's number. */
+  number: number,
+  tick: Tick,
+  /** The step within the tick, or zero for the end of the tick. */
+  step: number,
+  kind: MomentKind,
+  milestone: MilestoneKind | null,
+  /** `None` if it affects all groups. */
+  group: GroupId | null,
+  /** The replica that acted. */
+  replica: ReplicaId | null,
+  /** The sender, the receiver, or those whose acks or logs were counted. */
+  others: ReplicaSet,
+  client: ClientId | null,
+  request: RequestNumber | null,
+  /** For a whole log, its head. */
+  op: Op | null,
+  checksum: Checksum | null,
+  view: View | null,
+  /** The view of the log in a DoViewChange. */
+  log_view: View | null,
+  /** The message, if a user wrote it. */
+  word: string | null,
+  /** The source of an action, or of a scripted request. */
+  by: Actor | null,
+  /** An action, in script syntax. */
+  act: string | null,
+  /** The ticks for which a client waited for its reply. */
+  latency: number | null,
+  compared: Compared | null,
+  /** A few words, without a full stop. */
+  title: string,
+  /** A sentence, with the reason. */
+  text: string,
+};
+
+/** What happened in a moment. Unstable. */
+export type MomentKind = "action"
+  | "fault"
+  | "crash"
+  | "kill"
+  | "restart"
+  | "request"
+  | "retry"
+  | "queued"
+  | "prepared"
+  | "stored"
+  | "synced"
+  | "ack"
+  | "commit"
+  | "executed"
+  | "reply"
+  | "read"
+  | "refusal"
+  | "packet-lost"
+  | "session-lost"
+  | "abdication"
+  | "timeout"
+  | "vote"
+  | "view-change"
+  | "log-sent"
+  | "logs"
+  | "merge"
+  | "start-view"
+  | "adopted"
+  | "joined"
+  | "truncation"
+  | "repair"
+  | "repaired"
+  | "recovery"
+  | "handover"
+  | "configuration"
+  | "mutation"
+  | "violation"
+  | "write-lost"
+  | "other";
 
 /** A deliberate bug that disables one protocol rule. */
 export type MutationId = "M01"
@@ -1403,6 +1580,8 @@ export type OutageCause = {
 /** An event of the trace. Unstable. */
 export type OutageFact = {
   tick: Tick,
+  /** `None` if no one event shows it, such as the loss of a quorum. */
+  kind: MomentKind | null,
   /** Without a full stop. */
   text: string,
 };
@@ -1535,9 +1714,11 @@ export type Prediction = {
   until: Tick,
   /** False if what did not happen may still happen: running ahead cost too much, failed or ended too early. */
   is_complete: boolean,
-  /** The ticks with a commit. Only in a timeline, like the next three. */
+  /** The ticks with a commit. Only in a timeline, like the next four. */
   commits: Array<Tick>,
   abdications: Array<Tick>,
+  /** The replica of each abdication. */
+  abdicating: Array<ReplicaId>,
   /** Each tick in which a replica begins a view change, with the view. */
   view_changes: Array<[Tick, View]>,
   /** The start and end of each wait of more than two seconds without a commit. One that a later action causes starts with that action. */
@@ -1556,6 +1737,13 @@ export type Prediction = {
   undecidable: Op | null,
   /** By replica. Only for the sides of a partition. */
   outlooks: Array<Outlook>,
+};
+
+/** A log entry that a primary made of a request. */
+export type PreparedEntry = {
+  op: Op,
+  checksum: Checksum,
+  primary: ReplicaId,
 };
 
 export type Problem = {
@@ -1614,6 +1802,8 @@ export type ReadFrame = {
   replica: ReplicaId | null,
   /** Decoded from the reply that the client received. */
   texts: Array<string> | null,
+  /** False while it is queued at its client. */
+  is_sent: boolean,
 };
 
 /** What the log table shows of the selected group besides its logs. */
@@ -1711,7 +1901,7 @@ export type ReplicaFrame = {
   log_votes: Array<ReplicaId>,
   acks: Array<AckFrame>,
   log: Array<OpFrame>,
-  /** Entries older than `log` that stay on screen: the latest messages, and recently checkpointed ops. */
+  /** Entries outside `log` that stay on screen: the latest messages, recently checkpointed ops, and ops that are only in the WAL, which may be above the head. */
   pinned: Array<OpFrame>,
   sessions: Array<SessionFrame>,
   digest: Checksum,
@@ -2176,6 +2366,21 @@ export type StallReason = {
   replica: ReplicaId | null,
 };
 
+/** What a replica has of one group in one place. */
+export type StorageLayer = {
+  name: string,
+  /** What a crash does to it. */
+  fate: string,
+  /** Such as `view 1`. */
+  view: string | null,
+  /** The last op of an intact snapshot. */
+  snapshot: Op | null,
+  /** How many entries before `entries` are not listed. */
+  earlier: number,
+  /** In ascending order: the last ones, and the first that is damaged or missing. */
+  entries: Array<StoredEntry>,
+};
+
 /** Where a block of an entry is. */
 export type Stored = "absent"
   | "memory"
@@ -2185,6 +2390,22 @@ export type Stored = "absent"
   | "torn"
   | "corrupt"
   | "misdirected";
+
+export type StoredEntry = {
+  op: Op,
+  view: View | null,
+  checksum: Checksum | null,
+  word: string | null,
+  state: StoredState,
+};
+
+export type StoredState = "committed"
+  | "uncommitted"
+  | "header"
+  | "missing"
+  | "damaged"
+  | "at-risk"
+  | "stale";
 
 /** A parsed story, as the page receives it. */
 export type StoryDocument = {
@@ -2284,6 +2505,8 @@ export type StripFault = {
   label: string,
   /** Null if a replica stopped by itself. */
   by: Actor | null,
+  /** The verb that injected it, whose tool says what it does. Empty if a replica stopped by itself. */
+  verb: string,
 };
 
 /** The totals of the whole run. */
@@ -2652,6 +2875,16 @@ export type ViewChangeTable = {
   mutations: Array<string>,
 };
 
+/** A view number, taken apart. */
+export type ViewParts = {
+  /** 1 until the members first change. */
+  configuration: number,
+  /** Its number within the configuration. */
+  count: number,
+  members: ReplicaSet,
+  primary: ReplicaId,
+};
+
 export type ViolationFrame = {
   /** A plain-language explanation: the affected request, its fate and the disabled rule to blame. */
   words: string,
@@ -2750,4 +2983,21 @@ export type WriteFrame = {
   /** The op number in the reply. */
   op: Op | null,
   checksum: Checksum | null,
+  id: number,
+  stage: WriteStage,
+  /** When it was given to its client. */
+  tick: Tick,
+  attempts: number,
+  /** The latest entry that was made of it. */
+  entry: PreparedEntry | null,
 };
+
+/** The last thing that happened to a scripted request. */
+export type WriteStage = "queued"
+  | "sent"
+  | "stored"
+  | "truncated"
+  | "retried"
+  | "acknowledged"
+  | "lost"
+  | "unknown";

@@ -4,7 +4,6 @@ import { nodesIn, regionOf } from "./stage/regions.js";
 import { isClient, isWalled, nodeLabel, nodeNames, splitOf, splitText } from "./stage/sides.js";
 import { clusterOf } from "./share/still.js";
 import { wireEnds } from "./wires.js";
-import { primaryOfView } from "./views.js";
 
 /**
  * @typedef {import("./types.js").Frame} Frame
@@ -17,12 +16,14 @@ import { primaryOfView } from "./views.js";
  * @property {string} verb the label of its undo button
  * @property {string[]} undo
  * @property {Control} control
+ * @property {number | null} incident its span's id on the timeline, if it is drawn there
  * @property {Split} [split] a two-sided partition whose direction can be changed
  */
 
 /** @param {Frame} frame @returns {string} the primary of the highest view */
-export function primaryOf({ replicas }) {
-  return String(primaryOfView(Math.max(0, ...replicas.filter(({ up }) => up).map(({ view }) => view)), replicas.length));
+export function primaryOf({ replicas, views }) {
+  const [newest] = replicas.filter(({ up }) => up).sort((a, b) => b.view - a.view);
+  return String(newest ? views[newest.id].primary : 0);
 }
 
 /** @param {string} verb @param {string[]} from @param {string[]} to */
@@ -86,6 +87,14 @@ export function partitionPresets(frame) {
     { label: "One-way", hint: "The primary can send but cannot receive", split: { sides: sides(1), flow: "right" } },
     { label: "Bridge", hint: "Two sides, and one replica that reaches both", split: { sides: sides(minority, 1), flow: "both" } },
   ];
+  if (frame.own_client !== null && count > 1) {
+    const [alone, rest] = sides(1);
+    presets.splice(1, 0, {
+      label: "Primary + your client",
+      hint: "Cut the primary and your client off from all backups. Then send a word",
+      split: { sides: [[...alone, `c${frame.own_client}`], rest], flow: "both" },
+    });
+  }
   const home = regionOf(frame, String(primary));
   if (home) {
     const others = frame.regions.filter((region) => region !== home).flatMap(nodesIn);
@@ -121,10 +130,11 @@ export function activeFaults(frame) {
   const random = wall.find(({ kind }) => kind === "random-partition");
   if (random) return [{ ...faultOf(random), label: `Random partition ${splitText(split)}` }, ...others];
   const undo = joinActs(wall.flatMap(linksOf).filter(crosses));
-  return [{ label: splitText(split), verb: "Rejoin", undo, control: "partition", ...(split.sides.length === 2 && { split }) }, ...others];
+  const incident = wall.at(-1)?.incident ?? null;
+  return [{ label: splitText(split), verb: "Rejoin", undo, incident, control: "partition", ...(split.sides.length === 2 && { split }) }, ...others];
 }
 
 /** @param {FaultSpan} span @returns {Fault} */
-function faultOf({ label, undo, button, tool }) {
-  return { label, verb: button, undo, control: tool };
+function faultOf({ label, undo, button, tool, incident = null }) {
+  return { label, verb: button, undo, control: tool, incident };
 }

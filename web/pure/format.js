@@ -43,6 +43,14 @@ export function durationText(ticks) {
 }
 
 /**
+ * @param {number} tick
+ * @returns {string} a time in the run: `7.30 s`
+ */
+export function secondsText(tick) {
+  return `${((tick * TICK_MS) / 1000).toFixed(2)} s`;
+}
+
+/**
  * @param {number} micros
  * @returns {string} a signed time difference in its largest unit: `+1 µs`, `−4.9 s`
  */
@@ -69,6 +77,12 @@ export function percentText(perMillion) {
 export function countText(value) {
   return String(value).replace(/\B(?=(\d{3})+$)/g, "\u2009");
 }
+
+/** @param {number} count @param {string} one */
+export const counted = (count, one, many = `${one}s`) => `${countText(count)} ${count === 1 ? one : many}`;
+
+/** @param {string} text */
+export const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 /**
  * @param {(number | string)[]} ids

@@ -1,4 +1,4 @@
-/** Labels for log entries, timers, settings and event rows. */
+/** Labels for log entries, settings and event rows. */
 
 import { isDamaged } from "./replica-state.js";
 import { viewText } from "./views.js";
@@ -33,28 +33,6 @@ export const PLANES = {
   consumer: "mostly reads",
   producer: "writes only",
 };
-
-/** @type {Record<string, string>} */
-const TIMERS = {
-  heartbeat: "next heartbeat",
-  "heartbeat-wait": "heartbeat timeout",
-  "view-change-wait": "view change timeout",
-  "start-view-change-resend": "resend StartViewChange",
-  "do-view-change-resend": "resend DoViewChange",
-  "prepare-resend": "resend Prepares",
-  abdicate: "abdication timeout",
-  probe: "resend RequestStartView",
-  "repair-retry": "retry repair",
-  ping: "next ping for a change of members",
-};
-
-/**
- * @param {string} timer
- * @returns {string}
- */
-export function timerText(timer) {
-  return TIMERS[timer] ?? timer;
-}
 
 /**
  * Prefixes an event's text with its replica or client, for use outside the event log.

@@ -18,6 +18,9 @@ const CLI_DEFAULTS = { load: "1", retry: "50", "offset-quorum": "0.5", serial: "
 /** Free play has a busy client, and links like TCP. `chaos` implies the same. */
 const FREE_PLAY = { load: "0.1", retry: "50", ordered: "yes" };
 
+/** Free play also has an idle client for the visitor. Only swarm drops it, because there the seed picks the clients. */
+const OWN_CLIENT = { clients: "2", "own-client": "yes" };
+
 /** On the command line, `swarm` is the newest swarm profile. In a URL it is the first. @param {string | number} profile */
 const asOnCommandLine = (profile) => (profile === "swarm" ? "swarm-4" : profile);
 
@@ -28,7 +31,7 @@ const isSwarm = (profile) => String(profile).startsWith("swarm");
 export const profileKey = (profile) => (isSwarm(profile) ? "swarm" : profile);
 
 /** @param {string | number} seed */
-export const freePlayLink = (seed) => mergeLink("v=1", { seed, ...FREE_PLAY });
+export const freePlayLink = (seed) => mergeLink("v=1", { seed, ...FREE_PLAY, ...OWN_CLIENT });
 
 /** @param {unknown} profile */
 const setsWorkload = (profile) => isSwarm(profile) || profile === "chaos";

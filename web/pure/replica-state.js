@@ -1,13 +1,20 @@
 /** Derives a replica's role, next timeout, and disk and clock faults from its frame. */
 
-import { configurationOf, isMemberOf } from "./views.js";
-
 /**
  * @param {import("./types.js").LogEntry} entry
  * @returns {boolean} whether the entry is unreadable on disk
  */
 export function isDamaged(entry) {
   return entry.damaged === true || /** @type {string} */ (entry.state) === "damaged";
+}
+
+/**
+ * @param {import("./types.js").Replica} replica
+ * @returns {import("./types.js").LogEntry[]} the entries that its frame lists, without those that its log has dropped
+ */
+export function loggedEntries({ pinned, log, head }) {
+  const first = log[0]?.op ?? head + 1;
+  return [...pinned.filter(({ op }) => op < first), ...log];
 }
 
 /**
@@ -82,18 +89,19 @@ function roleOf(replica) {
 
 /**
  * @param {import("./types.js").Replica} replica
- * @param {Pick<import("./types.js").Frame, "diagnosis" | "active_faults" | "membership">} frame
+ * @param {Pick<import("./types.js").Frame, "diagnosis" | "active_faults" | "membership" | "views">} frame
  * @returns {string} like `roleOf`, but "halted" for a replica that stopped itself, "stale primary" for a deposed primary that still acts as one,
  *   and "spare", "joining" or "removed" for a running machine that does not serve as a member
  */
-export function roleInTruth(replica, { diagnosis, active_faults: faults, membership }) {
+export function roleInTruth(replica, { diagnosis, active_faults: faults, membership, views }) {
   if (faults.some(({ kind, by, undo }) => kind === "crashed" && by === null && undo.includes(`restart.${replica.id}`))) return "halted";
   if (!replica.abdicated && diagnosis.stale_primaries.includes(replica.id)) return "stale primary";
   const [role, standing] = [roleOf(replica), membership.roles[replica.id] ?? "member"];
   if (standing === "member" || !replica.up || replica.paused || role === "primary") return role;
   // With a rule disabled, a machine can serve in a configuration that the others have not agreed on.
-  const ahead = configurationOf(replica.view) - membership.configuration;
-  if ((ahead > 0 || (ahead < 0 && diagnosis.may_miscount)) && isMemberOf(replica.view, replica.id)) return role;
+  const { configuration, members } = views[replica.id];
+  const ahead = configuration - membership.configuration;
+  if ((ahead > 0 || (ahead < 0 && diagnosis.may_miscount)) && members.includes(replica.id)) return role;
   if (standing === "leaving") return membership.members.includes(replica.id) ? role : "removed";
   return standing;
 }

@@ -44,7 +44,7 @@ export const VIEW_ROUTES = /** @type {const} */ ({
 });
 
 /** The panels that open as a card beside the run, by their word in the URL's `panels`. */
-export const PANEL_NAMES = /** @type {const} */ (["events", "settings", "rules", "faults", "invariants", "inspector", "runs"]);
+export const PANEL_NAMES = /** @type {const} */ (["events", "settings", "rules", "faults", "runs"]);
 
 /**
  * @typedef {keyof typeof PLACES} Place

@@ -11,7 +11,6 @@ export type Frame = Omit<Engine.DiagnosedFrame, "replicas"> & { replicas: Replic
 export type FoundLink = Engine.ParsedLink;
 export type GroupSummary = Engine.GroupFrame;
 export type LogEntry = Engine.OpFrame;
-export type Moment = Engine.Sample;
 export type Mutation = Engine.MutationState;
 export type RawRow = Engine.Row;
 export type Replica = Engine.ReplicaFrame & { disk: Engine.CacheFaults };
@@ -25,7 +24,7 @@ export type Violation = Engine.ViolationFrame;
 export type Wire = Engine.LinkFrame;
 
 /** An event with its group's name in place of the id. */
-export type EventRow = Omit<Engine.Row, "group"> & { group: string | null; routine?: boolean; is_prepare?: boolean; is_entry?: boolean; message?: string };
+export type EventRow = Omit<Engine.LogRow, "group" | "routine"> & { group: string | null; routine?: boolean };
 
 /** A parsed story and where it came from. */
 export type Telling = Engine.StoryDocument & {
@@ -86,12 +85,6 @@ export type ExperimentResults = {
   table(): Engine.ExperimentTable;
 };
 
-/** The methods of `EventReplay` in `sim-wasm`. */
-export type EventReplay = {
-  advance(tick: number, number: number): boolean;
-  detail(number: number): Engine.EventDetail | null;
-};
-
 /** The methods of `Playground` in `sim-wasm`. */
 export type Playground = {
   act(act: string): Engine.AppliedAction;
@@ -129,6 +122,12 @@ export type Playground = {
   link(): string;
   log_entries(replica: number, ops: Uint32Array): Engine.OpFrame[] | null;
   marks(from: number, max: number): Engine.LogRow[];
+  moments(from: number, max: number, kinds: string, all_groups: boolean): Engine.Moment[];
+  event_count(): number;
+  event_detail(number: number): Engine.EventDetail | null;
+  details(kind: string, name: string): Engine.Details | null;
+  arrival(packet: string): Engine.Details | null;
+  op_history(op: number): Engine.History | null;
   milestones(from: number): Engine.Milestone[];
   packets(): Float64Array;
   plan(acts: string): void;

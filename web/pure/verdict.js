@@ -1,5 +1,6 @@
 /** Decides the verdict on a run, and on each invariant, from one frame. Everything that shows a verdict gets it here. */
 
+import { secondsText } from "./format.js";
 import { violatedProperties } from "./violations.js";
 
 /**
@@ -41,7 +42,7 @@ export function verdictOf(frame, violationAhead) {
   if (isExpected)
     return { state: "suspended", label: "Safe, may stall", detail: `The safety invariants hold. Availability is not checked now. ${context}${text}` };
   if (violationAhead === undefined) return { state: "holds", label: "Invariants hold", detail: "" };
-  return { state: "holds", label: "No violation yet", detail: `An invariant is violated later, at tick ${violationAhead}.` };
+  return { state: "holds", label: "No violation yet", detail: `An invariant is violated later, at ${secondsText(violationAhead)}.` };
 }
 
 /** @param {Frame} frame @param {import("./types.js").Check} check @returns {VerdictState} */

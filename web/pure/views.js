@@ -1,13 +1,15 @@
 /**
- * Reads the engine's view numbers. Once a run has spares or changes its members, one number encodes the configuration (bits 25–29), its
- * members (bits 16–24) and the view within it (bits 0–15). Such numbers sort correctly. Use these functions to print one or find its primary.
+ * Prints view numbers, and reads those in URLs and poster codes, which are drawn without an engine. What a view means for a run, such as its
+ * members and its primary, comes from the engine in `frame.views`.
+ *
+ * Once a run has spares, one number holds the configuration (bits 25–29), its members (bits 16–24) and the view within it (bits 0–15).
  */
 
 const MEMBERS_SHIFT = 16;
 const CONFIGURATION_SHIFT = 25;
 
 /** @param {number} view */
-export const isPacked = (view) => view >> CONFIGURATION_SHIFT > 0;
+const isPacked = (view) => view >> CONFIGURATION_SHIFT > 0;
 
 /** @param {number} view @returns {number} 1 until the members first change */
 export const configurationOf = (view) => view >> CONFIGURATION_SHIFT || 1;
@@ -30,17 +32,6 @@ export const withoutMembers = (view) => (configurationOf(view) > 1 ? packView(co
 
 /** @param {number} view @param {number} id a machine */
 export const isMemberOf = (view, id) => !isPacked(view) || ((view >> (MEMBERS_SHIFT + id)) & 1) === 1;
-
-/** @param {number} view @param {number} machines the replica count, including spares @returns {number[]} ascending */
-export function membersOfView(view, machines) {
-  return Array.from({ length: machines }, (_, id) => id).filter((id) => isMemberOf(view, id));
-}
-
-/** The members take turns, in the order of their ids. @param {number} view @param {number} machines */
-export function primaryOfView(view, machines) {
-  const members = membersOfView(view, machines);
-  return members[viewCount(view) % members.length] ?? 0;
-}
 
 /**
  * Finds the view that a URL or a story names, since neither gives its members.

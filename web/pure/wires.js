@@ -34,6 +34,11 @@ export function isBlocked(wire) {
   return wire !== undefined && (wire.cut || wire.partitioned);
 }
 
+/** @param {Frame} frame @param {string} a @param {string} b @returns {boolean} whether either direction is cut */
+export function hasCut(frame, a, b) {
+  return Boolean(wireOf(frame, a, b)?.cut || wireOf(frame, b, a)?.cut);
+}
+
 /**
  * Unclogging sets a one-tick clog, which should look cleared even on a paused page.
  * @param {Wire} wire

@@ -8,6 +8,8 @@ interface Window {
 declare var recoverFromRedeploy: (() => Promise<void>) | undefined;
 /** From `tools/source-url.mjs`: the line that each planted bug changes, by the bug's id. */
 declare const BUG_LINES: Record<string, { path: string; line: number }>;
+/** From `tools/site/excerpts.mjs`: the Rust around each line that an event can name, by `path:line`, as JSON. */
+declare const EXCERPTS: string;
 /** The bytes of `sums.wat`, in base64. */
 declare const SUMS: string;
 /** The bytes of `packs.wat`, in base64. */

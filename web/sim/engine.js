@@ -31,7 +31,6 @@ import { sumsOf } from "./sums.js";
  * @property {(link: string) => string} real_refusal
  * @property {() => string} default_link
  * @property {new (link: string, subject: string, group: number) => { advance: (until: number) => import("../pure/types.js").History | null }} HistoryReplay
- * @property {new (link: string) => import("../pure/types.js").EventReplay} EventReplay
  * @property {new (order: import("../pure/types.js").Order) => { go_on: (ms: number, heard: (report: import("../pure/types.js").Report) => void) => boolean }} Errand
  */
 
@@ -153,9 +152,10 @@ export class Engine {
     return Number(valueIn(this.defaultLink, "epoch"));
   }
 
-  /** @returns {Fork} this instance, from now on only for copies of runs */
-  fork() {
-    return new Fork(this.#glue.Playground, this.#memory);
+  /** @returns {Sim} this instance without a run: unusable until one is copied into it */
+  blank() {
+    const fork = new Fork(this.#glue.Playground, this.#memory);
+    return new Sim(fork.handle, fork.memory, fork);
   }
 
   /** @returns {string} */
@@ -229,14 +229,6 @@ export class Engine {
   }
 
   /**
-   * @param {string} link
-   * @returns {import("../pure/types.js").EventReplay}
-   */
-  events(link) {
-    return guard(() => new this.#glue.EventReplay(link));
-  }
-
-  /**
    * Lends this instance to work that makes runs of its own. Throws the engine's message if they are not good.
    * @template T
    * @param {(glue: Glue) => T} work
@@ -273,14 +265,15 @@ export class Sim {
   #costMs = 0;
   #tookMs = Number.POSITIVE_INFINITY;
   #isDead = false;
-  /** @type {Fork | null} */
-  #fork = null;
+  #fork;
 
   /**
    * @param {Playground} handle
    * @param {WebAssembly.Memory} memory
+   * @param {Fork | null} fork if this instance holds copies of another run
    */
-  constructor(handle, memory) {
+  constructor(handle, memory, fork = null) {
+    this.#fork = fork;
     this.#handle = handle;
     this.#memory = memory;
     packer ??= new Packer(codeIn(PACKS));
@@ -325,29 +318,47 @@ export class Sim {
     return this.#call(() => this.#handle.fault_history(since));
   }
 
-  /** Makes the instance that `lookAhead` needs. */
-  async prepareFork() {
-    if (!this.#fork || this.#fork.isOversized(this.#memory)) this.#fork = (await Engine.make()).fork();
-  }
-
   /**
-   * Starts to run a copy of this run ahead. It ends any earlier lookahead.
+   * Starts to run ahead. Only for a copy.
    * @param {import("../pure/types.js").Question} question
-   * @param {string[]} acts to apply to the copy first
+   * @param {string[]} acts to apply first
    * @returns {(events: number) => import("../pure/types.js").Prediction | null} runs on; null until there is an answer
    */
   lookAhead(question, acts) {
-    const fork = this.#fork;
-    if (!fork) throw new Error("prepareFork must come first");
-    // A fork that traps is never returned, and so never called again.
-    this.#fork = null;
-    guard(() => fork.copy({ handle: this.#handle, memory: this.#memory }).begin_lookahead(question, acts.join("_")));
-    return (events) => {
-      this.#fork = null;
-      const prediction = guard(() => fork.handle.advance_lookahead(events));
-      this.#fork = fork;
-      return prediction;
-    };
+    this.#call(() => this.#asFork.handle.begin_lookahead(question, acts.join("_")));
+    return (events) => this.#call(() => this.#handle.advance_lookahead(events));
+  }
+
+  /** Runs until a packet's receiver has handled it, and describes the message. Only for a copy. @param {string} key */
+  arrival(key) {
+    return this.#call(() => this.#asFork.handle.arrival(key));
+  }
+
+  /**
+   * Starts to measure an outage without some of its faults. Only for a copy.
+   * @param {number} from the outage's first tick
+   * @param {NonNullable<import("../pure/types.js").OutageCard["trial"]>} trial
+   * @returns {() => number | undefined} runs on; undefined until there is a result
+   */
+  beginTrial(from, { removal, until, ticks, clients, group, salt }) {
+    this.#call(() => this.#asFork.handle.begin_trial(from, until, ticks, Uint8Array.from(clients)));
+    this.#call(() => this.#handle.configure_trial(group, removal.start, salt));
+    return () => this.#call(() => this.#handle.advance_trial());
+  }
+
+  /** @param {number} from the outage's first tick @param {number[]} results of its trials so far */
+  outageCard(from, results) {
+    return this.#call(() => this.#handle.outage_card(from, Uint32Array.from(results)));
+  }
+
+  /** @param {number} id a fault of the strip */
+  withoutFault(id) {
+    return this.#call(() => this.#handle.without_fault(id));
+  }
+
+  /** Describes throughput and latency before and during a fault. @param {number} id a fault of the strip */
+  serviceDuring(id) {
+    return this.#call(() => this.#handle.service_during(id));
   }
 
   /** @returns {string} */
@@ -519,6 +530,34 @@ export class Sim {
     return this.#call(() => this.#handle.milestones(from));
   }
 
+  /**
+   * @param {number} from an event number
+   * @param {readonly (import("../pure/types.js").MomentKind | "milestone")[]} kinds none selects all
+   * @param {{ max?: number, allGroups?: boolean }} options
+   */
+  moments(from, kinds = [], { max = 2 ** 31, allGroups = false } = {}) {
+    return this.#call(() => this.#handle.moments(from, max, kinds.join(), allGroups));
+  }
+
+  eventCount() {
+    return this.#call(() => this.#handle.event_count());
+  }
+
+  /** @param {string} kind @param {string} name */
+  details(kind, name) {
+    return this.#call(() => this.#handle.details(kind, name));
+  }
+
+  /** @param {number} number */
+  eventDetail(number) {
+    return this.#call(() => this.#handle.event_detail(number));
+  }
+
+  /** @param {number} op */
+  opHistory(op) {
+    return this.#call(() => this.#handle.op_history(op));
+  }
+
   /** Throws the engine's message if the goal is invalid. @param {string} goal for `advanceTowards` */
   setUntil(goal) {
     this.#call(() => this.#handle.set_until(goal));
@@ -616,14 +655,28 @@ export class Sim {
 
   /**
    * Copies the nearest checkpoint at or before a tick into another instance. This one stays where it is.
-   * @param {Fork} fork
+   * @param {Sim} copy from `Engine.blank`
    * @param {number} tick
    * @param {Ancestor[]} lineage
-   * @returns {Playground} valid until the fork's next use
    */
-  restoreInto(fork, tick, lineage) {
-    this.#restoreMemory(this.#table.nearest(tick, lineage), fork.memory, sumsOf(codeIn(SUMS), fork.memory));
-    return fork.adopt(this.#handle);
+  restoreInto(copy, tick, lineage) {
+    copy.#asFork.adopt(this.#handle);
+    this.#restoreMemory(this.#table.nearest(tick, lineage), copy.#memory, copy.#sumAt);
+  }
+
+  /** Copies the current state into another instance. @param {Sim} copy from `Engine.blank` */
+  copyInto(copy) {
+    copy.#asFork.copy({ handle: this.#handle, memory: this.#memory });
+  }
+
+  /** @param {Sim} copy @returns {boolean} false if it has trapped, or leaked so much memory that it should be replaced */
+  canCopyInto(copy) {
+    return !copy.#isDead && !copy.#asFork.isOversized(this.#memory);
+  }
+
+  get #asFork() {
+    if (!this.#fork) throw new Error("this would change the run itself: use a copy");
+    return this.#fork;
   }
 
   /**
@@ -642,11 +695,6 @@ export class Sim {
     }
     this.#start.restore(memory);
     return null;
-  }
-
-  /** @param {Fork} fork @returns {boolean} whether it has leaked so much memory that it should be replaced */
-  isOutgrownBy(fork) {
-    return fork.isOversized(this.#memory);
   }
 
   /**

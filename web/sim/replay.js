@@ -6,6 +6,10 @@
 import { Engine, EngineTrap } from "./engine.js";
 
 /** @typedef {() => boolean} IsWanted checked before each slice; false cancels the replay */
+/**
+ * @typedef {(link: string, tick: number, isWanted: IsWanted) => Promise<import("./engine.js").Sim | null>} OpenRun
+ *   gives a run at the end of a tick, in an instance of its own; null if cancelled
+ */
 
 /** How long simulation may block the main thread: under half of a 60 Hz frame. */
 export const SLICE_MS = 7;
@@ -59,6 +63,12 @@ export function replayTo(sim, tick, isWanted, onChunk) {
     onChunk?.();
     return false;
   }, isWanted);
+}
+
+/** Replays a run from tick 0. For the shown run, `Copies` is quicker. @type {OpenRun} */
+export async function replayRun(link, tick, isWanted) {
+  const sim = await startRun(link);
+  return (await replayTo(sim, tick, isWanted)) && sim;
 }
 
 /**

@@ -4,11 +4,12 @@
  */
 
 import { mergeLink, positionText, runOf, valueIn } from "../pure/link.js";
-import { eachTick, ignoreTrap, replayTo, startRun } from "../sim/replay.js";
+import { eachTick, ignoreTrap, replayRun } from "../sim/replay.js";
 import { rowText } from "../pure/labels.js";
 import { linkOf } from "./branches.js";
 import { messageOf } from "./errors.js";
 import { branchOf } from "./store.js";
+import { viewingOf } from "./story/viewing.js";
 
 /**
  * @typedef {object} Parts the state modules of the second run
@@ -42,6 +43,7 @@ const LEAD_TICKS = 12;
 export class Beside {
   #store;
   #time;
+  #copies;
   #makeParts;
   /** @type {(() => void) | null} */
   #unsubscribe = null;
@@ -50,11 +52,13 @@ export class Beside {
   /**
    * @param {import("./store.js").Store} store
    * @param {import("./time.js").Time} time
+   * @param {import("./copies.js").Copies} copies
    * @param {() => Parts} makeParts
    */
-  constructor(store, time, makeParts) {
+  constructor(store, time, copies, makeParts) {
     this.#store = store;
     this.#time = time;
+    this.#copies = copies;
     this.#makeParts = makeParts;
   }
 
@@ -125,11 +129,10 @@ export class Beside {
     this.close();
     const generation = this.#generation;
     const isWanted = () => generation === this.#generation;
-    const link = this.#shownLink();
-    if (link === null) return;
+    if (this.#shownLink() === null) return;
     const parts = this.#makeParts();
     const [parting] = await Promise.all([
-      findDivergence(link, other, since, until, isWanted).catch(ignoreTrap),
+      findDivergence(this.#copies, other, since, until, isWanted).catch(ignoreTrap),
       parts.app.opener.open(other, { isCalm: true }),
     ]);
     if (!isWanted() || !isGood()) return;
@@ -158,6 +161,7 @@ export class Beside {
   #follow({ app, travel }, isGood) {
     let seen = "";
     const go = () => {
+      app.store.playback.shareViewing(viewingOf(this.#store.state));
       const { shown } = this.#store.state.run;
       if (positionText(shown) === seen) return;
       seen = positionText(shown);
@@ -190,16 +194,16 @@ export class Beside {
 }
 
 /**
- * @param {string} one
+ * @param {import("./copies.js").Copies} copies of the shown run
  * @param {string} other
  * @param {number} first the first tick to compare
  * @param {number} ticksMax
  * @param {() => boolean} isWanted
  * @returns {Promise<Divergence | null>} the first divergence between the two runs, up to `ticksMax`
  */
-async function findDivergence(one, other, first, ticksMax, isWanted) {
-  const [here, there] = [await startRun(one), await startRun(other)];
-  for (const sim of [here, there]) await replayTo(sim, first - 1, isWanted);
+async function findDivergence(copies, other, first, ticksMax, isWanted) {
+  const [here, there] = await Promise.all([copies.at(first - 1, isWanted), replayRun(other, first - 1, isWanted)]);
+  if (!here || !there) return null;
   let divergence = null;
   const step = (/** @type {number} */ tick) => {
     for (const sim of [here, there]) sim.advanceTicks(1);

@@ -7,8 +7,7 @@ import { actsUpTo, comparePositions, mergeLink, positionText } from "../pure/lin
 
 /**
  * @typedef {import("../pure/link.js").Position} Position
- * @typedef {{ tick: number, step: number, kind: string, text: string, view: number | null, replica: number | null, number: number, group: string | null, latency?: number | null }} Mark
- *   a major event
+ * @typedef {Pick<import("../pure/types.js").Moment, "kind" | "tick" | "step" | "view" | "number"> & { group: string | null }} Mark
  * @typedef {object} Branch
  * @property {number} id
  * @property {string} name in plain words

@@ -31,6 +31,9 @@ const QUESTIONS = ["timeline", "sides", "remedy"];
 export class Forecaster {
   #store;
   #travel;
+  #copies;
+  /** The last copy, whose instance the next one reuses. @type {import("../sim/engine.js").Sim | null} */
+  #spare = null;
   /** @type {Partial<Record<Question, Answer>>} */
   #answers = {};
   /** @type {unknown[]} */
@@ -41,10 +44,11 @@ export class Forecaster {
   /** Counts changes to the branch's actions. The length of the list would not detect an undo followed by another action. */
   #revision = 0;
 
-  /** @param {import("./store.js").Store} store @param {import("./travel.js").Travel} travel */
-  constructor(store, travel) {
+  /** @param {import("./store.js").Store} store @param {import("./travel.js").Travel} travel @param {import("./copies.js").Copies} copies */
+  constructor(store, travel, copies) {
     this.#store = store;
     this.#travel = travel;
+    this.#copies = copies;
     store.subscribe((state) => {
       const seen = [state.run.frame, state.selection.tool, state.playback.isPlaying, branchOf(state)?.acts];
       if (seen.every((value, index) => value === this.#seen[index])) return;
@@ -141,24 +145,23 @@ export class Forecaster {
 
   /** @param {import("../sim/engine.js").Sim} sim @returns {Promise<number>} the milliseconds spent */
   async #answerNext(sim) {
-    const { frame: shown } = this.#store.state.run;
-    const isWanted = () => this.#travel.standing === sim && (this.#store.state.playback.isPlaying || this.#store.state.run.frame === shown);
-    await sim.prepareFork();
-    const [
-      question,
-      {
-        run: { frame },
-      },
-    ] = [this.#nextQuestion(), this.#store.state];
+    const { frame, shown } = this.#store.state.run;
+    const question = this.#nextQuestion();
+    const isWanted = () => this.#travel.standing === sim && (this.#store.state.playback.isPlaying || this.#store.state.run.frame === frame);
     if (!question || !frame || !isWanted()) return 0;
     const [key, faults] = [this.#keyOf(question), this.#faultsKey()];
     const isCurrent = () => isWanted() && key === this.#keyOf(question);
-    let costMs = 0;
-    /** @type {ReturnType<typeof sim.lookAhead> | undefined} */
+    const copyStart = performance.now();
+    const copy = await this.#copies.at(shown, isCurrent, this.#spare);
+    if (!copy) return 0;
+    // Waiting for a new instance does not block the main thread.
+    let costMs = copy === this.#spare ? performance.now() - copyStart : 0;
+    this.#spare = copy;
+    /** @type {ReturnType<typeof copy.lookAhead> | undefined} */
     let advance;
     const prediction = await inSlices(() => {
       const start = performance.now();
-      advance ??= sim.lookAhead(question, (question === "sides" && this.#draftActs()) || []);
+      advance ??= copy.lookAhead(question, (question === "sides" && this.#draftActs()) || []);
       const result = advance(CHUNK_EVENTS);
       costMs += performance.now() - start;
       return result;

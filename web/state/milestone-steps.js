@@ -1,61 +1,71 @@
-/** Finds the milestones and actions before and after the shown position, by replaying the run in a second engine. */
+/** Finds the milestone or action before or after the shown position, in a copy of the run. */
 
-import { comparePositions } from "../pure/link.js";
-import { CHUNK_TICKS, ignoreTrap, inSlices, startRun } from "../sim/replay.js";
-import { linkOf } from "./branches.js";
+import { comparePositions, tickOf } from "../pure/link.js";
+import { CHUNK_TICKS, ignoreTrap, inSlices } from "../sim/replay.js";
 import { branchOf } from "./store.js";
 
-/** @typedef {{ at: import("../pure/link.js").Position, milestone: import("../pure/types.js").Milestone | null }} Step without a milestone, an action */
+/**
+ * @import { Position } from "../pure/link.js"
+ * @import { Milestone } from "../pure/types.js"
+ * @import { Sim } from "../sim/engine.js"
+ * @import { IsWanted } from "../sim/replay.js"
+ * @import { App } from "./parts.js"
+ * @typedef {{ at: Position, milestone: Milestone | null }} Step without a milestone, the actions of one tick
+ * @typedef {{ copies: App["copies"], shown: Position, actTicks: number[], isWanted: IsWanted }} Search
+ */
 
 /** One simulated minute. */
 const SEARCH_TICKS = 6000;
-const MARKS_MAX = 1000;
 
-export class MilestoneSteps {
-  #store;
-  /** The replay is kept, so that a step replays only what is new. @type {{ key: string, sim: import("../sim/engine.js").Sim, steps: Step[], nextEvent: number } | null} */
-  #replay = null;
+/**
+ * @param {Pick<App, "store" | "copies">} app
+ * @param {1 | -1} direction going back, the start of the run is a step
+ * @returns {Promise<Step | "none" | "cancelled">} cancelled if the run moved meanwhile
+ */
+export async function findStep({ store, copies }, direction) {
+  const { shown } = store.state.run;
+  const branch = branchOf(store.state);
+  if (!branch) return "cancelled";
+  const isWanted = () => store.state.run.branch === branch.id && comparePositions(store.state.run.shown, shown) === 0;
+  const find = direction > 0 ? nextStep : previousStep;
+  const found = await find({ copies, shown, actTicks: branch.acts.map(tickOf), isWanted }).catch(ignoreTrap);
+  return found ?? "cancelled";
+}
 
-  /** @param {import("./store.js").Store} store */
-  constructor(store) {
-    this.#store = store;
+/** @param {number} tick @returns {Step} */
+const actionStep = (tick) => ({ at: { tick, step: 0 }, milestone: null });
+
+/** @param {Sim} sim @param {number} from an event number @returns {Step[]} */
+const milestoneSteps = (sim, from) => sim.milestones(from).map((milestone) => ({ at: { tick: milestone.row.tick, step: milestone.row.step }, milestone }));
+
+/** @param {Search} search @returns {Promise<Step | "none" | null>} */
+async function nextStep({ copies, shown, actTicks, isWanted }) {
+  const sim = await copies.at(shown, isWanted);
+  if (!sim) return null;
+  const firstEvent = sim.eventCount();
+  const actionTick = actTicks.find((tick) => tick > shown.tick) ?? Infinity;
+  return inSlices(() => {
+    const before = sim.tick();
+    sim.advanceTicks(CHUNK_TICKS);
+    const step = milestoneSteps(sim, firstEvent).find(({ at }) => comparePositions(at, shown) > 0);
+    if (step && step.at.tick <= actionTick) return step;
+    if (sim.tick() >= actionTick) return actionStep(actionTick);
+    // Time stops in a simulator that has failed.
+    return (sim.tick() === before || sim.tick() > shown.tick + SEARCH_TICKS) && "none";
+  }, isWanted);
+}
+
+/** @param {Search} search @returns {Promise<Step | null>} */
+async function previousStep({ copies, shown, actTicks, isWanted }) {
+  const action = actionStep(actTicks.findLast((tick) => tick < shown.tick) ?? 0);
+  let sim = await copies.at(shown, isWanted);
+  while (sim) {
+    const step = milestoneSteps(sim, 0).findLast(({ at }) => comparePositions(at, shown) < 0);
+    if (step) return comparePositions(step.at, action.at) >= 0 ? step : action;
+    // The engine retains only its latest events, so the search goes on from the oldest of them.
+    const [oldest] = sim.events(0, 1, []);
+    if (!oldest || oldest.number === 0 || oldest.tick <= action.at.tick) return action;
+    sim = await copies.at(Math.min(oldest.tick, sim.tick() - 1), isWanted, sim);
   }
-
-  /**
-   * @param {1 | -1} direction
-   * @returns {Promise<Step | "none" | "cancelled">} going back, the start of the run is a step; cancelled if the run moved meanwhile
-   */
-  async find(direction) {
-    const { shown, frame } = this.#store.state.run;
-    const branch = branchOf(this.#store.state);
-    if (!branch || !frame) return "cancelled";
-    const link = linkOf(branch, null);
-    const key = `${frame.group} ${link}`;
-    const replay = this.#replay?.key === key ? this.#replay : { key, sim: await startRun(link), steps: [], nextEvent: 0 };
-    const { sim, steps } = replay;
-    const search = () => {
-      if (sim.tick() > shown.tick) {
-        const isBeyond = (/** @type {Step} */ { at, milestone }) => direction * (milestone ? comparePositions(at, shown) : at.tick - shown.tick) > 0;
-        const step = direction > 0 ? steps.find(isBeyond) : (steps.findLast(isBeyond) ?? { at: { tick: 0, step: 0 }, milestone: null });
-        if (step || sim.tick() > shown.tick + SEARCH_TICKS) return step ?? "none";
-      }
-      const from = sim.tick();
-      sim.advanceTicks(CHUNK_TICKS);
-      sim.selectGroup(frame.group);
-      const actions = sim.marks(replay.nextEvent, MARKS_MAX, frame.groups).filter(({ act, by }) => act !== null && by === "person");
-      // The actions of one tick are one step.
-      for (const { tick } of actions) steps.push({ at: { tick, step: 0 }, milestone: null });
-      for (const milestone of sim.milestones(replay.nextEvent)) steps.push({ at: { tick: milestone.row.tick, step: milestone.row.step }, milestone });
-      steps.sort((a, b) => comparePositions(a.at, b.at));
-      replay.nextEvent = sim.frame().next_event;
-      // Time stops in a simulator that has failed.
-      return sim.tick() === from && "none";
-    };
-    // An instance that trapped must not be called again.
-    this.#replay = null;
-    const isWanted = () => this.#store.state.run.branch === branch.id && comparePositions(this.#store.state.run.shown, shown) === 0;
-    const found = await inSlices(search, isWanted).catch(ignoreTrap);
-    if (found) this.#replay = replay;
-    return found ?? "cancelled";
-  }
+  return null;
 }

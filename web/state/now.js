@@ -82,11 +82,6 @@ export class Now {
     return this.#query((sim) => sim.strip(from, until, columns));
   }
 
-  /** @returns {import("../sim/engine.js").Sim | null} only for its checkpoints, since it may be seeking */
-  get sim() {
-    return this.#travel.sim;
-  }
-
   /** @param {number} op @returns {import("../pure/types.js").OpCopies[] | null} by machine; null while seeking */
   copies(op) {
     return this.#query((sim) => sim.copies(op));
@@ -132,6 +127,26 @@ export class Now {
   /** @param {number} since a tick @returns {import("../pure/types.js").FaultSpan[] | null} the faults that were active then or later; null while seeking */
   faultHistory(since) {
     return this.#query((sim) => sim.faultHistory(since));
+  }
+
+  /** @param {Parameters<import("../sim/engine.js").Sim["moments"]>} query @returns null while seeking, like the next three */
+  moments(...query) {
+    return this.#query((sim) => sim.moments(...query));
+  }
+
+  /** @param {string} kind @param {string} name */
+  details(kind, name) {
+    return this.#query((sim) => sim.details(kind, name));
+  }
+
+  /** @param {number} number */
+  eventDetail(number) {
+    return this.#query((sim) => sim.eventDetail(number));
+  }
+
+  /** @param {number} op */
+  opHistory(op) {
+    return this.#query((sim) => sim.opHistory(op));
   }
 
   /** Has the log begin earlier, where more of it is known. */

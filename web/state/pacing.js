@@ -3,8 +3,8 @@
  * no replica or client changes; skipping stops before a timer that decides. Pure: must never know the clock.
  */
 
+import { ownWrite } from "../pure/data.js";
 import { isBlocked, wireOf } from "../pure/wires.js";
-import { withoutMembers } from "../pure/views.js";
 
 /** @typedef {import("../pure/types.js").Frame} Frame */
 /** @typedef {import("../pure/types.js").Packet} Packet */
@@ -93,6 +93,8 @@ const AUTO_PACE = { routine: 8, cruise: 12, randomFaults: 50 };
 const ROUTINE_GAIN = 4;
 /** What is left of a wait passes in about this many seconds, so time eases out just before it ends. */
 const HURRY_SECONDS = { timeout: 0.6, clog: 2 };
+/** About one round trip with an fsync. */
+const OWN_WRITE_TICKS = 12;
 /** A longer clog is not worth hurrying through. */
 const CLOG_TICKS_MAX = 3000;
 
@@ -125,10 +127,11 @@ export function autoPace({ faults, knobs, replicas, links, tick }, routineMs, ha
  * @returns {{ least: number, isIdle: boolean }} least: the speed when not skipping
  */
 export function tempoOf(frame, packets, unchangedTicks, pace) {
-  const { phase, cause, quorum, view } = frame.diagnosis;
+  const { phase, cause, quorum } = frame.diagnosis;
+  const isLaterView = frame.view.count > 0 || frame.view.configuration > 1;
   const isElecting = quorum.length === 0 && phase !== "no-quorum" && frame.tick > 0;
   // A failover ends when the clients have found the new primary.
-  const isFailover = isElecting || (withoutMembers(view) > 0 && frame.clients.some(({ state, attempts }) => state === "waiting" && attempts > 1));
+  const isFailover = isElecting || (isLaterView && frame.clients.some(({ state, attempts }) => state === "waiting" && attempts > 1));
   const timedOut = frame.replicas.filter(({ id, leave_votes: votes }) => votes.includes(id));
   // Until a quorum has timed out, no packet changes anything.
   const awaitsTimeout = isElecting && (cause === "primary-silent" || phase === "normal") && timedOut.length < frame.quorums.view_change;
@@ -141,4 +144,25 @@ export function tempoOf(frame, packets, unchangedTicks, pace) {
     least: isFailover ? Math.max(pace, Math.min(FAILOVER.paceMax, pace * FAILOVER.factor)) : pace,
     isIdle: skippableTicks(frame) > 0 && (awaitsTimeout || (!awaitsWriteback && isQuiet(frame, arriving, unchangedTicks))),
   };
+}
+
+/**
+ * @param {Frame} frame
+ * @returns {string} changes with each step of the own client's write that is worth a pause; empty if there is none
+ */
+export function ownWriteStep(frame) {
+  const write = ownWrite(frame);
+  if (!write || write.stage === "queued" || write.stage === "sent") return "";
+  return `${write.id} ${write.stage} ${write.entry?.checksum}`;
+}
+
+/**
+ * @param {Frame} frame
+ * @param {number} stepTick when the own client's write took its last step
+ * @returns {number | null} the automatic speed just after that, while the next step may be in flight
+ */
+export function ownWritePace(frame, stepTick) {
+  const write = ownWrite(frame);
+  if (write?.state !== "pending") return null;
+  return frame.tick - Math.max(write.tick, stepTick) < OWN_WRITE_TICKS ? AUTO_PACE.routine : null;
 }

@@ -7,6 +7,7 @@ import { StoryNavigation } from "./story/navigation.js";
 import { Jobs } from "./analysis/jobs.js";
 import { announceStatus } from "./announcer.js";
 import { Beside } from "./beside.js";
+import { Copies } from "./copies.js";
 import { Forecaster } from "./forecaster.js";
 import { Hand } from "./hand.js";
 import { Places } from "./navigation/places.js";
@@ -17,6 +18,7 @@ import { Reader } from "./reader.js";
 import { Recorder } from "./recorder.js";
 import { Store } from "./store.js";
 import { openCuedHistories } from "./story/cued-history.js";
+import { playAhead } from "./story/lookahead.js";
 import { StoryPlayback } from "./story/playback.js";
 import { Time } from "./time.js";
 import { Tools } from "./tools.js";
@@ -33,12 +35,15 @@ export function makeParts(clock = null) {
   const store = new Store();
   const player = new Player(store);
   const recorder = new Recorder(store);
-  const teller = new StoryPlayback(store);
+  /** A story's cards are found from tick 0, its outcomes from the reader's action on. @type {typeof playAhead} */
+  const ahead = (link, last, onTick, first) => playAhead(link, last, onTick, first, first ? copies.open : undefined);
+  const teller = new StoryPlayback(store, ahead);
   openCuedHistories(store);
   announceStatus(store);
   const reader = new Reader(store, player, recorder, teller);
   const travel = new Travel(store, recorder, reader);
-  const forecaster = new Forecaster(store, travel);
+  const copies = new Copies(store, travel);
+  const forecaster = new Forecaster(store, travel, copies);
   const opener = new Opener(store, travel);
   const time = new Time(store, opener, travel, player, teller);
   const hand = new Hand(store, opener, travel, player);
@@ -47,8 +52,8 @@ export function makeParts(clock = null) {
   const audience = new StoryNavigation(store, opener, travel, hand, teller, now);
   /** @type {() => import("./beside.js").Parts} */
   const makeOthers = () => makeParts(player);
-  const beside = new Beside(store, time, makeOthers);
+  const beside = new Beside(store, time, copies, makeOthers);
   const places = new Places({ store, opener, now, audience });
   const jobs = new Jobs(store);
-  return { app: { store, opener, time, hand, tools, now, audience, beside, places, jobs }, travel, recorder, forecaster };
+  return { app: { store, opener, time, hand, tools, now, copies, audience, beside, places, jobs }, travel, recorder, forecaster };
 }

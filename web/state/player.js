@@ -4,7 +4,7 @@
  */
 
 import { SLICE_MS } from "../sim/replay.js";
-import { autoPace, signatureOf, SKIP_TICKS_PER_SECOND, skippableTicks, tempoOf } from "./pacing.js";
+import { autoPace, ownWritePace, ownWriteStep, signatureOf, SKIP_TICKS_PER_SECOND, skippableTicks, tempoOf } from "./pacing.js";
 import { Spotlight } from "./spotlight.js";
 
 /** @typedef {import("../pure/types.js").Frame} Frame */
@@ -13,6 +13,9 @@ import { Spotlight } from "./spotlight.js";
 const FRAME_MS_MAX = 100;
 /** The speed on display is an average over this long. */
 const METER_MS = 400;
+
+/** How long the automatic speed rests on each step of the own client's write. */
+const WRITE_DWELL_MS = 900;
 
 /** The clock of the page. */
 export class Player {
@@ -26,6 +29,9 @@ export class Player {
   /** Milestones were read up to this event number. */
   #nextEvent = 0;
   #routineMs = 0;
+  #writeStep = "";
+  #writeStepTick = 0;
+  #writeDwellMs = 0;
   /** Where the current measurement of the speed began. @type {{ time: number, ticks: number } | null} */
   #meter = null;
 
@@ -70,6 +76,10 @@ export class Player {
     if (played && this.#store.state.playback.isAutoPace) this.#spotlight.add(played.milestones(this.#nextEvent));
     this.#nextEvent = frame.next_event;
     this.#showMilestone();
+    const writeStep = ownWriteStep(frame);
+    if (writeStep !== this.#writeStep) this.#writeDwellMs = played && writeStep ? WRITE_DWELL_MS : 0;
+    if (writeStep !== this.#writeStep || frame.tick < this.#writeStepTick) this.#writeStepTick = frame.tick;
+    this.#writeStep = writeStep;
     const signature = signatureOf(frame);
     if (signature !== this.#signature || frame.tick < this.#changedAt) {
       this.#signature = signature;
@@ -93,6 +103,7 @@ export class Player {
     const { isAutoPace, isPlaying } = this.#store.state.playback;
     const { shown } = this.#store.state.run;
     if (!isAutoPace) this.#spotlight.clear();
+    this.#writeDwellMs = isAutoPace ? Math.max(0, this.#writeDwellMs - ms) : 0;
     this.#spotlight.pass(ms, shown.tick, isPlaying);
     this.#showMilestone();
     if (isPlaying) this.#routineMs = this.#spotlight.shown ? 0 : this.#routineMs + ms;
@@ -116,7 +127,7 @@ export class Player {
   due(passed, asked) {
     const { frame } = this.#store.state.run;
     if (!frame) return 0;
-    const { dwellMs } = this.#spotlight;
+    const dwellMs = Math.max(this.#spotlight.dwellMs, this.#writeDwellMs);
     // A story knows when its next card comes: nothing is skipped on the way.
     if (asked !== null || dwellMs > 0) this.#stopSkipping();
     if (dwellMs > 0) {
@@ -143,6 +154,11 @@ export class Player {
   #speed(frame, passed) {
     const { isAutoPace, milestone, skipsQuiet, isSkipping } = this.#store.state.playback;
     const { packets } = this.#store.state.run;
+    const writePace = isAutoPace ? ownWritePace(frame, this.#writeStepTick) : null;
+    if (writePace !== null) {
+      this.#stopSkipping();
+      return writePace;
+    }
     const pace = isAutoPace ? autoPace(frame, this.#routineMs, milestone !== null) : this.#store.state.playback.pace;
     const skips = skipsQuiet && pace < SKIP_TICKS_PER_SECOND;
     const { least, isIdle } = skips ? tempoOf(frame, packets, frame.tick - this.#changedAt, pace) : { least: pace, isIdle: false };

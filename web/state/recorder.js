@@ -7,7 +7,6 @@ import { isShown } from "../pure/groups.js";
 import { comparePositions } from "../pure/link.js";
 import { rowText } from "../pure/labels.js";
 import { branchWith, changeBranch, lineageOf } from "./branches.js";
-import { markOf } from "./marks.js";
 
 /** @typedef {import("../pure/link.js").Position} Position */
 /** @typedef {import("../pure/types.js").EventRow} EventRow */
@@ -23,6 +22,7 @@ const ROWS_WINDOW = 1000;
 const ROWS_FIRST = 150;
 const ROWS_LEAST = 120;
 const MARKS_PAGE = 500;
+const MARKED_KINDS = ["view-change", "start-view", "violation"];
 const HASHES_MAX = 20_000;
 const BURSTS_MAX = 80;
 const BURST_MS = 1500;
@@ -110,7 +110,9 @@ export class Recorder {
     const own = fresh.filter((row) => comparePositions(row, branch.fork) > 0);
     if (fresh.length > 0) this.#marked.set(id, fresh[fresh.length - 1]?.number ?? known);
     if (own.length === 0) return own;
-    const kept = own.flatMap((row) => markOf(row) ?? []).filter(({ kind }) => kind === "view" || kind === "violation");
+    const kept = own.flatMap(({ moment: kind, tick, step, view, number, group }) =>
+      kind && MARKED_KINDS.includes(kind) ? { kind, tick, step, view, number, group } : [],
+    );
     branch.marks.push(...kept);
     if (isTold && kept.length > 0) this.#change(id, { marks: branch.marks });
     return own;

@@ -100,9 +100,17 @@ export function branchOf(state) {
   return state.run.branches.find((branch) => branch.id === state.run.branch) ?? null;
 }
 
-/** @param {State} state @returns {State["selection"]["inspected"]} the run strip's card, if it is about the shown branch. The list is about any */
-export function inspectedOf({ selection: { inspected }, run: { branch } }) {
-  return inspected && (inspected.kind === "list" || inspected.branch === branch) ? inspected : null;
+/** The run strip's card, if it is about the shown branch. The list is about any. @param {State} state */
+export function inspectedOf({ selection: { target }, run: { branch } }) {
+  return "branch" in target && (target.kind === "list" || target.branch === branch) ? target : null;
+}
+
+/** The kind of the one card that is open, if any. @param {State} state */
+export function openCard(state) {
+  const { target } = state.selection;
+  if (state.route.panel !== null) return "panel";
+  const isOfOtherBranch = "branch" in target && inspectedOf(state) === null;
+  return target.kind === "none" || isOfOtherBranch ? null : target.kind;
 }
 
 /**

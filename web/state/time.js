@@ -5,8 +5,12 @@
  */
 
 import { comparePositions } from "../pure/link.js";
+import { stepText } from "../pure/stage/step-text.js";
 import { guarded } from "./errors.js";
 import { liveOf } from "./store.js";
+
+/** How many of the last events of a step are read for its sentence. */
+const STEP_EVENTS_MAX = 400;
 
 /** One for the page. */
 export class Time {
@@ -52,25 +56,56 @@ export class Time {
     if (this.#opener.isBusy) return;
     this.#store.takeOver();
     await this.#travel.settled();
+    const before = this.#store.state.run.frame;
     guarded(this.#store, () => {
       this.#travel.sim?.advanceEvent();
       this.#player.leave();
       this.#travel.show(true);
     });
+    this.#describeStep(before);
   }
 
   /** One event back. */
   async stepEventBack() {
     const { rows, shown } = this.#store.state.run;
     const row = rows.findLast((before) => before.step > 0 && comparePositions(before, shown) < 0);
-    await this.seek(row ? { tick: row.tick, step: row.step } : { tick: Math.max(0, shown.tick - 1), step: 0 });
+    await this.#stepTo(row ? { tick: row.tick, step: row.step } : { tick: Math.max(0, shown.tick - 1), step: 0 });
   }
 
   /** @param {number} ticks to go, back if negative */
   async stepTicks(ticks) {
     const { shown } = this.#store.state.run;
     const base = shown.step > 0 && ticks === 1 ? shown.tick - 1 : shown.tick;
-    await this.seek({ tick: Math.max(0, base + ticks), step: 0 });
+    const at = { tick: Math.max(0, base + ticks), step: 0 };
+    // A longer jump does too much for one sentence.
+    await (Math.abs(ticks) === 1 ? this.#stepTo(at) : this.seek(at));
+  }
+
+  /** @param {import("../pure/link.js").Position} at */
+  async #stepTo(at) {
+    const before = this.#store.state.run.frame;
+    await this.seek(at);
+    if (comparePositions(this.#store.state.run.shown, at) === 0) this.#describeStep(before);
+  }
+
+  /**
+   * A step back is described by the event or tick at which it arrives, since that is what the drawing shows.
+   * @param {import("../pure/types.js").Frame | null} before the frame at which the step began
+   */
+  #describeStep(before) {
+    const { frame } = this.#store.state.run;
+    const sim = this.#travel.standing;
+    if (!sim || !before || !frame || frame.tick === 0) return;
+    guarded(this.#store, () => {
+      const isBack = comparePositions(frame, before) < 0;
+      const from = Math.max(isBack ? 0 : before.next_event, frame.next_event - STEP_EVENTS_MAX);
+      const isInStep = (/** @type {import("../pure/link.js").Position} */ { tick, step }) =>
+        !isBack || (tick === frame.tick && (frame.step === 0 || step === frame.step));
+      const moments = sim.moments(from, [], { max: STEP_EVENTS_MAX }).filter(isInStep);
+      const text = stepText(moments, sim.events(from, STEP_EVENTS_MAX, frame.groups).filter(isInStep), frame);
+      this.#store.run.setLastStep({ frame, text, isBack });
+      if (text) this.#store.notices.say(text);
+    });
   }
 
   /** @param {import("../pure/link.js").Position} at */

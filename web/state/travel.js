@@ -70,6 +70,11 @@ export class Travel {
     return this.#sim;
   }
 
+  /** @returns {number} the run that `sim` plays, which is not yet the shown one while it is being opened */
+  get run() {
+    return this.#run;
+  }
+
   /** @returns {Sim | null} the simulator, where it stands at what is shown and can be asked */
   get standing() {
     return this.#sim && !this.#sim.isDead && !this.isUnderWay ? this.#sim : null;

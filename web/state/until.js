@@ -1,9 +1,8 @@
-/** "Run until": searches ahead in a second engine and seeks to what it finds, so a failed or cancelled search changes nothing. */
+/** "Run until": searches ahead in a copy of the run and seeks to what it finds, so a failed or cancelled search changes nothing. */
 
 import { rowText } from "../pure/labels.js";
 import { comparePositions } from "../pure/link.js";
-import { CHUNK_TICKS, inSlices, replayTo, startRun } from "../sim/replay.js";
-import { linkOf } from "./branches.js";
+import { CHUNK_TICKS, inSlices } from "../sim/replay.js";
 import { branchOf } from "./store.js";
 
 /** Ten simulated minutes. */
@@ -11,25 +10,21 @@ export const UNTIL_TICKS_MAX = 60_000;
 
 /**
  * Throws the engine's message if the goal is invalid. Playing, seeking or acting meanwhile cancels the search.
- * @param {Pick<import("./parts.js").App, "store" | "time">} app
+ * @param {Pick<import("./parts.js").App, "store" | "time" | "copies">} app
  * @param {string} goal see docs/page.md
  * @param {AbortSignal} signal
  * @param {(ticks: number) => void} onProgress
  * @returns {Promise<{ is: "reached", text: string } | { is: "already" | "never" | "cancelled" }>}
  */
-export async function runUntil({ store, time }, goal, signal, onProgress) {
+export async function runUntil({ store, time, copies }, goal, signal, onProgress) {
   store.takeOver();
   const { shown, frame } = store.state.run;
   const branch = branchOf(store.state);
   if (!branch || !frame) return { is: "cancelled" };
   const isWanted = () =>
     !signal.aborted && !store.state.playback.isPlaying && store.state.run.branch === branch.id && comparePositions(store.state.run.shown, shown) === 0;
-  const sim = await startRun(linkOf(branch, null));
-  // Reports a bad goal before the replay, which can be long.
-  sim.setUntil(goal);
-  if (!(await replayTo(sim, shown.tick - 1, isWanted))) return { is: "cancelled" };
-  sim.advanceTo(shown.tick, shown.step);
-  sim.selectGroup(frame.group);
+  const sim = await copies.at(shown, isWanted);
+  if (!sim) return { is: "cancelled" };
   sim.setUntil(goal);
   let ticks = 0;
   const reached = await inSlices(() => {

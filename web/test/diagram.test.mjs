@@ -19,12 +19,9 @@ function row(tick, packet, fate, kind = "Prepare") {
   return /** @type {import("../pure/types.js").EventRow} */ ({ number, tick, step: 0, packet, fate, kind, from, to, act: null, commit: null });
 }
 
-/**
- * @param {EventRow[]} rows
- * @param {(row: EventRow) => { tick: number } | null} markOf
- */
-function unroll(rows, markOf = () => null) {
-  const unrolled = new DiagramLayout((row) => !isHeartbeat(row), markOf);
+/** @param {EventRow[]} rows */
+function unroll(rows) {
+  const unrolled = new DiagramLayout((row) => !isHeartbeat(row));
   for (const each of rows) unrolled.take(each);
   return unrolled;
 }
@@ -84,8 +81,8 @@ test("a message is an arrow from its send to its delivery or drop", () => {
 
 test("a marked event is never collapsed", () => {
   const messages = [row(5, "0to1.1", null), row(6, "0to1.1", "delivered")];
-  const crash = { ...row(400, "", null, ""), packet: null };
-  const { scale, marks } = unroll([...messages, crash], (each) => (each === crash ? each : null));
+  const crash = { ...row(400, "", null, ""), packet: null, moment: "crash" };
+  const { scale, marks } = unroll([...messages, crash]);
   assert.deepEqual(
     scale.folds.map(({ ticks }) => ticks),
     [394],

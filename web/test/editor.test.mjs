@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { engine } from "../e2e/person.mjs";
-import { captionOf, summarize } from "../pure/editor/captions.js";
+import { CAPTION_KINDS, captionOf, summarize } from "../pure/editor/captions.js";
 import { completionsFor } from "../pure/editor/completion.js";
 import { composeStory } from "../pure/editor/compose.js";
 import { findStaleCaptions, recognizerOf } from "../pure/editor/stale-captions.js";
@@ -152,7 +152,7 @@ test("every generated statement is recognised, and is not stale in the state tha
     let before = summarize(run.frame());
     for (let step = 0; step < 60; step += 1) {
       run.advance_ticks(40);
-      const summary = summarize(run.frame());
+      const summary = summarize(run.frame(), run.moments(0, 10_000, CAPTION_KINDS.join(), false));
       const card = captionOf([], before, summary);
       for (const sentence of [card.title, ...card.text.split(/(?<=\.) /)].filter(Boolean)) {
         assert.ok(isGeneratedWording(sentence), `add the wording of "${sentence}" to stale-captions.js`);
@@ -170,14 +170,9 @@ test("every generated statement is recognised, and is not stale in the state tha
 test("a run with more actions than fit in a URL ends early, and skips none before that", () => {
   const summary = {
     phase: /** @type {const} */ ("available"),
-    view: 0,
-    primary: 0,
-    members: [],
-    down: [],
     commit: 0,
     writes: [],
-    read: null,
-    violations: [],
+    changes: [],
     narration: "",
   };
   const moments = Array.from({ length: 2000 }, (_, tick) => ({

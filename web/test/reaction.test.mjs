@@ -58,14 +58,11 @@ test("each undo removes its own fault and no other, and Heal removes all", () =>
     "hold.2to1.Commit",
   ];
   const start = () => running("replicas=5", ...acts);
-  const faults = activeFaults(withCacheFaults(start().frame()));
+  // Cuts of one tick share an incident until one of them is undone.
+  const faultsOf = (run) => activeFaults(withCacheFaults(run.frame())).map((fault) => ({ ...fault, incident: null }));
+  const faults = faultsOf(start());
   assert.equal(faults.length, acts.length);
-  for (const fault of faults)
-    assert.deepEqual(
-      new Set(activeFaults(withCacheFaults(apply(start(), fault.undo).frame()))),
-      new Set(faults.filter((other) => other !== fault)),
-      fault.label,
-    );
+  for (const fault of faults) assert.deepEqual(new Set(faultsOf(apply(start(), fault.undo))), new Set(faults.filter((other) => other !== fault)), fault.label);
   assert.deepEqual(activeFaults(withCacheFaults(withCacheFaults(apply(start(), start().frame().heal).frame()))), []);
 });
 

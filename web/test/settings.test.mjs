@@ -115,6 +115,6 @@ test("a seed and a profile give the run of the command line, also after swarm", 
 
 test("free play is the same cluster with and without chaos", () => {
   const chaos = readLink(newRunLink(freePlayLink(5), { faults: "chaos" })).settings;
-  assert.match(chaos, /^v=1&seed=5&faults=chaos&epoch=/);
+  assert.match(chaos, /^v=1&seed=5&clients=2&faults=chaos&own-client=yes&epoch=/);
   assert.equal(readLink(newRunLink(chaos, { faults: "none" })).settings, readLink(freePlayLink(5)).settings);
 });

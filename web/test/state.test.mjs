@@ -6,7 +6,6 @@ import { restOf, sidesAct } from "../pure/acts.js";
 import { clockText, listText, offsetText, paceText, percentText } from "../pure/format.js";
 import { toggleReplica } from "../state/slices/selection.js";
 import { Store } from "../state/store.js";
-import { markOf } from "../state/marks.js";
 import { isQuiet, signatureOf, skippableTicks } from "../state/pacing.js";
 import { Player } from "../state/player.js";
 
@@ -58,7 +57,7 @@ test("the first tick is over at once, and the second takes its time", () => {
   const player = new Player(store);
   const due = (/** @type {number} */ tick) => {
     store.playback.set({ isAutoPace: false });
-    store.run.set({ frame: { ...frame([]), tick, diagnosis: { phase: "normal", quorum: [0, 1], view: 0 } } });
+    store.run.set({ frame: { ...frame([]), tick, diagnosis: { phase: "normal", quorum: [0, 1] }, view: { configuration: 1, count: 0 } } });
     player.leave();
     return player.due(16, null);
   };
@@ -102,17 +101,6 @@ test("the signature changes with a replica and not with its timers", () => {
   const b = frame([replica({})]);
   assert.equal(signatureOf(a), signatureOf(b));
   assert.notEqual(signatureOf(b), signatureOf(frame([replica({ head: 1 })])));
-});
-
-test("marks come from what is big, replies and violations", () => {
-  const row = (/** @type {object} */ change) =>
-    /** @type {any} */ ({ number: 1, tick: 1, step: 1, class: "decision", big: false, replica: null, client: null, text: "", op: null, view: null, ...change });
-  assert.equal(markOf(row({})), null);
-  assert.equal(markOf(row({ class: "client", client: 0, op: 3 }))?.kind, "reply");
-  assert.equal(markOf(row({ class: "fault", big: true, replica: 0, up: false }))?.kind, "crash");
-  assert.equal(markOf(row({ class: "fault", big: true, replica: 0, up: true }))?.kind, "restart");
-  assert.equal(markOf(row({ class: "fault", big: true }))?.kind, "wire");
-  assert.equal(markOf(row({ class: "violation" }))?.kind, "violation");
 });
 
 test("listeners see only the end of a batch, and an earlier snapshot stays as it was", () => {

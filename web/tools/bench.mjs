@@ -10,6 +10,7 @@ import { extname, join, relative, sep } from "node:path";
 import { constants, gzipSync } from "node:zlib";
 import { openSite } from "../e2e/harness.mjs";
 import { measureSearch } from "./bug-search.mjs";
+import { measureCards, printCards } from "./cards/bench.mjs";
 import { measureCauses } from "./causes.mjs";
 import { advance } from "./facade.mjs";
 import { measureArticles, printArticles } from "./figures/bench.mjs";
@@ -51,6 +52,7 @@ const frames = await measureFrames(site);
 const threads = await measureMainThread(site);
 const seeks = await measureSeeks(site);
 const causes = await measureCauses(site);
+const cards = await measureCards(site);
 const searches = await measureSearch(site);
 const visits = await measureVisit(site);
 await site.close();
@@ -58,7 +60,7 @@ const articles = await measureArticles();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...searches, ...visits, ...articles, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...cards, ...searches, ...visits, ...articles, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -79,6 +81,7 @@ if (isJson) {
   for (const { strip, causeMs, frameMs, stepMs, bytes } of causes) {
     console.log(`${strip.padEnd(28)} ${causeMs.toFixed(0).padStart(12)} ${frameMs.toFixed(1).padStart(10)} ${stepMs.toFixed(1).padStart(10)} ${grouped(bytes).padStart(10)}`);
   }
+  printCards(cards);
   console.log(`\n${"planted bugs".padEnd(28)} ${"seeds".padStart(12)} ${"failed".padStart(10)} ${"seconds".padStart(10)}`);
   for (const { search, seeds, failed, seconds } of searches) {
     console.log(`${search.padEnd(28)} ${grouped(seeds).padStart(12)} ${grouped(failed).padStart(10)} ${seconds.toFixed(1).padStart(10)}`);

@@ -15,6 +15,7 @@ import { fileURLToPath } from "node:url";
 import { FACES } from "../pure/fonts.js";
 import { tableCues } from "../pure/table/choice.js";
 import { ASSETS, bundleOne, integrityOf, readSource, writeAsset, writePage } from "./site/assets.mjs";
+import { excerptsOf, sourceLines } from "./site/excerpts.mjs";
 import { bundleApp } from "./bundle.mjs";
 import { writeArticles } from "./figures/article.mjs";
 import { withFirstPaint } from "./first-paint.mjs";
@@ -70,7 +71,9 @@ const ENGINE = {
 const STORIES = await writeStoryFiles(folder);
 const STILLS = await writeStills(folder);
 const [SUMS, PACKS] = [await base64Of("sim/sums.wat"), await base64Of("sim/packs.wat")];
-const define = constants({ ENGINE, STORIES, STILLS, SUMS, PACKS, BUG_LINES: bugLines(join(web, "..")) });
+// esbuild inlines a string into the one chunk that reads it, but would put an object into the first download.
+const EXCERPTS = JSON.stringify(await excerptsOf(await sourceLines(folder)));
+const define = constants({ ENGINE, STORIES, STILLS, SUMS, PACKS, EXCERPTS, BUG_LINES: bugLines(join(web, "..")) });
 const { app, embed, embedChunks } = await bundleApp(join(folder, ASSETS), { isRelease, define });
 const style = await writeAsset(folder, "style.css", await readSource("style.css"));
 const boot = await script("boot.js", "browser/boot.js", { define: constants({ ENGINE }) });

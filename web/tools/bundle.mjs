@@ -10,7 +10,7 @@ const web = fileURLToPath(new URL("../", import.meta.url));
 const EMBED = "./panels/embed/embed.js";
 /** The chunks that only the full page loads. The copy for embeds only has neither them, nor what they alone import. */
 const PAGE_ONLY =
-  /(free-play\/free-play|editor\/editor(-screen)?|share\/(share-dialog|clip|figure-maker)|timeline\/events|bugs\/(find-bugs|probability-strip)|(learn|presenter|settings|faults|details)\/[\w-]+|shell\/(earlier|help-dialog)|panel-query)\.js$/;
+  /(free-play\/free-play|editor\/editor(-screen)?|share\/(share-dialog|clip|figure-maker)|timeline\/events|bugs\/(find-bugs|probability-strip)|(learn|presenter|settings|faults)\/[\w-]+|details\/runs|shell\/(earlier|help-dialog)|panel-query)\.js$/;
 
 /**
  * esbuild makes one chunk per set of entry points that share a module, which would scatter the first download over dozens of

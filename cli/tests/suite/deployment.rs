@@ -35,3 +35,10 @@ fn the_documented_counterexample_is_marked_unsafe_and_shrinks_with_its_quorums()
         "{shrunk}"
     );
 }
+
+#[test]
+fn the_own_client_is_a_setting_of_any_run() {
+    let output = run_cli("--seed 1 --ticks 500 --clients 2 --set own-client=yes");
+    assert!(output.status.success(), "{}", stderr(&output));
+    assert!(stdout(&output).contains("&own-client=yes"));
+}

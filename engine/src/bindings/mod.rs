@@ -19,7 +19,9 @@ use crate::run::Simulation;
 use crate::scenario::challenge::{Budget, Challenge};
 use crate::scenario::{Action, Effect, GroupName, TimedAction, Verb};
 use crate::trace::outage::{Wait, threshold_ticks};
-use crate::trace::{EventKind, Row, SecondStats, SlowReply, action_summary, is_routine};
+use crate::trace::{
+    EventKind, MomentKind, Row, SecondStats, SlowReply, action_summary, is_routine,
+};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::MessageKind;
 
@@ -33,6 +35,9 @@ pub struct LogRow {
     row: Row,
     /// Whether the log hides the row by default.
     routine: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    moment: Option<MomentKind>,
     /// Whether a primary assigned an op to a request.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_prepare: bool,
@@ -66,6 +71,7 @@ fn typed_rows(sim: &Simulation, rows: Vec<Row>) -> Vec<LogRow> {
         };
         Some(LogRow {
             routine: is_routine(&event),
+            moment: MomentKind::of(&event),
             is_prepare: matches!(note, Some(ProtocolEvent::Prepared { .. })),
             is_entry: matches!(note, Some(ProtocolEvent::ConfigurationEntered { .. })),
             message: sim.message_name(&row),

@@ -31,6 +31,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::frame::Breakdown>();
     types.visit::<crate::frame::Catalog>();
     types.visit::<crate::frame::ChosenOutcome>();
+    types.visit::<crate::frame::Details>();
     types.visit::<crate::frame::DiskTable>();
     types.visit::<crate::frame::DiagnosedFrame>();
     types.visit::<crate::frame::DiskView>();

@@ -179,6 +179,19 @@ impl Blocker {
         )
     }
 
+    /// Whether it is a step of every write.
+    pub(super) fn is_routine(&self) -> bool {
+        matches!(
+            self.kind,
+            Kind::Acks | Kind::Fsync | Kind::AckAfterFsync | Kind::Commit
+        )
+    }
+
+    /// Whether it is a wait for this replica to start its view.
+    pub(super) fn awaits(&self, replica: crate::ids::ReplicaId) -> bool {
+        self.kind == Kind::StartView && self.evidence.primary == replica
+    }
+
     /// Adds it to a list in which replicas with the same blocker share a sentence.
     pub(super) fn add_to(self, list: &mut Vec<Self>) {
         let key = |it: &Self| (it.kind, it.evidence.op, it.evidence.view);
@@ -263,11 +276,8 @@ impl Blocker {
 /// a gap. Unstable.
 #[must_use]
 pub fn replica_blocker(replica: &Replica) -> Option<String> {
-    use Kind::{AckAfterFsync, Acks, Commit, Fsync};
-    let is_routine =
-        |kind| matches!(kind, Acks | Fsync | AckAfterFsync | Commit) && !replica.has_abdicated();
     Blocker::all_of(replica)
-        .filter(|it| !is_routine(it.kind))
+        .filter(|it| !it.is_routine() || replica.has_abdicated())
         .map(|it| it.text())
         .reduce(|text, next| text + " " + &next)
 }

@@ -43,6 +43,22 @@ fn states(is_here: fn(FaultKind) -> bool) -> impl Iterator<Item = &'static str> 
 }
 
 pub(super) fn describe(members: &Members, named: &[Span]) -> String {
+    let starting = members.arriving().without(members.behind);
+    let wiped = select(members.all, &|id| members.is_wiped(id));
+    let sets = [starting, members.those(&|it| it.is_recovering()), wiped];
+    let recovering = sets
+        .into_iter()
+        .zip(RECOVERY_STATES)
+        .map(|(replicas, state)| are(replicas, state));
+    describe_with(named, &String::from_iter(recovering))
+}
+
+/// Sentences that name these faults, each followed by a space.
+pub(crate) fn describe_faults(named: &[Span]) -> String {
+    describe_with(named, "")
+}
+
+fn describe_with(named: &[Span], recovering: &str) -> String {
     let with = |state: &str| {
         let mut replicas = ReplicaSet::NONE;
         for span in named {
@@ -59,14 +75,7 @@ pub(super) fn describe(members: &Members, named: &[Span]) -> String {
     for state in states(|it| !it.is_on_disk() && !it.is_on_link()) {
         text += &are(with(state), state);
     }
-    let starting = members.arriving().without(members.behind);
-    let wiped = select(members.all, &|id| members.is_wiped(id));
-    for (replicas, state) in [starting, members.those(&|it| it.is_recovering()), wiped]
-        .into_iter()
-        .zip(RECOVERY_STATES)
-    {
-        text += &are(replicas, state);
-    }
+    text += recovering;
     for state in states(FaultKind::is_on_disk) {
         text += &disks_are(with(state), state);
     }

@@ -36,6 +36,8 @@ pub struct FaultSpan {
     pub(crate) button: &'static str,
     /// The tool that an embed or a challenge must allow to get that button.
     pub(crate) tool: &'static str,
+    /// Its id on the run strip, while it is active. Null for random clogs and holds.
+    incident: Option<u32>,
 }
 
 /// A fault on every link from a sender to a receiver. For a fault of replicas, both sets are those replicas.
@@ -73,7 +75,13 @@ pub(crate) fn report(spans: &[Span], reported: &mut Vec<FaultSpan>) {
             extents.truncate(1);
         }
         for extent in extents {
-            reported.push(fault_span(first, extent));
+            let is_covered = |it: &&Span| {
+                are_alike(it, first)
+                    && extent.senders.contains(it.target.0)
+                    && extent.receivers.contains(it.target.1)
+            };
+            let incident = spans.iter().find(is_covered).and_then(|it| it.incident);
+            reported.push(fault_span(&Span { incident, ..*first }, extent));
         }
     }
 }
@@ -171,6 +179,7 @@ fn fault_span(span: &Span, extent: Extent) -> FaultSpan {
         undo: action_texts(&undo),
         button: kind.description().button,
         tool: kind.description().tool,
+        incident: span.incident,
     }
 }
 
@@ -213,7 +222,7 @@ fn label(span: &Span, extent: Extent) -> String {
     format!("{senders}{arrow}{receivers} {what}{detail}{place}")
 }
 
-fn message_names(messages: KindSet) -> String {
+pub(crate) fn message_names(messages: KindSet) -> String {
     let names: Vec<&str> = messages.iter().map(MessageKind::name).collect();
     if names.len() == MessageKind::ALL.len() {
         return "everything".into();

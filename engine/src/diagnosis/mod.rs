@@ -10,6 +10,7 @@ pub(crate) mod membership;
 mod quorum;
 pub(crate) mod silence;
 pub(crate) mod stall;
+pub(crate) mod waiting;
 mod wording;
 
 use serde::Serialize;
@@ -29,6 +30,7 @@ use crate::vsr::io::Status;
 use crate::vsr::mutation::Mutation;
 pub(crate) use blocker::{Blocker, Kind};
 pub use blocker::{GroupPhase, WaitCause, replica_blocker};
+pub(crate) use context::describe_faults;
 use faults::{action_texts, names};
 pub(crate) use members::{Members, connections, longest_wait, select};
 use wording::Evidence;
@@ -247,6 +249,31 @@ pub(crate) fn diagnose_with(
         blocker,
         remedy,
     }
+}
+
+/// Why a client's request has no reply yet, and the faults that may be in the way.
+pub(crate) fn client_wait(simulator: &Simulator, client: &Connection) -> (String, Vec<Span>) {
+    let (members, own) = (
+        Members::new(simulator, client.group()),
+        Process::Client(client.client()),
+    );
+    let blocker = match members.serving_primary() {
+        Some(primary) => members.client_blocker(&primary, client, false),
+        None => members.group_blocker().0,
+    };
+    let is_on_its_links = matches!(
+        blocker.row().cause,
+        WaitCause::ClientCutOff | WaitCause::ClientAtBackup | WaitCause::NoReply
+    );
+    let mut faults = simulator.active_faults();
+    faults.retain(|span| {
+        let ends = [span.target.0, span.target.1];
+        let is_in_cluster = ends.iter().all(|it| it.replica().is_some());
+        context::is_named(span, false, true)
+            && context::is_among(span, members.all)
+            && (ends.contains(&own) || is_in_cluster && !is_on_its_links)
+    });
+    (describe_faults(&faults) + &blocker.text(), faults)
 }
 
 fn only_stalled(clients: ProcessSet) -> String {

@@ -7,13 +7,14 @@
 use serde::Serialize;
 
 use super::facts::{Fact, facts, facts_text};
-use super::outage::{SharedOutage, capitalised, shared_outages, tenths};
+use super::outage::{SharedOutage, shared_outages, tenths};
 use super::removal::{PACKET_LOSS, RATES, Removal, Suspect, whole_script};
 use super::trial::Trial;
 use crate::collections::sort_by_key;
 use crate::ids::{CLIENTS_MAX, ClientId, GroupId, Process, Tick};
 use crate::run::Simulation;
 use crate::scenario::fault::Impact;
+use crate::trace::labels::capitalised;
 
 /// How many faults of the outage's time are tried, and how many earlier ones.
 const CURRENT_MAX: usize = 10;

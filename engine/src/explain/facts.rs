@@ -5,15 +5,15 @@ use std::ops::Range;
 use serde::Serialize;
 
 use super::footprint::{FaultIcon, Footprint, label};
-use super::outage::capitalised;
 use super::quorum::quorum_losses;
 use crate::collections::sort_by_key;
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::sim::faults::incidents::Incident;
 use crate::trace::course::{Course, Step};
+use crate::trace::labels::capitalised;
 use crate::trace::outage::Wait;
-use crate::trace::{drop_reason, leave_cause, loss_reason};
+use crate::trace::{MomentKind, drop_reason, leave_cause, loss_reason};
 use crate::vsr::events::reason::{AbdicationCause, EnterCause, RequestDropped};
 
 /// An event of the trace. Unstable.
@@ -22,6 +22,8 @@ use crate::vsr::events::reason::{AbdicationCause, EnterCause, RequestDropped};
 #[non_exhaustive]
 pub struct Fact {
     pub tick: Tick,
+    /// `None` if no one event shows it, such as the loss of a quorum.
+    kind: Option<MomentKind>,
     /// Without a full stop.
     pub text: String,
 }
@@ -50,31 +52,37 @@ pub(super) fn facts(sim: &Simulation, wait: &Wait, proved: &[u32]) -> Vec<Fact> 
 
     // A fault precedes the other events of its tick.
     let mut facts = Vec::new();
-    let mut add = |tick, text| facts.push(Fact { tick, text });
+    let mut add = |tick, kind, text| facts.push(Fact { tick, kind, text });
     for (incident, text) in faults {
-        add(incident.from, capitalised(text));
+        add(incident.from, Some(MomentKind::Fault), capitalised(text));
         let is_within = |end: &Tick| incident.from < *end && *end <= wait.until();
         let end = incident.until.filter(is_within);
         if let Some((end, text)) = end.and_then(|it| Some((it, ending(sim, incident, it)?))) {
-            add(end, text);
+            add(end, Some(MomentKind::Action), text);
         }
     }
     for loss in &losses {
         add(
             loss.from,
+            None,
             "The quorum was lost: too few replicas were healthy and connected".into(),
         );
         if let Some(tick) = loss.until {
-            add(tick, "A quorum was running and connected again".into());
+            add(
+                tick,
+                None,
+                "A quorum was running and connected again".into(),
+            );
         }
     }
     for &(tick, step) in course.steps.iter().filter(|it| it.0 <= wait.until()) {
-        add(tick, step_text(step, wait, count));
+        add(tick, Some(step.kind()), step_text(step, wait, count));
     }
     if wait.is_answered {
         if !course.retried_at.is_empty() {
             add(
                 course.sends.1,
+                Some(MomentKind::Retry),
                 format!("C{} last retried, at {}", wait.client, course.retried_at),
             );
         }
@@ -84,6 +92,7 @@ pub(super) fn facts(sim: &Simulation, wait: &Wait, proved: &[u32]) -> Vec<Fact> 
         };
         add(
             wait.until(),
+            Some(MomentKind::Reply),
             format!("C{} got a reply{retries}", wait.client),
         );
     }

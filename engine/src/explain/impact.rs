@@ -2,10 +2,11 @@
 
 use serde::Serialize;
 
-use super::outage::{capitalised, explain_outage, shared_outages};
+use super::outage::{explain_outage, shared_outages};
 use super::strip::{Headline, lost_ops};
 use crate::ids::Tick;
 use crate::run::Simulation;
+use crate::trace::labels::capitalised;
 
 const ENTRIES_MAX: usize = 24;
 const BARS: u64 = 60;

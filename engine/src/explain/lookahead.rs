@@ -51,9 +51,11 @@ pub struct Prediction {
     pub until: Tick,
     /// False if what did not happen may still happen: running ahead cost too much, failed or ended too early.
     pub is_complete: bool,
-    /// The ticks with a commit. Only in a timeline, like the next three.
+    /// The ticks with a commit. Only in a timeline, like the next four.
     pub commits: Vec<Tick>,
     pub abdications: Vec<Tick>,
+    /// The replica of each abdication.
+    pub(crate) abdicating: Vec<ReplicaId>,
     /// Each tick in which a replica begins a view change, with the view.
     pub view_changes: Vec<(Tick, View)>,
     /// The start and end of each wait of more than two seconds without a commit. One that a later action
@@ -190,6 +192,7 @@ impl Lookahead {
         }
         if self.progress.abdicated_at != before.abdicated_at {
             found.abdications.push(now);
+            found.abdicating.push(self.progress.abdicated_by);
         }
         if self.progress.entered != before.entered {
             found.view_changes.push(self.progress.entered);

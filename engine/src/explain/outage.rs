@@ -112,13 +112,6 @@ pub(super) fn tenths(ticks: u64) -> String {
     format!("{}.{} s", tenths / 10, tenths % 10)
 }
 
-pub(super) fn capitalised(mut text: String) -> String {
-    if let Some(first) = text.get_mut(..1) {
-        first.make_ascii_uppercase();
-    }
-    text
-}
-
 /// Says for how long the selected group has been stalled, and why. Unstable.
 pub fn describe_stall(sim: &Simulation) -> Option<String> {
     let it = diagnose(sim.simulator(), sim.selected_group());

@@ -5,7 +5,7 @@ use std::ops::Range;
 use serde::Serialize;
 
 use super::footprint::{FaultIcon, Footprint, label};
-use super::outage::{capitalised, shared_outages, tenths};
+use super::outage::{shared_outages, tenths};
 use crate::collections::sort_by_key;
 use crate::ids::{ReplicaId, Tick, View};
 use crate::run::Simulation;
@@ -14,6 +14,7 @@ use crate::sim::faults::incidents::Incident;
 use crate::sim::roles::{Role, RoleSpan};
 use crate::trace::Actor;
 use crate::trace::activity::sampling_step;
+use crate::trace::labels::capitalised;
 use crate::trace::labels::count;
 use crate::vsr::ReplicaSet;
 
@@ -109,6 +110,8 @@ pub struct StripFault {
     label: String,
     /// Null if a replica stopped by itself.
     by: Option<Actor>,
+    /// The verb that injected it, whose tool says what it does. Empty if a replica stopped by itself.
+    verb: String,
 }
 
 impl StripFault {
@@ -222,6 +225,11 @@ fn drawn_until(incident: &Incident, now: Tick) -> Option<Tick> {
 
 fn fault(incident: &Incident, replicas: u8, now: Tick) -> StripFault {
     let footprint = Footprint::of(incident, replicas);
+    let action = incident
+        .origins
+        .first()
+        .map(|it| it.action.to_string())
+        .unwrap_or_default();
     StripFault {
         id: incident.id,
         from: incident.from,
@@ -231,6 +239,7 @@ fn fault(incident: &Incident, replicas: u8, now: Tick) -> StripFault {
         word: footprint.word,
         label: capitalised(label(incident)),
         by: incident.by(),
+        verb: action.split('.').next().unwrap_or_default().into(),
     }
 }
 

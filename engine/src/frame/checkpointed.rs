@@ -1,8 +1,10 @@
-//! Log cells for entries that a checkpoint has removed from a running replica's in-memory log.
+//! Log cells for entries that a running replica has outside its in-memory log: those that a checkpoint
+//! has removed, and those that are only in its WAL.
 
 use super::data::{EntryLabel, entry_label, pinned_ops};
+use super::disk::{damaged_ops, is_damaged};
 use super::replicas::{OpFrame, OpState};
-use crate::ids::{Op, ReplicaId};
+use crate::ids::{GroupId, Op, ReplicaId};
 use crate::machine::codec::pinned_text;
 use crate::shard::Group;
 use crate::sim::Simulator;
@@ -23,6 +25,57 @@ pub(super) fn checkpointed_entries(
         }
     }
     entries
+}
+
+/// Returns the unexecuted ops that are in the WAL but not in the log: entries that the replica
+/// can still serve, and unreadable ones above its head.
+pub(super) fn unlogged_entries(
+    simulator: &Simulator,
+    id: ReplicaId,
+    group: &Group,
+) -> Vec<OpFrame> {
+    let core = &group.replica;
+    let (log, group) = (core.log(), core.config().group);
+    let mut entries = Vec::new();
+    // Only a group that acks from memory ever uses an entry that its log has dropped.
+    if core.acks_from_memory() || log.held_through() < log.head() || core.commit_min() < log.floor()
+    {
+        for prepare in simulator.wal_prepares(id, group) {
+            let (op, checksum) = (prepare.header.op, prepare.header.checksum);
+            let is_served = core.acks_from_memory() || log.on_disk(op) == Some(checksum);
+            let is_replaced = log.identity(op).is_some_and(|known| known != checksum);
+            if op > core.commit_min() && log.prepare(op).is_none() && is_served && !is_replaced {
+                entries.push(OpFrame {
+                    op,
+                    view: Some(prepare.header.view),
+                    checksum: Some(checksum),
+                    state: OpState::Unproven,
+                    label: Some(entry_label(&prepare)),
+                    damaged: is_damaged(simulator, id, group, op, false),
+                });
+            }
+        }
+    }
+    for op in (log.head().0 + 1..=log.damaged_max().map_or(0, |op| op.0)).map(Op) {
+        let is_listed = entries.iter().any(|entry| entry.op == op);
+        if !is_listed && log.is_damaged(op) && was_corrupted(simulator, id, group, op) {
+            entries.push(OpFrame {
+                op,
+                view: None,
+                checksum: None,
+                state: OpState::Missing,
+                label: None,
+                damaged: true,
+            });
+        }
+    }
+    entries
+}
+
+/// A replica suspects every op that maps to an unreadable slot, including ones that it never wrote.
+fn was_corrupted(simulator: &Simulator, id: ReplicaId, group: GroupId, op: Op) -> bool {
+    let damages = damaged_ops(simulator, id, group);
+    damages.iter().any(|damage| damage.op == op)
 }
 
 /// Follows the hash chain down from the checkpoint, because the WAL may also hold truncated entries.

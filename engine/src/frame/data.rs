@@ -7,6 +7,7 @@ use crate::machine::codec::{Answer, Command, PINNED_MAX, pinned_text};
 use crate::scenario::MESSAGE_BYTES_MAX;
 use crate::sim::Simulator;
 use crate::sim::requests::RequestState;
+use crate::sim::requests::progress::{PreparedEntry, WriteStage};
 use crate::trace::Actor;
 use crate::vsr::ReplicaSet;
 use crate::vsr::entry::Header;
@@ -37,6 +38,13 @@ pub struct WriteFrame {
     /// The op number in the reply.
     pub op: Option<Op>,
     pub checksum: Option<Checksum>,
+    id: u32,
+    stage: WriteStage,
+    /// When it was given to its client.
+    tick: Tick,
+    attempts: u32,
+    /// The latest entry that was made of it.
+    entry: Option<PreparedEntry>,
 }
 
 #[derive(Debug, Serialize)]
@@ -49,6 +57,8 @@ pub struct ReadFrame {
     pub replica: Option<ReplicaId>,
     /// Decoded from the reply that the client received.
     pub texts: Option<Vec<String>>,
+    /// False while it is queued at its client.
+    is_sent: bool,
 }
 
 /// The request in a log entry.
@@ -85,14 +95,21 @@ pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
                 tick: request.tick,
                 state: request.state,
                 replica: request.local_replica,
+                is_sent: request.stage(request.state) != WriteStage::Queued,
                 texts: result.and_then(|result| decode_message_texts(result)),
             });
         } else if writes.len() < PINNED_MAX {
+            let state = simulator.write_state(request);
             writes.push(WriteFrame {
+                id: request.id,
+                stage: request.stage(state),
+                tick: request.tick,
+                attempts: request.progress.attempts,
+                entry: request.progress.entries.last().copied(),
                 client: request.client,
                 by: request.by,
                 text: pinned_text(&request.body).map(str::to_owned),
-                state: simulator.write_state(request),
+                state,
                 op: reply.map(|reply| reply.op),
                 checksum: reply.map(|reply| reply.checksum),
             });

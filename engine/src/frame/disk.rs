@@ -50,6 +50,8 @@ pub struct CacheFaults {
     pub killed: bool,
     /// Every fault of the replica's process, disk and clock.
     faults: Vec<ReplicaFault>,
+    /// The ops of the selected group that are in the page cache only, whatever the replica believes.
+    cached_ops: Vec<Op>,
 }
 
 #[derive(Debug, Serialize)]
@@ -170,9 +172,20 @@ pub fn disk_status(simulator: &Simulator, replica: ReplicaId) -> DiskStatus {
     }
 }
 
-pub(super) fn cache_faults(simulator: &Simulator, replica: ReplicaId) -> CacheFaults {
+pub(super) fn cache_faults(
+    simulator: &Simulator,
+    replica: ReplicaId,
+    group: GroupId,
+) -> CacheFaults {
     let disk = simulator.world().disk(replica);
+    let cached = disk.cached_in(&journal::zone(group, Zone::Prepares));
+    let headers = cached.iter().filter_map(Block::entry);
+    let storage = simulator.storage(replica, group);
     CacheFaults {
+        cached_ops: headers
+            .filter(|it| !storage.has_prepare(it))
+            .map(|it| it.op)
+            .collect(),
         hangs: disk.faults().contains(FaultKind::HungDisk),
         partial_writeback: disk.faults().contains(FaultKind::PartialWriteback),
         faults: Vec::from_iter(
@@ -314,7 +327,7 @@ fn block_view(
     }
 }
 
-fn superblock_copy_view(
+pub(super) fn superblock_copy_view(
     simulator: &Simulator,
     replica: ReplicaId,
     group: GroupId,

@@ -5,6 +5,8 @@ mod catalog;
 mod checkpointed;
 mod clients;
 mod data;
+mod decisions;
+mod details;
 pub(crate) mod disk;
 mod event_detail;
 mod groups;
@@ -34,6 +36,7 @@ pub use crate::explain::{
     account::{AccountLine, account},
     cause::{Cause, OutageCard, outage_card},
     facts::Fact,
+    history::recent_history,
     impact::{Impact, impact},
     outage::{Outage, describe_stall, explain_outage},
     proof::{PROOF_EVENTS, prove_worst, prove_worst_within},
@@ -68,6 +71,8 @@ pub use violations::{ViolationFrame, violations};
 pub use {
     crate::sim::{copies::OpCopies, roles::Role},
     data::copies,
+    details::{Details, arrival, details},
+    event_detail::{event_detail, source_lines},
 };
 
 use clients::client_frames;
@@ -79,7 +84,7 @@ use serde::Serialize;
 use crate::diagnosis::membership::{self, group_name};
 use crate::diagnosis::{self, faults, stall};
 use crate::explain::outlook::{Outlook, Reach};
-use crate::ids::{Checksum, REPLICAS_MAX, ReplicaId, Tick, View};
+use crate::ids::{Checksum, ClientId, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::oracle::{Check, Suspension};
 use crate::run::{MutationState, Simulation, Verdict};
 use crate::scenario::Shards;
@@ -166,9 +171,40 @@ pub struct DiagnosedFrame {
     payloads: Vec<payloads::Payload>,
     /// The entries that its replicas truncated recently.
     truncated: Vec<tables::TruncatedEntry>,
+    /// What its replicas are counting or have just decided, the most important first.
+    decisions: Vec<decisions::Decision>,
+    /// The client that sends only what the user types.
+    own_client: Option<ClientId>,
+    /// By replica, what its view number stands for.
+    views: Vec<ViewParts>,
+    /// The same for the view of the diagnosis.
+    view: ViewParts,
     /// For how long, and why, each liveness check was suspended. Unstable.
     #[doc(hidden)]
     pub suspensions: Vec<Suspension>,
+}
+
+/// A view number, taken apart.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+struct ViewParts {
+    /// 1 until the members first change.
+    configuration: u8,
+    /// Its number within the configuration.
+    count: u32,
+    members: crate::vsr::ReplicaSet,
+    primary: ReplicaId,
+}
+
+impl ViewParts {
+    fn of(view: View, replica_count: u8) -> Self {
+        Self {
+            configuration: view.configuration(),
+            count: view.count(),
+            members: view.members(replica_count),
+            primary: view.primary(replica_count),
+        }
+    }
 }
 
 /// The progress of the story's script.
@@ -234,6 +270,15 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
         });
     DiagnosedFrame {
         lags: lags.collect(),
+        decisions: decisions::decisions(sim),
+        own_client: sim.run().deployment().own_client(),
+        views: Vec::from_iter(
+            frame
+                .replicas
+                .iter()
+                .map(|it| ViewParts::of(it.view, frame.replica_count)),
+        ),
+        view: ViewParts::of(diagnosis.view, frame.replica_count),
         counted: tables::counted_quorums(sim, &frame.data),
         first_view: progress.first_view,
         outlooks: reach.map_or(Vec::new(), |it| {
@@ -253,7 +298,7 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
         active_faults,
         heal,
         cache_faults: (0..sim.run().cluster.replicas)
-            .map(|id| disk::cache_faults(simulator, crate::ids::ReplicaId(id)))
+            .map(|id| disk::cache_faults(simulator, ReplicaId(id), sim.selected_group()))
             .collect(),
     }
 }

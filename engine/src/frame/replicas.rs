@@ -2,15 +2,16 @@
 
 use serde::Serialize;
 
-use super::checkpointed::checkpointed_entries;
+use super::checkpointed::{checkpointed_entries, unlogged_entries};
 use super::data::{EntryLabel, entry_label, pinned_ops};
 use super::disk::{self, DamagedOp, DiskStatus};
 use crate::collections::sort_by_key;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, RequestNumber, View};
+use crate::journal::{self, Block, Zone};
 use crate::run::Simulation;
 use crate::shard::Group;
 use crate::sim::{Node as ReplicaPlace, Simulator, running_member};
-use crate::vsr::io::{Status, Timer};
+use crate::vsr::io::{SNAPSHOT_AREAS, Status, Timer};
 use crate::vsr::log::SlotState;
 
 /// Number of most recent ops that a frame shows from each log.
@@ -50,7 +51,8 @@ pub struct ReplicaFrame {
     pub log_votes: Vec<ReplicaId>,
     pub acks: Vec<AckFrame>,
     pub log: Vec<OpFrame>,
-    /// Entries older than `log` that stay on screen: the latest messages, and recently checkpointed ops.
+    /// Entries outside `log` that stay on screen: the latest messages, recently checkpointed ops, and ops
+    /// that are only in the WAL, which may be above the head.
     pub pinned: Vec<OpFrame>,
     pub sessions: Vec<SessionFrame>,
     pub digest: Checksum,
@@ -139,7 +141,7 @@ pub enum OpState {
     Committed,
     /// Written to the WAL and fsynced.
     Prepared,
-    /// In memory, with its WAL write in flight.
+    /// In memory, with its WAL write in flight. On a killed replica, in the page cache.
     Writing,
     /// The replica has the header but not the body.
     Header,
@@ -180,6 +182,7 @@ fn running_replica_frame(simulator: &Simulator, id: ReplicaId, group: &Group) ->
     let older = older.filter(|op| (lowest..first).contains(op));
     let mut pinned = op_frames(simulator, id, group, older);
     pinned.extend(checkpointed_entries(simulator, id, group));
+    pinned.extend(unlogged_entries(simulator, id, group));
     ReplicaFrame {
         id,
         up: node.up,
@@ -303,7 +306,13 @@ fn offline_replica_frame(simulator: &Simulator, id: ReplicaId, group: GroupId) -
     let node = &simulator.nodes()[usize::from(id.0)];
     let superblock = simulator.superblock_of(id, group);
     let superblock = superblock.as_deref();
-    let (log, pinned) = disk_frames(simulator, id, group, &pinned_ops(simulator, group));
+    let (log, mut pinned) = disk_frames(simulator, id, group, &pinned_ops(simulator, group));
+    let checkpoint = superblock.map_or(Op(0), |superblock| superblock.checkpoint.op());
+    for op in ops_in_damaged_snapshot(simulator, id, group, checkpoint).map(Op) {
+        if log.iter().chain(&pinned).all(|entry| entry.op != op) {
+            pinned.push(damaged_frame(&DamagedOp { op, header: None }));
+        }
+    }
     let head = superblock.map_or(Op(0), crate::vsr::io::Superblock::head);
     let head = log.last().map_or(head, |entry| entry.op.max(head));
     let commit_max = superblock.map_or(Op(0), |superblock| superblock.commit_max);
@@ -330,7 +339,7 @@ fn offline_replica_frame(simulator: &Simulator, id: ReplicaId, group: GroupId) -
         proven_from: head.next(),
         commit_min: Op(0),
         commit_max,
-        checkpoint: superblock.map_or(Op(0), |superblock| superblock.checkpoint.op()),
+        checkpoint,
         journal_limit: Op(0),
         transfer: None,
         asked: None,
@@ -349,6 +358,24 @@ fn offline_replica_frame(simulator: &Simulator, id: ReplicaId, group: GroupId) -
         clock: clock_frame(node),
         disk: disk::disk_status(simulator, id),
     }
+}
+
+/// Returns the last ops up to `checkpoint` that no readable snapshot covers.
+fn ops_in_damaged_snapshot(
+    simulator: &Simulator,
+    id: ReplicaId,
+    group: GroupId,
+    checkpoint: Op,
+) -> std::ops::RangeInclusive<u64> {
+    let disk = simulator.world().disk(id);
+    let mut covered = checkpoint.0.saturating_sub(OPS_SHOWN);
+    for area in 0..SNAPSHOT_AREAS {
+        let sector = disk.readable(journal::address(group, Zone::Snapshots, area));
+        if let Some(snapshot) = sector.block().and_then(Block::snapshot) {
+            covered = covered.max(snapshot.op().0);
+        }
+    }
+    covered + 1..=checkpoint.0
 }
 
 fn clock_frame(node: &ReplicaPlace) -> ClockFrame {
@@ -375,7 +402,13 @@ fn disk_frames(
         op: prepare.header.op,
         view: Some(prepare.header.view),
         checksum: Some(prepare.header.checksum),
-        state: OpState::Prepared,
+        state: match simulator
+            .storage(replica, group)
+            .has_prepare(&prepare.header)
+        {
+            true => OpState::Prepared,
+            false => OpState::Writing,
+        },
         label: Some(entry_label(prepare)),
         damaged: false,
     });

@@ -1,7 +1,7 @@
 //! Reads the recorded events of a simulation, as typed values, text or statistics.
 
 use super::Simulation;
-use crate::trace::{Event, Milestone, MilestoneKind, Row, SecondStats, SlowReply, Wait};
+use crate::trace::{Event, Milestone, MilestoneKind, Moment, Row, SecondStats, SlowReply, Wait};
 
 /// # Reading events
 impl Simulation {
@@ -54,15 +54,16 @@ impl Simulation {
         let mut milestones = Vec::new();
         for entry in record.recorder().milestones().since(first) {
             if (entry.group == group || entry.kind == MilestoneKind::Violation)
-                && let Some(mut row) = self.event_log(entry.number, 1).pop()
+                && let Some(event) = record.recorder().events_from(entry.number).next()
             {
-                let event = self.events_since(entry.number).next();
-                row.text = event
-                    .as_ref()
-                    .and_then(Milestone::plain_text)
-                    .unwrap_or(row.text);
+                let Moment { row, title, .. } = self.moment(event);
                 let (kind, view) = (entry.kind, entry.view);
-                milestones.push(Milestone { kind, view, row });
+                milestones.push(Milestone {
+                    kind,
+                    view,
+                    row,
+                    title,
+                });
             }
         }
         milestones

@@ -11,6 +11,7 @@ mod card_stops;
 mod events;
 #[cfg(test)]
 mod golden_tests;
+mod moments;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -23,6 +24,8 @@ pub use crate::gates::Gates;
 pub use actions::ActionError;
 pub use builder::Builder;
 pub use card_stops::CardStops;
+#[doc(hidden)]
+pub use moments::MomentFilter;
 pub use state::{MutationState, ReplicaState};
 pub(crate) use until::normalize_condition;
 pub use until::{Reached, Until};

@@ -8,12 +8,15 @@ use crate::vsr::mutation::Mutation;
 use crate::vsr::observed::Fact;
 use crate::vsr::{DamagedSlot, Replica};
 
-/// A report for the page's view change and disk tables. It never affects a run.
+/// A report for the page's tables and cards. It never affects a run.
 pub struct Observation(pub(crate) Observed);
 
 pub(crate) enum Observed {
     Replica(Fact),
     Recovery(Vec<RecoveredSlot>),
+    /// The events from now until `Handled` respond to the frame with this checksum.
+    Handling(Checksum),
+    Handled,
 }
 
 /// What a boot found in a WAL slot.

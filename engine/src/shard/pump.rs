@@ -20,6 +20,7 @@ use crate::shard::host::{Catalogue, Host, StillHeld};
 use crate::shard::login::ClientHandler;
 use crate::shard::mailbox::{Completion, Item, Mailbox};
 use crate::shard::mesh::{METADATA_SHARD, Mesh};
+use crate::shard::observed::{Observation, Observed};
 use crate::shard::orders::Orders;
 use crate::shard::parked::Parked;
 use crate::shard::requests::route_request;
@@ -152,6 +153,11 @@ impl<B: MessageBus> Shard<B> {
 
     /// Passes a message to its group, first authorizing a client's message if logins are enabled.
     fn dispatch(&self, group: &GroupHandle<B>, frame: Frame) {
+        let (id, is_observed) = (frame.group, self.bus.is_observed());
+        if is_observed {
+            self.bus
+                .observe(id, Observation(Observed::Handling(frame.checksum())));
+        }
         match (&self.boot.front, frame.from) {
             (Some(auth), Process::Client(client)) => {
                 let handler = ClientHandler {
@@ -165,6 +171,9 @@ impl<B: MessageBus> Shard<B> {
             (_, Process::Replica(_)) => {
                 group.handle(Input::Frame(frame));
             }
+        }
+        if is_observed {
+            self.bus.observe(id, Observation(Observed::Handled));
         }
     }
 

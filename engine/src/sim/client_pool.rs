@@ -76,7 +76,8 @@ impl ClientPool {
         };
         Self {
             all: (0..run.cluster.clients).map(new_client).collect(),
-            generator: Generator::new(seed, load_of(run)),
+            generator: Generator::new(seed, load_of(run))
+                .with_exempt_client(run.deployment().own_client()),
             warm_up: None,
             outbox: Vec::new(),
             effects: Vec::new(),
@@ -143,7 +144,8 @@ impl ClientPool {
     /// Whether the client is ready for a request in any group that the background load targets.
     pub(crate) fn can_take_load(&self, cluster: &Cluster, client: &Client) -> bool {
         let mut groups = cluster.groups.iter().copied();
-        groups.any(|group| self.generator.may_send_to(group) && client.is_ready(group))
+        !self.generator.is_exempt(client.id())
+            && groups.any(|group| self.generator.may_send_to(group) && client.is_ready(group))
     }
 
     pub(crate) fn receive(&mut self, cluster: &Cluster, client: ClientId, frame: &Frame) {

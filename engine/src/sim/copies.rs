@@ -18,7 +18,7 @@ pub struct OpCopies {
     in_wal: bool,
     in_snapshot: bool,
     /// Completes a sentence that begins with the machine's name.
-    text: &'static str,
+    pub(crate) text: &'static str,
 }
 
 impl Simulator {

@@ -15,6 +15,7 @@ use crate::sim::client::Client;
 use crate::sim::cluster::WireFrame;
 use crate::sim::cluster::members::Voters;
 use crate::sim::cluster::node::Node;
+use crate::sim::cluster::storage::Storage;
 use crate::sim::faults::spans::{FaultLog, Span};
 use crate::sim::faults::{atlas, healing};
 use crate::sim::network::Network;
@@ -148,6 +149,10 @@ impl Simulator {
     #[must_use]
     pub fn wal_prepares(&self, replica: ReplicaId, group: GroupId) -> Vec<Rc<Prepare>> {
         self.cluster.storage(replica, group).at_boot().prepares()
+    }
+
+    pub(crate) fn storage(&self, replica: ReplicaId, group: GroupId) -> Storage<'_> {
+        self.cluster.storage(replica, group)
     }
 
     /// A group's state machine before op 1.

@@ -43,7 +43,9 @@ impl Wakeups {
                 ..Self::default()
             };
         }
-        let unblocked = all.iter().filter(|client| !is_blocked(run, client));
+        let generator = &clients.generator;
+        let loaded = all.iter().filter(|it| !generator.is_exempt(it.id()));
+        let unblocked = loaded.filter(|client| !is_blocked(run, client));
         let unblocked = unblocked.fold(0, |bits, client| bits | 1 << client.id().0);
         let restarts = cluster.nodes.iter().filter_map(|node| node.starts_again);
         let due = restarts.chain(all.iter().map(Client::next_due)).min();

@@ -3,6 +3,7 @@
 use std::mem::discriminant;
 
 use super::event::{Event, EventKind, PacketOutcome};
+use super::moment::MomentKind;
 use super::outage::Wait;
 use crate::ids::{ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::vsr::ReplicaSet;
@@ -39,6 +40,24 @@ pub(crate) enum Step {
 }
 
 impl Step {
+    pub(crate) fn kind(self) -> MomentKind {
+        match self {
+            Self::Sent(_) => MomentKind::Request,
+            Self::RequestLost(..) | Self::ReplyLost(..) => MomentKind::PacketLost,
+            Self::Misdirected(..) => MomentKind::Refusal,
+            Self::SessionLost => MomentKind::SessionLost,
+            Self::Deferred(..) => MomentKind::Queued,
+            Self::Abdicated(..) => MomentKind::Abdication,
+            Self::Voted(..) => MomentKind::Timeout,
+            Self::Entered(..) => MomentKind::ViewChange,
+            Self::Undecidable(..) => MomentKind::Logs,
+            Self::Started(..) => MomentKind::StartView,
+            Self::HandedOver(_) => MomentKind::Handover,
+            Self::Fetching(_) => MomentKind::Repair,
+            Self::Fetched(_) => MomentKind::Repaired,
+        }
+    }
+
     /// Where an attempt of the client failed, and the fate of its packet.
     fn failed_attempt(self) -> Option<(ReplicaId, PacketOutcome)> {
         match self {

@@ -9,7 +9,7 @@ use crate::ids::{
 };
 use crate::scenario::Action;
 use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Frame, MessageKind, Reply};
+use crate::vsr::message::{Frame, Header, Message, MessageKind, Reply};
 
 #[derive(Clone, Debug)]
 pub struct Event {
@@ -77,6 +77,40 @@ pub struct RejectedAction {
     pub act: SourcedAction,
     /// The reason, such as "R1 is already running".
     pub because: Rc<str>,
+}
+
+impl Event {
+    /// Whether it belongs to this group, or to all of them.
+    pub(crate) fn concerns(&self, group: GroupId) -> bool {
+        self.kind.group().is_none_or(|it| it == group)
+    }
+
+    /// The decision, if this replica made it in this group.
+    pub(crate) fn decision_of(&self, by: ReplicaId, within: GroupId) -> Option<&ProtocolEvent> {
+        match &self.kind {
+            EventKind::Noted {
+                replica,
+                group,
+                note,
+            } if (*replica, *group) == (by, within) => Some(note),
+            _ => None,
+        }
+    }
+
+    /// The header of the entry that it sends in a Prepare, or executes.
+    pub(crate) fn header(&self) -> Option<&Rc<Header>> {
+        match &self.kind {
+            EventKind::Sent { frame, .. } => match &frame.message {
+                Message::Prepare { prepare, .. } => Some(&prepare.header),
+                _ => None,
+            },
+            EventKind::Noted {
+                note: ProtocolEvent::Executed { prepare, .. },
+                ..
+            } => Some(&prepare.header),
+            _ => None,
+        }
+    }
 }
 
 impl EventKind {

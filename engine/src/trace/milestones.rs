@@ -1,4 +1,4 @@
-//! Picks out the events that deserve a viewer's attention: the phases of a view change, truncations,
+//! Picks out the moments that deserve a viewer's attention: the phases of a view change, truncations,
 //! repairs, recoveries, changes of members and violations. The page slows down for each.
 
 use std::collections::VecDeque;
@@ -6,11 +6,11 @@ use std::collections::VecDeque;
 use serde::Serialize;
 
 use super::event::{Event, EventKind};
+use super::moment::MomentKind;
 use super::text::Row;
 use crate::ids::{GroupId, Process, ReplicaId, Tick, View};
 use crate::process_set::ProcessSet;
-use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent, SnapshotEvent};
-use crate::vsr::message::{Message, MessageKind};
+use crate::vsr::events::protocol::ProtocolEvent;
 
 const KEPT_MAX: usize = 256;
 
@@ -55,38 +55,8 @@ pub struct Milestone {
     /// For a phase of a view change or a change of members, the view that it leads to.
     pub view: Option<View>,
     pub row: Row,
-}
-
-impl Milestone {
-    /// Everyone who watches a run reads its milestones, so these replace the event log's text where that lists
-    /// protocol fields.
-    pub(crate) fn plain_text(event: &Event) -> Option<String> {
-        Some(match &event.kind {
-            EventKind::Sent { frame, .. } => {
-                let (Message::DoViewChange(log), Process::Replica(to)) = (&frame.message, frame.to)
-                else {
-                    return None;
-                };
-                let (head, view) = (log.head, frame.view);
-                format!(
-                    "sent its log, which ends at op {head}, to R{to}, the primary of view {view}"
-                )
-            }
-            EventKind::Noted { note, .. } => match *note {
-                ProtocolEvent::Booted { view, head, .. } => {
-                    format!("recovered from disk in view {view}: its log ends at op {head}")
-                }
-                ProtocolEvent::OpDecided { op, nacks, .. } => {
-                    let noun = if nacks == 1 { "replica" } else { "replicas" };
-                    format!(
-                        "ended the new log before op {op}: {nacks} {noun} reported never acking it"
-                    )
-                }
-                _ => return None,
-            },
-            _ => return None,
-        })
-    }
+    /// A few words, without a full stop.
+    pub(crate) title: String,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -100,6 +70,19 @@ pub(crate) struct Entry {
     replica: Option<ReplicaId>,
     /// Whether it ends a repair or a recovery.
     is_end: bool,
+}
+
+/// The view to which a step of a view change or of a change of members leads.
+fn target_view(event: &ProtocolEvent) -> Option<View> {
+    match *event {
+        ProtocolEvent::LeaveVoted { view, .. } => Some(View(view.0.saturating_add(1))),
+        ProtocolEvent::ViewEntered { view, .. }
+        | ProtocolEvent::HandoverPrepared { first: view, .. }
+        | ProtocolEvent::ConfigurationEntered { view, .. }
+        | ProtocolEvent::Merged { view, .. }
+        | ProtocolEvent::ViewStarted { view, .. } => Some(view),
+        _ => None,
+    }
 }
 
 /// The latest milestones of a run.
@@ -117,6 +100,10 @@ impl Milestones {
         self.entries.range(start..)
     }
 
+    pub(crate) fn of_event(&self, number: u64) -> Option<&Entry> {
+        self.since(number).next().filter(|it| it.number == number)
+    }
+
     pub(super) fn observe(&mut self, event: &Event) {
         if let EventKind::Restarted { replica, .. } = event.kind {
             self.restarted.insert(Process::Replica(replica));
@@ -131,83 +118,48 @@ impl Milestones {
     }
 
     fn candidate(&self, event: &Event) -> Option<Entry> {
-        let entry = |kind, group, view, replica| Entry {
+        let (moment, group) = (MomentKind::of(&event.kind)?, event.kind.group()?);
+        let (replica, mut view) = match &event.kind {
+            EventKind::Noted { replica, note, .. } => (Some(*replica), target_view(note)),
+            EventKind::Sent { frame, .. } => (None, Some(frame.view)),
+            _ => (None, None),
+        };
+        let latest = |kind| {
+            let mut entries = self.entries.iter().rev();
+            entries.find(|it| it.kind == kind && it.group == group && it.replica == replica)
+        };
+        let kind = match moment {
+            MomentKind::Timeout => MilestoneKind::Timeout,
+            MomentKind::ViewChange => MilestoneKind::Votes,
+            MomentKind::LogSent => MilestoneKind::DoViewChange,
+            MomentKind::Merge => MilestoneKind::Merge,
+            MomentKind::StartView => MilestoneKind::StartView,
+            MomentKind::Commit => {
+                view = latest(MilestoneKind::StartView)?.view;
+                MilestoneKind::FirstCommit
+            }
+            MomentKind::Truncation => MilestoneKind::Truncation,
+            MomentKind::Repair | MomentKind::Repaired => MilestoneKind::Repair,
+            MomentKind::Recovery if self.restarted.contains(replica?.into()) => {
+                MilestoneKind::Recovery
+            }
+            MomentKind::Joined if !latest(MilestoneKind::Recovery)?.is_end => {
+                MilestoneKind::Recovery
+            }
+            MomentKind::Handover => MilestoneKind::Handover,
+            MomentKind::Configuration => MilestoneKind::Configuration,
+            MomentKind::Violation => MilestoneKind::Violation,
+            _ => return None,
+        };
+        let is_end = matches!(moment, MomentKind::Repaired | MomentKind::Joined);
+        Some(Entry {
             kind,
             view,
             number: event.number,
             group,
             tick: event.tick,
             replica,
-            is_end: false,
-        };
-        let (replica, group, note) = match &event.kind {
-            EventKind::Noted {
-                replica,
-                group,
-                note,
-            } => (*replica, *group, note),
-            EventKind::Sent { frame, .. } if frame.message.kind() == MessageKind::DoViewChange => {
-                let primary = frame.view.primary(frame.replica_count.max(1));
-                let is_to_primary = frame.to == Process::Replica(primary);
-                let kind = MilestoneKind::DoViewChange;
-                return is_to_primary.then(|| entry(kind, frame.group, Some(frame.view), None));
-            }
-            EventKind::Violated(violation) => {
-                return Some(entry(MilestoneKind::Violation, violation.group, None, None));
-            }
-            _ => return None,
-        };
-        let latest = |kind| {
-            let mut entries = self.entries.iter().rev();
-            entries.find(|it| it.kind == kind && it.group == group && it.replica == Some(replica))
-        };
-        let (kind, view, is_end) = match *note {
-            ProtocolEvent::LeaveVoted { view, .. } => {
-                let next = View(view.0.saturating_add(1));
-                (MilestoneKind::Timeout, Some(next), false)
-            }
-            ProtocolEvent::ViewEntered { view, .. } => (MilestoneKind::Votes, Some(view), false),
-            ProtocolEvent::HandoverPrepared { first, .. } => {
-                (MilestoneKind::Handover, Some(first), false)
-            }
-            ProtocolEvent::ConfigurationEntered { view, .. } => {
-                (MilestoneKind::Configuration, Some(view), false)
-            }
-            ProtocolEvent::Merged {
-                view,
-                outcome: MergeOutcome::Chosen { .. } | MergeOutcome::ChosenAtRisk { .. },
-            } => (MilestoneKind::Merge, Some(view), false),
-            ProtocolEvent::ViewStarted { view, .. } => {
-                (MilestoneKind::StartView, Some(view), false)
-            }
-            ProtocolEvent::CommitAdvanced { .. } => {
-                let view = latest(MilestoneKind::StartView)?.view;
-                (MilestoneKind::FirstCommit, view, false)
-            }
-            ProtocolEvent::EntryDropped { .. } | ProtocolEvent::OpDecided { kept: false, .. } => {
-                (MilestoneKind::Truncation, None, false)
-            }
-            ProtocolEvent::RepairRequested { .. }
-            | ProtocolEvent::WrittenAgain { .. }
-            | ProtocolEvent::State(SnapshotEvent::TransferStarted { .. }) => {
-                (MilestoneKind::Repair, None, false)
-            }
-            ProtocolEvent::State(SnapshotEvent::TransferFinished { .. }) => {
-                (MilestoneKind::Repair, None, true)
-            }
-            ProtocolEvent::Booted { .. } if self.restarted.contains(Process::Replica(replica)) => {
-                (MilestoneKind::Recovery, None, false)
-            }
-            ProtocolEvent::BecameNormal { .. } | ProtocolEvent::Rebuilt { .. }
-                if !latest(MilestoneKind::Recovery)?.is_end =>
-            {
-                (MilestoneKind::Recovery, None, true)
-            }
-            _ => return None,
-        };
-        Some(Entry {
             is_end,
-            ..entry(kind, group, view, Some(replica))
         })
     }
 

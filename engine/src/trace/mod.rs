@@ -8,6 +8,7 @@ pub(crate) mod course;
 mod event;
 mod export;
 mod milestones;
+pub(crate) mod moment;
 pub(crate) mod outage;
 mod recorder;
 pub mod schedule;
@@ -23,6 +24,8 @@ pub use export::jsonl::Line;
 pub use export::perfetto::{Perfetto, TraceEvent};
 pub use export::shiviz::{HEADER as SHIVIZ_HEADER, ShiViz};
 pub use milestones::{Milestone, MilestoneKind};
+#[doc(hidden)]
+pub use moment::{Moment, MomentKind};
 #[doc(hidden)]
 pub use outage::Wait;
 pub use recorder::{EVENTS_KEPT_DEFAULT, Recorder, Recording};

@@ -267,11 +267,16 @@ impl Recorder {
         input.filter(|_| inputs == 1)
     }
 
-    fn first_index_from(&self, from: u64) -> usize {
+    /// The retained events from number `first` on.
+    pub(crate) fn events_from(&self, first: u64) -> impl Iterator<Item = &Event> {
+        self.events.range(self.first_index_from(first)..)
+    }
+
+    pub(crate) fn first_index_from(&self, from: u64) -> usize {
         self.events.partition_point(|event| event.number < from)
     }
 
-    fn row(&self, index: usize, replica_count: u8) -> Row {
+    pub(crate) fn row(&self, index: usize, replica_count: u8) -> Row {
         let event = &self.events[index];
         let (sizes, number) = (&self.cluster_sizes, event.number);
         let (own_count, view) = match event.kind {

@@ -1,4 +1,4 @@
-//! What a replica is waiting for, and what it can still do with a faulty disk. Only the diagnosis asks.
+//! What a replica is waiting for, and what it can still do with a faulty disk. Only observers ask.
 
 use crate::ids::{ClientId, Op};
 use crate::vsr::ReplicaSet;

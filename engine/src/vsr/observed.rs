@@ -32,6 +32,17 @@ pub(crate) struct MergeAttempt {
     pub(crate) has_halted: bool,
 }
 
+impl MergeAttempt {
+    /// The senders whose logs count towards the quorum.
+    pub(crate) fn counted(&self) -> crate::vsr::ReplicaSet {
+        let counted = self
+            .received
+            .iter()
+            .filter(|it| !it.predates_wipe && !it.dvc.rebuilding);
+        counted.map(|it| it.from).collect()
+    }
+}
+
 pub(crate) struct Received {
     pub(crate) from: ReplicaId,
     pub(crate) dvc: Rc<DoViewChange>,

@@ -46,6 +46,8 @@ pub struct Generator {
     seed: u64,
     load: Load,
     uses_metadata: bool,
+    /// The client that gets no background requests or logins.
+    exempt_client: Option<ClientId>,
     /// Number of background requests generated for each client.
     background_counts: [u64; CLIENTS_MAX as usize],
     /// Scripted requests per client, counted apart so that they do not perturb the random workload.
@@ -78,9 +80,19 @@ impl Generator {
             seed,
             load,
             uses_metadata: load.plane.uses_metadata(),
+            exempt_client: None,
             background_counts: [0; CLIENTS_MAX as usize],
             scripted_counts: [0; CLIENTS_MAX as usize],
         }
+    }
+
+    pub(crate) fn with_exempt_client(mut self, client: Option<ClientId>) -> Self {
+        self.exempt_client = client;
+        self
+    }
+
+    pub(crate) fn is_exempt(&self, client: ClientId) -> bool {
+        self.exempt_client == Some(client)
     }
 
     pub fn set_seed(&mut self, seed: u64) {
@@ -107,6 +119,7 @@ impl Generator {
     pub fn should_send(&self, tick: Tick, client: ClientId) -> bool {
         match self.load.per_million {
             0 => false,
+            _ if self.is_exempt(client) => false,
             1_000_000.. => true,
             chance => {
                 let key = [SEND_KEY | u64::from(client.0), tick.0];
@@ -193,7 +206,7 @@ impl Generator {
         auditors: &Auditors,
     ) -> Option<GeneratedLogin> {
         let accounts = auditors.accounts()?;
-        if self.load.per_million == 0 {
+        if self.load.per_million == 0 || self.is_exempt(client) {
             return None;
         }
         let key = [u64::from(client.0), tick.0];

@@ -76,6 +76,15 @@ fn a_failed_region_fails_over_and_rejoins() {
 }
 
 #[test]
+fn the_own_client_sends_no_background_load() {
+    let url = link("own-client=yes&load=0.9&do=0.warm.1_a50.send.c0.hello");
+    let report = play(&url, "passed");
+    for side in ["simulated", "real"] {
+        assert_eq!(report[side]["acknowledged"], 2, "{report}");
+    }
+}
+
+#[test]
 fn a_commit_without_a_quorum_is_reported_as_lost() {
     let story = "0.warm.1_a50.mute.0-12_a0.send.c1.hello_when-replied-c1-2.kill.0_a20.wipe.0";
     let report = play(

@@ -50,7 +50,7 @@ export class Camera {
   }
 
   /** @param {Shot} shot */
-  draw({ frame, packets, now, caption, table }) {
+  draw({ frame, packets, now, caption, table, decision }) {
     const context = this.#context;
     const { look, address } = this.#style;
     const { stage, ink, soft, bad } = PALETTES[look];
@@ -62,7 +62,7 @@ export class Camera {
     context.save();
     context.translate(INSET, this.#top);
     const still = captionedStill(frame, packets, now, { sentence: `${caption.title} ${caption.text}` });
-    paintSvg(context, detailedPictureOf(frame, still, { width: width - 2 * INSET, height: bottom - this.#top, look }));
+    paintSvg(context, detailedPictureOf(frame, { ...still, decision }, { width: width - 2 * INSET, height: bottom - this.#top, look }));
     context.restore();
     for (const { text, font, y, isTitle, isRtl } of this.#lines(caption)) {
       this.#write(text, font, isTitle && caption.kind === "violation" ? bad : ink, { y, side: isRtl ? "right" : "left", isRtl });

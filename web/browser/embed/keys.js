@@ -10,11 +10,11 @@ const HOST_KEYS = ["PageUp", "PageDown", "Escape"];
 export function listenToEmbedKeys({ store, time, tools }) {
   window.addEventListener("keydown", (event) => {
     const { phase } = store.state.run;
-    const { tool, target: selection, follow } = store.state.selection;
+    const { tool, target: selection } = store.state.selection;
     const target = /** @type {Element} */ (event.composedPath()[0]);
     if (phase !== "ready" || event.defaultPrevented) return;
     if (event.key === "Escape" && tool) tools.cancel();
-    else if (event.key === "Escape" && (selection.kind !== "none" || follow)) closeCard(store);
+    else if (event.key === "Escape" && selection.kind !== "none") closeCard(store);
     else if (event.key !== " " || target.closest("input, select, button, a, summary, [role=button]")) return;
     else if (!event.repeat) time.togglePlay();
     event.preventDefault();

@@ -1,7 +1,6 @@
 /** Sends the `status` and `state` messages of a running embed to the host page. */
 
 import { TICK_MS } from "../../pure/format.js";
-import { viewCount } from "../../pure/views.js";
 import { branchOf } from "../../state/store.js";
 import { shownPrimary } from "./act.js";
 import { report } from "./parent.js";
@@ -39,7 +38,7 @@ export function reportStatus({ store, now }) {
       title: caption?.title ?? "",
       isViolated: (frame?.violations.length ?? 0) > 0,
       primary: shownPrimary(frame),
-      view: viewCount(frame?.diagnosis.view ?? 0),
+      view: frame?.view.count ?? 0,
     };
     const current = JSON.stringify([status, branch]);
     const isDue = shown.tick !== tick && (!isPlaying || performance.now() - sentAt > STATUS_MS);

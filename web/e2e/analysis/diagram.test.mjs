@@ -37,7 +37,7 @@ for (const [where, options] of /** @type {const} */ ([
     const crash = diagram.locator("path", { hasText: "crashed" });
     await crash.waitFor({ state: "attached" });
     await isClean(person, "messages over time", { part: ".level" });
-    await person.button("Close the history").click();
+    await person.button("Close the card").click();
     await person.view("Overview");
     await person.button(/^Replica 1, primary/).waitFor();
     await person.close();

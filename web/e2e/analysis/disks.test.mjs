@@ -23,7 +23,7 @@ test("each verb of a disk has its button, and its button its act", async () => {
   const person = await Person.shared(site);
   await person.open(QUIET);
   await person.replica(1, "backup").click();
-  await person.button("More…").click();
+  await person.allFaults();
   const { page } = person;
   const press = (/** @type {string} */ name) => person.acts(person.card.getByRole("button", { name, exact: true }));
   assert.equal(await press("Corrupt an op"), "205.corrupt.1.op7.prepare");
@@ -79,7 +79,7 @@ test("a replica whose sync failed says why it stops, and is back by itself", asy
   const { page } = person;
   await person.open(QUIET.replace("load=0", "load=0.2"));
   await person.replica(1, "backup").click();
-  await person.button("More…").click();
+  await person.allFaults();
   assert.match(await person.acts(page.getByRole("button", { name: "Fail next fsync" })), /\.fail-sync\.1$/);
   // It stays down for one simulated second, which playback could miss.
   await page.locator("body").press("ArrowRight");
@@ -93,7 +93,7 @@ test("an act that finds nothing to do says why at once", async () => {
   const person = await Person.shared(site);
   await person.open(QUIET);
   await person.replica(1, "backup").click();
-  await person.button("More…").click();
+  await person.allFaults();
   await opField(person, "Erase an op").fill("90");
   await person.button("Erase an op").click();
   await person.page.getByRole("status").getByText("Action rejected: R1's disk has no such block for op 90.").waitFor();
@@ -112,7 +112,7 @@ test("a damaged op is cracked in matrix, journal and stage until it is repaired"
   assert.equal(await damaged.locator(".crack").count(), 1, "by its shape, not by colour");
   assert.equal(await page.getByRole("cell", { name: /damaged/ }).count(), 1);
   await person.replica(1, "backup, view 0, committed 7 of 7, 1 damaged on disk").click();
-  await person.button("Details…").click();
+  await person.button("All fields").click();
   await person.button("Show WAL and superblock").click();
   const slot = page.getByRole("cell", { name: "R1, slot 5, op 5 of view 0: prepare corrupt, header fsynced." });
   await slot.waitFor();

@@ -30,9 +30,10 @@ test("an event expands in place and opens its op's history, which Messages highl
   await person.listEvents("replication", "ignored messages, checkpoints");
   const row = person.log.getByRole("button", { name: /R1\s*started view 1/ });
   await row.click();
-  const detail = person.log.locator("vsr-event-detail");
+  const detail = person.log.locator(".detail");
   await detail.getByText(/^Replica 1 persisted its superblock/).waitFor();
   await detail.getByText(/^engine\/src\/vsr\/view_change\/[a-z_]+\.rs:[1-9]\d*$/).waitFor();
+  await detail.locator("code[aria-current]", { hasText: "ViewStarted" }).waitFor();
   const manual = new URL(await detail.getByRole("link", { name: "5. Choosing the new view's log" }).getAttribute("href"), site.url);
   assert.ok((await (await page.request.get(manual.href)).text()).includes(`id="${manual.hash.slice(1)}"`));
   assert.equal(await person.log.getByText(/its own ack|not waiting for that ack/).count(), 0);
@@ -72,7 +73,7 @@ test("an event expands in place and opens its op's history, which Messages highl
   await status.filter({ hasText: /^Replica \d .*DoViewChange for view 1/ }).waitFor();
   await person.picture("history-messages");
   assert.deepEqual(await collisions(person), []);
-  await history.getByRole("button", { name: "Close the history" }).click();
+  await person.button("Close the card").click();
   await page.locator("vsr-diagram g.lit").first().waitFor({ state: "detached" });
   await person.close();
 });
@@ -105,33 +106,67 @@ test("on a phone, a failure that was fuzzed and shrunk is one press from its fir
   await person.close();
 });
 
-test("on a phone, a write, a cell and a packet open a history over the cluster, and nothing else moves", async () => {
+test("on a phone, a write, a cell and a packet open a history, which leaves the cluster in view", async () => {
   const person = await Person.calm(site, phone);
   const { page } = person;
   await person.open("v=1&seed=7&load=0&delay-min=9&delay-mean=9&act=1.send.c0.hello&at=200");
   const history = (op) => page.getByRole("region", { name: `History of op ${op}` }).getByText(/^R0 prepared/);
-  const place = await page.getByRole("region", { name: "Your writes" }).boundingBox();
   await person.logOf(0).tap({ position: { x: 15, y: 15 } });
-  await page.getByRole("toolbar", { name: "Actions" }).getByRole("button", { name: "Follow op 1" }).tap();
   await history(1).waitFor();
-  await page.getByRole("region", { name: "Your writes" }).getByRole("button", { name: "Follow op 2" }).tap();
+  await person.button("Close the card").tap();
+  await page.getByRole("list", { name: "Latest writes" }).getByRole("button", { name: "hello" }).tap();
+  await person.button("Follow op 2").tap();
   await history(2).waitFor();
-  assert.deepEqual(await page.getByRole("region", { name: "Your writes" }).boundingBox(), place);
-  await isClean(person, "a history over the cluster");
-
-  await person.button("Crash").tap();
-  await history(1).waitFor({ state: "detached" });
-  await person.replica(0).waitFor();
+  await isClean(person, "an entry's card");
+  await person.replica(0).tap();
+  await history(2).waitFor({ state: "detached" });
 
   await person.open("v=1&seed=7&load=0&delay-min=9&delay-mean=9&act=1.send.c0.hello&at=15");
-  await person.panel("Inspector");
+  await person.menu("Cluster as a list");
   await page
     .getByRole("button", { name: /^Select packet/ })
     .filter({ hasText: /Prepare 1/ })
     .first()
     .tap();
-  await page.getByRole("toolbar", { name: "Actions" }).getByRole("button", { name: "Follow op 1" }).tap();
+  await person.button("More…").tap();
+  await person.button("Follow op 1").tap();
   await history(1).waitFor();
+  await person.button("Show its messages").tap();
+  await page.locator("vsr-diagram g.lit").first().waitFor();
+  await person.close();
+});
+
+test("the code of a step loads on demand, also after a failed download and for a step that lies ahead", async () => {
+  const person = await Person.calm(site, desktop);
+  const { page } = person;
+  const requests = [];
+  await page.route("**/app-code-*.js*", (route) => {
+    requests.push(route.request().url());
+    return route.abort();
+  });
+  await person.open("v=1&story=a3&mutations=M08&at=10", "?follow=I4");
+  const { hash } = await person.place();
+  const step = person.card.getByRole("listitem").filter({ hasText: "First wrong step" });
+  await person.button(/^\d+ earlier steps$/).click();
+  await person.card.getByText("C0 sent its request #2").waitFor();
+  assert.deepEqual(requests, []);
+  await step.getByRole("button", { name: "The rule and its code" }).click();
+  await step.getByText("Could not load the code.").waitFor();
+  await page.unroute("**/app-code-*.js*");
+  await step.getByRole("button", { name: "Retry" }).click();
+  await step.locator("code[aria-current]", { hasText: "Mutation::" }).waitFor();
+  assert.equal((await person.place()).hash, hash);
+  await isClean(person, "the code of a step", { part: "vsr-details" });
+  await page.close();
+});
+
+test("an op that is older than the retained events still has its history and its code", async () => {
+  const person = await Person.calm(site, desktop);
+  await person.open("v=1&seed=1&replicas=5&clients=4&load=1&at=4000", "?follow=9");
+  assert.equal(await person.card.evaluate(({ app }) => app.now.opHistory(9)), null);
+  const step = person.card.getByRole("listitem").filter({ hasText: "R0 committed op" });
+  await step.getByRole("button", { name: "The rule and its code" }).click();
+  await step.getByText("fn advance_commit").waitFor();
   await person.close();
 });
 
@@ -146,7 +181,7 @@ test("an embed follows what its attribute or its story's card names, and its pos
   await pressPlay(a);
   const step = a.getByRole("button", { name: /First wrong step: R1 skipped rule M08/ });
   await step.waitFor();
-  await a.getByRole("button", { name: "Close the history" }).click();
+  await a.getByRole("button", { name: "Close the card" }).click();
   await a.getByRole("button", { name: /^Violated at / }).click();
   await step.waitFor();
 

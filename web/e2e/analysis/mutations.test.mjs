@@ -74,11 +74,12 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await row.waitFor();
   assert.equal(await person.log.getByRole("listitem").filter({ hasNotText: "monotonic" }).count(), 0);
   await person.panel("Invariants");
+  await panel.locator("summary", { hasText: "Convergence I12" }).click();
   await panel.getByRole("listitem").filter({ hasText: "Convergence I12" }).getByText("Checked: During the quiesce phase only.").waitFor();
   await person.timeline.press("Home");
   await person.at(0);
   await page.keyboard.press("End");
-  await panel.getByRole("button", { name: `Go to tick ${tick}` }).first().click();
+  await panel.getByRole("button", { name: `Go to ${(tick / 100).toFixed(2)} s` }).first().click();
   await person.at(tick);
   await panel.getByRole("button", { name: "Continue the run" }).first().click();
   await page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 700);
@@ -115,7 +116,7 @@ test("a clock is set by hand, ahead and behind, and says how far it is off", asy
   const { page } = person;
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
   await person.replica(2, "backup").click();
-  await person.button("More…").click();
+  await person.allFaults();
   const clock = person.card;
   assert.equal(await person.acts(clock.getByRole("button", { name: "Skew clock" })), "205.skew.2.500");
   await clock.getByText("Clock: 500 ms ahead").waitFor();
@@ -123,7 +124,8 @@ test("a clock is set by hand, ahead and behind, and says how far it is off", asy
   await clock.getByRole("spinbutton", { name: "Drift" }).fill("20");
   assert.equal(await person.acts(clock.getByRole("button", { name: "Skew clock" })), "205.skew.2.m500.d20");
   await clock.getByText(/Clock: \d+(\.\d+)? ms behind, gains 20 ppm/).waitFor();
-  await person.panel("Inspector");
-  await page.getByRole("region", { name: "Replica 2", exact: true }).getByText(/ms behind, gains 20 ppm/).waitFor();
+  await person.button("Close the panel").click();
+  await person.button("All fields").click();
+  await page.getByRole("region", { name: "Replica 2", exact: true }).getByText(/^-\d+ ms, \+20 ppm$/).waitFor();
   await person.close();
 });

@@ -34,9 +34,9 @@ const CLAIMS = {
       ["“hi” is on its disk", "R0: crashed, hi, on disk"],
     ],
     copies: [
-      ["a copy of “hi” to R1 and to R2", "painted: hi; all: filter; R1: no “hi”; R2: no “hi”"],
+      ["a copy of “hi” to R1 and to R2", "painted: hi; all: filter|drops Prepares?; R1: no “hi”; R2: no “hi”"],
       ["R0 and R2 have theirs in memory", "R0: in memory; R2: in memory; R1: no “hi”"],
-      ["on disk, and R2 sends its ack", "R0: on disk; R2: on disk; painted: ack; all: .*1 of 2 needed"],
+      ["on disk, and R2 sends its ack", "R0: on disk; R2: on disk; painted: ack; all: 1 of 2 acks"],
       ["so R0 commits “hi”", "R0: committed; all: stored “hi”; C0: .*pending"],
       ["although R1 never got “hi”", `C0: ${ACKED}; R1: no “hi”`],
     ],

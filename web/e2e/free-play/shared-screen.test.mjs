@@ -10,7 +10,7 @@ import { RandomInput } from "../random-input.mjs";
 const [first, last] = process.argv[2]?.split("..").map(Number) ?? [1, sized(3, 12)];
 const STARTS = ["", "v=1&story=rescue&at=36", "v=1&faults=chaos&at=700", "v=1&story=a5&at=40"];
 const PANELS =
-  "card span-card events inspector faults settings runs checks history matrix send stage diagram charts executor guided free-play library find-bugs";
+  "card span-card events cluster-card replica-card client-card link-card message-card faults settings runs verdict-card entry-card write-card matrix send stage diagram charts executor guided free-play library find-bugs";
 const STEPS = 10;
 
 const site = await openSite();
@@ -35,9 +35,11 @@ async function share(person, loading) {
     if (loading.size === 0) await page.keyboard.press("Escape");
     await page.waitForTimeout(200);
   }
+  if (await page.getByRole("group", { name: "Menu" }).isVisible()) await person.button(/^Menu/).click();
   // A draft is not shared.
   if ((await page.locator("vsr-editor").count()) > 0) {
-    if (await person.button("Close the panel").isVisible()) await person.button("Close the panel").click();
+    const cover = person.button(/^Close the (panel|card)$/);
+    if (await cover.isVisible()) await cover.click();
     await person.button("Close the editor").click();
   }
   await person.stands();

@@ -54,13 +54,13 @@ test("by keyboard, the list has the same spans, and removing a fault opens a bra
   await person.open(SCRIPT);
   const list = person.button("List outages, faults and primaries");
   await list.press("Enter");
-  const entries = cardOf(person, "What happened").getByRole("button", { name: /^\d:\d\d/ });
+  const entries = cardOf(person, "What happened").getByRole("button", { name: /^\d+\.\d\d s/ });
   await entries.first().waitFor();
   assert.match((await entries.allInnerTexts()).join(), /R0 is primary of view 0.*R3–R4 cut, for 3\.0 s.*Outage: no reply for.*R1 is primary of view 1/s);
   await entries.filter({ hasText: "Outage" }).press("Enter");
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
   assert.doesNotMatch(await cardOf(person).innerText(), /R3–R4/);
-  await person.button("Close the card").press("Enter");
+  await person.button("Back to the list").press("Enter");
   await entries.filter({ hasText: "R0 crashed" }).press("Enter");
   await person.button("Remove this fault").press("Enter");
   await person.at(1500);
@@ -86,6 +86,24 @@ test("a card names no cause by chance, selects its outage's group, and measures 
   assert.equal(await person.page.locator("vsr-span-card").evaluate((card) => card.state.run.frame.group), "g1");
   await openLast("v=1&load=1&act=500.delay.0to12.70&at=3000", "delayed");
   await cardOf(person, "Fault").getByText("During it: 1.2 replies/s").waitFor();
+  await person.close();
+});
+
+test("a fault's chip opens its card, which leads to the outage and undoes the fault", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&load=1&act=100.cut.1-2_150.heal_200.crash.0&at=1000");
+  const card = cardOf(person, "Fault");
+  await person.button("Explain: R0 crashed").click();
+  await card.getByText("You injected it at 2.00 s.").waitFor();
+  await card.getByRole("button", { name: "Remove this fault" }).waitFor();
+  await isClean(person, "a fault's card", { part: "vsr-details" });
+  assert.equal(await person.acts(card.getByRole("button", { name: "Restart" })), "1001.restart.0");
+  await card.getByText("You injected it at 2.00 s, for 8.0 s.").waitFor();
+  await card.getByRole("button", { name: /Outage: no reply/ }).click();
+  await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
+  await person.open("v=1&replicas=5&act=100.cut.0c0-1234_100.mute.2-3&at=110");
+  await person.button("Explain: R2 → R3 cut").click();
+  await card.getByRole("heading", { name: "R2 → R3 cut" }).waitFor();
   await person.close();
 });
 

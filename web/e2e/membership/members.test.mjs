@@ -24,10 +24,12 @@ test("the keyboard makes the primary step down, and adds a spare", async () => {
   const person = await Person.shared(site);
   await person.open(`${SPARES}&at=100`);
   await person.replica(0, "primary").press("Enter");
+  await person.button("More…").press("Enter");
   await person.button("Step down R0").press("Enter");
   assert.match(await person.lastAct(""), /step-down\.0$/);
   const { acts } = await person.place();
   await person.replica(4, "spare").press("Enter");
+  await person.button("More…").press("Enter");
   await person.button("Add R4 as a member").press("Enter");
   assert.match(await person.lastAct(acts.join("_")), /members\.0124$/);
   await person.seconds(1);
@@ -84,13 +86,13 @@ test("no view, table or panel shows a packed view, and Settings starts a run wit
   await check(page.locator("vsr-disks table"));
   for (const id of [1, 3]) {
     await person.replica(id).press("Enter");
-    await person.panel("Inspector");
+    if (id === 1) await person.button("All fields").click();
     await check(page.getByRole("region", { name: `Replica ${id}` }));
   }
   for (const [tab, element] of Object.entries({
     Events: "vsr-events",
     Faults: "vsr-faults",
-    Invariants: "vsr-checks",
+    Invariants: "vsr-verdict-card",
     Settings: "vsr-settings",
     "Runs and branches": "vsr-runs",
   })) {

@@ -63,6 +63,8 @@ test("the address carries a run once something was done in it, and steps back le
   await person.page.waitForFunction(() => /\.write\.c0&at=61\.1&epoch=\d+&hash=/.test(location.hash));
   const acted = await fragment(person);
   await person.page.goBack();
+  await person.card.waitFor({ state: "detached" });
+  await person.page.goBack();
   await person.at(50);
   assert.equal(await fragment(person), links[0]);
   await person.page.goForward();

@@ -52,7 +52,7 @@ for (const [form, viewport] of /** @type {const} */ ([
       await page.keyboard.press("Shift+ArrowLeft");
       await person.at(301);
       await picture("5-the-past-with-a-branch");
-      if (form === "narrow") await person.panel("Inspector");
+      if (form === "narrow") await page.keyboard.press("3");
       await picture("6-a-replica");
       for (const [tab, number] of /** @type {const} */ ([["Settings", 7], ["Faults", 8], ["Invariants", 9], ["Rules", 14]])) {
         await person.panel(tab);
@@ -73,7 +73,7 @@ for (const [form, viewport] of /** @type {const} */ ([
       await picture("15-damaged-disks");
       await person.replica(1).focus();
       await page.keyboard.press("Enter");
-      await person.panel("Inspector");
+      await person.button("All fields").click();
       await person.button("Show WAL and superblock").click();
       await page.locator("vsr-disks [data-cell='1.4']").hover();
       await picture("16-a-disk-in-full");

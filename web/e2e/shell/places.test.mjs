@@ -102,7 +102,7 @@ test("Back closes one layer at a time, keeps what was done meanwhile, and skips 
   await person.card.waitFor({ state: "hidden" });
   assert.equal(new URL(page.url()).hash, `#${link}`);
   await page.goForward();
-  await person.button("Close the panel").click();
+  await person.button("Close the card").click();
   await page.goBack();
   await person.at(33);
   await person.close();

@@ -124,7 +124,7 @@ test("the copy for embeds only is small, and runs every view without a missing f
   const files = embedCopy(dist);
   const bytes = files.reduce((sum, file) => sum + file.bytes.length, 0);
   context.diagnostic(`${files.length} files, ${bytes} bytes`);
-  assert.ok(files.length < 100 && bytes < 3e6);
+  assert.ok(files.length < 100 && bytes < 3.3e6);
   const root = await mkdtemp(join(scratch, "small-"));
   for (const file of files) {
     await mkdir(join(root, "vsr", file.path, ".."), { recursive: true });
@@ -132,7 +132,7 @@ test("the copy for embeds only is small, and runs every view without a missing f
   }
   const embeds = [
     ['figure steps story="await" show="executor"', "vsr-executor vsr-picture"],
-    ['story="a3" show="cluster logs messages charts clients summary" table="disk" follow="2" at="90"', "vsr-history"],
+    ['story="a3" show="cluster logs messages charts clients summary" table="disk" follow="2" at="90"', "vsr-entry-card"],
     ['challenge="lose-hi"', "vsr-card .copies"],
     ['vary="replicas=3" seeds="2" ticks="100"', "vsr-distribution"],
     ['bug="retry"', "vsr-plant"],
@@ -148,6 +148,10 @@ test("the copy for embeds only is small, and runs every view without a missing f
     }, `<vsr-playground ${attributes}></vsr-playground>`);
     if (!attributes.startsWith("figure")) await pressPlay(frameOf(page));
     await frameOf(page).locator(`${element}:defined`).waitFor({ state: "attached" });
+    if (element === "vsr-entry-card") {
+      await frameOf(page).getByRole("button", { name: "The rule and its code" }).first().click();
+      await frameOf(page).getByRole("group", { name: "Source code" }).waitFor();
+    }
     await frameOf(page).locator(".lazy").first().waitFor({ state: "detached" });
     assert.equal(await frameOf(page).getByRole("link", { name: "Open in the playground" }).count(), 0);
   }

@@ -148,7 +148,8 @@ test("the header, glossary terms, invariants and rules link to the manual", asyn
   await page.locator("vsr-card vsr-term button").first().hover();
   await follow(page.getByRole("link", { name: "Read more" }), /protocol\.html#/);
   await page.getByRole("button", { name: "Invariants hold" }).click();
-  await follow(page.getByRole("link", { name: "I4", exact: true }), `${base}docs/invariants.html#i4`);
+  await page.getByLabel("Filter invariants").fill("I4");
+  await follow(page.getByRole("link", { name: "I4 in the manual", exact: true }), `${base}docs/invariants.html#i4`);
   await person.panel("Rules");
   await page.getByLabel("Search settings and rules").fill("M03");
   await follow(page.getByRole("link", { name: "Docs for M03" }), `${base}docs/rules.html#m03`);

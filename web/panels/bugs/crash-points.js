@@ -1,8 +1,8 @@
 /** “Crash at every step”: kills a replica, or cuts its power, before and after every write and fsync in a range of this run. */
 
 import { html } from "lit";
-import { capitalised, counted } from "../../pure/bugs/text.js";
 import { crashesText, hasPassed, NO_CRASHES } from "../../pure/figure/crash-grid.js";
+import { capitalised, counted } from "../../pure/format.js";
 import { CrashTester } from "../../state/analysis/crash-tester.js";
 import { Examiner } from "../../state/analysis/examiner.js";
 import { emptyField, resultField } from "./field.js";

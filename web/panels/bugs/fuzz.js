@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { FAULT_MODES, groupFailures, sweepCommand, sweepText } from "../../pure/analysis/fuzzing.js";
-import { counted } from "../../pure/bugs/text.js";
+import { counted } from "../../pure/format.js";
 import { valueIn } from "../../pure/link.js";
 import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { Fuzzer } from "../../state/analysis/fuzzer.js";

@@ -111,7 +111,7 @@ export class ProbabilityStrip extends Panel {
   }
 
   /**
-   * @param {import("../../pure/types.js").Moment[]} moments
+   * @param {import("../../pure/types.js").Sample[]} moments
    * @param {import("../../pure/types.js").Jump[]} jumps
    */
   #strip(moments, jumps) {
@@ -119,7 +119,7 @@ export class ProbabilityStrip extends Panel {
     const end = endOf(this.state);
     const x = (/** @type {number} */ tick) => round((tick / end) * SIZE.width);
     const y = (/** @type {number} */ share) => round(6 + (1 - share) * (SIZE.height - 12));
-    const points = (/** @type {(moment: import("../../pure/types.js").Moment) => number} */ of) =>
+    const points = (/** @type {(moment: import("../../pure/types.js").Sample) => number} */ of) =>
       moments.map((moment) => `${x(moment.tick)} ${y(of(moment))}`);
     const [low, high] = [points(({ interval }) => interval[0]), points(({ interval }) => interval[1])];
     return svg`${jumps.slice(0, 1).map(({ before, after }) => svg`<rect class="jump" x=${x(before) - 2} y="0" width=${x(after) - x(before) + 4} height=${SIZE.height}/>`)}

@@ -10,7 +10,7 @@ import { Panel, shared } from "../panel.js";
 import "../timeline/plot.js";
 import { openRun } from "./task.js";
 
-/** @import { Moment } from "../../pure/types.js" */
+/** @import { Sample } from "../../pure/types.js" */
 /** @import { Estimate } from "../../state/analysis/failure-estimator.js" */
 /** @import { State } from "../panel.js" */
 
@@ -106,7 +106,7 @@ export class Probability extends Panel {
         return nearest ? `tick ${nearest.tick}: ${countsOf(nearest)}` : "";
       },
       draw: (x, y) => {
-        const points = (/** @type {(moment: Moment) => number} */ share) => moments.map((moment) => `${x(moment.tick)},${y(100 * share(moment))}`);
+        const points = (/** @type {(moment: Sample) => number} */ share) => moments.map((moment) => `${x(moment.tick)},${y(100 * share(moment))}`);
         const band = [...points(({ interval }) => interval[1]), ...points(({ interval }) => interval[0]).reverse()];
         return svg`${jumps.slice(0, 1).map(({ before, after }) => svg`<path class="highlight" d="M${x(before) - 4} ${y(0)}V${y(100)}H${x(after) + 4}V${y(0)}Z"/>`)}
           <polygon class="range" points=${band.join(" ")}/>

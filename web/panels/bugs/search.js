@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { SQUARES_MAX } from "../../pure/bugs/field.js";
-import { counted } from "../../pure/bugs/text.js";
+import { counted } from "../../pure/format.js";
 import { positionText } from "../../pure/link.js";
 import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { openResult, Searcher } from "../../state/analysis/search.js";

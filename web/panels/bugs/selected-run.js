@@ -3,7 +3,7 @@
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { drawRun, faultCount, runHeight } from "../../pure/bugs/strips.js";
-import { capitalised, counted } from "../../pure/bugs/text.js";
+import { capitalised, counted } from "../../pure/format.js";
 import { clusterOf, mergeLink, pairsOf } from "../../pure/link.js";
 import { PAGE_COLOURS } from "../../pure/strip/marks.js";
 import { Examiner, lastTick, STRIP_COLUMNS, shownResult } from "../../state/analysis/examiner.js";

@@ -1,8 +1,7 @@
 /** What the tasks of Find bugs share: a headline, a progress bar, options beside the results, and the selected run below. */
 
 import { html, nothing } from "lit";
-import { counted } from "../../pure/bugs/text.js";
-import { durationText } from "../../pure/format.js";
+import { counted, durationText } from "../../pure/format.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { formStyles } from "./form.js";

@@ -9,6 +9,9 @@ const DEFAULT_TEXT = "hello";
 
 export class Send extends Panel {
   /** @override */
+  static properties = { ...Panel.properties, client: { attribute: false } };
+
+  /** @override */
   static styles = [
     shared,
     css`
@@ -20,6 +23,8 @@ export class Send extends Panel {
         flex: auto;
         width: 130px;
         min-width: 0;
+        user-select: text;
+        -webkit-user-select: text;
       }
       select,
       button {
@@ -28,6 +33,7 @@ export class Send extends Panel {
       p {
         /* Wraps within the form instead of widening it. */
         contain: inline-size;
+        background: var(--sheet);
       }
       @media (pointer: coarse) {
         input {
@@ -41,12 +47,23 @@ export class Send extends Panel {
   #text = "";
   #chosenClient = 0;
 
+  constructor() {
+    super();
+    /** The sender. If null, it is the visitor's own client, or else they choose one. @type {number | null} */
+    this.client = null;
+  }
+
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.run.frame?.client_count, challengeOf(state)];
+    return [state.run.frame?.client_count, state.run.frame?.own_client, challengeOf(state)];
+  }
+
+  get #fixedClient() {
+    return this.client ?? this.state.run.frame?.own_client ?? null;
   }
 
   get #client() {
+    if (this.#fixedClient !== null) return this.#fixedClient;
     return this.#chosenClient < (this.state.run.frame?.client_count ?? 0) ? this.#chosenClient : 0;
   }
 
@@ -61,10 +78,12 @@ export class Send extends Panel {
     const { frame } = this.state.run;
     const [canSend, canRead] = ["send", "read"].map((tool) => challengeOf(this.state)?.tools.includes(tool) ?? true);
     if (!frame?.client_count || !(canSend || canRead)) return nothing;
+    // The own client reads from its card, or from its write's.
+    const hasRead = canRead && !(canSend && this.client === null && frame.own_client !== null);
     const error = this.#error;
     const clients = frame.clients.map(({ id }) => html`<option value=${id} .selected=${id === this.#client}>C${id}</option>`);
     return html`<form @submit=${this.#send}>
-        ${clients.length > 1 ? html`<select aria-label="Send from" @change=${this.#choose}>${clients}</select>` : nothing}
+        ${clients.length > 1 && this.#fixedClient === null ? html`<select aria-label="Send from" @change=${this.#choose}>${clients}</select>` : nothing}
         <input
           type="text"
           ?hidden=${!canSend}
@@ -79,7 +98,7 @@ export class Send extends Panel {
           @input=${this.#type}
         />
         <button ?hidden=${!canSend} title="Write this message to the replicated log">Send</button>
-        <button type="button" ?hidden=${!canRead} title="Read your messages back from the cluster" @click=${() => this.#act(`read-back.c${this.#client}`)}>Read</button>
+        <button type="button" ?hidden=${!hasRead} title="Read your messages back from the cluster" @click=${() => actInTopic(this.app, `read-back.c${this.#client}`)}>Read</button>
       </form>
       ${error ? html`<p class="small" role="alert">${error}</p>` : nothing}`;
   }
@@ -101,21 +120,22 @@ export class Send extends Panel {
     if (this.#error) return;
     const text = this.#text;
     const { branches } = this.state.run;
-    await this.#act(sendAction(this.#client, text.trim() === "" ? DEFAULT_TEXT : text));
+    await actInTopic(this.app, sendAction(this.#client, text.trim() === "" ? DEFAULT_TEXT : text));
     // A rejected action changes no branch, and the text stays for another try.
     if (this.state.run.branches !== branches && this.#text === text) this.#text = "";
     this.requestUpdate();
   }
+}
 
-  /**
-   * Performs an action in the topic partition on screen. The metadata group holds no messages, so from there it switches to the first one.
-   * @param {string} action
-   */
-  #act(action) {
-    const { group = "g0", groups = [] } = this.state.run.frame ?? {};
-    if (group === "meta" && groups.length > 1) this.app.now.showGroup("g0");
-    return this.app.hand.act(group === "meta" || group === "g0" ? action : `${action}.${group}`);
-  }
+/**
+ * Performs an action in the topic partition on screen. The metadata group holds no messages, so from there it switches to the first one.
+ * @param {import("../panel.js").App} app
+ * @param {string} action
+ */
+export function actInTopic({ store, now, hand }, action) {
+  const { group = "g0", groups = [] } = store.state.run.frame ?? {};
+  if (group === "meta" && groups.length > 1) now.showGroup("g0");
+  return hand.act(group === "meta" || group === "g0" ? action : `${action}.${group}`);
 }
 
 customElements.define("vsr-send", Send);

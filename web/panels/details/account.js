@@ -23,6 +23,9 @@ export class Account extends Panel {
     shared,
     css`
       :host {
+        display: contents;
+      }
+      :host([alone]) {
         display: block;
         overflow-y: auto;
       }
@@ -30,7 +33,7 @@ export class Account extends Panel {
         display: grid;
         grid-template-columns: auto minmax(0, 1fr);
         gap: 4px 10px;
-        margin: 0 0 14px;
+        margin: 0 0 4px;
         font-size: 14px;
       }
       dt {
@@ -51,6 +54,11 @@ export class Account extends Panel {
     `,
   ];
 
+  /** @override */
+  get restMs() {
+    return 250;
+  }
+
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched({ run: { frame, seeking } }) {
     return [frame, seeking];
@@ -58,7 +66,7 @@ export class Account extends Panel {
 
   /** @override */
   render() {
-    // In the Invariants panel, the verdict stands just above.
+    // In the verdict's card, the verdict stands above.
     const { frame } = this.state.run;
     const said = this.hasAttribute("alone") || frame?.violations.length !== 0 ? "" : frame.verdict.text;
     const lines = this.app.now.account()?.filter(({ text }) => !said.includes(text));

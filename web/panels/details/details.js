@@ -1,26 +1,24 @@
-/** The one card beside a run: a panel, or else a span of the run strip, or else a history. Closing one uncovers the next. */
+/** The place of the one card beside a run. It shows the open panel, or else the card of the selection. */
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
-import { inspectedOf } from "../../state/store.js";
+import { hasChosenCard } from "../../state/navigation/layers.js";
+import { openCard } from "../../state/store.js";
 import { focusedElement } from "../controls/focus.js";
 import { wide } from "../controls/sizes.js";
-import { Panel, shared } from "../panel.js";
-import { freePlay, historyPanel } from "../shell/secondary.js";
+import { shared } from "../panel.js";
+import { FaultPanel } from "../stage/controls.js";
+import { CARDS } from "./cards.js";
 import { PANELS } from "./panels.js";
 
-/** @import { PanelName } from "../../pure/routes.js" */
 /** @import { State } from "../panel.js" */
-
-/** A selection alone opens no card, since that would move the replica under the pointer. @param {Readonly<State>} state */
-export function openCard(state) {
-  if (state.route.panel !== null) return "panel";
-  if (inspectedOf(state) !== null) return "span";
-  return state.selection.follow === null ? null : "history";
-}
 
 const styles = css`
   :host {
+    --card-inset: 12px;
+    --card-gap: 6px;
+    --card-title: 18px;
+    --card-button: 32px;
     z-index: 4;
     display: flex;
     flex-direction: column;
@@ -34,6 +32,10 @@ const styles = css`
   }
   @media ${wide} {
     :host {
+      --card-inset: 18px;
+      --card-gap: 10px;
+      --card-title: 22px;
+      --card-button: 36px;
       width: clamp(340px, 26vw, 420px);
       margin: 10px 16px 10px 0;
     }
@@ -46,7 +48,12 @@ const styles = css`
     display: grid;
     grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
   }
-  section:focus-visible {
+  .subject {
+    container: card / size;
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+  }
+  :is(section, .subject):focus-visible {
     outline: none;
   }
   .title {
@@ -75,18 +82,31 @@ const styles = css`
   }
 `;
 
-export class Details extends Panel {
+export class Details extends FaultPanel {
   /** @override */
   static styles = [shared, styles];
 
-  /** @type {PanelName | null} */
-  #panel = null;
-  /** Where the focus returns when the panel closes. @type {Element | null} */
+  /** What was open at the last render. */
+  #subject = "";
+  /** Where the focus returns when the card closes. @type {Element | null} */
   #trigger = null;
+  #takesFocus = false;
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [state.route.panel, openCard(state)];
+    return [state.route.panel, state.selection.target, openCard(state)];
+  }
+
+  /** A card is far from its triggers in tab order, so the keyboard's focus follows it. @override */
+  willUpdate() {
+    const subject = subjectOf(this.state);
+    if (subject === this.#subject || !hasChosenCard(this.state)) return;
+    this.#subject = subject;
+    const focused = focusedElement();
+    const isInside = this.matches(":focus-within");
+    const isByKeyboard = focused?.matches(":focus-visible:not(input, textarea, [contenteditable])") ?? false;
+    if (!isInside) this.#trigger = focused;
+    this.#takesFocus = this.state.route.panel !== null || isInside || isByKeyboard;
   }
 
   /** @override */
@@ -94,8 +114,7 @@ export class Details extends Panel {
     const { app } = this;
     const { panel } = this.state.route;
     const card = openCard(this.state);
-    if (card === "span") return freePlay(html`<vsr-span-card .app=${app}></vsr-span-card>`);
-    if (card === "history") return historyPanel(html`<vsr-history .app=${app}></vsr-history>`);
+    if (card !== null && card !== "panel") return html`<div class="subject" tabindex="-1">${CARDS[card](app, this.controls)}</div>`;
     if (panel === null) return nothing;
     const { title, render } = PANELS[panel];
     return html`<section tabindex="-1" aria-label=${title}>
@@ -109,32 +128,27 @@ export class Details extends Panel {
 
   /** @override */
   updated() {
-    this.#followPanel(this.state.route.panel);
+    const frame = this.renderRoot.querySelector("section, .subject");
+    if (this.#takesFocus && frame instanceof HTMLElement) frame.focus({ preventScroll: true });
+    this.#takesFocus = false;
   }
 
   /** @override */
   disconnectedCallback() {
     super.disconnectedCallback();
     // The trigger may be hidden until its screen has rendered.
-    queueMicrotask(() => this.#followPanel(null));
+    queueMicrotask(() => {
+      const trigger = this.#trigger;
+      const isLost = focusedElement() === document.body && document.hasFocus();
+      if (isLost && (trigger instanceof HTMLElement || trigger instanceof SVGElement)) trigger.focus({ preventScroll: true });
+    });
   }
+}
 
-  /** A panel is far from its triggers in tab order, so the focus follows it. @param {PanelName | null} panel */
-  #followPanel(panel) {
-    const before = this.#panel;
-    if (panel === before) return;
-    this.#panel = panel;
-    const focused = focusedElement();
-    if (panel !== null) {
-      if (!this.matches(":focus-within")) this.#trigger = focused;
-      this.renderRoot.querySelector("section")?.focus({ preventScroll: true });
-      return;
-    }
-    if (focused === document.body && this.#trigger instanceof HTMLElement) this.#trigger.focus({ preventScroll: true });
-    // On a small screen, the history that the panel showed would cover the cluster again.
-    const coversCluster = !matchMedia(wide.cssText).matches && this.state.route.level === "overview";
-    if (before === "invariants" && coversCluster && this.state.selection.follow?.startsWith("I")) this.app.store.selection.showHistory(null);
-  }
+/** A span stays the same subject while it grows, and the verdict whichever history it shows. @param {Readonly<State>} state */
+function subjectOf({ route, selection: { target } }) {
+  if (target.kind === "verdict") return route.panel ?? target.kind;
+  return route.panel ?? JSON.stringify("branch" in target ? [target.kind, target.id] : target);
 }
 
 customElements.define("vsr-details", Details);

@@ -7,8 +7,6 @@ const events = lazy("the events", () => import("../timeline/events.js"));
 const settings = lazy("the settings", () => import("../settings/settings.js"));
 const runs = lazy("the runs", () => import("./runs.js"));
 const faults = lazy("the faults", () => import("../faults/faults.js"));
-const invariants = lazy("the invariants", () => import("./checks.js"));
-const inspector = lazy("the inspector", () => import("./inspector.js"));
 
 /** @type {Record<import("../../pure/routes.js").PanelName, { title: string, render: (app: import("../panel.js").App) => unknown }>} */
 export const PANELS = {
@@ -17,6 +15,4 @@ export const PANELS = {
   rules: { title: "Settings", render: (app) => settings(html`<vsr-settings tab="rules" .app=${app}></vsr-settings>`) },
   runs: { title: "Runs and branches", render: (app) => runs(html`<vsr-runs .app=${app}></vsr-runs>`) },
   faults: { title: "Faults", render: (app) => faults(html`<vsr-faults .app=${app}></vsr-faults>`) },
-  invariants: { title: "Invariants", render: (app) => invariants(html`<vsr-checks .app=${app}></vsr-checks>`) },
-  inspector: { title: "Inspector", render: (app) => inspector(html`<vsr-inspector .app=${app}></vsr-inspector>`) },
 };

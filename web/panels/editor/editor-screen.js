@@ -3,7 +3,8 @@
 import { css, html } from "lit";
 import { focusedElement } from "../controls/focus.js";
 import { short, upright } from "../controls/sizes.js";
-import { openCard } from "../details/details.js";
+import { openCard } from "../../state/store.js";
+import { isInset } from "../details/inset.js";
 import "../guided/guided.js";
 import { lazy } from "../lazy.js";
 import { shared } from "../panel.js";
@@ -76,7 +77,7 @@ export class EditorScreen extends Screen {
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [openCard(state), state.route.editor];
+    return [openCard(state), isInset(state), state.route.editor];
   }
 
   /** @override */
@@ -89,8 +90,8 @@ export class EditorScreen extends Screen {
   render() {
     const { app } = this;
     const card = openCard(this.state);
-    const hasPanel = card !== null && card !== "history";
     const isWide = this.size === "wide";
+    const hasPanel = isWide ? card === "panel" : card !== null && !isInset(this.state);
     const isCovered = isWide ? hasPanel && innerWidth < THREE_COLUMNS_WIDTH : hasPanel || this.#isEnlarged;
     return html`<div class="split">
       <vsr-guided .app=${app} preview=${isWide || isCovered ? "full" : "small"}></vsr-guided>

@@ -5,6 +5,7 @@ import { FRONT_PAGE } from "../../browser/site.js";
 import { OWN_DRAG } from "../../browser/given.js";
 import { save } from "../../browser/picture-files.js";
 import { titleOf } from "../../pure/editor/versions.js";
+import { counted } from "../../pure/format.js";
 import { isTitled } from "../../pure/story/playback.js";
 import { drafts, EditorSession } from "../../state/editor/session.js";
 import { branchOf } from "../../state/store.js";
@@ -22,9 +23,6 @@ const NOT_SAVED = {
   blocked: "Not saved: this browser blocks storage. Download the story before you leave.",
   deleted: "Not saved: another tab deleted this draft. Edit it to save it again.",
 };
-
-/** @param {number} count @param {string} noun */
-const counted = (count, noun) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 window.addEventListener("beforeunload", (event) => {
   if (drafts.hasUnsaved) event.preventDefault();

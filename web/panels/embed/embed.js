@@ -2,7 +2,7 @@
 
 import { html, nothing } from "lit";
 import "../data/send.js";
-import "../data/writes.js";
+import "../data/requests.js";
 import "../timeline/groups.js";
 import "../shell/overlays.js";
 import "../stage/pair.js";
@@ -24,9 +24,10 @@ import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options
 import { VIEWS } from "../../pure/share/embed-views.js";
 import { pictureText } from "../../pure/share/picture.js";
 import { clusterOf } from "../../pure/share/still.js";
-import { branchOf } from "../../state/store.js";
+import { branchOf, openCard } from "../../state/store.js";
 import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
-import { dockStyles, historyDock } from "../history/dock.js";
+import "../details/details.js";
+import { insetStyles, isInset } from "../details/inset.js";
 import { RENDER } from "../shell/views.js";
 import { Panel, shared } from "../panel.js";
 import "./crashes.js";
@@ -38,7 +39,7 @@ import { embedStyles } from "./styles.js";
 
 export class Embed extends Panel {
   /** @override */
-  static styles = [shared, embedStyles, dockStyles, guidedStyles];
+  static styles = [shared, embedStyles, insetStyles, guidedStyles];
 
   /** @type {EmbedController | null} */
   #controller = null;
@@ -60,7 +61,8 @@ export class Embed extends Panel {
       phase,
       earlier,
       beside,
-      state.selection.follow === null,
+      openCard(state),
+      isInset(state),
       seeking?.isLong,
       state.story.caption?.step,
       frame?.replica_count,
@@ -88,8 +90,9 @@ export class Embed extends Panel {
     const unknown = state.run.frame ? unknownControls(controls, state.run.frame) : [];
     const faults = controls.filter((name) => hasCluster && !["send", "read", "reset", ...unknown].includes(name));
     const hasSend = controls.includes("send") || controls.includes("read");
+    const inPicture = controls.includes("send") ? [...faults, "send"] : faults;
     const panes = views.filter(({ height }) => height);
-    const dock = state.selection.follow === null ? nothing : historyDock(app);
+    const inset = isInset(state) ? html`<vsr-details class="inset" .app=${app} .controls=${controls}></vsr-details>` : nothing;
     const caption = options.get("caption") ?? (state.story.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
     if (controller.hidesRun) {
       // These views do not play the run, so omit the tools, the timeline and the story's title.
@@ -99,15 +102,19 @@ export class Embed extends Panel {
     }
     const hasNarration = (isFree || (state.story.caption?.step === "broke" && !state.run.beside)) && hasCluster;
     const parts = {
+      details: this.#details(controls),
       tools: html`${faults.length > 0 ? html`<vsr-fault-tools .app=${app} .controls=${faults}></vsr-fault-tools>` : nothing}
         ${hasSend ? html`<vsr-send .app=${app}></vsr-send>` : nothing}`,
-      picture: html`<main class="views ${panes.length > 1 || state.run.beside ? "crowded" : ""}" ?hidden=${panes.length === 0}>${panes.map((view) => view.render(app, faults, controller.views.includes("logs")))}${panes.length > 0 ? dock : nothing}</main>`,
-      table: html`<div class="rows" ?hidden=${views.every(({ height }) => height)}>${views.map((view) => (view.height ? nothing : view.render(app, faults)))}${panes.length === 0 ? dock : nothing}</div>`,
+      picture: html`<main class="views ${panes.length > 1 || state.run.beside ? "crowded" : ""}" ?hidden=${panes.length === 0}>${panes.map((view) => view.render(app, inPicture, controller.views.includes("logs")))}${panes.length > 0 ? inset : nothing}</main>`,
+      table: html`<div class="rows" ?hidden=${views.every(({ height }) => height)}>${views.map((view) => (view.height ? nothing : view.render(app, faults)))}${panes.length === 0 ? inset : nothing}</div>`,
       reaction: html`<div class="reaction" ?hidden=${state.story.caption?.step === "end"}>
         ${faults.length > 0 ? html`<vsr-active-faults .app=${app} .controls=${faults}></vsr-active-faults>` : nothing}
         ${hasNarration ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
       </div>`,
-      writes: hasSend || state.story.caption ? html`<vsr-writes .app=${app} .only=${hasSend ? null : "read"}></vsr-writes>` : nothing,
+      writes:
+        hasSend || state.story.caption
+          ? html`<vsr-latest-requests .app=${app} .hasWrites=${hasSend} .hasCluster=${hasCluster}></vsr-latest-requests>`
+          : nothing,
       steps: html`<vsr-transport .app=${app}></vsr-transport>
         ${controller.views.includes("clients") ? html`<span class="credit"></span>` : scrubber(app)}
         ${controls.includes("reset") ? html`<button @click=${() => controller.enqueue({ type: "reset" })}>Reset</button>` : nothing}
@@ -117,7 +124,7 @@ export class Embed extends Panel {
       ? guidedScreen(app, "embed", { ...parts, status: html`<vsr-groups .app=${app}></vsr-groups>${parts.reaction}${parts.writes}` })
       : html`<div class="tools" ?hidden=${faults.length === 0 && !hasSend}>${parts.tools}</div>
           ${parts.picture}<vsr-tool-prompt .app=${app}></vsr-tool-prompt>${parts.reaction}${parts.table}${parts.writes}
-          <footer>${parts.steps}</footer>`;
+          ${parts.details}<footer>${parts.steps}</footer>`;
     return html`
       <vsr-banners .app=${app}></vsr-banners>
       ${exactReplay ? olderVersionNote(exactReplay) : nothing}
@@ -127,6 +134,15 @@ export class Embed extends Panel {
       ${caption ? html`<p class="caption" dir="auto">${caption}</p>` : nothing}
       <vsr-notices .app=${app}></vsr-notices>
     `;
+  }
+
+  get #hasCard() {
+    return openCard(this.state) !== null && !isInset(this.state);
+  }
+
+  /** @param {string[]} controls */
+  #details(controls) {
+    return this.#hasCard ? html`<vsr-details .app=${this.app} .controls=${controls}></vsr-details>` : null;
   }
 
   /** @param {EmbedController} controller */
@@ -146,6 +162,7 @@ export class Embed extends Panel {
       ${state.playback.figure?.error ? html`<p class="note" role="alert">${failureOf(state)}</p>` : nothing}
       <p class="unseen">${isPicture ? description : nothing}</p>
       <main class="views" ?inert=${isPicture}>${this.#views().map((view) => view.render(app, controls, views.includes("logs")))}</main>
+      ${this.#details(controls)}
       <button class="toggle" ?hidden=${!isPlayed || hasSteps} aria-label=${label} title=${label} @click=${() => controller.enqueue({ type: state.playback.isPlaying ? "pause" : "play" })}>
         <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${FIGURE_ICONS[label]} /></svg>
       </button>
@@ -155,6 +172,10 @@ export class Embed extends Panel {
 
   /** @override */
   updated() {
+    this.toggleAttribute(
+      "with-card",
+      [...this.renderRoot.children].some((child) => child.matches("vsr-details")),
+    );
     document.documentElement.classList.toggle("figure", this.#controller?.isFigure ?? false);
     const { phase, earlier, seeking } = this.state.run;
     if (phase !== "loading" || earlier || seeking?.isLong) document.querySelector("#still")?.remove();
@@ -182,8 +203,8 @@ export class Embed extends Panel {
   /** Reports the minimum height to the host. Within one run it never shrinks, so the host's text does not jump with each card. */
   #reportHeight() {
     const grid = this.renderRoot.querySelector(".views");
-    if (!grid || innerWidth === 0 || this.#controller?.isFigure) return;
-    const rows = new Set([...grid.querySelectorAll(":scope > :not(.dock)")].map((view) => view.getBoundingClientRect().top)).size;
+    if (!grid || innerWidth === 0 || this.#hasCard || this.#controller?.isFigure) return;
+    const rows = new Set([...grid.querySelectorAll(":scope > :not(.inset)")].map((view) => view.getBoundingClientRect().top)).size;
     const rowHeight = Math.max(...this.#views().map(({ height }) => height?.(this.state.run.frame?.replica_count ?? 0, innerWidth) ?? 0));
     const table = this.renderRoot.querySelector(".rows:not([hidden])");
     const heightOf = (/** @type {Element | null} */ element) => element?.getBoundingClientRect().height ?? 0;

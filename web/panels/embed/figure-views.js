@@ -63,7 +63,7 @@ export class SequenceFigure extends FigureView {
     const key = JSON.stringify([link, frame.group, figure.range]);
     if (key === this.#key) return;
     this.#key = key;
-    const sequence = await replaySequence(link, frame.group, figure.range, () => key === this.#key);
+    const sequence = await replaySequence(this.app.copies, link, frame.group, figure.range, () => key === this.#key);
     if (key !== this.#key) return;
     this.#sequence = sequence;
     this.requestUpdate();

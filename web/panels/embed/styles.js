@@ -50,6 +50,9 @@ export const embedStyles = css`
     flex: 1 1 auto;
     min-width: 0;
   }
+  .tools:has(~ * vsr-stage[has-field]) vsr-send {
+    display: none;
+  }
   vsr-send {
     flex: 1 1 260px;
     min-width: 0;
@@ -82,6 +85,18 @@ export const embedStyles = css`
     flex: 1 1 0;
     max-height: ${logsHeight};
     contain: size;
+  }
+  /* A story leaves its view little height, so a history also stands beside the log table. */
+  @media (width >= 660px) {
+    .embed .guided-picture:has(> .views:not(.crowded) > .inset) {
+      position: relative;
+      & > .views {
+        position: static;
+      }
+      & > .rows {
+        margin-right: min(50%, 400px);
+      }
+    }
   }
   .guided-picture > [hidden] {
     display: none !important;
@@ -136,5 +151,50 @@ export const embedStyles = css`
   }
   a {
     color: inherit;
+  }
+  /* The card takes its room from the views, so the frame keeps its height and Play stays in view. */
+  :host([with-card]) {
+    background: var(--stage);
+    display: grid;
+    grid-template: "tools tools" auto "views card" minmax(0, 1fr) "status card" auto "bar bar" auto / minmax(0, 1fr) clamp(310px, 46%, 400px);
+    & > * {
+      grid-column: 1 / -1;
+    }
+    .tools {
+      grid-area: tools;
+      background: var(--paper);
+    }
+    .views, .rows {
+      grid-area: views;
+      min-height: 0;
+      overflow: hidden auto;
+    }
+    .views {
+      grid-auto-rows: minmax(90px, 1fr);
+    }
+    .views:not([hidden]) ~ .rows, vsr-tool-prompt {
+      display: none;
+    }
+    .reaction {
+      grid-area: status;
+    }
+    vsr-details {
+      grid-area: card;
+      width: auto;
+      margin: 4px 6px;
+      contain: size;
+    }
+    footer, vsr-figure-steps {
+      grid-area: bar;
+    }
+    .toggle {
+      inset-inline: 3px auto;
+    }
+    @media (width < 560px) {
+      grid-template: "views" minmax(0, 2fr) "card" minmax(130px, 3fr) "bar" auto / minmax(0, 1fr);
+      .tools, .reaction {
+        display: none;
+      }
+    }
   }
 `;

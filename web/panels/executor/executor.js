@@ -39,7 +39,7 @@ export class ExecutorView extends Panel {
 
   /** @override @param {Readonly<import("../panel.js").State>} state */
   watched(state) {
-    return [state.run.frame, state.selection.poll, state.selection.target, state.playback.figure];
+    return [state.run.frame, state.selection.poll, state.playback.figure];
   }
 
   /** @override */

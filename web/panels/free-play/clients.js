@@ -1,7 +1,6 @@
-/** The run strip as a view of its own, for an embed's `show="clients"`. A card covers it while one is open. */
+/** The run strip as a view of its own, for an embed's `show="clients"`. */
 
-import { css, html, nothing } from "lit";
-import { inspectedOf } from "../../state/store.js";
+import { css, html } from "lit";
 import { Panel, shared } from "../panel.js";
 import "../timeline/timeline.js";
 
@@ -21,11 +20,6 @@ export class ClientsView extends Panel {
       vsr-totals {
         height: ${HEADING - 8}px;
         align-items: center;
-      }
-      vsr-span-card {
-        position: absolute;
-        inset: 0;
-        background: var(--paper);
       }
     `,
   ];
@@ -48,18 +42,11 @@ export class ClientsView extends Panel {
     this.#resize.disconnect();
   }
 
-  /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched(state) {
-    return [inspectedOf(state) === null];
-  }
-
   /** @override */
   render() {
     const { app } = this;
-    const hasCard = inspectedOf(this.state) !== null;
     return html`<vsr-totals .app=${app}></vsr-totals>
-      <vsr-timeline .app=${app} .hasLanes=${true} .room=${this.#room}></vsr-timeline>
-      ${hasCard ? html`<vsr-span-card .app=${app}></vsr-span-card>` : nothing}`;
+      <vsr-timeline .app=${app} .hasLanes=${true} .room=${this.#room}></vsr-timeline>`;
   }
 }
 

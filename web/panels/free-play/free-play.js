@@ -5,11 +5,10 @@ import { classMap } from "lit/directives/class-map.js";
 import { LEVELS } from "../../pure/routes.js";
 import { LIST } from "../../pure/strip/spans.js";
 import { LOGS } from "../../pure/table/choice.js";
-import { showsGroups } from "../../state/store.js";
+import { inspectedOf, openCard, showsGroups } from "../../state/store.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
-import "../data/writes.js";
-import { openCard } from "../details/details.js";
-import { dockStyles, historyDock } from "../history/dock.js";
+import "../data/requests.js";
+import "../details/details.js";
 import { shared } from "../panel.js";
 import "../settings/run-controls.js";
 import { Screen } from "../shell/screen.js";
@@ -47,7 +46,7 @@ function pictureOf({ selection: { table } }) {
 
 export class FreePlay extends Screen {
   /** @override */
-  static styles = [shared, segmentStyles, dockStyles, freePlayStyles];
+  static styles = [shared, segmentStyles, freePlayStyles];
 
   /** The visitor's choice for the detailed levels, if any. @type {boolean | null} */
   #wantsCluster = null;
@@ -77,12 +76,13 @@ export class FreePlay extends Screen {
 
   /** Whether the cluster and the log table together would push Play out of the window. */
   get #isCramped() {
-    return this.size !== "wide" && innerHeight < LOW_HEIGHT;
+    return this.size !== "wide" && (innerHeight < LOW_HEIGHT || openCard(this.state) !== null);
   }
 
-  /** Where the table replaces the cluster, it gives way to a tool or a card, which needs the cluster. */
+  /** Where the table replaces the cluster, it gives way to a tool, and to any card but a history. */
   get #hasTable() {
-    const needsCluster = this.state.selection.tool !== null || openCard(this.state) !== null;
+    const { tool, follow } = this.state.selection;
+    const needsCluster = tool !== null || (openCard(this.state) !== null && follow === null);
     return pictureOf(this.state) !== "cluster" && !(this.#isCramped && needsCluster);
   }
 
@@ -90,7 +90,7 @@ export class FreePlay extends Screen {
   render() {
     const { app, state } = this;
     const hasCluster = this.#hasCluster;
-    const hasCard = openCard(state) !== null && !(hasCluster && this.hasDock);
+    const hasCard = openCard(state) !== null;
     const hasPair = hasCluster && state.run.beside !== null;
     const hasTable = !hasPair && this.#hasTable && !this.#isCramped;
     const classes = { screen: true, "with-card": hasCard, "with-pair": hasPair, "with-table": hasTable, "timeline-only": !hasCluster };
@@ -108,7 +108,7 @@ export class FreePlay extends Screen {
 
   /** @param {unknown} drawing */
   #scene(drawing) {
-    return html`<section class="scene crowded" aria-label="Cluster">${drawing}${this.hasDock ? historyDock(this.app) : nothing}</section>`;
+    return html`<section class="scene" aria-label="Cluster">${drawing}</section>`;
   }
 
   #cluster() {
@@ -131,7 +131,7 @@ export class FreePlay extends Screen {
       <div class="status">
         <div class="reaction"><vsr-active-faults .app=${app}></vsr-active-faults><vsr-narration .app=${app}></vsr-narration></div>
         <vsr-disabled-rules .app=${app}></vsr-disabled-rules>
-        <vsr-writes .app=${app}></vsr-writes>
+        <vsr-latest-requests .app=${app} .hasWrites=${true} .hasCluster=${!(hasTable && this.#isCramped)}></vsr-latest-requests>
       </div>`;
   }
 
@@ -140,7 +140,8 @@ export class FreePlay extends Screen {
     const { route, selection } = app.store;
     const { level, panel } = state.route;
     const fitsPanel = size === "wide" && innerHeight >= LOW_HEIGHT;
-    const hasLanes = level === "overview" && size !== "short" && (panel === null || fitsPanel);
+    const needsRoom = panel !== null || (size === "upright" && openCard(state) !== null && inspectedOf(state) === null);
+    const hasLanes = level === "overview" && size !== "short" && (!needsRoom || fitsPanel);
     const spans = html`<button class="quiet" aria-label="List outages, faults and primaries" @click=${() => selection.inspect(LIST)}>Outages</button>`;
     const toggle = html`<button class="quiet" @click=${this.#toggleCluster}>${this.#hasCluster ? "Hide cluster" : "Show cluster"}</button>`;
     return html`<section class="time" aria-label="Time">

@@ -3,5 +3,4 @@
 import "../data/send.js";
 import "../timeline/groups.js";
 import "./clients.js";
-import "./span-card.js";
 import "./totals.js";

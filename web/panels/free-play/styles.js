@@ -50,6 +50,7 @@ export const freePlayStyles = css`
     grid-area: status;
   }
   .status {
+    --requests-inset: 0;
     display: flex;
     gap: 0 10px;
     padding: 0 20px 4px;
@@ -74,6 +75,7 @@ export const freePlayStyles = css`
     flex: 1 1 0;
     min-width: 64px;
   }
+  .screen:has(vsr-stage[has-field]) .send,
   :is(.send, .track, [slot="title"]) > [aria-busy="true"] {
     display: none;
   }
@@ -131,7 +133,12 @@ export const freePlayStyles = css`
     height: max(380px, 42dvh);
   }
   @media ${wide} {
-    /* As high as the list of writes, so that the first write does not move the cluster. */
+    vsr-latest-requests {
+      align-self: end;
+      max-width: 40%;
+      margin-bottom: 8px;
+    }
+    /* Has room for a write and a read, so that they do not move the cluster. */
     .status {
       --narrow-height: 38px;
       min-height: 76px;
@@ -203,7 +210,7 @@ export const freePlayStyles = css`
     vsr-transport {
       padding: 2px 10px 4px;
     }
-    .with-card :is(.toolbar, .pictures, .status, .logs) {
+    .with-card :is(.toolbar, .pictures, .status) {
       display: none;
     }
   }
@@ -249,7 +256,7 @@ export const freePlayStyles = css`
       grid-template: "picture" var(--picture-row) "time" auto / minmax(0, 1fr);
     }
     .with-card {
-      grid-template: "picture" var(--picture-row) "card" minmax(230px, 2fr) "time" auto / minmax(0, 1fr);
+      grid-template: "picture" var(--picture-row) "card" minmax(230px, 1.6fr) "time" auto / minmax(0, 1fr);
       --scene-height: 130px;
     }
     .with-card:not(.timeline-only) :is(.levels, [slot="title"]),

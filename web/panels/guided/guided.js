@@ -3,12 +3,12 @@
 import { css, html, nothing } from "lit";
 import { LEVELS } from "../../pure/routes.js";
 import { isAboutExecutor } from "../../pure/story/playback.js";
-import { branchOf, challengeOf, showsGroups, showsTable } from "../../state/store.js";
+import { branchOf, challengeOf, openCard, showsGroups, showsTable } from "../../state/store.js";
 import { short, upright } from "../controls/sizes.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
-import "../data/writes.js";
-import { openCard } from "../details/details.js";
-import { dockStyles, historyDock } from "../history/dock.js";
+import "../data/requests.js";
+import "../details/details.js";
+import { insetStyles, isInset } from "../details/inset.js";
 import { shared } from "../panel.js";
 import { Screen } from "../shell/screen.js";
 import { freePlay, logTable, pair } from "../shell/secondary.js";
@@ -63,12 +63,15 @@ const styles = css`
   .upright.challenge .guided-status {
     display: grid;
     grid-template-columns: minmax(0, 1fr) auto;
-    & > :is(vsr-narration, vsr-writes) {
+    & > :is(vsr-narration, vsr-latest-requests) {
       grid-column: 1 / -1;
     }
     .context {
       grid-area: 1 / 2;
     }
+  }
+  :has(vsr-stage[has-field]) .guided-tools > vsr-send {
+    display: none;
   }
   .guided-tools > vsr-send {
     flex: 1 1 190px;
@@ -105,7 +108,7 @@ const styles = css`
     }
   }
   @media ${short} {
-    vsr-details {
+    :host > vsr-details {
       width: 340px;
     }
   }
@@ -124,7 +127,7 @@ export class Guided extends Screen {
   static properties = { ...Screen.properties, preview: {} };
 
   /** @override */
-  static styles = [shared, segmentStyles, dockStyles, guidedStyles, styles];
+  static styles = [shared, segmentStyles, insetStyles, guidedStyles, styles];
 
   #width = 0;
   #sizes = new ResizeObserver(([{ contentRect }]) => {
@@ -156,7 +159,7 @@ export class Guided extends Screen {
   /** @override @param {Readonly<State>} state */
   watched(state) {
     const { story, run, route } = state;
-    return [openCard(state), this.#hasTable, showsGroups(state), branchOf(state)?.telling, story.caption?.step, run.beside, route.level];
+    return [openCard(state), isInset(state), this.#hasTable, showsGroups(state), branchOf(state)?.telling, story.caption?.step, run.beside, route.level];
   }
 
   /** On a small screen, nothing may move under the finger. */
@@ -179,9 +182,10 @@ export class Guided extends Screen {
     const { level } = state.route;
     const isPair = state.run.beside !== null;
     const hasTable = !isPair && level !== "executor" && this.#hasTable;
-    const hasDock = openCard(state) === "history" && (this.size !== "wide" || this.preview !== null);
-    const hasCard = openCard(state) !== null && !hasDock;
-    const width = this.#width - (hasCard && this.size === "wide" ? PANEL_WIDTH : 0);
+    const hasPanel = openCard(state) === "panel";
+    const hasInset = isInset(state) && (this.size !== "wide" || this.preview !== null);
+    const details = html`<vsr-details class=${hasInset ? "inset" : ""} .app=${app}></vsr-details>`;
+    const width = this.#width - (hasPanel && this.size === "wide" ? PANEL_WIDTH : 0);
     const size = width < (this.size === "wide" ? TWO_ROWS_WIDTH : TWO_COLUMNS_WIDTH) ? "upright" : this.size;
     const controlsTime = this.preview !== null || challengeOf(state) !== null;
     const stepping = size === "wide" ? "inline" : "menu";
@@ -191,9 +195,10 @@ export class Guided extends Screen {
       isStacked: controlsTime || width < ONE_ROW_WIDTH,
       tabs: isPair ? null : this.#tabs(),
       picture: html`<section class="scene ${size === "short" || width < TWO_ROWS_WIDTH ? "crowded" : ""}" aria-label=${VIEWS[level].label}>
-        ${view}${hasDock ? historyDock(app) : nothing}
+        ${view}${hasInset ? details : nothing}
       </section>`,
       table: hasTable ? html`<div class="guided-table">${logTable(html`<vsr-matrix .app=${app}></vsr-matrix>`)}</div>` : nothing,
+      details: openCard(state) === null || hasPanel || hasInset ? null : details,
       status: this.#status(),
       tools: level === "overview" && !isPair ? this.#tools() : nothing,
       steps: html`<vsr-transport .app=${app} .isBrief=${true} .stepping=${controlsTime ? stepping : null}>
@@ -201,7 +206,7 @@ export class Guided extends Screen {
         <button slot="end" class="quiet" @click=${() => app.audience.openInFreePlay()}>Open in free play</button>
       </vsr-transport>`,
     });
-    return html`${screen}${hasCard ? html`<vsr-details .app=${app}></vsr-details>` : nothing}`;
+    return html`${screen}${hasPanel ? details : nothing}`;
   }
 
   #tabs() {
@@ -216,7 +221,7 @@ export class Guided extends Screen {
     const isNarrated = NARRATED.includes(state.story.caption?.step ?? "");
     return html`<vsr-active-faults class=${isNarrated ? "narrated" : ""} .app=${app}></vsr-active-faults>
       <vsr-narration .app=${app}></vsr-narration>
-      <vsr-writes .app=${app} .only=${"read"}></vsr-writes>
+      <vsr-latest-requests .app=${app}></vsr-latest-requests>
       <div class="context">
         <vsr-disabled-rules .app=${app}></vsr-disabled-rules>
         ${showsGroups(state) ? freePlay(html`<vsr-groups .app=${app}></vsr-groups>`) : nothing}

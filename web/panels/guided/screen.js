@@ -13,6 +13,7 @@ export { guidedStyles } from "./styles.js";
  * @property {unknown} [words] in place of the card, for a run without a story
  * @property {unknown} [tabs] that choose the picture
  * @property {unknown} [table] beside or under the picture
+ * @property {unknown} [details] the card of the selection
  * @property {unknown} [status]
  * @property {unknown} [tools]
  * @property {unknown} [steps]
@@ -23,15 +24,15 @@ export { guidedStyles } from "./styles.js";
 export const isOnSteps = (caption) => ["card", "way", "end", "outcome"].includes(caption?.step ?? "");
 
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
-export function guidedScreen(app, size, { picture, words, tabs, table, status, tools, steps, isStacked }) {
+export function guidedScreen(app, size, { picture, words, tabs, table, details, status, tools, steps, isStacked }) {
   const { caption } = app.store.state.story;
   const kind = caption?.step === "challenge" ? "challenge" : "story";
   // The card comes first, so that its buttons are early tab stops.
-  return html`<div class="guided-screen ${size} ${kind} ${isStacked ? "stacked" : ""}">
+  return html`<div class="guided-screen ${size} ${kind} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
     ${caption ? html`<vsr-card .app=${app} size=${size}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
     <div class="guided-tools">${tools ?? nothing}</div>
     ${tabs ? html`<div class="guided-tabs">${tabs}</div>` : nothing}
-    <div class="guided-picture">${picture}${table ?? nothing}</div>
+    <div class="guided-picture">${picture}${table ?? nothing}${details ?? nothing}</div>
     <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
     <div class="guided-status">${status ?? nothing}</div>
     <section class="guided-steps" aria-label="Time">${steps ?? nothing}</section>

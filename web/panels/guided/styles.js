@@ -292,4 +292,39 @@ export const guidedStyles = css`
       ${embedInTwoRows}
     }
   }
+  .guided-picture > vsr-details {
+    flex: none;
+    width: clamp(310px, 29%, 420px);
+    margin-block: 4px;
+    contain: size;
+  }
+  @container (width < 1100px) {
+    .with-details .guided-table {
+      display: none;
+    }
+  }
+  /* A small screen has room for the picture, the card of the selection, and Play. */
+  .guided-screen.with-details:not(.wide) {
+    grid-template: "picture" minmax(0, 1fr) "steps" minmax(42px, auto) / minmax(0, 1fr);
+    & > :not(.guided-picture, .guided-steps), .guided-picture > :not(:first-child, vsr-details) {
+      display: none !important;
+    }
+    .guided-steps {
+      bottom: 0;
+      margin-bottom: 0;
+    }
+  }
+  :is(.upright, .embed) .guided-picture > vsr-details {
+    flex: 0 1 60%;
+    width: auto;
+    margin-inline: 6px;
+  }
+  @media (width >= 560px) {
+    .embed.with-details .guided-picture {
+      flex-direction: row;
+      & > vsr-details {
+        flex: 0 0 clamp(300px, 45%, 400px);
+      }
+    }
+  }
 `;

@@ -3,8 +3,10 @@
 import { html, nothing } from "lit";
 import { groupText } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
-import { MilestoneSteps } from "../../state/milestone-steps.js";
+import { findStep } from "../../state/milestone-steps.js";
+import { hasChosenCard } from "../../state/navigation/layers.js";
 import { showsTable } from "../../state/store.js";
+import "../details/details.js";
 import "../executor/executor.js";
 import { guidedScreen, guidedStyles, isOnSteps, scrubber } from "../guided/screen.js";
 import "../stage/pair.js";
@@ -23,8 +25,6 @@ export class Presenter extends Panel {
   /** @override */
   static styles = [shared, guidedStyles, presenterStyles];
 
-  /** @type {MilestoneSteps | null} */
-  #steps = null;
   /** The step that a key last went to. @type {import("../../state/milestone-steps.js").Step | null} */
   #step = null;
   /** Presses are handled in order, since a step takes a while. */
@@ -36,7 +36,6 @@ export class Presenter extends Panel {
   connectedCallback() {
     super.connectedCallback();
     const { store, audience, tools } = this.app;
-    this.#steps = new MilestoneSteps(store);
     this.#listeners = new AbortController();
     const { signal } = this.#listeners;
     // In the capture phase, Escape arrives before it has closed anything.
@@ -49,7 +48,6 @@ export class Presenter extends Panel {
     store.preferences.setCalm(true);
     audience.touch();
     tools.cancel();
-    store.selection.clear();
     if (this.state.story.caption) store.playback.pause();
   }
 
@@ -63,8 +61,9 @@ export class Presenter extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ story: { caption }, route: { level }, run: { beside, group, frame } }) {
-    return [caption, level, beside, group, frame?.replica_count, this.#milestone, this.#hasTable];
+  watched(state) {
+    const { beside, group, frame } = state.run;
+    return [state.story.caption, state.route.level, beside, group, frame?.replica_count, this.#milestone, this.#hasTable, hasChosenCard(state)];
   }
 
   get #hasTable() {
@@ -91,9 +90,10 @@ export class Presenter extends Panel {
       words: narration,
       picture: html`<div class="view">${view}</div>`,
       table: beside || level === "executor" || !this.#hasTable ? nothing : html`<div class="guided-table"><vsr-matrix .app=${app}></vsr-matrix></div>`,
+      details: hasChosenCard(this.state) ? html`<vsr-details .app=${app}></vsr-details>` : null,
       status: html`<vsr-verdict labelled .app=${app}></vsr-verdict>
         ${group === null ? nothing : html`<span class="soft small">${group === "meta" ? "" : "topic "}${groupText(group)}</span>`}
-        <vsr-writes .app=${app} .only=${"read"}></vsr-writes>${caption ? narration : nothing}`,
+        <vsr-latest-requests .app=${app}></vsr-latest-requests>${caption ? narration : nothing}`,
       tools: html`<nav aria-label="Presenter controls">
         ${caption && BEFORE_CARD.includes(caption.step) ? nothing : html`${this.#button("Back", () => this.#press(-1))}${this.#button("Next", () => this.#press(1))}`}
         ${this.#button("Keys", () => app.store.route.showDialog("keys"))}
@@ -137,14 +137,14 @@ export class Presenter extends Panel {
 
   #onKey = (/** @type {KeyboardEvent} */ event) => {
     const { dialog } = this.state.route;
-    const { tool, target: selection } = this.state.selection;
+    const { tool } = this.state.selection;
     if (dialog !== null || event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.key === "PageDown" || event.key === "PageUp") {
       event.preventDefault();
       if (!event.repeat) this.#press(event.key === "PageDown" ? 1 : -1);
     } else if (event.key === "f" && this.state.preferences.hasKeys) {
       enterFullScreen();
-    } else if (event.key === "Escape" && !tool && selection.kind === "none") {
+    } else if (event.key === "Escape" && !tool && !hasChosenCard(this.state)) {
       const isInPopover = event.composedPath().some((node) => node instanceof ShadowRoot && node.querySelector(":popover-open"));
       if (!isInPopover) this.#leave();
     }
@@ -164,7 +164,7 @@ export class Presenter extends Panel {
     // One press too many must not take the last card off the screen.
     if (step === "end") return;
     store.takeOver();
-    const found = await this.#steps?.find(direction);
+    const found = await findStep(this.app, direction);
     if (found === "none") store.notices.notify("No milestone in the next minute. Inject a fault, or press Space to play.");
     if (typeof found !== "object") return;
     this.#step = found;

@@ -1,4 +1,4 @@
-/** Base of the panels that list the engine's rules, settings or invariants: the catalog, and a search box. */
+/** Base of a panel that lists the engine's rules and settings: the catalog, and a search box. */
 
 import { css, html, nothing } from "lit";
 import { Panel } from "../panel.js";

@@ -269,7 +269,7 @@ export class ClipExport extends Panel {
       if (!clip) return;
       plan.clip = clip;
       this.requestUpdate();
-      const storyboard = await storyboardOf({ ...clip.run, isDetailed: this.#isDetailed }, clip.range, isWanted);
+      const storyboard = await storyboardOf({ ...clip.run, isDetailed: this.#isDetailed }, clip.range, isWanted, this.app.copies.open);
       Object.assign(plan, storyboard);
       if (plan.fitsUntil !== undefined) throw new Error(TOO_LONG);
       if (isWanted()) this.#preview(lengthOf(plan.shots ?? []) / 2);

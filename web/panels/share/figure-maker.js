@@ -100,7 +100,7 @@ export class FigureMaker extends Panel {
     super.connectedCallback();
     const { options, recording } = this.#draft;
     if (!recording) options.show = this.#views.find((view) => view === viewOf(this.state.route)) ?? "cluster";
-    this.#making = this.#draft.record(this.state, () => this.isConnected).catch(this.#fail);
+    this.#making = this.#draft.record(this.app, () => this.isConnected).catch(this.#fail);
     this.#edit(() => {});
   }
 
@@ -120,7 +120,7 @@ export class FigureMaker extends Panel {
     this.requestUpdate();
     const remake = async () => {
       if (!this.#draft.recording || !this.isConnected) return;
-      this.#made = await this.#draft.make(this.#pageOptions());
+      this.#made = await this.#draft.make(this.#pageOptions(), this.app.copies.open);
       this.#error = "";
       clearTimeout(this.#timer);
       this.#timer = setTimeout(() => this.#showPreview(), delay);
@@ -198,8 +198,8 @@ export class FigureMaker extends Panel {
   }
 
   /** @param {import("../../pure/figure/steps.js").Recording} recording @returns {[string, string][]} the replicas and the latest writes, as values and labels */
-  #subjects({ strip, moments }) {
-    const writes = moments[moments.length - 1].summary.writes.filter(({ op }) => op).slice(-WRITES_OFFERED);
+  #subjects({ strip, samples }) {
+    const writes = samples[samples.length - 1].summary.writes.filter(({ op }) => op).slice(-WRITES_OFFERED);
     const replicas = Array.from({ length: strip.replicas }, (_, id) => /** @type {[string, string]} */ ([`R${id}`, `R${id}`]));
     return [
       ...replicas,

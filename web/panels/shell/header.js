@@ -84,7 +84,7 @@ export class Header extends Panel {
     return html`<div>
         ${this.#item("Present", () => route.setPresenting(true))}
         ${this.#item("Runs and branches", () => route.showPanel("runs"))}
-        ${this.#item("Inspector", () => route.showPanel("inspector"))}
+        ${this.#item("Cluster as a list", () => this.app.store.selection.selectCluster())}
       </div>
       <div>
         ${this.#item("Make a story from this run", edit("run"))}

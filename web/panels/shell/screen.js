@@ -1,7 +1,6 @@
 /** The base of a screen that shows the run. It knows the window's layout, and renders again when that changes. */
 
 import { short, wide } from "../controls/sizes.js";
-import { openCard } from "../details/details.js";
 import { Panel } from "../panel.js";
 
 const WIDE = matchMedia(wide.cssText);
@@ -14,11 +13,6 @@ export class Screen extends Panel {
   get size() {
     if (WIDE.matches) return "wide";
     return SHORT.matches ? "short" : "upright";
-  }
-
-  /** On a small screen, a history covers the cluster instead of opening as a card, so that nothing moves. */
-  get hasDock() {
-    return openCard(this.state) === "history" && this.size !== "wide";
   }
 
   /** @override */

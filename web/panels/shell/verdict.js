@@ -1,4 +1,4 @@
-/** The verdict on the shown run, as a button that opens the Invariants panel, and the icon and colours of every verdict on the page. */
+/** The verdict on the shown run, as a button that opens its card, and the icon and colours of every verdict on the page. */
 
 import { css, html, nothing } from "lit";
 import { comparePositions } from "../../pure/link.js";
@@ -75,7 +75,7 @@ export class Verdict extends Panel {
     const verdict = shownVerdict(this.state);
     if (!verdict) return nothing;
     const { state, label, detail } = verdict;
-    return html`<button class="quiet" data-verdict=${state} aria-label=${label} title=${detail || label} @click=${() => this.app.store.route.showPanel("invariants")}>
+    return html`<button class="quiet" data-verdict=${state} aria-label=${label} title=${detail || label} @click=${() => this.app.store.selection.selectVerdict()}>
       ${verdictIcon(state)} <span>${label}</span>
     </button>`;
   }

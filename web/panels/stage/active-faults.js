@@ -1,4 +1,4 @@
-/** One chip per active fault, each with a button that undoes it. The row has a fixed height, so the stage never jumps. */
+/** One chip per active fault, which opens its card and has a button that undoes it. The row has a fixed height, so the stage never jumps. */
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
@@ -60,6 +60,14 @@ export class ActiveFaults extends FaultPanel {
       .chip button:hover {
         background: #fff;
       }
+      .chip button.label {
+        margin-left: -9px;
+        padding-right: 0;
+        background: none;
+      }
+      .label:hover {
+        text-decoration: underline;
+      }
     `,
   ];
 
@@ -96,7 +104,7 @@ export class ActiveFaults extends FaultPanel {
   }
 
   /** @param {import("../../pure/faults.js").Fault} fault */
-  #chip({ label, verb, undo, control, split }) {
+  #chip({ label, verb, undo, control, split, incident }) {
     const [flow, change] = NEXT_FLOW[split?.flow ?? "both"];
     const remove = () => {
       // Move the focus first, because the button is about to disappear.
@@ -104,10 +112,21 @@ export class ActiveFaults extends FaultPanel {
       void this.app.hand.act(...undo);
     };
     return html`<span class="chip">
-      <b>${label}</b>
+      ${incident === null ? html`<b>${label}</b>` : this.#opener(label, incident)}
       ${split && this.allows(control) ? html`<button @click=${() => this.app.tools.partition({ ...split, flow })}>${change}</button>` : nothing}
       ${this.allows(control) || this.allows("heal") ? html`<button aria-label="${verb}: ${label}" @click=${remove}>${verb}</button>` : nothing}
     </span>`;
+  }
+
+  /** @param {string} label @param {number} incident */
+  #opener(label, incident) {
+    const open = () => {
+      const { tick } = this.state.run.shown;
+      // Cuts that began in the same tick can share a span, which names only the first of them.
+      const named = this.app.now.strip(tick, tick, 1)?.faults.findLast((fault) => fault.label === label);
+      this.app.store.selection.inspect({ kind: "fault", id: named?.id ?? incident, tick, isOpen: true });
+    };
+    return html`<button class="label" aria-label="Explain: ${label}" @click=${open}><b>${label}</b></button>`;
   }
 }
 

@@ -5,7 +5,7 @@ import { CONTROLS } from "../../pure/embed-options.js";
 import { FAULT } from "../../pure/stage/palette.js";
 import { regionActions } from "../../pure/stage/regions.js";
 import { controlName } from "../../pure/stage/tools.js";
-import { isPacked } from "../../pure/views.js";
+import { hasHadSpares } from "../../pure/stage/deployment.js";
 import { challengeOf } from "../../state/store.js";
 import { Panel } from "../panel.js";
 
@@ -42,7 +42,8 @@ export class FaultPanel extends Panel {
 
   /** An embed also offers changes of members with Crash, if its run has spares. */
   get allowsMembers() {
-    const hasSpares = isPacked(this.state.run.frame?.diagnosis.view ?? 0);
+    const { frame } = this.state.run;
+    const hasSpares = frame !== null && hasHadSpares(frame);
     return this.allows("members") || (hasSpares && this.allows("crash") && !challengeOf(this.state));
   }
 

@@ -6,7 +6,7 @@ import { figure, shared } from "../panel.js";
 import { controlStyles, FaultPanel, icon } from "./controls.js";
 
 const TOOLBAR = ["crash", "restart", "partition", "clog", "heal", "send", "read"];
-/** Hints for the tools that are only in a replica's menu. @type {Record<string, string>} */
+/** Hints for the tools that are only on a replica's card. @type {Record<string, string>} */
 const MENU_HINTS = { members: "Select a replica to add, remove or replace it.", "step-down": "Select the primary to make it step down." };
 
 export class FaultTools extends FaultPanel {

@@ -5,9 +5,10 @@ import { cutAlong } from "../../pure/stage/partition-draft.js";
 import { isClient } from "../../pure/stage/sides.js";
 import { distance, linkNear, nodeNear } from "../../pure/stage/stage-motion.js";
 import { clusterOf } from "../../pure/share/still.js";
+import { isCued } from "../../state/story/cued-history.js";
 
 /** @typedef {import("../../pure/stage/geometry.js").Point} Point */
-/** @typedef {{ from: Point, to: Point, node: string | undefined, packet: string | undefined, isDrag: boolean, isTouch: boolean }} Press */
+/** @typedef {{ from: Point, to: Point, node: string | undefined, packet: string | undefined, decision: ReturnType<typeof decisionOf>, isDrag: boolean, isTouch: boolean }} Press */
 
 /** A press that moves less than this is a tap. */
 const TAP_SLOP = 10;
@@ -51,7 +52,7 @@ export class Gestures {
     const node = nodeNear(layout, point, state.selection.tool && state.selection.tool.kind !== "link" ? 20 : 5);
     // Packets move, so record the one under the pointer at press time.
     const packet = state.selection.tool ? undefined : this.#stage.packetNear(point, isTouch ? 18 : 11)?.key;
-    this.#press = { from: point, to: point, node, packet, isDrag: false, isTouch };
+    this.#press = { from: point, to: point, node, packet, decision: decisionOf(event), isDrag: false, isTouch };
     /** @type {Element} */ (event.currentTarget).setPointerCapture(event.pointerId);
   };
 
@@ -109,13 +110,14 @@ export class Gestures {
     const entry = this.#stage.entryAt(press.from);
     // The entries of a strip are too small to aim at.
     const isAimed = entry && !state.selection.tool && entry.width >= 20;
-    if (isAimed && this.#stage.allows("corrupt")) app.store.selection.selectEntry(entry.id, entry.op);
-    else if (isAimed) app.store.selection.followOp(entry.op);
+    if (press.decision) app.store.selection.selectDecision(press.decision.replica, press.decision.event);
+    else if (isAimed && entry.write !== undefined) app.store.selection.selectWrite(entry.write);
+    else if (isAimed) app.store.selection.selectEntry(entry.id, entry.op);
     else if (entry && !press.node && state.selection.tool?.kind === "replica") app.tools.pickNode(String(entry.id));
     else if (press.node) app.tools.pickNode(press.node, event.shiftKey || event.ctrlKey || event.metaKey);
     else if (press.packet) app.store.selection.selectPacket(press.packet);
     else if (link && !(state.selection.tool?.kind === "link" && state.selection.tool.isOneWay)) app.tools.pickLink(link.a, link.b);
-    else if (!state.selection.tool) app.store.selection.clear();
+    else if (!state.selection.tool && !isCued(state)) app.store.selection.clear();
   };
 
   key = (/** @type {KeyboardEvent} */ event) => {
@@ -128,9 +130,11 @@ export class Gestures {
   /** @param {MouseEvent | KeyboardEvent} event */
   #activate(event) {
     const target = /** @type {SVGElement | null} */ (/** @type {Element} */ (event.target).closest("[role=button]"));
-    const { tools } = this.#stage.app;
+    const { tools, store } = this.#stage.app;
+    const decision = decisionOf(event);
     const [a, b] = target?.dataset.link?.split("-") ?? [];
     if (target?.dataset.node) tools.pickNode(target.dataset.node, event.shiftKey);
+    else if (decision) store.selection.selectDecision(decision.replica, decision.event);
     else if (a && b) tools.pickLink(a, b);
   }
 
@@ -140,4 +144,10 @@ export class Gestures {
     const { magnification } = this.#stage;
     return { x: (clientX - left) / magnification, y: (clientY - top) / magnification };
   }
+}
+
+/** @param {Event} input @returns {{ replica: number, event: number | null } | null} the decision that was pressed */
+function decisionOf({ target }) {
+  const { decider, event } = /** @type {SVGElement} */ (target).dataset;
+  return decider ? { replica: Number(decider), event: event ? Number(event) : null } : null;
 }

@@ -1,6 +1,7 @@
 /** Explains the marks on the stage. Replicas, entries, walls and packets are drawn by the stage's own functions. */
 
 import { css, html, LitElement } from "lit";
+import { drawIcon } from "../../pure/decisions/pill.js";
 import { drawEntry } from "../../pure/stage/draw-log.js";
 import { drawObstacle, drawWall } from "../../pure/stage/draw-network.js";
 import { drawReplica, drawTimer, drawWarnings } from "../../pure/stage/draw-nodes.js";
@@ -24,6 +25,7 @@ function entries(colours) {
   const packet = (/** @type {string} */ fill, opacity = 1) => tag("path", { d: packetPath(6), fill, stroke: ink, "stroke-width": 1.5, opacity });
   const entry = (/** @type {import("../../pure/stage/logs.js").Cell["state"]} */ state, isDamaged = false) => drawEntry({ state, hue: 0, isDamaged }, { width: 26, height: 20 }, colours, { op: 2 });
   const obstacle = (/** @type {Parameters<typeof drawObstacle>[0]} */ kind, hasArrow = true) => at({ x: hasArrow ? 9 : 0, y: 0 }, drawObstacle(kind, hasArrow, 0, ink), "scale(.8)");
+  const dots = [-7, 7].map((x, index) => at({ x, y: 0 }, drawIcon({ kind: "acks", tally: { have: 1, need: 2 } }, index, 5, ink)));
   return [
     ["Primary; the colour is its view", replica({ role: "primary" })],
     ["Backup; the ring is its timeout", replica({ wait: 0.7 })],
@@ -41,6 +43,8 @@ function entries(colours) {
     ["Disk fault", replica({ hasDiskTrouble: true })],
     ["Clock skew", replica({ isClockOff: true })],
     ["Invariant violated", replica({ isBroken: true })],
+    ["Votes, logs or acks: one counted, one needed", dots.join("")],
+    ["A replica refused a message", drawIcon({ kind: "refusal", tally: null }, 0, 6, ink)],
     ["Ops in memory only", entry("memory")],
     ["Ops on disk", entry("known")],
     ["Committed ops", entry("done")],

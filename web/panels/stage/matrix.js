@@ -11,7 +11,7 @@ import { entryName, fullLabel, logColumns } from "../../pure/data.js";
 import { offsetText } from "../../pure/format.js";
 import { entryText } from "../../pure/labels.js";
 import { isAboutOp } from "../../pure/message-kinds.js";
-import { isDamaged, roleInTruth } from "../../pure/replica-state.js";
+import { isDamaged, roleInTruth, loggedEntries } from "../../pure/replica-state.js";
 import { AUTOMATIC, cuedTable, fetchText, modeOf, opsOf, opsText, TABLE_MODES } from "../../pure/table/choice.js";
 import { brokenOps } from "../../pure/violations.js";
 import { membershipNote } from "../../pure/stage/membership.js";
@@ -345,7 +345,7 @@ export class Matrix extends Panel {
     const isNarrow = width < 640;
     const { truncated, timestamps } = this.#changes;
     const repairs = this.#changes.fetches.filter(({ replica, is_snapshot }) => is_snapshot ? frame.replicas[replica]?.transfer : frame.replicas[replica]?.asked);
-    const logs = frame.replicas.map(({ pinned, log }) => new Map([...pinned, ...log].map((entry) => [entry.op, entry])));
+    const logs = frame.replicas.map((replica) => new Map(loggedEntries(replica).map((entry) => [entry.op, entry])));
     const head = Math.max(...frame.replicas.map((replica) => replica.head));
     const firstBroken = Math.min(...frame.replicas.flatMap(({ id }) => [...brokenOps(frame, id)]));
     const marked = [firstBroken, this.parted ?? 0].filter((op) => op + ENTRIES_SHOWN > head && logs.some((log) => log.has(op)));

@@ -160,8 +160,8 @@ export class Narration extends Panel {
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched({ run: { frame, forecast }, playback: { isPlaying, milestone }, story: { caption } }) {
-    return [frame, forecast, isPlaying, milestone, caption];
+  watched({ run: { frame, forecast, lastStep }, playback: { isPlaying, milestone }, story: { caption } }) {
+    return [frame, forecast, lastStep, isPlaying, milestone, caption];
   }
 
   /** @override */
@@ -173,17 +173,17 @@ export class Narration extends Panel {
 
   /** @override */
   render() {
-    const { frame } = this.state.run;
+    const { frame, forecast, lastStep } = this.state.run;
     const { caption } = this.state.story;
     const { milestone } = this.state.playback;
     if (!frame) return nothing;
-    const line = statusLine(frame, { forecast: this.state.run.forecast, caption: this.state.story.caption, milestone: this.milestone ?? milestone });
+    const line = statusLine(frame, { forecast, caption, lastStep, milestone: this.milestone ?? milestone });
     // The empty line keeps its height, so that a stall does not move the cluster.
     if (!line) return html`<div class="line"></div>`;
     const { tone, label, loss, text } = line;
     if (tone === "violated") {
       const [{ property }, ...others] = violatedProperties(frame.violations);
-      return html`<button class="line ${caption?.step === "broke" ? "brief" : ""}" title=${text} @click=${() => (isEmbed ? this.app.store.selection.showHistory(property) : this.app.store.route.showPanel("invariants"))}>
+      return html`<button class="line ${caption?.step === "broke" ? "brief" : ""}" title=${text} @click=${() => (isEmbed ? this.app.store.selection.showHistory(property) : this.app.store.selection.selectVerdict())}>
         <span class="text"><b>${label}:</b> ${text}</span>
         ${others.length === 0 ? nothing : html`<u>${others.length} more</u>`}
       </button>`;

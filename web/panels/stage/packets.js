@@ -113,7 +113,7 @@ export class PacketPainter {
     this.#painted = inputs;
     context.clearRect(0, 0, layout.width, layout.height);
     // In a guided frame, only the loss of the followed write is news.
-    const seen = bursts.filter(({ row }) => isShown(row, frame) && (!still.subject || (row.op === still.subject.op && row.fate !== "target-down")));
+    const seen = bursts.filter(({ row }) => isShown(row, frame) && (!still.subject || still.subject.own || (row.op === still.subject.op && row.fate !== "target-down")));
     for (const burst of seen) this.#locate(layout, burst);
     const taken = [...scene.taken];
     const live = onTheirWay(packets, frame.links, now).map((position) => ({
@@ -145,7 +145,7 @@ export class PacketPainter {
       if (!spot || age >= 1) continue;
       this.#drawBurst(context, spot, age);
       if (!isNamed || last.get(keyOf(burst)) !== burst || row.kind === null || row.kind === "Commit") continue;
-      const name = placeLabel(still.subject ? "dropped" : `${row.message ?? row.kind}${row.op === null ? "" : ` ${row.op}`} lost`, { ...spot, width: 28, height: 28 }, layout, taken, 0);
+      const name = placeLabel(still.subject && !still.subject.own ? "dropped" : `${row.message ?? row.kind}${row.op === null ? "" : ` ${row.op}`} lost`, { ...spot, width: 28, height: 28 }, layout, taken, 0);
       if (name) this.#draw(context, name.sprite, 1 - age);
     }
   }

@@ -1,12 +1,14 @@
 /** What the stage shows of a frame, given the story card, the status line and the op that is followed. */
 
+import { candidatesOf } from "../../pure/decisions/choice.js";
 import { followedOp } from "../../pure/analysis/history.js";
-import { stillOf } from "../../pure/share/still.js";
 import { mentionsIn } from "../../pure/stage/mentions.js";
+import { freeStill } from "../../pure/stage/own-write.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { guidedStill } from "../../pure/stage/subject.js";
 import { lingeringCard } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
+import { viewingOf } from "../../state/story/viewing.js";
 
 /** The caption steps at which the card does not describe the shown moment. */
 const SILENT = ["challenge", "over", "aside"];
@@ -20,14 +22,29 @@ const SILENT = ["challenge", "over", "aside"];
 export function shownStill(state, frame, isGuided) {
   const { caption } = state.story;
   const { milestone, figure } = state.playback;
-  const { forecast } = state.run;
+  const { forecast, lastStep } = state.run;
   if (figure) return figure.draw(frame, [], frame.tick, cardSentence(state));
   const op = followedOp(state);
   if (isGuided) return guidedStill(frame, [], frame.tick, { sentence: cardSentence(state), op });
-  const line = statusLine(frame, { forecast, milestone, caption });
+  const line = statusLine(frame, { forecast, milestone, caption, lastStep });
   // The line of a busy cluster changes too fast to follow.
   const mentions = mentionsIn(line && (line.label !== "" || line.tone === "stalled") ? line.text : "", frame);
-  return stillOf(frame, [], frame.tick, {}, mentions, op ?? 0);
+  return freeStill(frame, [], frame.tick, { mentions, op });
+}
+
+/**
+ * @param {Readonly<import("../../state/store.js").State>} state
+ * @param {import("../../pure/types.js").Frame} frame
+ * @param {import("../../pure/share/still.js").Still} still
+ * @param {import("../../pure/decisions/pacer.js").DecisionPacer} pacer the stage's own
+ */
+export function shownDecision(state, frame, still, pacer) {
+  // It would cover the targets of a tool.
+  if (state.selection.tool) return undefined;
+  const sentence = state.playback.milestone?.title ?? cardSentence(state);
+  const decision = pacer.choose(candidatesOf(frame, still), viewingOf(state), sentence, performance.now());
+  // One that is still being read may belong to the run before.
+  return decision && decision.replica < frame.replica_count ? decision : undefined;
 }
 
 /** @param {Readonly<import("../../state/store.js").State>} state */

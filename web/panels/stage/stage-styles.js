@@ -54,7 +54,7 @@ export const stageStyles = css`
     stroke-width: 2.5;
   }
   @media (hover: hover) {
-    .targets .node:hover,
+    .targets :is(.node, .decision):hover,
     .targets .link:hover path {
       stroke: var(--edge);
     }
@@ -68,7 +68,7 @@ export const stageStyles = css`
     stroke: none;
     cursor: not-allowed;
   }
-  .targets .node:focus-visible {
+  .targets :is(.node, .decision):focus-visible {
     stroke: var(--ink);
     stroke-width: 3;
     stroke-dasharray: 5 4;
@@ -100,15 +100,24 @@ export const stageStyles = css`
     stroke: var(--on-fault);
     stroke-dasharray: 9;
   }
-  .actions {
+  .own-client > * {
+    --control-height: 30px;
     position: absolute;
     z-index: 1;
-    top: 0;
-    left: 0;
-    max-height: calc(100% - 2px);
-    overflow: auto;
-    border-radius: 10px;
-    box-shadow: var(--shadow);
+    font-size: 14px;
+  }
+  .own-client > button.quiet {
+    min-height: 0;
+    background: none;
+  }
+  .own-client > button.quiet:hover {
+    border-color: var(--edge);
+  }
+  .own-client[inert] {
+    opacity: 0.4;
+  }
+  .own-client [aria-busy="true"] {
+    display: none;
   }
   button.legend {
     position: absolute;

@@ -1,38 +1,39 @@
 /**
- * The live cluster. It stacks the shared drawing, a canvas of packets and a layer of targets, and hosts the actions for
- * the selection and the legend. It fills the box it is given.
+ * The live cluster. It stacks the shared drawing, a canvas of packets and a layer of targets, and hosts the legend.
+ * It fills the box it is given.
  */
 
 import { html, nothing, svg } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { onFrame, wake } from "../../browser/animation.js";
 import { followedOp } from "../../pure/analysis/history.js";
+import { ownWrite } from "../../pure/data.js";
 import { primaryOf } from "../../pure/faults.js";
-import { curveOf, isFree, logPlace, placeOf, pointOn, takenBoxes } from "../../pure/stage/geometry.js";
+import { isFree, takenBoxes } from "../../pure/stage/geometry.js";
 import { isShown } from "../../pure/groups.js";
-import { hasMinorityQuorum, hasUnsafeQuorums } from "../../pure/stage/deployment.js";
+import { hasHadSpares, hasMinorityQuorum, hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { drawRegionBoxes, drawRegionLetters, frameLayout } from "../../pure/stage/regions.js";
+import { DecisionPacer } from "../../pure/decisions/pacer.js";
 import { MemoTable } from "../../pure/memo.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { layersOf } from "../../pure/stage/layers.js";
 import { outlooksOf } from "../../pure/stage/forecast.js";
 import { splitOf, splitText } from "../../pure/stage/sides.js";
-import { blend, entryAt, placeCard } from "../../pure/stage/stage-motion.js";
+import { blend, entryAt } from "../../pure/stage/stage-motion.js";
 import { clusterOf } from "../../pure/share/still.js";
-import { isPacked } from "../../pure/views.js";
 import { isStoryOnly, tableChoice } from "../../state/store.js";
+import { ownClientControls } from "../data/own-client.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./controls.js";
 import { Gestures } from "./gestures.js";
 import { lazy } from "../lazy.js";
 import { BURST_MS, PacketPainter } from "./packets.js";
-import { shownStill } from "./pointing.js";
+import { shownDecision, shownStill } from "./pointing.js";
 import { stageStyles } from "./stage-styles.js";
-import { linkTargets, logTargets, nodeTargets, selectedNodes } from "./targets.js";
+import { decisionTarget, linkTargets, logTargets, nodeTargets } from "./targets.js";
 
 /** @typedef {import("../../pure/stage/layout.js").Layout} Layout */
 
-const actions = lazy("the actions", () => import("./actions.js"));
 const quorums = lazy("the quorums", () => import("./quorums.js"));
 const legend = lazy("the legend", () => import("./legend.js"));
 
@@ -61,6 +62,7 @@ export class Stage extends FaultPanel {
   #painter = null;
   #gestures = new Gestures(this);
   #layers = new MemoTable();
+  #pacer = new DecisionPacer();
   /** What was last drawn, which the packets must not cover. @type {Pick<import("./packets.js").Scene, "still" | "taken"> | null} */
   #drawn = null;
   #size = { width: 0, height: 0 };
@@ -69,7 +71,6 @@ export class Stage extends FaultPanel {
   #stopPainting = () => {};
   /** @type {import("../../pure/stage/palette.js").Look} */
   #look = "light";
-  #cardKey = "";
   /** The partition draft as it was when the tool was armed. @type {Layout["split"]} */
   #firstDraft = null;
   /** @type {string | undefined} */
@@ -87,7 +88,7 @@ export class Stage extends FaultPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.run.frame, state.selection.target, state.selection.tool, state.selection.lit, state.playback.isPlaying, state.run.forecast, isStoryOnly(state), state.story.caption, state.playback.milestone, state.selection.table, followedOp(state), listsFaults(state), state.playback.figure];
+    return [state.run.frame, state.selection.target, state.selection.tool, state.selection.lit, state.playback.isPlaying, state.run.forecast, state.run.lastStep, isStoryOnly(state), state.story.caption, state.playback.milestone, state.selection.table, followedOp(state), state.playback.figure, state.playback.sharedViewing];
   }
 
   /** @override */
@@ -95,7 +96,7 @@ export class Stage extends FaultPanel {
     super.connectedCallback();
     window.addEventListener("keydown", this.#cancelOnEscape, true);
     void this.updateComplete.then(() => {
-      if (this.isConnected) for (const element of [this, this.#part(".actions")]) this.#resize.observe(element);
+      if (this.isConnected) this.#resize.observe(this);
     });
     this.#stopPainting = onFrame((time) => {
       if (this.#look !== currentLook() || this.layout?.target) this.requestUpdate();
@@ -147,7 +148,6 @@ export class Stage extends FaultPanel {
     const { clientWidth: width, clientHeight: height } = this;
     if (width !== this.#size.width || height !== this.#size.height) this.#painter?.resize(width, height, this.magnification);
     this.#size = { width, height };
-    this.#cardKey = "";
     this.requestUpdate();
   }
 
@@ -169,9 +169,11 @@ export class Stage extends FaultPanel {
     // The same log is never shown twice. A table without a mode shows the logs, except during a view change.
     const hasStrips = (this.hasTable || (this.isHalf && !this.state.playback.figure)) && (tableChoice(this.state).mode ?? "logs") === "logs";
     // A change of members can bring the note on quorums, and must not move the cluster.
-    const hasNote = hasMinorityQuorum(frame) || isPacked(frame.diagnosis.view);
-    const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips, isGuided: this.#isGuided };
-    const key = JSON.stringify([size, frame.replica_count, frame.client_count, frame.regions, split]);
+    const hasNote = hasMinorityQuorum(frame) || hasHadSpares(frame);
+    const hasTiles = this.#isGuided || (!this.state.playback.figure && ownWrite(frame) !== undefined);
+    const canSend = !this.isHalf && this.allows("send");
+    const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips, isGuided: hasTiles, canSend };
+    const key = JSON.stringify([size, frame.replica_count, frame.client_count, frame.own_client, frame.regions, split]);
     const now = performance.now();
     if (key !== this.#transition?.key) {
       const to = frameLayout(size, frame, split);
@@ -179,6 +181,8 @@ export class Stage extends FaultPanel {
       this.#transition = { key, from: this.layout ?? to, to, start: isAnimated ? now : Number.NEGATIVE_INFINITY };
     }
     const { from, to, start } = this.#transition;
+    // The screen hides its own field while the drawing has one.
+    this.toggleAttribute("has-field", to.own?.field !== undefined);
     const layout = blend(from, to, (now - start) / TRANSITION_MS);
     this.layout = dragged ? { ...layout, nodes: { ...layout.nodes, ...dragged }, target: to } : layout;
   }
@@ -187,19 +191,21 @@ export class Stage extends FaultPanel {
   render() {
     const { app, layout } = this;
     const { frame, forecast } = this.state.run;
-    const { tool, target: selection, lit } = this.state.selection;
+    const { tool, lit } = this.state.selection;
     const { down, move, up, cancel, leave, click, key, stroke } = this.#gestures;
     const split = layout?.split;
     const cluster = frame && { ...shownStill(this.state, frame, this.#isGuided), outlooks: outlooksOf(frame, forecast, split?.isDraft), isPredicting: this.state.playback.figure !== null && !forecast.sides };
     const isReady = frame && cluster && layout;
+    if (isReady) cluster.decision = shownDecision(this.state, frame, cluster, this.#pacer);
     const colours = PALETTES[currentLook()];
-    const layers = isReady && layersOf(cluster, layout, colours, this.#layers.begin(layout, currentLook()));
+    const layers = isReady ? layersOf(cluster, layout, colours, this.#layers.begin(layout, currentLook())) : null;
     this.#drawn = isReady && layers ? { still: cluster, taken: layers.taken } : null;
     const drawing = (/** @type {string[]} */ markups) => html`<svg class="drawing" aria-hidden="true">${markups.map((markup) => svg`<g .innerHTML=${markup}></g>`)}</svg>`;
     return html`
       ${drawing(isReady && layers ? [drawRegionBoxes(frame, layout, colours), ...layers.under] : [])}
       <canvas aria-hidden="true"></canvas>
       ${drawing(isReady && layers ? [...layers.over, drawRegionLetters(frame, layout, colours)] : [])}
+      ${layout ? ownClientControls(app, layout) : nothing}
       <svg
         class="targets ${tool ? `armed ${tool.kind}-tool` : ""}"
         role="group"
@@ -213,9 +219,9 @@ export class Stage extends FaultPanel {
         @keydown=${key}
       >
         ${isReady ? [nodeTargets(app, frame, cluster, layout), linkTargets(app, frame, layout), logTargets(cluster, layout, lit)] : nothing}
+        ${layers?.decision && !tool ? decisionTarget(layers.decision, !isStoryOnly(this.state)) : nothing}
         ${stroke ? ["stroke", "stroke stripes"].map((kind) => svg`<path class=${kind} d="M${stroke.from.x} ${stroke.from.y}L${stroke.to.x} ${stroke.to.y}"/>`) : nothing}
       </svg>
-      <div class="actions">${selection.kind === "none" || tool || listsFaults(this.state) ? nothing : actions(html`<vsr-actions .app=${app} .controls=${this.controls}></vsr-actions>`)}</div>
       ${this.isHalf || this.state.playback.figure || tool || this.controls?.length === 0 || (!isEmbed && isStoryOnly(this.state)) ? nothing : this.#legend()}
       ${frame && !tool && hasMinorityQuorum(frame) ? this.#quorums(frame) : nothing}
     `;
@@ -251,26 +257,8 @@ export class Stage extends FaultPanel {
       this.#painter ??= new PacketPainter(/** @type {HTMLCanvasElement} */ (this.#part("canvas")));
       this.#painter.setLook(this.#look);
     }
-    this.#placeActions();
     this.#moveFocus();
     wake();
-  }
-
-  #placeActions() {
-    const { target: selection } = this.state.selection;
-    const { packets } = this.state.run;
-    if (selection.kind === "none" || !this.#transition) return;
-    const { key, to: layout } = this.#transition;
-    const cardKey = key + JSON.stringify(selection);
-    if (cardKey === this.#cardKey) return;
-    this.#cardKey = cardKey;
-    const packet = packets.find((each) => selection.kind === "packet" && each.key === selection.key);
-    const [a, b] = selection.kind === "wire" ? [selection.a, selection.b] : [packet?.from, packet?.to];
-    const anchor = a && b ? pointOn(curveOf(layout, a, b), 0.5) : placeOf(layout, selectedNodes(selection)[0] ?? "0");
-    const card = this.#part(".actions");
-    const logs = "op" in selection ? Object.keys(layout.logs).map((name) => logPlace(layout, name)) : [];
-    const { x, y } = placeCard(layout, anchor, card.offsetWidth, card.offsetHeight, logs);
-    card.style.translate = `${x}px ${y}px`;
   }
 
   /** A tool armed by keyboard moves the focus to a target, and back to its button when it is done. */
@@ -330,11 +318,6 @@ function legendCorner(layout) {
     return isFree(layout, taken, { left, top, right: left + LEGEND_BUTTON.x, bottom: top + LEGEND_BUTTON.y });
   };
   return ["", "left", "bottom left", "bottom"].find(isEmpty) ?? "no-room";
-}
-
-/** @param {Readonly<import("../../state/store.js").State>} state @returns {boolean} whether the list of faults stands in for a replica's menu */
-function listsFaults({ route: { panel }, selection: { target: selection } }) {
-  return panel === "faults" && selection.kind === "replicas";
 }
 
 function currentLook() {

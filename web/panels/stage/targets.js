@@ -4,6 +4,7 @@ import { nothing, svg } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { repeat } from "lit/directives/repeat.js";
 import { entryName } from "../../pure/data.js";
+import { clientSize } from "../../pure/stage/areas.js";
 import { columnsOf, trayOf } from "../../pure/stage/draw-log.js";
 import { visibleLinks } from "../../pure/stage/draw-network.js";
 import { curveOf, curvePath, placeOf, pointOn, round } from "../../pure/stage/geometry.js";
@@ -28,7 +29,8 @@ export function nodeTargets({ store, tools }, frame, cluster, layout) {
   const selected = tool?.kind === "link" ? [tool.from] : selectedNodes(selection);
   return [...nodeNames(frame.replica_count), ...nodeNames(frame.client_count, "c")].map((node) => {
     const { x, y } = placeOf(layout, node);
-    const half = isClient(node) ? { x: layout.client.x + 4, y: layout.client.y + 4 } : { x: layout.radius + 3, y: layout.radius + 3 };
+    const client = clientSize(layout, node);
+    const half = isClient(node) ? { x: client.x + 4, y: client.y + 4 } : { x: layout.radius + 3, y: layout.radius + 3 };
     const side = sideOf(split, node);
     const region = regionOf(frame, node);
     const where = (region ? `, region ${region.name}` : "") + (side < 0 ? "" : `, side ${side + 1} (${quorums[side]?.title})`);
@@ -39,8 +41,19 @@ export function nodeTargets({ store, tools }, frame, cluster, layout) {
 }
 
 /** @param {import("../../state/slices/selection.js").Selection} selection */
-export function selectedNodes(selection) {
+function selectedNodes(selection) {
   return selection.kind === "replicas" ? selection.ids.map(String) : selection.kind === "client" ? [`c${selection.id}`] : [];
+}
+
+/**
+ * @param {{ replica: number, label: string, event: number | null, box: { left: number, top: number, right: number, bottom: number } }} decision
+ * @param {boolean} isTabStop
+ */
+export function decisionTarget({ replica, label, event, box }, isTabStop) {
+  const height = Math.max(24, box.bottom - box.top);
+  return svg`<rect class="decision" role="button" tabindex=${isTabStop ? 0 : -1} aria-label="R${replica}: ${label}"
+    data-decider=${replica} data-event=${event ?? nothing} rx="12"
+    x=${round(box.left)} y=${round((box.top + box.bottom - height) / 2)} width=${round(box.right - box.left)} height=${height}/>`;
 }
 
 /** @param {Frame} frame @param {string} node */
@@ -48,7 +61,8 @@ function describeNode(frame, node) {
   const client = isClient(node) && frame.clients[Number(node.slice(1))];
   if (client) {
     const state = client.state === "waiting" || client.state === "registering" ? `waiting for R${client.target}` : "idle";
-    return `Client ${client.id}, ${state}${client.queued > 0 ? `, ${client.queued} queued` : ""}`;
+    const name = client.id === frame.own_client ? `Your client, C${client.id}` : `Client ${client.id}`;
+    return `${name}, ${state}${client.queued > 0 ? `, ${client.queued} queued` : ""}`;
   }
   const replica = frame.replicas[Number(node)];
   if (!replica) return "";

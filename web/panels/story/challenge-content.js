@@ -2,6 +2,7 @@
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
+import { writeState } from "../../pure/data.js";
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { progressAt, ticksToVerdict } from "../../pure/story/challenge.js";
 import { withSource } from "../../pure/story/url.js";
@@ -39,10 +40,10 @@ export class ChallengeContent extends CardSource {
     return isJudging ? { ...progress, verdict: null } : progress;
   }
 
-  /** The state of the user's last message. A small screen has no room for the list of writes. */
+  /** The state of the user's last message. */
   get #write() {
     const write = this.state.run.frame?.data.writes.findLast(({ by, text }) => by === "person" && text !== null);
-    return write ? `“${write.text}”: ${write.state}.` : "";
+    return write ? `“${write.text}”: ${writeState(write)}.` : "";
   }
 
   get #acts() {

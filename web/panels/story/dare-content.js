@@ -4,6 +4,7 @@ import { html } from "lit";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { isEmbed } from "../../browser/host.js";
 import { publicUrl } from "../../browser/public-address.js";
+import { counted } from "../../pure/format.js";
 import { progressAt } from "../../pure/story/challenge.js";
 import { DARE_BEST } from "../../pure/story/library.js";
 import { CardSource, spacer, withMain } from "./card-source.js";
@@ -12,9 +13,6 @@ import { UrlCopier } from "./url-copier.js";
 
 /** @import { OpCopies, Telling } from "../../pure/types.js" */
 /** @import { CardContent } from "./card-source.js" */
-
-/** @param {number} count @param {string} one @param {string} many */
-const counted = (count, one, many) => `${count} ${count === 1 ? one : many}`;
 
 /** @param {OpCopies[]} copies */
 const total = (copies) => copies.reduce((sum, it) => sum + Number(it.in_memory) + Number(it.in_wal), 0);

@@ -225,7 +225,7 @@ export class Charts extends Panel {
     const steps = [{ tick: 0, view: 0 }];
     const viewAt = (/** @type {number} */ tick) => steps.findLast((step) => step.tick <= tick)?.view ?? 0;
     for (const { kind, tick, view } of historyOf(branches, branch, frame?.group).marks) {
-      if (kind === "view" && view !== null && tick <= end && view > viewAt(tick)) steps.push({ tick, view });
+      if (kind !== "violation" && view !== null && tick <= end && view > viewAt(tick)) steps.push({ tick, view });
     }
     return this.#figure("Highest view", {
       unit: "view",

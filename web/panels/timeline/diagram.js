@@ -10,7 +10,7 @@ import { facesInline } from "../../browser/fonts.js";
 import { pngOf, save, svgFile } from "../../browser/picture-files.js";
 import { exportVisibleSvg } from "../../browser/svg-export.js";
 import { round } from "../../pure/stage/geometry.js";
-import { isHeartbeat, lanesOf, placeLabel, placeNames, Scale, DiagramLayout } from "../../pure/analysis/diagram.js";
+import { isHeartbeat, lanesOf, placeLabel, placeNames, Scale, DiagramLayout, UPTIME_KINDS } from "../../pure/analysis/diagram.js";
 import { shownHistory } from "../../pure/analysis/history.js";
 import { isShown } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
@@ -20,21 +20,19 @@ import { rowText } from "../../pure/labels.js";
 import { classOf, isAboutOp, isAnswer, packetText } from "../../pure/message-kinds.js";
 import { shortViewText } from "../../pure/views.js";
 import { keepHistoryCurrent } from "../../state/analysis/history-replay.js";
-import { markOf } from "../../state/marks.js";
 import { figure, hueOf, shared, Panel } from "../panel.js";
 import { axisStyles, timeAxis } from "./diagram-axis.js";
 
 /** @typedef {import("../../pure/analysis/diagram.js").Arrow} Arrow */
 /** @typedef {import("../../pure/types.js").EventRow} EventRow */
 /** @typedef {import("../../pure/analysis/latency.js").Breakdown} Breakdown */
-/** @typedef {NonNullable<ReturnType<typeof markOf>> & { lane: string | null, op: number | null }} MarkerInfo */
-/** @typedef {MarkerInfo & { place: number }} Mark */
+/** @typedef {import("../../pure/analysis/diagram.js").Mark} Mark */
 /** @typedef {(name: string) => number} Lane returns a lane's position across the time axis, in pixels */
 
 /**
  * @typedef {object} Track the lanes of one run
  * @property {{ store: import("../../state/store.js").Store }} app
- * @property {DiagramLayout<MarkerInfo>} layout
+ * @property {DiagramLayout} layout
  * @property {string[]} lanes
  * @property {Lane} lane
  * @property {[number, number]} sides where its lanes start and end, across the time axis
@@ -272,7 +270,7 @@ export class Diagram extends Panel {
   #now = 0;
   #hasHeartbeats = false;
   /** The layout of each run. After a rewind it still includes the later events. */
-  #layout = { of: "", scale: new Scale(), runs: /** @type {DiagramLayout<MarkerInfo>[]} */ ([]) };
+  #layout = { of: "", scale: new Scale(), runs: /** @type {DiagramLayout[]} */ ([]) };
   /** The distance from the viewport's start to the current tick, restored after earlier events have loaded. @type {number | null} */
   #scrollAnchor = null;
   /** Whether to keep the current tick in view. It turns off when the user scrolls away. */
@@ -299,7 +297,7 @@ export class Diagram extends Panel {
 
   /** @override */
   firstUpdated() {
-    keepHistoryCurrent(this.app.store);
+    keepHistoryCurrent(this.app);
     const scroll = this.renderRoot.querySelector(".scroll");
     if (scroll) this.#resize.observe(scroll);
   }
@@ -336,14 +334,12 @@ export class Diagram extends Panel {
     const apps = beside ? [this.app, beside.app] : [this.app];
     const states = apps.map(({ store }) => store.state);
     const of = [this.#hasHeartbeats, ...states.map(({ run: { branch, frame } }) => `${branch} ${frame?.group}`)].join();
-    const isLost = (/** @type {DiagramLayout<MarkerInfo>} */ { first, arrows }, /** @type {number} */ index) =>
+    const isLost = (/** @type {DiagramLayout} */ { first, arrows }, /** @type {number} */ index) =>
       (states[index]?.run.rows[0]?.number ?? first) < first || arrows.length > ARROWS_MAX;
     if (this.#layout.of !== of || this.#layout.runs.some(isLost)) {
       const hasHeartbeats = this.#hasHeartbeats;
       const scale = new Scale();
-      const runs = states.map(
-        ({ run: { frame } }) => new DiagramLayout((row) => isShown(row, frame) && (hasHeartbeats || !isHeartbeat(row)), markerBuilder(), scale),
-      );
+      const runs = states.map(({ run: { frame } }) => new DiagramLayout((row) => isShown(row, frame) && (hasHeartbeats || !isHeartbeat(row)), scale));
       const [previous] = this.#layout.runs;
       const { rows } = this.state.run;
       const last = rows.at(-1)?.number ?? -1;
@@ -375,7 +371,7 @@ export class Diagram extends Panel {
   }
 
   /**
-   * @param {{ apps: { store: import("../../state/store.js").Store }[], runs: DiagramLayout<MarkerInfo>[] }} known
+   * @param {{ apps: { store: import("../../state/store.js").Store }[], runs: DiagramLayout[] }} known
    * @param {number} across
    * @returns {Track[]}
    */
@@ -494,7 +490,7 @@ export class Diagram extends Panel {
    * @param {View} view
    */
   #views({ layout: { marks }, sides }, { at, isSeen, labels }) {
-    const views = marks.filter(({ kind, op, place }) => kind === "view" && op !== null && isSeen(place, place));
+    const views = marks.filter(({ moment, place }) => moment === "start-view" && isSeen(place, place));
     return views.map(({ place, view }) => {
       const text = `view ${shortViewText(view ?? 0)}`;
       const name = placeLabel(
@@ -568,7 +564,7 @@ export class Diagram extends Panel {
     const [width, height] = isDown ? [across, head - 4] : [head - 10, across];
     const texts = tracks.flatMap(({ lanes, lane }) =>
       lanes.map((name) => {
-        const text = nodeLabel(name);
+        const text = name === `c${this.state.run.frame?.own_client}` ? "You" : nodeLabel(name);
         return isDown
           ? svg`<text class="name" x=${round(lane(name))} y="17" text-anchor="middle">${text}</text>`
           : svg`<text class="name" x="10" y=${round(lane(name) + 4.5)}>${text}</text>`;
@@ -618,19 +614,21 @@ export class Diagram extends Panel {
    * @param {(name: string) => number} lane
    */
   #mark(mark, at, lane) {
-    if (mark.kind === "wire") {
+    if (mark.moment === "fault") {
       const { x, y } = at(mark.place, this.#gutter);
       return svg`<path class="mark" d="M${x - 5} ${y}l5 -5l5 5l-5 5Z" @pointerenter=${() => this.#setHoverText(mark.text)} @pointerleave=${() => this.#setHoverText("")}/>`;
     }
-    if (mark.lane === null || mark.kind === "view" || mark.kind === "handover") return nothing;
-    const { x, y } = at(mark.place, lane(mark.lane));
-    const text = html`${mark.text}`;
-    if (mark.kind === "commit") {
-      const beside = at(mark.place, lane(mark.lane) - 13);
+    const name = laneOf(mark);
+    if (name === null || mark.moment === "start-view") return nothing;
+    const { x, y } = at(mark.place, lane(name));
+    const text = html`${rowText(mark)}`;
+    if (mark.moment === "commit") {
+      const beside = at(mark.place, lane(name) - 13);
       return svg`<path class="commit" d="M${beside.x - 4} ${beside.y}l3 4l6 -9"><title>${text}</title></path>`;
     }
-    if (mark.kind === "crash") return svg`<path class="end" d="M${x - 6} ${y - 6}l12 12m0 -12l-12 12"><title>${text}</title></path>`;
-    return svg`<circle class="mark ${mark.kind}" cx=${x} cy=${y} r="4.5"><title>${text}</title></circle>`;
+    if (mark.moment === "crash" || mark.moment === "kill")
+      return svg`<path class="end" d="M${x - 6} ${y - 6}l12 12m0 -12l-12 12"><title>${text}</title></path>`;
+    return svg`<circle class="mark ${mark.moment}" cx=${x} cy=${y} r="4.5"><title>${text}</title></circle>`;
   }
 
   /** @param {string} words */
@@ -766,24 +764,8 @@ export class Diagram extends Panel {
 }
 
 /**
- * Returns a function that gives the marker for each event, in order: major events, and the first commit of each op.
- * @returns {(row: EventRow) => MarkerInfo | null}
- */
-function markerBuilder() {
-  let committed = 0;
-  return (row) => {
-    const mark = markOf(row);
-    if (mark) return { ...mark, lane: laneOf(row), op: row.op };
-    if (row.commit === null || row.commit <= committed) return null;
-    committed = row.commit;
-    const { tick, step, view, replica, number, group } = row;
-    return { tick, step, view, replica, number, group, kind: "commit", text: rowText(row), lane: laneOf(row), op: row.commit };
-  };
-}
-
-/**
  * Adds new events to their runs' layouts in tick order across all runs, because the runs share a time axis.
- * @param {DiagramLayout<MarkerInfo>[]} runs
+ * @param {DiagramLayout[]} runs
  * @param {EventRow[][]} fresh the new events of each run
  * @param {number} until the last tick to add
  */
@@ -838,12 +820,12 @@ function laneOf({ replica, client }) {
  * @returns {{ from: number, to: number, isUp: boolean }[]} the intervals in which the process was up or down
  */
 function uptimeIntervals(lane, marks, end, isUpNow) {
-  const turns = marks.filter((mark) => mark.lane === lane && (mark.kind === "crash" || mark.kind === "restart"));
-  const stretches = [{ from: 0, to: end + TAIL, isUp: turns[0] ? turns[0].kind !== "restart" : isUpNow }];
-  for (const { kind, place: from } of turns) {
+  const turns = marks.filter((mark) => laneOf(mark) === lane && UPTIME_KINDS.includes(mark.moment));
+  const stretches = [{ from: 0, to: end + TAIL, isUp: turns[0] ? turns[0].moment !== "restart" : isUpNow }];
+  for (const { moment, place: from } of turns) {
     const last = stretches[stretches.length - 1];
     if (last) last.to = from;
-    stretches.push({ from, to: end + TAIL, isUp: kind === "restart" });
+    stretches.push({ from, to: end + TAIL, isUp: moment === "restart" });
   }
   return stretches;
 }

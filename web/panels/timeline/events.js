@@ -9,7 +9,7 @@ import { matches } from "../../pure/filter.js";
 import { groupText, isShown } from "../../pure/groups.js";
 import { comparePositions } from "../../pure/link.js";
 import { rowText } from "../../pure/labels.js";
-import { eventDetail } from "../shell/secondary.js";
+import "../history/rule.js";
 import { shared, Panel } from "../panel.js";
 
 /** @typedef {import("../../pure/types.js").EventRow} EventRow */
@@ -17,7 +17,7 @@ import { shared, Panel } from "../panel.js";
 const ROW = 42;
 const SPARE = 8;
 /** An expanded row takes the room of at most this many. */
-const OPEN_ROWS_MAX = 12;
+const OPEN_ROWS_MAX = 20;
 /** A log begins with few rows, so that every way is short, and reads these once nobody goes anywhere. */
 const ROWS = 1000;
 const FILL_MS = 130;
@@ -173,6 +173,9 @@ export class Events extends Panel {
       .group {
         color: var(--soft);
         font-size: 13px;
+      }
+      .detail {
+        padding: 0 18px 10px;
       }
       .none {
         padding: 14px 18px;
@@ -404,8 +407,21 @@ export class Events extends Panel {
         <span class="who num">${row.replica !== null ? `R${row.replica}` : row.client === null ? nothing : `C${row.client}`}</span>
         <span class="x">${other === "" ? nothing : html`<span class="group">${other}: </span>`}${row.text}</span>
       </button>
-      ${isOpen ? eventDetail(html`<vsr-event-detail .app=${this.app} .row=${this.#open}></vsr-event-detail>`) : nothing}
+      ${isOpen ? this.#detail(row) : nothing}
     </li>`;
+  }
+
+  /** @param {EventRow} row */
+  #detail(row) {
+    const { store, time } = this.app;
+    const op = isShown(row, this.state.run.frame) ? row.op : null;
+    return html`<div class="detail">
+      <vsr-rule .app=${this.app} .event=${row.number} .tick=${row.tick}></vsr-rule>
+      <p class="row">
+        <button class="small" @click=${() => time.seek({ tick: row.tick, step: row.step })}>Go to this event</button>
+        ${op ? html`<button class="small" @click=${() => store.selection.followOp(op)}>Follow op ${op}</button>` : nothing}
+      </p>
+    </div>`;
   }
 
   /** The list stops following new events while a row is expanded. @param {EventRow | null} row */

@@ -154,7 +154,7 @@ export class Timeline extends Panel {
       state.run.branch,
       state.run.frame?.group,
       state.selection.history,
-      state.selection.inspected,
+      inspectedOf(state),
       state.run.beside,
       state.playback.isPlaying,
       state.run.seeking === null,

@@ -22,6 +22,13 @@ import { classOf, KINDS } from "../message-kinds.js";
 
 /** @typedef {{ at: number, ticks: number }} Fold an idle period that is drawn collapsed */
 
+/** @typedef {EventRow & { place: number }} Mark */
+
+/** The moments that start or end a replica's process. @type {EventRow["moment"][]} */
+export const UPTIME_KINDS = ["crash", "kill", "restart"];
+/** The moments that get a marker, besides the first commit of each op. @type {EventRow["moment"][]} */
+const MARKED = [...UPTIME_KINDS, "fault", "start-view", "reply", "violation"];
+
 /** Pixels per tick on the time axis. */
 const TICK_PX = 22;
 /** Idle periods of more ticks than this are collapsed. */
@@ -112,10 +119,7 @@ function interpolate(from, to, value) {
   return x + (y - x) * part;
 }
 
-/**
- * Builds the arrows and marks incrementally, by pairing each send event with its delivery or drop.
- * @template Mark
- */
+/** Builds the arrows and marks incrementally, by pairing each send event with its delivery or drop. */
 export class DiagramLayout {
   /**
    * The fault intervals that the engine reported at the latest tick shown.
@@ -126,7 +130,7 @@ export class DiagramLayout {
   rows = [];
   /** @type {Arrow[]} in send order */
   arrows = [];
-  /** @type {(Mark & { place: number })[]} */
+  /** @type {Mark[]} */
   marks = [];
   /** The numbers of the first and last event added. */
   first = Infinity;
@@ -134,17 +138,16 @@ export class DiagramLayout {
   /** @type {Map<string, Arrow>} */
   #inFlight = new Map();
   #isSeen;
-  #markOf;
+  /** The highest op whose commit has a marker. */
+  #committed = 0;
 
   /**
    * @param {(row: EventRow) => boolean} isSeen whether to draw the event
-   * @param {(row: EventRow) => Mark | null} markOf the marker for an event, if it has one
    * @param {Scale} scale may be shared between diagrams, as long as all events are added in tick order
    */
-  constructor(isSeen, markOf, scale = new Scale()) {
+  constructor(isSeen, scale = new Scale()) {
     this.scale = scale;
     this.#isSeen = isSeen;
-    this.#markOf = markOf;
   }
 
   /** @param {EventRow} row the next event; ignored if it was already added */
@@ -154,10 +157,11 @@ export class DiagramLayout {
     this.last = row.number;
     if (!this.#isSeen(row)) return;
     this.rows.push(row);
-    const mark = this.#markOf(row);
-    if (mark) {
+    const isFirstCommit = row.moment === "commit" && (row.commit ?? 0) > this.#committed;
+    if (isFirstCommit) this.#committed = row.commit ?? 0;
+    if (isFirstCommit || MARKED.includes(row.moment)) {
       this.scale.reach(row.tick);
-      this.marks.push({ ...mark, place: this.scale.at(row.tick) });
+      this.marks.push({ ...row, place: this.scale.at(row.tick) });
     }
     if (row.packet === null) return;
     if (row.fate === null) {

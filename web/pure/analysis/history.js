@@ -1,4 +1,4 @@
-/** Selects the op or violation whose history panel is open, from a URL or a story card. */
+/** Selects the op or violation whose history is open, from a URL or a story card. */
 
 import { isNarrating } from "../table/choice.js";
 

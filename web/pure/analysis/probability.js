@@ -1,7 +1,7 @@
 /** Describes a failure probability estimate. */
 
-/** @typedef {import("../types.js").Moment} Moment */
-/** @typedef {{ of: string, moments: Moment[], jumps: import("../types.js").Jump[] }} Estimate */
+/** @typedef {import("../types.js").Sample} Sample */
+/** @typedef {{ of: string, moments: Sample[], jumps: import("../types.js").Jump[] }} Estimate */
 
 /** The outcomes that can be estimated. @type {Record<string, { clause: string, name: string }>} */
 export const QUESTIONS = {
@@ -13,7 +13,7 @@ export const QUESTIONS = {
 const LIKELY = 0.9;
 const UNLIKELY = 0.1;
 
-/** @param {Moment} moment */
+/** @param {Sample} moment */
 export const shareOf = ({ came, futures }) => came.length / Math.max(1, futures);
 
 /**
@@ -50,7 +50,7 @@ export function statusOf(estimate) {
 }
 
 /**
- * @param {Moment} moment
+ * @param {Sample} moment
  * @returns {string} `3 of 16 runs (95% CI 7–43%)`
  */
 export function countsOf({ came, futures, interval }) {
@@ -58,7 +58,7 @@ export function countsOf({ came, futures, interval }) {
 }
 
 /**
- * @param {Moment[]} moments
+ * @param {Sample[]} moments
  * @returns {string} the text alternative of the chart
  */
 export function samplesText(moments) {

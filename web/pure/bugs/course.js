@@ -1,11 +1,12 @@
-/** The course of a short run, tick by tick: what each replica held, and which writes were acknowledged. A replay's sentences are read from it. */
+/** The facts from which a found bug's replay is written: the engine's moments of a short run, and its state at a tick. */
 
 import { isBlocked, wireOf } from "../wires.js";
 
 /**
- * @typedef {import("../types.js").Frame} Frame
+ * @import { FaultSpan, Frame, LogEntry, Moment, MomentKind } from "../types.js"
  * @typedef {object} Write a client's write at one op. A retry that is prepared again is another one
  * @property {number} op
+ * @property {string | null} checksum
  * @property {number} view in which it was prepared
  * @property {number} client
  * @property {number} request
@@ -13,70 +14,67 @@ import { isBlocked, wireOf } from "../wires.js";
  * @property {number} prepared a tick, like the next two
  * @property {number | null} executed first by any replica
  * @property {number | null} acknowledged when its client had the reply
- * @typedef {object} Holder a replica at one tick
- * @property {boolean} isChangingView
- * @property {number} view
- * @property {number} logView
- * @property {number} head
- * @property {Map<Write, boolean>} log whether it has executed each
- * @property {string} fault completes “R1 is”; empty if it is up and connected
- * @typedef {{ tick: number, replicas: Holder[], reported: Frame["counted"]["view_change"] }} Moment
+ * @typedef {object} RunState
+ * @property {() => Frame} frame
+ * @property {(replica: number, ops: number[]) => LogEntry[] | null} logEntries
+ * @property {(since: number) => FaultSpan[]} faultHistory
  */
 
+/** The moments that a course needs. @type {MomentKind[]} */
+export const COURSE_KINDS = ["prepared", "stored", "executed", "reply", "view-change", "joined"];
+
 export class Course {
-  /** By tick. @type {Moment[]} */
-  moments = [];
-  /** In the order of their preparation. @type {Write[]} */
-  writes = [];
-  /** @type {Frame["violations"]} */
-  violations = [];
-  /** @type {Map<string, Write>} */
-  #byChecksum = new Map();
-  #nextEvent = 0;
+  #moments;
+  #seek;
+  /** By tick. @type {Map<number, Frame>} */
+  #frames = new Map();
 
   /**
-   * Call it at every tick, from tick 0.
-   * @param {Frame} frame
-   * @param {(from: number) => Pick<import("../types.js").Row, "waited_ticks" | "client" | "op">[]} eventsFrom
+   * @param {Moment[]} moments from tick 0
+   * @param {number} end the last tick
+   * @param {(tick: number) => RunState} seek its result is valid until the next call
    */
-  observe(frame, eventsFrom) {
-    const { tick } = frame;
+  constructor(moments, end, seek) {
+    this.#moments = moments;
+    this.#seek = seek;
+    this.end = end;
+    /** In the order of their preparation. */
+    this.writes = writesOf(moments);
+    this.violations = this.frameAt(end).violations;
+    this.faults = seek(end).faultHistory(0);
+  }
+
+  /** @param {MomentKind[]} kinds */
+  moments(...kinds) {
+    return this.#moments.filter(({ kind }) => kinds.includes(kind));
+  }
+
+  /** @param {number} tick */
+  frameAt(tick) {
+    const frame = this.#frames.get(tick) ?? this.#seek(tick).frame();
+    this.#frames.set(tick, frame);
+    return frame;
+  }
+
+  /** @param {number} replica @param {Write} write @param {number} tick */
+  hasExecuted(replica, { checksum }, tick) {
+    return this.moments("executed").some((moment) => moment.replica === replica && moment.checksum === checksum && moment.tick <= tick);
+  }
+
+  /** @param {number} replica @param {Write} write @param {number} tick @returns {boolean} false for a mere header */
+  holds(replica, write, tick) {
+    const { head, log } = this.frameAt(tick).replicas[replica];
+    if (write.op > head) return false;
     // A frame has only the end of each log.
-    const older = (/** @type {number} */ id, /** @type {number} */ first) =>
-      [...(this.moments.at(-1)?.replicas[id].log ?? [])].filter(([{ op }]) => op < first);
-    const replicas = frame.replicas.map(({ id, status, view, log_view: logView, head, log }) => ({
-      isChangingView: status === "view-change",
-      view,
-      logView,
-      head,
-      log: new Map([...older(id, log[0]?.op ?? head + 1), ...log.flatMap((entry) => this.#held(entry, id, tick))]),
-      fault: faultOf(frame, id),
-    }));
-    this.moments.push({ tick, replicas, reported: frame.counted.view_change });
-    this.violations = frame.violations;
-    for (const reply of eventsFrom(this.#nextEvent).filter((row) => row.waited_ticks !== null)) {
-      const write = this.writes.findLast(({ client, op, executed }) => client === reply.client && op === reply.op && executed !== null);
-      if (write) write.acknowledged ??= tick;
-    }
-    this.#nextEvent = frame.next_event;
+    const entry = log.find(({ op }) => op === write.op) ?? this.#seek(tick).logEntries(replica, [write.op])?.[0];
+    // An entry that has left the log is in the snapshot.
+    if (!entry) return this.hasExecuted(replica, write, tick);
+    return entry.checksum === write.checksum && entry.label !== null;
   }
 
-  /** @param {import("../types.js").OpFrame} entry @param {number} replica @param {number} tick @returns {[Write, boolean][]} none for a registration, or without a body */
-  #held({ op, view, checksum, state, label }, replica, tick) {
-    if (!label || label.request === 0 || checksum === null || view === null) return [];
-    let write = this.#byChecksum.get(checksum);
-    if (!write) {
-      write = { op, view, client: label.client, request: label.request, primary: replica, prepared: tick, executed: null, acknowledged: null };
-      this.#byChecksum.set(checksum, write);
-      this.writes.push(write);
-    }
-    if (state === "committed") write.executed ??= tick;
-    return [[write, state === "committed"]];
-  }
-
-  /** @param {Write} write @param {number} tick @returns {number[]} the replicas whose log has it */
+  /** @param {Write} write @param {number} tick @returns {number[]} the replicas that have it */
   holders(write, tick) {
-    return this.moments[tick].replicas.flatMap(({ log }, id) => (log.has(write) ? id : []));
+    return this.frameAt(tick).replicas.flatMap(({ id }) => (this.holds(id, write, tick) ? id : []));
   }
 
   /** @param {Write} write @returns {Write[]} it, and its retries that were prepared */
@@ -84,20 +82,36 @@ export class Course {
     return this.writes.filter((other) => isSameRequest(write, other));
   }
 
-  /** @param {number} replica @param {number} view @returns {Moment | undefined} the first in which it has left the views before that one */
-  entry(replica, view) {
-    return this.moments.find(({ replicas }) => replicas[replica].view >= view);
+  /** @param {number} id a replica @param {number} tick @returns {string} completes “R1 is”; empty if it is up and connected */
+  faultOf(id, tick) {
+    const frame = this.frameAt(tick);
+    if (!frame.replicas[id].up) return "down";
+    const peers = frame.replicas.filter((peer) => peer.id !== id);
+    const isUnheard = peers.every((peer) => isBlocked(wireOf(frame, `${id}`, `${peer.id}`)));
+    const isDeaf = peers.every((peer) => isBlocked(wireOf(frame, `${peer.id}`, `${id}`)));
+    if (isUnheard) return isDeaf ? "cut off" : "unable to reach the others";
+    return isDeaf ? "unable to hear the others" : "";
   }
 }
 
-/** @param {Write} one @param {Write} other */
+/** @param {Pick<Moment, "client" | "request">} one @param {Pick<Moment, "client" | "request">} other */
 export const isSameRequest = (one, other) => one.client === other.client && one.request === other.request;
 
-/** @param {Frame} frame @param {number} id */
-function faultOf(frame, id) {
-  if (!frame.replicas[id].up) return "down";
-  const peers = frame.replicas.filter((peer) => peer.id !== id);
-  const isUnheard = peers.every((peer) => isBlocked(wireOf(frame, `${id}`, `${peer.id}`)));
-  const isDeaf = peers.every((peer) => isBlocked(wireOf(frame, `${peer.id}`, `${id}`)));
-  return isUnheard && isDeaf ? "cut off" : isUnheard ? "unable to reach the others" : isDeaf ? "unable to hear the others" : "";
+/** @param {Moment[]} moments @returns {Write[]} without registrations, which are request 0 */
+function writesOf(moments) {
+  /** @type {Write[]} */
+  const writes = [];
+  for (const moment of moments) {
+    const { kind, tick, replica, client, request, op, view, checksum } = moment;
+    if (kind === "prepared" && request && replica !== null && client !== null && op !== null && view !== null) {
+      writes.push({ op, checksum, view, client, request, primary: replica, prepared: tick, executed: null, acknowledged: null });
+    } else if (kind === "executed") {
+      const write = writes.findLast((each) => each.checksum === checksum);
+      if (write) write.executed ??= tick;
+    } else if (kind === "reply") {
+      const write = writes.findLast((each) => each.op === op && isSameRequest(each, moment) && each.executed !== null);
+      if (write) write.acknowledged ??= tick;
+    }
+  }
+  return writes;
 }

@@ -28,7 +28,10 @@ const names = (ids) => listText(ids.map((id) => `R${id}`));
 const requestText = ({ client, request }) => `C${client}’s write #${request}`;
 
 /** @param {Course} course @param {number} tick @returns {string} a sentence for each replica with a fault */
-const faultsText = ({ moments }, tick) => moments[tick].replicas.flatMap(({ fault }, id) => (fault ? `R${id} is ${fault}.` : [])).join(" ");
+function faultsText(course, tick) {
+  const faults = course.frameAt(tick).replicas.map(({ id }) => course.faultOf(id, tick));
+  return faults.flatMap((fault, id) => (fault ? `R${id} is ${fault}.` : [])).join(" ");
+}
 
 /** @param {Course} course @param {Write} write @param {number} tick */
 function holdersText(course, write, tick) {
@@ -57,27 +60,27 @@ const acknowledgedStep = (course, write, tick) => ({
  */
 function lossOf(course, { op, tick }) {
   const write = course.writes.find((each) => each.op === op && each.acknowledged !== null && each.acknowledged <= tick);
-  const reported = course.moments[tick].reported;
+  const reported = course.frameAt(tick).counted.view_change;
   if (!write?.acknowledged || !reported) return null;
   const { primary, from } = reported;
-  const view = Math.max(...[tick - 1, tick].map((each) => course.moments[each].replicas[primary].view));
-  const began = course.entry(primary, view)?.tick ?? 0;
+  const entries = course.moments("view-change").filter((moment) => moment.tick <= tick);
+  const entered = entries.findLast(({ replica }) => replica === primary);
+  if (!entered?.view || entered.view <= write.view || entered.tick < write.acknowledged) return null;
+  const { view, tick: began } = entered;
   // Each log as it was reported, before the merge changed any.
-  const logs = from.flatMap(
-    (id) =>
-      course
-        .entry(id, view)
-        ?.replicas.slice(id, id + 1)
-        .map((holder) => ({ id, ...holder })) ?? [],
-  );
-  if (view <= write.view || began < write.acknowledged) return null;
+  const logs = from.flatMap((id) => {
+    const entry = entries.find((moment) => moment.replica === id && moment.view === view);
+    if (!entry) return [];
+    const { head, log_view: logView } = course.frameAt(entry.tick).replicas[id];
+    return { id, head, logView, held: course.writes.find((each) => each.op === op && course.holds(id, each, entry.tick)) };
+  });
   /** @type {Step} */
   const change = {
     tick: began,
     title: `It is R${primary}’s turn to be primary`,
     text: `${faultsText(course, began)} Op ${op} must survive the change to view ${view}. ${holdersText(course, write, began)}`,
   };
-  const [withIt, without] = [logs.filter(({ log }) => log.has(write)), logs.filter(({ log }) => !log.has(write))];
+  const [withIt, without] = [logs.filter(({ held }) => held === write), logs.filter(({ held }) => held !== write)];
   return { write, primary, view, withIt, without, steps: [acknowledgedStep(course, write, write.acknowledged), change] };
 }
 
@@ -85,9 +88,11 @@ function lossOf(course, { op, tick }) {
 const survival =
   ({ primary, view }, choice) =>
   (fixed, write) => {
-    const moment = fixed.moments.find(({ replicas }) => replicas[primary].view === view && !replicas[primary].isChangingView);
-    if (moment?.reported?.primary !== primary || !moment.replicas[primary].log.has(write)) return null;
-    const { from } = moment.reported;
+    const moment = fixed.moments("joined").find((joined) => joined.replica === primary && joined.view === view);
+    if (!moment) return null;
+    const reported = fixed.frameAt(moment.tick).counted.view_change;
+    if (reported?.primary !== primary || !fixed.holds(primary, write, moment.tick)) return null;
+    const { from } = reported;
     return { tick: moment.tick, title: `Op ${write.op} survives the view change`, text: `Of the logs of ${names(from)}, R${primary} took ${choice}.` };
   };
 
@@ -104,7 +109,7 @@ function earlyReply(course, violation) {
     steps: [preparedStep(course, write), ...loss.steps, { tick: violation.tick, title: `Op ${write.op} is lost`, text }],
     contrast(fixed, same) {
       const tick = same.prepared + waited;
-      if (!fixed.moments[tick]?.replicas[same.primary].fault || same.executed !== null || fixed.holders(same, tick).length > 1) return null;
+      if (tick > fixed.end || same.executed !== null || !fixed.faultOf(same.primary, tick) || fixed.holders(same, tick).length > 1) return null;
       return {
         tick,
         title: `Op ${same.op} is not acknowledged yet`,
@@ -128,7 +133,7 @@ function ownLog(course, violation) {
 function longestLog(course, violation) {
   const loss = lossOf(course, violation);
   const [right, wrong] = [loss?.withIt[0], loss?.without[0]];
-  const rival = [...(wrong?.log.keys() ?? [])].find(({ op }) => op === violation.op);
+  const rival = wrong?.held;
   if (!loss || !right || !wrong || !rival || isSameRequest(rival, loss.write) || wrong.head < right.head || wrong.logView >= right.logView) return null;
   const { write, primary } = loss;
   const isHalted = violation.property === "I0";
@@ -190,10 +195,11 @@ function staleEntry(course, { op, tick }) {
   const [stale, write] = [versions[0], versions[1]];
   if (!write?.executed || isSameRequest(stale, write)) return null;
   const [id] = course.holders(stale, tick);
-  if (course.moments.some((moment) => course.holders(stale, moment.tick).some((other) => other !== id))) return null;
-  const rejoined = course.moments.findLast((moment) => moment.tick < tick && moment.replicas[id].fault !== "");
-  if (!rejoined || rejoined.tick < stale.prepared) return null;
-  const verb = course.moments[tick].replicas[id].log.get(stale) ? "executes" : "keeps";
+  if (course.moments("stored").some(({ replica, checksum }) => checksum === stale.checksum && replica !== id)) return null;
+  const faultEnds = course.faults.flatMap(({ until }) => (until !== null && until > stale.prepared && until < tick ? until : []));
+  const rejoined = [tick, ...faultEnds.sort((a, b) => b - a)].find((end) => course.faultOf(id, end - 1) !== "");
+  if (rejoined === undefined) return null;
+  const verb = course.hasExecuted(id, stale, tick) ? "executes" : "keeps";
   const steps = [
     { ...preparedStep(course, stale), title: `${requestText(stale)} becomes op ${op}` },
     {
@@ -201,7 +207,7 @@ function staleEntry(course, { op, tick }) {
       title: `In view ${write.view}, another op ${op} commits`,
       text: `It is ${requestText(write)}. ${holdersText(course, write, write.executed)}`,
     },
-    { tick: rejoined.tick + 1, title: `R${id} rejoins with its old op ${op}`, text: `It is ${requestText(stale)}, which no other replica stored.` },
+    { tick: rejoined, title: `R${id} rejoins with its old op ${op}`, text: `It is ${requestText(stale)}, which no other replica stored.` },
     {
       tick,
       title: `R${id} ${verb} the wrong op ${op}`,
@@ -210,7 +216,7 @@ function staleEntry(course, { op, tick }) {
   ];
   /** @type {Lesson["contrast"]} */
   const contrast = (fixed, same) => {
-    const moment = fixed.moments.find(({ replicas }) => replicas[id].log.has(same));
+    const moment = fixed.moments("stored").find((each) => each.replica === id && each.checksum === same.checksum);
     const hadRival = fixed.writes.some((each) => each.op === same.op && each !== same && each.primary === id);
     return moment && hadRival
       ? { tick: moment.tick, title: `R${id} replaces its op ${same.op}`, text: `The checksums differed, so it fetched ${requestText(same)}.` }
@@ -236,7 +242,7 @@ export function fixedSteps(fixed, { write, contrast }, tick) {
   const turn = same && contrast(fixed, same);
   if (!same || !turn) return null;
   const done = fixed.attempts(same).find(({ acknowledged }) => acknowledged !== null);
-  const last = Math.min(fixed.moments.length - 1, Math.max(tick, turn.tick, done?.acknowledged ?? 0) + SETTLE_TICKS);
+  const last = Math.min(fixed.end, Math.max(tick, turn.tick, done?.acknowledged ?? 0) + SETTLE_TICKS);
   const fate = done ? `${done === same ? "The write" : "Its retry"} is acknowledged as op ${done.op}. ${holdersText(fixed, done, last)} ` : "";
   return [
     { ...preparedStep(fixed, same), title: `The same faults with the fix: follow op ${same.op}` },

@@ -1,10 +1,10 @@
-/** Writes the Markdown of a story from the recorded moments of a run. */
+/** Writes the Markdown of a story from the recorded samples of a run. */
 
 import { valueIn } from "../link.js";
 import { captionOf, changesBetween } from "./captions.js";
 
 /**
- * @typedef {object} Moment a tick that may become a card
+ * @typedef {object} Sample a tick that may become a card
  * @property {number} tick
  * @property {{ action: string, words: string, tick: number }[]} actions
  * @property {string} expectation an `expect-` action that fixes the card's tick if there are no other actions
@@ -23,37 +23,37 @@ export const escapeMarkdown = (text) => text.replace(/[\p{Cc}\u2028\u2029]/gu, "
 
 /**
  * @param {string} settings URL keys
- * @param {Moment[]} recorded the recorded moments, starting at tick 0
+ * @param {Sample[]} recorded the recorded samples, starting at tick 0
  * @param {string} keptHeader the Markdown header of the story that the run continues, if any
  * @returns {{ markdown: string, end: number }} end: the last tick, which is earlier than recorded if the script would not fit a URL
  */
 export function composeStory(settings, [start, ...recorded], keptHeader = "") {
   const budget = SCRIPT_BYTES_MAX - settings.length;
   const isCompact = fitting(recorded, budget, false).length < recorded.length;
-  const moments = thinOut(start, fitting(recorded, budget, isCompact));
-  if (moments.length === 0) throw new Error("This run has too many actions in one tick to fit in a story.");
+  const samples = thinOut(start, fitting(recorded, budget, isCompact));
+  if (samples.length === 0) throw new Error("This run has too many actions in one tick to fit in a story.");
   const write = actionWriter(isCompact);
-  const cards = moments.flatMap((moment, index) => {
-    const { tick, actions, expectation, summary } = moment;
+  const cards = samples.flatMap((sample, index) => {
+    const { tick, actions, expectation, summary } = sample;
     const { title, text } = captionOf(
       actions.map(({ words }) => words),
-      (moments[index - 1] ?? start).summary,
+      (samples[index - 1] ?? start).summary,
       summary,
     );
     const isTimed = actions.at(-1)?.tick === tick || expectation === "";
     const script = [...actions, ...(isTimed ? [] : [{ tick, action: expectation }])].map(write);
     const draft = { title: escapeMarkdown(title || `After ${tick / 100} s`), body: escapeMarkdown(text) };
-    return (moment.cards.length > 0 ? moment.cards : [draft]).flatMap((card, place) => [`## ${card.title}`, place === 0 ? codeBlock(script) : "", card.body]);
+    return (sample.cards.length > 0 ? sample.cards : [draft]).flatMap((card, place) => [`## ${card.title}`, place === 0 ? codeBlock(script) : "", card.body]);
   });
-  const [title, summary, fields] = header(settings, start, moments);
+  const [title, summary, fields] = header(settings, start, samples);
   const blocks = [...(keptHeader ? [keptHeader.replace(GENERATED_SUMMARY, () => summary)] : [title, summary, fields]), ...cards];
-  return { markdown: `${blocks.filter(Boolean).join("\n\n")}\n`, end: moments[moments.length - 1].tick };
+  return { markdown: `${blocks.filter(Boolean).join("\n\n")}\n`, end: samples[samples.length - 1].tick };
 }
 
-/** @param {string} settings @param {Moment} start @param {Moment[]} moments */
-function header(settings, start, moments) {
-  const { summary, tick } = moments[moments.length - 1];
-  const actions = moments.flatMap((moment) => moment.actions);
+/** @param {string} settings @param {Sample} start @param {Sample[]} samples */
+function header(settings, start, samples) {
+  const { summary, tick } = samples[samples.length - 1];
+  const actions = samples.flatMap((sample) => sample.actions);
   const [outcome] = changesBetween(start.summary, summary);
   const title =
     outcome?.title ??
@@ -85,26 +85,26 @@ function actionWriter(isCompact) {
   };
 }
 
-/** @param {Moment[]} moments @param {number} budget @param {boolean} isCompact */
-function fitting(moments, budget, isCompact) {
+/** @param {Sample[]} samples @param {number} budget @param {boolean} isCompact */
+function fitting(samples, budget, isCompact) {
   const write = actionWriter(isCompact);
   let bytes = 0;
-  return moments.filter(({ actions }) => {
+  return samples.filter(({ actions }) => {
     for (const action of actions) bytes += write(action).length + 1;
     return bytes <= budget;
   });
 }
 
 /**
- * Merges the least notable moments into their successors until the story is short enough to read.
- * @param {Moment} start
- * @param {Moment[]} moments
- * @returns {Moment[]}
+ * Merges the least notable samples into their successors until the story is short enough to read.
+ * @param {Sample} start
+ * @param {Sample[]} samples
+ * @returns {Sample[]}
  */
-function thinOut(start, moments) {
-  const weighted = moments.map((moment, index) => {
-    const change = changesBetween((moments[index - 1] ?? start).summary, moment.summary)[0]?.weight ?? 0;
-    return { ...moment, weight: moment.cards.length > 0 || change > 5 ? Number.MAX_SAFE_INTEGER : Math.max(change, moment.actions.length > 0 ? 20 : 0) };
+function thinOut(start, samples) {
+  const weighted = samples.map((sample, index) => {
+    const change = changesBetween((samples[index - 1] ?? start).summary, sample.summary)[0]?.weight ?? 0;
+    return { ...sample, weight: sample.cards.length > 0 || change > 5 ? Number.MAX_SAFE_INTEGER : Math.max(change, sample.actions.length > 0 ? 20 : 0) };
   });
   while (weighted.length > CARDS_MAX) {
     // Weighting by the gap that a merge would leave spreads the cards over the run.
@@ -127,7 +127,7 @@ export function codeBlock(script) {
 
 /**
  * @param {import("../types.js").Telling} story
- * @returns {Moment["cards"]} the story's cards as Markdown, without their actions
+ * @returns {Sample["cards"]} the story's cards as Markdown, without their actions
  */
 export function cardsAsMarkdown(story) {
   return story.cards.map(({ title, text, answers, invites = [] }, index) => {

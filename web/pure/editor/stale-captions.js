@@ -3,9 +3,10 @@
  * share URLs. The author's own sentences are not checked.
  */
 
-import { capitalize, captionOf, changesBetween, pendingWrites } from "./captions.js";
+import { capitalised } from "../format.js";
+import { countWords } from "../story/playback.js";
+import { captionOf, changesBetween, pendingWrites, WORDS_MAX } from "./captions.js";
 import { escapeMarkdown } from "./compose.js";
-import { viewText } from "../views.js";
 
 /** @typedef {import("./captions.js").Summary} Summary */
 /**
@@ -90,23 +91,18 @@ export function recognizerOf(examples) {
 const fitsEarlierWording = (text, summary) => EARLIER_WORDING.some(([wording, fits]) => fits(summary) && patternOf([wording]).test(shapeOf(text)));
 
 /**
- * Diffs against a blank state, not the previous card, so that adding or deleting a card does not make its neighbour stale.
+ * Ignores the previous card, so that adding or deleting a card does not make its neighbour stale.
  * @param {Summary} summary
  * @returns {Set<string>} every statement that could be generated for this state
  */
 function trueStatements(summary) {
-  /** @type {Summary} */
-  const empty = { ...summary, phase: "available", view: 0, members: [], down: [], commit: 1, writes: [], read: null, violations: [] };
-  const sameView = { ...empty, view: summary.view, members: [summary.primary], violations: summary.violations };
-  const changes = [empty, sameView].flatMap((before) => changesBetween(before, summary));
   const texts = [
-    ...changes.flatMap(({ title, text }) => [title, text]),
+    ...summary.changes.flatMap(({ title, text }) => [title, text]),
     summary.narration,
     pendingWrites(summary),
     `The log is committed up to op ${summary.commit}.`,
   ];
-  const { phase, primary, view } = summary;
-  const name = viewText(view);
+  const { phase, primary, viewName: name } = summary;
   if (phase === "available") texts.push(`R${primary} still has a quorum in view ${name}. R${primary} is the primary of view ${name} and has a quorum.`);
   return new Set(texts.flatMap(sentencesOf));
 }
@@ -122,21 +118,22 @@ export function findStaleCaptions({ title, cards, words }, observed, examples) {
   const truths = observed.map(({ summary }) => trueStatements(summary));
   const stale = cards.flatMap((card, index) => {
     const { summary, actions } = observed[index + 1];
-    const done = actions?.map((action) => capitalize(action.replace(/\s+/g, " ")));
+    const done = actions?.map((action) => capitalised(action.replace(/\s+/g, " ")));
     const isWrongAction = (/** @type {string} */ text) =>
       done !== undefined && !done.includes(text) && (COMMON_ACTION.test(shapeOf(text)) || done.some((action) => shapeOf(action) === shapeOf(text)));
     const isWrong = (/** @type {string} */ text) =>
       isGenerated(text)
         ? !truths[index + 1].has(text) && !fitsEarlierWording(text, summary)
-        : /^Then: (.*)\.$/.exec(text)?.[1].split("; ").map(capitalize).some(isWrongAction);
+        : /^Then: (.*)\.$/.exec(text)?.[1].split("; ").map(capitalised).some(isWrongAction);
     const isTitleStale = isWrong(card.title) || isWrongAction(card.title.replace(/, and \d+ more actions?$/, ""));
     const all = sentencesOf(card.text);
     const sentences = all.filter(isWrong);
     if (!isTitleStale && sentences.length === 0) return [];
     const fresh = captionOf(actions ?? [], observed[index].summary, summary);
-    const text = sentencesOf(fresh.text)
-      .filter((sentence) => !all.includes(sentence))
-      .join(" ");
+    const kept = all.filter((sentence) => !sentences.includes(sentence));
+    const added = sentencesOf(fresh.text).filter((sentence) => !all.includes(sentence));
+    while (added.length > 0 && countWords([...kept, ...added].join(" ")) > WORDS_MAX) added.pop();
+    const text = added.join(" ");
     return [{ line: card.line ?? 1, title: isTitleStale ? card.title : "", sentences, fresh: { title: fresh.title || "Later", text } }];
   });
   if (!isGenerated(title) || truths.some((truth) => truth.has(title))) return stale;

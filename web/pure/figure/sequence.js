@@ -1,6 +1,6 @@
 /** Draws the messages of a range of ticks as one sequence diagram that needs no scrolling, for figures and posters. Time runs downwards. */
 
-import { DiagramLayout, isHeartbeat, lanesOf, placeNames } from "../analysis/diagram.js";
+import { DiagramLayout, isHeartbeat, lanesOf, UPTIME_KINDS, placeNames } from "../analysis/diagram.js";
 import { isShown } from "../groups.js";
 import { isAboutOp, packetText } from "../message-kinds.js";
 import { round } from "../stage/geometry.js";
@@ -30,17 +30,9 @@ const NAMED_MAX = 60;
 /** @param {EventRow[]} rows the events of the range @param {import("../types.js").Frame} frame at its end @returns {Sequence} */
 export function sequenceOf(rows, frame) {
   // RepairDone only accompanies another message.
-  const layout = new DiagramLayout(
-    (row) => isShown(row, frame) && !isHeartbeat(row) && row.kind !== "RepairDone",
-    () => null,
-  );
+  const layout = new DiagramLayout((row) => isShown(row, frame) && !isHeartbeat(row) && row.kind !== "RepairDone");
   for (const row of rows) layout.take(row);
-  let committed = 0;
-  const marks = layout.rows.filter(({ replica, up, commit }) => {
-    const isFirstCommit = commit !== null && commit > committed;
-    if (isFirstCommit) committed = commit;
-    return replica !== null && (up !== null || isFirstCommit);
-  });
+  const marks = layout.marks.filter(({ moment }) => moment === "commit" || UPTIME_KINDS.includes(moment));
   const down = frame.replicas.filter(({ id, up }) => !up && !marks.some((row) => row.replica === id && row.up !== null)).map(({ id }) => id);
   return { lanes: lanesOf(frame.replica_count, frame.client_count), arrows: layout.arrows, marks, down };
 }

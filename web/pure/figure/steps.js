@@ -1,8 +1,8 @@
 /** The steps of a figure that is made from a run: which are proposed for a range, and the story that they become. */
 
-import { capitalize, changesBetween } from "../editor/captions.js";
+import { changesBetween } from "../editor/captions.js";
 import { codeBlock, escapeMarkdown } from "../editor/compose.js";
-import { durationText } from "../format.js";
+import { capitalised, durationText } from "../format.js";
 
 /**
  * @typedef {import("./forms.js").Range} Range
@@ -10,7 +10,7 @@ import { durationText } from "../format.js";
  * @typedef {{ tick: number, sentence: string, weight: number }} Notable
  * @typedef {object} Recording a run, played ahead of the shown tick
  * @property {string} settings URL keys
- * @property {import("../editor/compose.js").Moment[]} moments from tick 0
+ * @property {import("../editor/compose.js").Sample[]} samples from tick 0
  * @property {import("../types.js").Strip} strip
  * @property {Range} axis the ticks from which the author can choose
  */
@@ -31,12 +31,12 @@ export function defaultRange({ strip, axis }, shown) {
 }
 
 /** @param {Recording} recording @returns {Notable[]} its actions, the ends of their faults, and what the cluster did */
-function notablesOf({ moments, strip }) {
-  const happened = moments.slice(1).flatMap(({ tick, actions, summary }, index) => {
-    const [change] = changesBetween(moments[index].summary, summary);
+function notablesOf({ samples, strip }) {
+  const happened = samples.slice(1).flatMap(({ tick, actions, summary }, index) => {
+    const [change] = changesBetween(samples[index].summary, summary);
     // One fault can take several actions, such as a clog in both directions.
     const words = strip.faults.find(({ from }) => from === tick)?.label ?? actions.map((action) => action.words).join("; ");
-    if (actions.length > 0) return { tick, sentence: `${capitalize(words)}.`, weight: ACTION_WEIGHT };
+    if (actions.length > 0) return { tick, sentence: `${capitalised(words)}.`, weight: ACTION_WEIGHT };
     return change ? { tick, sentence: `${change.title}.`, weight: change.weight } : [];
   });
   const ends = strip.faults.flatMap(({ from, until, label }) =>
@@ -62,7 +62,7 @@ export const ordered = (steps) =>
 
 /** @param {Recording} recording @param {Step[]} steps @param {string} title @returns {string} Markdown */
 export function storyOfSteps(recording, steps, title) {
-  const actions = recording.moments.flatMap((moment) => moment.actions);
+  const actions = recording.samples.flatMap((sample) => sample.actions);
   const cards = steps.flatMap(({ tick, sentence }, index) => {
     const own = actions.filter((action) => action.tick <= tick && action.tick > (steps[index - 1]?.tick ?? -1));
     const script = codeBlock(own.map(({ tick, action }) => `${tick}.${action}`));

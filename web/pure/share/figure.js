@@ -1,5 +1,6 @@
 /** The options of an embed in figure mode, and how they change the drawing. The live figure and its poster both use this. */
 
+import { withDecision } from "../decisions/choice.js";
 import { isOn } from "../embed-options.js";
 import { KINDS } from "../message-kinds.js";
 import { stillOf } from "./still.js";
@@ -21,6 +22,15 @@ import { guidedStill, isSession } from "../stage/subject.js";
  */
 
 export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names", "quorums", "minor"];
+
+/** The decisions that would speak of a hidden layer. @type {Record<string, Still["hiddenDecisions"]>} */
+const LAYER_DECISIONS = {
+  views: ["refusal"],
+  heartbeats: ["timer"],
+  logs: ["truncation"],
+  quorums: ["votes", "logs", "acks"],
+  minor: ["refusal"],
+};
 
 /** @param {URLSearchParams} options @returns {Figure} */
 export function figureOf(options) {
@@ -52,7 +62,7 @@ export function figureOf(options) {
     shows,
     draw(frame, packets, now, sentence = "") {
       const still = isGuided ? guidedStill(frame, packets, now, { sentence: `${highlight} ${sentence}`.trim() }) : stillOf(frame, packets, now);
-      return withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden);
+      return withDecision(frame, withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden), sentence);
     },
     error: errors[0] ?? "",
   };
@@ -68,5 +78,6 @@ function withoutLayers(still, hidden) {
     ...(logs && { standing: "", truncated: [] }),
   }));
   const subject = still.subject && { ...still.subject, hidesMinor: minor, ...(quorums && { quorums: [] }) };
-  return { ...still, replicas, hidesNames: names, ...(subject && { subject }) };
+  const hiddenDecisions = hidden.flatMap((layer) => LAYER_DECISIONS[layer] ?? []);
+  return { ...still, replicas, hiddenDecisions, hidesNames: names, ...(subject && { subject }) };
 }

@@ -5,7 +5,7 @@ import { round } from "../stage/geometry.js";
 import { hueIndex, PALETTES } from "../stage/palette.js";
 import { crackPath } from "../stage/shapes.js";
 import { escaped } from "../stage/svg.js";
-import { isDamaged, isSpareRole, roleInTruth } from "../replica-state.js";
+import { isDamaged, isSpareRole, roleInTruth, loggedEntries } from "../replica-state.js";
 import { shortViewText } from "../views.js";
 
 const COLUMN_MIN = 84;
@@ -39,7 +39,7 @@ export function logPictureOf(frame, { width, height, look }) {
       `<text x="0" y="${round(y + side / 2 + 17)}" font-size="12.5" fill="${soft}">${role}${isSpareRole(role) ? "" : `, view ${shortViewText(replica.view)}`}</text>`;
     if (role === "spare") return label;
     const cells = ops.map((op, index) => {
-      const entry = op <= replica.head ? [...replica.pinned, ...replica.log].find((each) => each.op === op) : undefined;
+      const entry = loggedEntries(replica).find((each) => each.op === op);
       const x = LABEL + index * column + 3;
       const box = `x="${round(x)}" y="${round(y)}" width="${round(column - 6)}" height="${round(side)}" rx="4"`;
       if (!entry || entry.state === "missing") return `<rect ${box} fill="none" stroke="${rule}" stroke-dasharray="${entry ? "3 3" : "none"}"/>`;

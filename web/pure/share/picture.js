@@ -3,10 +3,12 @@
  * and fixed words, so it is safe to insert even if it came from an untrusted `still=` code.
  */
 
+import { withDecision } from "../decisions/choice.js";
 import { drawMarks, drawSprites, placeNames, placePackets } from "../stage/draw-packets.js";
-import { layersOf } from "../stage/layers.js";
+import { layersOf, posterLayersOf } from "../stage/layers.js";
 import { layoutOf } from "../stage/layout.js";
 import { mentionsIn } from "../stage/mentions.js";
+import { freeStill } from "../stage/own-write.js";
 import { PALETTES } from "../stage/palette.js";
 import { drawRegionBoxes, drawRegionLetters, frameLayout } from "../stage/regions.js";
 import { splitOf, splitText } from "../stage/sides.js";
@@ -14,7 +16,6 @@ import { guidedStill } from "../stage/subject.js";
 import { tag } from "../stage/svg.js";
 import { shortViewText } from "../views.js";
 import { classOf } from "../message-kinds.js";
-import { stillOf } from "./still.js";
 
 /** @typedef {import("./still.js").Still} Still */
 
@@ -28,8 +29,14 @@ export const FONTS = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans
 export function pictureOf(still, form) {
   const colours = PALETTES[form.look];
   const hasStrips = form.hasStrips || still.ops.length === 0;
-  const layout = layoutOf({ ...form, hasStrips, isGuided: still.subject !== undefined }, still.replicas.length, still.clients.length, splitOf(still));
-  const { under, over } = layersOf(still, layout, colours);
+  const hasOwnClient = still.clients[0]?.own !== undefined;
+  const layout = layoutOf(
+    { ...form, hasStrips, hasOwnClient, isGuided: still.subject !== undefined },
+    still.replicas.length,
+    still.clients.length,
+    splitOf(still),
+  );
+  const { under, over } = posterLayersOf(still, layout, colours);
   return documentOf(layout, colours, under.join("") + drawMarks(still.packets, layout, colours) + over.join(""));
 }
 
@@ -41,8 +48,9 @@ export function pictureOf(still, form) {
  * @param {Parameters<typeof guidedStill>[3]} context
  */
 export function captionedStill(frame, packets, now, context) {
-  if (frame.story.steps > 0) return guidedStill(frame, packets, now, context);
-  return stillOf(frame, packets, now, context.forecast, mentionsIn(context.sentence, frame));
+  const { sentence, forecast } = context;
+  if (frame.story.steps > 0) return withDecision(frame, guidedStill(frame, packets, now, context), sentence);
+  return withDecision(frame, freeStill(frame, packets, now, { forecast, mentions: mentionsIn(sentence, frame) }), sentence);
 }
 
 /**
@@ -80,6 +88,7 @@ export function pictureText(still) {
   const split = splitOf(still);
   return (
     still.replicas.map(({ role, view }, id) => `Replica ${id}: ${role}, view ${shortViewText(view)}.`).join(" ") +
-    (split ? ` Network partition: ${splitText(split)}.` : "")
+    (split ? ` Network partition: ${splitText(split)}.` : "") +
+    (still.decision ? ` R${still.decision.replica}: ${still.decision.label}.` : "")
   );
 }

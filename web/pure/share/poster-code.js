@@ -5,6 +5,7 @@
  * (two base-36 digits per number) and a label. Posts store these codes, so the format cannot change.
  */
 
+import { loggedEntries } from "../replica-state.js";
 import { entryName, logColumns } from "../data.js";
 import { isShown } from "../groups.js";
 import { hueIndex } from "../stage/palette.js";
@@ -206,15 +207,15 @@ function linesOf(label, ending, count) {
 function logs({ frame: { replicas }, choice }) {
   const ops = logColumns(Math.max(...replicas.map(({ head }) => head)), OPS, opsOf(choice.ops, OPS), OPS - 1);
   const [column, row] = [WIDTH / OPS, 900 / replicas.length];
-  return replicas.flatMap(({ id, log, pinned }, index) => {
+  return replicas.flatMap((replica, index) => {
     const y = 50 + (index + 0.5) * row;
-    const cells = [...pinned, ...log]
+    const cells = loggedEntries(replica)
       .filter(({ op, state }) => ops.includes(op) && state !== "missing")
       .map(({ op, view, state }) => {
         const x = LEFT + ops.indexOf(op) * column;
         return mark(state === "committed" ? "f" : "r", colourOf(view ?? 0), [x, y - row * 0.4, x + column - GRID, y + row * 0.4], `op ${op}`);
       });
-    return [text(LEFT / 2, y, `R${id}`), ...cells];
+    return [text(LEFT / 2, y, `R${replica.id}`), ...cells];
   });
 }
 

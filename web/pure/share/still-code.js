@@ -6,7 +6,7 @@
 import { CELLS } from "../stage/logs.js";
 import { VERDICTS } from "../stage/sides.js";
 import { hueIndex } from "../stage/palette.js";
-import { classOf, isAboutOp } from "../message-kinds.js";
+import { classOf, isAboutOp, KINDS } from "../message-kinds.js";
 import { entryName, isHandover } from "../data.js";
 import { BitReader, BitWriter, repeat } from "./bits.js";
 import { readSubject, writeSubject } from "./subject-code.js";
@@ -41,6 +41,8 @@ const OLDER_CELL_STATES = [0, 1, 2, 1, 1, 2, 0, 1];
 /** More characters of a message than any entry shows. */
 const MESSAGE_MAX = 14;
 const CLIENT_STATES = /** @type {const} */ (["idle", "registers", "asks"]);
+/** In place of a client's state, this marks the own client. Its word, its stage and its state follow. */
+const OWN_CLIENT = 3;
 const BLOCKS = /** @type {const} */ (["", "cut", "partitioned"]);
 const SIGNS = /** @type {const} */ (["", "filter", "hold"]);
 
@@ -98,7 +100,9 @@ function write(still) {
       before = cell;
     }
   }
-  for (const { state, request, target, queued } of clients) {
+  for (const { state, request, target, queued, own } of clients) {
+    if (own) bits.put(OWN_CLIENT, 2);
+    for (const text of own ?? []) bits.string([...text].slice(0, MESSAGE_MAX).join(""));
     bits.put(CLIENT_STATES.indexOf(state), 2);
     bits.put(target, 4);
     bits.number(request);
@@ -138,6 +142,9 @@ function write(still) {
   bits.flag(ops.length > 0);
   if (ops.length > 0) writeLogs(bits, { replicas, ops, kept });
   if (ops.length > 0 && still.subject) writeSubject(bits, still, still.subject);
+  else bits.flag(false);
+  bits.flag(true);
+  writeFilters(bits, lanes);
   return FORMAT_VERSION + bits.text();
 }
 
@@ -145,7 +152,11 @@ function write(still) {
 function withAllColumns(still) {
   if (!still.subject) return still;
   const empty = { state: /** @type {const} */ (""), hue: 0, isDamaged: false };
-  const replicas = still.replicas.map((replica) => ({ ...replica, cells: Array.from({ length: CELLS }, (_, index) => replica.cells[index] ?? empty) }));
+  const { op, tiles } = still.subject;
+  const replicas = still.replicas.map((replica, id) => {
+    const drawn = replica.cells.map((cell, index) => (still.ops[index] === op && tiles[id]?.cell) || cell);
+    return { ...replica, cells: Array.from({ length: CELLS }, (_, index) => drawn[index] ?? empty) };
+  });
   const ops = Array.from({ length: still.ops.length > 0 ? CELLS : 0 }, (_, index) => still.ops[index] ?? (still.ops.at(-1) ?? 0) + index);
   return { ...still, replicas, ops, kept: still.kept.filter((op) => still.ops.includes(op)) };
 }
@@ -191,6 +202,27 @@ function readLogs(bits, still) {
   still.kept = repeat(bits.number(), () => bits.one(still.ops, 3));
 }
 
+/** Writes the kinds of message that each filter drops. @param {BitWriter} bits @param {StillLane[]} lanes */
+function writeFilters(bits, lanes) {
+  for (const { kinds = [] } of lanes.filter(({ sign }) => sign)) {
+    const numbers = KINDS.flatMap((kind, number) => (kinds.includes(kind) ? [number] : []));
+    bits.number(numbers.length);
+    for (const number of numbers) bits.put(number, 5);
+  }
+}
+
+/** @param {BitReader} bits @param {StillLane[]} lanes */
+function readFilters(bits, lanes) {
+  for (const lane of lanes) if (lane.sign) lane.kinds = repeat(bits.number(), () => bits.one(KINDS, 5));
+}
+
+/** @param {BitReader} bits @returns {import("./still.js").StillClient} */
+function readClient(bits) {
+  const state = bits.take(2);
+  if (state === OWN_CLIENT) return { own: [bits.string(), bits.string()], ...readClient(bits) };
+  return { state: CLIENT_STATES[state], target: bits.take(4), request: bits.number(), queued: bits.number() };
+}
+
 /** @param {string} code @returns {Still | null} null if the code is invalid or truncated */
 export function readStill(code) {
   if (!code.startsWith(FORMAT_VERSION) || code.length > READ_MAX) return null;
@@ -219,7 +251,7 @@ export function readStill(code) {
         });
         return { role, view, wait, cells, hasDiskTrouble, isClockOff, isBroken };
       }),
-      clients: repeat(clientCount, () => ({ state: bits.one(CLIENT_STATES, 2), target: bits.take(4), request: bits.number(), queued: bits.number() })),
+      clients: repeat(clientCount, () => readClient(bits)),
       lanes: repeat(bits.number(), () => {
         const [from, to, block, hasMore] = [end(), end(), bits.one(BLOCKS, 2), bits.flag()];
         /** @type {Pick<StillLane, "isClogged" | "waiting" | "sign" | "delay">} */
@@ -241,6 +273,7 @@ export function readStill(code) {
       if (hasSection()) still.outlooks = repeat(replicaCount, () => ({ verdict: bits.one(VERDICTS, 4), running: bits.take(4) }));
       if (hasSection()) readLogs(bits, still);
       if (hasSection()) readSubject(bits, still);
+      if (hasSection()) readFilters(bits, still.lanes);
     }
     return still;
   } catch (error) {

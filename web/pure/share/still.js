@@ -1,5 +1,6 @@
 /** A drawable snapshot of the cluster: replicas, logs, clients, link faults and packets in flight. */
 
+import { ownWrite, writeState } from "../data.js";
 import { isShown } from "../groups.js";
 import { outlooksOf } from "../stage/forecast.js";
 import { carriedCells, CELLS, isBusy, logsOf } from "../stage/logs.js";
@@ -13,6 +14,7 @@ import { membershipNote } from "../stage/membership.js";
 import { withoutMembers } from "../views.js";
 
 /** @typedef {import("../stage/logs.js").Cell} StillCell */
+/** @import { Pill } from "../decisions/choice.js" */
 
 /**
  * @typedef {object} StillReplica
@@ -33,8 +35,8 @@ import { withoutMembers } from "../views.js";
  * @property {boolean} isBroken whether it is involved in an invariant violation whose cause has not been fixed
  */
 
-/** @typedef {{ state: "idle" | "registers" | "asks", request: number, target: number, queued: number, note?: string, hasRead?: boolean, result?: WriteResult }} StillClient */
-/** @typedef {{ name: string, state: "pending" | "acknowledged" | "lost" }} WriteResult what became of a client's last write */
+/** @typedef {{ state: "idle" | "registers" | "asks", request: number, target: number, queued: number, note?: string, hasRead?: boolean, result?: WriteResult, own?: [word: string, stage: string] }} StillClient own: set for the visitor's own client */
+/** @typedef {{ name: string, state: "queued" | "pending" | "acknowledged" | "lost" }} WriteResult what became of a client's last write */
 
 /**
  * @typedef {object} StillLane one direction of a network link that has a fault
@@ -45,6 +47,7 @@ import { withoutMembers } from "../views.js";
  * @property {number} waiting
  * @property {number} ticksLeft ticks until the clog ends; 0 if it is random, or lasts until healed
  * @property {"" | "filter" | "hold"} sign
+ * @property {string[]} [kinds] the messages that it drops or holds
  * @property {number} delay extra latency, in ticks
  */
 
@@ -54,7 +57,7 @@ import { withoutMembers } from "../views.js";
  */
 
 /**
- * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, isPredicting?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject }} Still
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, decision?: Pill | undefined, hiddenDecisions?: Pill["kind"][], isPredicting?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes; ops: those in the
  *   logs, none in older codes; kept: the ops to show first; idleClogs: the ends of randomly clogged links that hold nothing;
  *   mentions: what the sentence names; subject: what a guided frame is about
@@ -63,6 +66,9 @@ import { withoutMembers } from "../views.js";
 const LOCAL_READ_TICKS = 20;
 /** A smaller lag shows as missing entries. */
 const LAG_MIN = 3;
+
+/** A log that awaits a snapshot can consist of a header alone. @param {import("../types.js").Replica} replica */
+const lastHeld = ({ log, checkpoint, commit_min }) => log.findLast(({ label }) => label)?.op ?? Math.max(checkpoint, commit_min);
 
 /**
  * @param {import("../types.js").Frame} frame
@@ -93,7 +99,7 @@ export function stillOf(frame, packets, now, forecast = {}, mentions = undefined
         truncated: [...new Set(frame.truncated.flatMap((each) => (each.replica === replica.id ? [each.entry.op] : [])))].sort((a, b) => a - b),
         ...truncatedText(frame, replica.id),
         ...(isBusy(frame) && { commit: replica.commit_min }),
-        ...(frame.lags[replica.id] >= LAG_MIN && { lag: { ops: frame.lags[replica.id], head: replica.head } }),
+        ...(frame.lags[replica.id] >= LAG_MIN && { lag: { ops: frame.lags[replica.id], head: lastHeld(replica) } }),
         ...(replica.view === frame.first_view && { isInFirstView: true }),
         hasDiskTrouble: diskFaults(replica).length > 0,
         isClockOff: isClockOff(replica),
@@ -107,6 +113,7 @@ export function stillOf(frame, packets, now, forecast = {}, mentions = undefined
       queued,
       ...writeNote(frame, id, state !== "waiting" && state !== "registering"),
       ...localRead(frame, id),
+      ...(id === frame.own_client && { own: ownStatus(frame) }),
     })),
     quorums: [frame.quorums.replication, frame.quorums.view_change],
     outlooks: outlooksOf(frame, forecast),
@@ -143,10 +150,17 @@ export function stillPacket(frame, { packet, part, isQueued, isStopped, isLost }
  * @param {boolean} isIdle
  */
 function writeNote({ data: { writes } }, client, isIdle) {
-  const { text, state } = writes.findLast((write) => write.client === client) ?? {};
-  if (!text || !(isIdle || state === "pending")) return {};
+  const write = writes.findLast((each) => each.client === client);
+  if (!write?.text || !(isIdle || write.state === "pending")) return {};
+  const [text, state] = [write.text, writeState(write)];
   const letters = [...text];
   return { note: `“${letters.length > 5 ? `${letters.slice(0, 4).join("")}…` : text}” ${state === "acknowledged" ? "acked" : state}` };
+}
+
+/** @param {import("../types.js").Frame} frame @returns {[string, string]} the own client's word and its stage, or empty strings */
+function ownStatus(frame) {
+  const write = ownWrite(frame);
+  return [write?.text ?? "", write?.stage ?? ""];
 }
 
 /**
@@ -223,6 +237,7 @@ function laneWith(wire, frame) {
   const isRandom = isRandomClog(wire, frame);
   const clogged = isRandom ? waiting > 0 : staysClogged(wire, tick);
   const ticksLeft = clogged && !isRandom ? (wire.clogged_until ?? tick) - tick : 0;
+  const kinds = filtered.length > 0 ? filtered : held;
   const block = cut ? "cut" : partitioned ? "partitioned" : "";
   return {
     from,
@@ -232,6 +247,7 @@ function laneWith(wire, frame) {
     ticksLeft,
     waiting: clogged ? waiting : 0,
     sign: filtered.length > 0 ? "filter" : held.length > 0 ? "hold" : "",
+    ...(kinds.length > 0 && { kinds }),
     delay,
   };
 }

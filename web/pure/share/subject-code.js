@@ -1,11 +1,11 @@
-/** The last section of a poster's code: what a guided drawing adds to the cluster. Older readers ignore it. */
+/** A section of a poster's code: what a guided drawing adds to the cluster. Older readers ignore it. */
 
 import { hueIndex } from "../stage/palette.js";
 import { repeat } from "./bits.js";
 
 /** @typedef {import("./still.js").Still} Still */
 
-const RESULTS = /** @type {const} */ (["pending", "acknowledged", "lost"]);
+const RESULTS = /** @type {const} */ (["pending", "acknowledged", "lost", "queued"]);
 /** More characters than any tile or label shows. */
 const TEXT_MAX = 28;
 

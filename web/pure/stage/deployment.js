@@ -18,3 +18,6 @@ export function lettersOf(placement, count) {
   const pattern = "abc".slice(0, Number(placement) || 0) || placement;
   return Array.from({ length: count }, (_, id) => pattern.charAt(id % pattern.length));
 }
+
+/** @param {import("../types.js").Frame} frame @returns {boolean} whether some machine is a spare, or was one */
+export const hasHadSpares = ({ view, replica_count }) => view.configuration > 1 || view.members.length < replica_count;

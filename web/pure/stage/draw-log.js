@@ -31,6 +31,9 @@ const ONE_LINE = 13;
 /** The room for a user's message in an entry of one line. */
 const MESSAGE_WIDTH = 26;
 
+/** @param {Cell} cell */
+const isEmpty = ({ state, isDamaged, isBroken }) => !state && !isDamaged && !isBroken;
+
 /**
  * The size of an entry. In small logs, only an entry that the reader is told about has a label.
  * @param {LogSize} log
@@ -51,7 +54,7 @@ export function entrySize({ cell }, op, isKept, isMessage) {
  * @returns {Column[]} from left to right
  */
 export function columnsOf({ ops, kept, replicas, subject }, log) {
-  const isUsed = (/** @type {number} */ index) => replicas.some(({ cells }) => cells[index]?.state || cells[index]?.isDamaged || cells[index]?.isBroken);
+  const isUsed = (/** @type {number} */ index) => replicas.some(({ cells }) => cells[index] && !isEmpty(cells[index]));
   const indexes = [...(replicas[0]?.cells.keys() ?? [])];
   const newestFirst = indexes.slice(0, indexes.findLastIndex(isUsed) + 1).reverse();
   const keptIndexes = kept.map((op) => ops.indexOf(op)).filter((index) => index >= 0);
@@ -102,7 +105,7 @@ export function trayOf(layout, log, name, columns) {
 export function drawLog({ replicas, mentions }, id, columns, log, colours) {
   const { cells, role, lag } = replicas[id];
   const tray = { width: trayWidth(columns, log), height: log.height };
-  const isBlank = columns.every(({ index, op }) => op > (lag?.head ?? op) && !cells[index].state && !cells[index].isBroken && !mentions?.ops.includes(op));
+  const isBlank = columns.every(({ index, op }) => op > (lag?.head ?? op) && isEmpty(cells[index]) && !mentions?.ops.includes(op));
   if (lag && isBlank && log.height >= ONE_LINE) {
     const label = lag.head > 0 ? `ends at op ${lag.head}` : "empty log";
     return drawTray(tray, colours) + fitted(0, label, Math.min(14, log.height - 3), tray.width - 6, colours.ink);
@@ -136,10 +139,11 @@ export function drawTiles({ replicas, mentions }, subject, id, columns, colours)
     const { index, op, x } = column;
     const [cell, tile] = [cells[index], op === subject.op ? subject.tiles[id] : undefined];
     const isMarked = tile !== undefined || cell.isBroken || cell.isDamaged;
-    if (!isMarked && cell.state === "") return "";
     const isNamed = isMarked || mentions?.ops.includes(op);
-    const entry = drawEntry(cell, column, colours, { op, isDown: isDownRole(role), tile });
-    return at({ x, y: 0 }, isNamed || subject.op === 0 ? entry : tag("g", { opacity: DIMMED }, entry));
+    // A dimmed header would pass for the entry.
+    if ((!isMarked && cell.state === "") || (!isNamed && cell.state === "header")) return "";
+    const entry = drawEntry(tile?.cell ?? cell, column, colours, { op, isDown: isDownRole(role), tile });
+    return at({ x, y: 0 }, isNamed || subject.op === 0 || subject.own ? entry : tag("g", { opacity: DIMMED }, entry));
   });
   return entries.join("");
 }
@@ -183,11 +187,12 @@ export function drawEntry(cell, size, colours, notes) {
   const { sheet, ink, faint, edge, quorum, on, bad, views } = colours;
   const { state, isDamaged, isBroken } = cell;
   const { width, height } = size;
-  const colour = state === "" ? edge : notes.isDown ? faint : state === "snapshot" ? quorum : (views[cell.hue] ?? ink);
+  const isGap = state === "" && !isDamaged;
+  const colour = isGap ? edge : notes.isDown ? faint : state === "snapshot" ? quorum : (views[cell.hue] ?? ink);
   const isCommitted = state === "done" || state === "snapshot";
-  const face = isCommitted ? on : state === "" ? faint : colour;
+  const face = isCommitted ? on : isGap ? faint : colour;
   const isDashed = ["", "memory", "header", "truncated"].includes(state);
-  const thickness = height < ONE_LINE || state === "" ? 1 : 1.6;
+  const thickness = height < ONE_LINE || isGap ? 1 : 1.6;
   const crack = isDamaged && crackPath(width / 2 - Math.min(width, 14), -height / 2, Math.min(width, 14), height);
   const words = notes.tile
     ? tileLines(notes.tile, size, face, isCommitted)
@@ -236,7 +241,7 @@ function oneLine({ request, state }, { width, height }, face, op) {
 }
 
 /** @param {Cell} cell @param {{ width: number, height: number }} size @param {string} face @param {Palette} colours @param {Parameters<typeof drawEntry>[3]} notes */
-function twoLines({ state, request, view, isBroken }, { width, height }, face, { bad, on }, { op, hasView, isMissed }) {
+function twoLines({ state, request, view, isBroken, isDamaged }, { width, height }, face, { bad, on }, { op, hasView, isMissed }) {
   const isMessage = Boolean(request?.text) && state !== "header";
   const [small, large] = [Math.max(10, height * 0.26), Math.max(11.5, height * (isMessage ? 0.42 : 0.28))];
   const word = {
@@ -244,7 +249,8 @@ function twoLines({ state, request, view, isBroken }, { width, height }, face, {
     snapshot: isMessage || (request && isHandover(request)) ? "" : "snapshot",
     "": isMissed ? "missing" : "",
   }[/** @type {string} */ (state)];
-  const name = word || (request ? entryName(request) : "");
+  const intactName = word || (request ? entryName(request) : "");
+  const name = isDamaged && !request ? "damaged" : intactName;
   const [triangle, mark] = alarmPaths(5.5);
   const icon = isBroken
     ? tag("path", { d: triangle, fill: bad, stroke: on }) + line(mark, on, 1.3)

@@ -1,5 +1,6 @@
 /** Draws the network as SVG markup: links, faults on links, and a network partition as boxes with walls between them. */
 
+import { clientSize } from "./areas.js";
 import { isDownRole, isSpareRole } from "../replica-state.js";
 import { boxAround, curveOf, curvePath, isFree, OBSTACLE, placeOf, pointOn, round, takenBoxes } from "./geometry.js";
 import { FAULT } from "./palette.js";
@@ -14,6 +15,10 @@ import { at, line, pill, pillWidth, tag, text } from "./svg.js";
 
 /** With more faulty links than this, their labels would hide the cluster. */
 const LABELS_MAX = 4;
+/** How many points stand for a link when a label is placed. */
+const LANE_STOPS = 12;
+/** How many kinds of message the label of a filter names. It counts the rest. */
+const KIND_NAMES_MAX = 2;
 
 /** The hint on each empty side of a partition that is being edited. A poster never needs it. @param {Layout} layout @param {Palette} colours */
 export function drawEmptySides({ split, regions }, { soft }) {
@@ -138,6 +143,12 @@ export function visibleLinks(still, layout) {
   return links;
 }
 
+/** @param {Still} still @param {Layout} layout @returns {import("./geometry.js").Box[]} roughly where packets travel */
+export function linkBoxes(still, layout) {
+  const curves = visibleLinks(still, layout).map(({ a, b }) => curveOf(layout, a, b));
+  return curves.flatMap((curve) => Array.from({ length: LANE_STOPS }, (_, stop) => boxAround(pointOn(curve, (stop + 0.5) / LANE_STOPS), 16, 16)));
+}
+
 /**
  * @param {Still} still
  * @param {Layout} layout
@@ -147,18 +158,19 @@ export function visibleLinks(still, layout) {
  */
 export function drawLinks(still, layout, { edge, ink }) {
   const links = visibleLinks(still, layout);
-  const isBusy = links.filter(({ faults }) => faults.some(laneText)).length > LABELS_MAX;
+  const isBusy = links.filter(({ faults }) => faults.some((lane) => laneText(lane, 0))).length > LABELS_MAX;
   const scale = round(layout.scale * (isBusy ? 0.7 : 1));
   const size = Math.max(10, 11.5 * scale);
   let [open, dead, marks, labels] = ["", "", "", ""];
   const taken = takenBoxes(layout);
-  /** Puts a label at the first of these spots that is free. @type {(label: string, size: number, spots: Point[], isInverted?: boolean) => void} */
+  /** Puts a label at the first of these spots that is free, if any. @type {(label: string, size: number, spots: Point[], isInverted?: boolean) => boolean} */
   const addLabel = (label, size, spots, isInverted) => {
     const [width, height] = [pillWidth(label, size), size * 1.44];
     const spot = spots.find((each) => isFree(layout, taken, boxAround(each, width, height)));
-    if (!spot) return;
+    if (!spot) return false;
     taken.push(boxAround(spot, width + 2, height + 2));
     labels += at(spot, isInverted ? pill(0, label, size, FAULT.ink, FAULT.fill) : pill(0, label, size, FAULT.fill, FAULT.ink));
+    return true;
   };
   addLabel("one-way", 11 * Math.max(0.9, layout.scale), oneWaySpots(layout), true);
   // Text cannot be read on a wall's stripes. Entries do cross a one-way wall.
@@ -169,7 +181,7 @@ export function drawLinks(still, layout, { edge, ink }) {
     const label = only ? `${nodeLabel(only)} only` : "cut off";
     const { x, y } = placeOf(layout, client);
     const width = pillWidth(label, size - 1.5);
-    const spot = { x: Math.max(width / 2, x), y: y + layout.client.y + (layout.client.y > 15 ? 6 : 4) };
+    const spot = { x: Math.max(width / 2, x), y: y + clientSize(layout, client).y + (layout.client.y > 15 ? 6 : 4) };
     taken.push(boxAround(spot, width, size * 1.44));
     labels += at(spot, pill(0, label, size - 1.5, FAULT.fill, FAULT.ink));
   }
@@ -191,9 +203,13 @@ export function drawLinks(still, layout, { edge, ink }) {
       const obstacle = drawObstacle(lane.block ? "cut" : lane.isClogged ? "clog" : "other", hasArrow, curve.angle, ink);
       marks += at(pointOn(curve, OBSTACLE), queue + obstacle, `rotate(${curve.angle})scale(${scale})`);
     }
-    const label = [...new Set(faults.map((lane) => laneText({ ...lane, waiting })))].filter(Boolean).join(", ");
-    if (!label || isBusy || isSevered) continue;
-    addLabel(label, size, labelSpots(curveOf(layout, a, b), { width: pillWidth(label, size), height: size * 1.44 }, 14 * scale + size));
+    if (isBusy || isSevered) continue;
+    for (let names = still.hidesNames ? 0 : KIND_NAMES_MAX; names >= 0; names -= 1) {
+      const label = [...new Set(faults.map((lane) => laneText({ ...lane, waiting }, names)))].filter(Boolean).join(", ");
+      const extent = { width: pillWidth(label, size), height: size * 1.44 };
+      if (names > 1 && extent.width > layout.width / 3) continue;
+      if (!label || addLabel(label, size, labelSpots(curveOf(layout, a, b), extent, 14 * scale + size))) break;
+    }
   }
   return {
     lines: line(open, edge, 1.2, { "stroke-opacity": links.length > 20 ? 0.45 : 0.8 }) + line(dead, edge, 1, { "stroke-dasharray": "1 6" }),
@@ -234,8 +250,16 @@ function labelSpots(curve, { width, height }, reach) {
   return [...nearest, ...farther];
 }
 
-/** @param {import("../share/still.js").StillLane} lane */
-function laneText({ isClogged, waiting, ticksLeft, sign, delay }) {
+/** @param {import("../share/still.js").StillLane} lane @param {number} names how many kinds of message to name */
+function laneText({ isClogged, waiting, ticksLeft, sign, kinds = [], delay }, names) {
   if (isClogged) return `${waiting} queued${ticksLeft ? ` · ${(Math.ceil(ticksLeft / 10) / 10).toFixed(1)} s` : ""}`;
+  if (names > 0 && kinds.length > 0) return `${sign === "filter" ? "drops" : "holds"} ${kindsText(kinds, names)}`;
   return sign || (delay ? `+${delay * 10} ms` : "");
+}
+
+/** @param {string[]} kinds of message @param {number} names */
+function kindsText(kinds, names) {
+  if (kinds.join() === "Prepare,RepairPrepare") return "Prepares";
+  const named = kinds.slice(0, names).join(", ");
+  return kinds.length > names ? `${named} +${kinds.length - names}` : named;
 }

@@ -1,22 +1,15 @@
-/** Draws replicas and clients as SVG markup, each centred on the origin. */
+/** Draws replicas as SVG markup, each centred on the origin. */
 
 import { isDownRole, isSpareRole } from "../replica-state.js";
 import { arcPath } from "./geometry.js";
 import { captionWidth, DETAIL } from "./areas.js";
 import { FAULT, hueIndex } from "./palette.js";
 import { alarmPaths, badgePath, clockHands, crossPath, diskPaths } from "./shapes.js";
-import { at, BOLD, fitted, halo, line, pill, pillWidth, tag, text, textWidth } from "./svg.js";
+import { at, BOLD, fitted, halo, line, pill, tag, text } from "./svg.js";
 import { configurationOf, shortViewText } from "../views.js";
 
 /** @typedef {import("./palette.js").Palette} Palette */
 /** @typedef {import("../share/still.js").StillReplica} Replica */
-
-/** What a client's box says of its write, and the mark that stands for it in a small box. */
-const RESULTS = {
-  pending: { words: ["pending"], mark: " …" },
-  acknowledged: { words: ["acknowledged", "acked"], mark: " ✓" },
-  lost: { words: ["lost"], mark: " ×" },
-};
 
 /**
  * @param {Replica} replica
@@ -83,26 +76,4 @@ export function drawWarnings({ hasDiskTrouble, isClockOff, isBroken }, r, { stag
 /** The time left on the replica's next timeout, or the progress of a joining one. @param {Replica} replica @param {number} r @param {Palette} colours */
 export function drawTimer({ wait, view }, r, { views, ink }) {
   return wait > 0 ? line(arcPath({ x: 0, y: 0 }, r * 0.96, wait), views[hueIndex(view)] ?? ink, r * 0.08) : "";
-}
-
-/**
- * @param {import("../share/still.js").StillClient} client
- * @param {number} id
- * @param {import("./geometry.js").Point} half half the width and height of its box
- * @param {Palette} colours
- */
-export function drawClient({ state, request, queued, note, result }, id, { x, y }, { sheet, edge, ink, soft, on, bad }) {
-  const [isIdle, isLarge] = [state === "idle" && !note && !result, y > 15];
-  const colour = result?.state === "lost" ? bad : ink;
-  const isWide = x > 40;
-  const size = isWide ? 12.5 : 11;
-  const results = result ? [`${result.name} `, ""].flatMap((name) => RESULTS[result.state].words.map((word) => name + word)) : [];
-  const status = results.find((each) => textWidth(each, size) <= 2.1 * x) ?? note;
-  const detail = isLarge ? (status ?? (isIdle ? (isWide ? "" : "client") : state === "asks" ? `request #${request}` : "registering")) : "";
-  return (
-    tag("rect", { x: -x, y: -y, width: 2 * x, height: 2 * y, rx: y * 0.45, fill: sheet, stroke: isIdle ? edge : colour, "stroke-width": isIdle ? 1.2 : 1.8 }) +
-    text(detail ? -7 : 0, `${isWide ? "Client " : ""}C${id}${result && !isLarge ? RESULTS[result.state].mark : ""}`, Math.min(14, y + 1), colour, BOLD) +
-    (detail && fitted(8, detail, size, 2 * x - 6, status ? colour : soft)) +
-    (queued > 0 ? at({ x: Math.max(x, 9 + pillWidth(`+${queued}`, 11) / 2), y: 4 - y }, pill(0, `+${queued}`, 11, ink, on)) : "")
-  );
 }

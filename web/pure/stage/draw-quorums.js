@@ -1,15 +1,13 @@
 /** Draws each quorum as a translucent band around its members, so that their overlap can be seen. */
 
-import { visibleLinks } from "./draw-network.js";
-import { between, boxAround, curveOf, isFree, placeOf, pointOn, round } from "./geometry.js";
+import { linkBoxes } from "./draw-network.js";
+import { between, boxAround, isFree, placeOf, round } from "./geometry.js";
 import { at, BOLD, fitted, halo, tag, textWidth } from "./svg.js";
 
 /** @typedef {import("./geometry.js").Point} Point */
 /** @typedef {import("./layout.js").Layout} Layout */
 /** @typedef {import("./geometry.js").Box} Box */
 
-/** How many points stand for a link when a label is placed. */
-const LANE_STOPS = 12;
 /** The points that stand for a band between two members. */
 const ALONG = [0.2, 0.35, 0.5, 0.65, 0.8];
 
@@ -22,8 +20,7 @@ const ALONG = [0.2, 0.35, 0.5, 0.65, 0.8];
  */
 export function drawQuorums(still, layout, colours, taken) {
   const quorums = still.subject?.quorums ?? [];
-  const curves = quorums.length === 0 ? [] : visibleLinks(still, layout).map(({ a, b }) => curveOf(layout, a, b));
-  const lanes = curves.flatMap((curve) => Array.from({ length: LANE_STOPS }, (_, stop) => boxAround(pointOn(curve, (stop + 0.5) / LANE_STOPS), 16, 16)));
+  const lanes = quorums.length === 0 ? [] : linkBoxes(still, layout);
   let [bands, labels] = ["", ""];
   for (const [index, quorum] of quorums.entries()) {
     const colour = colours.views[quorum.hue] ?? colours.ink;
@@ -32,6 +29,8 @@ export function drawQuorums(still, layout, colours, taken) {
     const points = quorum.members.map((id) => placeOf(layout, `${id}`));
     const others = Object.keys(layout.logs).flatMap((name) => (quorum.members.includes(Number(name)) ? [] : [placeOf(layout, name)]));
     bands += tag("path", { d: bandPath(points, others, reach, layout.radius), fill: colour, "fill-opacity": 0.15 });
+    // The tally says the same, with its count.
+    if (quorum.awaits && quorum.awaits === still.decision?.kind) continue;
     const place = (/** @type {Box[]} */ avoided) => placeLabel(quorum.labels, labelRays(points, layout), reach, layout, avoided);
     const rivals = quorums.flatMap((other) => (other === quorum ? [] : bandBoxes(other.members, layout)));
     // If it can, a label stays off the other band, and off the links, where packets travel.

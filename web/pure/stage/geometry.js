@@ -1,6 +1,6 @@
 /** Geometry within a layout: link curves, packet positions, timer arcs and label placement. */
 
-import { captionHeight, captionWidth } from "./areas.js";
+import { captionHeight, captionWidth, clientSize, OWN_NODE } from "./areas.js";
 import { isClient, isWalled, sideOf } from "./sides.js";
 
 /**
@@ -51,13 +51,14 @@ export function curveOf(layout, from, to) {
 
 /** @param {Layout} layout @param {string} from @param {string} to @param {number} bend as a share of the distance @returns {Curve} */
 function bentCurve(layout, from, to, bend) {
-  const { radius, client } = layout;
+  const { radius } = layout;
   const [start, end] = [placeOf(layout, from), placeOf(layout, to)];
   const [dx, dy] = [end.x - start.x, end.y - start.y];
   const rim = (/** @type {string} */ name, /** @type {Point} */ centre, /** @type {number} */ sign) => {
     const [x, y] = [(sign * dx) / 2 - dy * bend, (sign * dy) / 2 + dx * bend];
     const distance = Math.hypot(x, y) || 1;
     const reach = radius + 3 + (y > distance * 0.85 ? captionHeight(radius) : 0);
+    const client = clientSize(layout, name);
     const part = Math.min(1, isClient(name) ? 1 / Math.max(Math.abs(x) / client.x, Math.abs(y) / client.y) : reach / distance);
     return { x: centre.x + x * part, y: centre.y + y * part };
   };
@@ -70,6 +71,8 @@ function bentCurve(layout, from, to, bend) {
 function bestBend(layout, from, to) {
   const others = Object.entries(layout.nodes).filter(([name]) => name !== from && name !== to);
   const logs = logBoxes(layout);
+  const { own } = layout;
+  if (own && to !== OWN_NODE) logs.push(boxAround(placeOf(layout, OWN_NODE), 2 * own.x + 8, 2 * own.y + 8));
   let [best, least] = [0, Number.POSITIVE_INFINITY];
   for (let step = 0; step < 17 && least > 0; step += 1) {
     const bend = Math.ceil(step / 2) * (step % 2 ? 0.07 : -0.07);
@@ -201,8 +204,9 @@ function logBoxes(layout) {
  * @returns {Box[]}
  */
 export function takenBoxes(layout) {
-  const { nodes, radius, client, regions, footer } = layout;
+  const { nodes, radius, regions, footer } = layout;
   const boxes = Object.entries(nodes).flatMap(([name, { x, y }]) => {
+    const client = clientSize(layout, name);
     if (isClient(name)) return [boxAround({ x, y }, 2 * (client.x + CLEAR), 2 * (client.y + CLEAR)), boxAround({ x: x + Math.max(client.x, 24), y: y + 4 - client.y }, 30, 16)];
     const caption = captionHeight(radius);
     const side = 2 * (radius + CLEAR);

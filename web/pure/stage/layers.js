@@ -1,61 +1,86 @@
 /** The cluster drawing without its packets, in layers that the live view can cache. */
 
+import { drawPill, placePill } from "../decisions/pill.js";
 import { opsText } from "../table/choice.js";
 import { columnsOf, drawLog, drawStanding, drawTiles, trayOf } from "./draw-log.js";
 import { drawEmptySides, drawIdleClogs, drawLinks, drawRegions, drawWalls } from "./draw-network.js";
-import { drawClient, drawReplica, drawTimer, drawWarnings } from "./draw-nodes.js";
+import { drawClient, drawOwnClient } from "./draw-clients.js";
+import { drawReplica, drawTimer, drawWarnings } from "./draw-nodes.js";
 import { drawSprites, placeLabel } from "./draw-packets.js";
 import { drawQuorums } from "./draw-quorums.js";
-import { logPlace, placeOf } from "./geometry.js";
+import { boxAround, logPlace, placeOf } from "./geometry.js";
 import { DIMMED } from "./palette.js";
 import { isClient } from "./sides.js";
 import { at, tag } from "./svg.js";
 
+/** @import { Memo } from "../memo.js" */
+/** @import { Still } from "../share/still.js" */
+/** @import { Box } from "./geometry.js" */
+/** @import { Layout } from "./layout.js" */
+/** @import { Palette } from "./palette.js" */
+
+/** @typedef {import("../decisions/choice.js").Pill & { box: import("./geometry.js").Box }} ShownDecision */
+
 /**
- * @param {import("../share/still.js").Still} still
- * @param {import("./layout.js").Layout} layout
- * @param {import("./palette.js").Palette} colours
- * @param {import("../memo.js").Memo} [memo] skips a layer whose inputs are as they were in the last call
- * @returns {{ under: string[], over: string[], taken: import("./geometry.js").Box[] }} the markup of the layers under and over the packets,
- *   bottom first, and the areas that packets must not cover
+ * @typedef {object} Scene
+ * @property {Still} still
+ * @property {Layout} layout
+ * @property {Palette} colours
+ * @property {Memo} memo skips a layer whose inputs are as they were in the last call
+ * @typedef {object} Notes
+ * @property {string} over
+ * @property {string} [clogs]
+ * @property {string} [stem] from the decision to its replica
+ * @property {ShownDecision | null} [decision]
+ * @typedef {(scene: Scene & { taken: Box[], lines: string }) => Notes} Annotate adds what it covers to `taken`
  */
-export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
+
+/** @type {Memo} */
+const uncached = (_, draw) => draw();
+
+/** @param {Still} still @param {Layout} layout @param {Palette} colours @param {Memo} [memo] */
+export const layersOf = (still, layout, colours, memo = uncached) => stack({ still, layout, colours, memo }, fullNotes);
+
+/**
+ * For a poster's code. An embed loads at most 30 kB before it starts, so its script must not reach `fullNotes`.
+ * @param {Still} still
+ * @param {Layout} layout
+ * @param {Palette} colours
+ */
+export const posterLayersOf = (still, layout, colours) => stack({ still, layout, colours, memo: uncached }, () => ({ over: "" }));
+
+/**
+ * @param {Scene} scene
+ * @param {Annotate} annotate
+ * @returns {{ under: string[], over: string[], taken: Box[], decision: ShownDecision | null }} the markup of the
+ *   layers under and over the packets, bottom first, the areas that packets must not cover, and the decision that is drawn
+ */
+function stack({ still, layout, colours, memo }, annotate) {
   const { radius, log } = layout;
   const { replicas, clients, lanes, subject } = still;
-  const links = memo([lanes, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () => drawLinks(still, layout, colours));
+  const links = memo([lanes, still.hidesNames, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () => drawLinks(still, layout, colours));
   const node = (/** @type {string | number} */ name, /** @type {unknown} */ inputs, /** @type {() => string} */ draw) => {
     const isDimmed = subject?.dimmed.includes(Number(name)) ?? false;
     return memo([inputs, isDimmed], () => at(placeOf(layout, `${name}`), isDimmed ? tag("g", { opacity: DIMMED }, draw()) : draw()));
   };
   const columns = log ? columnsOf(still, log) : [];
   const taken = [...links.taken];
-  const truncations = replicas.flatMap(({ truncated, truncatedText, cells }, id) => {
-    if (!log || !truncated?.length) return [];
-    const isReplaced = truncated.some((op) => cells[still.ops.indexOf(op)]?.state !== "truncated");
-    const side = (layout.logs[id]?.y ?? 0) < 0 ? 2 : 3;
-    const name = subject && truncatedText ? `“${truncatedText}”` : `${isReplaced ? "its old " : ""}${opsText(truncated)}`;
-    for (const words of [`truncated ${name}`, `truncated ${opsText(truncated)}`, "truncated"]) {
-      // The log's whole place is taken, even if it holds a single entry.
-      const placed = placeLabel(words, { ...logPlace(layout, `${id}`), width: log.width + 4, height: log.height + 4 }, layout, taken, side);
-      if (placed) return placed;
-    }
-    return [];
-  });
+  const notes = annotate({ still, layout, colours, memo, taken, lines: links.lines });
   const quorums = drawQuorums(still, layout, colours, taken);
   const drawEntries = (/** @type {number} */ id, /** @type {import("./layout.js").LogSize} */ size) =>
     subject ? drawTiles(still, subject, id, columns, colours) : drawLog(still, id, columns, size, colours);
   const under = [
     drawRegions(still, layout, colours) + drawEmptySides(layout, colours),
     quorums.bands,
-    drawIdleClogs(still.idleClogs?.filter((ends) => !ends.some(isClient)) ?? [], layout),
+    notes.clogs ?? "",
     links.lines,
     memo(0, () => drawWalls(layout)),
+    notes.stem ?? "",
     links.marks,
   ];
   const over = [
     ...replicas.flatMap((replica, id) => [
       log && replica.standing === undefined ? at(trayOf(layout, log, `${id}`, columns), drawEntries(id, log)) : "",
-      log && replica.standing ? drawStanding(replica.standing, layout, log, `${id}`, colours) : "",
       node(id, [replica.role, replica.view, replica.commit, replica.lag, replica.isInFirstView, replica.hidesView, replica.isNext], () =>
         drawReplica(replica, radius, colours, id),
       ),
@@ -65,10 +90,53 @@ export function layersOf(still, layout, colours, memo = (_, draw) => draw()) {
       ),
       node(id, [replica.hasDiskTrouble, replica.isClockOff, replica.isBroken], () => drawWarnings(replica, radius, colours)),
     ]),
-    ...clients.map((client, id) => node(`c${id}`, client, () => drawClient(client, id, layout.client, colours))),
+    ...clients.map((client, id) =>
+      node(`c${id}`, client, () => (client.own && layout.own ? drawOwnClient(client, layout.own, colours) : drawClient(client, id, layout.client, colours))),
+    ),
     links.labels,
     quorums.labels,
-    drawSprites(truncations, colours),
+    notes.over,
   ];
-  return { under, over, taken };
+  return { under, over, taken, decision: notes.decision ?? null };
+}
+
+/** What a poster's code does not hold: the decision, truncations, notes on membership and idle clogs. @type {Annotate} */
+function fullNotes({ still, layout, colours, memo, taken, lines }) {
+  const { replicas } = still;
+  const { log } = layout;
+  const pill = pillOf(still);
+  const place = memo(pill ? [pill.replica, pill.label, lines, taken] : null, () => pill && placePill(pill, still, layout, taken));
+  const decision = pill && place ? { ...pill, box: boxAround(place, place.width, place.height) } : null;
+  const { stem, body } = pill && place ? drawPill(pill, place, still, layout, colours) : { stem: "", body: "" };
+  if (place) taken.push(boxAround(place, place.width + 4, place.height + 4));
+  const truncations = replicas.flatMap((_, id) => {
+    if (!log || (decision?.kind === "truncation" && decision.replica === id)) return [];
+    const side = (layout.logs[id]?.y ?? 0) < 0 ? 2 : 3;
+    for (const words of truncationLabels(still, id)) {
+      // The log's whole place is taken, even if it holds a single entry.
+      const placed = placeLabel(words, { ...logPlace(layout, `${id}`), width: log.width + 4, height: log.height + 4 }, layout, taken, side);
+      if (placed) return placed;
+    }
+    return [];
+  });
+  const standings = replicas.map(({ standing }, id) => (log && standing ? drawStanding(standing, layout, log, `${id}`, colours) : ""));
+  const clogs = drawIdleClogs(still.idleClogs?.filter((ends) => !ends.some(isClient)) ?? [], layout);
+  return { over: standings.join("") + body + drawSprites(truncations, colours), clogs, stem, decision };
+}
+
+/** A truncation keeps its words when its pill gives way to a plain label. @param {import("../share/still.js").Still} still */
+function pillOf(still) {
+  const { decision } = still;
+  if (decision?.kind !== "truncation") return decision;
+  return { ...decision, label: truncationLabels(still, decision.replica)[0] ?? decision.label };
+}
+
+/** @param {import("../share/still.js").Still} still @param {number} id of a replica @returns {string[]} longest first */
+function truncationLabels({ replicas, ops, subject }, id) {
+  const { truncated, truncatedText, cells } = replicas[id];
+  if (!truncated?.length) return [];
+  const isReplaced = truncated.some((op) => cells[ops.indexOf(op)]?.state !== "truncated");
+  const numbered = `${isReplaced ? "its old " : ""}${opsText(truncated)}`;
+  const name = subject && truncatedText ? `“${truncatedText}”` : numbered;
+  return [`truncated ${name}`, `truncated ${opsText(truncated)}`, "truncated"];
 }

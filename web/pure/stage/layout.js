@@ -1,6 +1,6 @@
 /** Positions replicas, their logs and clients in the cluster drawing: in one ring, or in one box per side of a network partition. */
 
-import { captionHeight, captionWidth, clamp, DETAIL, divide, emptyLayout } from "./areas.js";
+import { captionHeight, captionWidth, clamp, clientSize, DETAIL, divide, emptyLayout } from "./areas.js";
 import { nodeNames, sideOf } from "./sides.js";
 
 /**
@@ -11,6 +11,7 @@ import { nodeNames, sideOf } from "./sides.js";
  * @property {number} height
  * @property {number} radius a replica's radius, including its timer ring
  * @property {Point} client half the width and height of a client's box
+ * @property {import("./areas.js").OwnBox} [own] the same for the visitor's own client
  * @property {Record<string, Point>} nodes centres, by node name
  * @property {(LogSize & { packet: LogSize }) | null} log null if there is no room for logs. packet: the size of entries in flight
  * @property {Record<string, Point>} logs the centre of each replica's log, from the replica's centre
@@ -87,24 +88,26 @@ const layouts = new Map();
 const LAYOUTS_MAX = 64;
 
 /**
- * @param {{ width: number, height: number, hasStrips?: boolean, isGuided?: boolean }} size hasStrips: keep the logs small, because they are
+ * @param {{ width: number, height: number, hasStrips?: boolean, isGuided?: boolean } & import("./areas.js").OwnOptions} size hasStrips: keep the logs small, because they are
  *   shown elsewhere; isGuided: each log has a tile for the followed write
  * @param {number} replicaCount
  * @param {number} clientCount
  * @param {import("./sides.js").Split | null} split
  * @returns {Layout}
  */
-export function layoutOf({ width, height, hasStrips = false, isGuided = false }, replicaCount, clientCount, split) {
-  const key = JSON.stringify([width, height, hasStrips, isGuided, replicaCount, clientCount, split]);
+export function layoutOf({ width, height, hasStrips = false, isGuided = false, hasOwnClient = false, canSend = false }, replicaCount, clientCount, split) {
+  const size = { width, height, hasStrips, isGuided, hasOwnClient, canSend };
+  const key = JSON.stringify([size, replicaCount, clientCount, split]);
   if (layouts.size > LAYOUTS_MAX) layouts.clear();
-  const layout = layouts.get(key) ?? search({ width, height, hasStrips, isGuided }, replicaCount, clientCount, split);
+  const layout = layouts.get(key) ?? search(size, replicaCount, clientCount, split);
   layouts.set(key, layout);
   return layout;
 }
 
 /** @type {typeof layoutOf} */
-function search({ width, height, hasStrips, isGuided }, replicaCount, clientCount, split) {
-  const { layout, area } = emptyLayout({ width, height, isGuided: isGuided === true }, replicaCount, clientCount, split);
+function search(size, replicaCount, clientCount, split) {
+  const { hasStrips, isGuided } = size;
+  const { layout, area } = emptyLayout(size, replicaCount, clientCount, split);
   const [replicas, clients] = [nodeNames(replicaCount), nodeNames(clientCount, "c")];
   const sizes = isGuided ? TILE_SIZES : hasStrips ? STRIPS : LOG_SIZES;
   if (split) placeSides(layout, area, replicas, clients, split, sizes);
@@ -182,7 +185,34 @@ function placeRing(layout, area, replicas, clients, sizes) {
     });
     return set(ring);
   };
-  fit(layout, sizes, radiusMax, (radius, log) => inCorner(radius, log) || inColumns(radius, log));
+
+  /**
+   * The own client keeps the top left corner whatever the logs' size, so that its field does not move. The others stand under it.
+   * @param {number} radius
+   * @param {LogSize | null} log
+   */
+  const besideOwn = (radius, log) => {
+    const own = clientSize(layout, clients[0]);
+    const pitch = 2 * client.y + 8;
+    const top = area.y + 2 * own.y + 14;
+    const perColumn = Math.max(1, Math.floor((area.y + area.height - top) / pitch));
+    const boxes = clients.map((name, id) => {
+      const half = clientSize(layout, name);
+      const corner = id === 0 ? { x: 0, y: area.y + 4 } : { x: Math.floor((id - 1) / perColumn) * step, y: top + ((id - 1) % perColumn) * pitch };
+      nodes[name] = { x: area.x + 2 + corner.x + half.x, y: corner.y + half.y };
+      return { ...nodes[name], width: 2 * half.x + 8, height: 2 * half.y + 8 };
+    });
+    // A request needs room on its way.
+    boxes[0].width += 2 * radius;
+    const reach = Math.max(...boxes.map(({ x, width }) => x + width / 2)) - area.x;
+    return [0, reach / 3, reach].some((inset) => {
+      const ring = arrange({ ...area, x: area.x + inset, width: area.width - inset }, replicas.length, radius, log);
+      const parts = ring?.points.flatMap((point, id) => footprint(point, ring.logs[id], radius, log));
+      const isClear = inset === reach || !parts?.some((part) => boxes.some((box) => collide(part, box)));
+      return ring && isClear && set(ring);
+    });
+  };
+  fit(layout, sizes, radiusMax, layout.own ? besideOwn : (radius, log) => inCorner(radius, log) || inColumns(radius, log));
 }
 
 /** @param {Layout} layout @param {Rect} area @param {string[]} replicas @param {string[]} clients @param {import("./sides.js").Split} split @param {LogSize[]} sizes */

@@ -17,6 +17,7 @@ import { hueIndex } from "./palette.js";
  * @property {boolean} isDamaged
  * @property {Request} [request]
  * @property {number} [view]
+ * @property {string} [place] where it is, if its state does not say: outside the log, or only in the page cache
  * @property {boolean} [isBroken] whether it violates an invariant
  */
 
@@ -24,6 +25,8 @@ import { hueIndex } from "./palette.js";
 
 /** The number of ops from which a drawing picks as many as fit. */
 export const CELLS = 8;
+/** How many ops a frame lists at the end of each log. */
+const OPS_LISTED = 64;
 
 /** @type {Record<import("../types.js").LogEntry["state"], Cell["state"]>} */
 const STATES = { committed: "done", prepared: "known", writing: "memory", header: "header", missing: "", unproven: "plain" };
@@ -41,7 +44,7 @@ export function logsOf(frame, named, followed) {
   const isChanging = membership.roles.some((role) => role === "joining" || role === "leaving");
   const broken = replicas.map(({ id }) => brokenOps(frame, id));
   const dropped = truncated.map(({ entry }) => entry.op).sort((a, b) => a - b);
-  const newest = Math.max(Math.min(Math.max(...replicas.map(({ head }) => head)), commonCommit(frame) + 1), ...dropped);
+  const newest = Math.max(Math.min(Math.max(...replicas.map(lastOp)), commonCommit(frame) + 1), ...dropped);
   // A frame lists only the end of each log.
   const isListed = (/** @type {number} */ op) =>
     op > 0 && (op === followed || dropped.includes(op) || replicas.some((replica) => op <= replica.checkpoint || entryAt(replica, op)));
@@ -62,7 +65,7 @@ export function logsOf(frame, named, followed) {
 }
 
 /** @param {Frame} frame @returns {boolean} whether more ops can be in flight than a log has room for */
-export const isBusy = ({ client_count: clients, workload }) => clients > 1 && workload.load_per_million > 0;
+export const isBusy = ({ client_count: clients, own_client: own, workload }) => clients > (own === 0 ? 2 : 1) && workload.load_per_million > 0;
 
 /**
  * The newest ops of a busy cluster are always in flight, so its logs are drawn at the commit point instead.
@@ -78,27 +81,46 @@ function commonCommit(frame) {
   return Math.min(...(isBusy(frame) && isServing ? current : []).map((replica) => replica.commit_min));
 }
 
-/** @param {import("../types.js").Replica} replica @param {number} op */
-function entryAt({ head, log, pinned }, op) {
-  return op <= head ? (log.findLast((each) => each.op === op) ?? pinned.find((each) => each.op === op)) : undefined;
+/** @param {import("../types.js").Replica} replica @returns {number} its head, or a later op that is in its WAL */
+export const lastOp = ({ head, pinned }) => Math.max(head, ...pinned.map(({ op }) => op));
+
+/** `pinned` comes first, because it may have a body that the log lacks. @param {import("../types.js").Replica} replica @param {number} op */
+function entryAt({ log, pinned }, op) {
+  return pinned.find((each) => each.op === op) ?? log.findLast((each) => each.op === op);
 }
 
 /** @param {import("../types.js").Replica} replica @param {number} op @param {Frame["truncated"]} truncated @returns {Cell} */
-function cellOf(replica, op, truncated) {
+export function cellOf(replica, op, truncated) {
   const entry = entryAt(replica, op);
   const damaged = entry !== undefined && isDamaged(entry);
-  if (entry && entry.view !== null) {
-    return { state: STATES[entry.state], hue: hueIndex(entry.view), view: entry.view, isDamaged: damaged, ...(entry.label && { request: entry.label }) };
+  const old = truncated.findLast((each) => each.replica === replica.id && each.entry.op === op)?.entry;
+  const isJustTruncated = old !== undefined && op > replica.head;
+  // Below a shorter log are the ops that it skipped to await a snapshot, and `held` counts those too.
+  const isUnlisted = replica.log.length === OPS_LISTED && op < replica.log[0].op;
+  if (entry && entry.view !== null && !isJustTruncated) {
+    const isOnlyInWal = entry.state === "unproven" && !isUnlisted && replica.pinned.includes(entry);
+    const isOnlyCached = replica.up ? entry.state === "prepared" && replica.disk.cached_ops.includes(op) : entry.state === "writing";
+    return {
+      state: isOnlyCached ? "memory" : STATES[entry.state],
+      hue: hueIndex(entry.view),
+      view: entry.view,
+      isDamaged: damaged,
+      ...(entry.label && { request: entry.label }),
+      ...(isOnlyInWal && { place: "only in WAL" }),
+      ...(isOnlyCached && { place: "not fsynced" }),
+    };
   }
   const blank = { hue: hueIndex(replica.view), isDamaged: damaged };
   // A snapshot that has just arrived is not yet the replica's checkpoint.
   const isExecuted = op <= replica.commit_min && (entry !== undefined || replica.log.length === 0);
   if ((op <= replica.checkpoint || isExecuted) && !damaged) return { state: "snapshot", ...blank, ...(entry?.label && { request: entry.label }) };
-  // The op is older than the entries that the frame lists.
-  if (!entry && op <= replica.held) return { state: op <= replica.commit_min ? "done" : "plain", ...blank, hue: -1 };
-  const old = truncated.findLast((each) => each.replica === replica.id && each.entry.op === op)?.entry;
-  return old ? { state: "truncated", hue: hueIndex(old.view), view: old.view, isDamaged: false, request: old } : { state: "", ...blank };
+  if (!entry && op <= replica.commit_min) return { state: "done", ...blank, hue: -1 };
+  if (!entry && isUnlisted && (op <= replica.held || !replica.up)) return { state: "plain", ...blank, hue: -1 };
+  return old ? { ...truncatedCell(old), isDamaged: damaged } : { state: "", ...blank };
 }
+
+/** @param {Frame["truncated"][number]["entry"]} entry @returns {Cell} */
+export const truncatedCell = (entry) => ({ state: "truncated", hue: hueIndex(entry.view), view: entry.view, isDamaged: false, request: entry });
 
 /** The messages that have a write's body. A reply has its result, and a view change's messages have only headers. */
 const CARRIERS = ["Request", "Prepare", "RepairPrepare"];

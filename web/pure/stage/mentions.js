@@ -14,9 +14,9 @@ const NO_MENTIONS = { nodes: [], ops: [], kinds: [] };
 
 /** Of a longer range, only the ends count. */
 const RANGE_MAX = 8;
-const OP_RANGE = String.raw`\d+(?:(?:–|-| to | through )\d+)?`;
+const OP_RANGE = "\\d+(?:(?:–|-| to | through )\\d+)?";
 /** `op 3`, or `ops 2, 5–6 and 9`. */
-const OPS = new RegExp(String.raw`\bop (\d+)|\bops (${OP_RANGE}(?:(?:,| and| or|, and) ${OP_RANGE})*)`, "gi");
+const OPS = /* @__PURE__ */ new RegExp(`\\bop (\\d+)|\\bops (${OP_RANGE}(?:(?:,| and| or|, and) ${OP_RANGE})*)`, "gi");
 
 /** Everyday words for messages. @type {Record<string, string>} */
 const KIND_WORDS = {
@@ -26,7 +26,7 @@ const KIND_WORDS = {
   StartViewChange: "StartViewChange|[Vv]ote",
   DoViewChange: "DoViewChange|[Vv]ote|[Rr]eport",
 };
-const KIND_PATTERNS = KINDS.map((kind) => new RegExp(`\\b(?:${KIND_WORDS[kind] ?? kind})s?\\b`));
+const KIND_PATTERNS = /* @__PURE__ */ KINDS.map((kind) => new RegExp(`\\b(?:${KIND_WORDS[kind] ?? kind})s?\\b`));
 
 /**
  * @param {string} sentence

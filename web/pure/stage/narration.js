@@ -51,7 +51,9 @@ function countdown({ tick, step, entered_view: view, diagnosis }, timeline) {
   const abdication = phase === "normal" ? next(timeline.abdications) : Number.POSITIVE_INFINITY;
   const left = Math.min(commit, change, abdication);
   if (!Number.isFinite(left) || (left < COUNTDOWN_TICKS_MIN && phase !== "timeout")) return "";
-  const what = left === commit ? "The next commit is" : left === change ? "The next view change begins" : "The primary abdicates";
+  const abdicating = timeline.abdicating[timeline.abdications.indexOf(tick + abdication)];
+  const upset = left === change ? "The next view change begins" : `R${abdicating} abdicates`;
+  const what = left === commit ? "The next commit is" : upset;
   return ` ${what} in ${seconds(Math.max(1, left))}.`;
 }
 

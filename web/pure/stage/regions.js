@@ -1,6 +1,7 @@
 /** Lays out and draws a cluster that spans regions. It is separate from `layout.js` and `picture.js` to keep the poster's script small. */
 
 import { hasPower } from "../replica-state.js";
+import { clientSize } from "./areas.js";
 import { placeOf } from "./geometry.js";
 import { layoutOf } from "./layout.js";
 import { FAULT } from "./palette.js";
@@ -38,12 +39,13 @@ export function regionActions(frame) {
 
 /**
  * Lays out one box per region, or during a network partition, one per side.
- * @param {Parameters<typeof layoutOf>[0]} size
+ * @param {Parameters<typeof layoutOf>[0]} room
  * @param {Frame} frame
  * @param {import("./sides.js").Split | null} split
  * @returns {Layout}
  */
-export function frameLayout(size, { replica_count: replicas, client_count: clients, regions }, split) {
+export function frameLayout(room, { replica_count: replicas, client_count: clients, regions, own_client: own }, split) {
+  const size = { ...room, hasOwnClient: own === 0 };
   if (split || regions.length === 0) return layoutOf(size, replicas, clients, split);
   return { ...layoutOf(size, replicas, clients, { sides: regions.map(nodesIn), flow: "both" }), split: null, walls: [] };
 }
@@ -89,11 +91,11 @@ export function drawRegionBoxes(frame, { split, regions: boxes, scale, footer },
 /** During a network partition, a letter on each node names its region. @param {Frame} frame @param {Layout} layout @param {Palette} colours */
 export function drawRegionLetters({ regions }, layout, { ink, on }) {
   if (!layout.split) return "";
-  const { radius, client } = layout;
+  const { radius } = layout;
   const letters = regions.flatMap((region) =>
     nodesIn(region).map((node) => {
       const { x, y } = placeOf(layout, node);
-      const corner = isClient(node) ? client : { x: radius * 0.8, y: radius * 0.8 };
+      const corner = isClient(node) ? clientSize(layout, node) : { x: radius * 0.8, y: radius * 0.8 };
       return at(
         { x: x - corner.x, y: y - corner.y },
         tag("rect", { x: -7, y: -7, width: 14, height: 14, rx: 3, fill: ink }) + text(0, region.name, 11, on, BOLD),

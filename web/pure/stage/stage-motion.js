@@ -1,7 +1,8 @@
-/** Geometry that only the interactive drawing needs: transitions between layouts, hit testing, and placing a node's action menu. */
+/** Geometry that only the interactive drawing needs: transitions between layouts, and hit testing. */
 
+import { clientSize } from "./areas.js";
 import { columnsOf, trayOf } from "./draw-log.js";
-import { between, curveOf, placeOf, pointOn, takenBoxes } from "./geometry.js";
+import { between, curveOf, placeOf, pointOn } from "./geometry.js";
 import { isClient } from "./sides.js";
 
 /** @typedef {import("./geometry.js").Point} Point */
@@ -37,13 +38,13 @@ export function nodeNear(layout, point, reach) {
   const gapTo = (/** @type {string} */ name) => {
     const centre = placeOf(layout, name);
     return isClient(name)
-      ? Math.max(Math.abs(centre.x - point.x) - layout.client.x, Math.abs(centre.y - point.y) - layout.client.y)
+      ? Math.max(Math.abs(centre.x - point.x) - clientSize(layout, name).x, Math.abs(centre.y - point.y) - clientSize(layout, name).y)
       : distance(centre, point) - layout.radius;
   };
   return cheapest(Object.keys(layout.nodes), gapTo, reach);
 }
 
-/** @param {import("../share/still.js").Still} still @param {Layout} layout @param {Point} point @returns {{ id: number, op: number, width: number } | null} the log entry at the point */
+/** @param {import("../share/still.js").Still} still @param {Layout} layout @param {Point} point @returns {{ id: number, op: number, width: number, write: number | undefined } | null} the log entry at the point. write: its id, if this is the own write's tile */
 export function entryAt(still, layout, point) {
   const { log } = layout;
   if (!log) return null;
@@ -52,7 +53,8 @@ export function entryAt(still, layout, point) {
     if (still.replicas[Number(name)]?.standing !== undefined) continue;
     const { x, y, height } = trayOf(layout, log, name, columns);
     const column = columns.find((each) => Math.abs(point.x - x - each.x) <= (each.width + log.gap) / 2);
-    if (column && Math.abs(point.y - y) <= Math.max(height, 24) / 2) return { id: Number(name), op: column.op, width: column.width };
+    const write = column?.op === still.subject?.op ? still.subject?.own?.id : undefined;
+    if (column && Math.abs(point.y - y) <= Math.max(height, 24) / 2) return { id: Number(name), op: column.op, width: column.width, write };
   }
   return null;
 }
@@ -64,35 +66,4 @@ export function linkNear(layout, links, point, reach) {
     return Math.min(...Array.from({ length: 101 }, (_, step) => distance(pointOn(curve, step / 100), point)));
   };
   return cheapest(links, gapTo, reach);
-}
-
-/**
- * @param {Layout} layout
- * @param {Point} anchor
- * @param {number} width
- * @param {number} height
- * @param {Point[]} targets further points to leave uncovered
- * @returns {Point} the top left corner of a card that is near the anchor and covers as little of the nodes as possible
- */
-export function placeCard(layout, anchor, width, height, targets = []) {
-  const around = (/** @type {Point} */ { x, y }, /** @type {number} */ half) => ({ left: x - half, right: x + half, top: y - half, bottom: y + half });
-  // Covering a node's label costs little; covering its centre or the selection costs a lot.
-  const boxes = [
-    ...takenBoxes(layout).map((box) => ({ ...box, weight: 0.2 })),
-    ...Object.values(layout.nodes).map((node) => ({ ...around(node, 14), weight: 8 })),
-    ...targets.map((point) => ({ ...around(point, 20), weight: 16 })),
-    { ...around(anchor, layout.radius + 6), weight: 4 },
-    // Avoid covering the Legend button.
-    { left: layout.width - 64, right: layout.width, top: 0, bottom: 26, weight: 2 },
-  ];
-  const spots = [];
-  for (let x = 2; x + width <= layout.width; x += 10) for (let y = 2; y + height <= layout.height; y += 10) spots.push({ x, y });
-  const costOf = (/** @type {Point} */ { x, y }) =>
-    boxes.reduce(
-      (cost, { left, right, top, bottom, weight }) =>
-        cost + weight * Math.max(0, Math.min(right, x + width) - Math.max(left, x)) * Math.max(0, Math.min(bottom, y + height) - Math.max(top, y)),
-      8 * Math.hypot(Math.max(0, x - anchor.x, anchor.x - x - width), Math.max(0, y - anchor.y, anchor.y - y - height)) +
-        distance({ x: x + width / 2, y: y + height / 2 }, anchor) / 4,
-    );
-  return cheapest(spots, costOf) ?? { x: 2, y: 0 };
 }

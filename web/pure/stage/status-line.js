@@ -1,4 +1,4 @@
-/** Chooses what the line under the cluster says: a violation, a milestone or the diagnosis, and less while a story card speaks. */
+/** Chooses what the line under the cluster says: a violation, a step, a milestone or the diagnosis, and less while a story card speaks. */
 
 import { lossText, verdictOf } from "../verdict.js";
 import { violatedProperties } from "../violations.js";
@@ -14,6 +14,8 @@ import { narrate } from "./narration.js";
  * @property {string} text
  */
 
+/** @typedef {{ frame: Frame, text: string, isBack: boolean }} Step the frame after a step, and what the step did, if anything */
+
 /** The caption steps at which a card that its author wrote describes the run. */
 const SPEAKING = ["card", "way", "end"];
 /** How long a violation is reported between two cards. Playback pauses within this time for one that no card explains. */
@@ -25,16 +27,18 @@ const VIOLATION_TICKS = 100;
  * @param {import("./forecast.js").Forecast} [context.forecast]
  * @param {import("../types.js").Milestone | null} [context.milestone]
  * @param {{ step: string, text: string } | null} [context.caption]
+ * @param {Step | null} [context.lastStep]
  * @returns {StatusLine | null} null if there is nothing to add to the card
  */
-export function statusLine(frame, { forecast, milestone, caption } = {}) {
+export function statusLine(frame, { forecast, milestone, caption, lastStep } = {}) {
   // Playback goes on under the outcome of a card that waited, as it does between cards. Until one applies, the card has no text.
   const step = caption?.step === "outcome" && caption.text ? "way" : (caption?.step ?? "");
   const isCardSpeaking = SPEAKING.includes(step);
   const violated = violatedProperties(frame.violations);
+  const stepped = lastStep?.frame === frame && step !== "card" ? lastStep : null;
   // A story moves on from its violation. The card that explains one comes a tick after it.
   const age = step === "way" ? VIOLATION_TICKS : 1;
-  const isCurrent = !isCardSpeaking || violated.some(({ first }) => frame.tick <= first.tick + age);
+  const isCurrent = !(isCardSpeaking || stepped?.text) || violated.some(({ first }) => frame.tick <= first.tick + age);
   if (violated.length > 0 && isCurrent) {
     const { tick, words } = violated[0].first;
     return { tone: "violated", label: `Violated at tick ${tick}`, loss: "", text: step === "broke" ? "show its history." : words };
@@ -44,6 +48,10 @@ export function statusLine(frame, { forecast, milestone, caption } = {}) {
   const { tone, text: diagnosis } = narrate(frame, forecast);
   const change = frame.membership.text ?? "";
   const text = change === "" || frame.diagnosis.names_change ? diagnosis : `${change} ${diagnosis}`;
+  if (stepped) {
+    const label = stepped.isBack ? "Back to" : "This step";
+    return { tone, label, loss, text: stepped.text || `Nothing to report. ${text}` };
+  }
   if (!isCardSpeaking) return { tone, label: "", loss, text: text + minorityText(frame) };
   const isOutcome = caption?.step === "outcome";
   if (isOutcome && frame.diagnosis.phase === "no-quorum") return { tone, label: "", loss, text: frame.diagnosis.text };

@@ -8,6 +8,8 @@ import { classOf, KINDS, packetText } from "../message-kinds.js";
 import { isDownRole } from "../replica-state.js";
 import { stillOf } from "../share/still.js";
 import { shortViewText } from "../views.js";
+import { OWN_NODE } from "./areas.js";
+import { lastOp } from "./logs.js";
 import { mentionsIn } from "./mentions.js";
 import { hueIndex } from "./palette.js";
 
@@ -17,8 +19,9 @@ import { hueIndex } from "./palette.js";
  * @typedef {import("../share/still.js").Still} Still
  * @typedef {import("../share/still.js").StillPacket} Packet
  * @typedef {import("./logs.js").Cell} Cell
- * @typedef {{ word: string, status: string }} Tile what a replica has of the followed write
- * @typedef {{ members: number[], hue: number, labels: string[] }} Quorum labels: longest first
+ * @typedef {{ word: string, status: string, cell?: Cell }} Tile what a replica has of the followed write. cell: drawn in place of its entry at that op
+ * @typedef {{ members: number[], hue: number, labels: string[], awaits?: "acks" | "logs" }} Quorum labels: longest first;
+ *   awaits: what it has too few of
  * @typedef {object} Subject
  * @property {number} op of the followed write; 0 while no log has it
  * @property {{ client: number, request: number } | null} request the followed write, while its client waits
@@ -26,6 +29,7 @@ import { hueIndex } from "./palette.js";
  * @property {Quorum[]} quorums
  * @property {number[]} dimmed replicas
  * @property {boolean} [hidesMinor] whether messages that play no part, and the arrows of links' faults, are left out
+ * @property {{ id: number, isSettled: boolean }} [own] set for the own client's write in a run without a story. isSettled: it no longer waits
  * @property {number[]} terms the kinds of message that the sentence calls by their protocol names
  */
 
@@ -52,7 +56,8 @@ const EVERYDAY_NAMES = {
   StartView: "headers",
   RequestPrepares: "fetch request",
 };
-const TERMS = KINDS.map((kind) => new RegExp(`\\b${kind}s?\\b`));
+const TERMS = /* @__PURE__ */ KINDS.map((kind) => new RegExp(`\\b${kind}s?\\b`));
+const LOAD_REPLIES = ["PrepareOk", "Reply"];
 /** These only accompany another message. */
 const MINOR_KINDS = ["RepairDone", "RequestStartView"];
 
@@ -115,17 +120,15 @@ function withColumns(still, isShown) {
  */
 function followed(frame, named) {
   const writes = frame.data.writes.map((write) => ({ op: write.op ?? pendingOp(frame, write), write }));
-  const newest = Math.max(...frame.replicas.map(({ head }) => head), ...frame.truncated.map(({ entry }) => entry.op), ...writes.map(({ op }) => op));
+  const newest = Math.max(...frame.replicas.map(lastOp), ...frame.truncated.map(({ entry }) => entry.op), ...writes.map(({ op }) => op));
   const op = named.find((each) => each > 0 && each <= newest);
   if (op) return { op, write: writes.findLast((each) => each.op === op)?.write };
   return writes.find(({ write }) => write.state === "lost") ?? writes.at(-1) ?? { op: 0, write: undefined };
 }
 
 /** @param {Frame} frame @param {Write} write @returns {{ client: number, request: number } | null} its request, unless it is queued or has a reply */
-function requestOf({ clients, data }, write) {
-  const { state, request, queued } = clients[write.client];
-  const later = data.writes.slice(data.writes.indexOf(write) + 1).filter(({ client }) => client === write.client);
-  return write.state === "pending" && state === "waiting" && queued === later.length ? { client: write.client, request } : null;
+export function requestOf({ clients }, { client, state, stage }) {
+  return state === "pending" && stage !== "queued" ? { client, request: clients[client].request } : null;
 }
 
 /** @param {Frame} frame @param {Write} write without a reply @returns {number} its op, by preference in the primary's log; 0 if no log has it */
@@ -143,9 +146,12 @@ function awaitedName({ state, view }, cells) {
   return text ? `“${text}”` : undefined;
 }
 
+/** @param {Cell} cell */
+export const tileStatus = (cell) => (cell.isDamaged ? "damaged" : (cell.place ?? STATUS[cell.state]));
+
 /** @param {Cell} cell @param {number} op @param {string} name @param {Cell[]} rivals all at this op, if they differ @returns {Tile} */
 function tileOf(cell, op, name, rivals) {
-  const status = cell.isDamaged ? "damaged" : STATUS[cell.state];
+  const status = tileStatus(cell);
   if (!cell.isDamaged && (cell.state === "" || cell.state === "header")) return { word: `no ${name}`, status };
   if (rivals.length === 0 || !cell.request || cell.request.text) return { word: tileWord(cell, op), status };
   const isRetry = rivals.every(({ request }) => !request || request.client === cell.request?.client);
@@ -164,7 +170,7 @@ function resultOf({ data, clients }, client, followedWrite) {
   const isBusy = clients[client].state === "waiting" || clients[client].state === "registering";
   if (!write || write.state === "unknown" || (isBusy && write.state !== "pending" && write !== followedWrite)) return {};
   const name = write.text ? `“${write.text}”` : write.op ? `op ${write.op}` : "request";
-  return { result: { name, state: write.state } };
+  return { result: { name, state: write.stage === "queued" ? "queued" : write.state } };
 }
 
 /**
@@ -183,24 +189,21 @@ function quorumsOf(frame, { op, write, cells }) {
   const text = write?.op === op ? write.text : entry?.request?.text;
   const hasSpread = cells.some(({ state, view }, id) => !acks.includes(id) && ["known", "done", "snapshot"].includes(state) && view === entry?.view);
   const stored = `${hasSpread ? "first " : ""}stored ${text ? `“${text}”` : `op ${op}`}`;
-  const quorums = [{ members: acks, hue: entry?.hue ?? 0, labels: commit ? [stored] : countLabels("acks", acks, sizes.replication) }];
+  const quorums = [{ members: acks, hue: entry?.hue ?? 0, ...(commit ? { labels: [stored] } : incomplete("acks")) }];
   const change = counted.view_change;
   const view = change && replicas[change.primary].view;
   // A configuration's first view begins without an election.
   if (change && view !== frame.first_view && (!change.is_started || (commit && commit.tick <= change.tick))) {
-    const labels = countLabels(`reported to R${change.primary}`, change.from, change.is_started ? 0 : sizes.view_change);
-    if (labels.length > 1) labels.splice(1, 0, `logs: ${labels[1]}`);
-    quorums.push({ members: change.from, hue: hueIndex(view ?? 0), labels });
+    const isComplete = change.is_started || change.from.length >= sizes.view_change;
+    const words = isComplete ? { labels: [`reported to R${change.primary}`] } : incomplete("logs");
+    quorums.push({ members: change.from, hue: hueIndex(view ?? 0), ...words });
   }
   // A quorum of former members says nothing about the present ones.
   return quorums.filter(({ members }) => members.length > 0 && members.every((id) => frame.membership.members.includes(id)));
 }
 
-/** @param {string} label @param {number[]} members @param {number} needed @returns {string[]} even the shortest says that some are lacking */
-function countLabels(label, members, needed) {
-  const count = `${members.length} of ${needed} needed`;
-  return members.length < needed ? [`${label}: ${count}`, count] : [label];
-}
+/** The count itself is drawn as a decision. @param {"acks" | "logs"} awaits */
+const incomplete = (awaits) => ({ awaits, labels: [`${awaits} so far`] });
 
 /**
  * @template {Packet} P
@@ -213,7 +216,10 @@ export function shownPacket(packet, { subject, mentions, replicas }) {
   const isTargetDown = isDownRole(replicas[Number(to)]?.role);
   const isNamed = mentions?.kinds.includes(kind) ?? false;
   const isRoutine = classOf(kind) === "heartbeat" && !isNamed;
-  if (!subject) {
+  if (!subject || subject.own) {
+    // Until the own write has its reply, generated load is dimmed. Every other message keeps its protocol name.
+    const isLoad = cells ? !cells[0]?.request?.text : LOAD_REPLIES.includes(KINDS[kind]) && op !== subject?.op && to !== OWN_NODE;
+    if (subject?.own?.isSettled === false && isLoad) return { ...packet, name: "", cells: undefined, isFaint: true };
     const name = cells && !isTargetDown ? KINDS[kind] : packetText(kind, op, to, message);
     return { ...packet, name, cells: isTargetDown ? undefined : cells, isFaint: isTargetDown || isRoutine || packet.isLost === true };
   }

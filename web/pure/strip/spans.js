@@ -1,7 +1,5 @@
 /** The spans of the run strip in words, for its list and its cards. */
 
-import { minutesText } from "./time.js";
-
 /**
  * @typedef {import("../types.js").Strip} Strip
  * @typedef {object} Inspected what the card beside the cluster is about
@@ -34,9 +32,6 @@ export function listOf({ outages, faults, roles, now }) {
     ...primaries.map((it) => entry("primary", it.from, `R${it.replica} ${it.role === "primary" ? "is" : "still acts as"} primary of ${it.name}`, null)),
   ].sort((a, b) => a.from - b.from);
 }
-
-/** @param {number} tick @param {number} start of the wait @returns {string} the time of a fact: on the clock at first, and then from the start */
-export const factTime = (tick, start) => (tick <= start ? minutesText(tick, true) : `+${seconds(tick - start)}`);
 
 /**
  * Continues a summary that ends early, since the run was rewound, with the coarser one of the whole run.

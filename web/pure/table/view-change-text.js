@@ -1,5 +1,6 @@
 /** Describes a view change in sentences, from the engine's table of it. */
 
+import { capitalised, counted } from "../format.js";
 import { opsText } from "./choice.js";
 import { viewText } from "../views.js";
 
@@ -40,16 +41,6 @@ const NAMES_MAX = 3;
 
 /** @param {number[]} ids */
 const names = (ids) => ids.map((id) => `R${id}`).join(", ");
-
-/** @param {string} text */
-const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
-
-/**
- * @param {number} count
- * @param {string} one
- * @param {string} many
- */
-const counted = (count, one, many = `${one}s`) => `${count} ${count === 1 ? one : many}`;
 
 /**
  * @param {Merge | null} merge
@@ -196,7 +187,7 @@ function verdictLines(table, merge, isBrief) {
   const ids = table.rows.flatMap((_, id) => (table.ops.some((_, column) => isReplaced(id, column)) ? [id] : []));
   // Where the logs differ, an op number alone does not say which entry stays.
   const subject = (/** @type {number[]} */ kept) =>
-    merge.winner !== null && kept.some((op) => ops.includes(op)) ? `R${merge.winner}’s ${opsText(kept)}` : capital(opsText(kept));
+    merge.winner !== null && kept.some((op) => ops.includes(op)) ? `R${merge.winner}’s ${opsText(kept)}` : capitalised(opsText(kept));
   const isCommitted = (/** @type {number} */ op) => merge.verdicts[table.ops.indexOf(op)]?.verdict === "committed";
   const lines = [...groups].map(([text, group]) => (isCommitted(group[0]) ? `Up to op ${group.at(-1)} ${text}.` : `${subject(group)} ${text}.`));
   if (ops.length > 0) lines.push(`${names(ids)} must replace ${ids.length === 1 ? "its" : "their"} own ${opsText(ops)}.`);

@@ -3,7 +3,7 @@
 import { pairsOf, runOf } from "../../pure/link.js";
 import { WorkerPool } from "../../sim/jobs.js";
 
-/** @import { Jump, Moment } from "../../pure/types.js" */
+/** @import { Jump, Sample } from "../../pure/types.js" */
 /** @import { State, Store } from "../store.js" */
 
 /**
@@ -11,7 +11,7 @@ import { WorkerPool } from "../../sim/jobs.js";
  * @property {string} of the outcome, a key of `QUESTIONS`
  * @property {string} run the link of the run that is reseeded
  * @property {number} end the last tick to sample
- * @property {Moment[]} moments
+ * @property {Sample[]} moments
  * @property {Jump[]} jumps
  * @property {boolean} isRunning
  * @property {string} error

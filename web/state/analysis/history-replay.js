@@ -1,11 +1,15 @@
-/** Keeps `selection.history` up to date for the selected op or violation, by replaying the run in a second engine instance. */
+/**
+ * Keeps `selection.history` up to date. An op's history comes from the events that the engine retains. That of an older
+ * op, or of a violation, takes a replay in a second engine instance.
+ */
 
 import { resumable } from "../../sim/replay.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 
-/** @typedef {import("../store.js").Store} Store */
-/** @typedef {import("../../pure/types.js").EventRow} EventRow */
+/** @import { History } from "../../pure/types.js" */
+/** @import { App } from "../parts.js" */
+/** @import { Store } from "../store.js" */
 
 /** How far to replay past the end of a branch, since the selected violation may come later. */
 const LOOKAHEAD_TICKS = 10_000;
@@ -14,8 +18,6 @@ const REST_MS = 150;
 
 /** @param {string} link @param {string} subject @param {number} group */
 const replayHistory = (link, subject, group) => resumable((engine) => engine.history(link, subject, group));
-/** @param {string} link */
-const replayEvents = (link) => resumable((engine) => engine.events(link));
 
 /**
  * @param {Readonly<import("../store.js").State>} state
@@ -33,15 +35,17 @@ function requestOf(state) {
 }
 
 class HistoryReplay {
+  #app;
   #store;
   #isWorking = false;
   /** @type {{ key: string, resume: ReturnType<typeof replayHistory> | null, until: number } | null} */
   #replay = null;
 
-  /** @param {Store} store */
-  constructor(store) {
-    this.#store = store;
-    store.subscribe(() => void this.#work());
+  /** @param {App} app */
+  constructor(app) {
+    this.#app = app;
+    this.#store = app.store;
+    app.store.subscribe(() => void this.#work());
     void this.#work();
   }
 
@@ -70,12 +74,41 @@ class HistoryReplay {
 
   /** @param {NonNullable<ReturnType<typeof requestOf>>} request */
   async #update({ key, link, subject, group, isOp, live }) {
-    const store = this.#store;
+    const isWanted = () => requestOf(this.#store.state)?.key === key;
+    const retained = isOp && !this.#replay?.resume ? await this.#retained(Number(subject), live, isWanted) : null;
+    if (!isWanted()) return;
+    if (retained) {
+      this.#replay = { key, resume: null, until: live };
+      return this.#show(retained);
+    }
     const resume = this.#replay?.resume ?? replayHistory(link, subject, group);
     const until = isOp ? live : live + LOOKAHEAD_TICKS;
-    const isWanted = () => requestOf(store.state)?.key === key;
     const history = await resume((advance) => advance(until), isWanted);
     this.#replay = history && { key, resume: isOp ? resume : null, until: history.violation === null ? until : Number.POSITIVE_INFINITY };
+    this.#show(history);
+  }
+
+  /**
+   * @param {number} op
+   * @param {number} live the branch's last tick. A rewound run has not reached it, so a copy answers
+   * @param {() => boolean} isWanted
+   * @returns {Promise<History | null>} null if the retained events do not reach back far enough
+   */
+  async #retained(op, live, isWanted) {
+    const { now, copies } = this.#app;
+    const { run, selection } = this.#store.state;
+    const soFar = now.isBusy ? null : now.opHistory(op);
+    const isAtEnd = run.shown.tick >= live && run.shown.step === 0;
+    if (isAtEnd && !now.isBusy) return soFar;
+    const whole = (await copies.at(live, isWanted))?.opHistory(op) ?? null;
+    // The steps so far can be read while the replay finds the rest.
+    if (!whole && !selection.history && soFar?.lines.length && isWanted()) this.#show(soFar);
+    return whole;
+  }
+
+  /** @param {History | null} history */
+  #show(history) {
+    const store = this.#store;
     if (history && JSON.stringify(history) !== JSON.stringify(store.state.selection.history)) store.selection.set({ history });
   }
 }
@@ -83,29 +116,8 @@ class HistoryReplay {
 /** @type {WeakSet<Store>} */
 const watched = new WeakSet();
 
-/** @param {Store} store */
-export function keepHistoryCurrent(store) {
-  if (!watched.has(store)) new HistoryReplay(store);
-  watched.add(store);
-}
-
-/**
- * The replay for the last expanded event. It is cached, because it usually covers the next one too.
- * @type {{ link: string, resume: ReturnType<typeof replayEvents> } | null}
- */
-let last = null;
-
-/**
- * @param {Readonly<import("../store.js").State>} state
- * @param {EventRow} row
- * @param {() => boolean} isWanted
- * @returns {Promise<import("../../pure/types.js").EventDetail | null>}
- */
-export async function eventDetail(state, { tick, number }, isWanted) {
-  const branch = branchOf(state);
-  if (!branch) return null;
-  const link = linkOf(branch, null);
-  if (last?.link !== link) last = { link, resume: replayEvents(link) };
-  const found = await last.resume((replay) => replay.advance(tick, number) && { detail: replay.detail(number) }, isWanted);
-  return found?.detail ?? null;
+/** @param {App} app */
+export function keepHistoryCurrent(app) {
+  if (!watched.has(app.store)) new HistoryReplay(app);
+  watched.add(app.store);
 }

@@ -1,12 +1,14 @@
-/** Finds out what the card of an outage or a fault says, by replay, and opens the run without a fault. */
+/** Finds out what the card of an outage or a fault says, from copies of the run, and opens the run without a fault. */
 
-import { findFault, proveOutage } from "../../sim/inquiry.js";
-import { lineageOf } from "../branches.js";
-import { branchOf, liveOf } from "../store.js";
+import { actsAfter } from "../../pure/link.js";
+import { EngineTrap } from "../../sim/engine.js";
+import { inSlices } from "../../sim/replay.js";
+import { liveOf } from "../store.js";
 
 /**
  * @typedef {import("../parts.js").App} App
  * @typedef {import("../../pure/types.js").Removal} Removal
+ * @typedef {import("../../sim/engine.js").Sim} Sim
  * @typedef {object} Findings
  * @property {import("../../pure/types.js").OutageCard | null} [outage] null if the run has no such outage
  * @property {import("../../pure/types.js").StripFault | undefined} [fault]
@@ -21,19 +23,56 @@ import { branchOf, liveOf } from "../store.js";
  * @param {() => boolean} isWanted
  * @param {(findings: Findings) => void} report
  */
-export async function inquire({ store, now }, { kind, id, tick }, isWanted, report) {
-  const [branch, sim] = [branchOf(store.state), now.sim];
-  if (!branch || !sim) return;
-  const past = { sim, lineage: lineageOf(store.state.run.branches, branch.id), acts: branch.acts, isWanted };
+export async function inquire({ copies }, { kind, id, tick }, isWanted, report) {
   try {
-    if (kind === "outage") await proveOutage(past, id, tick, (outage) => report({ outage }));
-    else {
-      const found = await findFault(past, id, tick);
-      if (found) report(found);
-    }
+    const run = await copies.at(tick, isWanted);
+    if (!run) return;
+    if (kind === "outage") await proveOutage(copies, run, id, isWanted, report);
+    else report(findFault(run, id));
   } catch (error) {
-    if (!(error instanceof WebAssembly.RuntimeError)) throw error;
+    if (!(error instanceof EngineTrap)) throw error;
     if (isWanted()) report({ hasFailed: true });
+  }
+}
+
+/** @param {Removal} removal */
+const actsIn = ({ acts }) => (acts === "" ? [] : acts.split("_"));
+
+/** @param {Sim} run after the fault @param {number} id a fault of the strip @returns {Findings} */
+function findFault(run, id) {
+  const removal = run.withoutFault(id);
+  const at = removal?.start ?? run.tick();
+  const fault = run.strip(at, at, 1).faults.find((fault) => fault.id === id);
+  return { fault, removal, service: run.serviceDuring(id) };
+}
+
+/**
+ * The engine decides which trials to run, and what they prove.
+ * @param {App["copies"]} copies
+ * @param {Sim} run after the outage
+ * @param {number} from the outage's first tick
+ * @param {() => boolean} isWanted
+ * @param {(findings: Findings) => void} report called with the facts, and again after each trial
+ */
+async function proveOutage(copies, run, from, isWanted, report) {
+  /** @type {number[]} */
+  const results = [];
+  /** @type {Sim | null} */
+  let copy = null;
+  while (isWanted()) {
+    const outage = run.outageCard(from, results);
+    report({ outage });
+    if (!outage?.trial) return;
+    const { removal } = outage.trial;
+    copy = await copies.at(removal.start - 1, isWanted, copy);
+    if (!copy) return;
+    copy.plan(actsAfter(actsIn(removal), copy.tick()));
+    const advance = copy.beginTrial(from, outage.trial);
+    const result = await inSlices(() => {
+      const left = advance();
+      return left !== undefined && { left };
+    }, isWanted);
+    if (result) results.push(result.left);
   }
 }
 
@@ -56,7 +95,7 @@ export function watchBoth({ store, beside }, removal) {
 /** Opens the run without the faults as a branch, at the same length. @param {App} app @param {Removal} removal */
 export function removeFault({ store, hand }, removal) {
   const { branch } = store.state.run;
-  const acts = removal.acts === "" ? [] : removal.acts.split("_");
+  const acts = actsIn(removal);
   store.selection.inspect(null);
   return hand.continueWith(
     { parent: branch, at: { tick: removal.start - 1, step: 0 }, acts, name: nameOf(removal) },

@@ -1,11 +1,10 @@
 /** “Plant a bug”: starts the sweep that `jobs.planted` asks for, and meanwhile picks a failure to shrink and explain. */
 
-import { Course } from "../../pure/bugs/course.js";
 import { BUGS, bugRun, hasHarm, seedCount, TICKS } from "../../pure/bugs/ladder.js";
 import { lessonOf, replayOf } from "../../pure/bugs/story.js";
 import { mergeLink } from "../../pure/link.js";
 import { randomSeed } from "../../pure/new-run.js";
-import { eachTick, startRun } from "../../sim/replay.js";
+import { playCourse } from "./bug-course.js";
 import { Examiner } from "./examiner.js";
 import { Fuzzer, seedResult } from "./fuzzer.js";
 
@@ -14,7 +13,6 @@ import { Fuzzer, seedResult } from "./fuzzer.js";
 /** @import { Store } from "../store.js" */
 /** @import { Jobs } from "./jobs.js" */
 
-const EVENTS_MAX = 2000;
 const OTHER_RULE = { embedSeeds: 120 };
 
 export class Planter {
@@ -103,7 +101,7 @@ export class Planter {
     const isWanted = () => this.#tried === tried;
     tried.add(seed);
     jobs.update("plantedSweep", { isChoosing: true });
-    const lesson = await lessonOf(preset, link, (run, ticks) => courseOf(run, ticks, isWanted)).catch(() => null);
+    const lesson = await lessonOf(preset, link, (run, ticks) => playCourse(run, ticks, isWanted)).catch(() => null);
     if (lesson && isWanted()) await this.#select(seed);
     if (!isWanted()) return;
     const { replay, shrunk, error } = jobs.value.selected.bug ?? {};
@@ -142,18 +140,6 @@ export class Planter {
     // A preset's headline and replay say what went wrong.
     void this.#examiner.select("bug", preset ? { ...result, text: "" } : result);
     if (!preset) return this.#examiner.shrink("bug");
-    await this.#examiner.shrink("bug", (link, isWanted) => replayOf(preset, link, (run, ticks) => courseOf(run, ticks, isWanted)));
+    await this.#examiner.shrink("bug", (link, isWanted) => replayOf(preset, link, (run, ticks) => playCourse(run, ticks, isWanted)));
   }
-}
-
-/** @param {string} link @param {number} ticks @param {() => boolean} isWanted */
-async function courseOf(link, ticks, isWanted) {
-  const [sim, course] = [await startRun(link), new Course()];
-  const observe = (/** @type {number} */ tick) => {
-    if (tick > 0) sim.advanceTicks(1);
-    const frame = sim.frame();
-    course.observe(frame, (from) => sim.events(from, EVENTS_MAX, frame.groups));
-    return true;
-  };
-  return (await eachTick(0, ticks, observe, isWanted)) && course;
 }

@@ -19,7 +19,7 @@ const SEARCH_TICKS = 1024;
 export class PollStepper {
   #app;
   #onChange;
-  #replay = new ScheduleReplay();
+  #replay;
   #queue = Promise.resolve();
   #isRefreshQueued = false;
   /** @type {Selected | null} */
@@ -31,6 +31,7 @@ export class PollStepper {
    */
   constructor(app, onChange) {
     this.#app = app;
+    this.#replay = new ScheduleReplay(app);
     this.#onChange = onChange;
   }
 
@@ -65,8 +66,8 @@ export class PollStepper {
       if (near) return this.#show(schedule.tick, near);
       for (let span = 1; span < SEARCH_TICKS; span *= 2) {
         const from = direction > 0 ? schedule.tick + span : schedule.tick - 2 * span + 1;
-        const tick = (await this.#replay.busyTicks(state, Math.max(1, from), from + span - 1)).at(end);
-        const moment = tick && (await this.#replay.trace(state, tick))?.moments.filter(({ poll }) => poll).at(end);
+        const tick = (await this.#replay.busyTicks(Math.max(1, from), from + span - 1)).at(end);
+        const moment = tick && (await this.#replay.trace(tick))?.moments.filter(({ poll }) => poll).at(end);
         if (moment && state.run.branch === this.#app.store.state.run.branch) return this.#show(tick, moment);
       }
       if (!this.#replay.isClosed) this.#app.store.notices.notify(`No task runs in the ${direction > 0 ? "next" : "previous"} 10 seconds.`);
@@ -82,14 +83,14 @@ export class PollStepper {
    */
   pick(tick, poll, position, label) {
     this.#enqueue(async () => {
-      const { store, hand } = this.#app;
+      const { hand } = this.#app;
       // Drop later `pick` actions, which refer to ready sets that no longer exist.
       const isOutdated = (/** @type {string} */ act) => {
         const [, verb, number] = act.split(".");
         return verb === "pick" && (tickOf(act) - tick || Number(number) - poll) >= 0;
       };
       if (!(await hand.insert(`${tick}.pick.${poll}.${position}`, `run ${label} at poll ${poll}`, isOutdated))) return;
-      const moment = (await this.#replay.trace(store.state, tick))?.moments.find((each) => each.poll?.number === poll);
+      const moment = (await this.#replay.trace(tick))?.moments.find((each) => each.poll?.number === poll);
       if (moment) await this.#show(tick, moment);
     });
   }
@@ -128,7 +129,7 @@ export class PollStepper {
     const { tick, step } = state.run.shown;
     const now = cursor?.tick ?? Math.max(1, tick);
     const range = !state.playback.figure ? { from: 1, to: now } : cursor ? { from: now, to: now } : state.playback.figure.range;
-    const around = await this.#replay.traceRange(state, ...windowAround(now, range));
+    const around = await this.#replay.traceRange(...windowAround(now, range));
     const schedule = around.find((each) => each.tick === now);
     if (!schedule) return;
     const { moments } = schedule;

@@ -3,13 +3,12 @@
 import { narrate } from "../../pure/stage/narration.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { readingMs } from "../../pure/story/playback.js";
-import { shortViewText } from "../../pure/views.js";
 
-/** @import { Milestone, MilestoneKind } from "../../pure/types.js" */
+/** @import { Milestone } from "../../pure/types.js" */
 
 /**
  * @typedef {import("./storyboard.js").Shot} Shot
- * @typedef {{ title: string, text: string, kind: "card" | "event" | "status" | "violation" }} Caption
+ * @typedef {{ title: string, text: string, kind: "card" | "event" | "status" | "violation", isQuiz?: boolean }} Caption
  */
 
 /** 20 frames a second. */
@@ -32,43 +31,29 @@ export function cardCaptions({ title, text, answers = [] }) {
   const choices = answers.map((answer, index) => `(${String.fromCharCode(65 + index)})\u00a0${answer.text}`);
   const right = choices.filter((_, index) => answers[index].is_right);
   return [
-    { kind: "card", title, text: `${text}\n${choices.join(" ")}` },
+    { kind: "card", title, text: `${text}\n${choices.join(" ")}`, isQuiz: true },
     { kind: "card", title: "Answer", text: right.join("\n") },
   ];
 }
 
 /** @param {Milestone | null} milestone @returns {Caption | null} null unless it stands for a fault */
 export function faultCaption(milestone) {
-  return milestone && /** @type {string} */ (milestone.kind) === "fault" ? { kind: "event", title: `${milestone.row.text}.`, text: "" } : null;
-}
-
-/** The phases of a view change, short enough to read in two seconds. @type {Partial<Record<MilestoneKind, (view: string) => string>>} */
-const BRIEF = {
-  timeout: (view) => `voted for view ${view}`,
-  votes: () => "began the view change",
-  "do-view-change": () => "sent its log",
-  merge: () => "merged the logs",
-  "start-view": () => "became the new primary",
-  "first-commit": (view) => `committed in view ${view}`,
-};
-
-/** @param {Milestone | null} milestone @returns {Milestone | null} without its details, if it is a phase of a view change */
-export function shortened(milestone) {
-  if (!milestone || milestone.view === null) return milestone;
-  const text = BRIEF[milestone.kind]?.(shortViewText(milestone.view)) ?? milestone.row.text;
-  return { ...milestone, row: { ...milestone.row, text } };
+  return milestone && /** @type {string} */ (milestone.kind) === "fault" ? { kind: "event", title: milestone.row.text, text: "" } : null;
 }
 
 /**
  * @param {import("../../pure/types.js").Frame} frame
  * @param {Milestone | null} milestone
+ * @param {boolean} isBrief a phase of a view change has only its title, which is read in two seconds
  * @returns {Caption} what the page's status line says without a story
  */
-export function statusCaption(frame, milestone) {
+export function statusCaption(frame, milestone, isBrief) {
   const line = statusLine(frame, { milestone });
   if (!line) return { kind: "status", title: "", text: narrate(frame).text };
   const kind = line.tone === "violated" ? "violation" : line.label ? "event" : "status";
-  return { kind, title: line.label, text: `${line.loss} ${line.text}`.trim() };
+  const isShortened = isBrief && kind === "event" && milestone && milestone.view !== null;
+  const text = isShortened ? `${milestone.title}.` : line.text;
+  return { kind, title: line.label, text: `${line.loss} ${text}`.trim() };
 }
 
 /** @param {Shot[]} shots @returns {Shot[][]} the runs of shots with the same caption */

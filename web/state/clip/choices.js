@@ -17,11 +17,11 @@ import { suggestRange } from "./range.js";
 const BRIEF_TICKS = 1000;
 
 /**
- * @param {Pick<import("../parts.js").App, "store" | "now">} app
+ * @param {Pick<import("../parts.js").App, "store" | "now" | "copies">} app
  * @param {() => boolean} isWanted
  * @returns {Promise<ClipChoices | null>} null if cancelled
  */
-export async function clipChoices({ store, now }, isWanted) {
+export async function clipChoices({ store, now, copies }, isWanted) {
   const { frame } = store.state.run;
   const { caption } = store.state.story;
   const branch = branchOf(store.state);
@@ -29,7 +29,7 @@ export async function clipChoices({ store, now }, isWanted) {
   const shown = { tick: frame.tick, faults: now.faultHistory(0) ?? frame.active_faults, violation: frame.violations[0]?.tick };
   const run = { link: linkOf(branch, null), group: frame.group };
   const story = caption && (await storyOf(branch, isWanted));
-  const range = await suggestRange(run, shown, isWanted);
+  const range = await suggestRange(run, shown, isWanted, copies.open);
   if (!range || !isWanted()) return null;
   if (!story) return { suggested: { run, range }, story: null, best: "suggested" };
   const narrated = narration(story, branch.acts);

@@ -1,6 +1,6 @@
 /** Suggests the range of a clip: the last fault and the cluster's reaction to it. */
 
-import { inSlices, replayTo, startRun } from "../../sim/replay.js";
+import { inSlices } from "../../sim/replay.js";
 
 /**
  * @typedef {import("../../pure/types.js").FaultSpan} FaultSpan
@@ -19,15 +19,18 @@ const CAUSE_TICKS_MAX = 2000;
 const RECOVERY_TICKS = { min: 3000, max: 20_000 };
 /** The least time for which a group must stay healthy without a commit to count as idle. */
 const IDLE_TICKS_MIN = 300;
+/** The moments at which a group may become blocked, or unblocked. @type {import("../../pure/types.js").MomentKind[]} */
+const TURNS = ["action", "fault", "crash", "kill", "restart", "retry", "timeout", "abdication", "view-change", "start-view", "joined", "handover", "violation"];
 
 /**
  * The range may end after the shown tick, since the run's future is determined.
  * @param {{ link: string, group: string }} run
  * @param {{ tick: number, faults: FaultSpan[], violation: number | undefined }} shown the faults so far, and the tick of the first violation
  * @param {() => boolean} isWanted
+ * @param {import("../../sim/replay.js").OpenRun} open
  * @returns {Promise<SuggestedRange | null>} null if cancelled
  */
-export async function suggestRange({ link, group }, { tick, faults, violation }, isWanted) {
+export async function suggestRange({ link, group }, { tick, faults, violation }, isWanted, open) {
   const leadIn = (/** @type {number} */ start) => Math.max(0, start - LEAD_TICKS);
   if (violation !== undefined) {
     const cause = lastStart(faults.filter(({ from }) => from <= violation && violation - from <= CAUSE_TICKS_MAX));
@@ -36,8 +39,8 @@ export async function suggestRange({ link, group }, { tick, faults, violation },
   // Among random faults, the visitor's own is the one that they want to show.
   const fault = lastStart(faults.filter(({ by }) => by === "person")) ?? lastStart(faults);
   if (fault === undefined) return { from: Math.max(0, tick - ROUTINE_TICKS), to: Math.max(tick, ROUTINE_TICKS), ending: "no-fault" };
-  const sim = await startRun(link);
-  if (!(await replayTo(sim, fault, isWanted))) return null;
+  const sim = await open(link, fault, isWanted);
+  if (!sim) return null;
   const horizon = Math.min(fault + RECOVERY_TICKS.max, Math.max(fault + RECOVERY_TICKS.min, tick));
   const end = await inSlices(recoverySearch(sim, group, fault, horizon), isWanted);
   return end && { from: leadIn(fault), ...end };
@@ -54,26 +57,32 @@ const lastStart = (faults) => (faults.length === 0 ? undefined : Math.max(...fau
  * @returns {() => Omit<SuggestedRange, "from"> | null} runs a few ticks; null until the end of the range is known
  */
 function recoverySearch(sim, group, fault, horizon) {
-  /** The last tick at which something kept the group from committing, and its commit number then. */
-  let blocked = /** @type {{ tick: number, commit: number } | null} */ (null);
+  sim.selectGroup(group);
+  let frame = sim.frame();
+  // A fault may have no effect until a timeout expires.
+  const reactionTicks = 2 * frame.knobs.heartbeat_wait_ticks;
+  const idleTicks = Math.max(IDLE_TICKS_MIN, reactionTicks);
+  let [wasBlocked, lastTrouble] = [false, fault];
   return () => {
-    sim.selectGroup(group);
-    const frame = sim.frame();
-    const { tick, diagnosis, violations } = frame;
-    const commit = frame.groups.find(({ name }) => name === frame.group)?.commit_max ?? 0;
-    // A fault may have no effect until a timeout expires.
-    const reactionTicks = 2 * frame.knobs.heartbeat_wait_ticks;
-    const lastTrouble = blocked?.tick ?? fault;
-    if (violations.length > 0) return { to: Math.max(fault, violations[0].tick), ending: "violation" };
-    if (diagnosis.cause !== null) {
-      if (tick >= horizon) return { to: Math.min(horizon, fault + reactionTicks), ending: "stall" };
-      blocked = { tick, commit };
-    } else if (blocked && commit > blocked.commit) {
-      return { to: tick + TAIL_TICKS, ending: "commit" };
-    } else if (tick >= horizon || tick - lastTrouble > Math.max(IDLE_TICKS_MIN, reactionTicks)) {
-      return { to: lastTrouble + ROUTINE_TICKS, ending: blocked ? "quorum" : "unaffected" };
+    if (frame.violations.length > 0) return { to: Math.max(fault, frame.violations[0].tick), ending: "violation" };
+    const isBlocked = frame.diagnosis.cause !== null;
+    wasBlocked ||= isBlocked;
+    const deadline = Math.min(horizon, lastTrouble + idleTicks);
+    if (frame.tick >= deadline) {
+      if (isBlocked) return { to: Math.min(horizon, fault + reactionTicks), ending: "stall" };
+      return { to: lastTrouble + ROUTINE_TICKS, ending: wasBlocked ? "quorum" : "unaffected" };
     }
+    const firstEvent = sim.eventCount();
     sim.advanceTicks(TAIL_TICKS);
-    return null;
+    sim.selectGroup(group);
+    const moments = sim.moments(firstEvent, wasBlocked ? [...TURNS, "commit"] : TURNS);
+    if (moments.length === 0 && sim.tick() < deadline) return null;
+
+    const committed = frame.groups.find(({ name }) => name === group)?.commit_max ?? 0;
+    const hasCommit = moments.some(({ kind, op }) => kind === "commit" && op !== null && op > committed);
+    frame = sim.frame();
+    const isHealthy = frame.diagnosis.cause === null && frame.violations.length === 0;
+    if (isBlocked || !isHealthy) lastTrouble = frame.tick;
+    return hasCommit && isHealthy ? { to: frame.tick + TAIL_TICKS, ending: "commit" } : null;
   };
 }

@@ -7,10 +7,11 @@ import { speedIn } from "../../pure/speed.js";
 import { shownOutcome } from "../../pure/story/outcomes.js";
 import { cardsAt, cardsOf, paceBetween, playbackSetting, playsThrough } from "../../pure/story/playback.js";
 import { cuedTable } from "../../pure/table/choice.js";
-import { inSlices, replayTo, startRun } from "../../sim/replay.js";
+import { inSlices, replayRun } from "../../sim/replay.js";
 import { Player } from "../player.js";
 import { Store } from "../store.js";
-import { cardCaptions, faultCaption, HOLD_MS_MAX, holdMs, lengthOf, makeReadable, SHOT_MS, shortened, statusCaption } from "./captions.js";
+import { cardCaptions, faultCaption, HOLD_MS_MAX, holdMs, lengthOf, makeReadable, SHOT_MS, statusCaption } from "./captions.js";
+import { addDecisions } from "./decisions.js";
 import { tableOf } from "./table.js";
 
 /**
@@ -24,6 +25,7 @@ import { tableOf } from "./table.js";
  * @property {number} now virtual time in ticks, with a fraction
  * @property {Caption} caption
  * @property {import("./table.js").ClipTable | null} table
+ * @property {import("../../pure/decisions/choice.js").Candidate | undefined} [decision]
  * @typedef {{ telling: import("../../pure/types.js").Telling, ticks: number[], quietUntil: number }} Story
  *   ticks: of the cards that the run reaches, from the cover on; quietUntil: the last tick before its first action
  * @typedef {{ telling: import("../../pure/types.js").Telling, question: import("../../pure/types.js").StoryQuestion, askedAt: number, ticks?: number[] }} Asked
@@ -56,18 +58,20 @@ const REWOUND = { kind: "card", title: "Back to the story", text: "It goes on wi
  * @param {ClipRun} run
  * @param {import("./range.js").TickRange} range
  * @param {() => boolean} isWanted
+ * @param {import("../../sim/replay.js").OpenRun} open
  * @returns {Promise<{ shots: Shot[] } | { fitsUntil: number } | null>} fitsUntil: for a range that is too long, an end that is within
  *   the limit. Null if cancelled
  */
-export async function storyboardOf(run, range, isWanted) {
-  const sim = await startRun(run.link);
-  if (!(await replayTo(sim, range.from, isWanted))) return null;
+export async function storyboardOf(run, range, isWanted, open = replayRun) {
+  // A copy would have the shown group selected, not the engine's choice.
+  const sim = await (run.group === null ? replayRun : open)(run.link, range.from, isWanted);
+  if (!sim) return null;
   /** @type {Map<number, Generator<Shot, void>>} */
   const detours = new Map();
   for (const detour of run.detours ?? []) {
     const { question, askedAt, ticks } = detour.asked;
-    const other = await startRun(detour.link);
-    if (!(await replayTo(other, askedAt + 1, isWanted))) return null;
+    const other = await replayRun(detour.link, askedAt + 1, isWanted);
+    if (!other) return null;
     detours.set(question.card, play(other, detour, ticks.at(-1) ?? 0, new Map()));
   }
   const playback = play(sim, run, range.to, detours);
@@ -88,7 +92,10 @@ export async function storyboardOf(run, range, isWanted) {
     shots.unshift({ ...shots[0], ms: SHOT_MS, caption: { kind: "card", title, text: "" } });
   }
   makeReadable(shots);
-  if (lengthOf(shots) <= CLIP_MS_MAX) return { shots };
+  if (lengthOf(shots) <= CLIP_MS_MAX) {
+    addDecisions(shots);
+    return { shots };
+  }
   let end = 0;
   const fitting = shots.filter((shot) => {
     end += shot.ms;
@@ -142,7 +149,7 @@ function* play(sim, { group, story, asked, isDetailed }, to, detours) {
     previous = milestone ?? previous;
     const shown = endsOnCommit() ? previous : milestone;
     const narration = frame.tick <= narratedUntil ? card : undefined;
-    return faultCaption(shown) ?? narration ?? statusCaption(frame, isDetailed ? shown : shortened(shown));
+    return faultCaption(shown) ?? narration ?? statusCaption(frame, shown, !isDetailed);
   };
   /** @param {number} ms @param {Caption} [caption] @returns {Shot} */
   const shot = (ms, caption = current()) => ({ ms, frame, packets: store.state.run.packets, now: frame.tick + Math.min(1, player.fraction), caption, table });
@@ -225,17 +232,14 @@ function flowingPace(span, left, ms) {
  */
 function withFaults(sim, after, narratedUntil) {
   const milestones = (/** @type {number} */ from) => {
-    const rows = sim.marks(from, 100, []).filter((row) => row.class === "fault" && row.tick > after);
+    const faults = sim.moments(from, ["fault", "crash", "kill", "restart"]).filter(({ tick }) => tick > after);
     const others = sim.milestones(from).filter(({ row }) => row.tick > narratedUntil);
-    if (rows.length === 0) return others;
-    const text = rows.map(({ replica, text }) => (replica === null ? capitalised(text.replace(/^(action|story): /, "")) : `R${replica} ${text}`)).join(". ");
-    return [{ kind: "fault", view: null, row: { ...rows[0], replica: null, text } }, ...others];
+    if (faults.length === 0) return others;
+    const text = faults.map((fault) => fault.text).join(" ");
+    return [{ kind: "fault", view: null, row: { tick: faults[0].tick, replica: null, text } }, ...others];
   };
   return /** @type {Sim} */ ({ advanceTicks: (ticks) => sim.advanceTicks(ticks), milestones });
 }
-
-/** @param {string} text */
-const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** @param {Sim} sim @param {Asked} asked @returns {Caption | null} */
 function outcomeCaption(sim, { telling, question, askedAt }) {

@@ -5,7 +5,7 @@ import { isDamaged } from "../../pure/replica-state.js";
 import { modeOf, opsOf, shownView } from "../../pure/table/choice.js";
 import { isBroken, isDurable, newestCopy, STORED_WORDS } from "../../pure/table/disk-text.js";
 import { FATES, STANDINGS } from "../../pure/table/view-change-text.js";
-import { isMemberOf, shortViewText } from "../../pure/views.js";
+import { shortViewText } from "../../pure/views.js";
 
 /**
  * @typedef {import("../../sim/engine.js").Sim} Sim
@@ -100,7 +100,7 @@ function viewChangeTable({ view, ops, rows, merge }, range) {
   const fates = columns.map((at) => FATES[merge?.verdicts[at]?.verdict ?? "pending"]);
   return [
     [`View ${shortViewText(view)}`, "vote", "log from", ...headings(shown)],
-    ...senders.filter((_, id) => isMemberOf(view, id)),
+    ...senders.filter((_, id) => rows[id].standing !== "spare"),
     ["New log", "", "", ...fates],
   ];
 }

@@ -1,6 +1,6 @@
 /** Finds the errors and warnings in a story's text: parses it, then runs its script in a separate engine. */
 
-import { summarize } from "../../pure/editor/captions.js";
+import { CAPTION_KINDS, isCaptioned, summarize } from "../../pure/editor/captions.js";
 import { findStaleCaptions } from "../../pure/editor/stale-captions.js";
 import { mergeLink, valueIn } from "../../pure/link.js";
 import { OUTCOME_TICKS } from "../../pure/story/outcomes.js";
@@ -172,6 +172,8 @@ async function runScript({ link, stops, cards }, isWanted) {
   const groups = [previous.group, ...previous.groups.map(({ name }) => name).filter((name) => name !== previous.group)];
   /** @type {Trial["observed"]} */
   const observed = groups.map(() => []);
+  /** @type {import("../../pure/types.js").Moment[][]} */
+  const moments = groups.map(() => []);
   const observeCards = () => {
     for (const reached = sim.cardsReached(); ticks.length <= reached; ) ticks.push(sim.tick());
     const count = ticks.length - observed[0].length;
@@ -181,7 +183,8 @@ async function runScript({ link, stops, cards }, isWanted) {
     groups.forEach((group, index) => {
       sim.selectGroup(group);
       previous = sim.frame();
-      const observation = { summary: summarize(previous), actions: previous.next_event - since > EVENTS_MAX ? null : actions };
+      moments[index].push(...sim.moments(since, CAPTION_KINDS).filter(isCaptioned));
+      const observation = { summary: summarize(previous, moments[index]), actions: previous.next_event - since > EVENTS_MAX ? null : actions };
       observed[index].push(...Array(count).fill(observation));
     });
   };

@@ -7,11 +7,10 @@ import { codeOf } from "../../pure/share/still-code.js";
 import { packStory, withStory } from "../../pure/story/url.js";
 import { Engine } from "../../sim/engine.js";
 import { renderPoster } from "../../sim/poster.js";
-import { replayTo, startRun } from "../../sim/replay.js";
 import { callParser, parseStory } from "../../sim/stories.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
-import { recordMoments } from "./record.js";
+import { recordSamples } from "./record.js";
 
 /**
  * @typedef {import("../../pure/figure/steps.js").Step} Step
@@ -57,21 +56,22 @@ export class FigureDraft {
 
   /**
    * Records the shown branch, which may have new actions since the dialog was last open. Edited steps stay.
-   * @param {Readonly<import("../store.js").State>} state
+   * @param {Pick<import("../parts.js").App, "store" | "copies">} app
    * @param {() => boolean} isWanted
    */
-  async record(state, isWanted) {
+  async record({ store: { state }, copies }, isWanted) {
     const [branch, shown] = [branchOf(state), state.run.shown.tick];
     if (!branch || !state.run.frame) return;
     const { cluster, acts, live } = branch;
     const kept = this.#isEdited ? this.steps.map(({ tick }) => tick) : [];
     const ahead = Math.max(live.tick, Math.max(0, ...acts.map(tickOf)) + REACH.action);
     const axis = { from: Math.max(1, Math.min(shown - REACH.shown, ...kept)), to: Math.max(Math.min(ahead, shown + REACH.shown), ...kept) };
-    const [settings, sim] = await Promise.all([callParser("story_settings", cluster), startRun(cluster)]);
-    sim.plan(acts);
-    const moments = await recordMoments(sim, { acts, end: axis.to, group: state.run.frame.group, cards: [], stops: "" }, isWanted);
-    if (!isWanted()) return;
-    this.recording = { settings, moments, axis, strip: sim.strip(axis.from, axis.to, STRIP_COLUMNS) };
+    const copyAt = (/** @type {number} */ tick) => copies.open(linkOf(branch, null), tick, isWanted);
+    const source = { copyAt, acts, from: axis.from, end: axis.to, group: state.run.frame.group, cards: [], stops: "" };
+    const [settings, recorded] = await Promise.all([callParser("story_settings", cluster), recordSamples(source, isWanted)]);
+    if (!recorded || !isWanted()) return;
+    const { samples, sim } = recorded;
+    this.recording = { settings, samples, axis, strip: sim.strip(axis.from, axis.to, STRIP_COLUMNS) };
     [this.#link, this.#group] = [mergeLink(linkOf(branch, null), { at: null, hash: null }), state.run.group ?? ""];
     if (!this.#isEdited) this.steps = proposeSteps(this.recording, defaultRange(this.recording, shown), []);
   }
@@ -93,8 +93,12 @@ export class FigureDraft {
     this.#isEdited = true;
   }
 
-  /** @param {Record<string, string>} more options that the draft does not hold @returns {Promise<Made>} rejects with a message for the user */
-  async make(more) {
+  /**
+   * @param {Record<string, string>} more options that the draft does not hold
+   * @param {import("../../sim/replay.js").OpenRun} open
+   * @returns {Promise<Made>} rejects with a message for the user
+   */
+  async make(more, open) {
     const query = new URLSearchParams(Object.entries({ figure: "1", ...this.options, group: this.#group, ...more }).filter(([, value]) => value));
     const { from, to } = this.range;
     if (this.options.show === "experiment") return { link: this.#link, query, story: null };
@@ -105,7 +109,8 @@ export class FigureDraft {
     if (problem) throw new Error(`The steps do not make a story: ${problem.found}; expected ${problem.expected}.`);
     if (story) query.delete("loop");
     for (const [key, value] of Object.entries(story ? { steps: 1 } : { from, to })) query.set(key, String(value));
-    if (this.options.show === "cluster") query.set("still", await firstStill(story?.link ?? this.#link, from, query, story?.cards[0].title));
+    const first = this.options.show === "cluster" && (await open(story?.link ?? this.#link, from, () => true));
+    if (first) query.set("still", stillOf(first, query, story?.cards[0].title));
     return { link: story ? withStory(story.link, await packStory(story.words)) : this.#link, query, story };
   }
 
@@ -116,11 +121,9 @@ export class FigureDraft {
   }
 }
 
-/** @param {string} link @param {number} tick @param {URLSearchParams} query @param {string | undefined} sentence */
-async function firstStill(link, tick, query, sentence) {
-  const sim = await startRun(link);
-  await replayTo(sim, tick, () => true);
+/** @param {import("../../sim/engine.js").Sim} sim @param {URLSearchParams} query @param {string | undefined} sentence */
+function stillOf(sim, query, sentence) {
   if (query.has("group")) sim.selectGroup(query.get("group") ?? "");
   const frame = sim.frame();
-  return codeOf(figureOf(query).draw(frame, sim.packets(frame.groups), tick, sentence));
+  return codeOf(figureOf(query).draw(frame, sim.packets(frame.groups), frame.tick, sentence));
 }

@@ -6,8 +6,9 @@ import { isWithoutRules } from "../../pure/story/playback.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { replayTo, startRun } from "../../sim/replay.js";
 import { callParser, parseStory } from "../../sim/stories.js";
+import { linkOf } from "../branches.js";
 import { currentEpoch, statedEpoch, withEpoch } from "./epoch.js";
-import { recordMoments } from "./record.js";
+import { recordSamples } from "./record.js";
 
 /** The length of the story if the run is still at tick 0. */
 const UNSTARTED_TICKS = 100;
@@ -15,26 +16,29 @@ const UNSTARTED_TICKS = 100;
 const SAMPLE_CARD = "\n\n## Sample card\n";
 
 /**
- * @param {Pick<import("../branches.js").Branch, "cluster" | "acts" | "live" | "telling">} branch
+ * @param {import("../branches.js").Branch} branch
  * @param {string} group the one that the captions describe
  * @param {() => boolean} isWanted once false, it stops early and its result is meaningless
+ * @param {import("../../sim/replay.js").OpenRun} open
  * @returns {Promise<{ markdown: string, warning: string }>}
  */
-export async function storyFromRun({ cluster, acts, live, telling }, group, isWanted) {
+export async function storyFromRun(branch, group, isWanted, open) {
+  const { cluster, acts, live, telling } = branch;
   const last = Math.max(live.tick, ...acts.map(tickOf)) || UNSTARTED_TICKS;
   const cards = telling && !telling.challenge_fields && !isWithoutRules(telling, cluster) ? cardsAsMarkdown(telling) : [];
-  const [settings, sim] = await Promise.all([callParser("story_settings", cluster), startRun(cluster)]);
-  // The actions are planned separately, since they may exceed the URL limit.
-  sim.plan(acts);
+  const settings = await callParser("story_settings", cluster);
   // Keep the header only of a custom story. Changing a built-in one makes a new story.
   const header = telling?.words ? await headerOf(telling, settings) : "";
   const stops = cards.length > 0 && telling ? telling.stops : "";
-  const { markdown, end } = composeStory(settings, await recordMoments(sim, { acts, end: last, group, cards, stops }, isWanted), header);
+  const copyAt = (/** @type {number} */ tick) => open(linkOf(branch, null), tick, isWanted);
+  const recorded = await recordSamples({ copyAt, acts, from: 1, end: last, group, cards, stops }, isWanted);
+  if (!recorded) return { markdown: "", warning: "" };
+  const { markdown, end } = composeStory(settings, recorded.samples, header);
   if (end < last) return { markdown, warning: `The story ends at tick ${end} of ${last}, because more actions would not fit in a URL.` };
 
   const replay = await startRun((await parseStory(markdown)).link);
   await replayTo(replay, end, isWanted);
-  const isSame = stateOf(replay, group) === stateOf(sim, group);
+  const isSame = stateOf(replay, group) === stateOf(recorded.sim, group);
   return { markdown, warning: isSame ? "" : "The story ends in a different state than your run. Check its captions, or go back to share the run itself." };
 }
 

@@ -1,86 +1,122 @@
 /**
- * Replays a run and records its notable moments. The story's and the user's actions become one script with fixed ticks.
- * Rejected actions and assertions are left out, since they did not affect the cluster.
+ * Plays a run and samples its state at each action and after each notable moment. The story's and the user's actions become
+ * one script with fixed ticks. Rejected actions and assertions are left out, since they did not affect the cluster.
  */
 
-import { changesBetween, expectationOf, summarize } from "../../pure/editor/captions.js";
+import { CAPTION_KINDS, changesBetween, expectationOf, isCaptioned, summarize } from "../../pure/editor/captions.js";
 import { tickOf } from "../../pure/link.js";
 import { eachTick } from "../../sim/replay.js";
 
-/** @typedef {import("../../pure/editor/compose.js").Moment} Moment */
-/** @typedef {import("../../pure/types.js").Frame} Frame */
-/** @typedef {import("../../sim/engine.js").Sim} Sim */
-/** @typedef {{ acts: string[], end: number, group: string, cards: Moment["cards"], stops: string }} Source cards, stops: of the run's story */
+/**
+ * @import { Sample } from "../../pure/editor/compose.js"
+ * @import { Frame, Moment } from "../../pure/types.js"
+ * @import { Sim } from "../../sim/engine.js"
+ * @typedef {object} Source
+ * @property {(tick: number) => Promise<Sim | null>} copyAt
+ * @property {string[]} acts
+ * @property {number} from before this tick, only the actions matter
+ * @property {number} end
+ * @property {string} group
+ * @property {Sample["cards"]} cards of the run's story, like `stops`
+ * @property {string} stops
+ */
 
-/** Reading a frame is expensive, so the sampling interval grows by one tick for every this many ticks since the last action. */
-const SAMPLING = 50;
 /** Changes within this many ticks of the first one, such as backups joining a new view, share its card. */
 const REACTION_TICKS = 12;
+/** Moments are fetched at this interval, which must leave time to sample the tick before a reaction's. */
+const POLL_TICKS = 10;
+/** Over more ticks than this, a new copy is quicker than playing on. */
+const SKIP_TICKS_MIN = 2000;
 export const EVENTS_MAX = 30_000;
 
 /**
- * @param {Sim} sim a simulator at tick 0
  * @param {Source} source
  * @param {() => boolean} isWanted
- * @returns {Promise<Moment[]>} from tick 0 to the end
+ * @returns {Promise<{ samples: Sample[], sim: Sim } | null>} samples: from tick 0; sim: at the end. Null if cancelled
  */
-export async function recordMoments(sim, { acts, end, group, cards, stops }, isWanted) {
+export async function recordSamples({ copyAt, acts, from, end, group, cards, stops }, isWanted) {
+  const [scout, start] = await Promise.all([copyAt(0), copyAt(0)]);
+  if (!scout || !start) return null;
+  let sim = start;
   const actTicks = new Set(acts.map(tickOf));
   const firstAct = Math.min(...actTicks);
   const frameOf = (name = group) => {
     sim.selectGroup(name);
     return sim.frame();
   };
-  const { scriptTicks, cardTicks } = await findScriptTicks(sim, end, stops, cards.length, isWanted);
+  const { scriptTicks, cardTicks } = await findScriptTicks(scout, end, stops, cards.length, isWanted);
   let frame = frameOf();
   let seen = summarize(frame);
+  /** @type {Sample[]} */
+  const samples = [{ tick: 0, actions: [], expectation: "", summary: seen, cards: [] }];
   /** @type {Moment[]} */
-  const moments = [{ tick: 0, actions: [], expectation: "", summary: seen, cards: [] }];
-  /** @type {Warmup | null} */
-  let warmup = null;
-  let [cardsShown, lastAction, nextSample, reactionAt] = [0, 0, 0, 0];
+  const moments = [];
+  let warmup = /** @type {Warmup | null} */ (null);
+  let [cardsShown, nextEvent, reactionAt] = [0, 0, 0];
   const isDue = (/** @type {number} */ tick) => actTicks.has(tick) || scriptTicks.has(tick) || cardTicks.includes(tick) || tick === reactionAt || tick === end;
+
+  /** @returns {boolean} whether there are new ones */
+  const fetchMoments = () => {
+    sim.selectGroup(group);
+    const fresh = sim.moments(nextEvent, CAPTION_KINDS).filter(isCaptioned);
+    nextEvent = sim.eventCount();
+    moments.push(...fresh);
+    return fresh.length > 0;
+  };
 
   const record = (/** @type {number} */ tick) => {
     const clients = warmup?.isWriting ? frameOf(warmup.group).clients : null;
     const clientsByGroup = scriptTicks.has(tick) || actTicks.has(tick) ? new Map(frame.groups.map(({ name }) => [name, frameOf(name).clients])) : null;
     sim.advanceTicks(1);
-    if (!(isDue(tick) || isDue(tick + 1) || clients || tick >= nextSample)) return true;
+    const needsFrame = isDue(tick) || isDue(tick + 1) || clients;
+    const hasMoments = (needsFrame || tick % POLL_TICKS === 0) && fetchMoments();
+    if (!needsFrame && !hasMoments) return true;
     const before = frame;
     frame = frameOf();
-    const summary = summarize(frame);
+    const summary = summarize(frame, moments);
     const actions = clientsByGroup ? actionsSince(sim, before) : [];
     const warm = actions.findLast(({ action }) => action.startsWith("warm."));
-    if (warm) warmup = new Warmup(actions, warm.action, moments.length, frame.client_count);
+    if (warm) warmup = new Warmup(actions, warm.action, samples.length, frame.client_count);
     if (frame.settle) warmup?.stop();
     const writes = warmup?.writesAt(tick, (warm ? clientsByGroup?.get(warmup.group) : clients) ?? [], actions, sim) ?? [];
     // The original captions stop being true once the user intervenes.
     const reached = tick < firstAct ? cards.slice(cardsShown, cardTicks.filter((at) => at <= tick).length) : [];
     cardsShown += reached.length;
     const isWarm = warmup !== null && !warm && tick < firstAct && frame.story.done > before.story.done;
-    const moment = { tick, actions: [...actions.filter((action) => action !== warm), ...writes], expectation: expectationOf(before), summary, cards: reached };
+    const sample = { tick, actions: [...actions.filter((action) => action !== warm), ...writes], expectation: expectationOf(before), summary, cards: reached };
 
     if (warmup && isWarm) {
-      moments.splice(warmup.firstMoment, moments.length, { ...moment, actions: warmup.actions, expectation: "" });
+      samples.splice(warmup.firstSample, samples.length, { ...sample, actions: warmup.actions, expectation: "" });
       warmup = null;
       reactionAt = 0;
-    } else if (moment.actions.length > 0 || reached.length > 0 || tick === reactionAt || tick === end) {
-      moments.push(moment);
+    } else if (sample.actions.length > 0 || reached.length > 0 || tick === reactionAt || tick === end) {
+      samples.push(sample);
       reactionAt = 0;
-    } else if (reactionAt === 0 && changesBetween(seen, summary).length > 0) {
-      reactionAt = tick + REACTION_TICKS;
+    } else if (reactionAt === 0) {
+      const ticks = changesBetween(seen, summary).map((change) => change.tick);
+      if (ticks.length > 0) reactionAt = Math.max(Math.min(...ticks) + REACTION_TICKS, tick + 2);
     }
     seen = summary;
-    if (actions.length > 0) lastAction = tick;
-    nextSample = tick + 2 + Math.floor((tick - lastAction) / SAMPLING);
     return true;
   };
-  await eachTick(1, end, record, isWanted);
-  return foldIntoCards(moments);
+
+  const earlierActions = [...actTicks, ...scriptTicks].filter((tick) => tick < from).sort((a, b) => a - b);
+  for (const tick of [...earlierActions, from]) {
+    if (!warmup?.isWriting && tick - sim.tick() > SKIP_TICKS_MIN) {
+      const copy = await copyAt(tick - 1);
+      if (!copy) return null;
+      sim = copy;
+      frame = frameOf();
+      [seen, nextEvent, reactionAt] = [summarize(frame), frame.next_event, 0];
+      samples.push({ tick: frame.tick, actions: [], expectation: "", summary: { ...seen, changes: [] }, cards: [] });
+    }
+    if (!(await eachTick(sim.tick() + 1, tick === from ? end : tick, record, isWanted))) return null;
+  }
+  return { samples: foldIntoCards(samples), sim };
 }
 
 /**
- * Runs the story ahead, then rewinds the simulator to tick 0.
+ * Runs the story ahead.
  * @param {Sim} sim
  * @param {number} end
  * @param {string} stops
@@ -93,46 +129,47 @@ async function findScriptTicks(sim, end, stops, cardCount, isWanted) {
   sim.setCardStops(stops);
   /** @type {number[]} */
   const cardTicks = Array(sim.cardsReached()).fill(0);
-  const { groups, story } = sim.frame();
-  sim.maybeCheckpoint(0, 0, true);
+  const { story } = sim.frame();
   let [done, next] = [0, 0];
   const step = (/** @type {number} */ tick) => {
     if (done >= story.steps && cardTicks.length >= cardCount) return false;
     sim.advanceTicks(1);
-    const rows = sim.events(next, EVENTS_MAX, groups);
-    if (rows.some(({ act }) => act === "end-story")) return false;
-    if (sim.storyDone() > done || rows.some(({ by }) => by === "story")) ticks.add(tick);
+    const actions = actionMoments(sim, next);
+    if (actions.some(({ act }) => act === "end-story")) return false;
+    if (sim.storyDone() > done || actions.some(({ by }) => by === "story")) ticks.add(tick);
     done = sim.storyDone();
     for (const reached = sim.cardsReached(); cardTicks.length < reached; ) cardTicks.push(tick);
-    next = (rows.at(-1)?.number ?? next - 1) + 1;
+    next = sim.eventCount();
     return true;
   };
   await eachTick(1, end, step, isWanted);
-  sim.restore(0, [{ branch: 0, until: 0 }]);
   return { scriptTicks: ticks, cardTicks };
 }
+
+/** @param {Sim} sim @param {number} from an event number */
+const actionMoments = (sim, from) => sim.moments(from, ["action", "fault"], { allGroups: true });
 
 /**
  * @param {Sim} sim
  * @param {Frame} frame
- * @returns {Moment["actions"]}
+ * @returns {Sample["actions"]}
  */
 export function actionsSince(sim, frame) {
-  return sim.events(frame.next_event, EVENTS_MAX, frame.groups).flatMap(({ by, act, refused, tick }) => {
-    if ((by !== "person" && by !== "story") || act === null || refused !== null || !sim.actionFacts(act).has_effect) return [];
+  return actionMoments(sim, frame.next_event).flatMap(({ by, act, tick }) => {
+    if ((by !== "person" && by !== "story") || act === null || !sim.actionFacts(act).has_effect) return [];
     return [{ tick, action: act, words: sim.describeAction(act) }];
   });
 }
 
 /**
- * Merges the moments between the original story's cards into those cards, so that no new cards appear between them.
- * @param {Moment[]} moments
+ * Merges the samples between the original story's cards into those cards, so that no new cards appear between them.
+ * @param {Sample[]} samples
  */
-function foldIntoCards(moments) {
-  const last = moments.findLastIndex(({ cards }) => cards.length > 0);
-  return moments.filter((moment, index) => {
-    if (index === 0 || index >= last || moment.cards.length > 0) return true;
-    moments[index + 1].actions.unshift(...moment.actions);
+function foldIntoCards(samples) {
+  const last = samples.findLastIndex(({ cards }) => cards.length > 0);
+  return samples.filter((sample, index) => {
+    if (index === 0 || index >= last || sample.cards.length > 0) return true;
+    samples[index + 1].actions.unshift(...sample.actions);
     return false;
   });
 }
@@ -144,11 +181,11 @@ function foldIntoCards(moments) {
 class Warmup {
   #left;
 
-  /** @param {Moment["actions"]} actions the actions of its tick @param {string} warm @param {number} firstMoment @param {number} clients */
-  constructor(actions, warm, firstMoment, clients) {
+  /** @param {Sample["actions"]} actions the actions of its tick @param {string} warm @param {number} firstSample @param {number} clients */
+  constructor(actions, warm, firstSample, clients) {
     const [, writes, group = "g0"] = warm.split(".");
     this.actions = actions;
-    this.firstMoment = firstMoment;
+    this.firstSample = firstSample;
     this.group = group;
     this.#left = Array.from({ length: clients }, () => Number(writes));
   }
@@ -164,9 +201,9 @@ class Warmup {
   /**
    * @param {number} tick
    * @param {Frame["clients"]} clients their state before the tick
-   * @param {Moment["actions"]} actions the tick's other actions, which take precedence
+   * @param {Sample["actions"]} actions the tick's other actions, which take precedence
    * @param {Sim} sim
-   * @returns {Moment["actions"]}
+   * @returns {Sample["actions"]}
    */
   writesAt(tick, clients, actions, sim) {
     const busy = actions.map(({ action }) => sim.actionFacts(action)).flatMap(({ group, client }) => (group === this.group ? [client] : []));

@@ -104,7 +104,7 @@ export class EditorSession {
       const { markdown, warning } =
         request.kind === "story" && telling
           ? { markdown: telling.words || (await builtInMarkdown(`${telling.challenge_fields ? "challenge-" : ""}${telling.name}`)), warning: "" }
-          : await storyFromRun(request.branch, this.#app.store.state.run.frame?.group ?? "g0", () => version === this.#version);
+          : await storyFromRun(request.branch, this.#app.store.state.run.frame?.group ?? "g0", () => version === this.#version, this.#app.copies.open);
       const epoch = await currentEpoch();
       if (version !== this.#version) return;
       this.open(drafts.create(markdown, epoch));

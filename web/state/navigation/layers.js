@@ -1,8 +1,8 @@
 /** What can be open on top of a screen, in the order in which Back and Escape close it. */
 
 import { SCREENS } from "../../pure/routes.js";
-import { inspectedOf } from "../store.js";
-import { cardFollow } from "../story/cued-history.js";
+import { openCard } from "../store.js";
+import { isCued } from "../story/cued-history.js";
 
 /** @import { App } from "../parts.js" */
 /** @import { State, Store } from "../store.js" */
@@ -10,28 +10,28 @@ import { cardFollow } from "../story/cued-history.js";
 /** Topmost first. @type {{ isOpen: (state: State) => boolean, close: (app: App) => void }[]} */
 const LAYERS = [
   { isOpen: ({ route }) => route.dialog !== null, close: ({ store }) => store.route.showDialog(null) },
+  { isOpen: hasChosenCard, close: ({ store }) => closeCard(store) },
   { isOpen: ({ route }) => route.isPresenting, close: ({ store }) => store.route.setPresenting(false) },
-  { isOpen: ({ route }) => route.panel !== null, close: ({ store }) => store.route.closePanel() },
   { isOpen: (state) => hasRun(state) && state.run.beside !== null, close: ({ beside }) => beside.close() },
-  { isOpen: (state) => hasRun(state) && inspectedOf(state) !== null, close: ({ store }) => store.selection.inspect(null) },
-  { isOpen: (state) => hasRun(state) && hasChosenHistory(state), close: ({ store }) => store.selection.showHistory(null) },
   { isOpen: ({ route }) => route.screen === "editor", close: ({ store }) => store.route.closeEditor() },
 ];
 
 /** @param {State} state */
 const hasRun = ({ route }) => SCREENS[route.screen].hasRun;
 
-/** A history that a story's card opens is part of that card. @param {State} state */
-const hasChosenHistory = (state) => state.selection.follow !== null && state.selection.follow !== cardFollow(state);
+/** A history that a story opens is part of its step. @param {State} state */
+export function hasChosenCard(state) {
+  if (state.route.panel !== null) return true;
+  return hasRun(state) && openCard(state) !== null && !isCued(state);
+}
 
 /** @param {State} state */
 export const openLayers = (state) => LAYERS.filter(({ isOpen }) => isOpen(state));
 
-/** What Escape does: closes the selection and the panel, or else the run strip's card, or else the history. @param {Store} store */
-export function closeCard({ state, route, selection }) {
-  if (state.selection.target.kind !== "none" || state.route.panel !== null) {
-    selection.clear();
-    route.closePanel();
-  } else if (inspectedOf(state)) selection.inspect(null);
-  else selection.showHistory(null);
+/** @param {Store} store */
+export function closeCard(store) {
+  store.batch(() => {
+    store.selection.clear();
+    store.route.closePanel();
+  });
 }

@@ -13,10 +13,11 @@ import { Slice } from "./slice.js";
  * @property {boolean} skipsQuiet
  * @property {boolean} isSkipping
  * @property {import("../../pure/share/figure.js").Figure | null} figure set in an embed in figure mode. Playback stops at its `to`
+ * @property {import("../../pure/decisions/pacer.js").Viewing | null} sharedViewing that of the run which this one follows side by side
  */
 
 /** @returns {PlaybackState} */
-const initial = () => ({ isPlaying: false, ...AUTO, speed: AUTO.pace, milestone: null, isSkipping: false, figure: null });
+const initial = () => ({ isPlaying: false, ...AUTO, speed: AUTO.pace, milestone: null, isSkipping: false, figure: null, sharedViewing: null });
 
 /** @extends {Slice<PlaybackState>} */
 export class PlaybackSlice extends Slice {
@@ -39,6 +40,12 @@ export class PlaybackSlice extends Slice {
   /** @param {import("../../pure/speed.js").Speed} speed */
   setSpeed(speed) {
     this.set({ ...speed, speed: speed.pace, isSkipping: false });
+  }
+
+  /** @param {import("../../pure/decisions/pacer.js").Viewing} viewing */
+  shareViewing(viewing) {
+    const { motion, quiz } = this.value.sharedViewing ?? {};
+    if (motion !== viewing.motion || quiz !== viewing.quiz) this.set({ sharedViewing: viewing });
   }
 
   /** @param {PlaybackState["figure"]} figure */

@@ -81,9 +81,14 @@ export class RouteSlice extends Slice {
     });
   }
 
-  /** @param {PanelName} panel */
+  /** A panel takes the card's place. The selection stays only if the panel uses it. @param {PanelName} panel */
   showPanel(panel) {
-    this.set({ panel, isPresenting: false });
+    const { target, follow } = this.#store.state.selection;
+    const usesSelection = (panel === "faults" && target.kind === "replicas") || (panel === "events" && follow !== null);
+    this.#store.batch(() => {
+      if (!usesSelection) this.#store.selection.clear();
+      this.set({ panel, isPresenting: false });
+    });
   }
 
   /** @param {PanelName} panel */

@@ -25,6 +25,7 @@ import { Slice } from "./slice.js";
  * @property {import("../../pure/types.js").EventRow[]} rows events up to the shown place; appended to in place
  * @property {number} rowsVersion rises when `rows` changes
  * @property {Position} shown
+ * @property {import("../../pure/stage/status-line.js").Step | null} lastStep describes the run only while its frame is shown
  * @property {boolean} isTickOpen only actions have run in the shown tick, and more can join them
  * @property {{ from: number, to: number, at: number, isLong: boolean } | null} seeking
  * @property {Branch[]} branches
@@ -50,6 +51,7 @@ const initial = () => ({
   rows: [],
   rowsVersion: 0,
   shown: { tick: 0, step: 0 },
+  lastStep: null,
   isTickOpen: false,
   seeking: null,
   branches: [],
@@ -92,6 +94,11 @@ export class RunSlice extends Slice {
   /** Replaces the text of a run's story. @param {number | undefined} run @param {Branch["telling"]} telling */
   reviseStory(run, telling) {
     this.set({ branches: this.value.branches.map((branch) => (branch.run === run ? { ...branch, telling } : branch)) });
+  }
+
+  /** @param {RunState["lastStep"]} lastStep */
+  setLastStep(lastStep) {
+    this.set({ lastStep });
   }
 
   /** @param {boolean} hasActed */

@@ -1,11 +1,22 @@
-/** What the visitor has picked in the shown run: a target, a fault tool, an op, a span or a poll. */
+/** What the visitor has picked in the shown run: the subject of the card, a fault tool, a table or a poll. */
 
 import { wireEnds } from "../../pure/wires.js";
 import { Slice } from "./slice.js";
 
+/** @import { Inspected } from "../../pure/strip/spans.js" */
+
 /**
- * @typedef {{ kind: "none" } | { kind: "replicas", ids: number[], op?: number } | { kind: "client", id: number }
- *   | { kind: "wire", a: string, b: string } | { kind: "packet", key: string }} Selection
+ * What the open card is about. A replica's `event` is a decision to explain, and a span belongs to one branch.
+ * @typedef {{ kind: "none" }
+ *   | { kind: "cluster" }
+ *   | { kind: "replicas", ids: number[], event?: number | null }
+ *   | { kind: "client", id: number }
+ *   | { kind: "wire", a: string, b: string }
+ *   | { kind: "packet", key: string }
+ *   | { kind: "entry", op: number, replica: number | null }
+ *   | { kind: "write", id: number }
+ *   | { kind: "verdict", invariant: string | null }
+ *   | (Inspected & { branch: number })} Selection
  */
 
 /**
@@ -14,10 +25,9 @@ import { Slice } from "./slice.js";
  * @property {import("../tools.js").Tool | null} tool the armed fault tool
  * @property {number | null} lit an op pointed at: its cells, packets and events are lit
  * @property {(import("../../pure/table/choice.js").TableChoice & { tick: number }) | null} table what the visitor chose for the log table, and at which tick
- * @property {string | null} follow the op (`9`) or violated invariant (`I4`) whose history is open
+ * @property {string | null} follow the op (`9`) or violated invariant (`I4`) of `target`, which every view highlights
  * @property {number} followedAt the tick at which `follow` was set
  * @property {import("../../pure/types.js").History | null} history of `follow`; null while it is being built
- * @property {(import("../../pure/strip/spans.js").Inspected & { branch: number }) | null} inspected the run strip's card, which belongs to one branch
  * @property {import("../../pure/analysis/schedule.js").PollCursor | null} poll what the Executor view has selected within a tick
  */
 
@@ -30,7 +40,6 @@ const initial = () => ({
   follow: null,
   followedAt: 0,
   history: null,
-  inspected: null,
   poll: null,
 });
 
@@ -49,22 +58,41 @@ export class SelectionSlice extends Slice {
    * @param {boolean} isAdded keep what was selected
    */
   selectReplica(id, isAdded) {
-    this.#select(toggleReplica(this.value.target, id, isAdded));
+    this.select(toggleReplica(this.value.target, id, isAdded));
   }
 
   /** @param {number[]} ids */
   selectReplicas(ids) {
-    this.#select(ids.length === 0 ? { kind: "none" } : { kind: "replicas", ids });
+    this.select(ids.length === 0 ? { kind: "none" } : { kind: "replicas", ids });
   }
 
-  /** @param {number} id @param {number} op an entry in that replica's log */
-  selectEntry(id, op) {
-    this.#select({ kind: "replicas", ids: [id], op });
+  /** @param {number} id the replica that decided @param {number | null} event */
+  selectDecision(id, event) {
+    this.select({ kind: "replicas", ids: [id], event });
+  }
+
+  /** @param {number | null} replica whose copy is meant, if any @param {number} op */
+  selectEntry(replica, op) {
+    this.select({ kind: "entry", op, replica });
+  }
+
+  /** @param {number} id */
+  selectWrite(id) {
+    this.select({ kind: "write", id });
+  }
+
+  /** @param {string | null} invariant whose history to show */
+  selectVerdict(invariant = null) {
+    this.select({ kind: "verdict", invariant });
+  }
+
+  selectCluster() {
+    this.select({ kind: "cluster" });
   }
 
   /** @param {number} id */
   selectClient(id) {
-    this.#select({ kind: "client", id });
+    this.select({ kind: "client", id });
   }
 
   /**
@@ -73,16 +101,16 @@ export class SelectionSlice extends Slice {
    */
   selectWire(from, to) {
     const [a, b] = wireEnds(from, to);
-    this.#select({ kind: "wire", a, b });
+    this.select({ kind: "wire", a, b });
   }
 
   /** @param {string} key */
   selectPacket(key) {
-    this.#select({ kind: "packet", key });
+    this.select({ kind: "packet", key });
   }
 
   clear() {
-    this.#select({ kind: "none" });
+    this.select({ kind: "none" });
   }
 
   /** Another run is shown. */
@@ -100,27 +128,24 @@ export class SelectionSlice extends Slice {
     if (poll !== this.value.poll) this.set({ poll });
   }
 
-  /** @param {SelectionState["follow"]} follow */
+  /** @param {SelectionState["follow"]} follow opens that op's or violation's card; null closes only such a card */
   showHistory(follow) {
-    if (follow !== this.value.follow) this.set({ follow, followedAt: this.#store.state.run.shown.tick, history: null });
+    if (follow === this.value.follow) return;
+    if (follow === null) this.clear();
+    else if (follow.startsWith("I")) this.selectVerdict(follow);
+    else this.selectEntry(null, Number(follow));
   }
 
-  /** Shows the history of an op that the visitor chose, in place of any other card. @param {number} op */
+  /** @param {number} op */
   followOp(op) {
-    this.#store.batch(() => {
-      this.showHistory(String(op));
-      this.inspect(null);
-      this.#store.route.closePanel();
-    });
+    this.selectEntry(null, op);
     this.#store.notices.say(`Following op ${op}.`);
   }
 
-  /** Opens the card of a span in place of a panel, or closes it. @param {import("../../pure/strip/spans.js").Inspected | null} inspected */
+  /** @param {Inspected | null} inspected opens that span's card; null closes only such a card */
   inspect(inspected) {
-    this.#store.batch(() => {
-      this.set({ inspected: inspected && { ...inspected, branch: this.#store.state.run.branch } });
-      if (inspected) this.#store.route.closePanel();
-    });
+    if (inspected) this.select({ ...inspected, branch: this.#store.state.run.branch });
+    else if ("branch" in this.value.target) this.clear();
   }
 
   /** @param {import("../../pure/table/choice.js").TableChoice | null} choice null leaves it to the story card */
@@ -131,9 +156,22 @@ export class SelectionSlice extends Slice {
   }
 
   /** @param {Selection} target */
-  #select(target) {
-    this.set({ target });
+  select(target) {
+    const { route, state } = this.#store;
+    const follow = followOf(target);
+    const isFaultTarget = state.route.panel === "faults" && target.kind === "replicas";
+    this.#store.batch(() => {
+      this.set({ target });
+      if (follow !== this.value.follow) this.set({ follow, followedAt: state.run.shown.tick, history: null });
+      if (target.kind !== "none" && !isFaultTarget) route.closePanel();
+    });
   }
+}
+
+/** @param {Selection} target */
+function followOf(target) {
+  if (target.kind === "entry") return String(target.op);
+  return target.kind === "verdict" ? target.invariant : null;
 }
 
 /**
@@ -143,7 +181,7 @@ export class SelectionSlice extends Slice {
  * @returns {Selection}
  */
 export function toggleReplica(selection, id, isAdded) {
-  const before = selection.kind === "replicas" && !selection.op ? selection.ids : [];
+  const before = selection.kind === "replicas" ? selection.ids : [];
   if (!isAdded) return before.length === 1 && before[0] === id ? { kind: "none" } : { kind: "replicas", ids: [id] };
   const ids = before.includes(id) ? before.filter((other) => other !== id) : [...before, id].sort((a, b) => a - b);
   return ids.length === 0 ? { kind: "none" } : { kind: "replicas", ids };

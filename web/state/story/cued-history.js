@@ -11,6 +11,11 @@ export function cardFollow(state) {
   return cuedFollow(branchOf(state)?.telling?.cues, state.story.caption);
 }
 
+/** @param {Readonly<import("../store.js").State>} state @returns {boolean} whether the story opened the card */
+export function isCued(state) {
+  return state.selection.follow !== null && state.selection.follow === cardFollow(state);
+}
+
 /** @param {import("../store.js").Store} store */
 export function openCuedHistories(store) {
   /** @type {string | null} */

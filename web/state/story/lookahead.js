@@ -2,7 +2,7 @@
 
 import { actsOf, tickOf, valueIn } from "../../pure/link.js";
 import { OUTCOME_TICKS } from "../../pure/story/outcomes.js";
-import { eachTick, ignoreTrap, startRun } from "../../sim/replay.js";
+import { eachTick, ignoreTrap, replayRun } from "../../sim/replay.js";
 
 /** The most ticks that a story may take. */
 export const STORY_TICKS_MAX = 100_000;
@@ -18,14 +18,21 @@ const PENDING_VERDICTS = new Set(["running", "vacuous"]);
 
 /** @typedef {(sim: import("../../sim/engine.js").Sim, tick: number) => boolean} OnTick called at each tick; returns whether to continue */
 
-/** @param {string} link @param {number} ticksMax @param {OnTick} onTick */
-export async function playAhead(link, ticksMax, onTick) {
-  const play = (/** @type {Parameters<OnTick>[0]} */ sim) =>
-    eachTick(0, ticksMax, (tick) => {
-      if (tick > 0) sim.advanceTicks(1);
-      return onTick(sim, tick);
-    });
-  await startRun(link).then(play).catch(ignoreTrap);
+/**
+ * @param {string} link
+ * @param {number} last the last tick
+ * @param {OnTick} onTick
+ * @param {number} first the first tick
+ * @param {import("../../sim/replay.js").OpenRun} open
+ */
+export async function playAhead(link, last, onTick, first = 0, open = replayRun) {
+  const sim = await open(link, first, () => true).catch(ignoreTrap);
+  if (!sim) return;
+  const step = (/** @type {number} */ tick) => {
+    if (tick > first) sim.advanceTicks(1);
+    return onTick(sim, tick);
+  };
+  await eachTick(first, last, step).catch(ignoreTrap);
 }
 
 /**
@@ -64,12 +71,14 @@ export async function findOutcomes(link, conditions, isWanted, ahead = playAhead
   /** @type {number[]} */
   const ticks = [];
   let last = -1;
-  await ahead(link, Math.max(...acted) + OUTCOME_TICKS, (sim, tick) => {
+  /** @type {OnTick} */
+  const onTick = (sim, tick) => {
     const index = tick < acted[0] ? last : (sim.outcome(conditions, 0)?.index ?? last);
     if (index !== last) ticks.push(tick);
     last = index;
     return isWanted();
-  });
+  };
+  await ahead(link, Math.max(...acted) + OUTCOME_TICKS, onTick, acted[0]);
   return ticks;
 }
 

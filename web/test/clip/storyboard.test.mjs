@@ -1,12 +1,10 @@
 /** The range and the shots of a clip, against the real engine and without a browser. */
 
 import assert from "node:assert/strict";
-import { readdir, readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { QUICK } from "../../e2e/person.mjs";
 import { cardsOf, countWords } from "../../pure/story/playback.js";
-import { Engine } from "../../sim/engine.js";
-import { startRun } from "../../sim/replay.js";
+import { replayRun, startRun } from "../../sim/replay.js";
 import { byCaption, lengthOf } from "../../state/clip/captions.js";
 import { storyClip } from "../../state/clip/choices.js";
 import { suggestRange } from "../../state/clip/range.js";
@@ -14,18 +12,7 @@ import { CLIP_MS_MAX, storyboardOf } from "../../state/clip/storyboard.js";
 import { playAhead, StoryLookahead } from "../../state/story/lookahead.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories, storyParser } from "../../tools/story-files.mjs";
-import { bytesOf } from "../../tools/wat.mjs";
-
-// The page gets these from its bundler and its server.
-globalThis.SUMS = Buffer.from(await bytesOf("sim/sums.wat")).toString("base64");
-globalThis.PACKS = Buffer.from(await bytesOf("sim/packs.wat")).toString("base64");
-const glueFile = (await readdir(`${dist}assets`)).find((name) => name.startsWith("sim-glue-"));
-const { makeGlue } = await import(`data:text/javascript;base64,${await readFile(`${dist}assets/${glueFile}`, "base64")}`);
-const module = new WebAssembly.Module(await readFile(`${dist}sim-wasm_bg.wasm`));
-Engine.make = async () => {
-  const glue = makeGlue();
-  return new Engine(glue, (await glue.default({ module_or_path: module })).memory);
-};
+import "../sim/node-engine.mjs";
 
 const always = () => true;
 const stories = await builtInStories(dist);
@@ -58,7 +45,7 @@ async function suggested(settings, tick, group) {
   sim.advanceTicks(tick);
   const frame = sim.frame();
   const run = { link, group: group ?? frame.group };
-  const range = await suggestRange(run, { tick, faults: sim.faultHistory(0), violation: frame.violations[0]?.tick }, always);
+  const range = await suggestRange(run, { tick, faults: sim.faultHistory(0), violation: frame.violations[0]?.tick }, always, replayRun);
   const { shots } = await storyboardOf(run, range, always);
   assertReadable(shots);
   return { range, shots };
@@ -197,4 +184,28 @@ test("the clip of a run that loses its write ends with the loss, and promises no
   assert.equal(titles.at(-1), "You lost it");
   assert.equal(shots.at(-1).frame.lost_ops, 1);
   for (const { frame, caption } of shots) assert.ok(frame.tick <= 101 || !/always has it/.test(caption.text), caption.text);
+});
+
+test("a clip shows a decision for long enough to read it, and not before its quiz is answered", async () => {
+  const { shots } = await wholeStory("m14");
+  const refusals = shots.filter(({ decision }) => decision?.label.includes("view 0 is older"));
+  assert.equal(refusals[0].caption.title, "R2 ignores the Prepare");
+  assert.ok(shots.every(({ caption, decision }) => !(caption.isQuiz && decision)));
+  let shownMs = 0;
+  for (const [index, { decision, ms }] of shots.entries()) {
+    shownMs += ms;
+    if (decision?.key === shots[index + 1]?.decision?.key) continue;
+    assert.ok(!decision || shownMs >= 1200, `${decision?.label} for ${shownMs} ms`);
+    shownMs = 0;
+  }
+});
+
+test("a clip rests on each stage of the own client's write, under load", async () => {
+  const settings = "seed=211&load=0.1&retry=50&ordered=yes&clients=2&own-client=yes";
+  const link = `v=1&${settings}&act=100.cut.0c0-12_120.send.c0.hi_800.heal`;
+  const { shots } = await storyboardOf({ link, group: null }, { from: 110, to: 960 }, always);
+  for (const stage of ["stored", "truncated", "retried", "acknowledged"]) {
+    const { tick } = shots.find(({ frame }) => frame.data.writes[0]?.stage === stage).frame;
+    assert.ok(lengthOf(shots.filter(({ frame }) => frame.tick === tick)) >= 800, stage);
+  }
 });

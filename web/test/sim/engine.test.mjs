@@ -52,10 +52,11 @@ test("a rewind to a damaged checkpoint replays from the start, and later checkpo
 });
 
 test("a copy from a damaged checkpoint starts at tick 0, and the run stays where it is", async (t) => {
+  const copy = (await newEngine("fork")).blank();
   const sim = await damagedRun(t, "copied");
-  const copy = sim.restoreInto((await newEngine("fork")).fork(), 400, LINEAGE);
+  sim.restoreInto(copy, 400, LINEAGE);
   assert.deepEqual([copy.tick(), sim.tick()], [0, 600]);
-  copy.advance_ticks(600);
+  copy.advanceTicks(600);
   assert.equal(copy.hash(), sim.hash());
 });
 

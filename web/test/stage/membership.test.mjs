@@ -11,8 +11,7 @@ import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { memberActions } from "../../pure/stage/membership.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { parseTable, shownView, writeTable } from "../../pure/table/choice.js";
-import { membersOfView, packView, primaryOfView, shortViewText, viewText } from "../../pure/views.js";
-import { markOf } from "../../state/marks.js";
+import { packView, shortViewText, viewText } from "../../pure/views.js";
 import { SIZES, sceneAt, sceneOf, start } from "./scenes.mjs";
 
 const SPARES = "v=1&replicas=5&members=012&load=0.3&delay-mean=1&retry=50&state-chunk=16";
@@ -20,12 +19,10 @@ const PACKED = /\b\d{8,10}\b/;
 
 const textIn = (svg) => [...svg.matchAll(/>([^<]+)<\/text>/g)].map(([, text]) => text).join("\n");
 
-test("a view's text, members and primary", () => {
+test("a view's text", () => {
   const [first, later] = [packView(1, 4, [1, 2, 4]), packView(2, 3, [0, 8])];
   assert.deepEqual([7, first, later].map(viewText), ["7", "4", "3 of configuration 2"]);
   assert.deepEqual([7, first, later].map(shortViewText), ["7", "4", "2.3"]);
-  assert.deepEqual([membersOfView(7, 3), membersOfView(first, 5)].map(String), ["0,1,2", "1,2,4"]);
-  assert.deepEqual([primaryOfView(7, 3), primaryOfView(first, 5), primaryOfView(later, 9)], [1, 2, 8]);
   assert.equal(viewText(packView(31, 65_535, [8])), "65535 of configuration 31");
 });
 
@@ -51,7 +48,7 @@ test("a replacement is drawn from spare to member, without a packed number", () 
     assert.equal(still.replicas[4].role, "spare");
     roles.add(still.replicas[3].role);
     const poster = readStill(codeOf(still));
-    assert.equal(pictureText(poster), pictureText(still));
+    assert.equal(pictureText(poster), pictureText({ ...still, decision: undefined }));
     const form = { ...SIZES.desktop, look: "light" };
     const pictures = [draw(SIZES.desktop), pictureOf(poster, form), logPictureOf(frame, form)];
     const line = statusLine(frame).text;
@@ -74,11 +71,10 @@ test("the run strip marks the request for new members, and has no primary until 
   const rows = run.marks(0, 1000).filter(({ group }) => group === null || group === 1);
   const { faults, roles } = run.strip(0, 600, 600);
   run.free();
-  const marks = rows.flatMap((row) => markOf(row) ?? []);
   const [old, next] = roles.filter(({ role }) => role === "primary").sort((a, b) => a.from - b.from);
   assert.deepEqual([faults[0].from, faults[0].icon, next.name], [200, "change", "view 3 of configuration 2"]);
-  assert.ok(marks.find(({ kind }) => kind === "handover").tick < old.until && old.until < next.from);
-  assert.ok(!marks.some(({ kind }) => kind === "crash"));
+  assert.ok(rows.find(({ moment }) => moment === "handover").tick < old.until && old.until < next.from);
+  assert.ok(!rows.some(({ moment }) => moment === "crash"));
 });
 
 test("a replica's menu builds on the change in progress, and offers only running spares", () => {

@@ -1,6 +1,7 @@
 /** Runs the built engine, and draws its moments as the page and a clip do. */
 
 import { readFile } from "node:fs/promises";
+import { withDecision } from "../../pure/decisions/choice.js";
 import { detailedPictureOf } from "../../pure/share/picture.js";
 import { stillOf } from "../../pure/share/still.js";
 import { mentionsIn } from "../../pure/stage/mentions.js";
@@ -25,7 +26,8 @@ export const start = (link) => new glue.Playground(link);
 /** @param {import("../../pure/types.js").Playground} run @param {string} sentence that the reader sees @param {number} fraction of a tick */
 export function sceneOf(run, sentence = "", fraction = 0) {
   const frame = withCacheFaults(run.frame());
-  const still = stillOf(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, {}, mentionsIn(sentence, frame));
+  const plain = stillOf(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, {}, mentionsIn(sentence, frame));
+  const still = withDecision(frame, plain, sentence);
   const draw = (/** @type {{ width: number, height: number, hasStrips?: boolean }} */ size) => detailedPictureOf(frame, still, { ...size, look: "light" });
   return { frame, still, draw };
 }
@@ -33,7 +35,8 @@ export function sceneOf(run, sentence = "", fraction = 0) {
 /** Like `sceneOf`, as a story or a figure shows it. @param {import("../../pure/types.js").Playground} run */
 export function guidedSceneOf(run, sentence = "", fraction = 0) {
   const frame = withCacheFaults(run.frame());
-  const still = guidedStill(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, { sentence });
+  const plain = guidedStill(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, { sentence });
+  const still = withDecision(frame, plain, sentence);
   return { frame, still, draw: (/** @type {{ width: number, height: number }} */ size) => detailedPictureOf(frame, still, { ...size, look: "light" }) };
 }
 

@@ -48,7 +48,7 @@ test("the quorums are the replicas that were counted, and they overlap in the on
   assert.deepEqual(quorumsAt(RESCUE, 27), ["stored “hi” 02"]);
   assert.deepEqual(quorumsAt(RESCUE, 60), ["stored “hi” 02", "reported to R1 12"]);
   assert.deepEqual(quorumsAt(RESCUE, 200), ["first stored “hi” 02", "reported to R1 12"]);
-  assert.deepEqual(quorumsAt(`v=1&load=0&${QUICK}&act=20.cut.0-12_20.send.c0.hi`, 30), ["acks: 1 of 2 needed 0"]);
+  assert.deepEqual(quorumsAt(`v=1&load=0&${QUICK}&act=20.cut.0-12_20.send.c0.hi`, 30), ["acks so far 0"]);
   assert.deepEqual(quorumsAt("v=1&story=m88", 400), [], "a change of members is no election");
   const split = `v=1&load=0&clients=2&${QUICK}&act=20.cut.0c0-12c1_21.send.c1.jam_22.send.c0.tea`;
   assert.deepEqual(quorumsAt(split, 200), ["stored “jam” 12"], "the followed write is “tea”, which has the same op on R0");
@@ -81,9 +81,10 @@ function faultsIn(scene, size) {
   const unclaimed = [...labels];
   for (const [id, { word }] of tiles.entries()) {
     if (still.replicas[id].standing !== undefined) continue;
-    const { head, checkpoint, commit_min: executed } = frame.replicas[id];
+    const { head, checkpoint, commit_min: executed, pinned } = frame.replicas[id];
+    const isInWal = pinned.some((entry) => entry.op === op);
     const isTruncated = frame.truncated.some(({ replica, entry }) => replica === id && entry.op === op);
-    if (op > Math.max(head, checkpoint, executed) && !isTruncated && !word.startsWith("no ")) faults.push(`R${id} seems to have op ${op}`);
+    if (op > Math.max(head, checkpoint, executed) && !isTruncated && !isInWal && !word.startsWith("no ")) faults.push(`R${id} seems to have op ${op}`);
     const index = unclaimed.findIndex((label) => word.startsWith(label.replace(/( ✓|…)$/, "")) && label.length >= Math.min(4, word.length));
     if (index < 0) faults.push(`R${id} has no tile “${word}”`);
     else unclaimed.splice(index, 1);

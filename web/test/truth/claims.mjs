@@ -43,7 +43,7 @@ const TOLERANCE_TICKS = 50;
 const EXPECT_TICKS = 40_000;
 const EXPECT_NONE_TICKS = 3000;
 
-const COUNTDOWNS = { "The next commit is": COMMIT, "The next view change begins": /began a view change/, "The primary abdicates": /abdicated in view/ };
+const COUNTDOWNS = { "The next commit is": COMMIT, "The next view change begins": /began a view change/, "R\\d abdicates": /abdicated in view/ };
 const DAMAGE = /wiped|may have lost ops|no log has a copy|needs more logs|repairing its log|Every snapshot|intact copy|waiting for a snapshot/;
 /** The name of each kind of fault in `rawFaults`. Kinds that are not listed have no raw frame field. */
 const RAW_NAMES = {

@@ -46,7 +46,7 @@ export async function open(link) {
 }
 
 /** @returns {Promise<Parameters<typeof generate>[1]>} */
-async function generatorInputs() {
+export async function generatorInputs() {
   const { Playground, readLink } = await instance();
   return {
     mutations: new Playground("v=1").frame_tables().mutations.map((/** @type {{ id: string }} */ { id }) => id),

@@ -20,8 +20,9 @@ use crate::ids::{GroupId, Op, Tick};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::scenario::Run;
-use crate::trace::{Event, Recorder, Recording, Row};
+use crate::trace::{Event, EventKind, MomentKind, Recorder, Recording, Row};
 use crate::vsr::ReplicaSet;
+use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::mutation::Mutation;
 use op::OpHistory;
 use violation::ViolationReplay;
@@ -59,6 +60,8 @@ pub struct HistoryLine {
     pub tick: Tick,
     /// The step within the tick, or zero for the end of the tick.
     pub step: u32,
+    /// The kind of its first event, if that is a moment.
+    kind: Option<MomentKind>,
     pub text: String,
     /// The numbers of the events that the line summarizes.
     pub events: Vec<u64>,
@@ -83,6 +86,7 @@ impl HistoryLine {
         Self {
             tick: event.tick,
             step: event.step,
+            kind: MomentKind::of(&event.kind),
             text,
             events: vec![event.number],
             departure: None,
@@ -147,6 +151,31 @@ impl HistoryReplay {
             }
         }
     }
+}
+
+/// The history of an op of the selected group, without a replay. `None` if the retained events may not have all of it.
+/// Unstable.
+#[must_use]
+pub fn recent_history(sim: &Simulation, op: Op) -> Option<History> {
+    let (record, group) = (sim.record(), sim.selected_group());
+    let events = record.recorder().events();
+    let first_commit = events.iter().find_map(|event| match event.kind {
+        EventKind::Noted {
+            note: ProtocolEvent::CommitAdvanced { commit_max },
+            ..
+        } if event.concerns(group) => Some(commit_max),
+        _ => None,
+    });
+    // No primary prepares further than one pipeline beyond the commit number.
+    let pipeline = u64::from(sim.current_settings().knobs.pipeline_max);
+    if record.recorder().first_kept() > 0 && first_commit?.0 + pipeline >= op.0 {
+        return None;
+    }
+    let mut history = OpHistory::new(sim.run(), group, op, false);
+    for event in events {
+        history.observe(sim, event);
+    }
+    Some(history.summary(op::LINES_MAX, ReplicaSet::NONE))
 }
 
 /// A simulation whose events are each read once.

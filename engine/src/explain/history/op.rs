@@ -292,7 +292,7 @@ impl OpHistory {
         let record = sim.record();
         let events = record.recorder().events();
         let place = events.partition_point(|other| other.number < event.number);
-        let mut later = events.range(place..).filter_map(header_in);
+        let mut later = events.range(place..).filter_map(Event::header);
         let header = later.find(|header| header.checksum == checksum).cloned();
         if self.entry(checksum).is_none() {
             self.entries.push(Entry {
@@ -326,7 +326,7 @@ impl OpHistory {
                 }
                 EventKind::Noted { .. } => {
                     let id = |it: &Header| (it.group, it.client, it.session, it.request);
-                    if let Some(executed) = header_in(earlier).filter(|it| id(it) == id(&header))
+                    if let Some(executed) = earlier.header().filter(|it| id(it) == id(&header))
                         && executed.operation == Operation::Machine
                         && executed.op != self.op
                     {
@@ -652,21 +652,6 @@ fn describe_merged_logs(sim: &Simulation, group: GroupId, view: View) -> String 
     }
     let logs = if senders.len() == 1 { "log" } else { "logs" };
     format!(" from the {logs} of {senders} (a view change needs {quorum})")
-}
-
-/// The header of the entry that an event sends in a Prepare, or executes.
-fn header_in(event: &Event) -> Option<&Rc<Header>> {
-    match &event.kind {
-        EventKind::Sent { frame, .. } => match &frame.message {
-            Message::Prepare { prepare, .. } => Some(&prepare.header),
-            _ => None,
-        },
-        EventKind::Noted {
-            note: ProtocolEvent::Executed { prepare, .. },
-            ..
-        } => Some(&prepare.header),
-        _ => None,
-    }
 }
 
 fn carries_request(frame: &Frame, header: &Header) -> bool {

@@ -300,6 +300,7 @@ impl Explanation {
             tick,
             step,
             text,
+            kind: None,
             events: Vec::new(),
             departure: None,
             is_violation: false,
@@ -325,6 +326,7 @@ impl Explanation {
             HistoryLine {
                 events: end.iter().map(|end| end.number).collect(),
                 is_violation: true,
+                kind: Some(crate::trace::MomentKind::Violation),
                 ..last_line(format!("Violation: {}", violation.property.name()))
             }
         });

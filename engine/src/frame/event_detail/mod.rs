@@ -94,7 +94,15 @@ impl EventReplay {
     }
 }
 
-fn event_detail(sim: &Simulation, number: u64) -> Option<EventDetail> {
+/// Every line that an [`EventDetail`] can name, for the site's excerpts. Unstable.
+#[must_use]
+pub fn source_lines() -> Vec<SourceLine> {
+    references::all().iter().map(|it| it.source).collect()
+}
+
+/// Returns `None` unless the event is retained. Unstable.
+#[must_use]
+pub fn event_detail(sim: &Simulation, number: u64) -> Option<EventDetail> {
     let record = sim.record();
     let events = record.recorder().events();
     let place = events.partition_point(|event| event.number < number);

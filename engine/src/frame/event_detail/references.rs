@@ -6,7 +6,7 @@ use crate::oracle::Invariant;
 use crate::trace::EventKind;
 use crate::vsr::events::host::HostEvent as Host;
 use crate::vsr::events::protocol::{
-    AckDurability, EnterCause, MergeOutcome, ProtocolEvent as E, SnapshotEvent as Snapshot,
+    AckDurability, EnterCause, Ignored, MergeOutcome, ProtocolEvent as E, SnapshotEvent as Snapshot,
 };
 use crate::vsr::kind::MessageType;
 use crate::vsr::mutation::Mutation;
@@ -23,6 +23,7 @@ const REPAIR: Section = ("protocol", "7. Repair, checkpoints and state transfer"
 const SESSIONS: Section = ("protocol", "8. Client sessions");
 const DURABILITY: Section = ("replicated", "Acks from memory");
 const CHANGING: Section = ("membership", "How a change works");
+const LATE: Section = ("protocol", "9. Late messages");
 const TIMEOUTS: Section = ("protocol", "10. Timeouts and limits");
 const VERBS: Section = ("scripts", "Verbs");
 const SIMULATED: Section = ("not-simulated", "Simulated");
@@ -85,7 +86,7 @@ references! { of_decision, DECISIONS, &E {
         "In a replicated group, a replica acks an entry once it is in memory.";
     E::Acked { .. } => DURABLE ACKS "Event::Acked" [AckBeforeSync];
     E::AckCounted { .. } => NORMAL NORMAL "Event::AckCounted" [CountDuplicateAcks];
-    E::CommitAdvanced { .. } => NORMAL NORMAL "Event::CommitAdvanced" [CommitWithoutQuorum];
+    E::CommitAdvanced { .. } => NORMAL NORMAL "&& self.has_commit_quorum(" [CommitWithoutQuorum];
     E::Executed { effect: false, .. } => SESSIONS COMMIT "Event::Executed" [SkipSessionRecheck];
     E::Executed { .. } => NORMAL COMMIT "Event::Executed" [ExecutePastGaps];
     E::Proven { .. } => MERGING COMMIT "Event::Proven" [ExecuteUnproven];
@@ -102,17 +103,17 @@ references! { of_decision, DECISIONS, &E {
         "A StartViewChange or DoViewChange for a higher view moves its receiver to that view.";
     E::ViewEntered { .. } => VOTING TRANSITIONS "Event::ViewEntered" [SmallViewQuorum];
     E::Forfeited { .. } => VOTING FORFEIT "Event::Forfeited" [NeverForfeitView];
-    E::Merged { outcome: MergeOutcome::AwaitingVotes { .. }, .. } => MERGING MERGE "fn merge(" [SmallViewQuorum];
-    E::Merged { outcome: MergeOutcome::Chosen { .. }, .. } => MERGING MERGE "fn merge(" [LongestLogWins];
+    E::Merged { outcome: MergeOutcome::AwaitingVotes { .. }, .. } => MERGING MERGE "if have < quorums.view_change" [SmallViewQuorum];
+    E::Merged { outcome: MergeOutcome::Chosen { .. }, .. } => MERGING MERGE "(dvc.log_view, Op(0))" [LongestLogWins];
     E::Merged { outcome: MergeOutcome::AwaitingTrust { .. } | MergeOutcome::ChosenAtRisk { .. }, .. }
-        => DURABILITY MERGE "fn merge(" [NackAfterLosingMemory];
-    E::Merged { .. } => MERGING MERGE "fn merge(" [TruncateUndecidedOp];
-    E::OpDecided { .. } => MERGING MERGE "fn merge(" [TruncateOnOneNack];
+        => DURABILITY MERGE "if trusted >= quorums.view_change" [NackAfterLosingMemory];
+    E::Merged { .. } => MERGING MERGE "if !has_copy {" [TruncateUndecidedOp];
+    E::OpDecided { .. } => MERGING MERGE ">= nack_quorum" [TruncateOnOneNack];
     E::ViewStarted { .. } => MERGING VIEW_CHANGE "Event::ViewStarted" [SkipLogViewPersist];
     E::BecameNormal { primary: true, .. } => MERGING TRANSITIONS "Event::BecameNormal" [AcceptRequestsEarly];
     E::BecameNormal { .. } => MERGING TRANSITIONS "Event::BecameNormal" [SkipLogViewPersist];
     E::LogAdopted { .. } => MERGING START_VIEW "Event::LogAdopted" [IgnoreStartViewHeaders];
-    E::EntryDropped { .. } => MERGING REPLICA "Event::EntryDropped"
+    E::EntryDropped { .. } => MERGING VIEW_CHANGE "self.log.install(suffix, head)"
         "A replica discards the entries that conflict with a view's log.";
     E::SuperblockDurable { .. } => DURABLE REPLICA "Event::SuperblockDurable"
         "A replica persists a view before it acts in it.";
@@ -153,6 +154,19 @@ references! { of_decision, DECISIONS, &E {
     E::Hosting(Host::ReadFailed) => FAILED_READ STORAGE "Event::ReadFailed";
     E::Hosting(Host::NoRoom { .. }) => FULL_DISK STORAGE "Event::NoRoom";
     E::Hosting(_) => SIMULATED PUMP "fn on_frame(";
+}}
+
+// Any other refusal is made by the message's handler.
+references! { of_refusal, REFUSALS, (MessageType, Ignored) {
+    (MessageType::Prepare, Ignored::OlderView { .. }) => LATE GATE "let older = " [AcceptOldViewPrepare];
+    (MessageType::PrepareOk, Ignored::OlderView { .. }) => LATE GATE "let older = " [CountStaleAcks];
+    (MessageType::StartView, Ignored::OlderView { .. }) => LATE GATE "let older = " [AdoptOlderView];
+    (_, Ignored::OlderView { .. }) => LATE GATE "let older = " "A message from an earlier view is stale.";
+    (_, Ignored::NewerView { .. }) => LATE GATE "(Ignored::NewerView { .. }, _)" "A replica fetches a newer view's log before it acts in that view.";
+    (MessageType::StartView, Ignored::OtherIncarnation { .. }) => LATE GATE "fn for_other_incarnation(" [AcceptStaleStartView];
+    (MessageType::Prepare, Ignored::Gap { .. }) => NORMAL NORMAL "Ignored::Gap" "A backup appends only the op that follows its head.";
+    (MessageType::Prepare, Ignored::BrokenChain { .. }) => NORMAL NORMAL "Ignored::BrokenChain" [ParentUnchecked];
+    (_, Ignored::OtherRoster { .. }) => RECOVERY IDENTITY "Ignored::OtherRoster" [SkipClusterSizeCheck];
 }}
 
 // A message refers to its handler.
@@ -277,6 +291,10 @@ checkers! {
 
 pub(super) fn of(event: &EventKind, message: Option<MessageType>) -> Reference {
     let found = match event {
+        EventKind::Noted {
+            note: E::MessageIgnored { reason, .. },
+            ..
+        } => message.and_then(|it| of_refusal((it, *reason)).or(of_message(it))),
         _ if message.is_some() => message.and_then(of_message),
         EventKind::Violated(violated) => {
             let mut all = Invariant::CHECKED.into_iter();
@@ -314,7 +332,6 @@ fn of_invariant(invariant: Invariant) -> Reference {
     }
 }
 
-#[cfg(all(test, not(target_arch = "wasm32")))]
 pub(super) fn all() -> Vec<Reference> {
     let rules = Mutation::all().map(|it| of_mutation(it).expect("every rule has a reference"));
     let rules: Vec<Reference> = rules.collect();
@@ -324,5 +341,14 @@ pub(super) fn all() -> Vec<Reference> {
             .map(|it| of_message(it.0).expect("every message has a reference")),
     );
     let invariants = Invariant::CHECKED.map(of_invariant);
-    [DECISIONS, OTHERS, &[ACTION], &rules, &messages, &invariants].concat()
+    [
+        DECISIONS,
+        REFUSALS,
+        OTHERS,
+        &[ACTION],
+        &rules,
+        &messages,
+        &invariants,
+    ]
+    .concat()
 }

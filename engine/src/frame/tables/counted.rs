@@ -54,16 +54,10 @@ pub(in crate::frame) fn counted_quorums(sim: &Simulation, data: &DataFrame) -> C
 
 fn counted_logs(change: &ViewChange) -> Option<CountedLogs> {
     let attempt = change.attempt.as_ref()?;
-    let mut from = ReplicaSet::NONE;
-    for received in &attempt.received {
-        if !received.predates_wipe && !received.dvc.rebuilding {
-            from.insert(received.from);
-        }
-    }
     Some(CountedLogs {
         primary: change.view.primary(attempt.replica_count),
         tick: change.tick,
-        from,
+        from: attempt.counted(),
         is_started: change.started.is_some(),
     })
 }

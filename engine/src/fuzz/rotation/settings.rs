@@ -298,6 +298,13 @@ fn draw_sessions(run: &mut Run, sampler: &mut Sampler) {
     run.workload.shell = sampler.percent(20);
 }
 
+/// A session that stays idle while other clients send the load.
+pub(super) fn draw_own_client(run: &mut Run, sampler: &mut Sampler) {
+    if run.cluster.clients > 1 && sampler.percent(20) {
+        Setting::OwnClient.write(1, run);
+    }
+}
+
 fn draw_host(run: &mut Run, sampler: &mut Sampler) {
     run.shards.count = sampler.one_of([1, 2, 3, 4]);
     run.shards.channel_frames_max = sampler.one_of([8, 64, 1_024]);

@@ -253,4 +253,6 @@ settings! {
         Network "Region spike delay": "maximum delay that a latency spike adds between regions";
     Members "members" mutations.deployment.members: Replicas [FixedAtStart, OfReplicas]
         Deployment "Members": "machines that start as members; the others are spares" + ": `all`, or their ids, such as `012`";
+    OwnClient "own-client" mutations.deployment.has_own_client: Word(NO_YES) [FixedAtStart]
+        Deployment "Your own client": "whether C0 sends only your requests, and no background load";
 }

@@ -519,7 +519,7 @@ impl Connection {
     }
 
     /// Returns the next tick in which [`Self::tick`] has work to do, assuming no other input.
-    pub(in crate::sim) fn next_due(&self) -> Tick {
+    pub(crate) fn next_due(&self) -> Tick {
         let timeout = u64::from(self.request_timeout_ticks.max(1));
         match (&self.in_flight, self.state()) {
             (Some(in_flight), _)

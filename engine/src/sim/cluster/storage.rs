@@ -99,6 +99,15 @@ impl Storage<'_> {
         prepares
     }
 
+    /// Whether an entry's prepare is readable in its slot.
+    pub(crate) fn has_prepare(self, header: &Header) -> bool {
+        let found = self
+            .read(self.address(header.op, Zone::Prepares))
+            .block()
+            .and_then(Block::prepare);
+        found.is_some_and(|it| it.header.checksum == header.checksum)
+    }
+
     /// The superblock that the replica would boot from.
     pub(crate) fn superblock(self) -> Option<Rc<Superblock>> {
         let found = self.scan(Zone::Superblock);

@@ -19,6 +19,8 @@ pub(crate) enum Layer {
     Durable,
     /// Those that an ignored fsync reported as durable.
     Synced,
+    /// Those that outlive a kill: all but the pages of a failed fsync.
+    AfterKill,
     /// All of them: what a read returns.
     Cached,
 }
@@ -28,6 +30,7 @@ impl Layer {
         match self {
             Self::Durable => false,
             Self::Synced => write.sync_state == SyncState::FalselySynced,
+            Self::AfterKill => write.sync_state != SyncState::SyncFailed,
             Self::Cached => true,
         }
     }
@@ -76,6 +79,24 @@ impl<B: Clone> Disk<B> {
             addresses.dedup();
         }
         addresses
+    }
+
+    /// The completed writes in a range that are not durable.
+    pub(crate) fn cached_in(&self, range: &Range<u64>) -> Vec<B> {
+        let state = self.state.borrow();
+        let writes = state
+            .volatile
+            .iter()
+            .filter(|it| range.contains(&it.address));
+        writes.map(|it| it.block.content.clone()).collect()
+    }
+
+    /// Whether a write to an address is in flight or cached.
+    pub(crate) fn is_being_overwritten(&self, target: u64) -> bool {
+        let state = self.state.borrow();
+        let mut in_flight = state.in_flight.iter();
+        in_flight.any(|it| matches!(it.1, Operation::Write { address, .. } if address == target))
+            || state.volatile.iter().any(|it| it.address == target)
     }
 
     /// Whether a write or a discard is not durable yet.

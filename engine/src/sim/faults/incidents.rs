@@ -58,6 +58,7 @@ impl Incident {
                 by: self.by(),
                 from: self.from,
                 until: self.until,
+                incident: Some(self.id),
             })
         };
         self.targets.iter().filter_map(span).collect()
@@ -112,6 +113,10 @@ pub(crate) struct Incidents {
 impl Incidents {
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Incident> {
         self.ended.iter().chain(&self.open)
+    }
+
+    pub(super) fn id_of(&self, active: &Span) -> Option<u32> {
+        self.open.iter().rfind(|it| it.has(active)).map(|it| it.id)
     }
 
     /// Follows the `active` spans, of which the last `begun` are new.

@@ -47,6 +47,8 @@ pub(crate) struct Span {
     pub(crate) by: Option<Actor>,
     pub(crate) from: Tick,
     pub(crate) until: Option<Tick>,
+    /// The id of its incident, while it is active.
+    pub(crate) incident: Option<u32>,
 }
 
 #[derive(Default)]
@@ -159,7 +161,8 @@ impl FaultLog {
         for span in &self.open {
             if let Some(index) = found.iter().position(|it| *it == (span.fault, span.target)) {
                 found.remove(index);
-                active.push(*span);
+                let incident = self.incidents.id_of(span);
+                active.push(Span { incident, ..*span });
             }
         }
         for (fault, target) in found {
@@ -192,6 +195,7 @@ fn new_span(fault: Fault, target: Target, by: Option<Actor>, from: Tick) -> Span
         by,
         from,
         until: clog_end(fault),
+        incident: None,
     }
 }
 

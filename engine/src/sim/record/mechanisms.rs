@@ -1,12 +1,14 @@
-//! Remembers recent view changes, truncations, recoveries and repair requests for the page's tables. It
+//! Remembers recent view changes, truncations, recoveries, repair requests and handled messages for the page. It
 //! exists only in runs that record every event, and nothing in a run depends on it.
 
+use std::collections::VecDeque;
+use std::ops::Range;
 use std::rc::Rc;
 
 use serde::Serialize;
 
 use super::commits::Commits;
-use crate::ids::{GroupId, Op, REPLICAS_MAX, ReplicaId, Tick, View};
+use crate::ids::{Checksum, GroupId, Op, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::shard::observed::{Observed, RecoveredSlot};
 use crate::trace::{Event, EventKind};
 use crate::vsr::entry::Header;
@@ -15,10 +17,19 @@ use crate::vsr::observed::{Fact, MergeAttempt, Misreport};
 
 const VIEW_CHANGES_KEPT: usize = 16;
 const DROPPED_KEPT: usize = 256;
+pub(super) const HANDLED_KEPT: usize = 2_048;
 
 #[derive(Default)]
 pub(crate) struct Mechanisms {
     groups: Vec<(GroupId, GroupMechanisms)>,
+    pub(super) handled: VecDeque<Handled>,
+}
+
+/// A message that a replica took from its inbox.
+pub(crate) struct Handled {
+    pub(crate) frame: Checksum,
+    /// The numbers of the events that it emitted in response.
+    pub(crate) events: Range<u64>,
 }
 
 #[derive(Default)]
@@ -130,7 +141,13 @@ impl Mechanisms {
         });
     }
 
-    pub(super) fn observe(&mut self, replica: ReplicaId, group: GroupId, tick: Tick, it: Observed) {
+    pub(super) fn observe(
+        &mut self,
+        replica: ReplicaId,
+        group: GroupId,
+        (tick, next_event): (Tick, u64),
+        it: Observed,
+    ) {
         let group = self.entry(group);
         match it {
             Observed::Replica(Fact::Merge(attempt)) => {
@@ -152,6 +169,20 @@ impl Mechanisms {
                     group.dropped.remove(0);
                 }
                 group.dropped.push((replica, tick, header));
+            }
+            Observed::Handling(frame) => {
+                if self.handled.len() == HANDLED_KEPT {
+                    self.handled.pop_front();
+                }
+                self.handled.push_back(Handled {
+                    frame,
+                    events: next_event..next_event,
+                });
+            }
+            Observed::Handled => {
+                if let Some(last) = self.handled.back_mut() {
+                    last.events.end = next_event;
+                }
             }
             Observed::Recovery(slots) => {
                 group.recoveries.retain(|(id, ..)| *id != replica);

@@ -174,8 +174,27 @@ impl Record {
 
     pub(crate) fn observe(&mut self, replica: ReplicaId, group: GroupId, observed: Observed) {
         if let Some(mechanisms) = &mut self.mechanisms {
-            mechanisms.observe(replica, group, self.tick, observed);
+            mechanisms.observe(
+                replica,
+                group,
+                (self.tick, self.recorder.next_number()),
+                observed,
+            );
         }
+    }
+
+    /// The latest messages that replicas have handled, oldest first.
+    pub(crate) fn handled(&self) -> impl Iterator<Item = &mechanisms::Handled> {
+        self.mechanisms.iter().flat_map(|it| &it.handled)
+    }
+
+    /// Whether [`Self::handled`] has every message since this event.
+    pub(crate) fn knows_handling_since(&self, number: u64) -> bool {
+        self.handled().nth(mechanisms::HANDLED_KEPT - 1).is_none()
+            || self
+                .handled()
+                .next()
+                .is_some_and(|it| it.events.start <= number)
     }
 
     /// Returns a group's recent view changes, truncations, recoveries and repairs.
@@ -198,6 +217,7 @@ impl Record {
         }
         if let Some(mechanisms) = &mut self.mechanisms {
             mechanisms.observe_event(&event);
+            self.tracker.follow(&event);
         }
         if let Some(outages) = &mut self.outages {
             if let Some(wait) = outages.observe(&event) {

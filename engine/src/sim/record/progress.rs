@@ -20,6 +20,7 @@ pub(crate) struct Progress {
     /// The view that the last handover names.
     pub(crate) first_view: Option<View>,
     pub(crate) abdicated_at: Tick,
+    pub(crate) abdicated_by: ReplicaId,
     /// The last tick in which a replica began a view change, and the highest view entered in it.
     pub(crate) entered: (Tick, View),
     /// The outcome of the last attempt to merge logs, in the highest view that had one.
@@ -119,7 +120,9 @@ impl Record {
                     *last = (tick, replica, request);
                 }
             }
-            ProtocolEvent::Abdicated { .. } => progress.abdicated_at = tick,
+            ProtocolEvent::Abdicated { .. } => {
+                (progress.abdicated_at, progress.abdicated_by) = (tick, replica)
+            }
             ProtocolEvent::ViewEntered { view, .. } => {
                 progress.entered = progress.entered.max((tick, view));
             }

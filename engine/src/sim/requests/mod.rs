@@ -1,6 +1,8 @@
 //! Tracks the outcomes of scripted requests, as opposed to background load. It only observes
 //! events.
 
+pub(crate) mod progress;
+
 use std::collections::VecDeque;
 use std::rc::Rc;
 
@@ -32,6 +34,8 @@ pub enum RequestState {
 
 #[derive(Debug)]
 pub(crate) struct TrackedRequest {
+    /// Counts the scripted requests of a run, from 0.
+    pub id: u32,
     pub client: ClientId,
     pub group: GroupId,
     pub body: Rc<[u8]>,
@@ -43,7 +47,8 @@ pub(crate) struct TrackedRequest {
     pub local_replica: Option<ReplicaId>,
     /// The result of such a read.
     pub local_result: Option<Rc<[u8]>>,
-    is_sent: bool,
+    pub is_sent: bool,
+    pub progress: progress::Progress,
 }
 
 #[derive(Debug)]
@@ -65,6 +70,7 @@ pub(crate) struct RequestTracker {
 impl RequestTracker {
     /// Starts tracking a request. Call this before passing the request to the client.
     pub fn track(&mut self, tick: Tick, client: ClientId, group: GroupId, body: Rc<[u8]>) {
+        let id = self.requests.back().map_or(0, |it| it.id + 1);
         if self.requests.len() >= REQUESTS_KEPT
             && let Some(oldest) = self
                 .requests
@@ -74,6 +80,7 @@ impl RequestTracker {
             self.requests.remove(oldest);
         }
         self.requests.push_back(TrackedRequest {
+            id,
             client,
             group,
             body,
@@ -84,6 +91,7 @@ impl RequestTracker {
             local_replica: None,
             local_result: None,
             is_sent: false,
+            progress: progress::Progress::default(),
         });
     }
 

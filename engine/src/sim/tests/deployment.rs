@@ -287,3 +287,30 @@ fn jitter_and_spikes_delay_only_packets_between_regions_until_quiesce() {
     let local = |keys: &str| simulate(&format!("v=1&{keys}"), 300).hash();
     assert_eq!(local("region-jitter=9&region-spike=1"), local("regions=1"));
 }
+
+#[test]
+fn the_own_client_registers_and_then_sends_only_what_actions_give_it() {
+    let requests_of = |sim: &Simulation, id: u8| {
+        let sent = filter_map_events(sim, |event| match event.kind {
+            EventKind::Requested {
+                client, attempts, ..
+            } if client.0 == id && attempts == 0 => Some(event.tick),
+            _ => None,
+        });
+        sent.iter().filter(|tick| tick.0 >= 200).count()
+    };
+    for rest in ["load=0.1", "load=1", "load=0.1&shell=1"] {
+        let mut sim = simulate(&format!("v=1&clients=2&own-client=yes&{rest}"), 1_000);
+        assert_eq!(requests_of(&sim, 0), 0, "{rest}");
+        assert!(requests_of(&sim, 1) > 5, "{rest}");
+        act_and_run(&mut sim, "send.c0.hi", 100);
+        assert_eq!(requests_of(&sim, 0), 1, "{rest}");
+        assert_converges(&mut sim);
+    }
+}
+
+#[test]
+fn a_lone_own_client_leaves_no_load() {
+    let hash = |keys: &str| simulate(&format!("v=1&{keys}&act=100.send.c0.hi"), 300).hash();
+    assert_eq!(hash("own-client=yes&load=1"), hash("load=0"));
+}

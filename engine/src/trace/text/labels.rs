@@ -28,7 +28,7 @@ pub(super) fn messages_read(result: &[u8]) -> Option<String> {
 }
 
 /// Formats a timestamp as its time of day in UTC. A run starts at midnight.
-pub(super) fn time_of_day(micros: u64) -> String {
+pub(crate) fn time_of_day(micros: u64) -> String {
     let seconds = micros / 1_000_000;
     let (hour, minute, second) = (seconds / 3_600 % 24, seconds / 60 % 60, seconds % 60);
     format!(
@@ -47,7 +47,7 @@ pub(crate) fn group(id: GroupId) -> String {
 }
 
 /// Formats an op range as `op 3` or `ops 3 to 9`.
-pub(in crate::trace) fn ops(from: Op, through: Op) -> String {
+pub(crate) fn ops(from: Op, through: Op) -> String {
     if from == through {
         format!("op {from}")
     } else {
@@ -82,7 +82,7 @@ pub(in crate::trace) fn timer(timer: Timer) -> &'static str {
     }
 }
 
-pub(in crate::trace) fn rejection(rejection: Rejection) -> &'static str {
+pub(crate) fn rejection(rejection: Rejection) -> &'static str {
     match rejection {
         Rejection::NoSession => "the client has no session",
         Rejection::SessionTooOld => "the client has a newer session",
@@ -99,7 +99,7 @@ pub(crate) fn handover(first: View) -> String {
 }
 
 /// Describes a message by its type and identifying numbers, such as op and view.
-pub(in crate::trace) fn message(frame: &Frame) -> String {
+pub(crate) fn message(frame: &Frame) -> String {
     let view = frame.view;
     match &frame.message {
         Message::Request(request) => match request.operation {
@@ -225,9 +225,16 @@ pub(in crate::trace) fn message(frame: &Frame) -> String {
 }
 
 /// Formats a range of snapshot chunks as `chunk 3` or `chunks 3 to 9`.
-pub(in crate::trace) fn chunks(first: u32, many: u32) -> String {
+pub(crate) fn chunks(first: u32, many: u32) -> String {
     match many {
         0 | 1 => format!("chunk {first}"),
         many => format!("chunks {first} to {}", first + many - 1),
     }
+}
+
+pub(crate) fn capitalised(mut text: String) -> String {
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    text
 }

@@ -188,7 +188,7 @@ impl<'a> Context<'a> {
 
     /// Returns the replicas whose acks for `op` the primary has counted since it last counted from one.
     /// It is empty if the first of them is no longer retained.
-    fn acked_by(&self, primary: ReplicaId, group: GroupId, op: Op) -> Vec<ReplicaId> {
+    pub(super) fn acked_by(&self, primary: ReplicaId, group: GroupId, op: Op) -> Vec<ReplicaId> {
         let mut acks = self.earlier().filter_map(|event| match event.kind {
             EventKind::Noted {
                 replica,

@@ -2,7 +2,7 @@
 
 use super::Context;
 use crate::ids::{GroupId, Op, ReplicaId};
-use crate::trace::{Event, EventKind};
+use crate::trace::Event;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::{AckDurability, Ignored, ProtocolEvent};
 use crate::vsr::mutation::Mutation;
@@ -103,19 +103,8 @@ pub(super) fn describe(member: Member, event: &ProtocolEvent, context: &Context)
     })
 }
 
-fn own_event(member: Member, event: &Event) -> Option<&ProtocolEvent> {
-    match &event.kind {
-        EventKind::Noted {
-            replica,
-            group,
-            note,
-        } if (*replica, *group) == member => Some(note),
-        _ => None,
-    }
-}
-
 fn hit(member: Member, event: &Event) -> Option<Mutation> {
-    match own_event(member, event)? {
+    match event.decision_of(member.0, member.1)? {
         ProtocolEvent::Mutated { mutation } => Some(*mutation),
         _ => None,
     }
@@ -129,7 +118,7 @@ fn since_append<'a>(
 ) -> impl Iterator<Item = &'a ProtocolEvent> + use<'a> {
     let own = context
         .earlier()
-        .filter_map(move |it| own_event(member, it));
+        .filter_map(move |it| it.decision_of(member.0, member.1));
     own.take_while(move |event| {
         !matches!(event, ProtocolEvent::Prepared { op: added, .. } | ProtocolEvent::Appended { op: added, .. } | ProtocolEvent::Filled { op: added, .. } if *added == op)
     })

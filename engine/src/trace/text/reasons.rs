@@ -457,19 +457,26 @@ fn whose_turn(view: View, replica_count: u8) -> String {
 }
 
 pub(crate) fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> String {
+    leave_cause_in(labels::ticks, view, cause, replica_count)
+}
+
+/// `unit` formats a number of ticks.
+pub(crate) fn leave_cause_in(
+    unit: fn(u64) -> String,
+    view: View,
+    cause: LeaveCause,
+    replica_count: u8,
+) -> String {
     let primary = view.primary(replica_count);
     match cause {
         LeaveCause::PrimarySilent { ticks } => {
             format!(
                 "no heartbeat from R{primary} for {}",
-                labels::ticks(u64::from(ticks))
+                unit(u64::from(ticks))
             )
         }
         LeaveCause::ViewChangeTooLong { ticks } => {
-            format!(
-                "the view change timed out after {}",
-                labels::ticks(u64::from(ticks))
-            )
+            format!("the view change timed out after {}", unit(u64::from(ticks)))
         }
         LeaveCause::PrimaryRestarted => {
             format!("its primary, R{primary}, restarted and is recovering")
@@ -477,13 +484,12 @@ pub(crate) fn leave_cause(view: View, cause: LeaveCause, replica_count: u8) -> S
         LeaveCause::PrimaryBehind { committed } => {
             format!("the primary is behind op {committed}, which is already committed")
         }
-        LeaveCause::NothingCommits { ticks } => format!(
-            "no op reached a quorum for {}",
-            labels::ticks(u64::from(ticks))
-        ),
+        LeaveCause::NothingCommits { ticks } => {
+            format!("no op reached a quorum for {}", unit(u64::from(ticks)))
+        }
         LeaveCause::ClientUnserved { client, ticks } => format!(
             "C{client} has retried a request for {}, and R{primary} has sent no new op",
-            labels::ticks(u64::from(ticks))
+            unit(u64::from(ticks))
         ),
         LeaveCause::ProbesUnanswered { attempts: 0 } => {
             "it restarted, and has no peer to ask for the view".to_string()

@@ -173,7 +173,7 @@ impl Replica {
     }
 
     /// The view-change quorum, unless a mutation lowers it.
-    fn votes_needed_to_leave(&self) -> u8 {
+    pub(crate) fn votes_needed_to_leave(&self) -> u8 {
         if self.mutations.contains(Mutation::ViewChangeOnOneVote) {
             return 1;
         }

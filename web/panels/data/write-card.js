@@ -1,0 +1,62 @@
+/** The card of a write: whether it was acknowledged, and each step on the way. */
+
+import { html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { challengeOf } from "../../state/store.js";
+import { momentList } from "../details/parts.js";
+import { SubjectCard } from "../details/subject-card.js";
+import { readLine } from "./requests.js";
+import { actInTopic } from "./send.js";
+
+/** @import { Write } from "../../pure/data.js" */
+
+export class WriteCard extends SubjectCard {
+  /** Ends the highlight of "Show its messages". @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.app.store.selection.light(null);
+  }
+
+  /** @override */
+  render() {
+    const { app, state } = this;
+    const { target } = state.selection;
+    const { frame } = state.run;
+    if (target.kind !== "write" || !frame) return nothing;
+    const details = this.details("write", String(target.id));
+    if (!details) return this.card({ title: "Write", headline: "There is no such write at this point of the run." });
+    const { read, writes } = frame.data;
+    const write = writes.find(({ id }) => id === target.id);
+    const steps = details.moments.map(({ tick, step, title }) => ({ tick, step, text: title }));
+    const isReadSince = read !== null && read.client === write?.client && read.tick >= (steps[0]?.tick ?? write.tick);
+    const { op } = details;
+    const follow = op && html`<p><button class="link" @click=${() => app.store.selection.followOp(op)}>Follow op ${op}</button></p>`;
+    return this.card({
+      ...details,
+      body: html`${isReadSince ? readLine(read) : nothing}${momentList(app, steps)}${follow}`,
+      actions: write ? this.#actions(write, op, steps.at(-1)?.tick ?? write.tick) : [],
+    });
+  }
+
+  /** @param {Write} write @param {number | null} op @param {number} lastTick of its steps */
+  #actions(write, op, lastTick) {
+    const { app, state } = this;
+    const hasTimeline = !isEmbed && state.route.screen === "free";
+    // An embed's `send` includes reading, but a challenge's does not.
+    const canRead = write.text !== null && (this.allows("read") || (this.allows("send") && !challengeOf(state)));
+    return [
+      op && hasTimeline && html`<button @click=${() => this.#showMessages(lastTick, op)}>Show its messages</button>`,
+      canRead && html`<button @click=${() => actInTopic(app, `read-back.c${write.client}`)}>Read it back</button>`,
+    ];
+  }
+
+  /** The diagram ends at the playhead, so this goes back to the write's last step. @param {number} tick @param {number} op */
+  async #showMessages(tick, op) {
+    const { store, time } = this.app;
+    await time.seek({ tick, step: 0 });
+    store.route.setLevel("messages");
+    store.selection.light(op);
+  }
+}
+
+customElements.define("vsr-write-card", WriteCard);

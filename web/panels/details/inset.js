@@ -1,0 +1,55 @@
+/**
+ * On a small screen and in an embed, a history is read together with the story or the log table that opened it. Its
+ * card therefore takes room only from the view, and covers a view that is too narrow or has the class `crowded`.
+ */
+
+import { css } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { openCard } from "../../state/store.js";
+import { isCued } from "../../state/story/cued-history.js";
+
+/** @param {Readonly<import("../panel.js").State>} state */
+export function isInset(state) {
+  const { target } = state.selection;
+  if (openCard(state) === "panel") return false;
+  if (target.kind === "entry") return target.replica === null;
+  return target.kind === "verdict" && (isEmbed || isCued(state));
+}
+
+export const insetStyles = css`
+  :has(> .inset) {
+    position: relative;
+  }
+  vsr-details.inset {
+    position: absolute;
+    grid-area: 1 / 1 / 2 / 2;
+    inset: 0;
+    width: auto;
+    margin: 2px 6px;
+  }
+  :first-child:has(~ .inset) {
+    visibility: hidden;
+  }
+  /* The message diagram highlights the history's events, so half of it stays visible. */
+  vsr-diagram:first-child:has(~ .inset) {
+    visibility: visible;
+    height: 55%;
+  }
+  vsr-diagram:first-child ~ .inset {
+    top: 55%;
+  }
+  @media (width >= 660px) {
+    :not(.crowded):has(> .inset) {
+      padding-right: min(50%, 400px);
+      & > :first-child {
+        visibility: visible;
+        height: auto;
+      }
+      & > :first-child ~ .inset {
+        grid-area: auto;
+        inset: 0 0 0 auto;
+        width: calc(min(50%, 400px) - 12px);
+      }
+    }
+  }
+`;

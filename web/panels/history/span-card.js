@@ -1,0 +1,215 @@
+/** The card of a span of the timeline: an outage with its proved cause, a fault, or all spans as a list. */
+
+import { html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { secondsText } from "../../pure/format.js";
+import { faultEffect } from "../../pure/help/fault-effects.js";
+import { LIST, lengthText, listOf } from "../../pure/strip/spans.js";
+import { inquire, removeFault, showOutageGroup, watchBoth } from "../../state/analysis/inquiry.js";
+import { branchOf, challengeOf, inspectedOf } from "../../state/store.js";
+import { wholeStrip } from "../../state/strip.js";
+import { DetailsCard } from "../details/card.js";
+import { momentList } from "../details/parts.js";
+import { toneOf } from "./history-card.js";
+
+/** @import { Entry, Inspected } from "../../pure/strip/spans.js" */
+/** @import { Actor, OutageCard, Removal, Strip, StripFault } from "../../pure/types.js" */
+/** @import { Findings } from "../../state/analysis/inquiry.js" */
+/** @import { Content } from "../details/card.js" */
+/** @import { State } from "../panel.js" */
+
+/** @type {Record<Actor, string>} */
+const ACTORS = {
+  person: isEmbed ? "An action injected it" : "You injected it",
+  story: "The script injected it",
+  nemesis: "It was injected at random",
+  settle: "The quiesce phase injected it",
+};
+const TRAPPED = "The engine crashed in a replay.";
+/** How many outages and new primaries a fault's card lists. */
+const MEANWHILE_MAX = 6;
+
+export class SpanCard extends DetailsCard {
+  /** @type {Findings} */
+  #findings = {};
+  /** What the findings are about. @type {{ inspected: Inspected | null, acts: unknown }} */
+  #asked = { inspected: null, acts: null };
+  #hasShownList = false;
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.#asked = { inspected: null, acts: null };
+  }
+
+  /** @override */
+  get restMs() {
+    return 200;
+  }
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    return [...super.watched(state), state.playback.isPlaying];
+  }
+
+  /** Asks again when the subject or the run's actions change. @override */
+  willUpdate() {
+    const asked = { inspected: inspectedOf(this.state), acts: branchOf(this.state)?.acts };
+    const { inspected, acts } = asked;
+    const before = this.#asked;
+    if (inspected === before.inspected && acts === before.acts) return;
+    this.#asked = asked;
+    if (inspected?.kind !== before.inspected?.kind || inspected?.id !== before.inspected?.id) this.#findings = {};
+    this.#hasShownList ||= inspected?.kind === "list";
+    if (!inspected || inspected.kind === "list") return;
+    const report = (/** @type {Findings} */ findings) => {
+      if (findings.outage && !this.#findings.outage) showOutageGroup(this.app, findings.outage.group);
+      this.#findings = findings;
+      this.requestUpdate();
+    };
+    void inquire(this.app, inspected, () => this.#asked === asked, report);
+  }
+
+  /** A span that had not ended is examined again once it has, or once the run pauses. @override */
+  updated() {
+    const inspected = inspectedOf(this.state);
+    const { tick } = this.state.run.shown;
+    if (!inspected?.isOpen || tick <= inspected.tick) return;
+    const start = inspected.kind === "outage" ? inspected.id : (this.#findings.fault?.from ?? inspected.tick);
+    const strip = this.app.now.strip(start, start, 1);
+    const span = inspected.kind === "outage" ? outageIn(strip, inspected.id) : faultIn(strip, inspected.id);
+    if (!span || (span.until === null && this.state.playback.isPlaying)) return;
+    this.app.store.selection.inspect({ ...inspected, tick: span.until ?? tick, isOpen: span.until === null });
+  }
+
+  /** @override */
+  render() {
+    const inspected = inspectedOf(this.state);
+    if (!inspected) return nothing;
+    const strip = wholeStrip(this.app) ?? null;
+    if (inspected.kind === "list") return this.card(this.#list(strip));
+    const content = inspected.kind === "outage" ? this.#outage(strip, inspected.id) : this.#fault(strip, inspected.id);
+    const back = html`<p><button class="link soft" @click=${() => this.#open(LIST)}>Back to the list</button></p>`;
+    return this.card({ ...content, body: html`${content.body} ${this.#hasShownList ? back : nothing}` });
+  }
+
+  /** @param {Strip | null} strip @param {number} from @returns {Content} */
+  #outage(strip, from) {
+    const { outage, hasFailed } = this.#findings;
+    const name = "Outage";
+    if (hasFailed) return { title: name, headline: TRAPPED };
+    if (outage === null) return { title: name, headline: "This run has no such outage." };
+    if (!outage) return { title: name, subtitle: outageIn(strip, from)?.title, text: "Replaying…", isBusy: true };
+    const [cause, ...others] = outage.causes;
+    const facts = outage.facts.map(({ tick, text, kind }) => ({ tick, step: 0, text, tone: toneOf(kind) }));
+    const headline = cause ? `Cause: ${cause.removal.label}.` : unprovedText(outage);
+    const otherCauses = others.map(({ removal, proof }) => html`<p><b>Cause: ${removal.label}.</b> ${proof} ${this.#watchBoth(removal, "link")}</p>`);
+    return {
+      name,
+      title: outage.title,
+      subtitle: `outage, from ${secondsText(outage.since)}`,
+      headline: html`<span role="status" aria-busy=${outage.trial !== null}>${headline}</span>`,
+      text: cause?.proof,
+      body: html`${otherCauses} ${momentList(this.app, facts)}`,
+      actions: [cause && this.#watchBoth(cause.removal)],
+    };
+  }
+
+  /** @param {Strip | null} strip @param {number} id @returns {Content} */
+  #fault(strip, id) {
+    const { removal, service, hasFailed } = this.#findings;
+    const name = "Fault";
+    if (hasFailed) return { title: name, headline: TRAPPED };
+    // The summary of a long run leaves out brief faults.
+    const fault = faultIn(strip, id) ?? this.#findings.fault;
+    const isBusy = removal === undefined;
+    if (!fault && !removal) return { title: name, text: isBusy ? "Replaying…" : "No action injected this, so it cannot be removed.", isBusy };
+    const { frame } = this.state.run;
+    const active = frame?.active_faults.filter(({ incident }) => incident === id) ?? [];
+    return {
+      name,
+      isBusy,
+      title: fault?.label ?? removal?.label ?? name,
+      subtitle: active.length > 0 ? "active fault" : "fault",
+      headline: fault && faultEffect(fault.verb, frame?.tools ?? []),
+      text: fault && originText(fault),
+      faults: active,
+      body: html`${fault && strip ? this.#meanwhile(strip, fault) : nothing} ${service ? html`<p class="num">${service}</p>` : nothing}`,
+      actions: removal ? [this.#remove(removal), this.#watchBoth(removal)] : [],
+    };
+  }
+
+  /** What was seen while a fault lasted. Only an outage's own card proves a cause. @param {Strip} strip @param {StripFault} fault */
+  #meanwhile(strip, fault) {
+    const end = fault.until ?? strip.now;
+    const overlaps = (/** @type {Entry} */ { from, inspected }) => from <= end && (inspected?.tick ?? from) > fault.from;
+    const entries = listOf(strip).filter((entry) => entry.kind !== "fault" && overlaps(entry));
+    if (entries.length === 0 || end === fault.from) return nothing;
+    const more = entries.length - MEANWHILE_MAX;
+    return html`<div>
+      <h3>Meanwhile</h3>
+      ${this.#entries(entries.slice(0, MEANWHILE_MAX))}
+      ${more > 0 ? html`<button class="link soft" @click=${() => this.#open(LIST)}>Show ${more} more</button>` : nothing}
+    </div>`;
+  }
+
+  /** @param {Removal} removal */
+  #remove(removal) {
+    // A challenge's setup is not the visitor's to change.
+    if (challengeOf(this.state)) return nothing;
+    const hint = "Opens the same run without it, as a branch";
+    return html`<button title=${hint} @click=${() => removeFault(this.app, removal)}>Remove this fault</button>`;
+  }
+
+  /** @param {Removal} removal */
+  #watchBoth(removal, look = "") {
+    return html`<button class=${look} @click=${() => watchBoth(this.app, removal)}>Watch both runs</button>`;
+  }
+
+  /** @param {Strip | null} strip @returns {Content} */
+  #list(strip) {
+    const unlisted = html`<p class="soft small">Brief random faults, such as lost packets, are not listed.</p>`;
+    return {
+      title: "What happened",
+      body: html`${this.#entries(strip ? listOf(strip) : [])} ${strip?.brief_faults.length ? unlisted : nothing}`,
+    };
+  }
+
+  /** @param {Entry[]} entries */
+  #entries(entries) {
+    const lines = entries.map(({ kind, from, text }) => ({
+      tick: from,
+      step: 0,
+      text: kind === "outage" ? html`<b>${text}</b>` : text,
+      tone: kind === "fault" ? kind : null,
+    }));
+    return momentList(this.app, lines, (index) => this.#open(entries[index].inspected));
+  }
+
+  /** @param {Inspected | null} inspected */
+  #open(inspected) {
+    if (!inspected) return;
+    this.renderRoot.querySelector(".content")?.scrollTo(0, 0);
+    this.app.store.selection.inspect(inspected);
+  }
+}
+
+/** @param {Strip | null} strip @param {number} from */
+const outageIn = (strip, from) => strip?.outages.find((outage) => outage.from === from);
+
+/** @param {Strip | null} strip @param {number} id */
+const faultIn = (strip, id) => strip?.faults.find((fault) => fault.id === id);
+
+/** @param {StripFault} fault */
+function originText(fault) {
+  const actor = fault.by ? ACTORS[fault.by] : "The replica stopped by itself";
+  return `${actor} at ${secondsText(fault.from)}${fault.until === null ? "" : lengthText(fault)}.`;
+}
+
+/** @param {OutageCard} outage */
+function unprovedText({ trial, is_forgotten: isForgotten }) {
+  if (trial) return "Replaying without each fault…";
+  return isForgotten ? "This outage is too long to tell its cause." : "No replay showed a cause.";
+}
+
+customElements.define("vsr-span-card", SpanCard);

@@ -1,0 +1,55 @@
+/** Recording a run for a story or a figure: which moments become cards, and what a late range skips. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { QUICK } from "../../e2e/person.mjs";
+import { composeStory } from "../../pure/editor/compose.js";
+import { proposeSteps, storyOfSteps } from "../../pure/figure/steps.js";
+import { Sim } from "../../sim/engine.js";
+import { replayRun } from "../../sim/replay.js";
+import { playCourse } from "../../state/analysis/bug-course.js";
+import { recordSamples } from "../../state/editor/record.js";
+import "../sim/node-engine.mjs";
+
+const always = () => true;
+
+async function record(settings, script, from, end) {
+  const copied = [];
+  const copyAt = (tick) => {
+    copied.push(tick);
+    return replayRun(`v=1&${settings}&act=${script}`, tick, always);
+  };
+  const source = { copyAt, acts: script.split("_"), from, end, group: "g0", cards: [], stops: "" };
+  return { ...(await recordSamples(source, always)), copied };
+}
+
+test("a reply, a read, a takeover and a rejoin are each stated once, and generated load is not", async () => {
+  const script = "50.send.c0.hi_200.crash.0_400.restart.0_600.read-back.c0_800.read-local.c0.to1";
+  const { samples } = await record(QUICK, script, 1, 1000);
+  const { markdown } = composeStory(QUICK, samples);
+  assert.deepEqual(
+    markdown.match(/C0 has the reply|compared logs|R\d is now a backup|C0 read\b/g),
+    ["C0 has the reply", "compared logs", "R0 is now a backup", "C0 read", "C0 read"],
+    markdown,
+  );
+});
+
+test("a late figure skips from action to action, and is the same as if it had not", async () => {
+  const script = "100.crash.2_2500.restart.2_5100.crash.0";
+  const axis = { from: 5000, to: 6000 };
+  const [whole, late] = [await record("load=0", script, 1, axis.to), await record("load=0", script, axis.from, axis.to)];
+  const storyOf = ({ samples, sim }) => {
+    const recording = { settings: "load=0", samples, axis, strip: sim.strip(axis.from, axis.to, 100) };
+    return storyOfSteps(recording, proposeSteps(recording, axis, []), "Late");
+  };
+  assert.deepEqual(late.copied.slice(-2), [2499, 4999]);
+  assert.match(storyOf(late), /2500\.restart\.2.*R1 takes over/s);
+  assert.equal(storyOf(late), storyOf(whole));
+});
+
+test("the course of a run finds its writes without a frame for each tick", async (t) => {
+  const { mock } = t.mock.method(Sim.prototype, "frame");
+  const { writes } = await playCourse(`v=1&${QUICK}`, 300);
+  assert.ok(writes[0].prepared < writes[0].executed && writes[0].executed < writes[0].acknowledged);
+  assert.equal(mock.callCount(), 1);
+});
