@@ -41,7 +41,8 @@ test("a shared run does not load behind the opening's image, and a pressed embed
   await page.route("**/sim-glue-*", (route) => held.push(route));
   await page.goto(`${site.url}#v=1&replicas=5`, { waitUntil: "commit" });
   await page.locator('progress[value="1"]').waitFor();
-  await page.locator("#loading img:visible").waitFor({ state: "detached" });
+  // The images of both themes match until the stylesheet arrives.
+  await page.locator("#loading img:visible").first().waitFor({ state: "detached" });
   await page.goto(`${site.url}embed.html#v=1&replicas=5`);
   let downloads = 0;
   page.on("request", (request) => (downloads += Number(request.url().includes(".wasm"))));
