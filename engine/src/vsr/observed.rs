@@ -35,10 +35,11 @@ pub(crate) struct MergeAttempt {
 impl MergeAttempt {
     /// The senders whose logs count towards the quorum.
     pub(crate) fn counted(&self) -> crate::vsr::ReplicaSet {
+        let counts_pre_wipe = self.mutations.contains(Mutation::CountPreWipeVotes);
         let counted = self
             .received
             .iter()
-            .filter(|it| !it.predates_wipe && !it.dvc.rebuilding);
+            .filter(|it| (counts_pre_wipe || !it.predates_wipe) && !it.dvc.rebuilding);
         counted.map(|it| it.from).collect()
     }
 }

@@ -35,6 +35,14 @@ test("a failover shows what the timer awaits, then the votes, then the logs", ()
   assert.ok(shown.every(({ kind, replica }) => kind !== "logs" || replica === 1));
 });
 
+test("with M51, the tally includes the log from before a wipe", () => {
+  const run = start("v=1&story=m51&mutations=M51");
+  run.advance_ticks(610);
+  const [{ compared }] = run.moments(0, 1, "start-view", false);
+  assert.deepEqual([compared.have, compared.need], [2, 2]);
+  run.free();
+});
+
 test("a picture has the tally, and it and its poster say what a filter drops", () => {
   const { frame, still, draw } = sceneAt(FILTERED, 32);
   const poster = readStill(codeOf(still));
