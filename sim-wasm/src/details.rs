@@ -1,7 +1,7 @@
-//! Exposes moments and the content of cards. They are read from the run as it stands, without a replay.
+//! Exposes moments, lanes and the content of cards. They are read from the run as it stands, without a replay.
 
 use engine::frame;
-use engine::ids::Op;
+use engine::ids::{Op, Tick};
 use engine::run::MomentFilter;
 use wasm_bindgen::prelude::*;
 
@@ -24,6 +24,20 @@ impl Playground {
         let filter = MomentFilter::parse(kinds, all_groups)
             .ok_or_else(|| JsError::new("unknown kind of moment"))?;
         to_js(&self.sim.moments(from as u64, max as usize, &filter))
+    }
+
+    /// Returns the selected group's messages, waits and decisions between two ticks.
+    pub fn sequence(&self, from: u32, until: u32, heartbeats: bool) -> Result<JsValue, JsError> {
+        to_js(&frame::sequence(
+            &self.sim,
+            Tick(from.into())..=Tick(until.into()),
+            heartbeats,
+        ))
+    }
+
+    /// Returns the most important decision among the events from `first` up to `end`, or null.
+    pub fn main_decision(&self, first: f64, end: f64) -> Result<JsValue, JsError> {
+        to_js(&frame::main_decision(&self.sim, first as u64..end as u64))
     }
 
     /// The number of the next event.

@@ -19,6 +19,7 @@ export const KEYS = [
   { keys: ["Shift ←", "Shift →"], text: "Back or forward one simulated second" },
   { keys: ["Home", "End"], text: "Go to the start or the latest tick" },
   { keys: [",", "."], text: "Slower or faster (also [ and ])" },
+  { keys: ["+", "-"], text: "Zoom the timeline, while it has the focus" },
   { keys: ["L"], text: "Return to live" },
   { keys: ["1", "… 9"], text: "Select R0 … R8; Shift adds to the selection" },
   { keys: ["C"], text: "Crash (cut the power) or restart the selected replicas, or the one that you pick next" },

@@ -3,7 +3,6 @@
 import { LOGS } from "../pure/table/choice.js";
 import { PANEL_NAMES } from "../pure/routes.js";
 import { nodeNames } from "../pure/stage/sides.js";
-import { LIST } from "../pure/strip/spans.js";
 import { inspectedOf, showsTable } from "../state/store.js";
 
 /** @param {Readonly<import("../state/store.js").State>} state @param {URLSearchParams} query */
@@ -11,9 +10,10 @@ export function writePanels(state, query) {
   const { target: selection } = state.selection;
   const span = inspectedOf(state);
   const panels = [
-    span && (span.kind === "list" ? "list" : `${span.kind}-${span.id}-${span.tick}`),
+    span && `${span.kind}-${span.id}-${span.tick}`,
     selection.kind === "verdict" && "invariants",
     selection.kind === "cluster" && "inspector",
+    selection.kind === "poll" && "poll",
     state.route.panel,
   ].filter(Boolean);
   if (panels.length > 0) query.set("panels", panels.join("."));
@@ -28,15 +28,15 @@ export function writePanels(state, query) {
 /** Ignores what the page or the run does not have. @param {import("../state/store.js").Store} store @param {URLSearchParams} query */
 export function showPanels(store, query) {
   const panels = query.get("panels")?.replace("event-log", "events").split(/[., ]/) ?? [];
-  // In earlier releases, `explore` showed the log table.
+  // In earlier releases, `explore` showed the logs picture.
   const isExplore = panels.includes("explore");
   if (isExplore && !showsTable(store.state, false)) store.selection.showTable(LOGS);
   if (panels.includes("inspector")) store.selection.selectCluster();
+  if (panels.includes("poll")) store.selection.select({ kind: "poll" });
   select(store, query.get("select"));
-  if (panels.includes("list")) store.selection.inspect(LIST);
   for (const word of panels) {
-    const [, kind, id, tick] = /^(outage|fault)-(\d{1,7})-(\d{1,7})$/.exec(word) ?? [];
-    if (kind === "outage" || kind === "fault") store.selection.inspect({ kind, id: Number(id), tick: Number(tick), isOpen: true });
+    const [, kind, id, tick] = /^(outage|fault|view)-(\d{1,10})-(\d{1,7})$/.exec(word) ?? [];
+    if (kind === "outage" || kind === "fault" || kind === "view") store.selection.inspect({ kind, id: Number(id), tick: Number(tick), isOpen: true });
   }
   if (panels.includes("invariants") && store.state.selection.target.kind !== "verdict") store.selection.selectVerdict();
   for (const panel of PANEL_NAMES) if (panels.includes(panel)) store.route.showPanel(panel);

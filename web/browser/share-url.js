@@ -20,7 +20,7 @@ export function shareUrl({ store: { state }, now, audience }, start = null) {
   writePanels(state, url.searchParams);
   if (start === null && audience.laterCard) url.searchParams.set("card", String(audience.laterCard));
   // These name what happens only later.
-  if (start !== null) for (const key of ["poll", "follow", "select"]) url.searchParams.delete(key);
+  if (start !== null) for (const key of ["poll", "follow", "select", "range"]) url.searchParams.delete(key);
   const story = state.route.screen === "bugs" ? null : branchOf(state)?.telling;
   const preview = findPreview(link, story, viewOf(state.route) === "experiment" ? state.jobs.experiment : null);
   return publicUrl(preview ? new URL(preview + url.search + url.hash, url).href : url.href);

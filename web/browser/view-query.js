@@ -1,5 +1,5 @@
 /**
- * How a run is being viewed, as a URL query: `view`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `idle`, `present`, `card`, `compare` with its two
+ * How a run is being viewed, as a URL query: `view`, `range`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `idle`, `present`, `card`, `compare` with its two
  * `name`s, and the keys of an experiment or a planted bug. Share adds `panels` and `select`. The fragment holds only the run, so the CLI and older builds read such URLs too.
  */
 
@@ -7,10 +7,11 @@ import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analy
 import { parseFollow } from "../pure/analysis/history.js";
 import { cursorOf, parseCursor } from "../pure/analysis/poll-cursor.js";
 import { onDemand } from "../pure/on-demand.js";
-import { parseView, viewOf } from "../pure/routes.js";
+import { parseView, timelineView, viewOf } from "../pure/routes.js";
 import { speedIn, speedParameters } from "../pure/speed.js";
 import { isAboutExecutor } from "../pure/story/playback.js";
 import { parseTable, writeTable } from "../pure/table/choice.js";
+import { parseRange, rangeText } from "../pure/timeline/range.js";
 import { linkOf } from "../state/branches.js";
 import { branchOf } from "../state/store.js";
 import { cardFollow } from "../state/story/cued-history.js";
@@ -18,6 +19,7 @@ import { hasClosedStory } from "../state/story/exit.js";
 
 const KEYS = [
   "view",
+  "range",
   "group",
   "poll",
   "table",
@@ -48,6 +50,7 @@ export function viewQuery(state, view = viewOf(state.route)) {
   const { table, follow } = state.selection;
   const query = new URLSearchParams();
   if (view !== "overview") query.set("view", view);
+  if (state.route.range && view === timelineView(state.route)) query.set("range", rangeText(state.route.range));
   if (group !== null) query.set("group", group);
   const cursor = view === "executor" && cursorOf(state);
   if (cursor) query.set("poll", `${cursor.tick}.${cursor.name}`);
@@ -110,6 +113,7 @@ export async function showView({ store, now, beside, audience }, query) {
   const card = Number(query.get("card"));
   if (branchOf(store.state)?.telling?.cards[card - 1]) await audience.showCard(card);
   store.selection.selectPoll(parseCursor(query.get("poll"), store.state.run.shown));
+  store.route.setRange(parseRange(query.get("range")));
   store.playback.setSpeed(speedIn(query));
   store.route.setPresenting(query.has("present"));
   store.selection.showTable(parseTable(query));

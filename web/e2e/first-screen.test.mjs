@@ -33,7 +33,7 @@ function recordCanvasText() {
 }
 
 /**
- * Runs in the page. The drawing is one control, and so is the log table, since their parts all do the same.
+ * Runs in the page. The drawing is one control, and so is the logs picture, since their parts all do the same.
  * A word is any run of characters with a letter or digit in it, so `op 3` is two.
  */
 function census() {
@@ -102,7 +102,7 @@ sweep("at every size, the first screen has the fault tools and Share, and the ca
       const box = await control.boundingBox();
       assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, `${control} at ${width}`);
     }
-    assert.deepEqual([await person.logOf(0).count(), await person.matrix.count()], [1, 0], `the logs are shown once at ${width}`);
+    assert.deepEqual([await person.logOf(0).count(), await person.logs.count()], [1, 0], `the logs are shown once at ${width}`);
     let stops = 0;
     for (; (await page.locator("vsr-card .row button:focus").count()) === 0; stops += 1) {
       assert.ok(stops < 13, `tab stops at ${width}`);
@@ -117,14 +117,15 @@ test("a URL that names a view opens it under the story’s card, and a later vis
   const { page } = person;
   const views = page.getByRole("tablist", { name: "View", exact: true });
   await person.open("v=1&story=a1", "?view=messages");
-  await page.locator("vsr-diagram").waitFor();
+  await page.getByRole("region", { name: "Messages" }).waitFor();
+  await person.replica(0).waitFor();
   await views.getByRole("tab", { name: "Cluster" }).click();
   for (const part of [person.replica(0), person.button("Next")]) await part.waitFor();
   assert.ok(await views.isVisible(), "the tabs stay under the pointer");
   await person.open("v=1&at=50", "?group=meta");
   await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.open("v=1&story=a5&at=40", "?table=disk");
-  await page.getByRole("button", { name: "Disk", pressed: true }).waitFor();
+  await page.getByRole("button", { name: "Disks", pressed: true }).waitFor();
 
   await person.view("Messages");
   await person.listEvents();

@@ -34,16 +34,16 @@ test("each group has a tab, and the shown one its log, while the run stays the s
   assert.deepEqual(names.map((name) => name.replace(/\s*view \d+$/, "").trim()), ["metadata", "topic partition 0", "topic partition 1"]);
   assert.equal(await groupTab(person, "partition 0").getAttribute("aria-selected"), "true");
   const before = await person.place();
-  const log = await person.matrix.textContent();
+  const log = await person.logsDrawing.textContent();
   await groupTab(person, "partition 1").click();
-  await page.waitForFunction(([matrix, known]) => matrix.shadowRoot.querySelector("table").textContent !== known, [await page.locator("vsr-matrix").elementHandle(), log]);
+  await page.waitForFunction(([drawing, known]) => drawing.textContent !== known, [await person.logsDrawing.elementHandle(), log]);
   assert.equal(await groupTab(person, "partition 1").getAttribute("aria-selected"), "true");
   assert.deepEqual(await person.place(), before, "choosing what to look at changes nothing");
   await page.keyboard.press("ArrowLeft");
   await page.keyboard.press("ArrowLeft");
   assert.equal(await groupTab(person, "metadata").getAttribute("aria-selected"), "true");
   await page.keyboard.press("ArrowRight");
-  await page.waitForFunction(([matrix, known]) => matrix.shadowRoot.querySelector("table").textContent === known, [await page.locator("vsr-matrix").elementHandle(), log]);
+  await page.waitForFunction(([drawing, known]) => drawing.textContent === known, [await person.logsDrawing.elementHandle(), log]);
   await person.close();
 });
 
@@ -53,7 +53,7 @@ test("the shown group stays shown in the past and back, and its hashes too", asy
   await person.open(TWO);
   await person.view("Logs");
   await groupTab(person, "partition 1").click();
-  const [before, log] = [await person.place(), await person.matrix.textContent()];
+  const [before, log] = [await person.place(), await person.logsDrawing.textContent()];
   await page.locator("body").press("Home");
   await person.at(0);
   assert.equal(await groupTab(person, "partition 1").getAttribute("aria-selected"), "true");
@@ -62,7 +62,7 @@ test("the shown group stays shown in the past and back, and its hashes too", asy
   assert.equal(await groupTab(person, "partition 1").getAttribute("aria-selected"), "true");
   assert.deepEqual(await person.place(), before);
   // It follows a moment after the stage.
-  await page.waitForFunction(({ table, text }) => table?.textContent === text, { table: await person.matrix.elementHandle(), text: log });
+  await page.waitForFunction(({ table, text }) => table?.textContent === text, { table: await person.logsDrawing.elementHandle(), text: log });
   await person.close();
 });
 
@@ -75,8 +75,8 @@ test("what is done to a log is done to that of the shown group", async () => {
   await groupTab(person, "partition 1").click();
   assert.equal(await person.write(), "205.write.c0.queued.g1");
   await person.seconds(1);
-  await page.getByRole("row", { name: /replica 0/ }).getByRole("cell", { name: /^op 1 of view 0/ }).waitFor();
-  await person.replica(1, "backup").click();
+  await page.getByRole("row", { name: /^R0,/ }).getByRole("cell", { name: /^op 1 of view 0/ }).waitFor();
+  await page.getByRole("rowheader", { name: /^R1, backup/ }).click();
   await person.allFaults();
   assert.match(await person.acts(person.button("Corrupt an op")), /\.corrupt\.1\.op\d+\.prepare\.g1$/);
   await page.getByRole("cell", { name: /damaged on disk/ }).waitFor();

@@ -174,6 +174,7 @@ test("the log is one stop for Tab, and arrows go through its rows", async () => 
   const person = await Person.shared(site);
   await person.open(RUNNING);
   await person.button("As a list").press("Enter");
+  await person.page.getByRole("tab", { name: "On the timeline" }).press("ArrowRight");
   await tabTo(person, /^Event log$/);
   const tickOf = async () => Number.parseInt(await focusedName(person), 10);
   await person.page.keyboard.press("ArrowUp");

@@ -219,9 +219,14 @@ export class Person {
     return this.page.getByRole("slider", { name: "Steps" });
   }
 
-  /** @returns {Locator} the log table */
-  get matrix() {
-    return this.page.getByRole("table", { name: "Log matrix" });
+  /** @returns {Locator} the Logs picture, as a screen reader gets it */
+  get logs() {
+    return this.page.getByRole("table", { name: "Logs", exact: true });
+  }
+
+  /** @returns {Locator} what is drawn of Logs, View change or Disks */
+  get logsDrawing() {
+    return this.page.locator("vsr-logs .drawing");
   }
 
   /** @returns {Locator} */
@@ -287,7 +292,12 @@ export class Person {
   /** Opens a panel, unless it is open. @param {string} name Events, Settings, Rules, Faults, Invariants or Runs and branches */
   async panel(name) {
     if (name === "Rules") return this.settingsTab(name);
-    if (await this.card.locator(`section[aria-label="${name}"] > .panel`).isVisible()) return;
+    if (!(await this.card.locator(`section[aria-label="${name}"] > .panel`).isVisible())) await this.#openPanel(name);
+    if (name === "Events") await this.card.getByRole("tab", { name: "All events" }).click();
+  }
+
+  /** @param {string} name */
+  async #openPanel(name) {
     if (name === "Events" || name === "Settings") await this.freePlay();
     const header = this.page.locator("vsr-header");
     const opener = {
@@ -323,7 +333,8 @@ export class Person {
   /** Chooses a picture or a level of the timeline, in free play. @param {string} name Cluster, Logs, Disks, Overview, Messages, Tasks or Charts */
   async view(name) {
     await this.freePlay();
-    await this.#uncoverAndPress(this.page.getByRole("tab", { name, exact: true }));
+    await this.#uncoverAndPress(this.page.getByRole("tab", { name: name === "Charts" ? "Overview" : name, exact: true }));
+    if (name === "Charts" && (await this.button(name).getAttribute("aria-pressed")) !== "true") await this.button(name).click();
   }
 
   /** Opens a tab of Find bugs. @param {string} name */

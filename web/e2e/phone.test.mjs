@@ -60,13 +60,22 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
   await person.visit("v=1&seed=7&replicas=5&at=300");
   await assertSwipesChangeNothing(person.speed, 0.9);
   await assertSwipesChangeNothing(person.timeline);
-  // With the log table, there is something to scroll to.
   await person.view("Logs");
+  await assertSwipesChangeNothing(person.logs.getByRole("cell").first());
+  await person.view("Cluster");
+  await person.view("Messages");
+  await assertSwipesChangeNothing(page.getByRole("listbox", { name: "Marks on the lanes" }));
+  await person.view("Overview");
+  // On a low screen, there is something to scroll to.
+  const viewport = page.viewportSize();
+  await page.setViewportSize({ ...viewport, height: 540 });
+  await stage.scrollIntoViewIfNeeded();
   const { x, y, width, height } = await stage.boundingBox();
   await swipe(x + 20, y + height / 2, width - 40, 0);
   assert.deepEqual((await person.place()).acts, [], "a drag cuts only once Partition is armed");
   await swipe(x + width / 2, y + height - 10, 0, -150);
   await page.waitForFunction(([element, top]) => element.getBoundingClientRect().y < top, [await stage.elementHandle(), y]);
+  await page.setViewportSize(viewport);
   await person.button("Clog").tap();
   await assertSwipesChangeNothing(person.replica(4));
   await person.button("Cancel").tap();
@@ -74,7 +83,6 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
   await person.panel("Settings");
   await assertSwipesChangeNothing(person.button("More replicas"));
   await person.button("Close the panel").tap();
-  await person.view("Cluster");
 
   const track = await person.timeline.boundingBox();
   await swipe(track.x + track.width * 0.7, track.y + 10, -track.width / 2, 5);
@@ -100,13 +108,14 @@ test("arming a tool moves no replica", async () => {
 /** Runs in the page. @returns the parts of the story's screen that are cut off, and where the card's buttons are */
 function inspect() {
   const root = document.querySelector("vsr-page").shadowRoot.querySelector("vsr-guided").shadowRoot;
-  const [stage, logs, card, transport] = ["stage", "matrix", "card", "transport"].map((name) => root.querySelector(`vsr-${name}`));
+  const [stage, logs, card, transport] = ["stage", "logs", "card", "transport"].map((name) => root.querySelector(`vsr-${name}`));
   const work = root.querySelector(".guided-screen").getBoundingClientRect();
   const stack = card.shadowRoot.querySelector(".stack");
   const isWithin = (part, { top, bottom }) => part.getBoundingClientRect().top >= top - 1 && part.getBoundingClientRect().bottom <= bottom + 1;
   const faults = [stage, logs, stack, card.shadowRoot.querySelector(".row")].filter((part) => part && !isWithin(part, work)).map(({ localName }) => localName);
   if (!isWithin(transport, { top: 0, bottom: innerHeight })) faults.push("transport");
-  for (const part of [logs, stack]) if (part && part.scrollHeight > part.clientHeight + 1) faults.push(`${part.localName} scrolls`);
+  for (const part of [logs?.shadowRoot.querySelector(".scroller"), stack])
+    if (part && part.scrollHeight > part.clientHeight + 1) faults.push(`${part.localName} scrolls`);
   const drawn = [...stage.shadowRoot.querySelector(".log").ariaLabel.matchAll(/op (\d+)/g)].map(([, op]) => Number(op));
   const ops = logs ? [...logs.shadowRoot.querySelectorAll("[data-op]")].map(({ dataset }) => Number(dataset.op)) : drawn;
   for (const [, op] of stack.querySelector(".words").textContent.matchAll(/\bop (\d+)/gi))
@@ -181,12 +190,12 @@ test("what a card refers to is on its screen: a read's result, the group, timest
 
   await person.visit("v=1&story=a44");
   await goTo("A primary with a correct clock");
-  await assertOnScreen(person.matrix.getByText("+1 h"));
-  assert.deepEqual((await person.matrix.locator(".step").allInnerTexts()).slice(-3), ["+1 µs", "+1 µs", "+1 h"]);
+  await assertOnScreen(person.logs.getByRole("cell", { name: "+1 h" }));
+  assert.deepEqual((await person.logsDrawing.getByText(/^\+/).allTextContents()).slice(-3), ["+1 µs", "+1 µs", "+1 h"]);
 
   await person.visit("v=1&story=halves");
   await goTo("The power fails");
-  await assertOnScreen(page.locator("vsr-disks .notes p").last());
+  await assertOnScreen(person.logsDrawing.locator("text").last());
 
   await person.visit("v=1&story=tick");
   await person.button("Next poll").waitFor();
@@ -233,6 +242,6 @@ test("on a low screen, a story's table is whole, and the fault tools stay", asyn
   await page.setViewportSize({ width: 360, height: 640 });
   await person.visit("v=1&story=a1");
   await goTo("R2's shorter log wins");
-  await assertOnScreen(page.locator("vsr-view-change .notes p").last());
+  await assertOnScreen(person.logsDrawing.locator("text").last());
   await assertOnScreen(page.locator("vsr-fault-tools"));
 });

@@ -1,5 +1,5 @@
 /**
- * What is lit, told and in reach: a cell of the log matrix lights its packets and events, stories read as words, rows that
+ * What is lit, told and in reach: a tile of Logs lights its packets and events, stories read as words, rows that
  * are too wide say so. It must never ask the engine directly.
  */
 
@@ -45,7 +45,7 @@ function inkOn(page) {
   });
 }
 
-test("pointing at a cell of the matrix lights its packets and its events, on the stage too", async () => {
+test("pointing at a tile of Logs lights its packets and its events", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open(SLOW);
@@ -53,11 +53,9 @@ test("pointing at a cell of the matrix lights its packets and its events, on the
   await person.menu("Cluster as a list");
   await page.getByRole("button", { name: /^Select packet/ }).filter({ hasText: "Prepare" }).first().waitFor();
   assert.deepEqual(await litPackets(person), []);
-  const before = await inkOn(page);
-  const cell = page.getByRole("row", { name: /replica 0/ }).getByRole("cell", { name: "op 3 of view 0, prepared" });
+  const cell = page.getByRole("row", { name: /^R0,/ }).getByRole("cell", { name: "op 3 of view 0, prepared" });
   await cell.hover();
   await page.locator("vsr-cluster-card .lit").first().waitFor();
-  assert.ok((await inkOn(page)) > before + 100, "rings and names around its packets");
   const lit = await litPackets(person);
   assert.ok(lit.length >= 2 && lit.every((text) => text === "Prepare 3"), lit.join());
   await page.getByRole("heading", { name: "Replicas" }).hover();
@@ -71,43 +69,45 @@ test("pointing at a cell of the matrix lights its packets and its events, on the
   await person.close();
 });
 
-test("an entry in the drawing lights its op and opens its history, and the table replaces the drawing's entries", async () => {
+test("an entry in the drawing lights its op and opens its history, and Logs replaces the drawing", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(SLOW);
   const log = person.logOf(0, "op 3 of view 0, C0 #2, on disk$");
   const position = { x: ((await log.boundingBox())?.width ?? 0) - 20, y: 20 };
   const entries = page.locator("vsr-stage .drawing").getByText("C0 #2", { exact: true });
-  assert.deepEqual([await entries.count(), await person.matrix.count()], [1, 0]);
+  assert.deepEqual([await entries.count(), await person.logs.count()], [1, 0]);
+  const before = await inkOn(page);
   await log.hover({ position });
   await page.locator("vsr-stage .lit").nth(2).waitFor();
+  for (let tries = 0; (await inkOn(page)) <= before + 100; tries += 1) assert.ok(tries < 200, "rings and names around its packets");
   await log.click({ position });
   await page.getByRole("region", { name: "History of op 3" }).waitFor();
   await person.view("Logs");
-  await person.matrix.getByText("C0 #2", { exact: true }).waitFor();
+  await person.logsDrawing.getByText("C0 #2", { exact: true }).waitFor();
   await entries.waitFor({ state: "detached" });
   await person.close();
 });
 
-test("the keyboard walks the matrix and lights what it stands on", async () => {
+test("the keyboard walks the logs and lights what it stands on", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open(SLOW);
   await person.view("Logs");
   await person.menu("Cluster as a list");
-  const cells = page.locator("vsr-matrix td[tabindex='0']");
+  const cells = page.locator("vsr-logs [tabindex='0']");
   assert.equal(await cells.count(), 1, "one cell takes part in the order of Tab");
   await cells.focus();
   await page.keyboard.press("ArrowLeft");
   await page.keyboard.press("ArrowRight");
   await page.keyboard.press("ArrowDown");
-  const at = await page.locator("vsr-matrix").evaluate(({ shadowRoot }) => {
+  const at = await page.locator("vsr-logs").evaluate(({ shadowRoot }) => {
     const focused = shadowRoot?.activeElement;
-    return focused instanceof HTMLElement ? { ...focused.dataset } : null;
+    return focused instanceof SVGElement ? { op: focused.dataset.op, row: focused.dataset.row } : null;
   });
   assert.deepEqual(at, { op: "3", row: "1" });
   assert.ok((await litPackets(person)).includes("Prepare 3"));
-  assert.equal((await person.place()).tick, 344, "arrows stay with the matrix");
+  assert.equal((await person.place()).tick, 344, "arrows stay with the logs");
   await person.close();
 });
 
@@ -146,7 +146,6 @@ test("on a phone, fault chips that do not fit can be scrolled to", async () => {
 test("the legend opens on request, from the stage and from Help", async () => {
   const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
-  await person.view("Logs");
   const legend = person.page.getByRole("list", { name: "Legend" });
   for (const button of ["Legend", "Help"]) {
     await legend.waitFor({ state: "hidden" });

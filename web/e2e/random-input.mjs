@@ -1,7 +1,7 @@
 /** Seeded random input for the page. Controls are discovered in the DOM, so new ones are covered without a change here. */
 
 const KEYS =
-  "Space Enter Escape Tab Shift+Tab ArrowLeft ArrowRight ArrowUp ArrowDown Shift+ArrowLeft Shift+ArrowRight Home End 1 2 3 5 9 Shift+Digit2 c x h l , . ? Control+z Control+Shift+z".split(
+  "Space Enter Escape Tab Shift+Tab ArrowLeft ArrowRight ArrowUp ArrowDown Shift+ArrowLeft Shift+ArrowRight Home End 1 2 3 5 9 Shift+Digit2 c x h l , . = - ? Control+z Control+Shift+z".split(
     " ",
   );
 const TEXTS = [
@@ -61,7 +61,7 @@ export class RandomInput {
     const page = this.#page;
     const roll = this.#random();
     if (roll < 0.64) return this.useControl();
-    if (roll < 0.7) return this.#drag("vsr-timeline");
+    if (roll < 0.7) return this.#drag(this.#pick(["vsr-timeline", "vsr-timeline", "vsr-run-bar"]));
     if (roll < 0.76) return this.#drag(this.#pick(["vsr-stage", "body"]));
     if (roll < 0.79) return this.#resize(this.#pick(SIZES));
     if (roll < 0.82) {
@@ -161,5 +161,5 @@ function pickControl({ panel, item, along }) {
     control.selectedIndex = Math.floor(along * control.length);
     for (const type of ["input", "change"]) control.dispatchEvent(new Event(type, { bubbles: true }));
   }
-  return { kind, name, x: x + width * (control.matches("[type=range], [role=slider]") ? along : 0.5), y: y + height / 2 };
+  return { kind, name, x: x + width * (control.matches("[type=range], [role=slider], [role=listbox]") ? along : 0.5), y: y + height / 2 };
 }

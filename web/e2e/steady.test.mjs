@@ -121,7 +121,7 @@ test("on a phone a violation is found in 100,000 ticks, and one press leads to i
   const { page } = person;
   page.setDefaultTimeout(60_000);
   await person.open(`${LOSES}&at=100000`);
-  const mark = page.locator("vsr-timeline .bad").first();
+  const mark = page.locator("vsr-run-bar .bad").first();
   await mark.waitFor();
   const { x, y, width, height } = await boxOf(mark);
   assert.ok(width >= 10, `${width} pixels`);
@@ -238,7 +238,7 @@ sweep("header and toolbar controls are whole and apart at every width", async ()
   const { page } = person;
   await person.open("v=1&story=opening&at=24");
   await page.waitForFunction(() => document.fonts.size > 0);
-  const controls = page.locator("vsr-header, .toolbar, vsr-transport .bar, .levels, .guided-tools, .guided-steps, vsr-card .row").locator("button:visible, a:visible, input:visible, select:visible");
+  const controls = page.locator("vsr-header, .toolbar, vsr-transport .bar, vsr-playback .bar, .levels, .guided-tools, .guided-steps, vsr-card .row").locator("button:visible, a:visible, input:visible, select:visible");
   for (const [height, isFree] of [[390, false], [900, false], [390, true], [900, true]]) {
     if (isFree) await person.freePlay();
     for (const width of sized([320, 760, 1120], [320, 360, 390, 570, 600, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440])) {

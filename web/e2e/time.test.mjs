@@ -192,10 +192,10 @@ sweep("where the hand stops that scrubs, the tables stop, too", async () => {
   const fresh = await Person.calm(site);
   await fresh.open(link);
   await fresh.view("Logs");
-  const text = await fresh.matrix.textContent();
+  const text = await fresh.logsDrawing.textContent();
   await fresh.close();
   await person.view("Logs");
-  await person.page.waitForFunction(({ table, text }) => table?.textContent === text, { table: await person.matrix.elementHandle(), text });
+  await person.page.waitForFunction(({ table, text }) => table?.textContent === text, { table: await person.logsDrawing.elementHandle(), text });
   await person.close();
 });
 
@@ -326,7 +326,7 @@ test("a link shows the place that it names, and nothing before", async () => {
       requestAnimationFrame(look);
       const app = /** @type {any} */ (document.querySelector("vsr-app"));
       const page = document.querySelector("vsr-page")?.shadowRoot?.querySelector("vsr-free-play")?.shadowRoot;
-      const where = page?.querySelector("vsr-transport")?.shadowRoot?.querySelector(".where")?.textContent;
+      const where = page?.querySelector("vsr-playback")?.shadowRoot?.querySelector(".where")?.textContent;
       if (app?.runHash) seen.add(String(app.tick));
       if (where) seen.add(/tick (\S+)/.exec(where)?.[1] ?? where);
     };

@@ -59,10 +59,16 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
           await press(person.button(/^Menu/));
           await press(place.or(person.button(name)));
         };
-        await view("Charts");
-        await see(page.getByRole("group", { name: "Charts" }));
+        await press(person.button("Charts"));
+        await see(
+          page
+            .getByRole("region", { name: "Overview" })
+            .getByText(/latency/i)
+            .first(),
+        );
+        await press(person.button("Charts"));
         await view("Messages");
-        await see(page.getByRole("group", { name: "Messages over time" }));
+        await see(page.getByRole("region", { name: "Messages" }).getByText("R1", { exact: true }));
         await view("Overview");
         await see(person.replica(0));
 

@@ -2,7 +2,7 @@
 declare const LINK_KEYS: string;
 /** Set by the build: the text of `embed.css`. */
 declare const POSTER_CSS: string;
-/** The ids of the built-in stories that show the log table, separated by spaces. */
+/** The ids of the built-in stories that show the logs picture, separated by spaces. */
 declare const TABLE_STORIES: string;
 /** The files in `assets/` that an embed loads when it starts. */
 declare const EMBED_FILES: { app: string; style: string };

@@ -22,6 +22,7 @@ const OPTIONS = [
   "table",
   "ops",
   "follow",
+  "range",
   "vary",
   "seeds",
   "ticks",
@@ -285,7 +286,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         .replace(/[;{}]/g, "");
     const isFigure = this.#isOn("figure");
     const height = length("height") || (isFigure ? `${this.#isOn("steps") ? 440 : 320}px` : "");
-    // Reserve space for each extra view, a story's log table and a challenge's card, so that Play does not change the height.
+    // Reserve space for each extra view, a story's logs and a challenge's card, so that Play does not change the height.
     const extras =
       (this.getAttribute("show")?.match(/\b(?!cl)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) +
       1.5 * Number(!this.matches("[show],[table],[ops]") && TABLE_STORIES.split(" ").includes(/story=([\w-]+)/.exec(this.#applied.run)?.[1] ?? "")) +

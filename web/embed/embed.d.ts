@@ -55,14 +55,16 @@ export interface PlaygroundOptions {
   compare: string;
   /** The consensus group to show, such as `meta`. */
   group: string;
-  /** The tick and poll that the Executor view opens at, such as `65.2`. */
+  /** The tick and poll that the Tasks level opens at, such as `65.2`. */
   poll: string;
-  /** The mode of the log table: `logs`, `view-change` or `disk`. */
+  /** The picture of the `logs` view: `logs`, `view-change` or `disk`. */
   table: string;
-  /** The ops that the log table keeps in view, such as `9-11`. */
+  /** The ops that this picture keeps in view, such as `9-11`. */
   ops: string;
   /** The op (`9`) or violated invariant (`I4`) whose history is open. */
   follow: string;
+  /** The ticks that the timeline shows, such as `696-722`, or `all`. */
+  range: string;
   caption: string;
   theme: "" | "auto" | "light" | "dark";
   /** The poster code from the Share dialog. */

@@ -1,6 +1,6 @@
 /** Draws the poster of an embed, one pane per view. `pure/share/poster-code.js` writes and describes the code that it reads. */
 
-import { PALETTES } from "../pure/stage/palette.js";
+import { PALETTES, posterColours } from "../pure/stage/palette.js";
 import { pictureOf, pictureText } from "../pure/share/picture.js";
 import { idleStill } from "../pure/share/still.js";
 import { readStill } from "../pure/share/still-code.js";
@@ -26,11 +26,9 @@ export function drawPoster(box, { views, still, look, note, replicas, clients, m
       pane.innerHTML = pictureOf(shown, { width: pane.clientWidth || 640, height: pane.clientHeight || 360, look });
       label = pictureText(shown);
     } else if (code) {
-      const colours = [...palette.views];
-      colours.splice(5, 0, palette.soft, palette.edge);
       pane.innerHTML = `<svg text-anchor="middle" font-size="12">${code
         .split("_")
-        .map((mark) => markOf(mark, colours, palette.on))
+        .map((mark) => markOf(mark, posterColours(palette), palette.on))
         .join("")}</svg>`;
     } else pane.textContent = note || `Press Play to see the ${view}`;
     Object.assign(pane.firstElementChild ?? {}, { role: "img", ariaLabel: label });
@@ -44,9 +42,12 @@ export function drawPoster(box, { views, still, look, note, replicas, clients, m
  */
 function markOf(mark, colours, onFill) {
   const [kind, index] = mark;
-  const colour = colours[Number(index)];
+  const colour = colours[Number.parseInt(index, 36)];
   const [x = 0, y = 0, x2 = 0, y2 = 0] = [2, 4, 6, 8].map((at) => Number.parseInt(mark.slice(at, at + 2), 36) / 10 || 0);
   const shape = kind === "l" ? `line x1="${x}%" y1="${y}%" x2="${x2}%" y2="${y2}%"` : `rect x="${x}%" y="${y}%" width="${x2 - x}%" height="${y2 - y}%" rx="2"`;
   const label = mark.slice(10).replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+  const anchor = ["start", "middle", "end"][y2];
+  if (kind === "t") return `<text x="${x}%" y="${y}%" dy="4" font-size="${x2}" text-anchor="${anchor}" fill="${colour}">${label}</text>`;
+  if (kind === "p") return `<${shape} opacity=".1" fill="${colour}"/>`;
   return `<${shape} stroke="${colour}" fill="${kind === "f" ? colour : "none"}"/><text x="${(x + x2) / 2}%" y="${(y + y2) / 2}%" dy="4" fill="${kind === "f" ? onFill : colour}">${label}</text>`;
 }

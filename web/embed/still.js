@@ -95,7 +95,7 @@ async function show() {
   leave.href = FRONT_PAGE;
   leave.hash = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
   const view = screenQuery(setting("poll") ? ["executor", ...views] : views);
-  for (const key of ["poll", "table", "ops", "group", "follow", "bug", "first"]) if (setting(key)) view.set(key, setting(key));
+  for (const key of ["poll", "table", "ops", "group", "follow", "range", "bug", "first"]) if (setting(key)) view.set(key, setting(key));
   // An experiment's values have punctuation, at which `setting` stops.
   for (const [key, value] of query) if (/^(vary|seeds|ticks|base)$/.test(key)) view.set(key, value);
   leave.search = `${view}`;
@@ -103,8 +103,11 @@ async function show() {
   leave.hidden = Boolean(title) || isEmbedsOnly;
   setCaption(title);
   if (still || title || !id || isEmbedsOnly) return;
+  // `tools/stills.mjs` writes these variants.
+  const variant = views.find((view) => /messages|executor/.test(view)) ?? (setting("table") && "table");
+  const file = [id.toLowerCase(), kind === "story" ? variant : kind].filter(Boolean).join(".");
   try {
-    const known = await (await fetch(`assets/${STILLS.posters}/${id.toLowerCase()}${kind === "story" ? "" : `.${kind}`}.json`)).json();
+    const known = await (await fetch(`assets/${STILLS.posters}/${file}.json`)).json();
     if (known.still) {
       const table = /disk|logs|view/.exec(setting("table"));
       views = viewsOr(known.show);

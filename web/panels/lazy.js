@@ -6,8 +6,8 @@ import { reloadPage } from "../browser/address.js";
 import { onDemand } from "../pure/on-demand.js";
 
 /**
- * Call it once, at module level: `const charts = lazy("the charts", () => import("./charts.js"))`. In a template,
- * `charts(content)` shows a loading state, then the content or an error with Retry and Reload buttons.
+ * Call it once, at module level: `const legend = lazy("the legend", () => import("./legend.js"))`. In a template,
+ * `legend(content)` shows a loading state, then the content or an error with Retry and Reload buttons.
  * @param {string} name
  * @param {() => Promise<unknown>} load imports the module that defines the content's elements
  * @returns {((content: unknown) => unknown) & { preload: () => Promise<void> }}

@@ -1,7 +1,7 @@
 /** Shows a drawing that is written as SVG markup, and redraws it whenever its box changes size. */
 
 import { css, html, LitElement } from "lit";
-import { PAGE_COLOURS } from "../pure/strip/marks.js";
+import { PAGE_COLOURS } from "../pure/strip/bar.js";
 
 /** In less, the labels would leave no room for the drawing. */
 const WIDTH_MIN = 160;
@@ -22,9 +22,6 @@ export class Picture extends LitElement {
       height: 100%;
       overflow: visible;
       direction: ltr;
-    }
-    [data-place] {
-      cursor: pointer;
     }
   `;
 

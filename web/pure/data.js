@@ -36,7 +36,7 @@ export function fullLabel({ kind, client, request, text, hands_over_to: members 
 }
 
 /**
- * Chooses the log table's columns: the newest ops, preceded by older pinned ops. By default, those get at most half of the columns.
+ * Chooses the ops that a short log shows: the newest ops, preceded by older pinned ops. By default, those get at most half of the columns.
  * @param {number} newest
  * @param {number} count
  * @param {number[]} pinned most important first

@@ -51,6 +51,43 @@ export type AppliedAction = {
   words: string,
 };
 
+/** One packet. */
+export type Arrow = {
+  /** Such as `0to1.57`. */
+  key: string,
+  /** The number of its send. */
+  event: number,
+  /** Such as `0` or `c1`. */
+  from: string,
+  to: string,
+  kind: string,
+  topic: LaneTopic,
+  /** Null if a client sent it. */
+  view: View | null,
+  /** The primary of its view. For a vote, that of the next view. */
+  primary: ReplicaId | null,
+  /** For a log its head, and for a Request the op that it became on arrival. */
+  op: Op | null,
+  /** The user's text in a Request or a Prepare. */
+  word: string | null,
+  sent: Tick,
+  /** Null while it is in flight, like `fate`. */
+  ended: Tick | null,
+  fate: PacketOutcome | null,
+  /** A clog or a hold kept it on its link for longer than its latency. */
+  is_held: boolean,
+  /** The first event that the receiver emitted in response, if any. */
+  response: number | null,
+  /** Null unless the receiver has handled it. */
+  effect: ArrowEffect | null,
+  /** Why it had no effect. */
+  note: string | null,
+};
+
+export type ArrowEffect = "counted"
+  | "surplus"
+  | "refused";
+
 export type BlockState = "empty"
   | "whole"
   | "damaged"
@@ -685,6 +722,8 @@ export type FaultIcon = "down"
   | "partition"
   | "one-way"
   | "link"
+  | "drop"
+  | "duplicate"
   | "disk"
   | "clock"
   | "change";
@@ -787,6 +826,16 @@ export type Fetch = {
   from: Op,
   through: Op,
   tick: Tick,
+  /** How many requests in a row have started at `from`, since the replica booted. */
+  attempts: number,
+  /** How many of those a peer has served. */
+  served: number,
+  /** The last op that any of those responses covered, or zero. */
+  served_through: Op,
+  /** The most ops in one response. Filled in when it is read, like `needed`. */
+  limit: number,
+  /** The last op that the replica knows of and lacks, or zero. */
+  needed: Op,
 };
 
 /** A field of a challenge, with its value still unparsed. */
@@ -946,6 +995,8 @@ export type Impact = {
   lost: string,
   /** Such as `95 reads`, or empty. */
   reads: string,
+  /** The remaining replies, such as `1 registration, 2 refusals`, or empty. */
+  others: string,
   is_harmed: boolean,
 };
 
@@ -1038,6 +1089,25 @@ export type Knobs = {
   jitter: boolean,
 };
 
+/** One decision of a replica. Unstable. */
+export type LaneDecision = {
+  event: number,
+  tick: Tick,
+  step: number,
+  /** The replica's number. */
+  lane: string,
+  kind: MomentKind,
+  topic: LaneTopic,
+  view: View | null,
+  op: Op | null,
+  /** Longest first. */
+  labels: Array<string>,
+  /** From 0 to 9. The heaviest label gets room first. */
+  weight: number,
+  /** A sentence, with the reason. */
+  text: string,
+};
+
 /** What a replica does in a group. Unstable. */
 export type LaneRole = "primary"
   | "stale-primary"
@@ -1046,6 +1116,32 @@ export type LaneRole = "primary"
   | "recovering"
   | "spare"
   | "down";
+
+/** The part of the protocol that something belongs to. */
+export type LaneTopic = "view-change"
+  | "commit"
+  | "repair"
+  | "heartbeat"
+  | "other";
+
+/** A span of time in which a process waited for one thing. */
+export type LaneWait = {
+  /** Such as `0` or `c1`. */
+  lane: string,
+  kind: WaitKind,
+  topic: LaneTopic,
+  from: Tick,
+  /** Null if it lasts. */
+  until: Tick | null,
+  view: View | null,
+  op: Op | null,
+  /** Longest first. */
+  labels: Array<string>,
+  /** How long it waited for what, and why it must. */
+  text: string,
+  /** The vote, retry or reply that ended it. */
+  event: number | null,
+};
 
 export type LatencyPhase = {
   ticks: number,
@@ -1806,7 +1902,7 @@ export type ReadFrame = {
   is_sent: boolean,
 };
 
-/** What the log table shows of the selected group besides its logs. */
+/** What the logs picture shows of the selected group besides its logs. */
 export type RecentChanges = {
   /** The views whose view change can be recalled, in ascending order. */
   views: Array<View>,
@@ -2197,6 +2293,20 @@ export type SenderRow = {
   cells: Array<SenderCell>,
 };
 
+/** Everything in the selected group that overlaps a range of ticks, oldest first. Unstable. */
+export type Sequence = {
+  /** How far the run had come. */
+  now: Tick,
+  /** The first tick of which nothing has been forgotten. */
+  retained_from: Tick,
+  replicas: number,
+  clients: number,
+  own_client: ClientId | null,
+  arrows: Array<Arrow>,
+  waits: Array<LaneWait>,
+  decisions: Array<LaneDecision>,
+};
+
 /** Per-second statistics, their percentiles, the highest-latency replies, and outages. */
 export type Series = {
   seconds: Array<SecondStats>,
@@ -2488,6 +2598,8 @@ export type Strip = {
   /** By replica, and then by tick. */
   roles: Array<StripRole>,
   faults: Array<StripFault>,
+  /** Those that overlap an outage, and are wide enough to be seen. */
+  timeouts: Array<LaneWait>,
 };
 
 /** A fault, or another action that can cause an outage. Unstable. */
@@ -2517,6 +2629,8 @@ export type StripHeadline = {
   lost: string,
   /** Such as `95 reads`, or empty. */
   reads: string,
+  /** The remaining replies, such as `1 registration, 2 refusals`, or empty. */
+  others: string,
   is_harmed: boolean,
 };
 
@@ -2942,6 +3056,11 @@ export type WaitCause = "no-quorum"
   | "no-reply"
   | "data-lost"
   | "evictions";
+
+export type WaitKind = "disk"
+  | "timeout"
+  | "peers"
+  | "reply";
 
 /** The newest entry of one WAL slot. */
 export type WalCell = {

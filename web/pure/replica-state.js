@@ -10,15 +10,6 @@ export function isDamaged(entry) {
 
 /**
  * @param {import("./types.js").Replica} replica
- * @returns {import("./types.js").LogEntry[]} the entries that its frame lists, without those that its log has dropped
- */
-export function loggedEntries({ pinned, log, head }) {
-  const first = log[0]?.op ?? head + 1;
-  return [...pinned.filter(({ op }) => op < first), ...log];
-}
-
-/**
- * @param {import("./types.js").Replica} replica
  * @returns {boolean} whether the clock is off by at least 10 ms, or is drifting
  */
 export function isClockOff({ clock }) {

@@ -20,20 +20,19 @@ export const SCREENS = /** @type {const} */ ({
   bugs: { place: "bugs", hasRun: false },
 });
 
-/** The timeline's tabs. */
+/** The timeline's zoom levels. */
 export const LEVELS = {
   overview: { label: "Overview" },
   messages: { label: "Messages" },
   executor: { label: "Tasks" },
-  charts: { label: "Charts" },
 };
 
 /** What each value of the URL's `view` opens. A level leaves the screen to the run. */
 export const VIEW_ROUTES = /** @type {const} */ ({
-  overview: { level: "overview" },
+  overview: { level: "overview", charts: false },
   messages: { level: "messages" },
   executor: { level: "executor" },
-  charts: { level: "charts" },
+  charts: { level: "overview", charts: true },
   stories: { screen: "library", section: "stories" },
   challenges: { screen: "library", section: "challenges" },
   bug: { screen: "bugs", task: "bug" },
@@ -44,7 +43,7 @@ export const VIEW_ROUTES = /** @type {const} */ ({
 });
 
 /** The panels that open as a card beside the run, by their word in the URL's `panels`. */
-export const PANEL_NAMES = /** @type {const} */ (["events", "settings", "rules", "faults", "runs"]);
+export const PANEL_NAMES = /** @type {const} */ (["list", "events", "settings", "rules", "faults", "runs"]);
 
 /**
  * @typedef {keyof typeof PLACES} Place
@@ -62,9 +61,12 @@ export function parseView(name) {
 
 const URL_VIEWS = /** @type {UrlView[]} */ (Object.keys(VIEW_ROUTES));
 
-/** @param {{ screen: Screen, level: Level } & Record<string, unknown>} route @returns {UrlView} */
+/** @param {{ level: Level, charts: boolean }} route @returns {Level | "charts"} */
+export const timelineView = ({ level, charts }) => (level === "overview" && charts ? "charts" : level);
+
+/** @param {{ screen: Screen, level: Level, charts: boolean } & Record<string, unknown>} route @returns {UrlView} */
 export function viewOf(route) {
-  if (SCREENS[route.screen].hasRun) return route.level;
+  if (SCREENS[route.screen].hasRun) return timelineView(route);
   const opensRoute = (/** @type {UrlView} */ view) => Object.entries(VIEW_ROUTES[view]).every(([key, value]) => route[key] === value);
   return URL_VIEWS.find((view) => "screen" in VIEW_ROUTES[view] && opensRoute(view)) ?? route.level;
 }

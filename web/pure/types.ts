@@ -127,6 +127,8 @@ export type Playground = {
   event_detail(number: number): Engine.EventDetail | null;
   details(kind: string, name: string): Engine.Details | null;
   arrival(packet: string): Engine.Details | null;
+  sequence(from: number, until: number, heartbeats: boolean): Engine.Sequence;
+  main_decision(first: number, end: number): Engine.LaneDecision | null;
   op_history(op: number): Engine.History | null;
   milestones(from: number): Engine.Milestone[];
   packets(): Float64Array;

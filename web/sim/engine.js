@@ -553,6 +553,16 @@ export class Sim {
     return this.#call(() => this.#handle.event_detail(number));
   }
 
+  /** @param {number} from @param {number} until @param {boolean} hasHeartbeats */
+  sequence(from, until, hasHeartbeats = false) {
+    return this.#call(() => this.#handle.sequence(from, until, hasHeartbeats));
+  }
+
+  /** @param {number} first an event's number @param {number} end the number after the last */
+  mainDecision(first, end) {
+    return this.#call(() => this.#handle.main_decision(first, end));
+  }
+
   /** @param {number} op */
   opHistory(op) {
     return this.#call(() => this.#handle.op_history(op));
@@ -573,7 +583,7 @@ export class Sim {
     this.#timed(() => this.#handle.advance_ticks(ticks));
   }
 
-  /** @returns {import("../pure/analysis/schedule.js").Schedule | null} runs one tick, and records it poll by poll */
+  /** @returns {import("../pure/types.js").TickSchedule | null} runs one tick, and records it poll by poll */
   traceTick() {
     return this.#call(() => this.#handle.trace_tick());
   }

@@ -3,28 +3,27 @@
 import { parseExperiment } from "../pure/analysis/experiment.js";
 import { BUGS, bugRun, seedCount, TICKS } from "../pure/bugs/ladder.js";
 import { comparisonOf } from "../pure/comparison.js";
-import { drawLanes } from "../pure/executor/draw.js";
-import { lanesOf, traced, windowAround } from "../pure/executor/lanes.js";
 import { crashJob, drawCrashGrid, NO_CRASHES, withReport } from "../pure/figure/crash-grid.js";
 import { drawDistribution } from "../pure/figure/distribution.js";
-import { drawStripRange, STRIP_COLUMNS, stripRange } from "../pure/figure/forms.js";
-import { drawSequence, sequenceOf } from "../pure/figure/sequence.js";
-import { groupNameOf } from "../pure/groups.js";
 import { valueIn } from "../pure/link.js";
 import { figureViews } from "../pure/share/embed-views.js";
 import { figureOf } from "../pure/share/figure.js";
 import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf } from "../pure/share/figure-poster.js";
 import { detailedPictureOf } from "../pure/share/picture.js";
+import { isPicture, PICTURES, painterOf, recentScene } from "../pure/share/pictures.js";
 import { outlooksOf } from "../pure/stage/forecast.js";
 import { splitOf } from "../pure/stage/sides.js";
+import { cuedTable, parseTable } from "../pure/table/choice.js";
+import { parseRange } from "../pure/timeline/range.js";
 import { withCacheFaults } from "./frames.js";
 import { packetsOf } from "./packets.js";
+import { replayPicture } from "./pictures.js";
 
 /**
  * @typedef {import("./engine.js").Glue} Glue
  * @typedef {import("../pure/types.js").Playground} Playground
  * @typedef {import("../pure/share/figure-poster.js").Pane} Pane
- * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, sentence: string | null }} Moment
+ * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, sentence: string | null, cued?: ReturnType<typeof cuedTable> }} Moment
  * @typedef {Moment & { glue: Glue, link: string, options: URLSearchParams, figure: import("../pure/share/figure.js").Figure }} Subject
  */
 
@@ -34,7 +33,7 @@ const STORY_TICKS_MAX = 100_000;
 const LOOKAHEAD_EVENTS = 10_000;
 
 /** @type {Partial<Record<import("../pure/share/embed-views.js").ViewName, (subject: Subject) => Pane[]>>} */
-const PANES = { cluster: clusters, compare: () => [], messages, executor, experiment, crashes, clients: strip };
+const PANES = { cluster: clusters, compare: () => [], experiment, crashes };
 
 /**
  * @param {Glue} glue
@@ -53,8 +52,9 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   if (theirs !== null && theirs !== ours)
     throw new Error(`the URL is from epoch ${theirs}, and this engine is epoch ${ours}. Save an image from Share instead`);
   const views = figureViews(options);
-  const drawn = views.flatMap((view) => PANES[view] ?? []);
-  if (drawn.length === 0) throw new Error(`there is no poster of ${views.join(" or ")}. Show one of ${Object.keys(PANES).join(", ")}`);
+  const drawn = views.flatMap((view) => (isPicture(view) ? picture.bind(null, view) : (PANES[view] ?? [])));
+  const known = Object.keys({ ...PANES, ...PICTURES }).join(", ");
+  if (drawn.length === 0) throw new Error(`there is no poster of ${views.join(" or ")}. Show one of ${known}`);
   const moment = figure.hasSteps ? stepOf(glue, link, story, options) : momentOf(figure, at, options, views.includes("experiment"));
   if (Math.max(moment.tick, Number.isFinite(moment.range.to) ? moment.range.to : 0) > TICKS_MAX)
     throw new Error("a poster can show only the first 1,000,000 ticks");
@@ -95,7 +95,8 @@ function stepOf(glue, link, story, options) {
       return run.tick();
     });
   });
-  return { tick: ticks[index], range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
+  const cued = cuedTable(story.cues, { step: "card", told: { number: index + 1 } });
+  return { tick: ticks[index], cued, range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
 }
 
 /** @template T @param {Glue} glue @param {string} link @param {number} tick @param {(run: Playground) => T} read called at that tick */
@@ -121,17 +122,25 @@ function runJob(glue, request, onReport) {
   while (!job.go_on(1000, onReport));
 }
 
+/** @param {Subject} subject @returns {{ links: string[], names?: string[] }} its run, and any that it is compared with */
+function runsOf({ glue, link, options }) {
+  const compare = options.get("compare");
+  const comparison = compare !== null && withRun(glue, link, 0, (run) => comparisonOf(run.link(), compare, []));
+  return comparison ? { links: [link, comparison.other], names: comparison.names } : { links: [link] };
+}
+
 /** @param {Subject} subject @returns {Pane[]} */
-function clusters({ glue, link, tick, options, figure, sentence }) {
-  const comparison = options.has("compare") ? withRun(glue, link, 0, (run) => comparisonOf(run.link(), options.get("compare") ?? "", [])) : null;
-  return [link, ...(comparison ? [comparison.other] : [])].map((each, index) =>
+function clusters(subject) {
+  const { glue, tick, options, figure, sentence } = subject;
+  const { links, names } = runsOf(subject);
+  return links.map((each, index) =>
     withRun(glue, each, tick, (run) => {
       const frame = frameOf(run, options);
       const still = figure.draw(frame, packetsOf(run.packets(), frame.groups), tick, sentence ?? "");
       if (splitOf(still)) still.outlooks = outlooksOf(frame, { sides: predictSides(run) });
       /** @type {Pane["draw"]} */
       const draw = ({ width, height, look }) => detailedPictureOf(frame, still, { width, height, look, isClear: true });
-      return { draw, ...(comparison && { heading: `${comparison.names[index]}: hash ${frame.hash.slice(0, 8)}` }) };
+      return { draw, ...(names && { heading: `${names[index]}: hash ${frame.hash.slice(0, 8)}` }) };
     }),
   );
 }
@@ -145,40 +154,18 @@ function predictSides(run) {
   }
 }
 
-/** @param {Subject} subject @returns {Pane[]} */
-function messages({ glue, link, tick, range, options, figure }) {
-  if (options.has("compare")) throw new Error("there is no poster of two runs' messages");
-  if (!Number.isFinite(range.to)) throw new Error("a poster of messages needs the ticks from and to");
-  const sequence = withRun(glue, link, range.from - 1, (run) => {
-    const first = run.frame().next_event;
-    run.advance_ticks(range.to - run.tick());
-    const frame = frameOf(run, options);
-    const rows = run
-      .events(first, frame.next_event - first)
-      .map((row) => ({ ...row, group: row.group === null ? null : groupNameOf(frame.groups, row.group) }));
-    return sequenceOf(rows, frame);
-  });
-  return [{ draw: (form) => drawSequence(sequence, { ...form, now: tick, hidesNames: figure.hidesNames }) }];
-}
-
-/** @param {Subject} subject @returns {Pane[]} */
-function executor({ glue, link, tick, range }) {
-  const now = Math.max(1, tick);
-  const [first, last] = windowAround(now, range);
-  const schedules = withRun(glue, link, first - 1, (run) =>
-    Array.from({ length: last - first + 1 }).flatMap(() => {
-      const schedule = run.trace_tick();
-      return schedule ? traced(schedule, withCacheFaults(run.frame())) : [];
-    }),
-  );
-  return [{ draw: (form) => drawLanes(lanesOf(schedules), { ...form, now, hasPhases: first === last }) }];
-}
-
-/** @param {Subject} subject @returns {Pane[]} */
-function strip({ glue, link, tick, range, options }) {
-  const shown = stripRange(range, tick);
-  const summary = withRun(glue, link, tick, (run) => frameOf(run, options) && run.strip(shown.from, shown.to, STRIP_COLUMNS));
-  return [{ draw: (form) => drawStripRange(summary, shown, form) }];
+/** @param {keyof typeof PICTURES} view @param {Subject} subject @returns {Pane[]} */
+function picture(view, subject) {
+  const { glue, tick, range, options, figure, cued = null } = subject;
+  const { links, names } = runsOf(subject);
+  // A share URL names only a moment, whose picture is of what led up to it.
+  const isMoment = range.from === tick && !Number.isFinite(range.to);
+  const scene = { ...(isMoment ? recentScene(view, tick) : { tick, range }), choice: parseTable(options) ?? cued };
+  const shown = isMoment && parseRange(options.get("range"));
+  if (shown && shown.from <= tick && shown.to <= TICKS_MAX) scene.range = shown;
+  const runs = links.map((link) => replayPicture(new glue.Playground(link), view, scene, options.get("group")));
+  const paint = painterOf(view, scene, runs, names);
+  return [{ draw: (form) => paint({ ...form, hidesNames: figure.hidesNames }) }];
 }
 
 /** @param {Subject} subject @returns {Pane[]} */

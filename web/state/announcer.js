@@ -28,6 +28,6 @@ export function announceStatus(store) {
     if (current === situation) return;
     situation = current;
     clearTimeout(timer);
-    timer = setTimeout(announce, SETTLE_MS);
+    timer = Number(setTimeout(announce, SETTLE_MS));
   });
 }

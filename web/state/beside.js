@@ -13,7 +13,8 @@ import { viewingOf } from "./story/viewing.js";
 
 /**
  * @typedef {object} Parts the state modules of the second run
- * @property {{ store: import("./store.js").Store, opener: import("./opener.js").Opener, now: import("./now.js").Now }} app
+ * @property {{ store: import("./store.js").Store, opener: import("./opener.js").Opener, now: import("./now.js").Now,
+ *   copies: import("./copies.js").Copies }} app
  * @property {import("./travel.js").Travel} travel
  */
 

@@ -18,6 +18,8 @@ import { branchOf } from "./store.js";
 
 /** While paused, predict only after the position has been unchanged for this long. */
 const SETTLE_MS = 60;
+/** The same while the timeline opens a level, which is drawn first. */
+const OPENING_SETTLE_MS = 250;
 const CHUNK_EVENTS = 500;
 /** Predictions may use at most 1/DUTY of the main thread's time. */
 const DUTY = 20;
@@ -127,7 +129,8 @@ export class Forecaster {
     this.#timer = 0;
     if (isPlaying && !this.#nextQuestion()) return;
     const rest = this.#throttledUntil - performance.now();
-    this.#timer = setTimeout(() => void this.#run(), isPlaying ? rest : SETTLE_MS);
+    const settle = this.#store.state.route.opening ? OPENING_SETTLE_MS : SETTLE_MS;
+    this.#timer = Number(setTimeout(() => void this.#run(), isPlaying ? rest : settle));
   }
 
   async #run() {

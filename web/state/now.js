@@ -144,6 +144,16 @@ export class Now {
     return this.#query((sim) => sim.eventDetail(number));
   }
 
+  /** @param {number} from @param {number} until @param {boolean} hasHeartbeats */
+  sequence(from, until, hasHeartbeats = false) {
+    return this.#query((sim) => sim.sequence(from, until, hasHeartbeats));
+  }
+
+  /** @param {number} first an event's number @param {number} end the number after the last */
+  mainDecision(first, end) {
+    return this.#query((sim) => sim.mainDecision(first, end));
+  }
+
   /** @param {number} op */
   opHistory(op) {
     return this.#query((sim) => sim.opHistory(op));

@@ -95,10 +95,11 @@ export class Reader {
 
   /** Clears what belonged to the last run. @param {Sim} sim @param {import("./branches.js").Branch} branch */
   #begin(sim, branch) {
-    const { run, playback, selection, notices } = this.#store;
+    const { run, playback, selection, notices, route } = this.#store;
     this.#teller.begin(branch);
     playback.pause();
     selection.reset();
+    route.setRange(null);
     notices.reset();
     // A metadata workload leaves the topic partitions idle.
     const group = valueIn(sim.link(), "plane") === "metadata" ? "meta" : null;

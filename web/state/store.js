@@ -102,7 +102,7 @@ export function branchOf(state) {
 
 /** The run strip's card, if it is about the shown branch. The list is about any. @param {State} state */
 export function inspectedOf({ selection: { target }, run: { branch } }) {
-  return "branch" in target && (target.kind === "list" || target.branch === branch) ? target : null;
+  return "branch" in target && target.branch === branch ? target : null;
 }
 
 /** The kind of the one card that is open, if any. @param {State} state */
@@ -131,7 +131,7 @@ export function isStoryOnly({ story: { caption }, run: { beside } }) {
 
 /**
  * @param {State} state
- * @returns {import("../pure/table/choice.js").TableChoice} the visitor's choice for the log table, else the story card's
+ * @returns {import("../pure/table/choice.js").TableChoice} the visitor's choice for the logs picture, else the story card's
  */
 export function tableChoice(state) {
   return state.selection.table ?? cuedTable(branchOf(state)?.telling?.cues, state.story.caption) ?? AUTOMATIC;
@@ -141,7 +141,7 @@ export function tableChoice(state) {
  * The drawing has the logs, so the table is shown only on request.
  * @param {State} state
  * @param {boolean} isSteady keep the table for the whole of a story that asks for it, so that no card moves the layout
- * @returns {boolean} whether the visitor, the URL or a story's `Show:` line asks for the log table
+ * @returns {boolean} whether the visitor, the URL or a story's `Show:` line asks for the logs picture
  */
 export function showsTable(state, isSteady) {
   const { caption } = state.story;

@@ -1,14 +1,12 @@
 /**
- * Reads the run strip's summary from the engine. A rewound engine does not know the rest of the run, so the summaries that reached farthest are
+ * Reads the run's summary from the engine. A rewound engine does not know the rest of the run, so the summaries that reached farthest are
  * kept: one of the whole run, and one of the window that is shown.
  */
-
-import { continued } from "../pure/strip/spans.js";
 
 /**
  * @typedef {import("../pure/types.js").Strip} Strip
  * @typedef {{ store: import("./store.js").Store, now: import("./now.js").Now }} Source
- * @typedef {{ from: number, columns: number, until: number, event: number, strip: Strip }} Reading
+ * @typedef {{ from: number, columns: number, until: number, event: number, strip: Strip, continued?: Strip }} Reading
  */
 
 const WHOLE_COLUMNS = 700;
@@ -57,8 +55,34 @@ export function windowStrip(source, from, until, columns) {
   const [whole, known] = [wholeStrip(source), keptFor(source)];
   if (!whole || (from === 0 && until >= whole.now)) return whole;
   const last = known.window;
-  const isCovered = last && last.columns === columns && last.from <= from && last.until >= Math.min(until, last.strip.now) && !isOutdated(source, last);
+  const isSame = last?.columns === columns && last.until - last.from === until - from;
+  const isCovered = isSame && last.from <= from && last.until >= Math.min(until, last.strip.now);
   if (!isCovered) known.window = read(source, from, until, columns);
-  const fine = known.window?.strip;
-  return !fine ? whole : fine.now >= Math.min(until, whole.now) ? fine : continued(fine, whole);
+  else if (isOutdated(source, last)) known.window = read(source, from, until, columns) ?? last;
+  const { window } = known;
+  if (!window) return whole;
+  if (window.strip.now >= Math.min(until, whole.now)) return window.strip;
+  window.continued ??= continued(window.strip, whole);
+  return window.continued;
+}
+
+/**
+ * Continues a summary that ends early, since the run was rewound, with the coarser one of the whole run.
+ * @param {Strip} fine
+ * @param {Strip} whole
+ * @returns {Strip}
+ */
+export function continued(fine, whole) {
+  /** @template {{ until: number | null }} T @param {T[]} early @param {T[]} all */
+  const spans = (early, all) => [...early.filter(({ until }) => until !== null), ...all.filter(({ until }) => until === null || until > fine.now)];
+  const samples = (/** @type {"replies" | "brief_faults"} */ key) => [...fine[key], ...whole[key].filter(([tick]) => tick > fine.now)];
+  return {
+    ...whole,
+    outages: spans(fine.outages, whole.outages),
+    roles: spans(fine.roles, whole.roles),
+    faults: spans(fine.faults, whole.faults),
+    timeouts: spans(fine.timeouts, whole.timeouts),
+    replies: samples("replies"),
+    brief_faults: samples("brief_faults"),
+  };
 }

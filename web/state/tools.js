@@ -1,6 +1,6 @@
 /** The selected ("armed") fault tool, and what clicking a replica, client or link does with it. */
 
-import { viewOf } from "../pure/routes.js";
+import { SCREENS } from "../pure/routes.js";
 import { activeFaults, isValidSplit, partitionActs } from "../pure/faults.js";
 import { arrangeLike } from "../pure/stage/partition-draft.js";
 import { isClient, nodeNames, sideOf, splitOf } from "../pure/stage/sides.js";
@@ -17,9 +17,6 @@ import { branchOf } from "./store.js";
  */
 
 export const DELAY_TICKS = 20;
-
-/** Only free play has room for another level under the cluster. @param {Readonly<import("./store.js").State>} state */
-const showsCluster = ({ route }) => route.screen === "free" || viewOf(route) === "overview";
 
 export class Tools {
   #store;
@@ -38,7 +35,7 @@ export class Tools {
     this.#hand = hand;
     store.subscribe((state) => {
       // A panel would hide the tool's prompt on a phone.
-      const isCovered = !showsCluster(state) || state.route.panel !== null;
+      const isCovered = !SCREENS[state.route.screen].hasRun || state.route.panel !== null;
       if (state.selection.tool && (isCovered || branchOf(state)?.run !== this.#run)) this.cancel();
     });
   }
@@ -54,7 +51,7 @@ export class Tools {
     const { frame } = this.#store.state.run;
     if (!frame) return;
     this.#run = branchOf(this.#store.state)?.run;
-    if (!showsCluster(this.#store.state)) this.#store.route.showView("overview");
+    this.#store.route.showRun();
     const armed = this.#create(name, fault, frame);
     this.#store.selection.clear();
     this.#store.route.closePanel();

@@ -1,4 +1,4 @@
-/** The log table's mode in URLs and story cards. */
+/** The logs picture's mode in URLs and story cards. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

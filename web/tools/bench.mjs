@@ -19,6 +19,7 @@ import { measureMainThread } from "./main-thread.mjs";
 import { measureSeeks } from "./seeks.mjs";
 import { dist } from "./server.mjs";
 import { readLines } from "./table.mjs";
+import { measureTimeline, printTimeline } from "./timeline/bench.mjs";
 import { measureVisit } from "./visit.mjs";
 
 /** @typedef {{case: string, link: string, ticks: number, seconds: number, delivered: number}} Case */
@@ -53,6 +54,7 @@ const threads = await measureMainThread(site);
 const seeks = await measureSeeks(site);
 const causes = await measureCauses(site);
 const cards = await measureCards(site);
+const timeline = await measureTimeline(site);
 const searches = await measureSearch(site);
 const visits = await measureVisit(site);
 await site.close();
@@ -60,7 +62,7 @@ const articles = await measureArticles();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...cards, ...searches, ...visits, ...articles, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...cards, ...Object.values(timeline).flat(), ...searches, ...visits, ...articles, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -82,6 +84,7 @@ if (isJson) {
     console.log(`${strip.padEnd(28)} ${causeMs.toFixed(0).padStart(12)} ${frameMs.toFixed(1).padStart(10)} ${stepMs.toFixed(1).padStart(10)} ${grouped(bytes).padStart(10)}`);
   }
   printCards(cards);
+  printTimeline(timeline);
   console.log(`\n${"planted bugs".padEnd(28)} ${"seeds".padStart(12)} ${"failed".padStart(10)} ${"seconds".padStart(10)}`);
   for (const { search, seeds, failed, seconds } of searches) {
     console.log(`${search.padEnd(28)} ${grouped(seeds).padStart(12)} ${grouped(failed).padStart(10)} ${seconds.toFixed(1).padStart(10)}`);

@@ -10,7 +10,22 @@ const web = fileURLToPath(new URL("../", import.meta.url));
 const EMBED = "./panels/embed/embed.js";
 /** The chunks that only the full page loads. The copy for embeds only has neither them, nor what they alone import. */
 const PAGE_ONLY =
-  /(free-play\/free-play|editor\/editor(-screen)?|share\/(share-dialog|clip|figure-maker)|timeline\/events|bugs\/(find-bugs|probability-strip)|(learn|presenter|settings|faults)\/[\w-]+|details\/runs|shell\/(earlier|help-dialog)|panel-query)\.js$/;
+  /(free-play\/free-play|editor\/editor(-screen)?|share\/(share-dialog|clip|figure-maker)|timeline\/list|bugs\/(find-bugs|probability-strip)|(learn|presenter|settings|faults)\/[\w-]+|details\/runs|shell\/(earlier|help-dialog)|panel-query)\.js$/;
+
+/** Small modules of the timeline, each of which would be a chunk. They share one if all their users import them all. */
+const LANE_PARTS = [
+  ...["bar", "lane", "marks", "spans"].map((name) => `pure/strip/${name}`),
+  ...["axis", "charts", "latency"].map((name) => `pure/analysis/${name}`),
+  "state/scale",
+  "state/strip",
+];
+const LANE_USERS = /^panels.(bugs|details|editor|embed|free-play|logs|presenter|share|timeline|stage.pair)\b/;
+
+/** @param {string} path of a lazy entry point */
+function importsOf(path) {
+  const modules = LANE_USERS.test(path) ? ["app", ...LANE_PARTS] : ["app"];
+  return modules.map((name) => `import "./${name}.js";`).join("");
+}
 
 /**
  * esbuild makes one chunk per set of entry points that share a module, which would scatter the first download over dozens of
@@ -24,7 +39,7 @@ const oneMainChunk = {
       kind === "dynamic-import" || (kind === "entry-point" && path === EMBED) ? { namespace: "lazy", path: relative(web, resolve(resolveDir, path)) } : null,
     );
     plugin.onLoad({ filter: /./, namespace: "lazy" }, ({ path }) => ({
-      contents: `import "./app.js"; export * from ${JSON.stringify(`./${path}`)};`,
+      contents: `${importsOf(path)} export * from ${JSON.stringify(`./${path}`)};`,
       resolveDir: web,
     }));
   },

@@ -24,10 +24,8 @@ export async function measureMainThread(site) {
     for (const [name, link] of Object.entries(RUNS)) {
       const person = new Person(await site.open({ viewport: { width: 1440, height: 900 } }), site.url);
       const { page } = person;
-      const devtools = await page.context().newCDPSession(page);
       await person.open(link);
-      await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
-      const busyMs = async () => 1000 * ((await devtools.send("Performance.getMetrics")).metrics.find(({ name }) => name === "TaskDuration")?.value ?? 0);
+      const busyMs = await threadClock(page);
       await person.button("Play").click();
       const started = await busyMs();
       const frames = await page.evaluate(countFrames, SAMPLE_MS);
@@ -45,8 +43,18 @@ export async function measureMainThread(site) {
   return [...samples].sort().map(([thread, all]) => ({ thread, ms: all.sort((a, b) => a - b)[all.length >> 1] }));
 }
 
+/** @param {import("playwright-core").Page} page @returns {Promise<() => Promise<number>>} reads its CPU time, in ms */
+export async function threadClock(page) {
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
+  return async () => {
+    const { metrics } = await devtools.send("Performance.getMetrics");
+    return 1000 * (metrics.find(({ name }) => name === "TaskDuration")?.value ?? 0);
+  };
+}
+
 /** Runs in the page. @param {number} ms */
-async function countFrames(ms) {
+export async function countFrames(ms) {
   let frames = 0;
   for (const end = performance.now() + ms; performance.now() < end; frames += 1) await new Promise(requestAnimationFrame);
   return frames;

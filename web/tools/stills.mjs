@@ -2,20 +2,32 @@
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { comparisonOf } from "../pure/comparison.js";
-import { EMBEDDABLE } from "../pure/share/embed-views.js";
-import { groupNameOf } from "../pure/groups.js";
-import { posterCode } from "../pure/share/poster-code.js";
+import { PICTURES, painterOf, readPicture, recentScene } from "../pure/share/pictures.js";
+import { pictureCoder, posterCode, SKETCH_LENGTH_MAX } from "../pure/share/poster-code.js";
 import { codeOf } from "../pure/share/still-code.js";
 import { AUTOMATIC, cuedTable, TABLE_MODES, tableCues } from "../pure/table/choice.js";
 import { ASSETS, hashOf, writeAsset } from "./site/assets.mjs";
 import { cached } from "./site/cache.mjs";
 import { loadEngine, playToCard, sceneOf } from "./previews/story-picture.mjs";
 import { builtInChallenges, builtInStories } from "./story-files.mjs";
-import { withCacheFaults } from "../sim/frames.js";
+import { replayPicture, sourceOf } from "../sim/pictures.js";
 
-/** Enough events to hold the messages that a poster shows. */
-const EVENTS = 200;
+/** @import { PictureName } from "../pure/share/pictures.js" */
+/** @typedef {(lengthMax: number) => string} Sketch */
+
+/** What the scripts leave of the 30 kB that an embed may load before Play. */
+const GZIP_BYTES_MAX = 1200;
+/** The most used first. @type {PictureName[]} */
+const SKETCHED = ["logs", "clients", "charts", "messages", "executor"];
+/** An embed loads one of a story's files. By the ending of its name, these are the views that it must have. */
+const VARIANTS = {
+  "": ["compare", "logs", "charts"],
+  ".table": ["logs-logs", "logs-view", "logs-disk"],
+  ".messages": ["messages"],
+  ".executor": ["executor"],
+};
 
 /** @param {string} folder the built site @returns {Promise<typeof STILLS>} */
 export async function writeStills(folder) {
@@ -43,36 +55,57 @@ async function drawStills(folder) {
     const other = new Playground(comparisonOf(link, "", rules)?.other ?? link);
     other.advance_ticks(tick);
     const still = clusterCode(run, sentence);
-    const moment = momentOf(run, cuedTable(cues, { step: "card", told: { number: 1 } }) ?? AUTOMATIC);
-    const compared = clusterCode(other, sentence);
+    const source = sourceOf(run);
+    const frame = source.frame();
+    const cued = cuedTable(cues, { step: "card", told: { number: 1 } });
+    const compared = posterCode("", { compare: clusterCode(other, sentence) });
+    /** @type {(view: PictureName, choice?: typeof cued) => Sketch} */
+    const sketch = (view, choice = cued) => {
+      const scene = { ...recentScene(view, tick), choice };
+      const replay = PICTURES[view].advances && new Playground(link);
+      const data = replay ? replayPicture(replay, view, scene) : readPicture(view, scene, source, frame);
+      const code = pictureCoder(view, painterOf(view, scene, [data]));
+      return (length) => posterCode("", { [view]: code(length) });
+    };
     // One for each view, and for each `table` attribute.
-    const posters = [
-      ...EMBEDDABLE.filter((view) => view !== "cluster").map((view) => [view, posterCode([view], moment, "", compared)]),
-      ...TABLE_MODES.map((mode) => [`logs-${mode.slice(0, 4)}`, posterCode(["logs"], { ...moment, choice: { ...AUTOMATIC, mode } }, "")]),
-    ];
+    const sketches = Object.fromEntries([
+      ["compare", () => compared],
+      ...SKETCHED.map((view) => [view, sketch(view)]),
+      ...TABLE_MODES.map((mode) => [`logs-${mode.slice(0, 4)}`, sketch("logs", { ...AUTOMATIC, mode })]),
+    ]);
     // The library shows the second card: the first only sets the scene.
     all[name] = clusterCode(run, playToCard(run, story, 2));
     run.free();
     other.free();
     const show = tableCues(cues).length > 0 ? "cluster logs" : undefined;
-    files[name] = { title, still, tick, show, views: Object.fromEntries(posters.filter(([, code]) => code)) };
+    for (const [ending, views] of Object.entries(VARIANTS)) {
+      files[name + ending] = withViews({ title, still, tick, show }, views, sketches);
+    }
   }
   // A challenge has no poster of its own, but an embed checks its id and shows its title.
   for (const { name, title } of await builtInChallenges(folder)) files[`${name}.challenge`] = { title };
   return { files, all };
 }
 
+/**
+ * Simplifies the required sketches until the file is small enough, and then adds any others that fit.
+ * @param {object} poster
+ * @param {string[]} required
+ * @param {Record<string, Sketch>} sketches
+ */
+function withViews(poster, required, sketches) {
+  const fits = (/** @type {object} */ views) => gzipSync(JSON.stringify({ ...poster, views })).length <= GZIP_BYTES_MAX;
+  let views = {};
+  for (let length = SKETCH_LENGTH_MAX; length > 0; length -= 200) {
+    views = Object.fromEntries(required.map((view) => [view, sketches[view](length)]));
+    if (fits(views)) break;
+  }
+  for (const [view, sketch] of Object.entries(sketches)) {
+    const more = { ...views, [view]: sketch(SKETCH_LENGTH_MAX) };
+    if (fits(more)) views = more;
+  }
+  return { ...poster, views };
+}
+
 /** @param {import("../pure/types.js").Playground} run @param {string} sentence */
 const clusterCode = (run, sentence) => codeOf(sceneOf(run, sentence).still);
-
-/**
- * @param {import("../pure/types.js").Playground} run
- * @param {import("../pure/table/choice.js").TableChoice} choice
- */
-function momentOf(run, choice) {
-  const frame = withCacheFaults(run.frame());
-  const events = run.events(Math.max(0, frame.next_event - EVENTS), EVENTS);
-  const rows = events.map((row) => ({ ...row, group: row.group === null ? null : groupNameOf(frame.groups, row.group) }));
-  const tables = { recentChanges: () => run.recent_changes(), viewChange: (/** @type {number} */ view) => run.view_change(view), disks: () => run.disks() };
-  return { frame, rows, seconds: run.series().seconds, choice, tables };
-}

@@ -26,6 +26,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::frame::AccountLine>();
     types.visit::<crate::frame::Impact>();
     types.visit::<crate::frame::OutageCard>();
+    types.visit::<crate::frame::Sequence>();
     types.visit::<crate::frame::Strip>();
     types.visit::<crate::frame::OpCopies>();
     types.visit::<crate::frame::Breakdown>();

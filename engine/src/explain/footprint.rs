@@ -20,8 +20,11 @@ pub(super) enum FaultIcon {
     Pause,
     Partition,
     OneWay,
-    /// A link that queues, delays or filters packets.
+    /// Packets are queued, delayed or reordered.
     Link,
+    /// Some packets are dropped.
+    Drop,
+    Duplicate,
     Disk,
     Clock,
     /// A change of members, of the primary or of a setting.
@@ -65,6 +68,8 @@ impl Footprint {
         Self {
             replicas: verb.and_then(Verb::victim).into_iter().collect(),
             icon: match verb.map(Verb::effect) {
+                _ if matches!(verb, Some(Verb::Drop(_))) => FaultIcon::Drop,
+                _ if matches!(verb, Some(Verb::Dup(_))) => FaultIcon::Duplicate,
                 Some(Effect::Damages) => FaultIcon::Disk,
                 Some(Effect::Opens(kind)) if kind.is_on_disk() => FaultIcon::Disk,
                 Some(Effect::Opens(_) | Effect::Packet) => FaultIcon::Link,
@@ -101,6 +106,7 @@ impl Footprint {
             Impact::Disconnects if !is_two_way => (FaultIcon::OneWay, "one-way"),
             Impact::Disconnects if is_all => (FaultIcon::Partition, "cut off"),
             Impact::Disconnects => (FaultIcon::Partition, "link cut"),
+            _ if kind == FaultKind::Filter => (FaultIcon::Drop, kind.description().label),
             _ => (FaultIcon::Link, kind.description().label),
         };
         Self {

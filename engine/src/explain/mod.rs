@@ -11,6 +11,7 @@ pub(crate) mod facts;
 mod footprint;
 pub(crate) mod history;
 pub(crate) mod impact;
+pub(crate) mod lanes;
 pub(crate) mod lookahead;
 pub(crate) mod outage;
 pub(crate) mod outlook;

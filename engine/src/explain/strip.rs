@@ -5,6 +5,7 @@ use std::ops::Range;
 use serde::Serialize;
 
 use super::footprint::{FaultIcon, Footprint, label};
+use super::lanes::{LaneWait, timeouts};
 use super::outage::{shared_outages, tenths};
 use crate::collections::sort_by_key;
 use crate::ids::{ReplicaId, Tick, View};
@@ -22,6 +23,8 @@ use crate::vsr::ReplicaSet;
 const SPANS_MAX: usize = 300;
 /// A random fault that covers fewer columns is only counted.
 const FAULT_COLUMNS_MIN: u64 = 2;
+/// A timeout that covers fewer columns is left out.
+const TIMEOUT_COLUMNS_MIN: u64 = 6;
 /// Up to this many ticks per column, even the briefest role is listed, so that every view change shows.
 const EXACT_COLUMN_TICKS: u64 = 20;
 
@@ -45,6 +48,8 @@ pub struct Strip {
     /// By replica, and then by tick.
     pub roles: Vec<StripRole>,
     pub faults: Vec<StripFault>,
+    /// Those that overlap an outage, and are wide enough to be seen.
+    timeouts: Vec<LaneWait>,
 }
 
 /// The totals of the whole run.
@@ -57,6 +62,8 @@ pub(super) struct Headline {
     lost: String,
     /// Such as `95 reads`, or empty.
     reads: String,
+    /// The remaining replies, such as `1 registration, 2 refusals`, or empty.
+    others: String,
     is_harmed: bool,
 }
 
@@ -130,7 +137,17 @@ impl Headline {
     pub(super) fn of(sim: &Simulation) -> Self {
         let (record, lost) = (sim.record(), lost_ops(sim));
         let is_violated = !record.oracles.violations().is_empty();
+        let activity = &record.activity;
+        let refusals = activity.replies - activity.writes - activity.reads - activity.registrations;
+        let mut others = Vec::new();
+        for (number, noun) in [
+            (activity.registrations, "registration"),
+            (refusals, "refusal"),
+        ] {
+            others.extend((number > 0).then(|| count(number, noun)));
+        }
         Self {
+            others: others.join(", "),
             acknowledged: count(record.activity.writes, "write") + " acknowledged",
             lost: match lost {
                 // A violation reports its own loss.
@@ -158,6 +175,14 @@ pub fn strip(sim: &Simulation, ticks: Range<Tick>, columns: u32) -> Strip {
     outages.retain(|it| it.from <= until && it.until >= from);
     keep_longest(&mut outages, |it| it.worst.ticks);
     sort_by_key(&mut outages, |it| it.from);
+    let timeouts = timeouts(sim, &|start, end| {
+        let is_visible =
+            start <= until && end >= from && end.0 - start.0 >= TIMEOUT_COLUMNS_MIN * width;
+        is_visible
+            && outages
+                .iter()
+                .any(|outage| outage.from < end && outage.until > start)
+    });
     let outages = outages.iter().map(|it| StripOutage {
         from: it.from,
         until: it.is_over.then_some(it.until),
@@ -199,6 +224,7 @@ pub fn strip(sim: &Simulation, ticks: Range<Tick>, columns: u32) -> Strip {
         brief_faults,
         outage_ticks: record.outages.as_ref().map_or(0, |it| it.threshold_ticks),
         outages: outages.collect(),
+        timeouts,
         roles: roles(sim, &ticks, width),
         faults: incidents
             .iter()

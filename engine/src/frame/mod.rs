@@ -38,6 +38,7 @@ pub use crate::explain::{
     facts::Fact,
     history::recent_history,
     impact::{Impact, impact},
+    lanes::{LaneDecision, Sequence, main_decision, sequence},
     outage::{Outage, describe_stall, explain_outage},
     proof::{PROOF_EVENTS, prove_worst, prove_worst_within},
     removal::{Removal, without_fault},

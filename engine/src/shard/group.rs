@@ -14,10 +14,11 @@ use crate::journal::{self, Block, COPIES, Sector, Zone};
 use crate::machine::Machine;
 use crate::shard::bus::{MessageBus, Task};
 use crate::shard::mailbox::{Completion, Mailbox};
-use crate::shard::observed::{Observation, Observed};
+use crate::shard::observed::{DiskWork, Observation, Observed};
 use crate::shard::storage;
 use crate::shard::task::{TaskKind, busy_waiting, holding_lease};
 use crate::shard::volatile_offsets::VolatileOffsets;
+use crate::vsr::awaited::PeerWait;
 use crate::vsr::events::host::Allocation;
 use crate::vsr::events::mark::{Mark, Marks};
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -39,6 +40,8 @@ pub struct Group {
     writes: Writes,
     superblock_order: [u32; COPIES as usize],
     effects: Vec<Effect>,
+    /// What the observer was last told that the replica awaits.
+    reported_wait: Option<(PeerWait, View)>,
 }
 
 /// A group's in-flight and queued disk writes.
@@ -137,6 +140,7 @@ impl Group {
             writes: Writes::default(),
             superblock_order: [0, 1, 2, 3],
             effects,
+            reported_wait: None,
         }
     }
 
@@ -264,6 +268,14 @@ impl<B: MessageBus> GroupHandle<B> {
                 for fact in facts {
                     self.bus
                         .observe(self.id, Observation(Observed::Replica(fact)));
+                }
+                let wait = group
+                    .replica
+                    .peer_wait()
+                    .map(|wait| (wait, group.replica.view()));
+                if std::mem::replace(&mut group.reported_wait, wait) != wait {
+                    self.bus
+                        .observe(self.id, Observation(Observed::Awaits(wait)));
                 }
             }
             if group.effects.is_empty() {
@@ -430,7 +442,22 @@ impl<B: MessageBus> GroupHandle<B> {
         if mutations.contains(Mutation::BorrowAcrossAwait) {
             task = holding_lease(self.lease(), task);
         }
-        self.bus.spawn_as(TaskKind::Append(self.id, op), task);
+        let work = DiskWork::of_entry(op, &self.group.borrow().replica);
+        self.spawn(TaskKind::Append(self.id, op), work, task);
+    }
+
+    fn spawn(&self, kind: TaskKind, work: DiskWork, task: Task) {
+        if !self.bus.is_observed() {
+            return self.bus.spawn_as(kind, task);
+        }
+        let (bus, owner) = (
+            self.bus.clone(),
+            (self.id, Some(self.group.borrow().replica.view())),
+        );
+        self.bus.spawn_as(
+            kind,
+            Box::pin(async move { work.report(&bus, owner, task).await }),
+        );
     }
 
     /// Writes a snapshot, which needs newly allocated space. On a full disk it waits, which delays
@@ -458,7 +485,7 @@ impl<B: MessageBus> GroupHandle<B> {
                 checksum,
             });
         });
-        self.bus.spawn_as(TaskKind::Snapshot(group), task);
+        self.spawn(TaskKind::Snapshot(group), DiskWork::Snapshot, task);
     }
 
     /// Writes the superblock copies in two halves, with an fsync after each. Two copies then still
@@ -479,6 +506,7 @@ impl<B: MessageBus> GroupHandle<B> {
             .borrow_mut()
             .writes
             .take_wal_clearing(&superblock);
+        let work = DiskWork::of_superblock(&superblock, &self.group.borrow().replica);
         let written_together = order.len() / if is_at_once { 1 } else { 2 };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let writing = self.writers.take();
@@ -501,7 +529,7 @@ impl<B: MessageBus> GroupHandle<B> {
             drop(writing);
             mailbox.push_completion(Completion::Superblock { group, sequence });
         });
-        self.bus.spawn_as(TaskKind::Superblock(group), task);
+        self.spawn(TaskKind::Superblock(group), work, task);
     }
 
     /// Answers a repair request: sends each prepare that is intact in the WAL, then a RepairDone.
@@ -554,7 +582,7 @@ impl<B: MessageBus> GroupHandle<B> {
             bus.send_to_replica(sender.frame(receiver, view, message));
             drop(lease);
         });
-        self.bus.spawn_as(TaskKind::Repair(group), task);
+        self.spawn(TaskKind::Repair(group), DiskWork::Read(from, through), task);
     }
 }
 

@@ -1,9 +1,12 @@
-//! What a shard tells an observer besides events: its replicas' facts, and how each WAL slot was recovered.
+//! What a shard tells an observer besides events: its replicas' facts and waits, and how each WAL slot was recovered.
 
 use serde::Serialize;
 
-use crate::ids::{Checksum, Op};
+use crate::ids::{Checksum, GroupId, Op, View};
 use crate::journal::{Case, ClassifiedSlot, Decision};
+use crate::shard::bus::MessageBus;
+use crate::vsr::awaited::PeerWait;
+use crate::vsr::io::Superblock;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::observed::Fact;
 use crate::vsr::{DamagedSlot, Replica};
@@ -17,6 +20,61 @@ pub(crate) enum Observed {
     /// The events from now until `Handled` respond to the frame with this checksum.
     Handling(Checksum),
     Handled,
+    DiskBegan(DiskWork, Option<View>),
+    DiskEnded(DiskWork),
+    /// What the replica now needs from its peers, and in which view.
+    Awaits(Option<(PeerWait, View)>),
+}
+
+/// What a task reads from the disk or writes to it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum DiskWork {
+    Entry(Op),
+    /// An entry that has committed without this replica.
+    LateEntry(Op),
+    /// A superblock with a new view.
+    View,
+    /// A superblock with a new log view.
+    Log,
+    /// A superblock with a new incarnation.
+    Restart,
+    /// Any other superblock.
+    Superblock,
+    Snapshot,
+    /// The first and last op that a peer asked for.
+    Read(Op, Op),
+    Boot,
+}
+
+impl DiskWork {
+    pub(super) fn of_entry(op: Op, replica: &Replica) -> Self {
+        match op <= replica.commit_max() && !replica.is_primary() {
+            true => Self::LateEntry(op),
+            false => Self::Entry(op),
+        }
+    }
+
+    pub(super) fn of_superblock(next: &Superblock, replica: &Replica) -> Self {
+        match replica.saved_state() {
+            (_, log_view, _) if log_view != next.log_view => Self::Log,
+            (view, ..) if view != next.view => Self::View,
+            (.., incarnation) if incarnation != next.incarnation => Self::Restart,
+            _ => Self::Superblock,
+        }
+    }
+
+    /// Runs `task`, and reports when it begins and ends.
+    pub(super) async fn report<T>(
+        self,
+        bus: &impl MessageBus,
+        (group, view): (GroupId, Option<View>),
+        task: impl Future<Output = T>,
+    ) -> T {
+        bus.observe(group, Observation(Observed::DiskBegan(self, view)));
+        let result = task.await;
+        bus.observe(group, Observation(Observed::DiskEnded(self)));
+        result
+    }
 }
 
 /// What a boot found in a WAL slot.

@@ -7,6 +7,7 @@ use crate::journal;
 use crate::shard::boot::{Boot, open_group};
 use crate::shard::bus::MessageBus;
 use crate::shard::mesh::METADATA_SHARD;
+use crate::shard::observed::DiskWork;
 use crate::shard::pump::Shard;
 use crate::shard::storage;
 use crate::shard::task::TaskKind;
@@ -35,8 +36,14 @@ pub async fn boot_and_run<B: MessageBus>(bus: B, boot: Rc<Boot<B>>) {
         _ => stored,
     };
     boot.host.record_found_on_disk(stored);
-    sync_inherited_writes(&bus, &boot).await;
-    if !open_group(&bus, &boot, GROUP_METADATA, None).await {
+    let open_metadata = async {
+        sync_inherited_writes(&bus, &boot).await;
+        open_group(&bus, &boot, GROUP_METADATA, None).await
+    };
+    if !DiskWork::Boot
+        .report(&bus, (GROUP_METADATA, None), open_metadata)
+        .await
+    {
         return;
     }
     for shard in boot.mesh.shards().filter(|&shard| shard != METADATA_SHARD) {
@@ -82,7 +89,10 @@ fn groups_owned_by<B: MessageBus>(
 /// Opens the groups in order. Stops at the first with unusable storage, which halts the replica.
 async fn open_groups<B: MessageBus>(bus: &B, boot: &Boot<B>, groups: Vec<GroupId>) {
     for id in groups {
-        if !open_group(bus, boot, id, None).await {
+        if !DiskWork::Boot
+            .report(bus, (id, None), open_group(bus, boot, id, None))
+            .await
+        {
             return;
         }
     }

@@ -1,6 +1,7 @@
 //! Replies and brief faults over time, in bounded memory: exact for the recent past, and coarser before.
 
 use super::event::{Event, EventKind, PacketOutcome};
+use super::timeouts::Timeouts;
 use crate::ids::{GROUP_METADATA, GroupId, Tick};
 use crate::machine::{codec, metadata};
 
@@ -98,6 +99,7 @@ impl Samples {
 pub(crate) struct Activity {
     pub(crate) writes: u64,
     pub(crate) reads: u64,
+    pub(crate) registrations: u64,
     /// Of every kind, including registrations and refusals.
     pub(crate) replies: u64,
     /// The latency of the slowest reply, in ticks.
@@ -107,6 +109,7 @@ pub(crate) struct Activity {
     waited: Samples,
     /// The number of lost packets, random clogs and holds, and other faults that have no span.
     pub(crate) brief_faults: Samples,
+    pub(crate) timeouts: Timeouts,
 }
 
 impl Default for Activity {
@@ -114,6 +117,8 @@ impl Default for Activity {
         Self {
             writes: 0,
             reads: 0,
+            registrations: 0,
+            timeouts: Timeouts::default(),
             replies: 0,
             latencies: Samples::new(u32::max),
             answered: Samples::new(u32::saturating_add),
@@ -126,6 +131,7 @@ impl Default for Activity {
 impl Activity {
     #[inline]
     pub(crate) fn observe(&mut self, event: &Event) {
+        self.timeouts.observe(event);
         match &event.kind {
             EventKind::Ended {
                 fate: PacketOutcome::Lost,
@@ -138,6 +144,7 @@ impl Activity {
                 ..
             } => {
                 self.replies += 1;
+                self.registrations += u64::from(reply.request.0 == 0);
                 if reply.request.0 > 0 {
                     let ticks = u32::try_from(*latency_ticks).unwrap_or(u32::MAX);
                     self.latencies.add(event.tick, ticks);

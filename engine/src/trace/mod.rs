@@ -14,6 +14,7 @@ mod recorder;
 pub mod schedule;
 mod series;
 mod text;
+pub(crate) mod timeouts;
 
 pub(crate) use class::is_routine;
 pub use class::{EventClass, class_of, is_major};

@@ -1,6 +1,6 @@
 //! What a replica is waiting for, and what it can still do with a faulty disk. Only observers ask.
 
-use crate::ids::{ClientId, Op};
+use crate::ids::{ClientId, Incarnation, Op, View};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
 use crate::vsr::io::Status;
@@ -28,7 +28,65 @@ pub(crate) enum Awaited {
     Commit(Op),
 }
 
+/// What a replica needs from its peers. Unlike [`Awaited`], it stays the same while the responses come in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PeerWait {
+    Acks(Op),
+    Votes,
+    Logs,
+    /// A copy of this op, or a quorum of nacks.
+    Verdict(Op),
+    StartView,
+    CurrentView,
+    Rebuild,
+    Snapshot,
+    Entries,
+}
+
 impl Replica {
+    /// An observed shard asks after every input, so an up-to-date replica answers without reading its log.
+    pub(crate) fn peer_wait(&self) -> Option<PeerWait> {
+        let is_complete = !self.needs_snapshot() && self.log.held_through() >= self.last_known_op();
+        if self.status() == Status::Normal && is_complete {
+            let acks = self.acks().next().map(|(op, _)| PeerWait::Acks(op));
+            return self.has_voted().then_some(PeerWait::Votes).or(acks);
+        }
+        Some(
+            match self
+                .awaited()
+                .filter(|_| self.is_durable() && !self.is_spare())?
+            {
+                Awaited::Rebuild => PeerWait::Rebuild,
+                Awaited::CurrentView => PeerWait::CurrentView,
+                Awaited::StartView => PeerWait::StartView,
+                Awaited::Merge(outcome) => {
+                    outcome.awaited().map_or(PeerWait::Logs, PeerWait::Verdict)
+                }
+                Awaited::Primary(AbdicationCause::MissingAcks { op, .. }) => PeerWait::Acks(op),
+                Awaited::Snapshot => PeerWait::Snapshot,
+                Awaited::Entry(_) => PeerWait::Entries,
+                _ => return None,
+            },
+        )
+    }
+
+    /// The last op of its view's log that it has heard of.
+    pub(crate) fn last_known_op(&self) -> Op {
+        self.log
+            .head()
+            .max(self.commit_max)
+            .max(self.phase.known_view_head)
+    }
+
+    /// The view, log view and incarnation in its last fsynced superblock.
+    pub(crate) fn saved_state(&self) -> (View, View, Incarnation) {
+        (
+            self.durable.view,
+            self.durable.log_view,
+            self.durable.incarnation,
+        )
+    }
+
     /// The first thing that keeps this replica from being up to date in normal status.
     pub(crate) fn awaited(&self) -> Option<Awaited> {
         let (head, held) = (self.log.head(), self.log.held_through());
@@ -56,9 +114,7 @@ impl Replica {
             _ if is_changing && !self.is_primary() => Awaited::StartView,
             _ if self.needs_snapshot() => Awaited::Snapshot,
             _ if held >= self.journal_limit() => Awaited::Checkpoint,
-            _ if held < head.max(self.commit_max).max(self.phase.known_view_head) => {
-                Awaited::Entry(held.next())
-            }
+            _ if held < self.last_known_op() => Awaited::Entry(held.next()),
             _ if self.commit_min < self.commit_max => Awaited::Execution(self.commit_min.next()),
             Some(op) => Awaited::Fsync(op),
             None if head > self.ack_limit() => Awaited::Checkpoint,

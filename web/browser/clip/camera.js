@@ -1,12 +1,13 @@
-/** Draws the shots of a clip on a canvas: the caption, the cluster, any table and a footer. Captions are drawn as text, and never become markup. */
+/** Draws the shots of a clip on a canvas: the caption, the pictures and a footer. Captions are drawn as text, and never become markup. */
 
 import { groupText } from "../../pure/groups.js";
+import { logsPicture, wantedHeight } from "../../pure/logs/picture.js";
 import { captionedStill, detailedPictureOf } from "../../pure/share/picture.js";
 import { isRightToLeft, wrapText } from "../../pure/share/wrap.js";
 import { PALETTES } from "../../pure/stage/palette.js";
+import { at, tag } from "../../pure/stage/svg.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { paintSvg } from "./paint.js";
-import { paintTable, tableHeight } from "./table.js";
 
 /**
  * @typedef {import("../../state/clip/storyboard.js").Shot} Shot
@@ -22,6 +23,8 @@ const MARGIN = 20;
 /** The cluster drawing has a margin of its own. */
 const INSET = 6;
 const FOOTER = 28;
+/** The most of the height that a picture under another may take. */
+const LOWER_SHARE = 0.52;
 const SANS = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
 /** `em` is the width that `wrapText` should assume. It overestimates these fonts, and `fillText` condenses a line that is still too wide. */
 const TITLE = { font: "600 21px 'Source Serif 4',Georgia,serif", em: 21, line: 28, linesMax: 2 };
@@ -34,6 +37,8 @@ export class Camera {
   #width;
   /** Where the cluster begins. It is below the tallest caption, so that the cluster never moves. */
   #top;
+  /** The height of the logs under the cluster: the most that any shot wants, so that it is steady. */
+  #logsHeight = 0;
 
   /** @param {Shot[]} shots all that will be drawn @param {Size} size @param {ClipStyle} style */
   constructor(shots, { width, height }, style) {
@@ -47,23 +52,21 @@ export class Camera {
     this.#width = (width * HEIGHT) / height;
     const captions = new Map(shots.map(({ caption }) => [`${caption.title}\n${caption.text}`, caption]));
     this.#top = Math.max(...[...captions.values()].map((caption) => this.#lines(caption).at(-1)?.y ?? 0)) + 8;
+    for (const logs of new Set(shots.map((shot) => !shot.hidesCluster && shot.logs))) {
+      if (logs) this.#logsHeight = Math.max(this.#logsHeight, wantedHeight(logs, this.#width - 2 * INSET));
+    }
   }
 
   /** @param {Shot} shot */
-  draw({ frame, packets, now, caption, table, decision }) {
+  draw(shot) {
+    const { frame, caption } = shot;
     const context = this.#context;
     const { look, address } = this.#style;
     const { stage, ink, soft, bad } = PALETTES[look];
     const width = this.#width;
     context.fillStyle = stage;
     context.fillRect(0, 0, Math.ceil(width), HEIGHT);
-    const bottom = HEIGHT - FOOTER - tableHeight(table);
-    if (table) paintTable(context, table, { left: MARGIN, top: bottom, width: width - 2 * MARGIN, look, family: SANS });
-    context.save();
-    context.translate(INSET, this.#top);
-    const still = captionedStill(frame, packets, now, { sentence: `${caption.title} ${caption.text}` });
-    paintSvg(context, detailedPictureOf(frame, { ...still, decision }, { width: width - 2 * INSET, height: bottom - this.#top, look }));
-    context.restore();
+    paintSvg(context, tag("g", { "font-family": SANS }, at({ x: INSET, y: this.#top }, this.#pictures(shot))));
     for (const { text, font, y, isTitle, isRtl } of this.#lines(caption)) {
       this.#write(text, font, isTitle && caption.kind === "violation" ? bad : ink, { y, side: isRtl ? "right" : "left", isRtl });
     }
@@ -74,6 +77,27 @@ export class Camera {
     const footer = [`tick ${frame.tick}`, group, state === "holds" ? "" : label].filter(Boolean).join(" · ");
     this.#write(footer, `400 14px ${SANS}`, isBad ? bad : soft, { y: HEIGHT - 11, side: "left", share: 0.5 });
     this.#write(`VSR Playground${address && ` · ${address}`}`, `400 14px ${SANS}`, soft, { y: HEIGHT - 11, side: "right", share: 0.48 });
+  }
+
+  /** @param {Shot} shot @returns {string} the cluster or the logs, over the timeline or a story's logs */
+  #pictures({ frame, packets, now, caption, logs, hidesCluster, timeline, decision }) {
+    const { look } = this.#style;
+    const form = { width: this.#width - 2 * INSET, look, colours: PALETTES[look] };
+    const room = HEIGHT - FOOTER - this.#top;
+    const most = Math.floor(room * LOWER_SHARE);
+    let lower = { height: 0, markup: "" };
+    if (timeline) {
+      const markup = timeline({ ...form, width: this.#width - 2 * MARGIN, height: most });
+      lower = { height: most, markup: at({ x: MARGIN - INSET, y: 0 }, markup) };
+    } else if (logs && !hidesCluster) {
+      const height = Math.min(most, this.#logsHeight);
+      lower = { height, markup: logsPicture(logs, { ...form, height }) };
+    }
+    const upper = { ...form, height: room - lower.height };
+    const below = at({ x: 0, y: upper.height }, lower.markup);
+    if (logs && hidesCluster) return logsPicture(logs, upper) + below;
+    const still = captionedStill(frame, packets, now, { sentence: `${caption.title} ${caption.text}` });
+    return detailedPictureOf(frame, { ...still, decision }, upper) + below;
   }
 
   /** @returns {Int32Array} the last shot drawn, with the RGBA bytes of a pixel in each element */

@@ -1,6 +1,6 @@
 /** Runs an embed: opens the run in the frame's URL with the build for its engine epoch, and executes the host page's commands in order. */
 
-import { parseView } from "../../pure/routes.js";
+import { LEVELS, parseView } from "../../pure/routes.js";
 import { parseFollow } from "../../pure/analysis/history.js";
 import { parseTable, tableCues } from "../../pure/table/choice.js";
 import { FIGURE_THEME, isOn } from "../../pure/embed-options.js";
@@ -8,6 +8,7 @@ import { figureViews, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
 import { speedIn } from "../../pure/speed.js";
+import { parseRange } from "../../pure/timeline/range.js";
 import { branchOf, challengeOf } from "../../state/store.js";
 import { cardFollow } from "../../state/story/cued-history.js";
 import { downloadEarly } from "../early-download.js";
@@ -64,7 +65,7 @@ export class EmbedController {
   }
 
   /**
-   * The author's options: `caption`, `controls`, `show`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `compare` and those of an
+   * The author's options: `caption`, `controls`, `show`, `range`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `compare` and those of an
    * experiment.
    */
   get options() {
@@ -82,7 +83,7 @@ export class EmbedController {
 
   get views() {
     if (this.isFigure) return figureViews(this.options);
-    // A story with `Show:` directives needs the log table.
+    // A story with `Show:` directives needs the logs picture.
     const byStory = tableCues(branchOf(this.#app.store.state)?.telling?.cues).length > 0 ? "cluster logs" : null;
     return viewsIn(this.options.get("show") ?? byStory, this.options.has("compare"));
   }
@@ -217,11 +218,13 @@ export class EmbedController {
     return tick > 0 && !this.options.has("autoplay") && (!this.options.get("still") || this.views.includes("executor"));
   }
 
-  /** Applies the view options. The cluster takes precedence over other views, because the fault tools work only in it. */
+  /** Applies the view options. The route has the most detailed level of the timeline that is shown. */
   #showView() {
+    const level = this.views.findLast((name) => name in LEVELS) ?? this.views.find((name) => name === "charts");
     // Find bugs pauses the run, so it is the screen only if no other view plays it.
-    const view = this.views.find((name) => !VIEWS[name].hidesRun) ?? this.views[0];
+    const view = level ?? this.views.find((name) => !VIEWS[name].hidesRun) ?? this.views[0];
     this.#app.store.route.showView(parseView(view) ?? "overview");
+    this.#app.store.route.setRange(parseRange(this.options.get("range")));
     this.#app.store.selection.showTable(parseTable(this.options));
     this.#app.store.selection.showHistory(parseFollow(this.options) ?? cardFollow(this.#app.store.state));
     showExperiment(this.#app.store, this.options);

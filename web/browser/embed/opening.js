@@ -17,7 +17,10 @@ import { decodeCompared } from "../view-query.js";
 export function optionsOf(query, run) {
   const options = new URLSearchParams(query);
   for (const [key, value] of new URLSearchParams(/^\s*[^\s#?]*\?([^\s#]*)#/.exec(run)?.[1])) {
-    if (["view", "poll", "group", "compare", "speed", "idle", "table", "ops", "follow", "bug", "first", ...EXPERIMENT_KEYS].includes(key) && !options.has(key))
+    if (
+      ["view", "range", "poll", "group", "compare", "speed", "idle", "table", "ops", "follow", "bug", "first", ...EXPERIMENT_KEYS].includes(key) &&
+      !options.has(key)
+    )
       options.set(key, value);
   }
   const compared = decodeCompared(options.get("compare") ?? "");

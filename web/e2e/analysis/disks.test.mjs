@@ -101,28 +101,33 @@ test("an act that finds nothing to do says why at once", async () => {
   await person.close();
 });
 
-test("a damaged op is cracked in matrix, journal and stage until it is repaired", async () => {
+test("a damaged op is cracked in Logs, Disks and the cluster until it is repaired", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open(QUIET.replace("&at=204", "&act=200.corrupt.1.op5.prepare&at=204"));
   await person.logOf(1, "op 5 of view 0, [^;]*damaged on disk").waitFor();
   await person.view("Logs");
-  const damaged = page.getByRole("row", { name: /replica 1/ }).getByRole("cell", { name: "op 5 of view 0, committed, damaged on disk" });
+  const damaged = page.getByRole("row", { name: /^R1,/ }).getByRole("cell", { name: "op 5 of view 0, committed, damaged on disk" });
   await damaged.waitFor();
-  assert.equal(await damaged.locator(".crack").count(), 1, "by its shape, not by colour");
+  const cracks = person.logsDrawing.locator("path[stroke-width='3.6']");
+  assert.equal(await cracks.count(), 2, "the tile and its key show it by shape, not by colour");
   assert.equal(await page.getByRole("cell", { name: /damaged/ }).count(), 1);
+  await person.view("Cluster");
   await person.replica(1, "backup, view 0, committed 7 of 7, 1 damaged on disk").click();
   await person.button("All fields").click();
   await person.button("Show WAL and superblock").click();
   const slot = page.getByRole("cell", { name: "R1, slot 5, op 5 of view 0: prepare corrupt, header fsynced." });
   await slot.waitFor();
-  assert.equal(await slot.locator(".crack").count(), 1);
+  assert.equal(await cracks.count(), 2);
   await page.getByRole("cell", { name: /^R1, superblock copies 0, 1, 2, 3: sequence/ }).waitFor();
   await person.view("Logs");
   assert.match(await person.acts(person.button("Crash replica 1")), /\.crash\.1$/);
   await page.getByRole("cell", { name: "op 5 of view 0, header only, damaged on disk" }).waitFor();
   assert.match(await person.acts(person.button("Restart replica 1")), /\.restart\.1$/);
+  await person.view("Cluster");
   await person.playUntil(person.replica(1, "backup, view 0, committed 7 of 7$"));
+  await person.view("Logs");
+  await person.logs.waitFor();
   assert.equal(await page.getByRole("cell", { name: /damaged/ }).count(), 0, "the others had it");
   await person.close();
 });

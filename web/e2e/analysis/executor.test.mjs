@@ -1,4 +1,4 @@
-/** The Executor view: stepping by polls, picking a task, crashes, seed streams and injected bugs. */
+/** The Tasks level: stepping by polls, picking a task, crashes, seed streams and injected bugs. */
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
@@ -16,6 +16,7 @@ after(() => host.close());
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const CLI = process.env.WORKLOAD_FUZZ ?? resolve(ROOT, process.env.CARGO_TARGET_DIR ?? "target", "ci/workload-fuzz");
+const TASKS = "vsr-timeline, vsr-poll-card";
 const PHONE = { hasTouch: true, viewport: { width: 320, height: 740 } };
 
 /** @param {string} url */
@@ -33,7 +34,10 @@ async function open(link, query = "", options = {}) {
 }
 
 /** @param {Person} person @param {string} text */
-const see = (person, text) => person.page.locator("vsr-executor").getByText(text).first().waitFor();
+const see = (person, text) => person.page.locator(TASKS).getByText(text).first().waitFor();
+
+/** The lanes take the press, not the mark. @param {import("playwright-core").Locator} mark */
+const press = (mark) => mark.click({ force: true });
 
 test("stepping by polls changes no hash, and the view shows the CLI's schedule hash", async () => {
   const link = "v=1&story=hop&at=62";
@@ -41,11 +45,17 @@ test("stepping by polls changes no hash, and the view shows the CLI's schedule h
   await see(person, "Tick 62, 7 polls");
   await person.button("Previous poll").click({ clickCount: 10 });
   await see(person, "Tick 61, poll 1 of 3");
+  await person.button("Explain poll").click();
   await see(person, "forwarded Request to its owner, shard 2");
   await person.button("Previous poll").click();
   await person.button("Next poll").click({ clickCount: 4 });
   await see(person, "Tick 62, poll 1 of 7");
-  await person.button("Drain outboxes").click();
+  await press(
+    person.page
+      .locator("vsr-timeline .drawing")
+      .getByText(/leave$/)
+      .last(),
+  );
   await see(person, "Tick 62, 7 polls");
   const { report } = replayNatively(link);
   assert.equal((await person.place()).hash, report.hash);
@@ -53,13 +63,32 @@ test("stepping by polls changes no hash, and the view shows the CLI's schedule h
   await person.close();
 });
 
+test("Tasks opens on the poll behind a decision or a message, and otherwise on the nearest poll", async () => {
+  const run = "v=1&seed=4&act=200.crash.0_900.restart.0";
+  const person = await Person.calm(host.site);
+  for (const [select, replica, title] of [
+    ["1.e290", 1, "Tick 710, poll 2 of 3"],
+    ["1to2.6", 2, "Tick 710, poll 1 of 3"],
+  ]) {
+    await person.open(`${run}&at=730`, `?select=${select}`);
+    await person.view("Tasks");
+    await person.page.locator("vsr-poll-card").getByText(title).waitFor();
+    await person.replica(replica).and(person.page.locator('[aria-pressed="true"]')).waitFor();
+  }
+  await person.open("v=1&load=0&at=140");
+  await person.view("Tasks");
+  await see(person, /Tick 1[01]\d, poll 1 of/);
+  await person.close();
+});
+
 test("picking another task fires the borrow check, and the shared URL fails the same way in the CLI", async () => {
   const failure = "must not be removed while a task borrows it";
   const person = await open("v=1&story=borrow&mutations=M73&at=64", "&poll=65.2");
-  await see(person, "the seed picked it from 2 ready tasks");
+  await see(person, "2 tasks were ready, and the seed picked R0 append g2 op 3");
+  await person.button("Explain poll").click();
   await person.button("Run instead: R0 pump").click();
   await see(person, failure);
-  await isClean(person, "the Executor view");
+  await isClean(person, "the Tasks level");
   await person.picture("executor-borrow");
   const { hash } = await person.place();
   await person.button("Share").click();
@@ -72,22 +101,26 @@ test("picking another task fires the borrow check, and the shared URL fails the 
 
   await person.page.goto("about:blank");
   await person.page.goto(url);
-  await see(person, "you picked it from 2 ready tasks");
+  await see(person, "2 tasks were ready, and you picked R0 pump");
   await see(person, failure);
   await person.button("Run instead: R0 append g2 op 3, the seed’s pick").click();
-  await see(person, "the seed picked it");
-  assert.equal(await person.page.locator("vsr-executor").getByText(failure).count(), 0);
+  await see(person, "the seed picked R0 append");
+  assert.equal(await person.page.locator(TASKS).getByText(failure).count(), 0);
   await person.close();
 });
 
 test("a crash lists what it dropped, and one stream is reseeded beside the original", async () => {
   const person = await open("v=1&story=await&at=64");
   await see(person, "append g0 op 3 (waiting for fsync). Unsynced writes: g0 op 3 prepare.");
-  await see(person, /^2 tasks( dropped)?$/);
-  await person.page.locator("vsr-executor [data-place]").first().click();
-  await see(person, "Tick 61, poll 1 of");
+  await see(person, "2 tasks dropped");
+  await press(person.page.locator("vsr-timeline .poll").first());
+  await person.page
+    .locator("vsr-poll-card")
+    .getByText(/^Tick 6\d, poll \d of/)
+    .waitFor();
   await person.open("v=1&story=await&at=64", "?view=executor");
-  await person.page.getByText("Seed streams").click();
+  await person.button("Explain poll").click();
+  await person.button("Seed streams").click();
   await person.picture("executor-crash");
   await person.button("Reseed side by side: network").click();
   await person.page.locator("vsr-pair").waitFor();
@@ -97,7 +130,8 @@ test("a crash lists what it dropped, and one stream is reseeded beside the origi
 
 test("a spinning task is reported as a failure, and the run goes on", async () => {
   const person = await open("v=1&load=0&delay-mean=1&at=1");
-  await person.page.getByText("Inject an executor bug").click();
+  await person.button("Explain poll").click();
+  await person.button("Executor bugs").click();
   await person.page.getByRole("checkbox", { name: "Task that spins" }).click();
   await see(person, "tasks must go idle within the poll budget");
   await see(person, "100,000 of 100,000 used");
@@ -106,7 +140,7 @@ test("a spinning task is reported as a failure, and the run goes on", async () =
   await person.close();
 });
 
-test("the story path opens in the Executor view, which follows the cards", async () => {
+test("the story path opens in the Tasks level, which follows the cards", async () => {
   const person = await Person.calm(host.site);
   await person.open("v=1&at=1");
   await person.library();
@@ -132,15 +166,16 @@ sweep("the running task and the waits are shown with 1 and 4 shards, on a deskto
     for (const [name, options] of Object.entries({ desktop: {}, phone: PHONE })) {
       if (!isSoak && (shards === "1") !== (name === "desktop")) continue;
       const person = await open(`v=1&story=${story}&at=61`, "&poll=62.2", options);
-      await person.page.locator("vsr-executor .selected").waitFor();
-      await see(person, /^(op 3 awaits |awaits )?fsync$/);
+      await person.page.locator("vsr-timeline .poll.selected").waitFor();
+      await see(person, /^(op 3: awaits |awaits )?fsync$/);
       await person.picture(`executor-${name}-${shards}`);
       await person.close();
     }
     const { page, embed, close } = await host.post(`<vsr-playground id="v" story="${story}" show="executor"></vsr-playground>`, { reducedMotion: "reduce" });
     await page.evaluate("v.seek(62)");
-    await embed.getByRole("button", { name: "Poll 2: R2" }).click();
-    await embed.getByText("the seed picked it from 2 ready tasks").waitFor();
+    await embed.getByText("Tick 62,").waitFor();
+    await press(embed.locator(".poll").getByText("2", { exact: true }));
+    await embed.getByText("2 tasks were ready, and the seed picked R2 pump").first().waitFor();
     if (takesScreenshots) await page.locator("#v").screenshot({ path: `${pictures}executor-embed-${shards}.png` });
     await close();
   }

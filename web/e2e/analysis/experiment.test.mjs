@@ -138,8 +138,10 @@ test("Charts and the status line show the outage that Compare measured", async (
   await person.view("Overview");
   await page.getByText(`requests resumed after ${outage}.`).first().waitFor();
   await person.view("Charts");
+  await person.button("Percentiles").click();
+  await person.button("Worst outages").click();
   await page
-    .getByRole("region", { name: "Outages" })
+    .getByRole("group", { name: "Worst outages" })
     .getByRole("button", { name: `${outage}: C0` })
     .waitFor();
   await person.close();

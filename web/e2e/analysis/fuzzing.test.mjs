@@ -184,20 +184,23 @@ test("charts have axes that seek, and the slowest request leads to its messages"
   const { page } = person;
   await person.open("v=1&seed=211&replicas=5&faults=heavy&at=2400");
   await person.view("Charts");
-  const charts = page.getByRole("group", { name: "Charts" });
-  await charts.getByText("440 ms to reach a quorum, 19.59 s to recover from a lost Reply").waitFor();
-  const latency = charts.getByRole("figure", { name: "Latency" });
-  await latency.getByText("simulated time (s)").waitFor();
-  assert.deepEqual(await latency.locator(".y").allTextContents(), ["0", "5", "10", "15", "20", "25"]);
+  await person.timeline.getByText("Latency").waitFor();
+  assert.match((await person.timeline.locator("text").allTextContents()).join(), /0,(12\.5 s,)?25 s,Latency,p50,max/);
   const { link } = await person.place();
-  await latency.locator(".x").getByText("10").click();
+  const time = await person.timeline.getByText("10 s", { exact: true }).boundingBox();
+  const lane = await person.timeline.getByText("Latency").boundingBox();
+  await page.mouse.click(time.x + time.width / 2, lane.y + 20);
   await person.elsewhere(link);
   assert.ok(Math.abs((await person.place()).tick - 1000) < 15);
-  await isClean(person, "charts", { part: ".level" });
-  await charts.getByRole("button", { name: "20.15 s: C0, op 2" }).click();
-  // Move the pointer away, or the caption would describe the hovered arrow.
-  await page.mouse.move(0, 0);
-  await page.getByText(/^C0 waited 20.15 s for op 2: .* lost Reply/).waitFor();
+  const request = page.getByRole("group", { name: "20.15 s: C0, op 2" });
+  await request.getByText("440 ms to reach a quorum, 19.59 s to recover from a lost Reply").waitFor();
+  await isClean(person, "the latency card", { part: "vsr-details" });
+  await request.getByRole("button", { name: "Show messages" }).click();
+  await page.getByRole("region", { name: "Messages", exact: true }).waitFor();
+  await page
+    .locator("vsr-timeline")
+    .getByText(/^C0 waited 20.15 s for op 2: .* lost Reply/)
+    .waitFor();
   await person.close();
 });
 
@@ -219,9 +222,9 @@ test("two branches are compared on one time axis, with their first difference de
   await person.listEvents();
   await page.locator("vsr-events li.parts").waitFor();
   await person.view("Messages");
-  const diagram = page.getByRole("group", { name: "Messages over time" });
+  const diagram = page.getByRole("region", { name: "Messages", exact: true });
   await diagram.getByText("runs diverge").waitFor();
-  await isClean(person, "two futures", { part: ".level" });
+  await isClean(person, "two futures", { part: "vsr-timeline" });
   await person.button("Close the side-by-side view").click();
   await told.waitFor({ state: "detached" });
   await person.close();

@@ -15,7 +15,7 @@ const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 
 /** Returns the pairs of labels in Messages that overlap. */
 const collisions = (person) =>
-  person.page.locator("vsr-diagram svg.all").evaluate((svg) => {
+  person.page.locator("vsr-timeline .drawing").evaluate((svg) => {
     const labels = [...svg.querySelectorAll("text")].map((text) => ({ text: text.textContent, box: text.getBoundingClientRect() }));
     const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top + 2 < b.bottom && b.top + 2 < a.bottom;
     return labels.flatMap((a, index) => labels.slice(index + 1).flatMap((b) => (overlap(a.box, b.box) ? [`${a.text} / ${b.text}`] : [])));
@@ -47,11 +47,13 @@ test("an event expands in place and opens its op's history, which Messages highl
   assert.equal(await page.locator("vsr-timeline .followed").count(), await history.getByRole("listitem").count());
   await page.waitForURL(/\?follow=3#/);
 
-  // Every mode of the log table opens an op's history, by mouse and by keyboard.
+  // Each picture opens an op's history, by mouse and by keyboard.
   await person.view("Logs");
-  const cell = (op) => page.locator(`vsr-matrix td[data-op="${op}"]`).first();
-  for (const mode of ["Logs", "Disk", "View change"]) {
-    await person.button(mode).click();
+  const cell = (op) => page.locator(`vsr-logs [data-op="${op}"]`).first();
+  for (const mode of ["View change", "Logs", "Disks"]) {
+    if (mode === "Logs") await person.button("View change").click();
+    if (mode === "Disks") await person.view(mode);
+    await page.getByRole("table", { name: mode }).waitFor();
     await cell(2).press("Escape");
     await history.waitFor({ state: "detached" });
     await cell(2).press("Enter");
@@ -61,20 +63,20 @@ test("an event expands in place and opens its op's history, which Messages highl
   }
 
   await person.view("Messages");
+  await person.loaded();
   const { link } = await person.place();
   await history.getByRole("button", { name: /which kept op 3/ }).click();
   await person.elsewhere(link);
-  const vote = page.locator("vsr-diagram g.lit", { hasText: "DoViewChange" }).first();
-  const { link: atViewStart } = await person.place();
-  await vote.getByText("DoViewChange").click();
-  await person.elsewhere(atViewStart);
-  await page.mouse.move(0, 0);
-  const status = page.locator("vsr-diagram").getByRole("status");
-  await status.filter({ hasText: /^Replica \d .*DoViewChange for view 1/ }).waitFor();
+  const sentence = page.locator("vsr-timeline .sentence");
+  await sentence.filter({ hasText: /for op 3\b/ }).waitFor();
   await person.picture("history-messages");
   assert.deepEqual(await collisions(person), []);
-  await person.button("Close the card").click();
-  await page.locator("vsr-diagram g.lit").first().waitFor({ state: "detached" });
+  const { link: atViewStart } = await person.place();
+  // The drawing itself takes no pointer events.
+  await page.locator("vsr-timeline .drawing").getByText("DoViewChange", { exact: true }).first().click({ force: true });
+  await person.elsewhere(atViewStart);
+  await person.card.getByRole("heading", { name: /DoViewChange/ }).waitFor();
+  await sentence.filter({ hasText: /for op 3\b/ }).waitFor({ state: "detached" });
   await person.close();
 });
 
@@ -132,7 +134,8 @@ test("on a phone, a write, a cell and a packet open a history, which leaves the 
   await person.button("Follow op 1").tap();
   await history(1).waitFor();
   await person.button("Show its messages").tap();
-  await page.locator("vsr-diagram g.lit").first().waitFor();
+  await page.locator("vsr-timeline .arrow.strong").first().waitFor();
+  await page.locator("vsr-timeline .sentence", { hasText: /for op 1\b/ }).waitFor();
   await person.close();
 });
 

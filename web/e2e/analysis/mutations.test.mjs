@@ -52,7 +52,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   const person = await Person.shared(site);
   const { page } = person;
   await person.open(`${LOSES}&at=560`);
-  await person.view("Logs");
+  await person.freePlay();
   assert.equal(await page.locator("vsr-timeline .bad").count(), 0);
   await person.replica(1, ".*involved in a violation").waitFor({ state: "detached" });
   await person.speed.selectOption("0.5×");
@@ -63,7 +63,9 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   const tick = Number(/tick (\d+)/.exec(said)?.[1]);
   await page.locator("vsr-timeline .bad").waitFor();
   assert.equal(await page.locator("vsr-timeline .bad").count(), 1);
-  await page.locator("vsr-matrix td.bad").first().waitFor();
+  await person.view("Logs");
+  await person.logs.getByRole("cell", { name: "an invariant is violated here" }).first().waitFor();
+  await person.view("Cluster");
   await person.panel("Invariants");
   const panel = person.card;
   await panel.getByText("R1 started view 1 with its head at op 2, but view 0 committed op 3").first().waitFor();
@@ -98,7 +100,7 @@ test("Break it names the lost write by its op, and every rule that it disables",
   const text = await page.getByRole("article", { name: "Story" }).getByText(/^Op 3 .* lost/).innerText({ timeout: 60_000 });
   for (const rule of ["commit only with a quorum", "reply only after commit"]) assert.ok(text.includes(rule), text);
   await person.view("Logs");
-  await page.locator("vsr-matrix td.bad").first().waitFor();
+  await person.logs.getByRole("cell", { name: "an invariant is violated here" }).first().waitFor();
   await person.button("Rules disabled: M01, M25").waitFor();
   await person.close();
 });

@@ -29,11 +29,15 @@ export function drawnWords() {
     .map((it) => ({ text: it.textContent, box: it.getBoundingClientRect() }))
     .filter(({ box }) => box.width > 0 && box.left >= -1 && box.right <= innerWidth + 1 && box.top >= -4 && box.bottom <= innerHeight + 1);
   const isRows = !elements.some((it) => it.localName === "vsr-stage");
+  // A replica's name is on the first of its tasks' rows.
+  const isTasks = elements.some((it) => it.matches("[view=executor]"));
   const names = words.filter(({ text }) => /^(R|(Client )?C)\d$/.test(text));
   const distance = ({ box: a }, { box: b }) => Math.hypot(isRows ? 0 : a.x + a.width / 2 - b.x - b.width / 2, a.y + a.height / 2 - b.y - b.height / 2);
   const found = { all: words.map(({ text }) => text), painted: window.painted ?? [] };
   for (const word of names.length > 0 ? words : []) {
-    const name = names.reduce((best, each) => (distance(each, word) < distance(best, word) ? each : best)).text.slice(-2);
+    const above = names.filter(({ box }) => box.top < word.box.bottom);
+    const candidates = isTasks && above.length > 0 ? above : names;
+    const name = candidates.reduce((best, each) => (distance(each, word) < distance(best, word) ? each : best)).text.slice(-2);
     found[name] = [...(found[name] ?? []), word.text];
   }
   return found;

@@ -61,14 +61,24 @@ test("the largest poster of a second view is also under 30 kB", async () => {
   const folder = `${dist}assets/${readdirSync(`${dist}assets`).find((name) => name.startsWith("stills-"))}/`;
   const size = (/** @type {string} */ file) => gzipSync(readFileSync(folder + file)).length;
   const [largest = ""] = readdirSync(folder).sort((a, b) => size(b) - size(a));
-  const view = "logs";
+  const [story, variant] = largest.split(".");
+  const view = variant === "json" || variant === "table" ? "logs" : variant;
   const { embed, answers, close } = await post(
-    `<vsr-playground story="${largest.replace(".json", "")}" show="cluster logs" table="disk" theme="dark"></vsr-playground>`,
+    `<vsr-playground story="${story}" show="cluster ${view}" ${variant === "table" ? 'table="disk"' : ""} theme="dark"></vsr-playground>`,
   );
   await embed.getByRole("img", { name: view }).waitFor();
   const bytes = (await Promise.all(answers.map((answer) => answer.bytes))).reduce((sum, each) => sum + each, 0);
   assert.ok(bytes < STILL_BYTES_MAX, `${bytes} bytes`);
   assert.doesNotMatch(await embed.locator("body").innerHTML(), /undefined|NaN/);
+  await close();
+});
+
+test("a released poster code of the logs is drawn as it was", async () => {
+  const { embed, close } = await post('<vsr-playground seed="7" show="logs" still="*logs.l51i5i1i5iR0_f030296r90op 1"></vsr-playground>');
+  const logs = embed.getByRole("img", { name: "logs" });
+  assert.equal(await logs.locator("rect").getAttribute("fill"), "#00579a");
+  assert.equal(await logs.getByText("R0").getAttribute("fill"), "#555a65");
+  await logs.getByText("op 1").waitFor();
   await close();
 });
 

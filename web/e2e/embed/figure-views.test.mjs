@@ -23,9 +23,11 @@ test("the poster of each view has the words that the live figure draws", async (
   for (const [attributes, expected] of [
     [{ show: "cluster", to: 40 }, "crashed"],
     [{ show: "cluster", to: 700, act: "30.cut.0c0-12" }, "has quorum"],
-    [{ show: "clients", from: 10, to: 300 }, "R2"],
+    [{ show: "clients", from: 10, to: 300 }, "1 write acknowledged, 0 lost"],
+    [{ show: "charts", to: 300 }, "Throughput"],
+    [{ show: "logs", table: "disk", to: 40 }, "superblock"],
     [{ show: "messages", from: 20, to: 40 }, "PrepareOk 2"],
-    [{ show: "executor", from: 21, to: 24 }, "2 tasks dropped"],
+    [{ show: "executor", from: 21, to: 24 }, "crashed: 2 tasks dropped"],
     [{ show: "crashes", from: 20, to: 22 }, "writing op 2 prepare"],
     [{ vary: "replicas=3,5", seeds: 4, ticks: 300 }, "5 replicas"],
   ]) {
@@ -51,7 +53,7 @@ test("the poster of each view has the words that the live figure draws", async (
 test("a poster that cannot be drawn says why at once", () => {
   assert.throws(() => poster("v=1"), /names no moment/);
   assert.throws(() => poster("?hide=log#v=1&at=5"), /no layer "log"/);
-  assert.throws(() => poster("?show=charts#v=1&at=5"), /no poster of charts/);
+  assert.throws(() => poster("?show=summary#v=1&at=5"), /no poster of summary/);
   assert.throws(() => poster("?to=9999999#v=1"), /only the first 1,000,000 ticks/);
   assert.throws(() => poster("?steps&step=9#v=1&story=await"), /step must be 1 to 3/);
   assert.match(poster("?steps&step=2&show=executor#v=1&story=await"), /R1 loses power/);
@@ -62,11 +64,12 @@ test("a figure of two runs' messages has no clusters, and one of the charts is n
     '<vsr-playground id="a" figure seed="7" to="50" show="messages" compare="seed=8"></vsr-playground><vsr-playground id="b" figure seed="7" to="500" show="charts"></vsr-playground>',
     CALM,
   );
-  await frameOf(page, "#a").locator("vsr-diagram .name").nth(7).waitFor();
+  await frameOf(page, "#a").locator("vsr-picture").getByText("R2", { exact: true }).nth(1).waitFor();
+  assert.match(poster("?show=messages&compare=seed%3D8&to=50#v=1&seed=7"), />seed 7<.*>seed 8<.*>Prepare/);
   assert.equal(await frameOf(page, "#a").locator("vsr-stage").count(), 0);
-  const plots = frameOf(page, "#b").locator("vsr-plot");
-  assert.ok(await plots.last().evaluate((it) => it.getBoundingClientRect().bottom <= innerHeight));
-  assert.equal(await plots.count(), 2);
+  const charts = frameOf(page, "#b").locator("vsr-picture svg > g");
+  for (const name of ["Throughput", "Latency"]) await charts.getByText(name, { exact: true }).waitFor();
+  assert.ok(await charts.evaluate((it) => it.getBoundingClientRect().bottom <= innerHeight));
   await close();
 });
 

@@ -67,7 +67,7 @@ test("side by side, the diagram is drawn after a seek", async () => {
     await run(`e.seek(${tick})`);
     await until(`e.status.tick === ${tick}`);
   }
-  await embed.getByRole("group", { name: "Messages over time" }).locator("path.commit").first().waitFor({ state: "attached" });
+  await embed.locator("circle.decision").first().waitFor({ state: "attached" });
   await close();
 });
 

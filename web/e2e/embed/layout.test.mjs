@@ -94,13 +94,15 @@ test("the views chosen in Share appear in the poster and in the running embed", 
   const { page, embed, close } = await host.post(await code());
   await author.close();
 
-  for (const [name, text] of Object.entries({ logs: "op ", messages: "Prepare", charts: "Replies per second" }))
+  for (const [name, text] of Object.entries({ logs: "op ", messages: "Prepare", charts: "Throughput" }))
     await embed.getByRole("img", { name }).filter({ hasText: text }).waitFor();
   assert.match((await embed.locator(".cluster > svg").getAttribute("aria-label")) ?? "", /crashed/);
   assert.doesNotMatch((await embed.locator(".compare > svg").getAttribute("aria-label")) ?? "", /crashed/);
   await pressPlay(embed);
   await embed.getByRole("heading", { name: "No actions" }).waitFor();
-  const count = () => Promise.all(["stage", "matrix", "diagram", "charts"].map((tag) => embed.locator(`vsr-${tag}:visible`).count()));
+  const parts = ["vsr-stage", "vsr-logs", "vsr-timeline section.messages", "vsr-timeline section.overview"];
+  for (const part of parts) await embed.locator(part).first().waitFor();
+  const count = () => Promise.all(parts.map((part) => embed.locator(`${part}:visible`).count()));
   assert.deepEqual(await count(), [2, 2, 1, 1]);
   await page.evaluate('document.querySelector("vsr-playground").show = "logs"');
   await embed.locator("vsr-pair").waitFor({ state: "detached" });

@@ -52,7 +52,7 @@ test("a poll opens paused at that poll: from Share, from a whole share URL, and 
     assert.match(await leave.getAttribute("href"), /\?view=executor&poll=7\.2#/, id);
     assert.equal(await isPlayingAfterPress(page, id), false, id);
     await embed
-      .locator("vsr-executor")
+      .locator("vsr-timeline")
       .getByText(/poll 2 of/i)
       .first()
       .waitFor();
@@ -68,7 +68,7 @@ test("the embed URL, and a share URL pointed at embed.html, open the poll too", 
     await page.goto(url);
     await page.getByRole("button", { name: "Play" }).click();
     await page
-      .locator("vsr-executor")
+      .locator("vsr-timeline")
       .getByText(/poll 2 of/i)
       .first()
       .waitFor();

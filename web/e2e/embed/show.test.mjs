@@ -18,10 +18,10 @@ const LEAVE = { name: "Open in the playground" };
 /** For each view: its element in an embed and on the page, a text that both show, and the attributes that it needs. */
 const SHOWN = {
   cluster: ["vsr-stage", /crashed/],
-  logs: ["vsr-matrix", /R2/],
-  messages: ["vsr-diagram", /Prepare/],
-  charts: ["vsr-charts", /latency/i],
-  executor: ["vsr-executor", /pump/],
+  logs: ["vsr-logs", /R2/],
+  messages: ["vsr-timeline .messages", /Prepare/],
+  charts: ["vsr-timeline .overview", /latency/i],
+  executor: ["vsr-timeline .executor", /pump/],
   clients: ["vsr-timeline", /view 1/],
   summary: ["vsr-account", /R0/],
   crashes: ["vsr-crashes, vsr-crash-points", /Press a cell|What crashes/],

@@ -41,7 +41,7 @@ for (const [name, options, press] of [
     await person.seconds(7);
     await page.getByRole("heading", { name: /^[1-9]\d+ writes acknowledged, 0 lost$/ }).waitFor();
     await isClean(person, "free play");
-    await press(person.button("List outages, faults and primaries"));
+    await press(person.button("As a list"));
     await press(person.button(/Outage: no reply to C1 for [4-7]/));
     await page.getByText("Cause: R0 crashed.").waitFor();
     await person.close();

@@ -10,7 +10,7 @@ import { RandomInput } from "../random-input.mjs";
 const [first, last] = process.argv[2]?.split("..").map(Number) ?? [1, sized(3, 12)];
 const STARTS = ["", "v=1&story=rescue&at=36", "v=1&faults=chaos&at=700", "v=1&story=a5&at=40"];
 const PANELS =
-  "card span-card events cluster-card replica-card client-card link-card message-card faults settings runs verdict-card entry-card write-card matrix send stage diagram charts executor guided free-play library find-bugs";
+  "card span-card events cluster-card replica-card client-card link-card message-card faults settings runs verdict-card entry-card write-card logs send stage diagram charts poll-card guided free-play library find-bugs";
 const STEPS = 10;
 
 const site = await openSite();

@@ -1,4 +1,4 @@
-/** The run strip and its cards, by pointer, touch and keyboard, in an embed and as an image. */
+/** Overview and its cards, by pointer, touch and keyboard, in an embed and as an image. */
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -13,6 +13,8 @@ const site = await openSite();
 after(() => site.close());
 
 const cardOf = ({ page }, name = "Outage") => page.getByRole("region", { name, exact: true });
+
+const listOf = ({ page }) => page.getByRole("list", { name: "Overview as a list" });
 
 async function centreOf(locator) {
   const { x, y, width, height } = await locator.boundingBox();
@@ -52,9 +54,9 @@ test("by keyboard, the list has the same spans, and removing a fault opens a bra
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(SCRIPT);
-  const list = person.button("List outages, faults and primaries");
+  const list = person.button("As a list");
   await list.press("Enter");
-  const entries = cardOf(person, "What happened").getByRole("button", { name: /^\d+\.\d\d s/ });
+  const entries = listOf(person).getByRole("button", { name: /^\d+\.\d\d s/ });
   await entries.first().waitFor();
   assert.match((await entries.allInnerTexts()).join(), /R0 is primary of view 0.*R3–R4 cut, for 3\.0 s.*Outage: no reply for.*R1 is primary of view 1/s);
   await entries.filter({ hasText: "Outage" }).press("Enter");
@@ -76,8 +78,8 @@ test("a card names no cause by chance, selects its outage's group, and measures 
   const openLast = async (link, hasText) => {
     await person.page.goto("about:blank");
     await person.open(link);
-    await person.button("List outages, faults and primaries").click();
-    await cardOf(person, "What happened").getByRole("button").filter({ hasText }).last().click();
+    await person.button("As a list").click();
+    await listOf(person).getByRole("button").filter({ hasText }).last().click();
   };
   await openLast("v=1&seed=1&clients=4&sessions=3&load=1&act=100.crash.2_150.restart.2&at=4000", "Outage");
   await cardOf(person).getByText("No replay showed a cause.").waitFor();
@@ -122,6 +124,41 @@ test("a card that was opened during an outage follows it to its end", async () =
   await person.close();
 });
 
+test("a timeout and a view change open their cards, which lead to the messages", async () => {
+  const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
+  const { page } = person;
+  await person.open("v=1&seed=4&act=200.crash.0_900.restart.0&at=1500");
+  await page.mouse.click(...(await centreOf(person.timeline.getByText("waiting 5 s for a heartbeat from R0"))));
+  await cardOf(person, "Timeout").getByText("R1, 5 s from 1.96 s").waitFor();
+  await person.replica(1).and(page.locator('[aria-pressed="true"]')).waitFor();
+  await person.button("As a list").click();
+  await listOf(person).getByRole("button", { name: "View change to view 1" }).click();
+  await cardOf(person, "View").getByText("R1 became primary after 130 ms.").waitFor();
+  assert.match(await cardOf(person, "View").innerText(), /R1 voted.*R2 voted.*merged the logs.*started view 1/s);
+  await person.button("Show messages").click();
+  await page.locator("vsr-timeline .drawing").getByText("2 of 2 logs").waitFor();
+  await person.close();
+});
+
+test("the second of two runs is drawn while they play, and keeps up with each step", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&load=1&act=20.crash.2&at=30");
+  await person.button("Explain: R2 crashed").click();
+  await person.button("Watch both runs").click();
+  await person.speed.selectOption("1×");
+  // Each reply is a stroke, and the run had fewer than this when it was opened.
+  const hasGrown = (timeline) => timeline.querySelectorAll(".replies")[1]?.getAttribute("d").split("M").length > 10;
+  await person.page.waitForFunction(hasGrown, await person.timeline.elementHandle());
+  await person.button("Pause").click();
+  await person.seconds(1);
+  const endTogether = (timeline) => {
+    const bars = [...timeline.querySelectorAll('rect[fill="var(--v0)"]')].map((bar) => bar.getAttribute("width"));
+    return bars.length === 2 && bars[0] === bars[1];
+  };
+  await person.page.waitForFunction(endTogether, await person.timeline.elementHandle());
+  await person.close();
+});
+
 test("an embed shows the strip with its cards, and Share saves it as an image", async () => {
   const person = await Person.calm(site, { viewport: { width: 720, height: 420 } });
   const { page } = person;
@@ -133,7 +170,7 @@ test("an embed shows the strip with its cards, and Share saves it as an image", 
   await page.setViewportSize({ width: 1280, height: 720 });
   await person.open(SCRIPT);
   await person.share("Image");
-  await page.getByLabel("Content").selectOption("Run strip");
+  await page.getByLabel("Content").selectOption("Overview");
   const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save as SVG").click()]);
   const svg = Buffer.concat(await (await download.createReadStream()).toArray()).toString();
   assert.match(svg, /writes acknowledged, 0 lost.*no reply for.*primary, view 1/s);

@@ -79,11 +79,12 @@ test("no view, table or panel shows a packed view, and Settings starts a run wit
   };
   await person.open(`${SPARES}&act=40.step-down.0_100.members.134_170.crash.1&at=260`);
   await person.view("Logs");
-  await check(person.matrix);
+  await check(person.logs);
   await person.button("View change").click();
   await check(page.getByRole("table", { name: /^View change to view \d+ of configuration 2/ }));
   await person.view("Disks");
-  await check(page.locator("vsr-disks table"));
+  await check(page.getByRole("table", { name: "Disks" }));
+  await person.view("Cluster");
   for (const id of [1, 3]) {
     await person.replica(id).press("Enter");
     if (id === 1) await person.button("All fields").click();
@@ -99,7 +100,7 @@ test("no view, table or panel shows a packed view, and Settings starts a run wit
     await person.panel(tab);
     await check(page.locator(`${element} *`).filter({ visible: true }));
   }
-  for (const [view, element] of Object.entries({ Messages: "vsr-diagram svg", Charts: "vsr-charts svg", Tasks: "vsr-executor button" })) {
+  for (const [view, element] of Object.entries({ Messages: "vsr-timeline .messages .arrow", Charts: "vsr-timeline .median", Tasks: "vsr-timeline .lane" })) {
     await person.view(view);
     await check(page.locator(element).filter({ visible: true }));
   }

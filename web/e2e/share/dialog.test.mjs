@@ -46,7 +46,7 @@ test("Share offers what is on screen, and names a run that is not", async () => 
   const person = await Person.calm(site);
   const read = async (part, role, name) => (await person.share(part)).getByRole(role, { name, exact: true }).inputValue();
   await person.open("v=1&seed=7&at=20", "?view=messages&table=disk");
-  assert.equal(await read("Image", "combobox", "Content"), "logs");
+  assert.equal(await read("Image", "combobox", "Content"), "disks");
   assert.match(await read("Playground", "textbox", "Code"), /show=messages\+logs&amp;table=disk/);
   await person.button("Close").click();
 

@@ -42,6 +42,28 @@ test("the cluster or the logs are saved as an image, for a post or a slide", asy
   await person.close();
 });
 
+test("an image and a clip start from the timeline's level, and every picture can be saved", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open("v=1&seed=4&act=200.crash.0&at=1200", "?view=messages&range=694-724");
+  await page.locator("vsr-timeline .drawing").getByText("DoViewChange").first().waitFor();
+  await person.share("Image");
+  assert.equal(await page.getByLabel("Content").inputValue(), "messages");
+  const contents = { Messages: />DoViewChange</, Disks: />fsynced</, "Overview with charts": />Latency</, Tasks: />pump</ };
+  for (const [label, words] of Object.entries(contents)) {
+    await page.getByLabel("Content").selectOption({ label });
+    const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save as SVG").click()]);
+    const svg = await readFile(await download.path(), "utf8");
+    assert.match(svg, words);
+    assert.doesNotMatch(svg, /var\(--|"undefined"|"NaN"/);
+    await page.getByAltText("Preview").evaluate((image) => image.decode());
+  }
+  await person.share("Clip");
+  await page.getByRole("img", { name: /^Preview of tick/ }).waitFor();
+  assert.ok(await page.getByLabel("Include the timeline").isChecked());
+  await person.close();
+});
+
 test("where the clipboard is refused, the code for a post is selected instead", async () => {
   const { person, page } = await share("Playground");
   await page.evaluate(() => {

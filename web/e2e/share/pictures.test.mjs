@@ -69,13 +69,12 @@ for (const [form, viewport] of /** @type {const} */ ([
       await picture("13-a-broken-link");
       await person.open(DISKS);
       await person.view("Logs");
-      await page.locator("vsr-matrix td[data-row='1'][data-op='5']").hover();
+      await page.locator("vsr-logs [data-row='1'][data-op='5']").hover();
       await picture("15-damaged-disks");
-      await person.replica(1).focus();
-      await page.keyboard.press("Enter");
+      await page.getByRole("rowheader", { name: /^R1,/ }).press("Enter");
       await person.button("All fields").click();
       await person.button("Show WAL and superblock").click();
-      await page.locator("vsr-disks [data-cell='1.4']").hover();
+      await page.locator("vsr-logs [data-row='1'][data-op='5']").hover();
       await picture("16-a-disk-in-full");
       await person.panel("Faults");
       await picture("17-what-can-be-done-to-a-disk");

@@ -85,7 +85,7 @@ test("Back closes one layer at a time, keeps what was done meanwhile, and skips 
   const { page } = person;
   await person.open("v=1&seed=9&at=33");
   await person.visit("v=1&load=0.1&act=100.crash.0&at=300");
-  await person.button("List outages, faults and primaries").click();
+  await person.button("As a list").click();
   await person.card.getByRole("button", { name: /R0 crashed/ }).click();
   await person.button("Watch both runs").click();
   await page.locator("vsr-pair").waitFor();
@@ -149,7 +149,7 @@ test("free play fits the window with no clipped text, also in the past and while
     ]) {
       await page.setViewportSize({ width, height });
       await person.picture(`free-play-${width}`);
-      for (const part of ["vsr-totals h2", "vsr-transport .where", "vsr-free-play"]) {
+      for (const part of ["vsr-totals h2", "vsr-playback .where", "vsr-free-play"]) {
         const hidden = await page.locator(part).evaluate((it) => Math.max(it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight));
         assert.ok(hidden <= 2, `${width}×${height}: ${hidden} px of ${part} are hidden`);
       }

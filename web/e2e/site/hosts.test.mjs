@@ -131,7 +131,7 @@ test("the copy for embeds only is small, and runs every view without a missing f
     await writeFile(join(root, "vsr", file.path), file.bytes);
   }
   const embeds = [
-    ['figure steps story="await" show="executor"', "vsr-executor vsr-picture"],
+    ['figure steps story="await" show="executor"', "vsr-picture:has(.lane)"],
     ['story="a3" show="cluster logs messages charts clients summary" table="disk" follow="2" at="90"', "vsr-entry-card"],
     ['challenge="lose-hi"', "vsr-card .copies"],
     ['vary="replicas=3" seeds="2" ticks="100"', "vsr-distribution"],

@@ -102,10 +102,10 @@ test("the engine loads without Web Crypto, as over plain HTTP", async () => {
 test("a view or dialog that fails to download says so, and loads on a retry", async () => {
   const person = await Person.calm(site);
   const { page } = person;
-  await person.open("v=1&at=10");
+  await person.open("v=1&at=15");
   await page.route("**/app-*.js*", (route) => route.abort());
-  await person.view("Charts");
-  await page.getByRole("alert").getByText("Could not load the charts.").waitFor();
+  await person.view("Messages");
+  await page.getByRole("alert").getByText("Could not load the messages.").waitFor();
   await person.button("Share").click();
   const failure = page.getByRole("alert").filter({ hasText: "Could not load the Share dialog." });
   await failure.waitFor();
@@ -114,8 +114,8 @@ test("a view or dialog that fails to download says so, and loads on a retry", as
   await person.button("Copy URL").waitFor();
   await page.keyboard.press("Escape");
   await person.button("Retry").click();
-  await page.locator("vsr-charts:defined").waitFor();
-  assert.equal((await person.place()).tick, 10);
+  await page.getByRole("region", { name: "Messages" }).getByText("R1", { exact: true }).waitFor();
+  assert.equal((await person.place()).tick, 15);
   await page.close();
 });
 
@@ -127,11 +127,11 @@ test("Reload recovers from a shared chunk that failed, and keeps the latest acti
   await person.write();
   const { link } = await person.place();
   await page.route("**/app-chunk-*.js*", (route) => route.abort());
-  await person.view("Charts");
-  await page.getByRole("alert").getByText("Could not load the charts.").waitFor();
+  await person.view("Messages");
+  await page.getByRole("alert").getByText("Could not load the messages.").waitFor();
   await page.unroute("**/app-chunk-*.js*");
-  await page.getByRole("region", { name: "Charts" }).getByRole("button", { name: "Reload" }).click();
-  await page.locator("vsr-charts:defined").waitFor();
+  await page.getByRole("region", { name: "Messages" }).getByRole("button", { name: "Reload" }).click();
+  await page.getByRole("region", { name: "Messages" }).getByText("R1", { exact: true }).waitFor();
   assert.equal((await person.place()).link, link);
   await page.close();
 });

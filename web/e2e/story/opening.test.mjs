@@ -299,7 +299,7 @@ sweep("no card is untrue while somebody presses whatever there is", async () => 
   for (let seconds = 0; seconds < sized(45, 300); seconds += 3) {
     random = (random * 48_271) % 2_147_483_647;
     // Every other press is one of the card's own: the story is found again, and left again.
-    const anywhere = "vsr-transport button:visible, vsr-details [role=toolbar] button:visible, vsr-stage [role=button]:visible";
+    const anywhere = ":is(vsr-transport, vsr-playback) button:visible, vsr-details [role=toolbar] button:visible, vsr-stage [role=button]:visible";
     const buttons = page.locator(seconds % 2 === 0 ? "vsr-card button:visible" : anywhere);
     const count = await buttons.count();
     const one = buttons.nth(random % Math.max(1, count));

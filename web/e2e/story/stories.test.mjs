@@ -157,7 +157,7 @@ test("a real bug is narrated past its violation, card by card, and leads back to
     await heading(title);
     if (title === "R0 repeats the first chunk")
       await person.page
-        .locator("vsr-matrix")
+        .locator("vsr-logs .notes")
         .getByText(/for ops 1–16 \(5 times/)
         .waitFor();
   }
@@ -241,14 +241,15 @@ test("a story is opened by pasting its text", async () => {
   await person.close();
 });
 
-test("the Disk mode draws a header apart from its prepare, and keeps recovery's decision until the quiz is answered", async () => {
+test("Disks draws a header apart from its prepare, and keeps recovery's decision until the quiz is answered", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&story=a26&at=119");
   await cardOf(person).getByRole("button", { name: "Show me" }).waitFor();
   const slot = page.getByRole("cell", { name: /^R1, slot 4, op 4.*header corrupt/ });
-  assert.deepEqual(await slot.locator(".c").allInnerTexts(), ["corrupt", "×"]);
-  const decision = page.locator("vsr-disks p", { hasText: "Recovery cannot truncate it" });
+  await slot.waitFor();
+  await person.logsDrawing.getByText("corrupt", { exact: true }).waitFor();
+  const decision = page.locator("vsr-logs p", { hasText: "Recovery cannot truncate it" });
   assert.equal(await decision.count(), 0);
   await cardOf(person).getByRole("button", { name: "No: R1 may have acked it" }).click();
   await decision.waitFor();

@@ -7,7 +7,7 @@ import { lastTick } from "../../state/analysis/examiner.js";
 import { estimateFor, FailureEstimator } from "../../state/analysis/failure-estimator.js";
 import { linkShown, liveOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
-import "../timeline/plot.js";
+import "./plot.js";
 import { openRun } from "./task.js";
 
 /** @import { Sample } from "../../pure/types.js" */
@@ -92,14 +92,13 @@ export class Probability extends Panel {
     const { moments, jumps, end } = estimate;
     const { time } = this.app;
     const { at } = answerOf(estimate);
-    /** @type {import("../timeline/plot.js").Chart} */
+    /** @type {import("./plot.js").Chart} */
     const chart = {
       summary: samplesText(moments),
       unit: "probability (%)",
       max: 100,
       end: Math.max(1, end),
       now: this.#isShown ? this.state.run.shown.tick : end,
-      inTicks: true,
       seek: (tick) => (this.#isShown ? time.seek({ tick, step: 0 }) : this.#show({ tick, step: 0 })),
       read: (tick) => {
         const [nearest] = moments.toSorted((a, b) => Math.abs(a.tick - tick) - Math.abs(b.tick - tick));

@@ -5,7 +5,7 @@ import { isEmbed } from "../../browser/host.js";
 import { drawRun, faultCount, runHeight } from "../../pure/bugs/strips.js";
 import { capitalised, counted } from "../../pure/format.js";
 import { clusterOf, mergeLink, pairsOf } from "../../pure/link.js";
-import { PAGE_COLOURS } from "../../pure/strip/marks.js";
+import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { Examiner, lastTick, STRIP_COLUMNS, shownResult } from "../../state/analysis/examiner.js";
 import { estimateFor, FailureEstimator } from "../../state/analysis/failure-estimator.js";
 import { Panel, shared } from "../panel.js";

@@ -50,12 +50,12 @@ export class WriteCard extends SubjectCard {
     ];
   }
 
-  /** The diagram ends at the playhead, so this goes back to the write's last step. @param {number} tick @param {number} op */
+  /** Messages opens near the playhead, so this goes to the write's last step. @param {number} tick @param {number} op */
   async #showMessages(tick, op) {
     const { store, time } = this.app;
     await time.seek({ tick, step: 0 });
-    store.route.setLevel("messages");
     store.selection.light(op);
+    store.route.zoom("messages");
   }
 }
 

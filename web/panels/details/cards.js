@@ -1,4 +1,4 @@
-/** The card for each kind of selection. Each is downloaded on first use. */
+/** The card for each kind of selection. They are downloaded on first use. */
 
 import { html } from "lit";
 import { guard } from "lit/directives/guard.js";
@@ -8,28 +8,32 @@ import { lazy } from "../lazy.js";
 /** @import { Selection } from "../../state/slices/selection.js" */
 /** @import { App } from "../panel.js" */
 
-/** @param {string} tag of the card's element @param {() => Promise<unknown>} load defines that element */
-function card(tag, load) {
-  const whenLoaded = lazy("the card", load);
+const whenLoaded = lazy("the card", () => import("./all-cards.js"));
+
+/** @param {string} tag of the card's element */
+function card(tag) {
   return (/** @type {App} */ app, /** @type {readonly Control[] | null} */ controls) =>
     html`${whenLoaded(guard([tag, app, controls?.join()], () => Object.assign(document.createElement(tag), { app, controls })))}`;
 }
 
-const span = card("vsr-span-card", () => import("../history/index.js"));
+const span = card("vsr-span-card");
 
 /** @type {Record<Exclude<Selection["kind"], "none">, ReturnType<typeof card>>} */
 export const CARDS = {
-  cluster: card("vsr-cluster-card", () => import("./cluster-card.js")),
-  replicas: card("vsr-replica-card", () => import("./replica-card.js")),
-  client: card("vsr-client-card", () => import("./client-card.js")),
-  wire: card("vsr-link-card", () => import("./link-card.js")),
-  packet: card("vsr-message-card", () => import("./message-card.js")),
+  cluster: card("vsr-cluster-card"),
+  replicas: card("vsr-replica-card"),
+  client: card("vsr-client-card"),
+  wire: card("vsr-link-card"),
+  packet: card("vsr-message-card"),
+  poll: card("vsr-poll-card"),
 
-  write: card("vsr-write-card", () => import("../data/write-card.js")),
+  write: card("vsr-write-card"),
 
-  entry: card("vsr-entry-card", () => import("../history/index.js")),
+  entry: card("vsr-entry-card"),
   fault: span,
   outage: span,
-  list: span,
-  verdict: card("vsr-verdict-card", () => import("../history/index.js")),
+  view: span,
+  wait: card("vsr-wait-card"),
+  latency: card("vsr-latency-card"),
+  verdict: card("vsr-verdict-card"),
 };

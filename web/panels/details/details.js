@@ -77,8 +77,15 @@ const styles = css`
     overscroll-behavior: contain;
     outline-offset: -2px;
   }
-  vsr-events {
-    height: 100%;
+  :host > button.back {
+    flex: none;
+    min-height: 28px;
+    padding: 0 var(--card-inset);
+    border-top-color: var(--rule);
+    border-radius: 0;
+    font-size: 13px;
+    text-align: left;
+    outline-offset: -3px;
   }
 `;
 
@@ -91,6 +98,8 @@ export class Details extends FaultPanel {
   /** Where the focus returns when the card closes. @type {Element | null} */
   #trigger = null;
   #takesFocus = false;
+  /** Whether the list led to this card. */
+  #isFromList = false;
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
@@ -99,6 +108,8 @@ export class Details extends FaultPanel {
 
   /** A card is far from its triggers in tab order, so the keyboard's focus follows it. @override */
   willUpdate() {
+    const { panel } = this.state.route;
+    if (panel !== null) this.#isFromList = panel === "list";
     const subject = subjectOf(this.state);
     if (subject === this.#subject || !hasChosenCard(this.state)) return;
     this.#subject = subject;
@@ -114,7 +125,11 @@ export class Details extends FaultPanel {
     const { app } = this;
     const { panel } = this.state.route;
     const card = openCard(this.state);
-    if (card !== null && card !== "panel") return html`<div class="subject" tabindex="-1">${CARDS[card](app, this.controls)}</div>`;
+    if (card !== null && card !== "panel") {
+      const showList = () => app.store.route.showPanel("list");
+      return html`<div class="subject" tabindex="-1">${CARDS[card](app, this.controls)}</div>
+        ${this.#isFromList ? html`<button class="quiet back" @click=${showList}>Back to the list</button>` : nothing}`;
+    }
     if (panel === null) return nothing;
     const { title, render } = PANELS[panel];
     return html`<section tabindex="-1" aria-label=${title}>
@@ -122,7 +137,7 @@ export class Details extends FaultPanel {
         <h2>${title}</h2>
         <button class="quiet" aria-label="Close the panel" @click=${() => app.store.route.closePanel()}>×</button>
       </div>
-      ${keyed(panel, html`<div class="panel" tabindex="0">${render(app)}</div>`)}
+      ${keyed(render, html`<div class="panel" tabindex="0">${render(app)}</div>`)}
     </section>`;
   }
 
@@ -147,6 +162,8 @@ export class Details extends FaultPanel {
 
 /** A span stays the same subject while it grows, and the verdict whichever history it shows. @param {Readonly<State>} state */
 function subjectOf({ route, selection: { target } }) {
+  // These two panels are tabs of one list.
+  if (route.panel === "events") return "list";
   if (target.kind === "verdict") return route.panel ?? target.kind;
   return route.panel ?? JSON.stringify("branch" in target ? [target.kind, target.id] : target);
 }

@@ -1,5 +1,5 @@
 /**
- * On a small screen and in an embed, a history is read together with the story or the log table that opened it. Its
+ * On a small screen and in an embed, a history is read together with the story or the logs picture that opened it. Its
  * card therefore takes room only from the view, and covers a view that is too narrow or has the class `crowded`.
  */
 
@@ -30,12 +30,12 @@ export const insetStyles = css`
   :first-child:has(~ .inset) {
     visibility: hidden;
   }
-  /* The message diagram highlights the history's events, so half of it stays visible. */
-  vsr-diagram:first-child:has(~ .inset) {
+  /* The timeline highlights the history's events, so half of it stays visible. */
+  vsr-timeline:first-child:has(~ .inset) {
     visibility: visible;
     height: 55%;
   }
-  vsr-diagram:first-child ~ .inset {
+  vsr-timeline:first-child ~ .inset {
     top: 55%;
   }
   @media (width >= 660px) {

@@ -10,6 +10,7 @@ import { DELAY_TICKS } from "../../state/tools.js";
 import { actionContent } from "./actions.js";
 import { fieldTable, momentList } from "./parts.js";
 import { SubjectCard } from "./subject-card.js";
+import { zoomButtons } from "./zoom.js";
 
 /** @import { Details } from "../../pure/engine-types.js" */
 /** @import { Packet } from "../../pure/types.js" */
@@ -48,7 +49,8 @@ export class MessageCard extends SubjectCard {
       ...details,
       isBusy: details.is_in_flight && this.#isForecasting,
       body: html`${fieldTable(details.fields)}
-        <div role="group" aria-label=${heading}><h3>${heading}</h3>${this.#outcome(outcome)}</div>`,
+        <div role="group" aria-label=${heading}><h3>${heading}</h3>${this.#outcome(outcome)}</div>
+        ${zoomButtons(this.app)}`,
       sections: [this.ruleSection(details.event), this.fieldsSection(details)],
       ...actions,
     });

@@ -8,6 +8,7 @@ import { fieldTable } from "./parts.js";
 import { replicaActions } from "./replica-actions.js";
 import { storage, storageStyles } from "./storage.js";
 import { RULE_SECTION, SubjectCard } from "./subject-card.js";
+import { zoomButtons } from "./zoom.js";
 
 /** @import { Details } from "../../pure/engine-types.js" */
 
@@ -46,6 +47,8 @@ export class ReplicaCard extends SubjectCard {
     const details = this.details("replica", String(id));
     if (!details) return null;
     if (this.section !== RULE_SECTION) this.#explained = details.event;
+    const { target } = this.state.selection;
+    const isDecision = target.kind === "replicas" && target.event === this.#explained;
     const { sessions } = details;
     const renderSessions = () => (sessions.length > 0 ? fieldTable(sessions) : html`<p class="soft">No client sessions.</p>`);
     const disks = isEmbed ? nothing : html`<button @click=${this.#showDisks}>Show WAL and superblock</button>`;
@@ -57,7 +60,7 @@ export class ReplicaCard extends SubjectCard {
         { label: "Sessions", render: renderSessions },
         this.eventsSection(details),
         this.fieldsSection(details, disks),
-        this.ruleSection(this.#explained),
+        this.ruleSection(this.#explained, isDecision ? zoomButtons(this.app) : nothing),
       ],
     };
   }
@@ -83,8 +86,7 @@ export class ReplicaCard extends SubjectCard {
   }
 
   #showDisks() {
-    const { route, selection } = this.app.store;
-    route.showView("overview");
+    const { selection } = this.app.store;
     selection.showTable({ mode: "disk", view: null, ops: null });
     if (!matchMedia(wide.cssText).matches) selection.clear();
   }

@@ -52,12 +52,12 @@ export class SubjectCard extends DetailsCard {
     return fields.length > 0 && { label: "All fields", render: () => [fieldTable(fields.map(withTooltip)), after] };
   }
 
-  /** @param {number | null} event */
-  ruleSection(event) {
+  /** @param {number | null} event @param {unknown} [buttons] under its sentence */
+  ruleSection(event, buttons) {
     if (event === null) return null;
     const render = () => {
       const moment = this.app.now.moments(event, [], { max: 1, allGroups: true })?.find(({ number }) => number === event);
-      return html`<b ?hidden=${!moment}>${moment?.text}</b><vsr-rule .app=${this.app} .event=${event}></vsr-rule>`;
+      return html`<b ?hidden=${!moment}>${moment?.text}</b>${buttons}<vsr-rule .app=${this.app} .event=${event}></vsr-rule>`;
     };
     return { label: RULE_SECTION, render };
   }

@@ -9,11 +9,11 @@ import "../stage/pair.js";
 import "../share/leave.js";
 import "../stage/active-faults.js";
 import "../stage/fault-tools.js";
-import "../stage/matrix.js";
+import "../logs/logs.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
 import "../details/account.js";
-import "../timeline/timeline.js";
+import "../timeline/run-bar.js";
 import "../timeline/transport.js";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { EmbedController } from "../../browser/embed/controller.js";
@@ -29,13 +29,17 @@ import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
 import "../details/details.js";
 import { insetStyles, isInset } from "../details/inset.js";
 import { RENDER } from "../shell/views.js";
+import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
 import "./crashes.js";
 import { FIGURE_ICONS } from "./figure-steps.js";
-import "./figure-views.js";
 import { embedStyles } from "./styles.js";
 
 /** @typedef {Readonly<import("../../state/store.js").State>} State */
+
+/** The names in `PICTURES`, which only a figure downloads. */
+const PICTURE_VIEWS = ["clients", "charts", "messages", "executor", "logs"];
+const figureView = lazy("the figure", () => import("./figure-views.js"));
 
 export class Embed extends Panel {
   /** @override */
@@ -190,14 +194,12 @@ export class Embed extends Panel {
     const { beside } = this.state.run;
     const { figure } = this.state.playback;
     const shown = beside && names.includes("cluster") ? /** @type {const} */ (["compare", ...names.filter((name) => name !== "cluster")]) : names;
-    // Only the page's diagram can scroll on without end, or show two runs.
-    const hasRange = Number.isFinite(figure?.range.to) && !beside;
-    /** @type {Partial<typeof RENDER>} */
-    const pictures = {
-      clients: (app) => html`<vsr-strip-figure .app=${app}></vsr-strip-figure>`,
-      ...(hasRange && { messages: (app) => html`<vsr-sequence-figure .app=${app}></vsr-sequence-figure>` }),
-    };
-    return shown.map((name) => ({ height: VIEWS[name].height, render: (figure && pictures[name]) || RENDER[name] }));
+    return shown.map((name) => {
+      const { height } = VIEWS[name];
+      /** @type {(typeof RENDER)[typeof name]} */
+      const picture = (app) => figureView(html`<vsr-figure-view .app=${app} view=${name}></vsr-figure-view>`);
+      return { height, render: figure && PICTURE_VIEWS.includes(name) ? picture : RENDER[name] };
+    });
   }
 
   /** Reports the minimum height to the host. Within one run it never shrinks, so the host's text does not jump with each card. */

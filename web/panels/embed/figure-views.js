@@ -1,83 +1,59 @@
-/** The run strip and the sequence diagram as figures: one picture of a range, without the controls that they have on the page. */
+/** A level of the timeline, Logs or Disks as a figure: one picture, without the controls that it has on the page. */
 
 import { css, html, nothing } from "lit";
-import { drawStripRange, STRIP_COLUMNS, stripRange } from "../../pure/figure/forms.js";
-import { drawSequence } from "../../pure/figure/sequence.js";
-import { replaySequence } from "../../state/analysis/figure-data.js";
-import { linkOf } from "../../state/branches.js";
-import { branchOf } from "../../state/store.js";
+import { cursorOf } from "../../pure/analysis/poll-cursor.js";
+import { PAGE_COLOURS } from "../../pure/strip/bar.js";
+import { PictureReader } from "../../state/analysis/picture-reader.js";
+import { tableChoice } from "../../state/store.js";
 import { Panel } from "../panel.js";
 import "../picture.js";
 
-/** @typedef {import("../../pure/figure/forms.js").Form} Form */
+/** @import { Form, PictureName } from "../../pure/share/pictures.js" */
+/** @import { State } from "../panel.js" */
 
-class FigureView extends Panel {
+const colours = { ...PAGE_COLOURS, faint: "var(--soft)", ok: "var(--ok)", quorum: "var(--quorum)" };
+
+export class FigureView extends Panel {
+  /** @override */
+  static properties = { ...Panel.properties, view: {} };
+
   /** @override */
   static styles = css`
     :host {
       display: grid;
-      padding: 0 4px;
     }
   `;
+
+  #reader = new PictureReader(() => this.requestUpdate());
+
+  constructor() {
+    super();
+    /** @type {PictureName} */
+    this.view = "clients";
+  }
 
   /** @override */
   get restMs() {
     return 60;
   }
 
-  /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched(state) {
-    return [state.run.frame, state.playback.figure, state.run.seeking];
-  }
-}
-
-export class StripFigure extends FigureView {
-  /** It stays while the run seeks. @type {(form: Form) => string} */
-  #draw = () => "";
-
-  /** @override */
-  render() {
-    const { figure } = this.state.playback;
-    const { shown } = this.state.run;
-    if (!figure) return nothing;
-    const range = stripRange(figure.range, shown.tick);
-    const strip = this.app.now.strip(range.from, range.to, STRIP_COLUMNS);
-    if (strip) this.#draw = (form) => drawStripRange(strip, range, form);
-    else if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
-    return html`<vsr-picture .draw=${this.#draw}></vsr-picture>`;
-  }
-}
-
-export class SequenceFigure extends FigureView {
-  #key = "";
-  /** @type {import("../../pure/figure/sequence.js").Sequence | null} */
-  #sequence = null;
-
-  /** @override */
-  async updated() {
-    const { figure } = this.state.playback;
-    const { frame } = this.state.run;
-    const branch = branchOf(this.state);
-    if (!figure || !frame || !branch) return;
-    const link = linkOf(branch, null);
-    const key = JSON.stringify([link, frame.group, figure.range]);
-    if (key === this.#key) return;
-    this.#key = key;
-    const sequence = await replaySequence(this.app.copies, link, frame.group, figure.range, () => key === this.#key);
-    if (key !== this.#key) return;
-    this.#sequence = sequence;
-    this.requestUpdate();
+  /** @override @param {Readonly<State>} state */
+  watched({ run, playback, selection, story }) {
+    return [run.frame, run.seeking, run.beside, playback.figure, selection.poll, selection.table, story.caption];
   }
 
   /** @override */
   render() {
-    const { figure } = this.state.playback;
-    const { shown } = this.state.run;
-    const sequence = this.#sequence;
-    if (!figure || !sequence) return nothing;
-    return html`<vsr-picture .draw=${(/** @type {Form} */ form) => drawSequence(sequence, { ...form, now: shown.tick, hidesNames: figure.hidesNames })}></vsr-picture>`;
+    const { app, state, view } = this;
+    const { figure } = state.playback;
+    if (!figure || !state.run.frame) return nothing;
+    const polled = view === "executor" ? cursorOf(state)?.tick : undefined;
+    const range = polled ? { from: polled, to: polled } : figure.range;
+    const scene = { tick: polled ?? state.run.shown.tick, range, choice: tableChoice(state) };
+    const paint = this.#reader.painter(app, view, scene) ?? this.#reader.latest;
+    const draw = (/** @type {Form} */ form) => paint?.({ ...form, colours, hidesNames: figure.hidesNames }) ?? "";
+    return html`<vsr-picture .draw=${draw}></vsr-picture>`;
   }
 }
 
-customElements.define("vsr-strip-figure", StripFigure);
-customElements.define("vsr-sequence-figure", SequenceFigure);
+customElements.define("vsr-figure-view", FigureView);

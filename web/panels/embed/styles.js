@@ -28,7 +28,7 @@ export const embedStyles = css`
     grid-auto-rows: minmax(0, 1fr);
     min-height: ${logsMinHeight};
   }
-  vsr-matrix {
+  vsr-logs {
     overflow: hidden auto;
   }
   .views > * {
@@ -86,7 +86,7 @@ export const embedStyles = css`
     max-height: ${logsHeight};
     contain: size;
   }
-  /* A story leaves its view little height, so a history also stands beside the log table. */
+  /* A story leaves its view little height, so a history also stands beside the logs picture. */
   @media (width >= 660px) {
     .embed .guided-picture:has(> .views:not(.crowded) > .inset) {
       position: relative;
@@ -129,12 +129,10 @@ export const embedStyles = css`
     stroke-width: 1.8;
     stroke-linejoin: round;
   }
-  /* A figure has no background, but the diagram's labels must cover its lines. */
-  .views:has(+ .toggle) vsr-diagram {
-    --stage: var(--sheet);
-    background: none;
+  vsr-timeline {
+    padding: 2px 10px 0;
   }
-  vsr-timeline,
+  vsr-run-bar,
   .credit {
     flex: 1;
     min-width: 0;

@@ -2,5 +2,5 @@
 
 import "../data/send.js";
 import "../timeline/groups.js";
-import "./clients.js";
+import "../timeline/run-bar.js";
 import "./totals.js";

@@ -1,50 +1,34 @@
 /** The grid of free play in each of the page's layouts. What does not fit the window scrolls. */
 
 import { css } from "lit";
-import { logsHeight, short, upright, wide } from "../controls/sizes.js";
+import { short, upright, wide } from "../controls/sizes.js";
 
 export const freePlayStyles = css`
   :host {
     --control-height: 36px;
+    --inset: 20px;
     position: relative;
     overflow: hidden auto;
   }
   /* A row that depended on its content would lay out the drawing twice in every frame. */
   .screen {
     --scene-height: 170px;
-    --picture-row: minmax(calc(var(--scene-height) + var(--table-height, 0px)), 1fr);
+    --picture-row: minmax(var(--scene-height), 1fr);
     display: grid;
     grid-template: "picture picture card" var(--picture-row) "status pictures card" auto "time time time" auto "tools tools tools" 52px / minmax(0, 1fr) auto auto;
     height: 100%;
   }
-  .picture {
-    grid-area: picture;
-    display: flex;
-    flex-direction: column;
-  }
   .scene {
-    flex: 1 0 0;
+    grid-area: picture;
     position: relative;
     isolation: isolate;
     display: grid;
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     min-height: 0;
   }
-  .screen > .scene {
-    grid-area: picture;
-  }
   .logs {
-    flex: 0 0 ${logsHeight};
-    display: flex;
-    margin: 0 20px 4px;
-    overflow: hidden;
-    border: 1px solid var(--rule);
-    border-radius: 10px;
-    background: var(--paper);
-  }
-  .logs > * {
-    flex: auto;
-    overflow: hidden auto;
+    margin: 4px var(--inset) 0;
+    contain: size;
   }
   vsr-tool-prompt, .status {
     grid-area: status;
@@ -76,7 +60,7 @@ export const freePlayStyles = css`
     min-width: 64px;
   }
   .screen:has(vsr-stage[has-field]) .send,
-  :is(.send, .track, [slot="title"]) > [aria-busy="true"] {
+  :is(.send, .track, vsr-timeline, [slot="title"]) > [aria-busy="true"] {
     display: none;
   }
   vsr-details {
@@ -85,12 +69,13 @@ export const freePlayStyles = css`
   }
   .time {
     grid-area: time;
+    position: relative;
+    padding: 4px var(--inset);
     border-top: 1px solid var(--rule);
     background: var(--paper);
   }
-  vsr-transport {
+  vsr-playback {
     container: transport / inline-size;
-    padding: 4px 20px 6px;
   }
   .levels, .track {
     display: flex;
@@ -100,7 +85,8 @@ export const freePlayStyles = css`
   .levels {
     justify-content: space-between;
   }
-  :is(.levels, .track) > button {
+  .levels > button, button.lanes {
+    flex: none;
     padding-inline: 6px;
     font-size: 14px;
   }
@@ -108,29 +94,42 @@ export const freePlayStyles = css`
     background: var(--press);
     color: var(--ink);
   }
-  vsr-timeline {
+  vsr-run-bar {
     flex: 1;
-    min-width: 0;
   }
-  vsr-groups {
+  .track vsr-groups {
     max-width: 45%;
   }
-  .lanes {
-    display: block;
+  /* The rest of the screen needs --reserved, with the smallest cluster. */
+  vsr-timeline {
+    height: var(--timeline-height, auto);
+    max-height: max(150px, min(var(--timeline-height, 46dvh), 100dvh - var(--reserved, 405px)));
   }
-  .lanes vsr-groups {
-    max-width: none;
+  .with-pair {
+    --reserved: 385px;
   }
-  .level {
-    position: relative;
-    isolation: isolate;
-    display: grid;
-    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
-    height: max(240px, 36dvh);
-    border-top: 1px solid var(--rule);
+  /* Messages and Tasks have one height, so that neither their content nor a change of level moves the controls. */
+  .detailed vsr-timeline {
+    height: var(--timeline-height, min(46dvh, 14dvh + 70px + var(--replicas) * 32px));
   }
-  .level.executor {
-    height: max(380px, 42dvh);
+  .with-pair.detailed vsr-timeline {
+    height: var(--timeline-height, 46dvh);
+  }
+  .grip {
+    position: absolute;
+    inset: -14px calc(50% - 32px) auto;
+    z-index: 4;
+    height: 24px;
+    border-radius: 6px;
+    cursor: ns-resize;
+    touch-action: none;
+  }
+  .grip::after {
+    content: "";
+    position: absolute;
+    inset: 16px 12px auto;
+    border: 2px solid var(--edge);
+    border-radius: 2px;
   }
   @media ${wide} {
     vsr-latest-requests {
@@ -176,39 +175,22 @@ export const freePlayStyles = css`
     }
     .screen.with-pair {
       grid-template: "picture card" var(--picture-row) "time time" auto / minmax(0, 1fr) auto;
-    }
-    .picture {
-      flex-direction: row;
-    }
-    .logs {
-      /* Wide enough for the notes beside its rows. */
-      flex: 0 0 clamp(56%, 790px, 64%);
-      align-self: center;
-      height: min(100% - 12px, ${logsHeight} + 90px);
-      margin: 8px 16px 4px 0;
-      contain: size;
+      --switch-width: 210px;
+      .pictures {
+        grid-area: picture;
+        z-index: 1;
+        margin: 0 20px 2px auto;
+      }
     }
   }
   @media ${upright}, ${short} {
     :host {
       --control-height: 32px;
+      --inset: 10px;
     }
     .status {
       flex-direction: column;
       padding: 0 10px;
-    }
-    .logs {
-      margin-inline: 6px;
-    }
-    .logs:only-child {
-      flex: 1 1 0;
-      margin-top: 4px;
-    }
-    .with-table:not(.with-card) {
-      --table-height: ${logsHeight};
-    }
-    vsr-transport {
-      padding: 2px 10px 4px;
     }
     .with-card :is(.toolbar, .pictures, .status) {
       display: none;
@@ -252,28 +234,31 @@ export const freePlayStyles = css`
       }
     }
     .screen.with-pair:not(.with-card) {
-      --scene-height: 340px;
-      grid-template: "picture" var(--picture-row) "time" auto / minmax(0, 1fr);
+      --scene-height: 300px;
+      grid-template: "pictures" auto "picture" var(--picture-row) "time" auto / minmax(0, 1fr);
+      .pictures {
+        justify-self: start;
+      }
     }
     .with-card {
       grid-template: "picture" var(--picture-row) "card" minmax(230px, 1.6fr) "time" auto / minmax(0, 1fr);
       --scene-height: 130px;
     }
-    .with-card:not(.timeline-only) :is(.levels, [slot="title"]),
-    .with-card vsr-tool-prompt,
-    .timeline-only [slot="title"] {
+    /* The tools stay, so that the lanes do not move under the finger that opened the card. */
+    .with-card.with-lanes:not(.with-pair) {
+      --scene-height: 120px;
+      grid-template: "picture" var(--picture-row) "card" minmax(200px, 1.8fr) "time" auto "tools" 52px / minmax(0, 1fr);
+      .toolbar {
+        display: contents;
+      }
+    }
+    .with-card:not(.with-lanes) :is(.levels, [slot="title"]),
+    .with-card :is(vsr-tool-prompt, vsr-undo, .send) {
       display: none;
     }
-    .track {
-      flex-wrap: wrap;
-    }
-    vsr-timeline {
-      flex-basis: 100%;
-    }
-    vsr-groups {
-      flex: 1 1 0;
-      min-width: 0;
-      max-width: none;
+    .detailed {
+      --scene-height: 150px;
+      --reserved: 590px;
     }
   }
   @media ${short} {
@@ -313,8 +298,8 @@ export const freePlayStyles = css`
     vsr-tool-prompt {
       grid-area: time;
     }
-    .screen > .scene {
-      grid-column-end: -1;
+    .with-pair > .scene {
+      grid-area: 2 / 1 / 3 / -1;
     }
     .with-card {
       grid-template: "picture card" var(--picture-row) "time time" auto / minmax(0, 1fr) 350px;
@@ -322,28 +307,42 @@ export const freePlayStyles = css`
     .with-card > .scene {
       grid-area: picture;
     }
-  }
-  .screen.timeline-only {
-    grid-template: "time card" minmax(300px, 1fr) / minmax(0, 1fr) auto;
-    background: var(--paper);
-    .time {
-      display: flex;
-      flex-direction: column;
-      border: 0;
-    }
-    .level {
-      flex: 1 0 0;
-      min-height: 0;
-    }
-    @media ${short} {
-      vsr-details {
-        width: 300px;
-      }
-    }
-    @media ${upright} {
-      grid-template: "time" minmax(360px, 1fr) / minmax(0, 1fr);
+    /* The lanes stand beside the cluster, and the controls stay where they were. */
+    .screen.with-lanes {
+      grid-template: "picture lanes lanes lanes" var(--picture-row) "tools tools undo pictures" auto "time time time time" auto / 30% 26% minmax(0, 1fr) auto;
       &.with-card {
-        grid-template: "time" minmax(360px, 3fr) "card" minmax(200px, 2fr) / minmax(0, 1fr);
+        grid-template: "picture lanes card" var(--picture-row) "time time time" auto / 22% minmax(0, 1fr) 35%;
+      }
+      & > .scene {
+        grid-area: picture;
+      }
+      .time {
+        display: grid;
+        grid-area: 1 / 1 / -1 / -1;
+        grid-template: subgrid / subgrid;
+        padding: 0;
+        border: 0;
+        background: none;
+        pointer-events: none;
+      }
+      vsr-playback, vsr-timeline {
+        grid-area: time;
+        padding: 2px var(--inset);
+        background: var(--paper);
+        pointer-events: auto;
+      }
+      vsr-timeline {
+        grid-area: lanes;
+        height: auto;
+        max-height: none;
+        margin-bottom: 4px;
+        contain: size;
+      }
+      .pictures {
+        margin-top: 0;
+      }
+      .status, .send, .grip {
+        display: none;
       }
     }
   }

@@ -1,6 +1,7 @@
-/** The heading of the run strip: how many writes were acknowledged and lost up to the shown tick. */
+/** The replies up to the shown tick: how many writes were acknowledged and lost, and what the other replies were. */
 
 import { css, html, nothing } from "lit";
+import { otherRepliesText } from "../../pure/strip/spans.js";
 import { Panel, shared } from "../panel.js";
 
 export class Totals extends Panel {
@@ -10,29 +11,29 @@ export class Totals extends Panel {
     css`
       :host {
         display: flex;
-        gap: 10px;
-        align-items: baseline;
+        flex-wrap: wrap;
+        gap: 0 8px;
+        align-content: center;
         min-width: 0;
+        font: 400 13.5px/15px var(--sans);
         white-space: nowrap;
       }
-      h2 {
+      h2,
+      p {
         margin: 0;
         overflow: hidden;
-        font-size: 16px;
+        font: inherit;
         text-overflow: ellipsis;
+      }
+      @container transport (1200px <= width < 1600px) {
+        :host {
+          flex-flow: column;
+          align-items: end;
+        }
       }
       .harmed {
         color: var(--bad);
-      }
-      @media (width < 1100px) {
-        h2 {
-          font-size: 14px;
-        }
-      }
-      @media (width < 1100px) and (height < 500px), (width < 600px) {
-        p {
-          display: none;
-        }
+        font-weight: 600;
       }
     `,
   ];
@@ -55,9 +56,9 @@ export class Totals extends Panel {
     this.#headline = this.app.now.strip(0, 0, 1)?.headline ?? this.#headline;
     if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
     if (!this.#headline) return nothing;
-    const { acknowledged, lost, reads, is_harmed: isHarmed } = this.#headline;
+    const { acknowledged, lost, is_harmed: isHarmed } = this.#headline;
     return html`<h2 class="num">${acknowledged}, <span class=${isHarmed ? "harmed" : ""}>${lost}</span></h2>
-      ${reads ? html`<p class="soft small num">and ${reads}</p>` : nothing}`;
+      <p class="soft num">${otherRepliesText(this.#headline)}</p>`;
   }
 }
 

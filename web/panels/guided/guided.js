@@ -1,7 +1,7 @@
 /** The page's screen for a story or a challenge, and the story editor's preview. */
 
 import { css, html, nothing } from "lit";
-import { LEVELS } from "../../pure/routes.js";
+import { LEVELS, timelineView } from "../../pure/routes.js";
 import { isAboutExecutor } from "../../pure/story/playback.js";
 import { branchOf, challengeOf, openCard, showsGroups, showsTable } from "../../state/store.js";
 import { short, upright } from "../controls/sizes.js";
@@ -18,9 +18,8 @@ import "../stage/disabled-rules.js";
 import "../stage/fault-tools.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
-import "../timeline/timeline.js";
 import "../timeline/transport.js";
-import { guidedScreen, guidedStyles, scrubber } from "./screen.js";
+import { guidedScreen, guidedStyles, runBar, scrubber } from "./screen.js";
 
 /** @import { Level } from "../../pure/routes.js" */
 /** @import { State } from "../panel.js" */
@@ -54,7 +53,7 @@ const styles = css`
   vsr-groups {
     min-width: 0;
   }
-  :is(.guided-tools, .context) > [aria-busy="true"] {
+  :is(.guided-tools, .context, vsr-transport) > [aria-busy="true"] {
     display: none;
   }
   button[slot="end"] {
@@ -84,7 +83,7 @@ const styles = css`
     --head-align: start;
     --head-margin: 20px 330px;
   }
-  /* The author's controls leave a small window no room for the log table, so the preview scrolls. */
+  /* The author's controls leave a small window no room for the logs picture, so the preview scrolls. */
   :host([preview="full"]) {
     overflow: hidden auto;
     .upright:only-child:has(.guided-table) {
@@ -135,7 +134,7 @@ export class Guided extends Screen {
     // Rendering at once would resize elements that have observers of their own.
     requestAnimationFrame(() => this.requestUpdate());
   });
-  /** The view that this run was shown in. Its tab stays while the visitor looks at the cluster. @type {{ run: unknown, level: Level } | null} */
+  /** The view that this run was shown in. Its tab stays while the visitor looks at the cluster. @type {{ run: unknown, level: Level | "charts" } | null} */
   #otherView = null;
 
   constructor() {
@@ -159,7 +158,16 @@ export class Guided extends Screen {
   /** @override @param {Readonly<State>} state */
   watched(state) {
     const { story, run, route } = state;
-    return [openCard(state), isInset(state), this.#hasTable, showsGroups(state), branchOf(state)?.telling, story.caption?.step, run.beside, route.level];
+    return [
+      openCard(state),
+      isInset(state),
+      this.#hasTable,
+      showsGroups(state),
+      branchOf(state)?.telling,
+      story.caption?.step,
+      run.beside,
+      timelineView(route),
+    ];
   }
 
   /** On a small screen, nothing may move under the finger. */
@@ -170,7 +178,7 @@ export class Guided extends Screen {
   /** @override */
   willUpdate() {
     this.#width ||= this.clientWidth;
-    const { level } = this.state.route;
+    const level = timelineView(this.state.route);
     const { run, telling } = branchOf(this.state) ?? {};
     if (level !== "overview") this.#otherView = { run, level };
     else if (this.#otherView?.run !== run) this.#otherView = isAboutExecutor(telling) ? { run, level: "executor" } : null;
@@ -189,20 +197,22 @@ export class Guided extends Screen {
     const size = width < (this.size === "wide" ? TWO_ROWS_WIDTH : TWO_COLUMNS_WIDTH) ? "upright" : this.size;
     const controlsTime = this.preview !== null || challengeOf(state) !== null;
     const stepping = size === "wide" ? "inline" : "menu";
-    const viewName = level === "overview" ? "cluster" : level;
-    const view = isPair ? pair(RENDER.compare(app, null)) : RENDER[viewName](app, null, hasTable);
+    const view = isPair ? pair(RENDER.compare(app, null)) : RENDER.cluster(app, null, hasTable);
+    const crowded = size === "short" || width < TWO_ROWS_WIDTH ? "crowded" : "";
+    const besideLanes = isPair && level !== "overview" ? "beside-lanes" : "";
     const screen = guidedScreen(app, size, {
       isStacked: controlsTime || width < ONE_ROW_WIDTH,
-      tabs: isPair ? null : this.#tabs(),
-      picture: html`<section class="scene ${size === "short" || width < TWO_ROWS_WIDTH ? "crowded" : ""}" aria-label=${VIEWS[level].label}>
+      tabs: this.#tabs(),
+      hasTimeline: timelineView(state.route) !== "overview" || (isPair && size === "wide" && !this.#hasTable),
+      picture: html`<section class="scene ${crowded} ${besideLanes}" aria-label="Cluster">
         ${view}${hasInset ? details : nothing}
       </section>`,
-      table: hasTable ? html`<div class="guided-table">${logTable(html`<vsr-matrix .app=${app}></vsr-matrix>`)}</div>` : nothing,
+      table: hasTable ? html`<div class="guided-table">${logTable(html`<vsr-logs .app=${app}></vsr-logs>`)}</div>` : nothing,
       details: openCard(state) === null || hasPanel || hasInset ? null : details,
       status: this.#status(),
-      tools: level === "overview" && !isPair ? this.#tools() : nothing,
-      steps: html`<vsr-transport .app=${app} .isBrief=${true} .stepping=${controlsTime ? stepping : null}>
-        ${controlsTime ? html`<vsr-timeline .app=${app} compact></vsr-timeline>` : scrubber(app)}
+      tools: isPair ? nothing : this.#tools(),
+      steps: html`<vsr-transport .app=${app} .stepping=${controlsTime ? stepping : null}>
+        ${controlsTime ? runBar(app) : scrubber(app)}
         <button slot="end" class="quiet" @click=${() => app.audience.openInFreePlay()}>Open in free play</button>
       </vsr-transport>`,
     });
@@ -211,9 +221,9 @@ export class Guided extends Screen {
 
   #tabs() {
     const other = this.#otherView?.level;
-    const offered = other && { overview: VIEWS.overview, [other]: VIEWS[other] };
+    const offered = other && { overview: VIEWS.overview, [other]: other === "charts" ? LEVELS.overview : LEVELS[other] };
     const views = this.preview ? VIEWS : offered;
-    return views && tabList("View", views, this.state.route.level, (level) => this.app.store.route.setLevel(level));
+    return views && tabList("View", views, timelineView(this.state.route), (view) => this.app.store.route.showView(view));
   }
 
   #status() {

@@ -1,6 +1,8 @@
 /** The guided screen: a card's sentence above its picture, and a bar of tools, steps and buttons. The page, presenter mode and embeds are sizes of it. */
 
 import { html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { freePlay, timeline } from "../shell/secondary.js";
 import "../story/card.js";
 import "./steps.js";
 
@@ -11,9 +13,10 @@ export { guidedStyles } from "./styles.js";
  * @typedef {object} Parts templates; each but the picture may be missing
  * @property {unknown} picture
  * @property {unknown} [words] in place of the card, for a run without a story
- * @property {unknown} [tabs] that choose the picture
+ * @property {unknown} [tabs] that choose the timeline's level
  * @property {unknown} [table] beside or under the picture
  * @property {unknown} [details] the card of the selection
+ * @property {boolean} [hasTimeline] under the picture
  * @property {unknown} [status]
  * @property {unknown} [tools]
  * @property {unknown} [steps]
@@ -24,22 +27,33 @@ export { guidedStyles } from "./styles.js";
 export const isOnSteps = (caption) => ["card", "way", "end", "outcome"].includes(caption?.step ?? "");
 
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
-export function guidedScreen(app, size, { picture, words, tabs, table, details, status, tools, steps, isStacked }) {
+export function guidedScreen(app, size, { picture, words, tabs, table, details, status, tools, steps, isStacked, hasTimeline }) {
   const { caption } = app.store.state.story;
   const kind = caption?.step === "challenge" ? "challenge" : "story";
+  const lanes = html`<div class="guided-timeline">
+    ${timeline(html`<vsr-timeline .app=${app} .hasBar=${false}></vsr-timeline>`)}
+  </div>`;
   // The card comes first, so that its buttons are early tab stops.
   return html`<div class="guided-screen ${size} ${kind} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
     ${caption ? html`<vsr-card .app=${app} size=${size}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
     <div class="guided-tools">${tools ?? nothing}</div>
     ${tabs ? html`<div class="guided-tabs">${tabs}</div>` : nothing}
-    <div class="guided-picture">${picture}${table ?? nothing}${details ?? nothing}</div>
+    <div class="guided-picture ${hasTimeline ? "with-timeline" : ""}">
+      ${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? nothing}
+    </div>
     <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
     <div class="guided-status">${status ?? nothing}</div>
     <section class="guided-steps" aria-label="Time">${steps ?? nothing}</section>
   </div>`;
 }
 
-/** A slider of the story's steps, or the run strip once the run has left them. @param {import("../panel.js").App} app */
+/** A slider of the story's steps, or the whole-run bar once the run has left them. @param {import("../panel.js").App} app */
 export function scrubber(app) {
-  return isOnSteps(app.store.state.story.caption) ? html`<vsr-steps .app=${app}></vsr-steps>` : html`<vsr-timeline .app=${app} compact></vsr-timeline>`;
+  return isOnSteps(app.store.state.story.caption) ? html`<vsr-steps .app=${app}></vsr-steps>` : runBar(app);
+}
+
+/** The page downloads it on first use, and an embed has it from the start. @param {import("../panel.js").App} app */
+export function runBar(app) {
+  const bar = html`<vsr-run-bar .app=${app}></vsr-run-bar>`;
+  return isEmbed ? bar : freePlay(bar);
 }

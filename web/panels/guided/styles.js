@@ -65,22 +65,15 @@ export const guidedStyles = css`
     min-height: 0;
   }
   .guided-table {
-    flex: 0 0 clamp(390px, 42%, 600px);
-    align-self: center;
+    flex: 0 0 60%;
     display: flex;
     min-width: 0;
-    max-height: 100%;
     margin-right: 16px;
-    overflow: hidden;
-    border: 1px solid var(--rule);
-    border-radius: 10px;
-    background: var(--paper);
   }
   .guided-table > * {
-    --notes-contain: none;
     flex: auto;
     min-width: 0;
-    overflow: hidden auto;
+    min-height: 0;
   }
   .guided-status {
     grid-area: status;
@@ -118,7 +111,7 @@ export const guidedStyles = css`
   .guided-steps {
     grid-area: steps;
   }
-  .guided-steps > :is(vsr-transport:not(:empty), vsr-steps, vsr-timeline) {
+  .guided-steps > :is(vsr-transport:not(:empty), vsr-steps, vsr-run-bar) {
     flex: 1;
     min-width: 0;
   }
@@ -197,10 +190,8 @@ export const guidedStyles = css`
     flex: 0 1 auto;
     flex-direction: column;
     min-height: 0;
-    align-self: auto;
     margin: 0;
-    border-width: 1px 0 0;
-    border-radius: 0;
+    border-top: 1px solid var(--rule);
   }
   :is(.upright, .embed) .guided-status > * {
     flex: none;
@@ -298,6 +289,9 @@ export const guidedStyles = css`
     margin-block: 4px;
     contain: size;
   }
+  .with-details .guided-table {
+    flex-basis: 42%;
+  }
   @container (width < 1100px) {
     .with-details .guided-table {
       display: none;
@@ -306,7 +300,7 @@ export const guidedStyles = css`
   /* A small screen has room for the picture, the card of the selection, and Play. */
   .guided-screen.with-details:not(.wide) {
     grid-template: "picture" minmax(0, 1fr) "steps" minmax(42px, auto) / minmax(0, 1fr);
-    & > :not(.guided-picture, .guided-steps), .guided-picture > :not(:first-child, vsr-details) {
+    & > :not(.guided-picture, .guided-steps), .guided-picture > :not(:first-child, .guided-timeline, vsr-details) {
       display: none !important;
     }
     .guided-steps {
@@ -318,6 +312,47 @@ export const guidedStyles = css`
     flex: 0 1 60%;
     width: auto;
     margin-inline: 6px;
+  }
+  .guided-timeline {
+    grid-area: lanes;
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    padding: 2px clamp(10px, 1.4cqw, 20px);
+    border-block: 1px solid var(--rule);
+    background: var(--paper);
+  }
+  .guided-screen .guided-picture.with-timeline {
+    display: grid;
+    grid-template: "scene table card" minmax(0, 2fr) "lanes lanes card" minmax(0, 3fr) / minmax(0, 1fr) auto auto;
+    & > :first-child {
+      min-height: 0;
+    }
+    .guided-table {
+      width: 45cqw;
+    }
+    & > vsr-details {
+      grid-area: card;
+      width: 340px;
+    }
+  }
+  /* Where the lanes need the whole height, the cluster stands beside them. */
+  .guided-screen.short .guided-picture.with-timeline,
+  .guided-screen.wide .guided-picture.with-timeline:has(> .beside-lanes) {
+    grid-template: "scene lanes card" minmax(0, 1fr) / minmax(150px, 3fr) minmax(0, 7fr) auto;
+    vsr-pair {
+      grid-template: repeat(2, minmax(0, 1fr)) auto / minmax(0, 1fr);
+    }
+    .guided-table {
+      display: none;
+    }
+  }
+  .guided-screen.upright .guided-picture.with-timeline {
+    grid-template: "scene" minmax(0, 2fr) "lanes" minmax(0, 3fr) / minmax(0, 1fr);
+    grid-auto-rows: minmax(0, 3fr);
+    & > :is(vsr-details, .guided-table) {
+      grid-area: auto;
+      width: auto;
+    }
   }
   @media (width >= 560px) {
     .embed.with-details .guided-picture {

@@ -1,18 +1,19 @@
-/** The card of a span of the timeline: an outage with its proved cause, a fault, or all spans as a list. */
+/** The card of a span of the timeline: an outage with its proved cause, a fault, or a view. */
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { secondsText } from "../../pure/format.js";
+import { capitalised, durationText, secondsText } from "../../pure/format.js";
 import { faultEffect } from "../../pure/help/fault-effects.js";
-import { LIST, lengthText, listOf } from "../../pure/strip/spans.js";
+import { lengthText, listOf, viewChangeRange, viewsOf } from "../../pure/strip/spans.js";
 import { inquire, removeFault, showOutageGroup, watchBoth } from "../../state/analysis/inquiry.js";
-import { branchOf, challengeOf, inspectedOf } from "../../state/store.js";
+import { branchOf, challengeOf, inspectedOf, liveOf } from "../../state/store.js";
 import { wholeStrip } from "../../state/strip.js";
 import { DetailsCard } from "../details/card.js";
 import { momentList } from "../details/parts.js";
 import { toneOf } from "./history-card.js";
+import { showMessages } from "./show-messages.js";
 
-/** @import { Entry, Inspected } from "../../pure/strip/spans.js" */
+/** @import { Entry, Inspected, ViewChange } from "../../pure/strip/spans.js" */
 /** @import { Actor, OutageCard, Removal, Strip, StripFault } from "../../pure/types.js" */
 /** @import { Findings } from "../../state/analysis/inquiry.js" */
 /** @import { Content } from "../details/card.js" */
@@ -26,6 +27,10 @@ const ACTORS = {
   settle: "The quiesce phase injected it",
 };
 const TRAPPED = "The engine crashed in a replay.";
+const VIEW_CHANGE =
+  "In a view change, a quorum votes to replace the primary. " + "The next replica in turn collects their logs, and starts the view with the newest.";
+/** A fault without a duration is shown with the messages of this many ticks after it. */
+const AFTERMATH_TICKS = 50;
 /** How many outages and new primaries a fault's card lists. */
 const MEANWHILE_MAX = 6;
 
@@ -34,7 +39,6 @@ export class SpanCard extends DetailsCard {
   #findings = {};
   /** What the findings are about. @type {{ inspected: Inspected | null, acts: unknown }} */
   #asked = { inspected: null, acts: null };
-  #hasShownList = false;
 
   /** @override */
   disconnectedCallback() {
@@ -60,8 +64,7 @@ export class SpanCard extends DetailsCard {
     if (inspected === before.inspected && acts === before.acts) return;
     this.#asked = asked;
     if (inspected?.kind !== before.inspected?.kind || inspected?.id !== before.inspected?.id) this.#findings = {};
-    this.#hasShownList ||= inspected?.kind === "list";
-    if (!inspected || inspected.kind === "list") return;
+    if (!inspected) return;
     const report = (/** @type {Findings} */ findings) => {
       if (findings.outage && !this.#findings.outage) showOutageGroup(this.app, findings.outage.group);
       this.#findings = findings;
@@ -75,11 +78,19 @@ export class SpanCard extends DetailsCard {
     const inspected = inspectedOf(this.state);
     const { tick } = this.state.run.shown;
     if (!inspected?.isOpen || tick <= inspected.tick) return;
-    const start = inspected.kind === "outage" ? inspected.id : (this.#findings.fault?.from ?? inspected.tick);
-    const strip = this.app.now.strip(start, start, 1);
-    const span = inspected.kind === "outage" ? outageIn(strip, inspected.id) : faultIn(strip, inspected.id);
+    const span = this.#spanNow(inspected);
     if (!span || (span.until === null && this.state.playback.isPlaying)) return;
     this.app.store.selection.inspect({ ...inspected, tick: span.until ?? tick, isOpen: span.until === null });
+  }
+
+  /** @param {Inspected} inspected */
+  #spanNow({ kind, id, tick }) {
+    const { now } = this.app;
+    if (kind === "outage") return outageIn(now.strip(id, id, 1), id);
+    const shown = this.state.run.shown.tick;
+    if (kind === "view") return viewsOf(now.strip(Math.max(0, tick - 1), shown, shown) ?? { roles: [] }).get(id);
+    const start = this.#findings.fault?.from ?? tick;
+    return faultIn(now.strip(start, start, 1), id);
   }
 
   /** @override */
@@ -87,19 +98,19 @@ export class SpanCard extends DetailsCard {
     const inspected = inspectedOf(this.state);
     if (!inspected) return nothing;
     const strip = wholeStrip(this.app) ?? null;
-    if (inspected.kind === "list") return this.card(this.#list(strip));
-    const content = inspected.kind === "outage" ? this.#outage(strip, inspected.id) : this.#fault(strip, inspected.id);
-    const back = html`<p><button class="link soft" @click=${() => this.#open(LIST)}>Back to the list</button></p>`;
-    return this.card({ ...content, body: html`${content.body} ${this.#hasShownList ? back : nothing}` });
+    if (inspected.kind === "view") return this.card(this.#view());
+    return this.card(inspected.kind === "outage" ? this.#outage(strip, inspected) : this.#fault(strip, inspected.id));
   }
 
-  /** @param {Strip | null} strip @param {number} from @returns {Content} */
-  #outage(strip, from) {
+  /** @param {Strip | null} strip @param {Inspected} inspected @returns {Content} */
+  #outage(strip, { id: from, tick: to }) {
     const { outage, hasFailed } = this.#findings;
     const name = "Outage";
     if (hasFailed) return { title: name, headline: TRAPPED };
     if (outage === null) return { title: name, headline: "This run has no such outage." };
-    if (!outage) return { title: name, subtitle: outageIn(strip, from)?.title, text: "Replaying…", isBusy: true };
+    const zoom = showMessages(this.app, { from, to });
+    const subtitle = outageIn(strip, from)?.title;
+    if (!outage) return { title: name, subtitle, text: "Replaying…", isBusy: true, actions: [zoom] };
     const [cause, ...others] = outage.causes;
     const facts = outage.facts.map(({ tick, text, kind }) => ({ tick, step: 0, text, tone: toneOf(kind) }));
     const headline = cause ? `Cause: ${cause.removal.label}.` : unprovedText(outage);
@@ -111,7 +122,7 @@ export class SpanCard extends DetailsCard {
       headline: html`<span role="status" aria-busy=${outage.trial !== null}>${headline}</span>`,
       text: cause?.proof,
       body: html`${otherCauses} ${momentList(this.app, facts)}`,
-      actions: [cause && this.#watchBoth(cause.removal)],
+      actions: [zoom, cause && this.#watchBoth(cause.removal)],
     };
   }
 
@@ -135,21 +146,48 @@ export class SpanCard extends DetailsCard {
       text: fault && originText(fault),
       faults: active,
       body: html`${fault && strip ? this.#meanwhile(strip, fault) : nothing} ${service ? html`<p class="num">${service}</p>` : nothing}`,
-      actions: removal ? [this.#remove(removal), this.#watchBoth(removal)] : [],
+      actions: [fault && this.#showFault(fault), removal && [this.#remove(removal), this.#watchBoth(removal)]],
+    };
+  }
+
+  /** @param {StripFault} fault */
+  #showFault({ from, until }) {
+    const live = liveOf(this.state).tick;
+    return showMessages(this.app, { from, to: Math.min(live, Math.max(until ?? live, from + AFTERMATH_TICKS)) });
+  }
+
+  /** @returns {Content} */
+  #view() {
+    const { change, steps = [], hasFailed } = this.#findings;
+    const name = "View";
+    if (hasFailed) return { title: name, headline: TRAPPED };
+    if (change === null) return { title: name, headline: "This run has no such view." };
+    if (!change) return { title: name, text: "Replaying…", isBusy: true };
+    const hasChange = change.from !== change.until || steps.length > 0;
+    return {
+      name,
+      title: capitalised(change.name),
+      subtitle: `${hasChange ? "view change, from" : "from"} ${secondsText(change.from)}`,
+      headline: viewText(change),
+      text: hasChange ? VIEW_CHANGE : "A view has one primary, which orders all requests.",
+      body: momentList(this.app, steps),
+      actions: [showMessages(this.app, viewChangeRange(change, liveOf(this.state).tick))],
     };
   }
 
   /** What was seen while a fault lasted. Only an outage's own card proves a cause. @param {Strip} strip @param {StripFault} fault */
   #meanwhile(strip, fault) {
     const end = fault.until ?? strip.now;
-    const overlaps = (/** @type {Entry} */ { from, inspected }) => from <= end && (inspected?.tick ?? from) > fault.from;
-    const entries = listOf(strip).filter((entry) => entry.kind !== "fault" && overlaps(entry));
+    const overlaps = (/** @type {Entry} */ { from, inspected }) => from <= end && Math.max(from, inspected.tick) > fault.from;
+    const entries = listOf(strip).filter((entry) => !["fault", "view-change"].includes(entry.kind) && overlaps(entry));
     if (entries.length === 0 || end === fault.from) return nothing;
-    const more = entries.length - MEANWHILE_MAX;
+    // An embed has no list to lead to.
+    const shown = isEmbed ? entries : entries.slice(0, MEANWHILE_MAX);
+    const more = entries.length - shown.length;
     return html`<div>
       <h3>Meanwhile</h3>
-      ${this.#entries(entries.slice(0, MEANWHILE_MAX))}
-      ${more > 0 ? html`<button class="link soft" @click=${() => this.#open(LIST)}>Show ${more} more</button>` : nothing}
+      ${this.#entries(shown)}
+      ${more > 0 ? html`<button class="link soft" @click=${this.#showList}>Show ${more} more</button>` : nothing}
     </div>`;
   }
 
@@ -166,13 +204,9 @@ export class SpanCard extends DetailsCard {
     return html`<button class=${look} @click=${() => watchBoth(this.app, removal)}>Watch both runs</button>`;
   }
 
-  /** @param {Strip | null} strip @returns {Content} */
-  #list(strip) {
-    const unlisted = html`<p class="soft small">Brief random faults, such as lost packets, are not listed.</p>`;
-    return {
-      title: "What happened",
-      body: html`${this.#entries(strip ? listOf(strip) : [])} ${strip?.brief_faults.length ? unlisted : nothing}`,
-    };
+  #showList() {
+    this.app.store.route.setLevel("overview");
+    this.app.store.route.showPanel("list");
   }
 
   /** @param {Entry[]} entries */
@@ -181,14 +215,12 @@ export class SpanCard extends DetailsCard {
       tick: from,
       step: 0,
       text: kind === "outage" ? html`<b>${text}</b>` : text,
-      tone: kind === "fault" ? kind : null,
     }));
     return momentList(this.app, lines, (index) => this.#open(entries[index].inspected));
   }
 
-  /** @param {Inspected | null} inspected */
+  /** @param {Inspected} inspected */
   #open(inspected) {
-    if (!inspected) return;
     this.renderRoot.querySelector(".content")?.scrollTo(0, 0);
     this.app.store.selection.inspect(inspected);
   }
@@ -204,6 +236,14 @@ const faultIn = (strip, id) => strip?.faults.find((fault) => fault.id === id);
 function originText(fault) {
   const actor = fault.by ? ACTORS[fault.by] : "The replica stopped by itself";
   return `${actor} at ${secondsText(fault.from)}${fault.until === null ? "" : lengthText(fault)}.`;
+}
+
+/** @param {ViewChange} change */
+function viewText({ from, until, primary }) {
+  if (until === null) return "This view has no primary yet.";
+  const length = durationText(until - from);
+  if (primary === null) return `This view change was abandoned after ${length}.`;
+  return until === from ? `R${primary} is the primary of this view.` : `R${primary} became primary after ${length}.`;
 }
 
 /** @param {OutageCard} outage */

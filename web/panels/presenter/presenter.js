@@ -7,11 +7,10 @@ import { findStep } from "../../state/milestone-steps.js";
 import { hasChosenCard } from "../../state/navigation/layers.js";
 import { showsTable } from "../../state/store.js";
 import "../details/details.js";
-import "../executor/executor.js";
 import { guidedScreen, guidedStyles, isOnSteps, scrubber } from "../guided/screen.js";
 import "../stage/pair.js";
 import { Panel, shared } from "../panel.js";
-import "../stage/matrix.js";
+import "../logs/logs.js";
 import { presenterStyles } from "./styles.js";
 
 /** The smallest window that the screen fits, before it is magnified. */
@@ -30,7 +29,6 @@ export class Presenter extends Panel {
   /** Presses are handled in order, since a step takes a while. */
   #presses = Promise.resolve();
   #listeners = new AbortController();
-  #sizes = new ResizeObserver(() => requestAnimationFrame(() => this.#fit()));
 
   /** @override */
   connectedCallback() {
@@ -55,7 +53,6 @@ export class Presenter extends Panel {
   disconnectedCallback() {
     super.disconnectedCallback();
     this.#listeners.abort();
-    this.#sizes.disconnect();
     this.app.store.preferences.setCalm(matchMedia("(prefers-reduced-motion: reduce)").matches);
     if (document.fullscreenElement) void document.exitFullscreen();
   }
@@ -67,7 +64,7 @@ export class Presenter extends Panel {
   }
 
   get #hasTable() {
-    return showsTable(this.state, false);
+    return this.state.route.level !== "executor" && showsTable(this.state, false);
   }
 
   get #milestone() {
@@ -80,22 +77,22 @@ export class Presenter extends Panel {
     const { caption } = this.state.story;
     const { level } = this.state.route;
     const { beside, group } = this.state.run;
-    const view = beside
-      ? html`<vsr-pair .app=${app}></vsr-pair>`
-      : level === "executor"
-        ? html`<vsr-executor .app=${app}></vsr-executor>`
-        : html`<vsr-stage .app=${app} .hasTable=${this.#hasTable}></vsr-stage>`;
+    const view = beside ? html`<vsr-pair .app=${app}></vsr-pair>` : html`<vsr-stage .app=${app} .hasTable=${this.#hasTable}></vsr-stage>`;
+    // A slide has room for only one picture beside the cluster.
+    const hasTimeline = level !== "overview" && !this.#hasTable;
     const narration = html`<vsr-narration .app=${app} .milestone=${this.#milestone}></vsr-narration>`;
     const screen = guidedScreen(app, innerWidth < innerHeight ? "upright" : "wide", {
       words: narration,
-      picture: html`<div class="view">${view}</div>`,
-      table: beside || level === "executor" || !this.#hasTable ? nothing : html`<div class="guided-table"><vsr-matrix .app=${app}></vsr-matrix></div>`,
+      hasTimeline,
+      picture: html`<div class="view beside-lanes">${view}</div>`,
+      table: beside || !this.#hasTable ? nothing : html`<div class="guided-table"><vsr-logs .app=${app}></vsr-logs></div>`,
       details: hasChosenCard(this.state) ? html`<vsr-details .app=${app}></vsr-details>` : null,
       status: html`<vsr-verdict labelled .app=${app}></vsr-verdict>
         ${group === null ? nothing : html`<span class="soft small">${group === "meta" ? "" : "topic "}${groupText(group)}</span>`}
         <vsr-latest-requests .app=${app}></vsr-latest-requests>${caption ? narration : nothing}`,
       tools: html`<nav aria-label="Presenter controls">
         ${caption && BEFORE_CARD.includes(caption.step) ? nothing : html`${this.#button("Back", () => this.#press(-1))}${this.#button("Next", () => this.#press(1))}`}
+        ${hasTimeline ? this.#button("Hide timeline", () => app.store.route.setLevel("overview")) : nothing}
         ${this.#button("Keys", () => app.store.route.showDialog("keys"))}
         ${document.fullscreenEnabled && !document.fullscreenElement ? this.#button("Full screen", enterFullScreen) : nothing}
         ${this.#button("Exit", () => this.#leave())}
@@ -124,15 +121,6 @@ export class Presenter extends Panel {
     const { width, height } = innerWidth < innerHeight ? PORTRAIT : LANDSCAPE;
     this.style.setProperty("--replicas", String(this.state.run.frame?.replica_count ?? 3));
     this.style.setProperty("--scale", String(Math.min(innerWidth / width, innerHeight / height)));
-    // Observing anew reports the size at once.
-    this.#sizes.disconnect();
-    for (const part of this.renderRoot.querySelectorAll(".view, vsr-executor")) this.#sizes.observe(part);
-  }
-
-  #fit() {
-    const executor = /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("vsr-executor"));
-    const view = executor?.parentElement;
-    if (executor && view) executor.style.scale = String(Math.min(view.clientWidth / executor.offsetWidth, view.clientHeight / executor.offsetHeight));
   }
 
   #onKey = (/** @type {KeyboardEvent} */ event) => {

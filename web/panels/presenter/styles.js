@@ -49,6 +49,7 @@ export const presenterStyles = css`
   }
   nav {
     display: flex;
+    flex-wrap: wrap;
     font-size: 12px;
     white-space: nowrap;
   }
@@ -58,15 +59,6 @@ export const presenterStyles = css`
   }
   .view {
     grid-template-columns: minmax(0, 1fr);
-  }
-  /* The Executor view takes the height that it needs, and is then scaled to fit. */
-  vsr-executor {
-    --phases-wrap: wrap;
-    position: absolute;
-    width: 860px;
-    height: auto;
-    contain: none;
-    transform-origin: 0 0;
   }
   .messages {
     position: absolute;

@@ -16,11 +16,13 @@ import { withSource } from "../../pure/story/url.js";
 import { lengthOf } from "../../state/clip/captions.js";
 import { clipChoices } from "../../state/clip/choices.js";
 import { CLIP_MS_MAX, storyboardOf } from "../../state/clip/storyboard.js";
+import { addTimeline } from "../../state/clip/timeline.js";
 import { messageOf } from "../../state/errors.js";
 import { branchOf, liveOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { exportStyles } from "./export-styles.js";
 import "./public-address.js";
+import { levelPicture } from "./scenes.js";
 
 /**
  * @typedef {import("../../state/clip/choices.js").Clip} Clip
@@ -116,7 +118,7 @@ export class ClipExport extends Panel {
   #ticks = { from: "", to: "" };
   /** @type {import("../../pure/stage/palette.js").Look} */
   #look = document.documentElement.dataset.theme === "dark" ? "dark" : "light";
-  #isDetailed = false;
+  #options = { isDetailed: false, hasTimeline: false };
   /** @type {Plan} */
   #plan = {};
   #planned = Promise.resolve();
@@ -131,6 +133,7 @@ export class ClipExport extends Panel {
   /** @override */
   connectedCallback() {
     super.connectedCallback();
+    this.#options.hasTimeline = !this.state.story.caption && levelPicture(this.state) !== "clients";
     this.#replan(async (isWanted) => {
       // A frame drawn before the fonts arrive would differ from the rest.
       if (document.fonts.size === 0) await loadFonts();
@@ -203,16 +206,23 @@ export class ClipExport extends Panel {
       this.#look = value === "dark" ? "dark" : "light";
       this.#redraw();
     };
-    const toggleDetails = () => {
-      this.#isDetailed = !this.#isDetailed;
-      const { clip } = this.#plan;
-      if (clip) this.#replan(() => clip);
+    /** @type {(label: string, option: "isDetailed" | "hasTimeline", isHidden: boolean) => unknown} */
+    const checkbox = (label, option, isHidden) => {
+      const toggle = this.#edit(() => {
+        this.#options[option] = !this.#options[option];
+        const { clip } = this.#plan;
+        if (clip) this.#replan(() => clip);
+      });
+      return html`<label class="check" ?hidden=${isHidden}>
+        <input type="checkbox" .checked=${this.#options[option]} @change=${toggle} />${label}
+      </label>`;
     };
     return html`<fieldset class="fields" ?disabled=${!choices || this.#job !== null}>
       <label>Range<select @change=${this.#edit(choose)}>${options(ranges, this.#choice)}</select></label>
       ${tickField("From tick", "from")} ${tickField("To tick", "to")}
       <label>Theme<select @change=${this.#edit(setLook)}>${options({ light: "light", dark: "dark" }, this.#look)}</select></label>
-      <label class="check" ?hidden=${this.#choice === "story"}><input type="checkbox" @change=${this.#edit(toggleDetails)} />Detailed captions</label>
+      ${checkbox("Detailed captions", "isDetailed", this.#choice === "story")}
+      ${checkbox("Include the timeline", "hasTimeline", this.state.story.caption !== null)}
     </fieldset>`;
   }
 
@@ -269,7 +279,12 @@ export class ClipExport extends Panel {
       if (!clip) return;
       plan.clip = clip;
       this.requestUpdate();
-      const storyboard = await storyboardOf({ ...clip.run, isDetailed: this.#isDetailed }, clip.range, isWanted, this.app.copies.open);
+      const { isDetailed, hasTimeline } = this.#options;
+      const { open } = this.app.copies;
+      const storyboard = await storyboardOf({ ...clip.run, isDetailed }, clip.range, isWanted, open);
+      if (hasTimeline && storyboard && "shots" in storyboard) {
+        await addTimeline(storyboard.shots, levelPicture(this.state), clip, isWanted, open);
+      }
       Object.assign(plan, storyboard);
       if (plan.fitsUntil !== undefined) throw new Error(TOO_LONG);
       if (isWanted()) this.#preview(lengthOf(plan.shots ?? []) / 2);

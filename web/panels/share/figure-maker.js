@@ -18,6 +18,7 @@ import { LAYERS } from "../../pure/share/figure.js";
 import { POSTER_SIZE, STEPS } from "../../pure/share/figure-poster.js";
 import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
 import { speedParameters } from "../../pure/speed.js";
+import { writeTable } from "../../pure/table/choice.js";
 import { FigureDraft } from "../../state/editor/figure-draft.js";
 import { messageOf } from "../../state/errors.js";
 import { Panel, shared } from "../panel.js";
@@ -27,7 +28,7 @@ import "./range-strip.js";
 
 /** @typedef {import("../../state/editor/figure-draft.js").Made} Made */
 
-const FIGURE_VIEWS = /** @type {const} */ (["cluster", "clients", "messages", "executor", "crashes", "experiment"]);
+const FIGURE_VIEWS = /** @type {const} */ (["cluster", "logs", "clients", "charts", "messages", "executor", "crashes", "experiment"]);
 const TOOLS = ["crash", "restart", "partition", "clog", "heal"];
 const TEXT_MAX = 160;
 const WRITES_OFFERED = 4;
@@ -99,7 +100,8 @@ export class FigureMaker extends Panel {
   connectedCallback() {
     super.connectedCallback();
     const { options, recording } = this.#draft;
-    if (!recording) options.show = this.#views.find((view) => view === viewOf(this.state.route)) ?? "cluster";
+    const picture = this.state.selection.table ? "logs" : "cluster";
+    if (!recording) options.show = this.#views.find((view) => view === viewOf(this.state.route)) ?? picture;
     this.#making = this.#draft.record(this.app, () => this.isConnected).catch(this.#fail);
     this.#edit(() => {});
   }
@@ -129,11 +131,12 @@ export class FigureMaker extends Panel {
     this.#making = this.#making.then(remake).catch(this.#fail);
   }
 
-  /** A figure has the page's speed, and its experiment. */
+  /** A figure has the page's speed, its experiment, and its choice of Logs or Disks. */
   #pageOptions() {
     const query = new URLSearchParams(speedParameters(this.state.playback));
     const request = this.#draft.options.show === "experiment" && this.state.jobs.experimentState?.request;
     if (request) writeExperiment(request, "", query);
+    if (this.#draft.options.show === "logs") writeTable(this.state.selection.table, query);
     return Object.fromEntries(query);
   }
 

@@ -3,18 +3,39 @@
 import { css, html, nothing } from "lit";
 import { facesInline } from "../../browser/fonts.js";
 import { pngOf, save, svgFile } from "../../browser/picture-files.js";
-import { logPictureOf } from "../../pure/share/log-picture.js";
 import { captionedStill, detailedPictureOf } from "../../pure/share/picture.js";
 import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
-import { stripPictureOf } from "../../pure/strip/picture.js";
+import { PALETTES } from "../../pure/stage/palette.js";
 import { verdictOf } from "../../pure/verdict.js";
-import { wholeStrip } from "../../state/strip.js";
+import { PictureReader } from "../../state/analysis/picture-reader.js";
+import { tableChoice } from "../../state/store.js";
 import { shared, Panel } from "../panel.js";
 import { exportStyles } from "./export-styles.js";
+import { levelPicture, sceneOf } from "./scenes.js";
 
 /** @typedef {import("../../pure/share/slide.js").SlideSize} SlideSize */
 
-const SUBJECTS = { stage: "Cluster", logs: "Logs", strip: "Run strip" };
+const SUBJECTS = {
+  stage: "Cluster",
+  logs: "Logs",
+  disks: "Disks",
+  clients: "Overview",
+  charts: "Overview with charts",
+  messages: "Messages",
+  executor: "Tasks",
+};
+
+/**
+ * @param {Readonly<import("../../state/store.js").State>} state
+ * @returns {keyof typeof SUBJECTS} what the visitor has chosen to look at
+ */
+function shownSubject(state) {
+  const { route, selection } = state;
+  const isFree = route.screen === "free";
+  if (isFree && selection.table) return selection.table.mode === "disk" ? "disks" : "logs";
+  const level = levelPicture(state);
+  return level !== "clients" || (isFree && route.range) ? level : "stage";
+}
 
 /**
  * @param {Readonly<import("../../state/store.js").State>} state
@@ -44,6 +65,7 @@ export class ImageExport extends Panel {
   #theme = document.documentElement.dataset.theme === "dark" ? "dark" : "light";
   /** @type {SlideSize} */
   #size = "post";
+  #reader = new PictureReader(() => this.requestUpdate());
   #hasCaption = true;
   #fontFaces = "";
   #status = "";
@@ -53,7 +75,7 @@ export class ImageExport extends Panel {
   /** @override */
   connectedCallback() {
     super.connectedCallback();
-    if (this.state.route.screen === "free" && this.state.selection.table) this.#subject = "logs";
+    this.#subject = shownSubject(this.state);
     void facesInline().then((faces) => {
       this.#fontFaces = faces;
       this.requestUpdate();
@@ -67,15 +89,31 @@ export class ImageExport extends Panel {
     this.#shown = { svg: "", address: "" };
   }
 
+  /** @param {string} sentence @returns {Parameters<typeof slideOf>[0]["draw"] | null} null until it has been read */
+  #painter(sentence) {
+    const { app, state } = this;
+    const { frame, packets, forecast } = state.run;
+    const subject = this.#subject;
+    if (!frame) return null;
+    if (subject === "stage") {
+      const still = captionedStill(frame, packets, app.now.ticks, { sentence, forecast });
+      return (form) => detailedPictureOf(frame, still, form);
+    }
+    const name = subject === "disks" ? "logs" : subject;
+    const choice = { ...tableChoice(state) };
+    if (subject === "disks") choice.mode = "disk";
+    else if (choice.mode === "disk" || choice.mode === null) choice.mode = "logs";
+    const paint = this.#reader.painter(app, name, { ...sceneOf(state, name), choice });
+    return paint && ((form) => paint({ ...form, colours: PALETTES[form.look] }));
+  }
+
   #picture() {
-    const { frame, packets, forecast } = this.state.run;
+    const { frame } = this.state.run;
     const { caption } = this.state.story;
     if (!frame) return null;
     const words = this.#hasCaption && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
-    const still = captionedStill(frame, packets, this.app.now.ticks, { sentence: `${words.title} ${words.text}`, forecast });
-    const strip = this.#subject === "strip" && wholeStrip(this.app);
-    /** @type {Parameters<typeof slideOf>[0]["draw"]} */
-    const draw = (form) => (strip ? stripPictureOf(strip, form) : this.#subject === "logs" ? logPictureOf(frame, form) : detailedPictureOf(frame, still, form));
+    const draw = this.#painter(`${words.title} ${words.text}`);
+    if (!draw) return null;
     return slideOf({ title: words.title, text: words.text, look: this.#theme, size: this.#size, verdict: verdictOf(frame), faces: this.#fontFaces, draw });
   }
 
@@ -91,7 +129,6 @@ export class ImageExport extends Panel {
   /** @override */
   render() {
     const picture = this.#picture();
-    if (!picture) return nothing;
     const choice = (
       /** @type {string} */ label,
       /** @type {Record<string, string>} */ names,
@@ -115,10 +152,10 @@ export class ImageExport extends Panel {
             : nothing
         }
       </div>
-      <img class="preview" alt="Preview" src=${this.#addressOf(picture.svg)} />
+      ${picture ? html`<img class="preview" alt="Preview" src=${this.#addressOf(picture.svg)} />` : html`<div class="preview"></div>`}
       <div class="row ${isPngOnly ? "" : "copy"}">
-        <button class="main" @click=${() => this.#save(picture, "png")}>Save as PNG</button>
-        <button ?hidden=${isPngOnly} @click=${() => this.#save(picture, "svg")}>Save as SVG</button>
+        <button class="main" ?disabled=${!picture} @click=${() => this.#save("png")}>Save as PNG</button>
+        <button ?hidden=${isPngOnly} ?disabled=${!picture} @click=${() => this.#save("svg")}>Save as SVG</button>
         <span role="status">${this.#status}</span>
       </div>`;
   }
@@ -130,11 +167,10 @@ export class ImageExport extends Panel {
     this.requestUpdate();
   }
 
-  /**
-   * @param {{ svg: string, width: number, height: number }} picture
-   * @param {"png" | "svg"} kind
-   */
-  async #save(picture, kind) {
+  /** @param {"png" | "svg"} kind */
+  async #save(kind) {
+    const picture = this.#picture();
+    if (!picture) return;
     try {
       save(kind === "png" ? await pngOf(picture) : svgFile(picture.svg), imageName(this.state, kind));
       this.#status = "Saved.";

@@ -3,21 +3,23 @@
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { live } from "lit/directives/live.js";
-import { viewOf } from "../../pure/routes.js";
+import { timelineView, viewOf } from "../../pure/routes.js";
 import { copyText } from "../../browser/clipboard.js";
 import { publicUrl } from "../../browser/public-address.js";
 import { shareUrl } from "../../browser/share-url.js";
 import { viewQuery } from "../../browser/view-query.js";
 import { writeExperiment } from "../../pure/analysis/experiment.js";
-import { AUTOMATIC, cuedTable, tableCues, writeTable } from "../../pure/table/choice.js";
+import { tableCues, writeTable } from "../../pure/table/choice.js";
 import { comparisonOf } from "../../pure/comparison.js";
 import { CONTROLS, controlsIn, isFreeRun } from "../../pure/embed-options.js";
 import { EMBEDDABLE, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { mergeLink, runOf, valueIn } from "../../pure/link.js";
-import { posterCode } from "../../pure/share/poster-code.js";
+import { isPicture } from "../../pure/share/pictures.js";
+import { experimentCode, pictureCoder, posterCode, SKETCH_LENGTH_MAX } from "../../pure/share/poster-code.js";
 import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
 import { captionedStill } from "../../pure/share/picture.js";
 import { codeOf } from "../../pure/share/still-code.js";
+import { PictureReader } from "../../state/analysis/picture-reader.js";
 import { linkOf } from "../../state/branches.js";
 import { messageOf } from "../../state/errors.js";
 import { stillAt } from "../../state/preview-still.js";
@@ -26,6 +28,7 @@ import { Panel, shared } from "../panel.js";
 import { imageName } from "./portrait.js";
 import { exportStyles } from "./export-styles.js";
 import "./public-address.js";
+import { sceneOf } from "./scenes.js";
 
 /** @typedef {import("../../pure/share/snippets.js").FileKind} FileKind */
 
@@ -72,6 +75,8 @@ export class Post extends Panel {
   #compare = "";
   #second = { still: "", error: "" };
   #message = "";
+  /** By view. @type {Record<string, PictureReader>} */
+  #readers = {};
 
   /** @override */
   connectedCallback() {
@@ -94,7 +99,7 @@ export class Post extends Panel {
 
   /** @returns {string} the run's picture and level, as a value of `show` */
   #shownViews() {
-    const { level } = this.state.route;
+    const level = timelineView(this.state.route);
     const { table } = this.state.selection;
     if (level !== "overview") return table ? `${level} logs` : level;
     return table || this.#storyShowsLogs ? "cluster logs" : "cluster";
@@ -236,7 +241,7 @@ export class Post extends Panel {
 
   /** @returns {string | null} the URL of the frame */
   #address() {
-    const { frame, packets, rows, group, forecast } = this.state.run;
+    const { frame, packets, group, forecast } = this.state.run;
     const { now } = this.app;
     if (!frame) return null;
     const experiment = this.#views.includes("experiment") ? this.state.jobs.experimentState : null;
@@ -250,11 +255,11 @@ export class Post extends Panel {
       const planted = new URLSearchParams(viewQuery(this.state, "bug"));
       for (const [key, value] of planted) if (key === "bug" || key === "first") query.set(key, value);
     }
-    const choice = this.state.selection.table ?? cuedTable(branchOf(this.state)?.telling?.cues, this.state.story.caption) ?? AUTOMATIC;
-    const moment = { frame, rows, seconds: now.series()?.seconds ?? [], choice, tables: now, experiment };
     const { title = "", text = "" } = this.state.story.caption ?? {};
     const cluster = captionedStill(frame, packets, now.ticks, { sentence: `${title}. ${text}`, forecast });
-    query.set("still", posterCode(this.#views, moment, codeOf(cluster), this.#second.still));
+    const compare = this.#views.includes("compare") ? this.#second.still : "";
+    const others = { compare, experiment: experimentCode(experiment), ...this.#sketches() };
+    query.set("still", posterCode(codeOf(cluster), others));
     if (this.#theme !== "auto") query.set("theme", this.#theme);
     query.set("caption", this.#caption);
     if (this.#views.join(" ") !== "cluster" || this.#storyShowsLogs) query.set("show", this.#views.join(" "));
@@ -262,11 +267,23 @@ export class Post extends Panel {
     const poll = this.#views.includes("executor") && new URLSearchParams(viewQuery(this.state, "executor")).get("poll");
     if (poll) query.set("poll", poll);
     if (this.#views.includes("logs")) writeTable(this.state.selection.table, query);
-    const follow = new URLSearchParams(viewQuery(this.state)).get("follow");
+    const { follow, range, view = "clients" } = Object.fromEntries(new URLSearchParams(viewQuery(this.state)));
+    if (range && this.#views.some((name) => name === view)) query.set("range", range);
     if (follow) query.set("follow", follow);
     if (group !== null) query.set("group", group);
     if (this.#controls !== null) query.set("controls", this.#controls);
     return address.href;
+  }
+
+  /** @returns {Record<string, string>} the poster's code for each picture that has been read */
+  #sketches() {
+    const views = this.#views.filter(isPicture);
+    const codes = views.map((view) => {
+      this.#readers[view] ??= new PictureReader(() => this.requestUpdate());
+      const paint = this.#readers[view].painter(this.app, view, sceneOf(this.state, view));
+      return [view, paint ? pictureCoder(view, paint)(SKETCH_LENGTH_MAX / views.length) : ""];
+    });
+    return Object.fromEntries(codes);
   }
 
   async #loadSecondRun() {

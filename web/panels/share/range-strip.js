@@ -1,14 +1,15 @@
 /** The run strip of the Figure tab. A drag chooses the figure's range, and a press adds a step. The steps' sliders do the same by keyboard. */
 
 import { css, html, LitElement } from "lit";
-import { drawStripRange } from "../../pure/figure/forms.js";
 import { at, BOLD, line, tag, text } from "../../pure/stage/svg.js";
-import { gutterOf, KEY_HEIGHT, outageRows, stripHeight } from "../../pure/strip/draw.js";
+import { gutterOf } from "../../pure/strip/bar.js";
+import { drawOverview, overviewHeight } from "../../pure/strip/draw.js";
+import { KEY_HEIGHT } from "../../pure/strip/key.js";
 import "../picture.js";
 
 /** @typedef {import("../../pure/figure/forms.js").Range} Range */
 
-const LANE = 13;
+const LANE = 15;
 /** The row of the steps' numbers. */
 const TOP = 20;
 /** A pointer that moves less than this is pressing. */
@@ -43,7 +44,7 @@ export class RangeStrip extends LitElement {
   /** @override */
   render() {
     const { strip } = this.recording;
-    const height = TOP + stripHeight(strip.replicas, LANE, outageRows(strip)) + KEY_HEIGHT;
+    const height = TOP + overviewHeight([{ strip }], LANE) + KEY_HEIGHT;
     return html`<vsr-picture .minHeight=${height} .draw=${(/** @type {import("../../pure/figure/forms.js").Form} */ form) => this.#draw(form)}
       @pointerdown=${this.#pressed} @pointermove=${this.#moved} @pointerup=${this.#released} @pointercancel=${this.#released}></vsr-picture>`;
   }
@@ -51,10 +52,10 @@ export class RangeStrip extends LitElement {
   /** @param {import("../../pure/figure/forms.js").Form} form */
   #draw(form) {
     const [{ strip, axis }, { width, height, colours }] = [this.recording, form];
-    const gutter = gutterOf(width);
-    const x = (/** @type {number} */ tick) => gutter + ((tick - axis.from) / (axis.to - axis.from)) * (width - gutter - 2);
+    const drawing = drawOverview({ runs: [{ strip }], range: axis }, { width: width - 2, height: height - TOP, colours });
+    const x = (/** @type {number} */ tick) => drawing.xOf({ tick, step: 0 });
     const { from, to } = this.#dragged ?? { from: this.ticks[0], to: this.ticks[this.ticks.length - 1] };
-    const bottom = height - KEY_HEIGHT - 14;
+    const bottom = TOP + drawing.bottom;
     const frame = {
       x: x(from),
       y: TOP,
@@ -73,7 +74,7 @@ export class RangeStrip extends LitElement {
       const number = tag("circle", { r: 8, fill: colours.ink }) + text(0, index + 1, 11.5, colours.on, BOLD);
       return line(`M${centre} 14L${x(tick)} ${TOP}V${bottom}`, colours.ink, 1) + at({ x: centre, y: 8 }, number);
     });
-    return at({ x: 0, y: TOP }, drawStripRange(strip, axis, { ...form, height: height - TOP })) + tag("rect", frame) + steps.join("");
+    return at({ x: 0, y: TOP }, drawing.markup) + tag("rect", frame) + steps.join("");
   }
 
   /** @param {number} clientX */

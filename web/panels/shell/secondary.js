@@ -2,13 +2,11 @@
 
 import { lazy } from "../lazy.js";
 
-export const charts = lazy("the charts", () => import("../timeline/charts.js"));
-export const diagram = lazy("the message diagram", () => import("../timeline/diagram.js"));
-export const executor = lazy("the tasks", () => import("../executor/executor.js"));
+export const timeline = lazy("the timeline", () => import("../timeline/timeline.js"));
 export const experiment = lazy("the experiment", () => import("../bugs/experiment.js"));
 export const freePlay = lazy("the panel", () => import("../free-play/index.js"));
 export const plant = lazy("the search", () => import("../bugs/plant.js"));
 export const probability = lazy("the failure probability", () => import("../bugs/probability-strip.js"));
-export const logTable = lazy("the log table", () => import("../stage/matrix.js"));
+export const logTable = lazy("the logs", () => import("../logs/logs.js"));
 export const pair = lazy("the side-by-side view", () => import("../stage/pair.js"));
 export const freePlayScreen = lazy("free play", () => import("../free-play/free-play.js"));

@@ -3,27 +3,35 @@
 import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import "../stage/stage.js";
-import { charts, diagram, executor, experiment, freePlay, plant } from "./secondary.js";
+import { experiment, freePlay, plant, timeline } from "./secondary.js";
 
 /** @typedef {import("../panel.js").App} App */
 
+/** An embed's scrubber is in its footer. @param {App} app @param {import("../../pure/routes.js").Level} level */
+function fixedTimeline(app, level, charts = false) {
+  return timeline(html`<vsr-timeline .app=${app} level=${level} .charts=${charts} .hasBar=${false}></vsr-timeline>`);
+}
+
 /**
- * `controls` are the fault tools that an embed allows, and `hasTable` says that the log table is shown too.
+ * `controls` are the fault tools that an embed allows, and `hasTable` says that the logs picture is shown too.
  * @type {Record<import("../../pure/share/embed-views.js").ViewName, (app: App, controls: string[] | null, hasTable?: boolean) => unknown>}
  */
 export const RENDER = {
   cluster: (app, controls, hasTable) => html`<vsr-stage .app=${app} .controls=${controls} .hasTable=${hasTable}></vsr-stage>`,
   compare: (app, controls) => html`<vsr-pair .app=${app} .controls=${controls}></vsr-pair>`,
-  messages: (app) => diagram(html`<vsr-diagram .app=${app}></vsr-diagram>`),
-  charts: (app) => charts(html`<vsr-charts .app=${app}></vsr-charts>`),
-  executor: (app) => executor(html`<vsr-executor .app=${app}></vsr-executor>`),
+  messages: (app) => fixedTimeline(app, "messages"),
+  charts: (app) => fixedTimeline(app, "overview", true),
+  executor: (app) => fixedTimeline(app, "executor"),
   experiment: (app) => experiment(html`<vsr-experiment .app=${app}></vsr-experiment>`),
   bug: (app) => plant(html`<vsr-plant .app=${app}></vsr-plant>`),
   crashes: (app) => html`<vsr-crashes .app=${app}></vsr-crashes>`,
-  clients: (app) => freePlay(html`<vsr-clients .app=${app}></vsr-clients>`),
+  clients: (app) =>
+    timeline(html`<vsr-timeline .app=${app} level="overview" .charts=${false}>
+      ${freePlay(html`<vsr-totals .app=${app}></vsr-totals>`)}
+    </vsr-timeline>`),
   summary: (app) => html`<vsr-account alone .app=${app}></vsr-account>`,
   logs(app) {
     const { beside } = app.store.state.run;
-    return html`<vsr-matrix .app=${app}></vsr-matrix>${beside && keyed(beside, html`<vsr-matrix .app=${beside.app} inert></vsr-matrix>`)}`;
+    return html`<vsr-logs .app=${app}></vsr-logs>${beside && keyed(beside, html`<vsr-logs .app=${beside.app} inert></vsr-logs>`)}`;
   },
 };

@@ -78,14 +78,15 @@ export class ActiveFaults extends FaultPanel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.run.frame, state.story.caption, isStoryOnly(state)];
+    return [state.run.frame, state.story.caption, state.selection.table, isStoryOnly(state)];
   }
 
   /** @override */
   render() {
     const { faults } = this.app.tools;
     // On a touch screen, dragging scrolls instead of partitioning.
-    const canPartition = this.allows("partition") && !matchMedia("(pointer: coarse)").matches && (this.state.run.frame?.replica_count ?? 0) > 1;
+    const canDrag = this.state.selection.table === null && !matchMedia("(pointer: coarse)").matches;
+    const canPartition = canDrag && this.allows("partition") && (this.state.run.frame?.replica_count ?? 0) > 1;
     const hasDamage = this.state.run.frame?.replicas.some(({ log }) => log.some(isDamaged));
     // Random loss has no chip, so “no active faults” would be false.
     const loss = this.state.run.frame?.faults.loss_per_million ?? 0;

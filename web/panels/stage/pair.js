@@ -3,13 +3,13 @@
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { firstDivergentOp } from "../../pure/analysis/divergence.js";
+import { showsTable } from "../../state/store.js";
 import { figure, shared, Panel } from "../panel.js";
-import "./matrix.js";
+import "../logs/logs.js";
 import "./stage.js";
-import { diagram } from "../shell/secondary.js";
 import { shownVerdict, verdictIcon, verdictStyles } from "../shell/verdict.js";
 
-/** Both clusters, with their logs. */
+/** The same picture of both runs. */
 export class Pair extends Panel {
   /** @override */
   static styles = [
@@ -23,7 +23,8 @@ export class Pair extends Panel {
       }
       section {
         display: grid;
-        grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr);
+        grid-template: auto / minmax(0, 1fr);
+        grid-auto-rows: minmax(0, 1fr);
         min-width: 0;
         min-height: 0;
       }
@@ -46,16 +47,13 @@ export class Pair extends Panel {
         color: var(--verdict);
         font-size: 14px;
       }
-      vsr-matrix {
+      vsr-stage + vsr-logs {
         border-top: 1px solid var(--rule);
       }
-      .both {
-        grid-column: 1 / 3;
-        grid-template-rows: auto auto minmax(0, 1fr);
-      }
       .first {
-        grid-column: 1 / 3;
-        padding: 5px 20px;
+        grid-column: 1 / -1;
+        padding: 5px calc(20px + var(--switch-width, 0px)) 5px 20px;
+        min-height: min(37px, var(--switch-width, 0px));
         border-top: 1px solid var(--rule);
         font-size: 14px;
         line-height: 1.3;
@@ -65,9 +63,6 @@ export class Pair extends Panel {
       .later {
         visibility: hidden;
       }
-      .both .first {
-        border: 0;
-      }
       .close {
         margin: -5px -9px 0 auto;
         padding: 0;
@@ -75,7 +70,7 @@ export class Pair extends Panel {
         min-height: 28px;
       }
       @media (max-width: 820px), (max-height: 700px) {
-        vsr-matrix {
+        vsr-stage + vsr-logs {
           display: none;
         }
         .head {
@@ -87,22 +82,12 @@ export class Pair extends Panel {
         :host {
           grid-template: repeat(2, minmax(0, 1fr)) auto / minmax(0, 1fr);
         }
-        .both,
-        .first {
-          grid-column: 1;
-        }
-        .both {
-          grid-row: 1 / 3;
-        }
         section + section {
           border-left: 0;
           border-top: 1px solid var(--rule);
         }
       }
       @media ${figure} {
-        vsr-matrix {
-          display: none;
-        }
         .head {
           min-height: 22px;
           padding: 2px 10px 0;
@@ -133,13 +118,27 @@ export class Pair extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.run.frame, state.run.beside, state.route.level, state.route.screen, state.playback.figure];
+    return [state.run.frame, state.run.beside, state.playback.figure, state.route.screen, showsTable(state, false)];
+  }
+
+  /**
+   * In free play, Logs and Disks take the cluster's place. An embed has them as a view of their own.
+   * @param {unknown} app of either run
+   * @param {number | null} divergence
+   */
+  #picture(app, divergence) {
+    const hasLogs = !isEmbed && showsTable(this.state, false);
+    const isSwitched = hasLogs && this.state.route.screen === "free";
+    // The second run only follows the first.
+    const isInert = app !== this.app;
+    const cluster = html`<vsr-stage .app=${app} .isHalf=${true} .controls=${this.controls} ?inert=${isInert}></vsr-stage>`;
+    const logs = html`<vsr-logs .app=${app} .divergence=${divergence} ?switched=${isSwitched} ?inert=${isInert}></vsr-logs>`;
+    return html`${isSwitched ? nothing : cluster}${hasLogs ? logs : nothing}`;
   }
 
   /** @override */
   render() {
     const { frame, beside } = this.state.run;
-    const { level, screen } = this.state.route;
     const other = beside?.app.store.state.run.frame;
     if (!frame || !beside || !other) return nothing;
     const parted = frame.tick === other.tick ? firstDivergentOp(frame, other) : null;
@@ -151,20 +150,10 @@ export class Pair extends Panel {
       parting && !this.state.playback.figure
         ? html`<p class="first ${frame.tick < parting.tick ? "later" : ""}">The runs diverge at <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>: ${eventText(parting.here)} in the first run, ${eventText(parting.there)} in the second.</p>`
         : nothing;
-    // Free play has the messages of both runs in its timeline.
-    if (level === "messages" && (isEmbed || screen !== "free")) {
-      return html`<section class="both" aria-label="${here}, and ${there}">
-        <div class="head"><h2>${here}</h2>${stateOf(this.state, parted)}<span class="soft">above</span><h2>${there}</h2>${stateOf(beside.app.store.state, parted)}<span class="soft">below</span>${close}</div>
-        ${first}
-        ${diagram(html`<vsr-diagram .app=${this.app}></vsr-diagram>`)}
-      </section>`;
-    }
-    // The second run only follows the first, so it is inert.
     return html`
       <section aria-label=${here}>
         <div class="head"><h2>${here}</h2>${stateOf(this.state, parted)}</div>
-        <vsr-stage .app=${this.app} .isHalf=${true} .controls=${this.controls}></vsr-stage>
-        <vsr-matrix .app=${this.app} .parted=${parted || null}></vsr-matrix>
+        ${this.#picture(this.app, parted || null)}
       </section>
       <section aria-label=${there}>
         <div class="head">
@@ -172,8 +161,7 @@ export class Pair extends Panel {
           ${stateOf(beside.app.store.state, parted)}
           ${close}
         </div>
-        <vsr-stage .app=${beside.app} .isHalf=${true} inert></vsr-stage>
-        <vsr-matrix .app=${beside.app} .parted=${parted || null} inert></vsr-matrix>
+        ${this.#picture(beside.app, parted || null)}
       </section>
       ${first}
     `;

@@ -42,13 +42,16 @@ export function shownDecision(state, frame, still, pacer) {
   // It would cover the targets of a tool.
   if (state.selection.tool) return undefined;
   const sentence = state.playback.milestone?.title ?? cardSentence(state);
-  const decision = pacer.choose(candidatesOf(frame, still), viewingOf(state), sentence, performance.now());
+  const { target } = state.selection;
+  const candidates = candidatesOf(frame, still);
+  const selected = candidates.filter(({ event }) => target.kind === "replicas" && event && event === target.event);
+  const decision = pacer.choose([...selected, ...candidates], viewingOf(state), sentence, performance.now());
   // One that is still being read may belong to the run before.
   return decision && decision.replica < frame.replica_count ? decision : undefined;
 }
 
 /** @param {Readonly<import("../../state/store.js").State>} state */
-function cardSentence(state) {
+export function cardSentence(state) {
   const { caption } = state.story;
   const story = branchOf(state)?.telling;
   const words = caption && (lingeringCard(caption, story) ?? caption);

@@ -17,6 +17,7 @@ import { DecisionPacer } from "../../pure/decisions/pacer.js";
 import { MemoTable } from "../../pure/memo.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { layersOf } from "../../pure/stage/layers.js";
+import { isBusy } from "../../pure/stage/logs.js";
 import { outlooksOf } from "../../pure/stage/forecast.js";
 import { splitOf, splitText } from "../../pure/stage/sides.js";
 import { blend, entryAt } from "../../pure/stage/stage-motion.js";
@@ -40,6 +41,8 @@ const legend = lazy("the legend", () => import("./legend.js"));
 const TRANSITION_MS = 380;
 /** When idle time is skipped, and from this many ticks a second, random partitions come and go too fast to move replicas for each. */
 const FAST_PACE = 20;
+/** From this pace on, a busy cluster's logs change too fast to read, and only its packets are painted in every frame. */
+const BLUR = { pace: 50, redrawMs: 100 };
 const LEGEND_WIDTH = 480;
 /** How far the Legend button reaches from its corner. */
 const LEGEND_BUTTON = { x: 66, y: 25 };
@@ -82,13 +85,17 @@ export class Stage extends FaultPanel {
     super();
     /** One of two stages side by side. */
     this.isHalf = false;
-    /** Whether the log table is shown with it. */
+    /** Whether the logs picture is shown with it. */
     this.hasTable = false;
   }
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.run.frame, state.selection.target, state.selection.tool, state.selection.lit, state.playback.isPlaying, state.run.forecast, state.run.lastStep, isStoryOnly(state), state.story.caption, state.playback.milestone, state.selection.table, followedOp(state), state.playback.figure, state.playback.sharedViewing];
+    const { frame, branch } = state.run;
+    const { isPlaying, isAutoPace, pace } = state.playback;
+    const isBlurred = isPlaying && !isAutoPace && pace >= BLUR.pace && frame !== null && isBusy(frame);
+    const moment = isBlurred ? Math.floor(performance.now() / BLUR.redrawMs) : frame;
+    return [moment, branch, state.selection.target, state.selection.poll, state.selection.tool, state.selection.lit, state.playback.isPlaying, state.run.forecast, state.run.lastStep, isStoryOnly(state), state.story.caption, state.playback.milestone, state.selection.table, followedOp(state), state.playback.figure, state.playback.sharedViewing];
   }
 
   /** @override */
@@ -167,7 +174,7 @@ export class Stage extends FaultPanel {
     const isBegun = draft && (dragged || draft !== this.#firstDraft);
     const split = isBegun ? draft : this.app.tools.arrange(splitOf({ ...cluster, lanes }));
     // The same log is never shown twice. A table without a mode shows the logs, except during a view change.
-    const hasStrips = (this.hasTable || (this.isHalf && !this.state.playback.figure)) && (tableChoice(this.state).mode ?? "logs") === "logs";
+    const hasStrips = this.hasTable && (tableChoice(this.state).mode ?? "logs") === "logs";
     // A change of members can bring the note on quorums, and must not move the cluster.
     const hasNote = hasMinorityQuorum(frame) || hasHadSpares(frame);
     const hasTiles = this.#isGuided || (!this.state.playback.figure && ownWrite(frame) !== undefined);

@@ -26,7 +26,7 @@ export function nodeTargets({ store, tools }, frame, cluster, layout) {
   const { tool, target: selection } = store.state.selection;
   const { split } = layout;
   const quorums = split ? quorumsBySide(cluster, split) : [];
-  const selected = tool?.kind === "link" ? [tool.from] : selectedNodes(selection);
+  const selected = tool?.kind === "link" ? [tool.from] : [...selectedNodes(selection), ...polledNodes(store.state)];
   return [...nodeNames(frame.replica_count), ...nodeNames(frame.client_count, "c")].map((node) => {
     const { x, y } = placeOf(layout, node);
     const client = clientSize(layout, node);
@@ -40,8 +40,14 @@ export function nodeTargets({ store, tools }, frame, cluster, layout) {
   });
 }
 
+/** @param {Readonly<import("../panel.js").State>} state */
+function polledNodes({ selection: { target, poll } }) {
+  return target.kind === "poll" && poll?.replica !== undefined ? [String(poll.replica)] : [];
+}
+
 /** @param {import("../../state/slices/selection.js").Selection} selection */
 function selectedNodes(selection) {
+  if (selection.kind === "wait") return [selection.wait.lane];
   return selection.kind === "replicas" ? selection.ids.map(String) : selection.kind === "client" ? [`c${selection.id}`] : [];
 }
 

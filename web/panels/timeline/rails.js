@@ -1,4 +1,4 @@
-/** The other branches of the run, each as a rail under the run strip, on the same time axis. */
+/** The other branches of the run, each as a rail under the timeline. */
 
 import { css, html, nothing } from "lit";
 import { RAILS_MAX, railsOf } from "../../state/scale.js";
@@ -6,7 +6,9 @@ import { short, upright } from "../controls/sizes.js";
 import { figure } from "../panel.js";
 
 /** The room that a rail's name leaves for its button. */
-export const BUTTON_WIDTH = 92;
+const BUTTON_WIDTH = 92;
+/** No letter of a name is wider. */
+const LETTER_WIDTH = 12;
 
 export const railStyles = css`
   .rails {
@@ -67,9 +69,6 @@ export const railStyles = css`
       display: none;
     }
   }
-  :host([compact]) .rails {
-    display: none;
-  }
   @media ${figure} {
     .rails {
       display: none;
@@ -96,4 +95,15 @@ export function rails(app, x, end) {
     </button><button class="quiet beside" aria-label="Side by side with branch ${id}: ${name}" @click=${() => app.beside.openBranch(id)}>Side by side</button></div>`;
   };
   return html`<div class="rails" role="group" aria-label="Other branches">${others.map(rail)}</div>`;
+}
+
+/** Moves each rail's name left until it is whole. @param {ParentNode} root @param {number} width of the axis */
+export function placeRailNames(root, width) {
+  const room = width - BUTTON_WIDTH;
+  for (const name of /** @type {NodeListOf<HTMLElement>} */ (root.querySelectorAll(".rail b"))) {
+    const wanted = Number(name.dataset.left);
+    // Measuring costs a layout, and most names are far from the edge.
+    const isNear = wanted + (name.textContent ?? "").length * LETTER_WIDTH > room;
+    name.style.setProperty("left", `${Math.max(0, isNear ? Math.min(wanted, room - name.offsetWidth) : wanted)}px`);
+  }
 }

@@ -1,144 +1,99 @@
-/** The run strip as a scrubber. With `hasLanes` it follows the playhead in a long run, and its outages and faults open their cards. */
+/** The timeline: lanes of replicas over time at one of three levels, with the playhead and the whole-run bar. */
 
-import { css, html, nothing, svg } from "lit";
-import { shownHistory } from "../../pure/analysis/history.js";
-import { clockText } from "../../pure/format.js";
-import { comparePositions, positionText } from "../../pure/link.js";
-import { round } from "../../pure/stage/geometry.js";
-import { PAGE_COLOURS } from "../../pure/strip/marks.js";
-import { drawStrip, gutterOf, KEY_HEIGHT, outageRows, SLIM_HEIGHT, stripHeight } from "../../pure/strip/draw.js";
-import { LIST } from "../../pure/strip/spans.js";
-import { windowStart, windowTicks } from "../../pure/strip/time.js";
-import { historyOf } from "../../state/branches.js";
+import { html, nothing, svg } from "lit";
+import { keyed } from "lit/directives/keyed.js";
+import { secondsText } from "../../pure/format.js";
+import { LEVELS } from "../../pure/routes.js";
+import { gutterOf, PAGE_COLOURS } from "../../pure/strip/bar.js";
+import { WHOLE_RUN } from "../../pure/timeline/range.js";
 import { endOf } from "../../state/scale.js";
-import { inspectedOf, liveOf } from "../../state/store.js";
-import { wholeStrip, windowStrip } from "../../state/strip.js";
+import { liveOf } from "../../state/store.js";
+import { loadFailure } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
-import { BUTTON_WIDTH, railStyles, rails } from "./rails.js";
+import { drawn } from "./drawn.js";
+import { LaneInput } from "./lane-input.js";
+import { placeRailNames, railStyles, rails } from "./rails.js";
+import "./run-bar.js";
+import { slider } from "./slider.js";
+import { timelineStyles } from "./styles.js";
+import { Viewport } from "./viewport.js";
 
-/** The height of a replica's lane, and the share of the window's height that all of them aim for. */
-const LANE = { min: 13, max: 20, share: 0.15 };
-/** The width of the buttons beside the key. */
-const BUTTONS_WIDTH = 150;
-/** No letter of a label is wider. */
-const LETTER_WIDTH = 12;
-/** Half the width of a violation's marker. */
-const HEAD = 6;
-/** A press this near to a violation or a fault means it. */
-const REACH = { mouse: 7, touch: 14 };
-/** A pointer that moves less than this is tapping. */
-const TAP_SLOP = 10;
+/** @import { Level } from "../../pure/routes.js" */
+/** @import { Drawing, Range, Target } from "../../pure/timeline/types.js" */
+/** @import { State } from "../panel.js" */
+
+/** The room under the lanes, unless the drawing says where they end. */
+const AXIS_HEIGHT = 18;
+const POINTER_HINT = "Press a mark for its explanation, or twice to zoom in.";
+const KEYS_HINT = "Left and Right go to each mark, Up and Down skip messages and waits, and Enter opens the card.";
 
 export class Timeline extends Panel {
   /** @override */
-  static properties = { ...Panel.properties, hasLanes: { attribute: false }, room: { attribute: false } };
+  static properties = { ...Panel.properties, level: {}, charts: { attribute: false }, hasBar: { attribute: false } };
 
   /** @override */
-  static styles = [
-    shared,
-    railStyles,
-    css`
-      .scrub,
-      .second {
-        position: relative;
-        height: var(--height);
-        margin-left: var(--gutter);
-        user-select: none;
-        -webkit-user-select: none;
-      }
-      .scrub {
-        cursor: pointer;
-        touch-action: pan-y pinch-zoom;
-      }
-      .slim {
-        height: ${SLIM_HEIGHT}px;
-        border-radius: 7px;
-        overflow: hidden;
-        background: var(--sheet);
-        box-shadow: 0 0 0 1px var(--rule);
-      }
-      svg {
-        position: absolute;
-        inset: 0;
-        width: 100%;
-        height: 100%;
-        overflow: visible;
-        pointer-events: none;
-        direction: ltr;
-      }
-      .bad {
-        fill: var(--bad);
-        stroke: var(--sheet);
-        stroke-width: 1.5;
-        paint-order: stroke;
-      }
-      .future {
-        fill: var(--sheet);
-        fill-opacity: 0.45;
-      }
-      .followed {
-        fill: var(--mark);
-        stroke: var(--ink);
-        stroke-width: 1.4;
-      }
-      .hand {
-        fill: var(--ink);
-        stroke: var(--paper);
-        paint-order: stroke;
-      }
-      .buttons {
-        display: flex;
-        justify-content: end;
-        height: ${KEY_HEIGHT}px;
-      }
-      .buttons button {
-        min-height: 24px;
-        padding: 0 7px;
-        font-size: 13px;
-      }
-      .name {
-        margin-left: var(--gutter);
-        overflow: hidden;
-        text-overflow: ellipsis;
-        white-space: nowrap;
-      }
-    `,
-  ];
+  static styles = [shared, timelineStyles, railStyles];
 
-  #isDragging = false;
-  /** Where a pointer went down that has not yet shown whether it taps, scrubs or scrolls. @type {{ x: number, y: number } | null} */
-  #down = null;
-  /** In pixels, like everything that is drawn. */
-  #width = 360;
-  #isWhole = false;
-  /** Those that the whole run's outages need, so that scrubbing does not change the height. */
-  #rows = 1;
-  #range = { from: 0, until: 1 };
-  /** The last drawing and its inputs, since scrubbing moves only the playhead. */
-  #drawn = { inputs: /** @type {unknown[]} */ ([]), drawing: /** @type {import("../../pure/strip/draw.js").Drawing} */ ({ markup: "", targets: [] }) };
-  #resize = new ResizeObserver(([entry]) => {
-    if (!entry || entry.contentRect.width === 0 || entry.contentRect.width === this.#width) return;
-    this.#width = entry.contentRect.width;
-    this.requestUpdate();
-  });
+  /** @type {Viewport | null} */
+  #viewport = null;
+  #input = new LaneInput(this);
+  #size = { width: 360, height: 140 };
+  /** Rendering at once could resize the observed element again. */
+  #resize = new ResizeObserver(() => requestAnimationFrame(() => this.#measure()));
+  #wantedHeight = 0;
+  /** Whether the keyboard is on the targets. */
+  #hasCursor = false;
+  /** The top of what was last scrolled into view. @type {number | undefined} */
+  #revealed;
 
   constructor() {
     super();
-    this.hasLanes = false;
-    /** The height that the strip should fill. @type {number | null} */
-    this.room = null;
+    /** An embed's fixed level, in place of the route's. @type {Level | null} */
+    this.level = null;
+    /** Likewise for Overview's charts. @type {boolean | null} */
+    this.charts = null;
+    /** False where the screen has a scrubber of its own, and no branches. */
+    this.hasBar = true;
+  }
+
+  get viewport() {
+    const name = this.level ?? this.state.route.level;
+    if (this.#viewport?.name !== name) {
+      this.#viewport?.dispose();
+      this.#viewport = new Viewport(this.app, name, this.level !== null, () => this.requestUpdate());
+    }
+    return this.#viewport;
+  }
+
+  get #lanes() {
+    return /** @type {HTMLElement} */ (this.renderRoot.querySelector(".lanes"));
   }
 
   /** @override */
   connectedCallback() {
     super.connectedCallback();
-    this.#resize.observe(this);
+    this.requestUpdate();
+    void this.updateComplete.then(() => {
+      if (this.isConnected) this.#resize.observe(this.#lanes);
+      this.#measure();
+    });
+  }
+
+  #measure() {
+    if (!this.isConnected || this.offsetWidth === 0) return;
+    const { clientWidth: width, clientHeight: height } = this.#lanes;
+    if (width === this.#size.width && height === this.#size.height) return;
+    this.#size = { width, height };
+    this.requestUpdate();
   }
 
   /** @override */
   disconnectedCallback() {
     super.disconnectedCallback();
     this.#resize.disconnect();
+    if (drawn.viewport === this.#viewport) drawn.publish(null);
+    this.#viewport?.dispose();
+    this.#viewport = null;
   }
 
   /** @override */
@@ -146,209 +101,174 @@ export class Timeline extends Panel {
     return 60;
   }
 
-  /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched(state) {
-    return [
-      state.run.shown,
-      state.run.branches,
-      state.run.branch,
-      state.run.frame?.group,
-      state.selection.history,
-      inspectedOf(state),
-      state.run.beside,
-      state.playback.isPlaying,
-      state.run.seeking === null,
-    ];
+  /** @override @param {Readonly<State>} state */
+  watched({ run, route, selection, playback, story }) {
+    const ofRun = [run.shown, run.frame, run.branches, run.branch, run.beside, run.seeking === null];
+    return [...ofRun, route, selection, playback.isPlaying, playback.figure, story.caption];
   }
 
-  get #gutter() {
-    return this.hasLanes ? gutterOf(this.#width) : 0;
+  /** @override */
+  shouldUpdate() {
+    return this.isConnected;
   }
 
-  get #height() {
-    return stripHeight(this.state.run.frame?.replica_count ?? 1, this.#lane, this.#rows);
-  }
-
-  get #lane() {
-    const replicas = this.state.run.frame?.replica_count ?? 1;
-    const room = this.room === null ? innerHeight * LANE.share : this.room - stripHeight(0, 1, this.#rows) - KEY_HEIGHT;
-    return this.hasLanes ? Math.max(LANE.min, Math.min(LANE.max, Math.floor(room / replicas))) : 0;
-  }
-
-  /** @param {number} tick @returns {number} its position, kept within the axis */
-  #x = (tick) => {
-    const { from, until } = this.#range;
-    return round(Math.min(1, Math.max(0, (tick - from) / (until - from))) * (this.#width - this.#gutter));
-  };
-
-  /** Moves a rail's name left until it is whole. @override */
-  updated() {
-    this.style.setProperty("--gutter", `${this.#gutter}px`);
-    this.style.setProperty("--height", `${this.#height}px`);
-    const room = this.#width - this.#gutter - BUTTON_WIDTH;
-    for (const label of this.renderRoot.querySelectorAll("[data-left]")) {
-      const element = /** @type {HTMLElement} */ (label);
-      const wanted = Number(element.dataset.left);
-      // Measuring costs a layout, and most names are far from the edge.
-      const isNear = wanted + (element.textContent ?? "").length * LETTER_WIDTH > room;
-      element.style.setProperty("left", `${Math.max(0, isNear ? Math.min(wanted, room - element.offsetWidth) : wanted)}px`);
-    }
+  /**
+   * A change of level replaces the slider and the controls, which must not drop the keyboard's focus.
+   * @override
+   * @param {import("lit").PropertyValues} changes
+   */
+  update(changes) {
+    const focused = this.shadowRoot?.activeElement;
+    super.update(changes);
+    if (!focused || focused.isConnected) return;
+    /** @type {HTMLElement} */ (this.renderRoot.querySelector(".targets")).focus({ preventScroll: true });
   }
 
   /** @override */
   render() {
-    const { branches, shown } = this.state.run;
-    if (branches.length === 0) return nothing;
-    this.#rows = outageRows(wholeStrip(this.app));
-    const [live, end, length] = [liveOf(this.state).tick, endOf(this.state), windowTicks(this.#width)];
-    const isWindow = this.hasLanes && !this.#isWhole && end > length;
-    const from = isWindow ? windowStart({ end, live, shown: shown.tick }, length, this.#range.from) : 0;
-    this.#range = { from, until: isWindow ? from + length : end };
-    const [x, width] = [this.#x, this.#width - this.#gutter];
-    const bottom = this.hasLanes ? this.#height - 15 : SLIM_HEIGHT;
-    const steps = shownHistory(this.state)?.lines.filter(({ tick }) => tick >= from && tick <= this.#range.until) ?? [];
-    return html`<div
-        class="scrub ${this.hasLanes ? "" : "slim"}"
-        role="slider"
-        tabindex="0"
-        aria-label="Timeline"
-        aria-valuemin="0"
-        aria-valuemax=${live}
-        aria-valuenow=${shown.tick}
-        aria-valuetext="tick ${positionText(shown)}, ${clockText(shown.tick)}, of ${live}"
-        @pointerdown=${this.#pressed}
-        @pointermove=${this.#moved}
-        @pointerup=${this.#released}
-        @pointercancel=${this.#released}
-        @keydown=${this.#keyed}
-      >
-        <svg aria-hidden="true"><g class="drawing" .innerHTML=${this.#drawing(live).markup}></g></svg>
-        <svg aria-hidden="true">
-          ${this.hasLanes ? nothing : svg`<rect class="future" x=${x(shown.tick)} y="0" width=${Math.max(0, x(live) - x(shown.tick))} height=${bottom} />`}
-          ${this.#violations().map(({ at }) => svg`<path class="bad" d="M${at - HEAD} 0H${at + HEAD}L${at + 2} 9V${bottom}H${at - 2}V9Z"/>`)}
-          ${steps.map(({ tick }) => svg`<circle class="followed" cx=${Math.min(width - 5, Math.max(5, x(tick)))} cy="25" r="4"/>`)}
-          <rect class="hand" x=${Math.min(width - 2.5, x(shown.tick))} y="0" width="2.5" height=${bottom} />
-        </svg>
+    const { app, state, viewport } = this;
+    const charts = this.charts ?? state.route.charts;
+    if (state.run.frame) viewport.draw({ ...this.#size, colours: PAGE_COLOURS, charts });
+    const { pointer, wheel, hover, zoomKey } = this.#input;
+    const { drawing, name } = viewport;
+    const picture = html`<svg aria-hidden="true"><g class="drawing" .innerHTML=${drawing?.markup ?? ""}></g></svg>
+      <svg aria-hidden="true">${drawing && !state.playback.figure ? this.#playhead(drawing) : nothing}</svg>`;
+    return html`<section class=${name} aria-label=${this.charts ? "Charts" : LEVELS[name].label} @keydown=${zoomKey}>
+      ${state.playback.figure ? nothing : this.#head()}
+      <div class="lanes">
+        <div class="surface" @wheel=${wheel} @mousemove=${hover} @touchend=${suppressClick}
+          @pointerdown=${pointer} @pointermove=${pointer} @pointerup=${pointer} @pointercancel=${pointer}>
+          ${name === "overview" && this.hasBar ? slider(app, picture) : picture} ${this.#targets()}
+        </div>
+        ${this.#progress()}
       </div>
-      ${this.hasLanes ? [this.#buttons(end > length), this.#secondRun()] : nothing} ${rails(this.app, x, this.#range.until)}`;
+      ${this.hasBar ? this.#rails() : nothing}
+    </section>`;
   }
 
-  /** @param {number} live */
-  #drawing(live) {
-    const { from, until } = this.#range;
-    const width = this.#width - this.#gutter;
-    const strip = this.hasLanes ? windowStrip(this.app, from, until, Math.ceil(width / 2)) : wholeStrip(this.app);
-    const selected = inspectedOf(this.state);
-    const inputs = [strip, width, from, until, live, this.#lane, this.#rows, selected];
-    if (strip && inputs.some((value, index) => value !== this.#drawn.inputs[index])) {
-      const form = { width, from, until, live, lane: this.#lane, rows: this.#rows, selected, colours: PAGE_COLOURS, keyWidth: this.#width - BUTTONS_WIDTH };
-      this.#drawn = { inputs, drawing: drawStrip(strip, form) };
+  /** @override */
+  updated() {
+    const { drawing, level } = this.viewport;
+    const { width } = this.#size;
+    this.style.setProperty("--gutter", `${gutterOf(width)}px`);
+    this.style.setProperty("--drawn-height", `${drawing?.height ?? 0}px`);
+    const wanted = Math.ceil(level?.wantedHeight() ?? this.#wantedHeight);
+    if (wanted !== this.#wantedHeight) {
+      this.#wantedHeight = wanted;
+      this.style.setProperty("--wanted-height", `${wanted}px`);
+      queueMicrotask(() => this.#measure());
     }
-    return this.#drawn.drawing;
+    if (drawing?.focus && drawing.focus.top !== this.#revealed) this.reveal(drawing.focus);
+    this.#revealed = drawing?.focus?.top;
+    placeRailNames(this.renderRoot, width - gutterOf(width));
+    drawn.publish(this.viewport);
   }
 
-  /** @param {boolean} isLong */
-  #buttons(isLong) {
-    const isListed = inspectedOf(this.state)?.kind === "list";
-    const toggleWhole = () => {
-      this.#isWhole = !this.#isWhole;
-      this.requestUpdate();
-    };
-    return html`<div class="buttons">
-      ${isLong ? html`<button class="quiet" @click=${toggleWhole}>${this.#isWhole ? "Zoom in" : "Whole run"}</button>` : nothing}
-      <button class="quiet" aria-label="List outages, faults and primaries" aria-expanded=${isListed} @click=${() => this.app.store.selection.inspect(isListed ? null : LIST)}>Outages</button>
+  /** Scrolls only the lanes, so that an embed does not scroll its host. @param {{ top: number, bottom: number }} box */
+  reveal({ top, bottom }) {
+    const lanes = this.#lanes;
+    lanes.scrollTop = Math.min(top, Math.max(lanes.scrollTop, bottom - lanes.clientHeight));
+  }
+
+  #progress() {
+    const { viewport } = this;
+    const { error, drawing, isOpening } = viewport;
+    if (error) return html`<p class="lazy" role="alert">${loadFailure(error, () => viewport.load())}</p>`;
+    return drawing && !isOpening ? nothing : html`<p class="lazy" aria-busy="true">Loading…</p>`;
+  }
+
+  #head() {
+    const { app, viewport } = this;
+    const isOverview = viewport.name === "overview";
+    const pan = (/** @type {CustomEvent<Range>} */ { detail }) => viewport.setRange(detail);
+    const bar = html`<div class="whole">
+      <span class="soft" aria-hidden="true"><span>whole </span>run</span>
+      <vsr-run-bar .app=${app} .range=${viewport.drawing?.range ?? null} @pan=${pan}></vsr-run-bar>
+    </div>`;
+    return html`<div class="head">
+      ${this.hasBar && !isOverview ? bar : nothing}
+      <slot></slot>
+      <p class="hint soft" ?hidden=${!isOverview || this.level !== null}>${POINTER_HINT}</p>
+      ${this.#sentence()}
+      <div class="controls">
+        ${isOverview ? this.#wholeRunButton() : nothing} ${viewport.level?.controls()}
+        <span class="zoom">
+          <button class="quiet" aria-label="Zoom out" title="Zoom out (−)" @click=${() => viewport.zoom(2)}>−</button>
+          <button class="quiet" aria-label="Zoom in" title="Zoom in (+)" @click=${() => viewport.zoom(0.5)}>+</button>
+        </span>
+      </div>
     </div>`;
   }
 
-  /** The run that plays beside this one, on the same axis. */
-  #secondRun() {
-    const { beside } = this.state.run;
-    if (!beside) return nothing;
-    const strip = wholeStrip(beside.app);
-    const markup = strip ? drawStrip(strip, { ...this.#range, width: this.#width - this.#gutter, live: strip.now, lane: 0, colours: PAGE_COLOURS }).markup : "";
-    return html`<p class="name soft small">${beside.names[1]}</p><div class="second slim"><svg aria-hidden="true"><g .innerHTML=${markup}></g></svg></div>`;
+  #sentence() {
+    const { isPlaying, figure } = this.state.playback;
+    const text = this.viewport.level?.sentence?.();
+    if (text === undefined || figure) return nothing;
+    return html`<p class="sentence" aria-live=${isPlaying ? "off" : "polite"} title=${text}>${text}</p>`;
   }
 
-  /** @returns {{ tick: number, at: number }[]} of violations that would cover each other, only the first */
-  #violations() {
-    const { branches, branch, frame } = this.state.run;
-    const { from, until } = this.#range;
-    const found = historyOf(branches, branch, frame?.group).marks.filter(({ kind, tick }) => kind === "violation" && tick >= from && tick <= until);
-    const places = found.map(({ tick }) => ({ tick, at: Math.min(this.#width - this.#gutter - HEAD, Math.max(HEAD, this.#x(tick))) }));
-    return places.filter(({ at }, index) => index === 0 || at - places[index - 1].at > 2);
+  #wholeRunButton() {
+    const { viewport } = this;
+    const isWhole = viewport.range === WHOLE_RUN;
+    const shown = viewport.drawing?.range ?? WHOLE_RUN;
+    if (!isWhole && shown.to - shown.from >= endOf(this.state)) return nothing;
+    const toggle = () => viewport.setRange(isWhole ? null : WHOLE_RUN);
+    return html`<button class="quiet" aria-pressed=${isWhole} @click=${toggle}>Whole run</button>`;
   }
 
-  /** @param {PointerEvent} event */
-  #pressed(event) {
-    /** @type {HTMLElement} */ (event.currentTarget).setPointerCapture(event.pointerId);
-    this.#down = { x: event.clientX, y: event.clientY };
-    this.#isDragging = event.pointerType === "mouse";
-    if (this.#isDragging) this.#seek(event, REACH.mouse);
-  }
-
-  /** @param {PointerEvent} event */
-  #moved(event) {
-    const [dx, dy] = this.#down ? [event.clientX - this.#down.x, event.clientY - this.#down.y] : [0, 0];
-    if (Math.hypot(dx, dy) > TAP_SLOP) {
-      this.#down = null;
-      this.#isDragging ||= Math.abs(dx) > Math.abs(dy);
-    }
-    if (this.#isDragging) this.#seek(event);
-  }
-
-  /** @param {PointerEvent} event */
-  #released(event) {
-    if (this.#down && event.type === "pointerup") {
-      const isMouse = event.pointerType === "mouse";
-      const target = this.#targetAt(event, isMouse ? 2 : REACH.touch / 2);
-      if (!isMouse) this.#seek(event, REACH.touch);
-      if (target) this.app.store.selection.inspect(target.inspected);
-    }
-    this.#down = null;
-    this.#isDragging = false;
-  }
-
-  /** @param {PointerEvent} event @param {number} reach */
-  #targetAt({ currentTarget, clientX, clientY }, reach) {
-    const box = /** @type {HTMLElement} */ (currentTarget).getBoundingClientRect();
-    const [x, y] = [clientX - box.left, clientY - box.top];
-    const find = (/** @type {number} */ slack) =>
-      this.#drawn.drawing.targets.findLast((it) => x >= it.left - slack && x <= it.right + slack && Math.abs(y - it.y) <= it.height / 2 + 2);
-    return find(0) ?? find(reach);
-  }
-
-  /** @param {PointerEvent} event @param {number} reach how near to a violation means that violation, where a tick is less than a pixel */
-  #seek({ currentTarget, clientX }, reach = 0) {
-    const box = /** @type {HTMLElement} */ (currentTarget).getBoundingClientRect();
-    const { from, until } = this.#range;
-    const place = Math.min(box.width, Math.max(0, clientX - box.left));
-    const near = until - from <= box.width ? [] : this.#violations().filter(({ at }) => Math.abs(at - place) <= reach);
-    const [nearest] = near.sort((a, b) => Math.abs(a.at - place) - Math.abs(b.at - place));
-    const tick = nearest?.tick ?? Math.min(liveOf(this.state).tick, Math.round(from + (place / box.width) * (until - from)));
-    void this.app.time.seek({ tick, step: 0 });
-  }
-
-  /** @param {KeyboardEvent} event */
-  #keyed(event) {
-    const live = liveOf(this.state);
+  /** @param {Drawing} drawing */
+  #playhead(drawing) {
+    const { range, bottom = drawing.height - AXIS_HEIGHT } = drawing;
     const { shown } = this.state.run;
-    const far = Math.max(10, Math.round(live.tick / 20));
-    /** @type {Record<string, number>} */
-    const steps = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageDown: -far, PageUp: far };
-    const step = steps[event.key];
-    const isEnd = event.key === "Home" || event.key === "End";
-    if (event.shiftKey || (step === undefined && !isEnd)) return;
-    event.preventDefault();
-    event.stopPropagation();
-    if (event.key === "Home") void this.app.time.seek({ tick: 0, step: 0 });
-    else if (event.key === "End") void this.app.time.returnToLive();
-    else if (step !== undefined) {
-      const isPast = comparePositions(shown, live) < 0;
-      if (step > 0 && !isPast) return;
-      const tick = Math.min(live.tick, Math.max(0, shown.tick + step));
-      void this.app.time.seek({ tick, step: 0 });
-    }
+    const { width } = this.#size;
+    if (shown.tick < range.from - 1 || shown.tick > range.to) return nothing;
+    const x = Math.max(0, Math.min(width - 1, drawing.xOf(shown)));
+    // The words of the selected poll are right of the playhead.
+    const hasFuture = shown.tick < liveOf(this.state).tick && this.viewport.name !== "executor";
+    return svg`<rect class="future" x=${x} width=${hasFuture ? Math.max(0, width - x) : 0} height=${bottom} />
+      <rect class="hand" x=${x - 1} width="2" height=${bottom} />`;
   }
+
+  /** One tab stop. Only the current target is in the DOM, since a busy range has thousands. */
+  #targets() {
+    const { ordered, index } = this.#hasCursor ? this.#input.cursor : { ordered: [], index: 0 };
+    const target = ordered.at(index);
+    const toggle = (/** @type {FocusEvent} */ { type }) => {
+      this.#hasCursor = type === "focus";
+      this.requestUpdate();
+    };
+    const id = `mark-${index}`;
+    return html`<div class="targets" role="listbox" tabindex="0" aria-label="Marks on the lanes"
+      aria-orientation="horizontal" aria-description=${KEYS_HINT} aria-activedescendant=${id}
+      @focus=${toggle} @blur=${toggle} @keydown=${this.#input.targetKey}>
+      <svg aria-hidden="true">${target ? outline(target) : nothing}</svg>
+      ${keyed(
+        target?.key,
+        html`<p role="option" id=${id} aria-selected="true" aria-posinset=${index + 1} aria-setsize=${ordered.length || -1}>
+          ${target ? `${secondsText(target.position.tick)} ${target.text}` : "No mark is chosen."}
+        </p>`,
+      )}
+    </div>`;
+  }
+
+  /** Under a detailed level, the other branches are on the scale of the whole run. */
+  #rails() {
+    const { name, drawing } = this.viewport;
+    const { from, to } = (name === "overview" && drawing?.range) || { from: 0, to: endOf(this.state) };
+    const width = Math.max(0, this.#size.width - gutterOf(this.#size.width));
+    return rails(this.app, (tick) => Math.round(width * Math.min(1, Math.max(0, (tick - from) / (to - from)))), to);
+  }
+}
+
+/** The click that follows a tap could land on the card that the tap has opened. @param {TouchEvent} event */
+function suppressClick(event) {
+  if (event.cancelable) event.preventDefault();
+}
+
+/** @param {Target} target */
+function outline({ left, right, top, bottom, line }) {
+  if (line) return svg`<path d="M${line.a.x} ${line.a.y}L${line.b.x} ${line.b.y}" />`;
+  return svg`<rect x=${left - 2} y=${top - 2} width=${right - left + 4} height=${bottom - top + 4} rx="5" />`;
 }
 
 customElements.define("vsr-timeline", Timeline);

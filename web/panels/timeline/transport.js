@@ -5,10 +5,9 @@
 import { css, html, nothing, svg } from "lit";
 import { live } from "lit/directives/live.js";
 import { clockText, paceText } from "../../pure/format.js";
-import { comparePositions, positionText } from "../../pure/link.js";
+import { positionText } from "../../pure/link.js";
 import { AUTO } from "../../pure/speed.js";
 import { verdictOf } from "../../pure/verdict.js";
-import { liveOf } from "../../state/store.js";
 import { isEmbed } from "../../browser/host.js";
 import { lazy } from "../lazy.js";
 import { shared, Panel } from "../panel.js";
@@ -27,33 +26,18 @@ const ICONS = {
   until: svg`<path d="M.5 3.4v9.2L6.5 8zM6.5 3.4v9.2L12.5 8z" fill="currentColor"/><path d="M14 2.6v10.8" stroke="currentColor" stroke-width="2"/>`,
 };
 
-/** Playback controls and the clock, around the timeline in its slot. */
+/** The playback controls of a story or an embed, around the scrubber in its slot. */
 export class Transport extends Panel {
   /** @override */
-  static properties = { ...Panel.properties, isBrief: { attribute: false }, stepping: { attribute: false } };
+  static properties = { ...Panel.properties, stepping: { attribute: false } };
 
   /** @override */
   static styles = [
     shared,
     popoverStyles,
     css`
-      .frame {
-        display: grid;
-        grid-template: "bar where note title end" 42px "track track track track track" auto / auto minmax(0, 1fr) auto auto auto;
-        gap: 0 10px;
-        align-items: center;
-      }
       slot {
         display: block;
-      }
-      slot:not([name]) {
-        grid-area: track;
-      }
-      slot[name="title"] {
-        grid-area: title;
-      }
-      slot[name="end"] {
-        grid-area: end;
       }
       .bar {
         grid-area: bar;
@@ -126,103 +110,9 @@ export class Transport extends Panel {
           display: none;
         }
       }
-      .skips {
-        border-radius: 2px;
-        color: var(--ink);
-        background: var(--mark);
-        box-shadow: 0 0 0 3px var(--mark);
-      }
-      .where {
-        grid-area: where;
-        display: flex;
-        gap: 10px;
-        align-items: center;
-        height: 27px;
-        font-size: 13px;
-        white-space: nowrap;
-        container-type: inline-size;
-      }
-      .clock {
-        font-size: 14px;
-        font-weight: 600;
-      }
       .proof {
         color: var(--soft);
         line-height: 17px;
-      }
-      .note {
-        grid-area: note;
-        justify-self: end;
-        color: var(--soft);
-        font-size: 13px;
-        white-space: nowrap;
-      }
-      .past {
-        margin-right: 6px;
-        padding: 1px 8px;
-        border-radius: 5px;
-        background: var(--mark);
-        color: var(--ink);
-      }
-      .note button {
-        padding: 0;
-        color: var(--ink);
-      }
-      @container (width < 400px) {
-        .long {
-          display: none;
-        }
-      }
-      @container (width < 200px) {
-        .where:has(.proof) .clock {
-          display: none;
-        }
-      }
-      @container transport (width < 1200px) {
-        .frame {
-          grid-template: "bar where end" 38px "title title note" 24px "track track track" auto / auto minmax(0, 1fr) auto;
-        }
-      }
-      @container transport (width < 800px) {
-        .where {
-          flex-wrap: wrap;
-          gap: 0 6px;
-          justify-content: end;
-          align-content: center;
-          height: 40px;
-          line-height: 1.15;
-        }
-        .bar {
-          gap: 0;
-        }
-        .speed {
-          margin-left: 2px;
-        }
-        .speed output {
-          display: none;
-        }
-        .icon.quiet {
-          width: min(30px, 7.5vw);
-        }
-      }
-      @container transport (width < 610px) {
-        .frame {
-          grid-template: "bar where" 40px "end end" auto "track track" auto "title title" minmax(24px, auto) / auto minmax(0, 1fr);
-          gap: 2px 6px;
-        }
-        .note,
-        slot[name="title"] {
-          justify-self: center;
-        }
-      }
-      /* Without room for both, the note about the past takes the title's place. */
-      @container transport ((width < 610px) or (1200px <= width < 1380px)) {
-        .note {
-          grid-area: title;
-        }
-        .note:not(:has(.past)), .note:has(.past) + slot {
-          visibility: hidden;
-        }
       }
     `,
   ];
@@ -231,8 +121,6 @@ export class Transport extends Panel {
 
   constructor() {
     super();
-    /** Whether it is only Play beside a story's steps. */
-    this.isBrief = false;
     /** Where the brief form has the step buttons, Run until and the speed. @type {"inline" | "menu" | null} */
     this.stepping = null;
   }
@@ -244,47 +132,39 @@ export class Transport extends Panel {
 
   /** @override */
   render() {
+    const { play, current, verified } = this.parts();
+    if (isEmbed) return html`<div class="compact">${play} ${this.#until()} ${current}</div>`;
+    return html`<div class="brief">${play}${this.#briefStepping()}<slot></slot>${verified}<slot name="end"></slot></div>`;
+  }
+
+  /** What every layout of the controls shares. */
+  parts() {
     const { isPlaying, isAutoPace, pace, speed, isSkipping } = this.state.playback;
-    const { isTickOpen, shown, seeking, proof } = this.state.run;
+    const { seeking, proof } = this.state.run;
     const { time } = this.app;
-    const isPast = comparePositions(shown, liveOf(this.state)) < 0;
     const current = html`<output class="num ${isSkipping && !isEmbed ? "skips" : ""}" aria-live="off" aria-label="Current speed" title="Current speed, relative to real time">${paceText(isPlaying ? speed : isAutoPace ? 0 : pace)}</output>`;
     const play = icon(isPlaying ? "Pause" : "Play", isPlaying ? ICONS.pause : ICONS.play, () => time.togglePlay(), "main");
-    if (isEmbed) return html`<div class="compact">${play} ${this.#until()} ${current}</div>`;
     const verified = proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(this.state.run.frame)}</span>` : nothing;
-    if (this.isBrief) return html`<div class="brief">${play}${this.#briefStepping()}<slot></slot>${verified}<slot name="end"></slot></div>`;
-    const isSharing = isTickOpen && !isPlaying;
-    const past = html`<span class="past">Acting here forks the run.</span> <button class="link" @click=${() => time.returnToLive()}>Return to live</button>`;
-    return html`<div class="frame">
-      <div class="bar" role="group" aria-label="Playback">
-        ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)} ${play}
-        ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")} ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet")} ${this.#until()}
-        <span class="speed">${this.#speedMenu()} ${current}</span>
-      </div>
-      <div class="where num">
-        <span class="clock">${clockText(shown.tick)}</span>
-        <span class="soft">tick <span>${positionText(shown)}</span></span>
-        ${verified}
-        ${seeking ? html`<span class="soft long">replaying tick ${seeking.at} of ${seeking.to}</span>` : nothing}
-      </div>
-      <p class="note" ?hidden=${!isPast && !isSharing}>${isPast ? past : "More actions join this tick."}</p>
-      <slot name="title"></slot>
-      <slot name="end"></slot>
-      <slot></slot>
+    return { play, current, verified };
+  }
+
+  /** The step buttons, Run until and the speed. @param {{ play?: unknown, current?: unknown, end?: unknown }} parts */
+  stepControls({ play, current, end }) {
+    const { time } = this.app;
+    const { shown } = this.state.run;
+    return html`<div class="bar" role="group" aria-label="Playback">
+      ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)} ${play}
+      ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")}
+      ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet")} ${this.#until()}
+      <span class="speed">${this.#speedMenu()} ${current}</span> ${end}
     </div>`;
   }
 
   #briefStepping() {
     if (this.stepping === null) return nothing;
-    const { time } = this.app;
     const { shown } = this.state.run;
-    const controls = html`<div class="bar" role="group" aria-label="Playback">
-      ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)}
-      ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")}
-      ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet")} ${this.#until()}
-      <span class="speed">${this.#speedMenu()}</span>
-      <span class="tick soft num" title=${clockText(shown.tick)}>tick <span>${positionText(shown)}</span></span>
-    </div>`;
+    const end = html`<span class="tick soft num" title=${clockText(shown.tick)}>tick <span>${positionText(shown)}</span></span>`;
+    const controls = this.stepControls({ end });
     if (this.stepping === "inline") return controls;
     const menu = () => /** @type {HTMLElement} */ (this.renderRoot.querySelector("#stepping"));
     const place = (/** @type {Event} */ event) => placePopover(menu(), /** @type {Element} */ (event.currentTarget), UNTIL_WIDTH);

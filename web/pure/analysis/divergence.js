@@ -10,6 +10,7 @@
  */
 export function firstDivergentOp(one, other) {
   const [here, there] = [entriesOf(one), entriesOf(other)];
+  if (!here || !there) return null;
   const differs = (/** @type {Map<number, LogEntry>} */ log, /** @type {Map<number, LogEntry>} */ beside) =>
     [...log.values()].filter(({ op, state, checksum }) => state === "committed" && beside.get(op)?.checksum !== checksum).map(({ op }) => op);
   // A frame has only the tail of each log, so compare only the ops that both tails cover.
@@ -21,10 +22,12 @@ export function firstDivergentOp(one, other) {
 
 /**
  * @param {Frame} frame
- * @returns {Map<number, LogEntry>} the most up-to-date log among the running replicas, by op
+ * @returns {Map<number, LogEntry> | null} the most up-to-date log among the running replicas, by op
  */
 function entriesOf({ replicas }) {
   const [newest] = replicas.filter(({ up }) => up).toSorted((a, b) => b.log_view - a.log_view || b.commit_min - a.commit_min || b.head - a.head);
+  // A checkpoint can leave a log empty, and then there is nothing to compare.
+  if (newest?.log.length === 0 && newest.checkpoint > 0) return null;
   return new Map(newest?.log.map((entry) => [entry.op, entry]));
 }
 

@@ -1,6 +1,9 @@
-/** The selected poll of the Executor view. URLs need it before that view has loaded. */
+/** The selected poll of the Tasks level. URLs need it before that level has loaded. */
 
-/** @typedef {import("./schedule.js").PollCursor} PollCursor */
+/**
+ * @typedef {{ tick: number, name: string, at: import("../link.js").Position, replica?: number | undefined }} PollCursor
+ *   the selected poll or phase; valid while the timeline is at `at`
+ */
 
 /**
  * @param {{ selection: { poll: PollCursor | null }, run: { shown: import("../link.js").Position } }} state

@@ -1,7 +1,8 @@
 /** Draws a failing run and its shrunk form as run strips on one time axis, with the violation and the write that it harms. */
 
 import { at, BOLD, line, tag, text, textWidth } from "../stage/svg.js";
-import { drawStrip, gutterOf, KEY_HEIGHT, laneCentre, stripHeight } from "../strip/draw.js";
+import { drawOverview, lanesHeight } from "../strip/draw.js";
+import { KEY_HEIGHT } from "../strip/key.js";
 import { label } from "../strip/marks.js";
 
 /**
@@ -16,7 +17,7 @@ const NOTES_HEIGHT = 16;
 const NOTE_SIZE = 12.5;
 
 /** @param {number} replicas @param {number} lane @param {boolean} hasKey the last strip has the key, and a row for notes */
-export const runHeight = (replicas, lane, hasKey) => stripHeight(replicas, lane, 0) + (hasKey ? KEY_HEIGHT + NOTES_HEIGHT : 0);
+export const runHeight = (replicas, lane, hasKey) => lanesHeight(1 + replicas, lane) + (hasKey ? KEY_HEIGHT + NOTES_HEIGHT : 0);
 
 /** @param {Strip} strip @returns {number} crashes, partitions and lost packets */
 export const faultCount = ({ faults, brief_faults: brief }) => faults.filter(({ by }) => by !== null).length + brief.reduce((sum, [, count]) => sum + count, 0);
@@ -28,14 +29,16 @@ export const faultCount = ({ faults, brief_faults: brief }) => faults.filter(({ 
  * @returns {string} SVG markup
  */
 export function drawRun({ strip, violator }, { width, lane, until, hasKey, colours }, replay) {
-  const gutter = gutterOf(width);
-  const axis = width - gutter - MARGIN;
-  const x = (/** @type {number} */ tick) => (axis * tick) / until;
   // Outages are not what the search is about.
-  let { markup } = drawStrip({ ...strip, outages: [] }, { rows: 0, width: axis, from: 0, until, live: strip.now, colours, lane, keyWidth: hasKey ? width : 0 });
+  const run = { strip: { ...strip, outages: [], timeouts: [] }, rows: 0 };
+  const height = runHeight(strip.replicas, lane, hasKey) - (hasKey ? NOTES_HEIGHT : 0);
+  const drawing = drawOverview({ runs: [run], range: { from: 0, to: until } }, { width: width - MARGIN, height, colours, hasKey });
+  const x = (/** @type {number} */ tick) => drawing.xOf({ tick, step: 0 });
+  const laneCentre = (/** @type {number} */ id) => (id + 1.5) * lane;
+  let { markup } = drawing;
   if (violator !== null) {
     const mark = tag("circle", { r: 8, fill: colours.bad, stroke: colours.sheet, "stroke-width": 1.5 }) + text(0, "!", 12, colours.on, BOLD);
-    markup += at({ x: x(strip.now), y: laneCentre(violator, lane, 0) }, mark);
+    markup += at({ x: x(strip.now), y: laneCentre(violator) }, mark);
   }
   if (replay && violator !== null) {
     const { op, acknowledged, executed } = replay.write;
@@ -43,11 +46,11 @@ export function drawRun({ strip, violator }, { width, lane, until, hasKey, colou
     const [start, end] = [x((isAcknowledged ? acknowledged : executed) ?? 0), x(strip.now)];
     const words = `op ${op} ${isAcknowledged ? "acknowledged" : "executed"}, then ${replay.outcome}`;
     const room = textWidth(words, NOTE_SIZE) * 0.92;
-    const left = Math.max(-gutter, Math.min((start + end - room) / 2, axis + MARGIN - room));
+    const left = Math.max(0, Math.min((start + end - room) / 2, width - room));
     markup +=
-      line(`M${start.toFixed(1)} ${laneCentre(-1, lane, 0)}V-1H${end.toFixed(1)}V${laneCentre(violator, lane, 0) - 8}`, colours.bad, 1.3) +
-      at({ x: start, y: laneCentre(-1, lane, 0) }, tag("circle", { r: 3.5, fill: colours.bad })) +
+      line(`M${start.toFixed(1)} ${laneCentre(-1)}V-1H${end.toFixed(1)}V${laneCentre(violator) - 8}`, colours.bad, 1.3) +
+      at({ x: start, y: laneCentre(-1) }, tag("circle", { r: 3.5, fill: colours.bad })) +
       label(left, -NOTES_HEIGHT / 2 - 1, words, NOTE_SIZE, colours.bad, BOLD);
   }
-  return at({ x: gutter, y: hasKey ? NOTES_HEIGHT : 0 }, markup);
+  return at({ x: 0, y: hasKey ? NOTES_HEIGHT : 0 }, markup);
 }

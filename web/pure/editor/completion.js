@@ -12,7 +12,7 @@ const TRIGGERS = [
 
 /** The directives allowed in a card, and in the text above the first card. */
 const CUES = [
-  { label: "Show", detail: "the mode and range of the log table" },
+  { label: "Show", detail: "logs, a view change or disks, and a range of ops" },
   { label: "Follow", detail: "open the history of an op or a violation" },
   { label: "Wait", detail: "delay the card until a condition, a tick or a delay" },
   { label: "Outcome", detail: "below a card with Wait: reader, show this card while these conditions hold" },

@@ -1,216 +1,261 @@
-/** Draws the executor's lanes as SVG, for the page, figures and posters: tasks from top to bottom, and ticks from left to right. */
+/** Draws the Tasks level as SVG, for the page, figures and posters: a lane per task, and a column per tick. */
 
-import { PHASES } from "../analysis/schedule.js";
+import { counted } from "../format.js";
+import { comparePositions } from "../link.js";
 import { round } from "../stage/geometry.js";
 import { FAULT } from "../stage/palette.js";
-import { at, BOLD, halo, line, tag, text, textWidth } from "../stage/svg.js";
-import { box, faultBox, faultIcon, fitLabel, label } from "../strip/marks.js";
+import { at, BOLD, fitted, line, tag, textWidth } from "../stage/svg.js";
+import { box, faultBox, fitLabel, label } from "../strip/marks.js";
+import { barOf, CENTRED, drawLane, pollMark, stateLine } from "./draw-lane.js";
+import { foldIdle, lanesOf } from "./lanes.js";
+import { fontSize, HEAD_HEIGHT, heightOf, KEY_HEIGHT, layOut, NAME_HEIGHT, POLL_RADIUS, ROW } from "./layout.js";
+import { cursorAt, entryAt, positionOf } from "./schedule.js";
+import { PHASES, placeHeadline, placeTitle } from "./text.js";
 
 /**
- * @typedef {import("./lanes.js").Lanes} Lanes
- * @typedef {import("./lanes.js").Lane} Lane
- * @typedef {import("../strip/marks.js").Bar} Bar
+ * @import { Position } from "../link.js"
+ * @import { Bar, Colours } from "../strip/marks.js"
+ * @import { Drawing, Target } from "../timeline/types.js"
+ * @import { Scene, Shape } from "./draw-lane.js"
+ * @import { Lanes } from "./lanes.js"
+ * @import { Column, Run } from "./layout.js"
+ * @import { Place } from "./schedule.js"
+ */
+
+/**
  * @typedef {object} Form
  * @property {number} width
  * @property {number} height
- * @property {import("../strip/marks.js").Colours} colours
- * @property {number} now later ticks stay empty
- * @property {boolean} hasPhases whether the tick `now` is divided into its phases
- * @property {import("./lanes.js").Moment} [selected] a poll or phase of that tick
- * @typedef {{ tick: number, phase: string, left: number, right: number }} Column
- * @typedef {Form & { columns: Column[], xs: number[], end: number, last: number, row: number }} Layout xs: by place; end, last: the x and place of `now`
+ * @property {Colours} colours
+ * @property {number} [now] later ticks stay empty
+ * @property {number | null} [detailed] the tick that also shows its empty phases
+ * @property {Place | null} [selected] of the first run
+ * @property {string | null} [packet] the selected message
  */
 
-const HEAD = { ticks: 22, phases: 28 };
-const ROW = { max: 34, page: 26 };
-const KEY_HEIGHT = 24;
-const POLL_RADIUS = 9;
-/** The room that the words of a crash need. It may reach into the ticks that are still empty. */
-const DOWN_WIDTH = 96;
-/** In marks: the least widths of a tick and of a phase, and the room at the end of a tick. */
-const SLOTS = { tick: 3.5, phase: 1.6, tail: 0.8 };
-const SHORT_WAITS = new Map([
-  ["a disk write", "write"],
-  ["a disk read", "read"],
-]);
-const CENTRED = { "text-anchor": "middle" };
+const PHASES_TOP = 19;
 
-/** @param {Lanes} lanes @returns {number} the height at which they are easy to read */
-export const lanesHeight = ({ lanes }) => HEAD.ticks + HEAD.phases + lanes.length * ROW.page + KEY_HEIGHT;
-
-/** @param {Lanes} model @param {Form} form @returns {string} a poll has its place in `data-place` */
-export function drawLanes(model, form) {
-  const { lanes, downs, shards } = model;
-  const { width, height, colours, hasPhases } = form;
-  const nameOf = (/** @type {Lane} */ { kind, shard }) => (shards > 1 && kind === "pump" ? `pump ${shard}` : kind);
-  const gutter = 32 + Math.max(...lanes.map((lane) => textWidth(nameOf(lane), 12)));
-  const top = HEAD.ticks + (hasPhases ? HEAD.phases : 0);
-  const row = Math.min(ROW.max, (height - top - KEY_HEIGHT) / lanes.length);
-  const bottom = top + lanes.length * row;
-  const layout = { ...form, ...layOut(model, form, gutter), row };
-  let markup = drawColumns(layout, top, bottom);
-  for (const replica of new Set(lanes.map((lane) => lane.replica))) {
-    const own = lanes.filter((lane) => lane.replica === replica);
-    const start = top + lanes.indexOf(own[0]) * row;
-    const band = { y: start + (own.length * row) / 2, height: own.length * row - 4 };
-    markup += line(`M0 ${round(start)}H${width}`, colours.rule, 1) + label(0, band.y, `R${replica}`, 14, colours.ink, BOLD);
-    for (const [index, lane] of own.entries()) {
-      const y = start + (index + 0.5) * row;
-      markup += label(gutter - 6, y, nameOf(lane), Math.min(12, row), colours.soft, { "text-anchor": "end" }) + drawLane(lane, y, model, layout);
-    }
-    for (const down of downs.filter((it) => it.replica === replica && it.from <= layout.last)) markup += drawDown(down, band, layout);
-  }
-  const cursor = layout.xs[model.places.findIndex(({ moment }) => moment === form.selected && !moment.poll)];
-  if (cursor) markup += line(`M${round(cursor)} ${top}V${round(bottom)}`, colours.ink, 2);
-  return at({ x: 0, y: (height - bottom - KEY_HEIGHT) / 2 }, markup + drawKey(bottom + KEY_HEIGHT / 2 + 2, layout));
+/** For a figure, poster or clip: scaled down if it does not fit. @param {Run[]} runs @param {Form} form */
+export function tasksPicture(runs, form) {
+  if (runs.some(({ ticks }) => ticks.length === 0)) return "";
+  const [first, second] = runs[0].ticks;
+  const folded = runs.map(({ ticks }) => foldIdle(lanesOf(ticks)));
+  const scale = Math.min(1, form.height / heightOf(folded, ROW.min));
+  const size = { width: form.width / scale, height: form.height / scale };
+  const now = Math.max(first.tick, Math.floor(form.now ?? Infinity));
+  const { markup, height } = drawTasks(runs, { ...form, ...size, now, detailed: second ? null : first.tick });
+  return at({ x: 0, y: (form.height - height * scale) / 2 }, markup, ` scale(${scale.toFixed(4)})`);
 }
 
-/** Each mark gets a slot of the same width. @param {Lanes} model @param {Form} form @param {number} gutter */
-function layOut({ places }, { width, now, hasPhases }, gutter) {
-  const isMark = (/** @type {number} */ place) => {
-    const { poll, effects } = places[place].moment;
-    return poll !== null || effects.some(({ kind }) => kind === "arrival" || kind === "crash");
+/** @param {Run[]} runs one or two, with the same ticks @param {Form} form @returns {Drawing} */
+export function drawTasks(runs, form) {
+  const { width, height, colours, now = Infinity, detailed = null, selected = null, packet = null } = form;
+  const unfolded = runs.map(({ ticks }) => lanesOf(ticks));
+  const models = heightOf(unfolded, ROW.min) > height ? unfolded.map(foldIdle) : unfolded;
+  const rowRoom = (height - heightOf(models, 0)) / models.flatMap(({ lanes }) => lanes).length;
+  const row = Math.max(ROW.min, Math.min(ROW.max, Math.floor(rowRoom)));
+  const { columns, xs, right } = layOut(models, detailed, width);
+  const range = { from: columns[0].tick, to: columns[columns.length - 1].tick };
+  const numbered = selected?.traced.tick ?? Math.min(now, range.to);
+  const shared = { right, row, size: fontSize(width), colours, numbered, selected: selected?.entry ?? null };
+  let bottom = HEAD_HEIGHT;
+  const parts = models.map((model, index) => {
+    const last = model.places.findLastIndex(({ traced }) => traced.tick <= now);
+    const scene = { ...shared, model, xs: xs[index], last, packet: index === 0 ? packet : null };
+    const name = models.length > 1 ? drawName(runs[index].name ?? "", bottom, scene) : "";
+    const top = bottom + (name ? NAME_HEIGHT : 0);
+    bottom = top + model.lanes.length * row;
+    const { markup, shapes } = drawRun(top, scene);
+    return { scene, shapes, markup: name + markup };
+  });
+  const [{ scene, shapes }] = parts;
+  const focus = shapes.find(({ mark }) => !mark.items && scene.model.places[mark.at].entry === scene.selected);
+  const lanes = parts.map(({ markup }) => markup).join("");
+  const playhead = focus ? drawPlayhead(focus, bottom, colours) : "";
+  return {
+    markup: drawColumns(columns, detailed, bottom, scene) + playhead + lanes + drawKey(bottom + KEY_HEIGHT - 7, scene),
+    height: bottom + KEY_HEIGHT,
+    // The timeline's playhead would strike through the words of other polls.
+    bottom: focus ? 0 : bottom,
+    range,
+    targets: targetsOf(shapes, columns, scene),
+    focus: focus && { top: focus.y - row, bottom: focus.y + row },
+    xOf: (position) => xOf(position, selected, columns, scene),
+    positionAt: (x) => positionAt(x, scene),
   };
-  const all = [...places.keys()];
-  const parts = [...new Set(places.map(({ tick }) => tick))].flatMap((tick) => {
-    const own = all.filter((place) => places[place].tick === tick);
-    const phaseOf = (/** @type {number} */ place) => places[place].moment.phase.replace("start", "faults");
-    const phases = hasPhases && tick === now ? Object.keys(PHASES) : [""];
-    return phases.map((phase) => {
-      const inside = own.filter((place) => phase === "" || phaseOf(place) === phase);
-      // The room after a tick's last poll shows what its task then awaits.
-      const marks = inside.filter(isMark).length + (phase === "" && inside.some((place) => places[place].moment.poll) ? SLOTS.tail : 0);
-      // A spinning task must not squeeze out the other ticks.
-      return { tick, phase, inside, marks, slots: Math.min(12, Math.max(phase ? SLOTS.phase : SLOTS.tick, marks)) };
-    });
-  });
-  const unit = (width - gutter - 1) / parts.reduce((sum, { slots }) => sum + slots, 0);
-  const xs = /** @type {number[]} */ ([]);
-  let right = gutter;
-  const columns = parts.map(({ tick, phase, inside, marks, slots }) => {
-    const left = right;
-    right += slots * unit;
-    let passed = 0;
-    for (const place of inside) {
-      const share = isMark(place) ? (passed++ + 0.5) / marks : phase && place > 0 ? 0.5 : passed / Math.max(1, marks);
-      xs[place] = left + share * (right - left);
-    }
-    return { tick, phase, left, right };
-  });
-  return { columns, xs, end: columns.findLast(({ tick }) => tick <= now)?.right ?? gutter, last: places.findLastIndex(({ tick }) => tick <= now) };
 }
 
-/** @param {Layout} layout @param {number} top @param {number} bottom */
-function drawColumns({ columns, colours, now, width }, top, bottom) {
-  let markup = line(`M${width - 0.5} 4V${round(bottom)}H0`, colours.rule, 1);
+/** A pale band behind the selected poll. @param {Shape} poll @param {number} bottom @param {Colours} colours */
+function drawPlayhead({ left, right }, bottom, { ink }) {
+  const top = HEAD_HEIGHT - 2;
+  const band = { left: left - 3, right: right + 3, y: (top + bottom) / 2, height: bottom - top };
+  return box(band, { fill: ink, "fill-opacity": 0.09 });
+}
+
+/** @param {string} name @param {number} top @param {Scene} scene */
+function drawName(name, top, { right, size, colours }) {
+  const band = { left: 0, right, y: top + NAME_HEIGHT / 2 + 3, height: NAME_HEIGHT - 6 };
+  const words = fitted(band.y, name, size, right, colours.ink, { ...BOLD, "text-anchor": "start" });
+  return box(band, { fill: colours.stage }) + words;
+}
+
+/** @param {Column[]} columns @param {number | null} detailed @param {number} bottom @param {Scene} scene */
+function drawColumns(columns, detailed, bottom, { model, last, colours, size, numbered }) {
+  /** @type {(left: number, right: number, y: number, texts: string[], isBold?: boolean) => string} */
+  const heading = (left, right, y, texts, isBold = false) => {
+    const words = texts.find((text) => textWidth(text, size - 1) + 2 <= right - left);
+    const fill = isBold ? colours.ink : colours.soft;
+    return words ? label((left + right) / 2, y, words, size - 1, fill, { ...CENTRED, ...(isBold && BOLD) }) : "";
+  };
+  let markup = "";
   for (const [index, { tick, phase, left, right }] of columns.entries()) {
-    const isFirst = columns[index - 1]?.tick !== tick;
-    markup += line(`M${round(left)} ${isFirst ? 4 : HEAD.ticks}V${round(bottom)}`, colours.rule, 1);
-    if (isFirst) {
-      const end = columns.findLast((it) => it.tick === tick)?.right ?? right;
-      const words = textWidth(`tick ${tick}`, 12.5) < end - left ? `tick ${tick}` : String(tick);
-      markup += label((left + end) / 2, 11, words, 12.5, tick === now ? colours.ink : colours.soft, { ...CENTRED, ...(tick === now && BOLD) });
+    if (phase?.endsWith("round") && right > left && tick <= model.places[last].traced.tick) {
+      const band = { left, right, y: (PHASES_TOP + bottom) / 2, height: bottom - PHASES_TOP };
+      markup += box(band, { fill: colours.ink, "fill-opacity": 0.045 });
     }
-    const words = PHASES[/** @type {keyof typeof PHASES} */ (phase)]?.label.toLowerCase().split(" ") ?? [];
-    const size = Math.min(11.5, ...words.map((word) => (right - left + 2) / textWidth(word, 1)));
-    for (const [row, word] of words.entries()) markup += label((left + right) / 2, top - 22 + row * 12, word, size, colours.soft, CENTRED);
+    const isNamed = !phase || tick === numbered || tick === detailed;
+    if (isNamed) markup += heading(left, right, PHASES_TOP + 10, phase ? PHASES[phase].labels : ["idle"]);
+    if (columns[index - 1]?.tick === tick) continue;
+    const end = columns.findLast((column) => column.tick === tick)?.right ?? right;
+    if (index > 0) markup += line(`M${round(left)} 2V${round(bottom)}`, colours.rule, 1);
+    markup += heading(left, end, 9, phase ? [`tick ${tick}`, String(tick)] : ["…"], tick === numbered);
   }
   return markup;
 }
 
-/** @param {import("./lanes.js").Span} span @param {{ y: number, height: number }} row @param {Layout} layout @returns {Bar} */
-const barOf = ({ from, until }, row, { xs, end, last }) => ({ ...row, left: xs[from], right: until === null || until > last ? end : xs[until] });
-
-/** @param {Lane} lane @param {number} y @param {Lanes} model @param {Layout} layout */
-function drawLane(lane, y, { places }, layout) {
-  const { colours, xs, last, row, selected } = layout;
-  const radius = Math.min(POLL_RADIUS, row / 2);
-  const polls = lane.polls.filter(({ place }) => place <= last);
-  const shape = { y, height: Math.min(17, row - 2) };
-  const covers = polls.map(({ place }) => ({ ...shape, left: xs[place] - radius, right: xs[place] + radius }));
-  /** @type {(bar: Bar, texts: string[], fill: string) => string} */
-  const caption = (bar, texts, fill) => {
-    const place = fitLabel(bar, covers, texts, Math.min(11.5, row - 2) * 0.92, 4);
-    return place ? label(place.left + 3, y, place.text, Math.min(11.5, row - 2), fill) : "";
-  };
-  // Words may reach into the ticks that are still empty.
-  const withSpill = (/** @type {Bar} */ bar) => (bar.right === layout.end ? { ...bar, right: layout.width } : bar);
+/** @param {number} top @param {Scene} scene */
+function drawRun(top, scene) {
+  const { model, row, size, colours } = scene;
+  /** @type {Shape[]} */
+  const shapes = [];
   let markup = "";
-  for (const { task, ...span } of lane.states.filter(({ from }) => from <= last)) {
-    const bar = barOf(span, shape, layout);
-    if (task.waits_for === null || lane.kind === "pump") markup += stateLine(bar, task.waits_for === null, colours);
-    else markup += box(bar, { fill: colours.views[0], opacity: 0.17 }) + caption(withSpill(bar), waitTexts(task), colours.views[0]);
+  for (const [index, lane] of model.lanes.entries()) {
+    const y = top + index * row + ROW.min / 2 + Math.min(3, (row - ROW.min) / 2);
+    if (model.lanes[index - 1]?.replica !== lane.replica) {
+      const downs = model.downs.filter(({ replica, from }) => replica === lane.replica && from <= scene.last);
+      markup += label(0, y, lane.title ?? `R${lane.replica}`, size + 0.5, colours.ink, BOLD);
+      markup += downs.map((down) => drawDown(down, y, scene)).join("");
+    }
+    const name = lane.kind === "pump" && model.shards > 1 ? `pump ${lane.shard}` : lane.kind;
+    const drawn = drawLane(lane, y, scene);
+    markup += tag("g", { class: "lane" }, label(size * 1.8, y, name, size - 0.5, colours.soft) + drawn.markup);
+    shapes.push(...drawn.shapes);
   }
-  for (const { count, isLost, ...span } of lane.queued.filter(({ from }) => from <= last)) {
-    const [bar, queued] = [barOf(span, shape, layout), `${count} in inbox`];
-    const texts = isLost ? [`lost wakeup: ${queued}`, "lost wakeup"] : [queued];
-    const fill = isLost ? colours.bad : colours.soft;
-    const before = label(bar.left - 10, y, texts.at(-1) ?? "", 11.5, fill, { ...BOLD, ...halo(colours.on), "text-anchor": "end" });
-    markup += box(bar, { fill }) + (caption({ ...bar, left: bar.left + 8 }, texts, colours.on) || before);
-  }
-  for (const place of lane.arrivals.filter((it) => it <= last)) markup += envelope(xs[place], y, colours);
-  for (const [index, { place, number }] of polls.entries()) {
-    const isCrowded = [-1, 1].some((side) => Math.abs(xs[polls[index + side]?.place] - xs[place]) < radius);
-    const isSelected = places[place].moment === selected;
-    const mark = isCrowded && !isSelected ? line("M0-6v12", colours.ink, 1) : pollMark(number, radius, isSelected, colours);
-    markup += tag("g", { "data-place": place, class: isSelected && "selected" }, at({ x: xs[place], y }, mark));
-  }
-  return markup;
+  return { markup, shapes };
 }
 
-/** @param {import("./lanes.js").Task} task @returns {string[]} longest first */
-function waitTexts({ name, waits_for: reason }) {
-  // A figure has no group tabs, so the first topic partition goes without saying.
-  const subject = name
-    .split(" ")
-    .slice(1)
-    .filter((word) => word !== "g0")
-    .join(" ");
-  const short = SHORT_WAITS.get(reason ?? "") ?? reason;
-  return [...(subject ? [`${subject} awaits ${short}`] : []), `awaits ${short}`, `${short}`];
+/** @param {Lanes["downs"][number]} down @param {number} y @param {Scene} scene */
+function drawDown(down, y, scene) {
+  const { model, xs, size, colours } = scene;
+  const bar = barOf(down, y, scene);
+  const tasks = counted(down.dropped ?? 0, "task");
+  const texts = down.dropped === null ? ["down"] : [`crashed: ${tasks} dropped`, `${tasks} dropped`, "crashed"];
+  // In a figure, the bar may reach into the ticks that are still empty.
+  const wordsEnd = bar.left + textWidth(texts[0], size) + 8;
+  if (down.until === null) bar.right = Math.min(scene.right, Math.max(bar.right, wordsEnd));
+  const poll = model.places.slice(0, down.from + 1).findLastIndex(({ entry }) => entry.poll?.task.replica === down.replica);
+  const left = Math.max(bar.left, poll < 0 ? 0 : xs[poll] + POLL_RADIUS);
+  const fit = fitLabel({ ...bar, left }, [], texts, size - 1, down.until === null ? 6 : 6 + POLL_RADIUS);
+  return faultBox("down", bar, colours) + (fit ? label(left + 5, y, fit.text, size - 1, FAULT.fill, BOLD) : "");
 }
 
-/** @param {Bar} bar @param {boolean} isReady @param {Form["colours"]} colours */
-const stateLine = ({ left, right, y }, isReady, { ink, edge }) =>
-  line(`M${round(left)} ${round(y)}H${round(right)}`, isReady ? ink : edge, isReady ? 2 : 1.2, { "stroke-dasharray": !isReady && "1 4" });
-
-/** A circle, since a box is an op. @param {number} number @param {number} radius @param {boolean} isSelected @param {Form["colours"]} colours */
-const pollMark = (number, radius, isSelected, { ink, sheet }) =>
-  tag("circle", { r: radius, fill: isSelected ? ink : sheet, stroke: ink, "stroke-width": 1.5 }) +
-  text(0, number, radius * (number > 99 ? 0.8 : 1.3), isSelected ? sheet : ink, BOLD);
-
-/** @param {number} x @param {number} y @param {Form["colours"]} colours */
-const envelope = (x, y, { ink, sheet }) => at({ x, y }, line("M-6-4.5h12v9h-12zm0 0l6 5l6-5", ink, 1.2, { class: "arrival", fill: sheet }));
-
-/** @param {Lanes["downs"][number]} down @param {{ y: number, height: number }} band @param {Layout} layout */
-function drawDown(down, band, layout) {
-  const [{ dropped }, { colours, width, end }, bar] = [down, layout, barOf(down, band, layout)];
-  if (bar.right === end) bar.right = Math.min(width - 1, Math.max(end, bar.left + DOWN_WIDTH));
-  const tasks = `${dropped} ${dropped === 1 ? "task" : "tasks"}`;
-  const fit = (/** @type {string[]} */ texts) => fitLabel(bar, [], texts, 10.5, 8)?.text ?? "";
-  const detail = dropped === null || bar.height < 30 ? "" : fit([`${tasks} dropped`, tasks]);
-  const [x, y] = [bar.left + 5, bar.y - (detail ? 7 : 0)];
-  const title = fitLabel(bar, [], [dropped === null ? "down" : "crashed"], 11, 20)?.text ?? "";
-  const words = label(x + 13, y, title, 12, FAULT.fill, BOLD) + label(x, y + 15, detail, 11.5, "#fff");
-  return faultBox("down", bar, colours) + faultIcon("down", x + 4, y, colours) + words;
-}
-
-/** @param {number} y @param {Layout} layout */
-function drawKey(y, { colours, width }) {
-  const sample = (/** @type {number} */ x) => ({ left: x, right: x + 16, y, height: 0 });
-  /** @type {[string, (x: number) => string][]} */
+/** @param {number} y @param {Scene} scene */
+function drawKey(y, { colours, right }) {
+  const size = 11.5;
+  /** @type {(isReady: boolean) => (x: number) => string} */
+  const state = (isReady) => (x) => stateLine(x, x + 14, y, isReady, colours);
+  /** @type {{ long?: string, short: string, draw?: (x: number) => string }[]} */
   const entries = [
-    ["order of polls in a tick", (x) => at({ x: x + 8, y }, pollMark(1, 7.5, false, colours))],
-    ["message", (x) => envelope(x + 8, y, colours)],
-    ["ready", (x) => stateLine(sample(x), true, colours)],
-    ["asleep", (x) => stateLine(sample(x), false, colours)],
+    { long: "pump: the event loop that handles an inbox and timers", short: "pump: event loop" },
+    {
+      long: "poll: one task runs until its next await",
+      short: "poll",
+      draw: (x) => at({ x: x + 8, y }, pollMark(null, POLL_RADIUS, colours.ink, colours.on)),
+    },
+    { short: "ready", draw: state(true) },
+    { short: "asleep", draw: state(false) },
   ];
-  const widths = entries.map(([words]) => 30 + textWidth(words, 11.5) * 0.9);
-  let x = Math.max(0, (width - widths.reduce((sum, each) => sum + each)) / 2);
-  let markup = "";
-  for (const [index, [words, draw]] of entries.entries()) {
-    markup += draw(x) + label(x + 21, y, words, 11.5, colours.soft);
-    x += widths[index];
+  let [markup, x] = ["", 0];
+  for (const { short, long = short, draw } of entries) {
+    const words = right < 680 ? short : long;
+    const start = x + (draw ? 19 : 0);
+    if (start + textWidth(words, size) > right) break;
+    markup += (draw?.(x) ?? "") + label(start, y, words, size, colours.soft);
+    x = start + textWidth(words, size) * 0.95 + 14;
   }
   return markup;
+}
+
+/**
+ * Polls, arrivals, and the phases without polls, in order.
+ * @param {Shape[]} shapes
+ * @param {Column[]} columns
+ * @param {Scene} scene
+ */
+function targetsOf(shapes, columns, { model, row, numbered }) {
+  return model.places.flatMap((place, index) => {
+    const { traced, entry } = place;
+    const column = columns.find(({ tick, phase }) => tick === traced.tick && phase === entry.phase);
+    const hasHeading = !entry.poll && traced.tick === numbered && column && column.right > column.left;
+    const heading = hasHeading ? [targetAt(place, { ...column, y: HEAD_HEIGHT / 2, height: HEAD_HEIGHT })] : [];
+    const own = shapes.filter(({ mark }) => mark.at === index);
+    const polls = own.filter(({ mark }) => !mark.items).map((shape) => targetAt(place, { ...shape, height: row }));
+    return [...heading, ...polls, ...own.flatMap((shape) => arrivalTarget(place, { ...shape, height: row }))];
+  });
+}
+
+/** @param {Place} place @param {Bar} bar @returns {Target} */
+function targetAt(place, { left, right, y, height }) {
+  const cursor = cursorAt(place);
+  const title = place.entry.poll ? placeTitle(place) : `Tick ${cursor.tick}`;
+  return {
+    left: left - 2,
+    right: right + 2,
+    top: y - height / 2,
+    bottom: y + height / 2,
+    position: cursor.at,
+    selection: { kind: "poll", cursor },
+    text: `${title}. ${placeHeadline(place)}`,
+    key: `${cursor.tick}.${cursor.name}`,
+  };
+}
+
+/** A single message opens its own card. @param {Place} place @param {Shape} shape @returns {Target[]} */
+function arrivalTarget(place, shape) {
+  if (!shape.mark.items) return [];
+  const [{ replica, shard, packet }, second] = shape.mark.items;
+  const target = targetAt(place, shape);
+  const pump = `R${replica} pump${place.traced.shards > 1 ? ` ${shard}` : ""}`;
+  const text = `Tick ${place.traced.tick}. Into the inbox of ${pump}: ${shape.mark.labels[0]}`;
+  if (packet && !second) {
+    target.selection = { kind: "packet", key: packet };
+    // Without a cursor, a position before the tick's first step would show the tick before.
+    const step = place.entry.step || Math.min(1, place.traced.entries.at(-1)?.step ?? 0);
+    target.position = { tick: place.traced.tick, step };
+  }
+  return [{ ...target, text, key: `${target.key}.${replica}.${shard}` }];
+}
+
+/** @param {Position} position @param {Place | null} selected @param {Column[]} columns @param {Scene} scene */
+function xOf(position, selected, columns, { model: { places }, xs, right }) {
+  const isSelected = selected && comparePositions(positionOf(selected), position) === 0;
+  const tick = isSelected ? selected.traced.tick : position.tick;
+  const traced = places.find((place) => place.traced.tick === tick)?.traced;
+  if (!traced) return tick < columns[0].tick ? xs[0] : (columns.find((column) => column.tick >= tick)?.right ?? right);
+  const entry = entryAt(traced, position, isSelected ? cursorAt(selected).name : undefined);
+  const x = xs[places.findIndex((place) => place.entry === entry)];
+  if (entry.poll) return x;
+  return columns.find((column) => column.tick === tick && column.phase === entry.phase)?.right ?? x;
+}
+
+/**
+ * The start of the first tick is left out, since it is the end of one that is not drawn.
+ * @param {number} x
+ * @param {Scene} scene
+ */
+function positionAt(x, { model: { places }, xs }) {
+  const positions = places.map(positionOf);
+  const first = positions.findIndex(({ tick }) => tick === places[0].traced.tick);
+  const passed = xs.findLastIndex((placeX) => placeX <= x + POLL_RADIUS);
+  return positions[Math.max(first, passed)];
 }

@@ -1,114 +1,162 @@
-/** Turns the schedules of consecutive ticks into one lane per task, before any layout. A place is an index into all their moments. */
+/** Turns traced ticks into one lane per task, before any layout. `at`, `from` and `until` are indexes into `places`. */
+
+import { counted } from "../format.js";
+import { placesOf, polledTaskAfter } from "./schedule.js";
+import { itemLabels, kindOf, pollLabels } from "./text.js";
+import { itemsOf } from "./trace.js";
 
 /**
- * @typedef {import("../analysis/schedule.js").Task} Task
- * @typedef {import("../analysis/schedule.js").Moment} Moment
- * @typedef {import("../analysis/schedule.js").Schedule & { hasLostWakeup: boolean }} Traced
+ * @import { TaskView } from "../engine-types.js"
+ * @import { Place } from "./schedule.js"
+ * @import { Entry, Item, Traced } from "./trace.js"
+ */
+
+/**
  * @typedef {{ from: number, until: number | null }} Span until: null if it outlasts the last tick
+ * @typedef {{ at: number, labels: string[], items?: Item[] }} Mark a poll, or `items` that enter a pump's inbox
+ *
  * @typedef {object} Lane
  * @property {number} replica
  * @property {number} shard
- * @property {string} kind such as `pump` or `append`
- * @property {(Span & { task: Task })[]} states what its task waited for, or that it was ready
- * @property {{ place: number, number: number }[]} polls
- * @property {number[]} arrivals the places at which a message entered a pump's inbox
- * @property {(Span & { count: number, isLost: boolean })[]} queued messages that stayed in the inbox at the end of a tick
+ * @property {string} kind such as `pump` or `append`; empty if the lane stands for no single task
+ * @property {(Span & { task: TaskView })[]} states what its task awaited, or that it was ready
+ * @property {Mark[]} marks
+ * @property {(Span & { count: number, isLost: boolean })[]} queued items that stayed in the inbox at the end of a tick
+ * @property {string} [summary] of the idle lanes that were folded into this one
+ * @property {string} [title] if those are of several replicas
+ *
  * @typedef {object} Lanes
- * @property {{ tick: number, moment: Moment }[]} places
+ * @property {Place[]} places
  * @property {Lane[]} lanes by replica, pumps first
- * @property {(Span & { replica: number, dropped: number | null })[]} downs dropped: its tasks; null if it went down before the first tick
+ * @property {(Span & { replica: number, dropped: number | null })[]} downs dropped: its tasks, if it went down here
  * @property {number} shards
  */
 
-const LOST_WAKEUP = "I14";
-/** As many as fit on a phone. */
-const WINDOW_TICKS = 4;
+/** A task that wakes itself is polled until the budget is spent, so only its first polls are drawn. */
+const SPINS_DRAWN = 3;
 
-/** @param {import("../analysis/schedule.js").Schedule} schedule @param {import("../types.js").Frame} frame at the end of its tick @returns {Traced} */
-export const traced = (schedule, { violations }) => ({ ...schedule, hasLostWakeup: violations.some(({ property }) => property === LOST_WAKEUP) });
-
-/**
- * @param {number} now
- * @param {{ from: number, to: number }} range
- * @returns {[number, number]} the first and last tick to draw. They fill up from the start of the range, and then follow `now`
- */
-export function windowAround(now, { from, to }) {
-  const first = Math.max(1, Math.min(from, now), now - WINDOW_TICKS + 1);
-  return [first, Math.max(first, now, Math.min(to, first + WINDOW_TICKS - 1))];
-}
-
-/** @param {Traced[]} schedules at least one @returns {Lanes} */
-export function lanesOf(schedules) {
-  const { shards, moments } = schedules[0];
-  const lanes = moments[0].inboxes.flatMap((_, replica) => Array.from({ length: shards }, (_, shard) => emptyLane(replica, shard, "pump")));
-  const pumps = [...lanes];
+/** @param {Traced[]} ticks at least one, in order; idle ones may be left out @returns {Lanes} */
+export function lanesOf(ticks) {
+  const places = placesOf(ticks);
+  const { inboxes } = places[0].entry;
+  const pumps = inboxes.flatMap((lengths, replica) => lengths.map((_, shard) => emptyLane(replica, shard, "pump")));
   /** @type {Lanes} */
-  const result = { places: [], lanes, downs: [], shards };
+  const model = { places, lanes: [...pumps], downs: [], shards: ticks[0].shards };
   /** The lane of each live task. @type {Map<string, Lane>} */
   const live = new Map();
-  for (const { tick, moments, hasLostWakeup } of schedules) {
-    for (const moment of moments) {
-      const place = result.places.push({ tick, moment }) - 1;
-      if (moment.poll) live.get(moment.poll.task.id.join())?.polls.push({ place, number: moment.poll.number });
-      followTasks(moment, place, lanes, live);
-      followCrashes(moment, place, result.downs, live);
-      for (const pump of pumps) followInbox(pump, result.places, hasLostWakeup);
-    }
+  for (const [at, { entry }] of places.entries()) {
+    const polled = entry.poll && live.get(entry.poll.task.id.join());
+    if (polled) addPoll(polled, places, at);
+    followTasks(entry, at, model.lanes, live);
+    followCrashes(entry, at, model.downs, live);
+    for (const pump of pumps) followInbox(pump, places[at], at);
   }
-  lanes.sort((a, b) => a.replica - b.replica);
-  return result;
+  model.lanes = inboxes.flatMap((_, replica) => {
+    const used = model.lanes.filter((lane) => lane.replica === replica && lane.states.length + lane.marks.length > 0);
+    return used.length > 0 ? used : emptyLane(replica, 0, "");
+  });
+  return model;
 }
 
+/** Hides a busy replica's sleeping pumps, and sums up other idle tasks in one lane. @param {Lanes} model */
+export function foldIdle(model) {
+  const isIdle = (/** @type {Lane} */ { states, marks, queued }) =>
+    states.length === 1 && states[0].from === 0 && states[0].until === null && marks.length + queued.length === 0;
+  const byReplica = model.places[0].entry.inboxes.map((_, id) => model.lanes.filter(({ replica }) => replica === id));
+  const sleeps = byReplica.map((own) => own.every((lane) => isIdle(lane) && isAsleep(lane.states[0].task)));
+  const lanes = byReplica.flatMap((own, replica) => {
+    if (sleeps[replica] && sleeps[replica - 1]) return [];
+    if (sleeps[replica] && sleeps[replica + 1]) {
+      const last = [...sleeps, false].indexOf(false, replica) - 1;
+      return [{ ...emptyLane(replica, 0, ""), title: `R${replica}–R${last}`, summary: "every pump is asleep" }];
+    }
+    const busy = own.filter((lane) => !isIdle(lane));
+    const awaiting = own.filter((lane) => isIdle(lane) && !isAsleep(lane.states[0].task));
+    const idle = busy.length + awaiting.length > 0 ? awaiting : own;
+    if (idle.length < 2) return [...busy, ...idle];
+    const summary = idle === own ? `${own.length} pumps asleep` : counted(idle.length, "waiting task");
+    return [...busy, { ...emptyLane(replica, 0, ""), summary }];
+  });
+  return { ...model, lanes };
+}
+
+/** Whether it is a pump with nothing to do. @param {TaskView} task */
+export const isAsleep = ({ name, waits_for: reason }) => name === "pump" && reason?.endsWith("resume") === false;
+
 /** @param {number} replica @param {number} shard @param {string} kind @returns {Lane} */
-const emptyLane = (replica, shard, kind) => ({ replica, shard, kind, states: [], polls: [], arrivals: [], queued: [] });
+const emptyLane = (replica, shard, kind) => ({ replica, shard, kind, states: [], marks: [], queued: [] });
 
 /** @template {Span} S @param {S[]} spans @returns {S | undefined} */
 const openSpan = (spans) => spans.find(({ until }) => until === null);
 
-/** @param {Span | undefined} span @param {number} place */
-function close(span, place) {
-  if (span) span.until = place;
+/** @param {Span | undefined} span @param {number} at */
+function close(span, at) {
+  if (span) span.until = at;
 }
 
-/** A new task takes the first free lane of its kind. @param {Moment} moment @param {number} place @param {Lane[]} lanes @param {Map<string, Lane>} live */
-function followTasks({ ended, changed, poll }, place, lanes, live) {
+/** @param {Lane} lane @param {Place[]} places @param {number} at */
+function addPoll({ kind, marks }, places, at) {
+  const spins = (/** @type {{ at: number }} */ mark) => polledTaskAfter(places[mark.at].entry)?.waits_for === null;
+  const latest = [...marks.slice(-SPINS_DRAWN), { at }];
+  const isRepeat = kind !== "pump" && latest.length > SPINS_DRAWN && latest.every(spins);
+  if (!isRepeat) marks.push({ at, labels: pollLabels(places[at].entry) });
+}
+
+/**
+ * A new task takes the first free lane of its kind.
+ * @param {Entry} entry
+ * @param {number} at
+ * @param {Lane[]} lanes
+ * @param {Map<string, Lane>} live
+ */
+function followTasks({ ended, changed }, at, lanes, live) {
   for (const id of ended) {
-    close(openSpan(live.get(id.join())?.states ?? []), place);
+    close(openSpan(live.get(id.join())?.states ?? []), at);
     live.delete(id.join());
   }
   for (const task of changed) {
-    const [id, [kind]] = [task.id.join(), task.name.split(" ")];
-    const isFree = (/** @type {Lane} */ it) => it.replica === task.replica && it.shard === task.shard && it.kind === kind && !openSpan(it.states);
-    const lane = live.get(id) ?? lanes.find(isFree) ?? lanes[lanes.push(emptyLane(task.replica, task.shard, kind)) - 1];
-    live.set(id, lane);
+    const lane = live.get(task.id.join()) ?? freeLane(task, lanes);
+    live.set(task.id.join(), lane);
     const state = openSpan(lane.states);
     // Each tick begins by listing every task again.
-    if (state?.task.waits_for === task.waits_for && poll?.task.id.join() !== id) continue;
-    close(state, place);
-    lane.states.push({ from: place, until: null, task });
+    if (state?.task.waits_for === task.waits_for && state.task.name === task.name) continue;
+    close(state, at);
+    lane.states.push({ from: at, until: null, task });
   }
 }
 
-/** @param {Moment} moment @param {number} place @param {Lanes["downs"]} downs @param {Map<string, Lane>} live */
-function followCrashes({ effects, inboxes }, place, downs, live) {
+/** @param {TaskView} task @param {Lane[]} lanes gains one if none is free */
+function freeLane(task, lanes) {
+  const [{ replica, shard }, kind] = [task, kindOf(task)];
+  const alike = lanes.filter((lane) => lane.replica === replica && lane.kind === kind);
+  const free = alike.find((lane) => (kind !== "pump" || lane.shard === shard) && !openSpan(lane.states));
+  if (!free) lanes.push(emptyLane(replica, shard, kind));
+  return free ?? lanes[lanes.length - 1];
+}
+
+/** @param {Entry} entry @param {number} at @param {Lanes["downs"]} downs @param {Map<string, Lane>} live */
+function followCrashes({ effects, inboxes }, at, downs, live) {
   const running = new Set([...live.values()].map(({ replica }) => replica));
+  const crashes = effects.filter((effect) => effect.kind === "crash");
   for (const replica of inboxes.keys()) {
-    const down = openSpan(downs.filter((it) => it.replica === replica));
-    const crash = effects.flatMap((effect) => (effect.kind === "crash" && effect.replica === replica ? [effect] : []))[0];
-    if (running.has(replica)) close(down, place);
-    else if (!down) downs.push({ replica, from: place, until: null, dropped: crash?.dropped.length ?? null });
+    const down = openSpan(downs.filter((span) => span.replica === replica));
+    const dropped = crashes.find((crash) => crash.replica === replica)?.dropped.length ?? null;
+    if (running.has(replica)) close(down, at);
+    else if (!down) downs.push({ replica, from: at, until: null, dropped });
   }
 }
 
-/** @param {Lane} pump @param {Lanes["places"]} places up to the new one @param {boolean} hasLostWakeup */
-function followInbox({ replica, shard, arrivals, queued }, places, hasLostWakeup) {
-  const place = places.length - 1;
-  const { phase, inboxes, effects } = places[place].moment;
-  const count = inboxes[replica][shard] ?? 0;
-  const before = places[place - 1]?.moment.inboxes[replica][shard] ?? count;
-  if (count > before && effects.some(({ kind }) => kind === "arrival" || kind === "hop")) arrivals.push(place);
-  const span = openSpan(queued);
-  if (count === 0) close(span, place);
-  else if (span) Object.assign(span, { count, isLost: hasLostWakeup });
-  else if (phase === "drain") queued.push({ from: arrivals.at(-1) ?? 0, until: null, count, isLost: hasLostWakeup });
+/** @param {Lane} pump @param {Place} place @param {number} at */
+function followInbox(pump, { traced, entry }, at) {
+  const items = itemsOf(entry.arrived, pump).filter(({ name }) => name !== null);
+  if (items.length > 0) pump.marks.push({ at, labels: itemLabels(items), items });
+  const inbox = { count: entry.inboxes[pump.replica][pump.shard], isLost: traced.context.hasLostWakeup };
+  const span = openSpan(pump.queued);
+  const isWoken = openSpan(pump.states)?.task.waits_for === null;
+  if (span?.count === inbox.count && !isWoken) return;
+  close(span, at);
+  if (inbox.count === 0 || isWoken) return;
+  if (span || at === 0 || entry.phase === "drain") {
+    pump.queued.push({ from: pump.marks.at(-1)?.at ?? 0, until: null, ...inbox });
+  }
 }

@@ -19,11 +19,11 @@ const TABLE = /** @satisfies {Record<string, View>} */ (
     },
     messages: { label: "Messages", height: () => 200 },
     charts: { label: "Charts", height: () => 200 },
-    executor: { label: "Executor", height: () => 400 },
+    executor: { label: "Tasks", height: () => 400 },
     experiment: { label: "Compare results", height: () => 420, hidesRun: true },
     bug: { label: "Plant a bug", height: () => 460, hidesRun: true },
     crashes: { label: "A crash at every step", height: () => 420, hidesRun: true },
-    clients: { label: "Run strip", height: (/** @type {number} */ replicas) => 130 + 14 * replicas },
+    clients: { label: "Overview", height: (/** @type {number} */ replicas) => 130 + 14 * replicas },
     summary: { label: "Summary", height: () => 120 },
     logs: { label: "Logs" },
   })

@@ -7,7 +7,7 @@ import { FONTS } from "./picture.js";
 import { wrapText } from "./wrap.js";
 
 /**
- * @typedef {import("../figure/forms.js").Form & { look: import("../stage/palette.js").Look }} PaneForm
+ * @typedef {import("./pictures.js").Form & { look: import("../stage/palette.js").Look }} PaneForm
  * @typedef {{ draw: (form: PaneForm) => string, heading?: string }} Pane heading: for runs side by side
  * @typedef {{ width: number, height: number, theme: string | null, faces: string }} Form theme: `light` or `dark` to have only that; faces: CSS that
  *   embeds the fonts, since an image cannot load any

@@ -180,7 +180,8 @@ function box({ width, height }, outset, paint) {
  * @param {Cell} cell
  * @param {{ width: number, height: number }} size
  * @param {Palette} colours
- * @param {{ op: number, isDown?: boolean, hasView?: boolean, isMissed?: boolean, tile?: import("./subject.js").Tile | undefined }} notes
+ * @param {{ op: number, isDown?: boolean, hasView?: boolean, isMissed?: boolean, tile?: import("./subject.js").Tile | undefined,
+ *   words?: (face: string) => string }} notes words: draws other text in the given colour;
  *   hasView: the logs mix views, so say which; isMissed: say so if it is a gap; tile: its words, if it is the followed write
  */
 export function drawEntry(cell, size, colours, notes) {
@@ -194,11 +195,11 @@ export function drawEntry(cell, size, colours, notes) {
   const isDashed = ["", "memory", "header", "truncated"].includes(state);
   const thickness = height < ONE_LINE || isGap ? 1 : 1.6;
   const crack = isDamaged && crackPath(width / 2 - Math.min(width, 14), -height / 2, Math.min(width, 14), height);
-  const words = notes.tile
-    ? tileLines(notes.tile, size, face, isCommitted)
-    : height >= TWO_LINES
-      ? twoLines(cell, size, face, colours, notes)
-      : height >= ONE_LINE && oneLine(cell, size, face, notes.op);
+  let words = "";
+  if (notes.words) words = notes.words(face);
+  else if (notes.tile) words = tileLines(notes.tile, size, face, isCommitted);
+  else if (height >= TWO_LINES) words = twoLines(cell, size, face, colours, notes);
+  else if (height >= ONE_LINE) words = oneLine(cell, size, face, notes.op);
   const parts = [
     box(size, -thickness / 2, {
       fill: isCommitted ? colour : sheet,

@@ -82,8 +82,9 @@ export function drawWall(height, scale, flow) {
   for (let top = w; top + 4 * w < height; top += 4 * w) stripes += `M${w} ${round(top)}v${2 * w}l${-2 * w} ${2 * w}v${-2 * w}z`;
   let wall = tag("rect", { x: -w, width: 2 * w, height, rx: 3, fill: FAULT.fill, stroke: FAULT.ink }) + tag("path", { d: stripes, fill: FAULT.ink });
   if (flow !== "both") {
-    // Like the arrow at a link's obstacle, it shows the blocked direction and ends at the wall.
-    const arrow = tag("path", { d: "M-42-5h20v-9l16 14-16 14v-9h-20z", fill: FAULT.fill, stroke: FAULT.ink, "stroke-width": 2 });
+    // Like the arrow on a cut link, it shows the blocked direction and ends at a cross.
+    const arrow =
+      tag("path", { d: "M-44-4h18v-7l14 11-14 11v-7h-18z", fill: FAULT.fill, stroke: FAULT.ink, "stroke-width": 2 }) + drawObstacle("cut", false, 0, "");
     for (const part of [0.3, 0.7]) wall += at({ x: 0, y: height * part }, arrow, `scale(${round(flow === "left" ? scale : -scale)} ${round(scale)})`);
   }
   return wall;
@@ -158,7 +159,7 @@ export function linkBoxes(still, layout) {
  */
 export function drawLinks(still, layout, { edge, ink }) {
   const links = visibleLinks(still, layout);
-  const isBusy = links.filter(({ faults }) => faults.some((lane) => laneText(lane, 0))).length > LABELS_MAX;
+  const isBusy = links.filter(({ faults }) => !isCutBothWays(faults) && faults.some((lane) => laneText(lane, 0))).length > LABELS_MAX;
   const scale = round(layout.scale * (isBusy ? 0.7 : 1));
   const size = Math.max(10, 11.5 * scale);
   let [open, dead, marks, labels] = ["", "", "", ""];
@@ -172,7 +173,7 @@ export function drawLinks(still, layout, { edge, ink }) {
     labels += at(spot, isInverted ? pill(0, label, size, FAULT.ink, FAULT.fill) : pill(0, label, size, FAULT.fill, FAULT.ink));
     return true;
   };
-  addLabel("one-way", 11 * Math.max(0.9, layout.scale), oneWaySpots(layout), true);
+  addLabel(layout.width > 600 ? "blocked one way" : "blocked", 11.5 * Math.max(0.9, layout.scale), oneWaySpots(layout), true);
   // Text cannot be read on a wall's stripes. Entries do cross a one-way wall.
   const [region] = layout.regions;
   if (layout.split?.flow === "both")
@@ -188,7 +189,7 @@ export function drawLinks(still, layout, { edge, ink }) {
   for (const { a, b, faults } of links) if (faults.length > 0) taken.push(boxAround(pointOn(curveOf(layout, a, b), OBSTACLE), 20 * scale, 20 * scale));
   for (const { a, b, faults } of links) {
     const d = curvePath(curveOf(layout, a, b));
-    const isSevered = faults.filter(({ block }) => block).length === 2;
+    const isSevered = isCutBothWays(faults);
     if (isSevered || [a, b].map((node) => still.replicas[Number(node)]?.role).some((role) => isDownRole(role) || isSpareRole(role))) dead += d;
     else open += d;
     const waiting = faults.reduce((sum, lane) => sum + lane.waiting, 0);
@@ -219,16 +220,19 @@ export function drawLinks(still, layout, { edge, ink }) {
   };
 }
 
+/** @param {import("../share/still.js").StillLane[]} faults of one link */
+const isCutBothWays = (faults) => faults.filter(({ block }) => block).length === 2;
+
 /** @param {string[][]} links the ends of each @param {Layout} layout */
 export function drawIdleClogs(links, layout) {
   const shown = links.filter(([from, to]) => !isWalled(layout.split, from, to));
   return shown.length === 0 ? "" : line(shown.map(([from, to]) => curvePath(curveOf(layout, from, to))).join(""), FAULT.fill, 4, { "stroke-opacity": 0.2 });
 }
 
-/** @param {Layout} layout @returns {Point[]} places between the arrows of a one-way wall, best first */
+/** @param {Layout} layout @returns {Point[]} places on a one-way wall, those between its arrows first */
 function oneWaySpots({ split, regions: [region], walls: [x], radius }) {
   const height = split && region && split.flow !== "both" ? wallHeight(split, region, radius) : 0;
-  return height > 120 ? [0.5, 0.45, 0.55, 0.15, 0.85, 0.08, 0.92].map((part) => ({ x, y: region.y + part * height })) : [];
+  return height > 60 ? [0.5, 0.45, 0.55, 0.15, 0.85, 0.08, 0.92].map((part) => ({ x, y: region.y + part * height })) : [];
 }
 
 /**
@@ -251,7 +255,8 @@ function labelSpots(curve, { width, height }, reach) {
 }
 
 /** @param {import("../share/still.js").StillLane} lane @param {number} names how many kinds of message to name */
-function laneText({ isClogged, waiting, ticksLeft, sign, kinds = [], delay }, names) {
+function laneText({ from, to, block, isClogged, waiting, ticksLeft, sign, kinds = [], delay }, names) {
+  if (block) return names > 0 ? `${nodeLabel(from)} to ${nodeLabel(to)} blocked` : "blocked";
   if (isClogged) return `${waiting} queued${ticksLeft ? ` · ${(Math.ceil(ticksLeft / 10) / 10).toFixed(1)} s` : ""}`;
   if (names > 0 && kinds.length > 0) return `${sign === "filter" ? "drops" : "holds"} ${kindsText(kinds, names)}`;
   return sign || (delay ? `+${delay * 10} ms` : "");

@@ -26,7 +26,7 @@ import { hueIndex } from "./palette.js";
 /** The number of ops from which a drawing picks as many as fit. */
 export const CELLS = 8;
 /** How many ops a frame lists at the end of each log. */
-const OPS_LISTED = 64;
+export const OPS_LISTED = 64;
 
 /** @type {Record<import("../types.js").LogEntry["state"], Cell["state"]>} */
 const STATES = { committed: "done", prepared: "known", writing: "memory", header: "header", missing: "", unproven: "plain" };

@@ -54,3 +54,8 @@ export function hueIndex(view) {
   // Counts start again in each configuration, and the colour should change with it.
   return (view + Math.max(0, configurationOf(view) - 1) + HUES) % HUES;
 }
+
+/** The colours of a poster's marks. Stored posters have their indexes, so add to the end. @param {Palette} palette */
+export function posterColours({ views, soft, edge, ink, on, sheet, stage, rule, bad }) {
+  return [...views.slice(0, 5), soft, edge, ...views.slice(5), ink, on, sheet, stage, rule, bad, FAULT.fill, FAULT.ink, "#fff"];
+}

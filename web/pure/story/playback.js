@@ -168,7 +168,7 @@ export function isWithoutRules(telling, link) {
   return valueIn(link, "mutations") !== valueIn(telling.link, "mutations");
 }
 
-/** @param {{ tags: string[] } | null | undefined} story @returns {boolean} whether it opens in the Executor view */
+/** @param {{ tags: string[] } | null | undefined} story @returns {boolean} whether it opens in the Tasks level */
 export function isAboutExecutor(story) {
   return story?.tags.includes("executor") ?? false;
 }

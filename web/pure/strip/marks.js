@@ -1,4 +1,4 @@
-/** The marks of the run strip, and its key. Each is SVG markup between two x positions, centred on a y. */
+/** The marks on the timeline's lanes. Each is SVG markup between two x positions, centred on a y. */
 
 import { FAULT } from "../stage/palette.js";
 import { badgePath, crossPath } from "../stage/shapes.js";
@@ -11,31 +11,29 @@ import { at, BOLD, escaped, line, tag, textWidth } from "../stage/svg.js";
  * @typedef {{ left: number, right: number, y: number, height: number }} Bar
  */
 
-/** The style sheet's colours, which follow the theme. @type {Colours} */
-export const PAGE_COLOURS = {
-  stage: "var(--stage)",
-  sheet: "var(--sheet)",
-  ink: "var(--ink)",
-  soft: "var(--soft)",
-  edge: "var(--edge)",
-  rule: "var(--rule)",
-  on: "var(--on)",
-  bad: "var(--bad)",
-  views: Array.from({ length: 8 }, (_, index) => `var(--v${index})`),
-};
-
 /** Stroked paths around the origin, about 9 px wide, with their words in the key. @type {Record<FaultIcon, [string, string]>} */
 const ICONS = {
   down: [crossPath(3.2), "down"],
   pause: ["M-2-3.5v7M2-3.5v7", "paused"],
   partition: ["M0-4.2v8.4M-4.6 0h2M2.6 0h2", "partition"],
   "one-way": ["M3.8-4.2v8.4M-4.4 0h5.4M-1.4-2.4 1 0l-2.4 2.4", "one-way partition"],
-  link: ["M-3-3.8h6l-6 7.6h6Z", "clog or delay"],
+  link: ["M-3-3.8h6l-6 7.6h6Z", "link fault"],
+  drop: ["M0-4.2v5.4M-2.6-1.2 0 1.4l2.6-2.6M-3.6 4h7.2", "dropped packet"],
+  duplicate: ["M-3.8-1.2h5v5h-5ZM-1.2-3.8h5v5", "duplicated packet"],
   disk: ["M-3.6-2.4a3.6 1.5 0 1 1 7.2 0a3.6 1.5 0 1 1-7.2 0v4.8a3.6 1.5 0 0 0 7.2 0v-4.8", "disk fault"],
   clock: ["M-4 0a4 4 0 1 1 8 0a4 4 0 1 1-8 0M0-2v2h2", "clock skew"],
   change: ["M0-4 4 0 0 4-4 0Z", "planned change"],
 };
-/** The colour of their density. */
+/** By verb, the faults that share an icon. @type {Record<string, string>} */
+const LINK_FAULTS = {
+  clog: "clog",
+  delay: "delay",
+  filter: "message filter",
+  hold: "held messages",
+  deliver: "early delivery",
+  "delay-packet": "delayed packet",
+};
+/** The colour of the density of brief faults. */
 export const BRIEF_FAULTS = "#d9a800";
 /** The room that an icon takes before a label. */
 export const ICON_WIDTH = 15;
@@ -88,46 +86,8 @@ export const faultBox = (icon, bar, colours) =>
 /** @param {FaultIcon} icon @param {number} x @param {number} y @param {Colours} colours */
 export const faultIcon = (icon, x, y, colours) => at({ x, y }, line(ICONS[icon][0], faultColours(icon, colours).ink, icon === "down" ? 1.8 : 1.3));
 
-/**
- * The marks that the strip has, as far as they fit its rows.
- * @param {Strip} strip
- * @param {Bar} row
- * @param {Colours} colours
- * @param {number} rows
- */
-export function drawKey({ roles, faults, replies, brief_faults: brief }, { left, right, y, height }, colours, rows = 1) {
-  const size = 11.5;
-  const bar = (/** @type {number} */ x) => ({ left: x, right: x + 16, y, height: 13 });
-  /** @type {[import("../types.js").LaneRole, string][]} */
-  const names = [
-    ["primary", "primary"],
-    ["backup", "backup"],
-    ["stale-primary", "old primary, unaware of the new one"],
-    ["view-change", "view change"],
-    ["recovering", "recovering"],
-  ];
-  /** @type {[string, (x: number) => string][]} */
-  const entries = [];
-  // A narrow key has room for only the first few.
-  for (const icon of new Set(faults.map((it) => it.icon))) {
-    entries.push([ICONS[icon][1], (x) => faultBox(icon, bar(x), colours) + faultIcon(icon, x + 8, y, colours)]);
-  }
-  for (const [role, words] of names) {
-    const badge = (/** @type {number} */ x) => (role === "primary" ? crown(x + 8, y, colours.on) : "");
-    if (roles.some((it) => it.role === role)) entries.push([words, (x) => roleMark(role, bar(x), colours.soft, colours) + badge(x)]);
-  }
-  if (brief.length > 0) entries.push(["lost packets and brief clogs", (x) => line(`M${x + 3} ${y - 3}v6m4 0v-6m3 0v6m4 0v-6`, BRIEF_FAULTS, 2)]);
-  if (replies.length > 0) entries.push(["replies: taller is slower", (x) => line(`M${x + 4} ${y + 5}v-5m4 5v-10m4 10v-6`, colours.soft, 1.2)]);
-  let [markup, x, row] = ["", left, 0];
-  for (const [words, draw] of entries) {
-    const width = 21 + textWidth(words, size) * 0.92;
-    if (x + width > right) [x, row] = [left, row + 1];
-    if (row === rows) break;
-    markup += at({ x: 0, y: row * height * 0.75 }, draw(x) + label(x + 21, y, words, size, colours.soft));
-    x += width + 12;
-  }
-  return markup;
-}
+/** @param {Strip["faults"][number]} fault @returns {string} its kind, for a key */
+export const faultName = ({ icon, verb }) => LINK_FAULTS[verb] ?? ICONS[icon][1];
 
 /**
  * The first of the texts that fits a part of the bar which nothing covers.

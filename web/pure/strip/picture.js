@@ -1,24 +1,48 @@
-/** The run strip as an image, under the run's totals. */
+/** Overview under the run's totals, fitted to the box of a figure, a poster, an image or a clip. */
 
-import { PALETTES } from "../stage/palette.js";
-import { at, BOLD } from "../stage/svg.js";
-import { drawStrip, gutterOf, KEY_HEIGHT, outageRows, stripHeight } from "./draw.js";
+import { at, textWidth } from "../stage/svg.js";
+import { drawOverview, overviewHeight } from "./draw.js";
 import { label } from "./marks.js";
+import { otherRepliesText } from "./spans.js";
 
-const HEADING = 44;
-const LANE = { min: 12, max: 34 };
+/** @import { Range } from "../timeline/types.js" */
+/** @import { Series, Strip } from "../types.js" */
+/** @import { Form, Overview } from "./draw.js" */
+
+const COLUMNS = 500;
+const TOTALS = { size: 14, height: 19 };
+/** A narrower picture is drawn at this width and scaled down. */
+const WIDTH_MIN = 260;
 
 /**
- * @param {import("../types.js").Strip} strip of a whole run
- * @param {{ width: number, height: number, look: import("../stage/palette.js").Look }} form
- * @returns {string} SVG markup
+ * @param {{ strip(from: number, until: number, columns: number): Strip, series(): Series }} sim
+ * @param {Range} range
+ * @param {boolean} hasCharts
+ * @returns {Overview} up to the simulator's position
  */
-export function stripPictureOf(strip, { width, height, look }) {
-  const [colours, gutter, rows] = [PALETTES[look], gutterOf(width), outageRows(strip)];
-  const room = height - HEADING - KEY_HEIGHT;
-  const lane = Math.max(LANE.min, Math.min(LANE.max, Math.floor((room - stripHeight(0, 1, rows)) / strip.replicas)));
-  const top = Math.max(0, (room - stripHeight(strip.replicas, lane, rows)) / 2);
-  const { markup } = drawStrip(strip, { width: width - gutter, from: 0, until: Math.max(1, strip.now), live: strip.now, colours, lane, rows });
-  const { acknowledged, lost } = strip.headline;
-  return label(0, top + 14, `${acknowledged}, ${lost}`, 20, colours.ink, BOLD) + at({ x: gutter, y: top + HEADING }, markup);
+export function readOverview(sim, range, hasCharts) {
+  const strip = sim.strip(range.from, range.to, COLUMNS);
+  return { runs: [{ strip, series: hasCharts ? sim.series() : undefined }], range };
+}
+
+/** @param {Overview} overview @param {Form} form @returns {string} SVG markup */
+export function overviewPicture(overview, form) {
+  const { colours } = form;
+  const lines = overview.runs.flatMap(({ strip: { headline }, name }) => {
+    const writes = `${name ? `${name}: ` : ""}${headline.acknowledged}, ${headline.lost}`;
+    const others = otherRepliesText(headline);
+    // The width alone decides, so that the lanes do not move as the totals grow.
+    const texts = form.width < 520 ? [writes, others] : [[writes, others].filter(Boolean).join(", ")];
+    return texts.map((text) => ({ text, fill: headline.is_harmed ? colours.bad : colours.ink }));
+  });
+  const heading = lines.length * TOTALS.height + 4;
+  const scale = Math.min(1, form.width / WIDTH_MIN, form.height / (heading + overviewHeight(overview.runs)));
+  const [width, height] = [form.width / scale, form.height / scale - heading];
+  const totals = lines.map(({ text, fill }, index) => {
+    const size = Math.min(TOTALS.size, width / textWidth(text, 1));
+    return label(0, (index + 0.5) * TOTALS.height, text, size, fill);
+  });
+  const drawing = drawOverview(overview, { width: width - 1, height, colours });
+  const content = totals.join("") + at({ x: 0, y: heading }, drawing.markup);
+  return at({ x: 0, y: (scale * Math.max(0, height - drawing.height)) / 2 }, content, `scale(${scale.toFixed(3)})`);
 }

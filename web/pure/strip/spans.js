@@ -1,54 +1,108 @@
-/** The spans of the run strip in words, for its list and its cards. */
+/** The spans of Overview in words, for its targets, its list and its cards. */
+
+import { durationText, listText } from "../format.js";
+
+/** @import { Range } from "../timeline/types.js" */
+/** @import { Strip, StripFault, StripHeadline, StripOutage, StripRole } from "../types.js" */
 
 /**
- * @typedef {import("../types.js").Strip} Strip
  * @typedef {object} Inspected what the card beside the cluster is about
- * @property {"outage" | "fault" | "list"} kind
- * @property {number} id an outage's first tick, or a fault's id
+ * @property {"outage" | "fault" | "view"} kind
+ * @property {number} id an outage's first tick, a fault's id, or a view
  * @property {number} tick a tick by which it had ended, or up to which it is known
  * @property {boolean} isOpen whether it had not ended by then
- * @typedef {{ kind: "outage" | "fault" | "primary", from: number, text: string, inspected: Inspected | null }} Entry
+ * @typedef {object} Entry
+ * @property {"outage" | "fault" | StripRole["role"]} kind
+ * @property {number} from
+ * @property {string} text
+ * @property {Inspected} inspected
+ * @property {Range} span what zooming in on it shows
+ * @typedef {object} ViewChange
+ * @property {string} name of its view
+ * @property {number} from when the first replica entered it
+ * @property {number | null} until when its primary started, or else when the last replica left it
+ * @property {number | null} primary null if the view has not started
  */
 
-/** @type {Inspected} */
-export const LIST = { kind: "list", id: 0, tick: 0, isOpen: false };
-
-/** @param {number} ticks */
-const seconds = (ticks) => `${(ticks / 100).toFixed(1)} s`;
+/** A view change is shown with this many ticks on each side, for the votes before it and the StartView after it. */
+const VIEW_CHANGE_MARGIN = 10;
 
 /** @param {{ from: number, until: number | null }} span */
-export const lengthText = ({ from, until }) => (until === null ? ", not ended" : until === from ? "" : `, for ${seconds(until - from)}`);
+export function lengthText({ from, until }) {
+  if (until === null) return ", not ended";
+  const ticks = until - from;
+  const length = ticks < 100 ? durationText(ticks) : `${(ticks / 100).toFixed(1)} s`;
+  return ticks === 0 ? "" : `, for ${length}`;
+}
 
-/** @param {Strip} strip @returns {Entry[]} the outages, faults and primaries, oldest first */
-export function listOf({ outages, faults, roles, now }) {
-  /** @type {(kind: "outage" | "fault", id: number, until: number | null) => Inspected} */
-  const inspected = (kind, id, until) => ({ kind, id, tick: until ?? now, isOpen: until === null });
-  const primaries = roles.filter(({ role }) => role === "primary" || role === "stale-primary");
-  /** @type {(kind: Entry["kind"], from: number, text: string, inspected: Inspected | null) => Entry} */
-  const entry = (kind, from, text, inspected) => ({ kind, from, text, inspected });
-  return [
-    ...faults.map((it) => entry("fault", it.from, it.label + lengthText(it), inspected("fault", it.id, it.until))),
-    ...outages.map((it) => entry("outage", it.from, `Outage: ${it.title}`, inspected("outage", it.from, it.until))),
-    ...primaries.map((it) => entry("primary", it.from, `R${it.replica} ${it.role === "primary" ? "is" : "still acts as"} primary of ${it.name}`, null)),
-  ].sort((a, b) => a.from - b.from);
+/** @param {StripHeadline} headline @returns {string} the replies that acknowledged no write, or nothing */
+export function otherRepliesText({ reads, others }) {
+  return reads || others ? `plus ${listText([reads, ...others.split(", ")].filter(Boolean))}` : "";
 }
 
 /**
- * Continues a summary that ends early, since the run was rewound, with the coarser one of the whole run.
- * @param {Strip} fine
- * @param {Strip} whole
- * @returns {Strip}
+ * @param {Inspected["kind"]} kind
+ * @param {number} id
+ * @param {{ from: number, until: number | null }} span
+ * @param {number} now
  */
-export function continued(fine, whole) {
-  /** @template {{ until: number | null }} T @param {T[]} early @param {T[]} all */
-  const spans = (early, all) => [...early.filter(({ until }) => until !== null), ...all.filter(({ until }) => until === null || until > fine.now)];
-  const samples = (/** @type {"replies" | "brief_faults"} */ key) => [...fine[key], ...whole[key].filter(([tick]) => tick > fine.now)];
-  return {
-    ...whole,
-    outages: spans(fine.outages, whole.outages),
-    roles: spans(fine.roles, whole.roles),
-    faults: spans(fine.faults, whole.faults),
-    replies: samples("replies"),
-    brief_faults: samples("brief_faults"),
-  };
+function subjectOf(kind, id, { from, until }, now) {
+  const to = until ?? now;
+  return { from, inspected: { kind, id, tick: to, isOpen: until === null }, span: { from, to } };
+}
+
+/** @param {StripFault} fault @param {number} now @returns {Entry} */
+export function faultEntry(fault, now) {
+  return { kind: "fault", text: fault.label + lengthText(fault), ...subjectOf("fault", fault.id, fault, now) };
+}
+
+/** @param {StripOutage} outage @param {number} now @returns {Entry} */
+export function outageEntry(outage, now) {
+  return { kind: "outage", text: `Outage: ${outage.title}`, ...subjectOf("outage", outage.from, outage, now) };
+}
+
+/** @param {Pick<Strip, "roles">} strip @returns {Map<number, ViewChange>} by view */
+export function viewsOf({ roles }) {
+  /** @type {Map<number, ViewChange>} */
+  const views = new Map();
+  for (const { role, replica, view, name, from, until } of roles.toSorted((a, b) => a.from - b.from)) {
+    const known = views.get(view) ?? { name, from, until, primary: null };
+    if (known.primary !== null) continue;
+    const latest = until === null || known.until === null ? null : Math.max(until, known.until);
+    if (role === "view-change") views.set(view, { ...known, until: latest });
+    else if (role.endsWith("primary")) views.set(view, { ...known, until: from, primary: replica });
+  }
+  return views;
+}
+
+/** @param {Pick<ViewChange, "from" | "until">} change @param {number} now @returns {Range} */
+export function viewChangeRange({ from, until }, now) {
+  return { from: Math.max(0, from - VIEW_CHANGE_MARGIN), to: Math.min(now, (until ?? now) + VIEW_CHANGE_MARGIN) };
+}
+
+/**
+ * @param {StripRole} span of a primary or a view change
+ * @param {Map<number, ViewChange>} views
+ * @param {number} now
+ * @returns {Entry}
+ */
+export function roleEntry(span, views, now) {
+  const { role, replica, view, name, from } = span;
+  const change = views.get(view) ?? span;
+  const entry = { kind: role, ...subjectOf("view", view, change, now), span: viewChangeRange(change, now) };
+  if (role === "view-change") return { ...entry, text: `View change to ${name}${lengthText(change)}` };
+  return { ...entry, from, text: `R${replica} ${role === "primary" ? "is" : "still acts as"} primary of ${name}` };
+}
+
+/** @param {Strip} strip @returns {Entry[]} the outages, faults, view changes and primaries, oldest first */
+export function listOf(strip) {
+  const { outages, faults, roles, now } = strip;
+  const views = viewsOf(strip);
+  const changes = new Map(roles.filter(({ role }) => role === "view-change").map((span) => [span.view, span]));
+  const primaries = roles.filter(({ role }) => role.endsWith("primary"));
+  return [
+    ...faults.map((fault) => faultEntry(fault, now)),
+    ...outages.map((outage) => outageEntry(outage, now)),
+    ...[...changes.values(), ...primaries].map((span) => roleEntry(span, views, now)),
+  ].sort((a, b) => a.from - b.from);
 }

@@ -1,4 +1,4 @@
-/** Which mode the log table is in: the visitor's choice, else the story card's, else the view change that is in progress. */
+/** Which of Logs, View change and Disks is shown: the visitor's choice, else the story card's, else the view change that is in progress. */
 
 import { findView, packView, shortViewText, withoutMembers } from "../views.js";
 
@@ -107,16 +107,4 @@ export function opsText(ops) {
   const starts = ops.filter((op) => !ops.includes(op - 1));
   const ends = ops.filter((op) => !ops.includes(op + 1));
   return `${ops.length === 1 ? "op" : "ops"} ${starts.map((op, index) => (op === ends[index] ? op : `${op}–${ends[index]}`)).join(", ")}`;
-}
-
-/**
- * @param {import("../types.js").Fetch} fetch
- * @param {import("../types.js").Replica["asked"] | undefined} pending the replica's unanswered repair request
- * @returns {string}
- */
-export function fetchText({ replica, peer, is_snapshot, from, through }, pending) {
-  if (is_snapshot)
-    return peer === null ? `R${replica} needs a snapshot that covers op ${through}.` : `R${replica} asked R${peer} for its snapshot of ops 1–${through}.`;
-  const times = pending && pending.times > 1 ? ` (${pending.times} times from op ${from})` : "";
-  return `R${replica} asked R${peer} for ${from === through ? `op ${from}` : `ops ${from}–${through}`}${times}.`;
 }

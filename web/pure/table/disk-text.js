@@ -20,15 +20,15 @@ const PLACES = {
 };
 
 /** @type {Record<Stored, string>} */
-export const STORED_WORDS = {
+const STORED_WORDS = {
   absent: "missing",
   memory: "memory",
-  cached: "cache",
+  cached: "page cache",
   fsynced: "fsynced",
   "written-back": "written back",
   torn: "torn",
   corrupt: "corrupt",
-  misdirected: "misdir.",
+  misdirected: "misdirected",
 };
 
 const SUMMARY_GROUPS_MAX = 3;
@@ -46,6 +46,16 @@ const ACTIONS = {
   fetch: "cannot truncate it, and needs a peer’s copy",
   truncate: "truncated it",
   discard: "discarded it, as it is not in the superblock’s log",
+};
+
+/** @type {typeof ACTIONS} */
+const BRIEF_ACTIONS = {
+  keep: "kept",
+  "rewrite-header": "header rewritten",
+  "keep-and-abstain": "kept, will not nack",
+  fetch: "needs a peer’s copy",
+  truncate: "truncated",
+  discard: "discarded",
 };
 
 /** @param {Stored} stored */
@@ -86,6 +96,13 @@ export function recoveryText({ found, is_torn, action, mutation }) {
     "beyond-wal": "beyond the ops that the WAL may hold",
   };
   return `${findings[found]}. Recovery ${ACTIONS[action]}${mutation ? `, because rule ${mutation} is disabled` : ""}`;
+}
+
+/** @param {RecoveredSlot} slot @returns {string[]} the decision, to stand beside its slot; longest first */
+export function recoveryLabels(slot) {
+  if (!isNotable(slot)) return ["intact at boot: kept", "kept"];
+  const brief = BRIEF_ACTIONS[slot.action];
+  return [`at boot: ${recoveryText(slot)}`, `recovery: ${brief}`, brief];
 }
 
 /** @param {RecoveredSlot} slot */

@@ -1,6 +1,7 @@
-/** Finds out what the card of an outage or a fault says, from copies of the run, and opens the run without a fault. */
+/** Finds out what the card of an outage, a fault or a view says, from copies of the run, and opens the run without a fault. */
 
 import { actsAfter } from "../../pure/link.js";
+import { viewsOf } from "../../pure/strip/spans.js";
 import { EngineTrap } from "../../sim/engine.js";
 import { inSlices } from "../../sim/replay.js";
 import { liveOf } from "../store.js";
@@ -14,6 +15,8 @@ import { liveOf } from "../store.js";
  * @property {import("../../pure/types.js").StripFault | undefined} [fault]
  * @property {Removal | null} [removal] the run without that fault
  * @property {string | undefined} [service] throughput and latency before and during that fault
+ * @property {import("../../pure/strip/spans.js").ViewChange | null} [change] null if the run has no such view
+ * @property {import("../../pure/types.js").Moment[]} [steps] of that view change
  * @property {boolean} [hasFailed] the engine crashed in a replay
  */
 
@@ -28,7 +31,7 @@ export async function inquire({ copies }, { kind, id, tick }, isWanted, report) 
     const run = await copies.at(tick, isWanted);
     if (!run) return;
     if (kind === "outage") await proveOutage(copies, run, id, isWanted, report);
-    else report(findFault(run, id));
+    else report(kind === "view" ? findView(run, id) : findFault(run, id));
   } catch (error) {
     if (!(error instanceof EngineTrap)) throw error;
     if (isWanted()) report({ hasFailed: true });
@@ -44,6 +47,20 @@ function findFault(run, id) {
   const at = removal?.start ?? run.tick();
   const fault = run.strip(at, at, 1).faults.find((fault) => fault.id === id);
   return { fault, removal, service: run.serviceDuring(id) };
+}
+
+/** @param {Sim} run after the view change @param {number} view @returns {Findings} */
+function findView(run, view) {
+  const now = run.tick();
+  const change = viewsOf(run.strip(0, now, now)).get(view) ?? null;
+  if (!change) return { change };
+  const moments = run.moments(0, ["timeout", "view-change", "merge", "start-view"]);
+  // A vote names the view that it leaves, and is repeated until it has a quorum.
+  const votes = moments.filter((moment) => moment.kind === "timeout" && moment.view === view - 1 && moment.tick <= change.from);
+  const lastVotes = new Map(votes.map((vote) => [vote.replica, vote]));
+  const own = moments.filter((moment) => moment.kind !== "timeout" && moment.view === view);
+  const firsts = own.filter((moment) => moment === own.find(({ kind }) => kind === moment.kind));
+  return { change, steps: [...lastVotes.values(), ...firsts].sort((a, b) => a.number - b.number) };
 }
 
 /**

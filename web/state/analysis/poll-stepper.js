@@ -1,76 +1,113 @@
-/** The state and actions of an open Executor view: follows the timeline, steps by polls, picks tasks and reseeds streams. */
+/** Follows the playhead, steps by polls, picks tasks and reseeds streams, for the Tasks level and a poll's card. */
 
-import { windowAround } from "../../pure/executor/lanes.js";
-import { tickOf } from "../../pure/link.js";
 import { cursorOf } from "../../pure/analysis/poll-cursor.js";
-import { momentName, positionOf } from "../../pure/analysis/schedule.js";
+import { cursorAt, entryAt, placesOf } from "../../pure/executor/schedule.js";
+import { placeHeadline } from "../../pure/executor/text.js";
+import { isActive } from "../../pure/executor/trace.js";
+import { comparePositions, tickOf } from "../../pure/link.js";
 import { messageOf } from "../errors.js";
+import { branchOf, liveOf } from "../store.js";
 import { ScheduleReplay } from "./schedule-replay.js";
-import { branchOf } from "../store.js";
 
 /**
- * @typedef {import("./schedule-replay.js").Replayed} Replayed
- * @typedef {{ schedule: Replayed, index: number, moment: import("../../pure/analysis/schedule.js").Moment, around: Replayed[] }} Selected around: the
- *   ticks that the lanes show
+ * @import { Run } from "../../pure/executor/layout.js"
+ * @import { Place } from "../../pure/executor/schedule.js"
+ * @import { Range } from "../../pure/timeline/types.js"
+ * @import { App } from "../parts.js"
  */
 
-const SEARCH_TICKS = 1024;
+/** In ticks: what is drawn around the playhead, just over a heartbeat interval, and where a search gives up. */
+const REACH = { near: 4, quiet: 64, far: 1000 };
+/** Between two traces while the run plays. */
+const REST_MS = 200;
+
+/** @type {WeakMap<App, PollStepper>} */
+const steppers = new WeakMap();
 
 export class PollStepper {
   #app;
-  #onChange;
   #replay;
+  /** Of the run beside this one. @type {ScheduleReplay | null} */
+  #otherReplay = null;
+  /** @type {Set<() => void>} */
+  #listeners = new Set();
+  #unsubscribe;
   #queue = Promise.resolve();
   #isRefreshQueued = false;
-  /** @type {Selected | null} */
+  /** @type {unknown[]} */
+  #seen = [];
+  #isQuiet = false;
+  /** @type {Range | null} */
+  #wantedRange = null;
+  /** The poll or phase at the playhead. @type {Place | null} */
   selected = null;
+  /** The ticks of `range`, or else those around the playhead. @type {Run[]} */
+  runs = [];
+  /** @type {Range | null} */
+  range = null;
 
-  /**
-   * @param {import("../parts.js").App} app
-   * @param {() => void} onChange
-   */
-  constructor(app, onChange) {
+  /** A run has one stepper, until its last listener leaves. @param {App} app @param {() => void} listener */
+  static join(app, listener) {
+    const stepper = steppers.get(app) ?? new PollStepper(app);
+    steppers.set(app, stepper);
+    stepper.#listeners.add(listener);
+    return stepper;
+  }
+
+  /** @param {App} app */
+  constructor(app) {
     this.#app = app;
     this.#replay = new ScheduleReplay(app);
-    this.#onChange = onChange;
+    this.#unsubscribe = app.store.subscribe(() => this.#refresh());
+    this.#refresh();
   }
 
-  close() {
+  /** @param {() => void} listener */
+  leave(listener) {
+    if (!this.#listeners.delete(listener) || this.#listeners.size > 0) return;
+    steppers.delete(this.#app);
+    this.#unsubscribe();
     this.#replay.close();
+    this.#otherReplay?.close();
   }
 
-  /** Catches up with the timeline. */
-  refresh() {
-    if (this.#isRefreshQueued) return;
-    this.#isRefreshQueued = true;
-    this.#enqueue(async () => {
-      this.#isRefreshQueued = false;
+  /** @param {Range | null} range null follows the playhead */
+  showRange(range) {
+    this.#wantedRange = range;
+    this.#refresh();
+  }
+
+  /**
+   * Goes to the poll behind the selected decision or message, or else to the nearest one.
+   * @param {Range | null} span
+   */
+  open(span) {
+    return this.#enqueue(async () => {
+      const { store } = this.#app;
+      const { state } = store;
+      if (state.playback.isPlaying) return;
+      const subject = await this.#pollOfSelection();
+      // A story's card belongs to its tick.
+      const staysPut = !span && (state.story.caption !== null || cursorOf(state) !== null);
+      const place = subject ?? (staysPut ? null : await this.#nearestPoll(span));
+      const isUndisturbed = store.state.run.shown === state.run.shown && !store.state.playback.isPlaying;
+      if (place && isUndisturbed) await this.#show(place, subject !== undefined);
     });
-  }
-
-  /** @param {number} tick @param {import("../../pure/analysis/schedule.js").Moment} moment */
-  select(tick, moment) {
-    this.#enqueue(() => this.#show(tick, moment));
   }
 
   /** @param {1 | -1} direction 1 for the next poll, -1 for the previous one; idle ticks are skipped */
   step(direction) {
-    this.#app.store.takeOver();
+    const { store } = this.#app;
+    store.takeOver();
     this.#enqueue(async () => {
       await this.#load();
-      if (!this.selected) return;
-      const { schedule, index } = this.selected;
-      const { state } = this.#app.store;
-      const end = direction > 0 ? 0 : -1;
-      const near = schedule.moments.filter(({ poll }, other) => poll && Math.sign(other - index) === direction).at(end);
-      if (near) return this.#show(schedule.tick, near);
-      for (let span = 1; span < SEARCH_TICKS; span *= 2) {
-        const from = direction > 0 ? schedule.tick + span : schedule.tick - 2 * span + 1;
-        const tick = (await this.#replay.busyTicks(Math.max(1, from), from + span - 1)).at(end);
-        const moment = tick && (await this.#replay.trace(tick))?.moments.filter(({ poll }) => poll).at(end);
-        if (moment && state.run.branch === this.#app.store.state.run.branch) return this.#show(tick, moment);
+      const place = this.selected && (await this.#pollBeyond(this.selected, direction));
+      if (place) {
+        await this.#show(place);
+        store.notices.say(placeHeadline(place));
+      } else if (!this.#replay.isClosed) {
+        store.notices.notify(`No task runs in the ${direction > 0 ? "next" : "previous"} 10 seconds.`);
       }
-      if (!this.#replay.isClosed) this.#app.store.notices.notify(`No task runs in the ${direction > 0 ? "next" : "previous"} 10 seconds.`);
     });
   }
 
@@ -90,8 +127,8 @@ export class PollStepper {
         return verb === "pick" && (tickOf(act) - tick || Number(number) - poll) >= 0;
       };
       if (!(await hand.insert(`${tick}.pick.${poll}.${position}`, `run ${label} at poll ${poll}`, isOutdated))) return;
-      const moment = (await this.#replay.trace(tick))?.moments.find((each) => each.poll?.number === poll);
-      if (moment) await this.#show(tick, moment);
+      const place = (await this.#polls(tick, tick)).find(({ entry }) => entry.poll?.number === poll);
+      if (place) await this.#show(place);
     });
   }
 
@@ -107,36 +144,136 @@ export class PollStepper {
     if (await hand.insert(`${tick}.luck.${number}.${stream}`, `reseed the ${stream} stream`)) await beside.openBranch(branch);
   }
 
+  /** @param {number} from @param {number} to */
+  async #polls(from, to) {
+    return placesOf(await this.#replay.trace(from, to)).filter(({ entry }) => entry.poll);
+  }
+
+  /** @param {Place} start @param {1 | -1} direction */
+  async #pollBeyond({ traced: { tick, entries }, entry }, direction) {
+    const order = (/** @type {Place} */ other) => {
+      return other.traced.tick - tick || other.traced.entries.indexOf(other.entry) - entries.indexOf(entry);
+    };
+    for (const reach of [0, ...Object.values(REACH)]) {
+      const polls = await (direction > 0 ? this.#polls(tick, tick + reach) : this.#polls(tick - reach, tick));
+      const place = polls.filter((other) => Math.sign(order(other)) === direction).at(direction > 0 ? 0 : -1);
+      if (place) return place;
+    }
+  }
+
+  /** The poll that made the selected decision, or that handled the selected message. */
+  async #pollOfSelection() {
+    const { selection, run } = this.#app.store.state;
+    const { target } = selection;
+    const event = target.kind === "replicas" ? (target.event ?? null) : null;
+    const key = target.kind === "packet" && !target.key.includes("toc") ? target.key : null;
+    if (event === null && key === null) return;
+    const row = run.rows.findLast(({ number, packet }) => (key ? packet === key : number === event));
+    const { tick } = row ?? run.shown;
+    const isSought = (/** @type {Place} */ { entry }) => {
+      return key ? entry.took?.packet === key : entry.rows.some(({ number }) => number === event);
+    };
+    for (const reach of [REACH.near, REACH.quiet]) {
+      // The last one, since another shard may first forward the message.
+      const place = (await this.#polls(tick - REACH.near, tick + reach)).findLast(isSought);
+      if (place) return place;
+    }
+  }
+
+  /** The weightiest poll of the nearest tick that has any. @param {Range | null} span */
+  async #nearestPoll(span) {
+    const { state } = this.#app.store;
+    const live = Math.max(1, liveOf(state).tick);
+    const tick = Math.round(Math.min(live, span?.to ?? live, Math.max(span?.from ?? 1, state.run.shown.tick)));
+    const distance = (/** @type {Place} */ { traced }) => Math.abs(traced.tick - tick);
+    const weight = (/** @type {Place} */ { entry }) => entry.decision?.weight ?? -1;
+    for (const reach of Object.values(REACH)) {
+      const polls = await this.#polls(tick - reach, Math.min(live, tick + reach));
+      if (polls.length > 0) return polls.sort((a, b) => distance(a) - distance(b) || weight(b) - weight(a))[0];
+    }
+  }
+
+  #refresh() {
+    const { run, selection, playback } = this.#app.store.state;
+    const watched = [run.frame, run.beside, selection.poll, this.#wantedRange?.from, this.#wantedRange?.to];
+    if (watched.every((value, index) => value === this.#seen[index])) return;
+    this.#seen = watched;
+    if (this.#isRefreshQueued) return;
+    this.#isRefreshQueued = true;
+    const reload = () =>
+      this.#enqueue(async () => {
+        this.#isRefreshQueued = false;
+      });
+    if (playback.isPlaying && this.selected) setTimeout(reload, REST_MS);
+    else void reload();
+  }
+
   /** @param {() => Promise<void>} job queued behind earlier jobs, so that rapid clicks all take effect */
   #enqueue(job) {
     this.#queue = this.#queue
       .then(job)
       .then(() => this.#load())
       .catch((error) => void this.#app.store.notices.notify(`Cannot replay this tick: ${messageOf(error)}`, "warn"));
+    return this.#queue;
   }
 
-  /** @param {number} tick @param {import("../../pure/analysis/schedule.js").Moment} moment */
-  async #show(tick, moment) {
-    const at = positionOf(tick, moment);
-    await this.#app.time.seek(at);
-    this.#app.store.selection.selectPoll({ tick, name: momentName(moment), at });
+  /** @param {Place} place */
+  async #show(place, opensCard = false) {
+    const { store, time } = this.#app;
+    const cursor = cursorAt(place);
+    await time.seek(cursor.at);
+    // Another seek may have overtaken this one.
+    if (comparePositions(store.state.run.shown, cursor.at) !== 0) return;
+    store.selection.selectPoll(cursor);
+    if (opensCard) store.selection.select({ kind: "poll" });
   }
 
   async #load() {
-    const { state } = this.#app.store;
+    const { store } = this.#app;
+    const { state } = store;
     if (state.run.phase !== "ready" || state.run.trap || !branchOf(state)) return;
-    const cursor = cursorOf(state);
-    const { tick, step } = state.run.shown;
-    const now = cursor?.tick ?? Math.max(1, tick);
-    const range = !state.playback.figure ? { from: 1, to: now } : cursor ? { from: now, to: now } : state.playback.figure.range;
-    const around = await this.#replay.traceRange(...windowAround(now, range));
-    const schedule = around.find((each) => each.tick === now);
-    if (!schedule) return;
-    const { moments } = schedule;
-    const isEnd = step === 0 && tick === schedule.tick;
-    const moment = moments.find((each) => momentName(each) === cursor?.name) ?? moments.find((each) => !isEnd && each.step >= step) ?? moments.at(-1);
-    if (!moment || (moment === this.selected?.moment && around.length === this.selected.around.length)) return;
-    this.selected = { schedule, moment, index: moments.indexOf(moment), around };
-    this.#onChange();
+    const [cursor, range] = [cursorOf(state), this.#wantedRange];
+    const isSeekingPoll = state.selection.poll !== cursor;
+    if (isSeekingPoll && this.selected) return;
+    const now = cursor?.tick ?? Math.max(1, state.run.shown.tick);
+    const live = Math.max(now, liveOf(state).tick);
+    const ticks = await (range ? this.#traceRange(range, live) : this.#traceAround(now, live));
+    const [traced] = await this.#replay.trace(now, now);
+    if (!traced || ticks.length === 0) return;
+    this.runs = await this.#withOtherRun(ticks);
+    this.range = range;
+    const entry = entryAt(traced, state.run.shown, cursor?.name);
+    if (entry !== this.selected?.entry) this.selected = { traced, entry };
+    // A URL does not say whose poll it names.
+    const replica = entry.poll?.task.replica;
+    if (cursor && cursor === cursorOf(store.state) && cursor.replica !== replica) {
+      store.selection.selectPoll({ ...cursor, replica });
+    }
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** @param {Range} range @param {number} live */
+  #traceRange(range, live) {
+    const to = Math.max(1, Math.min(live, Math.ceil(range.to)));
+    return this.#replay.trace(Math.min(to, Math.floor(range.from)), to);
+  }
+
+  /** A quiet run is traced further back, to its last activity. @param {number} now @param {number} live */
+  async #traceAround(now, live) {
+    const trace = (/** @type {number} */ back) => this.#replay.trace(now - back, Math.min(live, now + REACH.near));
+    const { isPlaying } = this.#app.store.state.playback;
+    let ticks = await trace(isPlaying && this.#isQuiet ? REACH.quiet : REACH.near);
+    if (!ticks.some(isActive)) ticks = await trace(REACH.quiet);
+    this.#isQuiet = ticks.filter(isActive).length < ticks.length / 2;
+    return ticks;
+  }
+
+  /** @param {Run["ticks"]} ticks @returns {Promise<Run[]>} */
+  async #withOtherRun(ticks) {
+    const { beside } = this.#app.store.state.run;
+    if (this.#otherReplay?.app !== beside?.app) this.#otherReplay = beside && new ScheduleReplay(beside.app);
+    const others = await this.#otherReplay?.trace(ticks[0].tick, ticks[ticks.length - 1].tick);
+    if (!beside || others?.length !== ticks.length) return [{ ticks }];
+    return [ticks, others].map((own, index) => ({ name: beside.names[index], ticks: own }));
   }
 }

@@ -1,24 +1,31 @@
-/** Replays a few ticks at a time in a copy of the run, so the run on screen never records polls. One call at a time. */
+/** Traces a few ticks at a time in a copy of the run, so the run on screen never records polls. One call at a time. */
 
-import { traced } from "../../pure/executor/lanes.js";
-import { branchWith, linkOf } from "../branches.js";
+import { readTick } from "../../pure/executor/trace.js";
+import { inSlices, replayTo } from "../../sim/replay.js";
+import { linkOf } from "../branches.js";
+import { branchOf } from "../store.js";
 
-/** @typedef {import("../../pure/executor/lanes.js").Traced & { rows: import("../../pure/types.js").EventRow[] }} Replayed */
+/**
+ * @import { Traced } from "../../pure/executor/trace.js"
+ * @import { Sim } from "../../sim/engine.js"
+ * @import { App } from "../parts.js"
+ */
 
-const TICKS_KEPT = 16;
+const TICKS_KEPT = 160;
+/** Up to here, playing the copy on is cheaper than making a new one. */
+const CATCH_UP_TICKS = 500;
 
 export class ScheduleReplay {
-  /** @type {import("../../sim/engine.js").Sim | null} */
+  /** @type {Sim | null} */
   #sim = null;
-  #app;
-  #link = "";
-  /** Consecutive ticks, up to the one at which the instance stands. @type {Replayed[]} */
-  #last = [];
+  #run = "";
+  /** @type {Map<number, Traced>} */
+  #ticks = new Map();
   isClosed = false;
 
-  /** @param {import("../parts.js").App} app */
+  /** @param {Pick<App, "store" | "copies">} app */
   constructor(app) {
-    this.#app = app;
+    this.app = app;
   }
 
   /** Abandons a replay in progress, and frees the instance. */
@@ -28,53 +35,43 @@ export class ScheduleReplay {
   }
 
   /**
-   * @param {number} tick a tick of the shown branch, from 1
-   * @returns {Promise<Replayed | null>}
-   */
-  async trace(tick) {
-    return (await this.traceRange(tick, tick))[0] ?? null;
-  }
-
-  /**
-   * @param {number} first
-   * @param {number} last
-   * @returns {Promise<Replayed[]>} fewer if the replay was abandoned, or the run ends
-   */
-  async traceRange(first, last) {
-    const isKnown = this.#link === this.#shownLink && this.#last.some(({ tick }) => tick === first);
-    const sim = isKnown ? this.#sim : await this.#seek(first - 1);
-    while (sim && (this.#last.at(-1)?.tick ?? 0) < last) {
-      const schedule = sim.traceTick();
-      if (!schedule) break;
-      const [frame, start] = [sim.frame(), schedule.moments[0]?.events.start ?? 0];
-      this.#last = [...this.#last.slice(-TICKS_KEPT), { ...traced(schedule, frame), rows: sim.events(start, frame.next_event - start, frame.groups) }];
-    }
-    return this.#last.filter(({ tick }) => tick >= first && tick <= last);
-  }
-
-  /**
-   * @param {number} from
+   * @param {number} from a tick of the shown branch
    * @param {number} to
-   * @returns {Promise<number[]>} the ticks of this range in which a task is polled
+   * @returns {Promise<Traced[]>} fewer if the run ends, and none if the replay was abandoned
    */
-  async busyTicks(from, to) {
-    const ticks = [];
-    const sim = from <= to ? await this.#seek(from - 1) : null;
-    for (let tick = from; tick <= to; tick += 1) if (sim?.traceTick()?.polls) ticks.push(tick);
-    return ticks;
+  async trace(from, to) {
+    const run = this.#shownRun;
+    if (run !== this.#run) [this.#run, this.#sim, this.#ticks] = [run, null, new Map()];
+    for (const tick of this.#ticks.keys()) {
+      if (this.#ticks.size > TICKS_KEPT && (tick < from || tick > to)) this.#ticks.delete(tick);
+    }
+    const first = Math.max(1, from);
+    const wanted = Array.from({ length: to - first + 1 }, (_, index) => first + index);
+    const missing = wanted.filter((tick) => !this.#ticks.has(tick));
+    const isWanted = () => !this.isClosed && run === this.#shownRun;
+    if (missing.length > 0 && isWanted()) await this.#read(missing[0], missing[missing.length - 1], isWanted);
+    return isWanted() ? wanted.flatMap((tick) => this.#ticks.get(tick) ?? []) : [];
   }
 
-  get #shownLink() {
-    const { branches, branch } = this.#app.store.state.run;
-    return linkOf(branchWith(branches, branch), null);
+  get #shownRun() {
+    const { state } = this.app.store;
+    const branch = branchOf(state);
+    return branch ? `${state.run.frame?.group} ${linkOf(branch, null)}` : "";
   }
 
-  /** @param {number} tick */
-  async #seek(tick) {
-    this.#last = [];
-    if (this.isClosed) return null;
-    this.#link = this.#shownLink;
-    this.#sim = await this.#app.copies.at(tick, () => !this.isClosed, this.#sim);
-    return this.#sim;
+  /** @param {number} first @param {number} last @param {() => boolean} isWanted */
+  async #read(first, last, isWanted) {
+    const spare = this.#sim;
+    // An instance that traps must not be called again.
+    this.#sim = null;
+    const isBehind = spare !== null && spare.tick() < first && first - spare.tick() < CATCH_UP_TICKS;
+    const sim = isBehind ? spare : await this.app.copies.at(first - 1, isWanted, spare);
+    if (!sim || !(await replayTo(sim, first - 1, isWanted))) return;
+    const readNext = () => {
+      const traced = readTick(sim, this.#ticks.get(sim.tick()));
+      if (traced && !this.#ticks.has(traced.tick)) this.#ticks.set(traced.tick, traced);
+      return !traced || traced.tick >= last;
+    };
+    if (await inSlices(readNext, isWanted)) this.#sim = sim;
   }
 }

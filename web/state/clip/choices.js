@@ -31,7 +31,8 @@ export async function clipChoices({ store, now, copies }, isWanted) {
   const story = caption && (await storyOf(branch, isWanted));
   const range = await suggestRange(run, shown, isWanted, copies.open);
   if (!range || !isWanted()) return null;
-  if (!story) return { suggested: { run, range }, story: null, best: "suggested" };
+  const picture = store.state.selection.table;
+  if (!story) return { suggested: { run: { ...run, picture }, range }, story: null, best: "suggested" };
   const narrated = narration(story, branch.acts);
   const whole = await storyClip(story, { link: branch.cluster, group: run.group, acts: branch.acts }, isWanted);
   if (!isWanted()) return null;

@@ -3,6 +3,7 @@
  * It must never read the real clock, so that a range gives the same shots on every machine.
  */
 
+import { readLogs } from "../../pure/logs/read.js";
 import { speedIn } from "../../pure/speed.js";
 import { shownOutcome } from "../../pure/story/outcomes.js";
 import { cardsAt, cardsOf, paceBetween, playbackSetting, playsThrough } from "../../pure/story/playback.js";
@@ -12,7 +13,6 @@ import { Player } from "../player.js";
 import { Store } from "../store.js";
 import { cardCaptions, faultCaption, HOLD_MS_MAX, holdMs, lengthOf, makeReadable, SHOT_MS, statusCaption } from "./captions.js";
 import { addDecisions } from "./decisions.js";
-import { tableOf } from "./table.js";
 
 /**
  * @typedef {import("../../pure/types.js").Frame} Frame
@@ -24,7 +24,9 @@ import { tableOf } from "./table.js";
  * @property {import("../../pure/types.js").Packet[]} packets
  * @property {number} now virtual time in ticks, with a fraction
  * @property {Caption} caption
- * @property {import("./table.js").ClipTable | null} table
+ * @property {import("../../pure/logs/types.js").LogsData | null} logs Logs, a view change or Disks
+ * @property {boolean} hidesCluster whether the logs take its place
+ * @property {ReturnType<typeof import("../../pure/share/pictures.js").painterOf>} [timeline]
  * @property {import("../../pure/decisions/choice.js").Candidate | undefined} [decision]
  * @typedef {{ telling: import("../../pure/types.js").Telling, ticks: number[], quietUntil: number }} Story
  *   ticks: of the cards that the run reaches, from the cover on; quietUntil: the last tick before its first action
@@ -35,6 +37,7 @@ import { tableOf } from "./table.js";
  * @property {string | null} group null for the engine's choice
  * @property {string} [title]
  * @property {boolean} [isDetailed] a view change has the page's full captions, which take twice as long to read
+ * @property {import("../../pure/table/choice.js").TableChoice | null} [picture] shown in place of the cluster
  * @property {Story} [story] whose cards narrate the run
  * @property {Asked} [asked] the card that the run's actions answer
  * @property {(ClipRun & { asked: Required<Asked> })[]} [detours] runs that answer a card in the middle of the story, which then goes on
@@ -111,7 +114,7 @@ export async function storyboardOf(run, range, isWanted, open = replayRun) {
  * @param {Map<number, Generator<Shot, void>>} detours by the card that they follow
  * @returns {Generator<Shot, void>}
  */
-function* play(sim, { group, story, asked, isDetailed }, to, detours) {
+function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
   const store = new Store();
   const player = new Player(store);
   const ticks = story?.ticks ?? [];
@@ -121,15 +124,20 @@ function* play(sim, { group, story, asked, isDetailed }, to, detours) {
   const narratedUntil = stops.at(-1) ?? -1;
   // A story's cards describe its faults.
   const source = withFaults(sim, ticks.at(-1) ?? -1, narratedUntil);
-  let table = /** @type {Shot["table"]} */ (null);
-  /** @param {number} number of a card @param {Frame} frame */
-  const tableAt = (number, frame) => tableOf(sim, frame, cuedTable(story?.telling.cues, { step: "card", told: { number } }));
+  let logs = /** @type {Shot["logs"]} */ (null);
+  /** @param {number} number of a card @param {Frame} frame @param {boolean} hidesRecovery */
+  const logsAt = (number, frame, hidesRecovery = false) => {
+    const choice = picture ?? cuedTable(story?.telling.cues, { step: "card", told: { number } });
+    const data = choice && readLogs(sim, frame, choice, { hidesRecovery });
+    // The cluster drawing has the newest ops.
+    return !picture && data?.mode === "logs" && !data.range && data.repairs.length === 0 ? null : data;
+  };
   const read = (/** @type {Sim | null} */ played) => {
     const { before } = cardsAt(ticks, sim.tick());
     const name = (story && playbackSetting(story.telling, "group", before)) ?? group;
     if (name !== null) sim.selectGroup(name);
     const frame = sim.frame();
-    table = tableAt(before, frame);
+    logs = logsAt(before, frame);
     player.observe(frame, played);
     store.run.set({ frame, packets: sim.packets(frame.groups), shown: { tick: frame.tick, step: 0 } });
     return frame;
@@ -152,7 +160,15 @@ function* play(sim, { group, story, asked, isDetailed }, to, detours) {
     return faultCaption(shown) ?? narration ?? statusCaption(frame, shown, !isDetailed);
   };
   /** @param {number} ms @param {Caption} [caption] @returns {Shot} */
-  const shot = (ms, caption = current()) => ({ ms, frame, packets: store.state.run.packets, now: frame.tick + Math.min(1, player.fraction), caption, table });
+  const shot = (ms, caption = current()) => ({
+    ms,
+    frame,
+    packets: store.state.run.packets,
+    now: frame.tick + Math.min(1, player.fraction),
+    caption,
+    logs,
+    hidesCluster: Boolean(picture),
+  });
 
   /** @returns {Generator<Shot, void>} */
   function* arrive() {
@@ -164,8 +180,10 @@ function* play(sim, { group, story, asked, isDetailed }, to, detours) {
     const canFlow = frame.tick < Math.min(to, narratedUntil);
     for (const index of standing) {
       isFlowing = canFlow && index === standing.at(-1) && !detours.has(index) && Boolean(story && playsThrough(story.telling, index));
-      table = tableAt(index, frame);
-      for (card of cardCaptions(cards[index])) yield shot(isFlowing ? SHOT_MS : holdMs(card));
+      for (card of cardCaptions(cards[index])) {
+        logs = logsAt(index, frame, card.isQuiz);
+        yield shot(isFlowing ? SHOT_MS : holdMs(card));
+      }
       const detour = detours.get(index);
       if (!detour) continue;
       yield* detour;

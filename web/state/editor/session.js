@@ -139,7 +139,7 @@ export class EditorSession {
     const saved = drafts.save(this.draft, text, epoch);
     if (saved.id !== this.draft.id) this.warning = "Another tab changed this draft, so your version is now a separate copy. Both are under Drafts.";
     this.#setDraft(saved);
-    this.#timer = setTimeout(() => this.#settle(), TYPING_PAUSE_MS);
+    this.#timer = Number(setTimeout(() => this.#settle(), TYPING_PAUSE_MS));
   }
 
   /** Shows the current text without waiting for the pause in typing. An action waits for this, or the preview would replace it. */

@@ -2,12 +2,12 @@
 
 import { actsOf, runOf } from "../../pure/link.js";
 import { freePlayLink } from "../../pure/new-run.js";
-import { FREE_PLAY_SEED, SCREENS } from "../../pure/routes.js";
+import { FREE_PLAY_SEED, SCREENS, timelineView } from "../../pure/routes.js";
 import { plantedBugOf } from "../../pure/story/library.js";
 import { withSource } from "../../pure/story/url.js";
 import { branchOf, linkShown } from "../store.js";
 
-/** @import { Level, Place } from "../../pure/routes.js" */
+/** @import { Place, UrlView } from "../../pure/routes.js" */
 /** @import { Now } from "../now.js" */
 /** @import { Opener } from "../opener.js" */
 /** @import { State, Store } from "../store.js" */
@@ -19,7 +19,7 @@ import { branchOf, linkShown } from "../store.js";
  * @property {string} run the link without those
  * @property {string} title of its story, if any
  * @property {number | null} card
- * @property {Level} level
+ * @property {UrlView} level
  * @property {boolean} isOwn the visitor has worked on it, and not just opened it
  */
 
@@ -80,11 +80,11 @@ export class Places {
     const { store, opener } = this.#app;
     const seen = this.#seen;
     const isLoaded = seen && placeOf(seen) === place && seen.run.branch === store.state.run.branch && seen.route.screen === store.state.route.runScreen;
-    if (isLoaded && !opener.isBusy) this.#show(place, seen.route.level);
+    if (isLoaded && !opener.isBusy) this.#show(place, timelineView(seen.route));
     else await this.#open(place, this.#bookmarks[place]);
   }
 
-  /** @param {Place} place @param {Level} level */
+  /** @param {Place} place @param {UrlView} level */
   #show(place, level) {
     const { store, audience } = this.#app;
     store.batch(() => {
@@ -135,7 +135,7 @@ export class Places {
     const [story, link] = [branchOf(state)?.telling, linkShown(state)];
     const [run, old] = [runOf(link), this.#bookmarks[place]];
     const isOwn = state.run.hasActed || (old?.run === run && old.isOwn);
-    const bookmark = { link: withSource(link, story), run, title: story?.title ?? "", card: pausedCard(state), level: state.route.level, isOwn };
+    const bookmark = { link: withSource(link, story), run, title: story?.title ?? "", card: pausedCard(state), level: timelineView(state.route), isOwn };
     if (JSON.stringify(bookmark) === JSON.stringify(old)) return;
     this.#bookmarks[place] = bookmark;
     try {

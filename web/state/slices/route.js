@@ -4,12 +4,16 @@ import { SCREENS, VIEW_ROUTES } from "../../pure/routes.js";
 import { Slice } from "./slice.js";
 
 /** @import { BugTask, Level, PanelName, Screen, UrlView } from "../../pure/routes.js" */
+/** @import { Range } from "../../pure/timeline/types.js" */
 
 /**
  * @typedef {object} RouteState
  * @property {Screen} screen
  * @property {"guided" | "free"} runScreen the screen of the current run, also while another one is shown
  * @property {Level} level what the timeline shows
+ * @property {Range | null} range the ticks that it shows; null follows the playhead
+ * @property {{ span: Range | null } | null} opening set until the level has found the range to show
+ * @property {boolean} charts whether Overview has its throughput and latency lanes
  * @property {BugTask} task the tab of Find bugs
  * @property {"stories" | "challenges"} section where the library opens
  * @property {PanelName | null} panel
@@ -24,6 +28,9 @@ const initial = () => ({
   screen: "free",
   runScreen: "free",
   level: "overview",
+  range: null,
+  opening: null,
+  charts: false,
   task: "bug",
   section: "stories",
   panel: null,
@@ -68,7 +75,30 @@ export class RouteSlice extends Slice {
 
   /** @param {Level} level */
   setLevel(level) {
-    if (level !== this.value.level) this.set({ level });
+    if (level !== this.value.level) this.set({ level, range: null, opening: null });
+  }
+
+  /**
+   * Opens a level on the nearest activity: in the span, else of the selection, else near the playhead.
+   * @param {Level} level
+   * @param {Range | null} span pauses the run, which would leave it
+   */
+  zoom(level, span = null) {
+    this.#store.batch(() => {
+      if (span) this.#store.takeOver();
+      this.showRun();
+      this.set({ level, range: null, opening: { span } });
+    });
+  }
+
+  /** @param {Range | null} range */
+  setRange(range) {
+    this.set({ range, opening: null });
+  }
+
+  /** @param {boolean} charts */
+  setCharts(charts) {
+    this.set({ charts });
   }
 
   /** @param {UrlView} view */
@@ -77,6 +107,7 @@ export class RouteSlice extends Slice {
     if ("screen" in route) return this.#go(route);
     this.#store.batch(() => {
       this.showRun();
+      this.setLevel(route.level);
       this.set(route);
     });
   }
@@ -84,7 +115,8 @@ export class RouteSlice extends Slice {
   /** A panel takes the card's place. The selection stays only if the panel uses it. @param {PanelName} panel */
   showPanel(panel) {
     const { target, follow } = this.#store.state.selection;
-    const usesSelection = (panel === "faults" && target.kind === "replicas") || (panel === "events" && follow !== null);
+    const isList = panel === "events" || panel === "list";
+    const usesSelection = (panel === "faults" && target.kind === "replicas") || (isList && follow !== null);
     this.#store.batch(() => {
       if (!usesSelection) this.#store.selection.clear();
       this.set({ panel, isPresenting: false });

@@ -4,7 +4,6 @@ import { Slice } from "./slice.js";
 
 /** @import { Position } from "../../pure/link.js" */
 /** @import { Branch } from "../branches.js" */
-/** @import { Store } from "../store.js" */
 
 /**
  * @typedef {object} Earlier
@@ -37,7 +36,7 @@ import { Slice } from "./slice.js";
  * @property {Earlier | null} earlier a run that is shown by the build of its own epoch
  * @property {{ link: string } | null} given the run that was last opened by the visitor, which gets an entry in the browser history
  * @property {boolean} hasActed the visitor has played, sought or acted, so the address bar follows the run
- * @property {{ app: { store: Store, now: import("../now.js").Now }, names: [string, string], parting: import("../beside.js").Divergence | null } | null} beside
+ * @property {{ app: import("../beside.js").Parts["app"], names: [string, string], parting: import("../beside.js").Divergence | null } | null} beside
  *   a run that is shown beside this one, in step with it, with a name for each; parting: where they go different ways first, as far as both are known
  */
 

@@ -3,6 +3,7 @@
 import { wireEnds } from "../../pure/wires.js";
 import { Slice } from "./slice.js";
 
+/** @import { PollCursor } from "../../pure/analysis/poll-cursor.js" */
 /** @import { Inspected } from "../../pure/strip/spans.js" */
 
 /**
@@ -13,8 +14,11 @@ import { Slice } from "./slice.js";
  *   | { kind: "client", id: number }
  *   | { kind: "wire", a: string, b: string }
  *   | { kind: "packet", key: string }
+ *   | { kind: "poll", cursor?: PollCursor }
  *   | { kind: "entry", op: number, replica: number | null }
  *   | { kind: "write", id: number }
+ *   | { kind: "wait", wait: import("../../pure/types.js").LaneWait }
+ *   | { kind: "latency" }
  *   | { kind: "verdict", invariant: string | null }
  *   | (Inspected & { branch: number })} Selection
  */
@@ -24,11 +28,11 @@ import { Slice } from "./slice.js";
  * @property {Selection} target
  * @property {import("../tools.js").Tool | null} tool the armed fault tool
  * @property {number | null} lit an op pointed at: its cells, packets and events are lit
- * @property {(import("../../pure/table/choice.js").TableChoice & { tick: number }) | null} table what the visitor chose for the log table, and at which tick
+ * @property {(import("../../pure/table/choice.js").TableChoice & { tick: number }) | null} table what the visitor chose for the logs picture, and at which tick
  * @property {string | null} follow the op (`9`) or violated invariant (`I4`) of `target`, which every view highlights
  * @property {number} followedAt the tick at which `follow` was set
  * @property {import("../../pure/types.js").History | null} history of `follow`; null while it is being built
- * @property {import("../../pure/analysis/schedule.js").PollCursor | null} poll what the Executor view has selected within a tick
+ * @property {PollCursor | null} poll what the Tasks level has selected within a tick
  */
 
 /** @returns {SelectionState} */
@@ -162,6 +166,7 @@ export class SelectionSlice extends Slice {
     const isFaultTarget = state.route.panel === "faults" && target.kind === "replicas";
     this.#store.batch(() => {
       this.set({ target });
+      if (target.kind === "poll" && target.cursor) this.set({ poll: target.cursor });
       if (follow !== this.value.follow) this.set({ follow, followedAt: state.run.shown.tick, history: null });
       if (target.kind !== "none" && !isFaultTarget) route.closePanel();
     });

@@ -195,7 +195,7 @@ export class StoryPlayback {
     const { isBroken, lookahead } = this.#story;
     const { tick, step } = frame;
     if (tick !== this.#read.tick) this.#read = NOTHING_READ;
-    // A card stays visible while the user steps through the polls of its tick in the Executor view.
+    // A card stays visible while the user steps through the polls of its tick in the Tasks level.
     const showsCards = !isBroken && acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.route.level === "executor"));
     const standing = showsCards ? cardsAt(lookahead.ticks, tick).standing.filter((card) => this.#pausesAt(card)) : [];
     const card = standing.find((index) => index > this.#read.card);

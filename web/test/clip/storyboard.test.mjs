@@ -3,17 +3,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { QUICK } from "../../e2e/person.mjs";
+import { logsPicture } from "../../pure/logs/picture.js";
+import { PALETTES } from "../../pure/stage/palette.js";
 import { cardsOf, countWords } from "../../pure/story/playback.js";
 import { replayRun, startRun } from "../../sim/replay.js";
 import { byCaption, lengthOf } from "../../state/clip/captions.js";
 import { storyClip } from "../../state/clip/choices.js";
 import { suggestRange } from "../../state/clip/range.js";
 import { CLIP_MS_MAX, storyboardOf } from "../../state/clip/storyboard.js";
+import { addTimeline } from "../../state/clip/timeline.js";
 import { playAhead, StoryLookahead } from "../../state/story/lookahead.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories, storyParser } from "../../tools/story-files.mjs";
 import "../sim/node-engine.mjs";
 
+const FORM = { width: 700, height: 200, colours: PALETTES.light };
 const always = () => true;
 const stories = await builtInStories(dist);
 
@@ -155,18 +159,31 @@ test("a clip answers a card in the middle of a story, and goes on without that a
   );
 });
 
-test("a card's shots have the table that it asks for", async () => {
-  const labelsAt = ({ starts }, title) =>
-    starts.find(({ caption }) => caption.title.startsWith(title)).table?.map((row) => row.map((cell) => cell.label ?? cell));
+test("a card's shots have the picture that it asks for", async () => {
+  const logsAt = ({ starts }, title) => starts.find(({ caption }) => caption.title.startsWith(title)).logs;
   const raft = await wholeStory("raft");
-  assert.equal(labelsAt(raft, "Difference 1"), undefined, "the drawing has the logs");
-  assert.deepEqual(
-    labelsAt(raft, "Difference 4").map((row) => row.at(-1)),
-    ["op 4", "never acked", "abstains", "never acked", "", "waiting"],
-  );
+  assert.equal(logsAt(raft, "Difference 1"), null, "the drawing has the logs");
+  const words = logsPicture(logsAt(raft, "Difference 4"), FORM).replace(/(<.*?>)+/g, "|");
+  assert.match(words, /nack\|R1.*abstain.*nack\|R3.*New log.*\|waiting\|/);
   const iggy = await wholeStory("iggy4433");
-  assert.deepEqual(labelsAt(iggy, "R0 fetches")[0], ["Logs", "op 4", "op 5"]);
-  assert.deepEqual([labelsAt(iggy, "The read")[0][0], labelsAt(iggy, "The read").length], ["Disks", 4]);
+  assert.match(logsPicture(logsAt(iggy, "R0 fetches"), FORM), />op 4<.*>op 5</);
+  assert.ok((await wholeStory("a24")).starts.some(({ logs }) => logs?.disks?.length === 3));
+});
+
+test("a clip has the chosen picture, and each level of the timeline up to the shot's tick", async () => {
+  const run = { link: "v=1&seed=4&act=200.crash.0", group: "g0", picture: { mode: "disk", view: null, ops: null } };
+  const range = { from: 690, to: 724 };
+  const { shots } = await storyboardOf(run, range, always);
+  assert.ok(shots.every(({ logs, hidesCluster }) => hidesCluster && logs.mode === "disk"));
+  const merged = 710;
+  const levels = { clients: /view change/, messages: /2 of 2 logs/, executor: /chooses the log/ };
+  for (const [level, words] of Object.entries(levels)) {
+    await addTimeline(shots, level, { run, range }, always, replayRun);
+    const drawnAt = (at) => shots.find(({ frame }) => frame.tick >= at).timeline(FORM);
+    assert.doesNotMatch(drawnAt(range.from), words);
+    assert.match(drawnAt(merged), words);
+    assert.doesNotMatch(drawnAt(merged), /<(?!\/|(g|rect|circle|path|text)\b)/, "a canvas can paint it");
+  }
 });
 
 test("a range that is too long comes with an end that fits", async () => {

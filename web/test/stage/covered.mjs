@@ -1,5 +1,5 @@
 /**
- * Finds labels that are covered or clipped in the cluster drawing. It reads only the SVG markup, and measures text in the page's own fonts,
+ * Finds labels that are covered or clipped in a drawing. It reads only the SVG markup, and measures text in the page's own fonts,
  * so it shares no estimate with the layout.
  */
 
@@ -76,11 +76,12 @@ function shapesOf(svg) {
       const size = number("font-size");
       const width = number("textLength") || size * textWidth(text, own["font-weight"] ?? "400");
       const [above, below] = [size * ASCENT, /[gjpqy,]/.test(text) ? size * DESCENT : 0];
-      shapes.push({ text, box: boxAt(0, number("y") + (below - above) / 2, width, above + below) });
+      const centre = number("x") + width * ({ middle: 0, end: -0.5 }[own["text-anchor"]] ?? 0.5);
+      shapes.push({ text, box: boxAt(centre, number("y") + (below - above) / 2, width, above + below) });
     } else if (name === "rect" && isOpaque) {
       shapes.push({ box: boxAt(number("x") + number("width") / 2, number("y") + number("height") / 2, number("width"), number("height")) });
     } else if (name === "circle" && isOpaque) {
-      shapes.push({ box: boxAt(0, 0, 2 * number("r"), 2 * number("r")), isRound: true });
+      shapes.push({ box: boxAt(number("cx"), number("cy"), 2 * number("r"), 2 * number("r")), isRound: true });
     }
   }
   return shapes;

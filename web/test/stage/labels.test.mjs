@@ -9,7 +9,7 @@ import { sized, sweep, test } from "../soak.mjs";
 import { inspect } from "./covered.mjs";
 import { QUICK, SIZES, sceneOf, start } from "./scenes.mjs";
 
-/** With the log table below it, the stage is lower and has strips. */
+/** With the logs picture below it, the stage is lower and has strips. */
 const WITH_TABLE = {
   "desktop with the table": { width: 930, height: 260, hasStrips: true },
   "phone with the table": { width: 390, height: 215, hasStrips: true },
@@ -59,8 +59,8 @@ const LINK_FAULTS = {
   "a timed clog of two links": ["clog.0to1.300_50.clog.2to0.300", /queued/],
   "a clog of a client's link": ["clog.c0to0.0", /queued/],
   "held Prepares": ["hold.0to1.Prepare", /hold/],
-  "a one-way link": ["mute.0-1", /R1/],
-  "a one-way partition": ["mute.0-REST", /one-way/],
+  "a one-way link": ["mute.0-1", /R0 to R1 blocked/],
+  "a one-way partition": ["mute.0-REST", /blocked/],
   "a one-way partition with a clog": ["mute.0-REST_50.clog.1to2.0", /queued/],
 };
 

@@ -5,7 +5,9 @@ import { test } from "node:test";
 import { expectationOf, summarize } from "../../pure/editor/captions.js";
 import { partitionPresets, primaryOf } from "../../pure/faults.js";
 import { newRunLink } from "../../pure/new-run.js";
-import { logPictureOf } from "../../pure/share/log-picture.js";
+import { logsPicture } from "../../pure/logs/picture.js";
+import { readLogs, sourceOf } from "../../pure/logs/read.js";
+import { PALETTES } from "../../pure/stage/palette.js";
 import { pictureOf, pictureText } from "../../pure/share/picture.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { memberActions } from "../../pure/stage/membership.js";
@@ -50,7 +52,10 @@ test("a replacement is drawn from spare to member, without a packed number", () 
     const poster = readStill(codeOf(still));
     assert.equal(pictureText(poster), pictureText({ ...still, decision: undefined }));
     const form = { ...SIZES.desktop, look: "light" };
-    const pictures = [draw(SIZES.desktop), pictureOf(poster, form), logPictureOf(frame, form)];
+    const logs = ["logs", "view-change", "disk"].map((mode) => {
+      return logsPicture(readLogs(sourceOf(run), frame, { mode, view: null, ops: null }), { ...form, colours: PALETTES.light });
+    });
+    const pictures = [draw(SIZES.desktop), pictureOf(poster, form), ...logs];
     const line = statusLine(frame).text;
     assert.ok(line.includes(frame.membership.text ?? ""));
     assert.doesNotMatch([...pictures.map(textIn), line, expectationOf(frame)].join("\n"), new RegExp(`${PACKED.source}|null|undefined|NaN`));

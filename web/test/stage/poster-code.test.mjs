@@ -2,7 +2,10 @@
 
 import assert from "node:assert/strict";
 import { pictureOf } from "../../pure/share/picture.js";
+import { painterOf, recentScene } from "../../pure/share/pictures.js";
+import { pictureCoder } from "../../pure/share/poster-code.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
+import { replayPicture } from "../../sim/pictures.js";
 import { test } from "../soak.mjs";
 import { guidedSceneOf, start } from "./scenes.mjs";
 
@@ -37,6 +40,19 @@ test("texts in a code stay text, and a damaged code is drawn or refused", () => 
     for (const damaged of [code.slice(0, index), ...["A", "_"].map((letter) => code.slice(0, index) + letter + code.slice(index + 1))]) {
       const read = readStill(damaged);
       if (read) assert.doesNotMatch(pictureOf(read, FORM), /<b>|NaN|undefined/, damaged);
+    }
+  }
+});
+
+test("the sketch of each picture has valid marks and fits its length, from an empty run to a crowded one", () => {
+  const runs = { "replicas=1&load=0": 0, "replicas=9&clients=8&load=1&shards=2&faults=heavy": 400 };
+  for (const view of ["clients", "charts", "messages", "executor", "logs"]) {
+    for (const [settings, tick] of Object.entries(runs)) {
+      const scene = recentScene(view, tick);
+      const code = pictureCoder(view, painterOf(view, scene, [replayPicture(start(`v=1&${settings}`), view, scene)]));
+      for (const mark of code(Infinity).split("_")) assert.match(mark, /^([lrfp][\da-z]{9}|t[\da-z]{9}.+)$/, view);
+      assert.match(code(Infinity), /R0/, view);
+      assert.ok(code(900).length <= 900, view);
     }
   }
 });

@@ -1,16 +1,12 @@
 //! A message's card: why it was sent, what it carries, and what its receiver did with it.
 
-use std::ops::Range;
-use std::rc::Rc;
-
 use super::fields::{Contents, purpose};
 use super::{Details, MOMENTS_MAX, details, ends, reported};
 use crate::diagnosis::describe_faults;
 use crate::diagnosis::waiting::delays;
-use crate::ids::Process;
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
-use crate::sim::record::Record;
+use crate::sim::record::packets::{Name, end_of};
 use crate::trace::labels::{ops, process};
 use crate::trace::{Event, EventKind, MomentKind, PacketOutcome, loss_reason};
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -18,9 +14,6 @@ use crate::vsr::message::Frame;
 
 /// How far [`arrival`] runs ahead: ten seconds.
 const ARRIVAL_TICKS_MAX: u32 = 1_000;
-
-/// A packet's sender, receiver and number.
-type Name = (Process, Process, u64);
 
 fn parse(sim: &Simulation, name: &str) -> Option<Name> {
     let (link, number) = name.split_once('.')?;
@@ -53,7 +46,7 @@ pub(super) fn describe(sim: &Simulation, key: &str) -> Option<Details> {
         .network()
         .packets_on(from, to)
         .find(|it| it.number == number);
-    let sent = find_send(&record, name);
+    let sent = record.find_send(name, u64::MAX);
     let frame = packet.map(|it| &it.payload.frame).or(sent.map(|it| it.1))?;
     let Contents { main, mut rest } = Contents::of(frame);
     rest.add("packet", &key);
@@ -93,33 +86,6 @@ pub(super) fn describe(sim: &Simulation, key: &str) -> Option<Details> {
         add_outcome(sim, frame, (end, fate), &mut details);
     }
     Some(details)
-}
-
-fn find_send(record: &Record, name: Name) -> Option<(&Event, &Rc<Frame>)> {
-    record
-        .recorder()
-        .events()
-        .iter()
-        .rev()
-        .find_map(|event| match &event.kind {
-            EventKind::Sent { frame, packet, .. } if (frame.from, frame.to, *packet) == name => {
-                Some((event, frame))
-            }
-            _ => None,
-        })
-}
-
-fn end_of(event: &Event) -> Option<(Name, PacketOutcome)> {
-    match event.kind {
-        EventKind::Ended {
-            from,
-            to,
-            packet,
-            fate,
-            ..
-        } => Some(((from, to, packet), fate)),
-        _ => None,
-    }
 }
 
 /// A sentence on when and why a packet was sent.
@@ -170,7 +136,7 @@ fn add_outcome(
     if frame.to.replica().is_some() && !record.knows_handling_since(end.number) {
         return details.text += "Rewind to see what its receiver did.";
     }
-    let Some(handling) = handling(&record, frame, end) else {
+    let Some(handling) = record.handling(frame, end) else {
         return details.text += &format!("{} has not handled it.", process(frame.to));
     };
     for event in record.recorder().events_from(handling.start) {
@@ -203,40 +169,4 @@ fn add_outcome(
     if details.moments.is_empty() {
         details.moments.push(sim.moment(end));
     }
-}
-
-/// The numbers of the events that the receiver emitted while it handled a delivered packet.
-fn handling(record: &Record, frame: &Frame, delivery: &Event) -> Option<Range<u64>> {
-    let (recorder, first) = (record.recorder(), delivery.number + 1);
-    let Process::Replica(receiver) = frame.to else {
-        // A client has no inbox, so it acts in the step of the delivery.
-        let step = recorder
-            .events_from(first)
-            .take_while(|it| (it.tick, it.step) == (delivery.tick, delivery.step));
-        return Some(first..first + step.take_while(|it| end_of(it).is_none()).count() as u64);
-    };
-    // Equal messages that arrive together are handled in turn.
-    let earlier = recorder
-        .events()
-        .range(..recorder.first_index_from(delivery.number))
-        .rev();
-    let equals = earlier
-        .take_while(|it| it.tick == delivery.tick)
-        .filter_map(end_of)
-        .filter(|&(name, fate)| {
-            (name.0, name.1, fate) == (frame.from, frame.to, PacketOutcome::Delivered)
-                && find_send(record, name).is_some_and(|it| **it.1 == *frame)
-        });
-    let checksum = frame.checksum();
-    let handled = record
-        .handled()
-        .filter(|it| it.events.start >= first && it.frame == checksum)
-        .nth(equals.count())?;
-    // A crash empties the inbox.
-    let mut meanwhile = recorder
-        .events_from(first)
-        .take_while(|it| it.number < handled.events.start);
-    let has_restarted = meanwhile
-        .any(|it| matches!(it.kind, EventKind::Restarted { replica, .. } if replica == receiver));
-    (!has_restarted).then(|| handled.events.clone())
 }

@@ -1,4 +1,4 @@
-//! The facts behind the log table's modes: view changes, truncated entries, repairs and disks. A
+//! The facts behind the pictures of logs and disks: view changes, truncated entries, repairs and disks. A
 //! simulation has them only if it records every event.
 
 mod counted;
@@ -32,7 +32,7 @@ const AFTERMATH_TICKS: u64 = 300;
 /// More ops than the table has columns.
 const TIMESTAMP_OPS: u64 = 32;
 
-/// What the log table shows of the selected group besides its logs.
+/// What the logs picture shows of the selected group besides its logs.
 #[derive(Debug, Default, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -144,17 +144,24 @@ pub fn recent_changes(sim: &Simulation) -> RecentChanges {
     let latest = known.view_changes.last();
     changes.current = latest.filter(|it| is_current(sim, it)).map(|it| it.view);
     for fetch in &known.fetches {
-        let is_shown = simulator.group(fetch.replica, group).is_some_and(|it| {
-            let replica = &it.borrow().replica;
-            let is_pending = if fetch.is_snapshot {
-                replica.needs_snapshot() || replica.transfer_progress().is_some()
-            } else {
-                replica.pending_repair().is_some()
-            };
-            is_pending || is_recent(sim, fetch.tick)
-        });
-        if is_shown {
-            changes.fetches.push(fetch.clone());
+        let Some(state) = simulator.group(fetch.replica, group) else {
+            continue;
+        };
+        let replica = &state.borrow().replica;
+        let is_pending = if fetch.is_snapshot {
+            replica.needs_snapshot() || replica.transfer_progress().is_some()
+        } else {
+            replica.pending_repair().is_some()
+        };
+        if is_pending || is_recent(sim, fetch.tick) {
+            let mut later =
+                (replica.log().held_through().0 + 1..=replica.last_known_op().0).map(Op);
+            let mut fetch = fetch.clone();
+            fetch.limit = replica.knobs().repair_chunk_max;
+            fetch.needed = later
+                .rfind(|&op| replica.log().prepare(op).is_none())
+                .unwrap_or_default();
+            changes.fetches.push(fetch);
         }
     }
     changes

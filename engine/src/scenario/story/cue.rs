@@ -1,5 +1,5 @@
 //! Parses the lines of a card that tell the page what to display. `Show: view change 2, ops 9 to 11`
-//! chooses the mode and range of the log table, and `Follow: op 9` opens a history.
+//! chooses the mode and range of the logs picture, and `Follow: op 9` opens a history.
 
 use std::fmt::Write as _;
 

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use serde::Serialize;
 
 use super::commits::Commits;
+use super::waits::{Waited, Waits};
 use crate::ids::{Checksum, GroupId, Op, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::shard::observed::{Observed, RecoveredSlot};
 use crate::trace::{Event, EventKind};
@@ -23,10 +24,12 @@ pub(super) const HANDLED_KEPT: usize = 2_048;
 pub(crate) struct Mechanisms {
     groups: Vec<(GroupId, GroupMechanisms)>,
     pub(super) handled: VecDeque<Handled>,
+    pub(super) waits: Waits,
 }
 
 /// A message that a replica took from its inbox.
 pub(crate) struct Handled {
+    pub(crate) replica: ReplicaId,
     pub(crate) frame: Checksum,
     /// The numbers of the events that it emitted in response.
     pub(crate) events: Range<u64>,
@@ -57,7 +60,7 @@ pub(crate) struct ViewChange {
 }
 
 /// A request for the ops `from..=through`, by log repair or state transfer.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub(crate) struct Fetch {
     pub(crate) replica: ReplicaId,
@@ -67,6 +70,16 @@ pub(crate) struct Fetch {
     pub(crate) from: Op,
     pub(crate) through: Op,
     pub(crate) tick: Tick,
+    /// How many requests in a row have started at `from`, since the replica booted.
+    attempts: u32,
+    /// How many of those a peer has served.
+    served: u32,
+    /// The last op that any of those responses covered, or zero.
+    served_through: Op,
+    /// The most ops in one response. Filled in when it is read, like `needed`.
+    pub(crate) limit: u32,
+    /// The last op that the replica knows of and lacks, or zero.
+    pub(crate) needed: Op,
 }
 
 impl Mechanisms {
@@ -86,9 +99,14 @@ impl Mechanisms {
 
     pub(super) fn drop_group(&mut self, group: GroupId) {
         self.groups.retain(|(id, _)| *id != group);
+        self.waits.drop_group(group);
     }
 
     pub(super) fn observe_event(&mut self, event: &Event) {
+        if let EventKind::Crashed { replica, .. } | EventKind::Stopped { replica, .. } = event.kind
+        {
+            self.waits.interrupt(replica, event.tick);
+        }
         let EventKind::Noted {
             replica,
             group,
@@ -118,6 +136,21 @@ impl Mechanisms {
                 self.entry(group).view_change(view, tick).started = Some(tick);
                 return;
             }
+            ProtocolEvent::Booted { .. } => {
+                return self.entry(group).fetches.retain(|it| it.replica != replica);
+            }
+            ProtocolEvent::RepairServed {
+                to, from, through, ..
+            } => {
+                let mut fetches = self.entry(group).fetches.iter_mut();
+                if let Some(fetch) =
+                    fetches.find(|it| (it.replica, it.from) == (to, from) && !it.is_snapshot)
+                {
+                    fetch.served += 1;
+                    fetch.served_through = fetch.served_through.max(through);
+                }
+                return;
+            }
             ProtocolEvent::RepairRequested { to, from, through } => {
                 (Some(to), false, from, through)
             }
@@ -130,7 +163,13 @@ impl Mechanisms {
             _ => return,
         };
         let fetches = &mut self.entry(group).fetches;
-        fetches.retain(|it| it.replica != replica || it.is_snapshot != is_snapshot);
+        let known = fetches
+            .iter()
+            .position(|it| (it.replica, it.is_snapshot) == (replica, is_snapshot));
+        let last = known.map(|index| fetches.remove(index));
+        let repeated = last
+            .filter(|last| last.from == from && !is_snapshot)
+            .unwrap_or_default();
         fetches.push(Fetch {
             replica,
             peer,
@@ -138,6 +177,8 @@ impl Mechanisms {
             from,
             through,
             tick,
+            attempts: repeated.attempts + 1,
+            ..repeated
         });
     }
 
@@ -148,8 +189,24 @@ impl Mechanisms {
         (tick, next_event): (Tick, u64),
         it: Observed,
     ) {
+        let owner = (replica, group);
         let group = self.entry(group);
         match it {
+            Observed::DiskBegan(work, view) => {
+                self.waits.begin(owner, view, Waited::Disk(work), tick)
+            }
+            Observed::DiskEnded(work) => {
+                self.waits
+                    .end(owner, &|open| open == Waited::Disk(work), tick)
+            }
+            Observed::Awaits(next) => {
+                self.waits
+                    .end(owner, &|open| matches!(open, Waited::Peers(_)), tick);
+                if let Some((wait, view)) = next {
+                    self.waits
+                        .begin(owner, Some(view), Waited::Peers(wait), tick);
+                }
+            }
             Observed::Replica(Fact::Merge(attempt)) => {
                 let change = group.view_change(attempt.view, tick);
                 // A primary that restarts collects logs again, but never gets to start the view twice.
@@ -175,6 +232,7 @@ impl Mechanisms {
                     self.handled.pop_front();
                 }
                 self.handled.push_back(Handled {
+                    replica,
                     frame,
                     events: next_event..next_event,
                 });

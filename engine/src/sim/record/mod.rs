@@ -5,10 +5,12 @@ pub(crate) mod commits;
 mod coverage;
 mod hash;
 pub(crate) mod mechanisms;
+pub(crate) mod packets;
 pub(crate) mod progress;
 #[cfg(test)]
 mod tests;
 mod totals;
+pub(crate) mod waits;
 
 pub use totals::{GroupCounters, Totals};
 
@@ -183,18 +185,22 @@ impl Record {
         }
     }
 
-    /// The latest messages that replicas have handled, oldest first.
-    pub(crate) fn handled(&self) -> impl Iterator<Item = &mechanisms::Handled> {
-        self.mechanisms.iter().flat_map(|it| &it.handled)
+    /// The recent waits of all replicas for their disks and peers.
+    pub(crate) fn waits(&self) -> impl Iterator<Item = &waits::WaitSpan> {
+        self.mechanisms.iter().flat_map(|it| it.waits.iter())
     }
 
-    /// Whether [`Self::handled`] has every message since this event.
-    pub(crate) fn knows_handling_since(&self, number: u64) -> bool {
-        self.handled().nth(mechanisms::HANDLED_KEPT - 1).is_none()
-            || self
-                .handled()
-                .next()
-                .is_some_and(|it| it.events.start <= number)
+    /// The first tick whose events, handled messages and waits are all retained.
+    pub(crate) fn complete_from(&self) -> Tick {
+        let first = self
+            .recorder
+            .events_from(self.first_known_handling())
+            .next();
+        let events = first
+            .filter(|event| event.number > 0)
+            .map(|event| Tick(event.tick.0 + 1));
+        let waits = self.mechanisms.as_ref().map(|it| it.waits.complete_from);
+        events.max(waits).unwrap_or_default()
     }
 
     /// Returns a group's recent view changes, truncations, recoveries and repairs.

@@ -1,0 +1,76 @@
+/** The Messages level, by mouse and touch. */
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { isClean } from "../axe.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+
+/** @param {Person} person @param {string | RegExp} text */
+const label = (person, text) => person.page.locator("vsr-timeline .messages .drawing").getByText(text, { exact: true }).first();
+
+for (const [where, options] of /** @type {const} */ ([
+  ["by mouse", {}],
+  ["on a phone", phone],
+])) {
+  test(`pressing a message seeks to it and breaks down its latency, and later marks stay, ${where}`, async () => {
+    const person = await Person.calm(site, options);
+    await person.open("v=1&story=a1&at=640", "?view=messages&range=610-640");
+    // The drawing itself takes no pointer events.
+    await label(person, "Reply 9").click({ force: true });
+    await person.card.getByRole("heading", { name: /Reply/ }).waitFor();
+    await person.stands();
+    assert.equal((await person.place()).tick, 622);
+    await person.page.getByText("C3 waited 100 ms for op 9: 10 ms until a primary prepared it, 80 ms to reach a quorum, 10 ms to deliver the Reply.").waitFor();
+    await label(person, /^6\.\d\d s$/).waitFor();
+    await label(person, "crashed").waitFor();
+    await isClean(person, "the messages", { part: "vsr-timeline" });
+    await person.close();
+  });
+}
+
+test("only the faults that last into the range are labelled, and heartbeats can be shown", async () => {
+  const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
+  await person.open("v=1&load=0&act=150.cut.2-0_180.fill.0_300.join.2-0_320.crash.1&at=520", "?view=messages&range=330-520");
+  await label(person, /disk full/).waitFor();
+  assert.equal(await label(person, /cut|Commit/).count(), 0);
+  await person.button("Heartbeats").click();
+  await label(person, "Commit").waitFor();
+  await label(person, /receiver down/).waitFor();
+  await person.close();
+});
+
+test("Messages opens on activity at the start of a run, and long after its last write", async () => {
+  const person = await Person.calm(site);
+  for (const link of ["v=1&seed=7&at=1", "v=1&load=0&act=50.send.c0.hi&at=9000"]) {
+    await person.open(link);
+    await person.view("Overview");
+    await person.view("Messages");
+    await label(person, /^PrepareOk/).waitFor();
+  }
+  assert.equal((await person.place()).tick, 9000);
+  await person.close();
+});
+
+test("the page turns during playback, and follows a seek to events that the engine has forgotten", async () => {
+  const person = await Person.calm(site, { viewport: { width: 390, height: 700 } });
+  await person.open("v=1&seed=7&clients=4&load=1&at=4000", "?view=messages");
+  await label(person, /^39\.\d\d s$/).waitFor();
+  await person.button("Play").click();
+  await label(person, /^[4-9]\d\.(?!00)\d\d s$/).waitFor();
+  await person.button("Pause").click();
+  const bar = await person.page.getByRole("slider", { name: "Timeline" }).boundingBox();
+  await person.page.mouse.click(bar.x + 0.08 * bar.width, bar.y + bar.height / 2);
+  await label(person, /^\d\.\d\d s$/).waitFor();
+  await person.page.locator("vsr-timeline .arrow.strong").first().waitFor();
+  await person.close();
+});

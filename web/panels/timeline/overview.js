@@ -1,0 +1,134 @@
+/** The timeline's Overview: it gathers what `drawOverview` needs, and draws again only when some of that changes. */
+
+import { html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { shownHistory } from "../../pure/analysis/history.js";
+import { gutterOf } from "../../pure/strip/bar.js";
+import { drawOverview, lanesHeight, overviewHeight } from "../../pure/strip/draw.js";
+import { KEY_HEIGHT } from "../../pure/strip/key.js";
+import { outageRows } from "../../pure/strip/outages.js";
+import { windowStart, windowTicks } from "../../pure/strip/time.js";
+import { CloseUp, wholeSeries } from "../../state/analysis/overview.js";
+import { endOf } from "../../state/scale.js";
+import { liveOf, openCard } from "../../state/store.js";
+import { wholeStrip, windowStrip } from "../../state/strip.js";
+import { violationTicks } from "./slider.js";
+
+/** @import { Run } from "../../pure/strip/draw.js" */
+/** @import { Drawing, Form, Range } from "../../pure/timeline/types.js" */
+/** @import { Source } from "../../state/strip.js" */
+/** @import { App } from "../panel.js" */
+
+/** The wanted height of a lane, and the share of the window's height that all lanes aim for. */
+const LANE = { min: 14, max: 26, share: 0.19 };
+
+export class Level {
+  #app;
+  #onChange;
+  #closeUp;
+  #hasCharts = false;
+  /** @type {Drawing | null} */
+  #drawing = null;
+  /** @type {unknown[]} */
+  #inputs = [];
+  /** Stops waiting for the second run. @type {(() => void) | null} */
+  #unsubscribe = null;
+
+  /** @param {App} app @param {() => void} onChange */
+  constructor(app, onChange) {
+    this.#app = app;
+    this.#onChange = onChange;
+    this.#closeUp = new CloseUp(app, onChange);
+  }
+
+  /** @param {Form} form @returns {Drawing | null} */
+  draw(form) {
+    const { state } = this.#app.store;
+    const { branches, branch, beside } = state.run;
+    const { width, height, colours } = form;
+    this.#hasCharts = Boolean(form.charts);
+    if (width <= gutterOf(width)) return this.#drawing;
+    const range = form.range ?? this.#window(width);
+    const columns = Math.ceil(width / 2);
+    const runs = this.#runs((source) => windowStrip(source, range.from, range.to, columns));
+    if (beside?.app.now.isBusy) this.#redrawOnArrival(beside.app);
+    if (!runs) return this.#drawing;
+    if (form.range) runs[0].strip = this.#closeUp.strip(range, columns) ?? runs[0].strip;
+    const live = liveOf(state).tick;
+    const history = shownHistory(state);
+    const selected = openCard(state) === null ? undefined : state.selection.target;
+    const ofRuns = [runs.length, ...runs.flatMap(Object.values)];
+    const inputs = [width, height, range.from, range.to, live, branches, history, selected, ...ofRuns];
+    if (inputs.every((value, index) => value === this.#inputs[index])) return this.#drawing;
+    const violations = violationTicks(state);
+    runs[0] = { ...runs[0], live, branch, violations, followed: history?.lines.map(({ tick }) => tick) ?? [] };
+    this.#inputs = inputs;
+    this.#drawing = drawOverview({ runs, range }, { width, height, colours, selected });
+    return this.#drawing;
+  }
+
+  /** @param {Range | null} span */
+  async open(span) {
+    return span;
+  }
+
+  wantedHeight() {
+    const runs = this.#runs(wholeStrip);
+    const lanes = 2 + (this.#app.store.state.run.frame?.replica_count ?? 1);
+    // A phone has room for the charts only above the thinnest lanes.
+    const room = innerHeight * (this.#hasCharts && innerWidth < 600 ? 0 : LANE.share);
+    const share = room / lanes / (runs?.length ?? 1);
+    const lane = Math.max(LANE.min, Math.min(LANE.max, Math.floor(share)));
+    return KEY_HEIGHT + (runs ? overviewHeight(runs, lane) : lanesHeight(lanes, lane));
+  }
+
+  controls() {
+    const { route, selection } = this.#app.store;
+    const showLatency = () => selection.select({ kind: "latency" });
+    const percentiles = html`<button class="quiet" @click=${showLatency}>Percentiles</button>`;
+    const toggle = html`<button class="quiet" title="Throughput and latency" aria-pressed=${this.#hasCharts}
+      @click=${() => route.setCharts(!this.#hasCharts)}>Charts</button>`;
+    return html`${this.#hasCharts ? percentiles : nothing} ${isEmbed ? nothing : toggle}`;
+  }
+
+  dispose() {
+    this.#unsubscribe?.();
+    this.#unsubscribe = null;
+    this.#closeUp.cancel();
+  }
+
+  /** @param {number} width @returns {Range} the part of the run around the playhead */
+  #window(width) {
+    const { state } = this.#app.store;
+    const [end, length] = [endOf(state), windowTicks(width)];
+    // Charts are for seeing trends.
+    if (end <= length || this.#hasCharts) return { from: 0, to: end };
+    const run = { end, live: liveOf(state).tick, shown: state.run.shown.tick };
+    const from = windowStart(run, length, this.#drawing?.range.from ?? 0);
+    return { from, to: from + length };
+  }
+
+  /** @param {typeof wholeStrip} read @returns {Run[] | null} null until each run has been read once */
+  #runs(read) {
+    const { run, playback } = this.#app.store.state;
+    const sources = run.beside ? [this.#app, run.beside.app] : [this.#app];
+    const runs = sources.flatMap((source, index) => {
+      const [whole, strip] = [wholeStrip(source), read(source)];
+      if (!whole || !strip) return [];
+      const series = this.#hasCharts ? wholeSeries(source, playback.isPlaying) : undefined;
+      // The whole run decides the rows, so that scrubbing does not move the lanes.
+      return { strip, series, rows: outageRows(whole), name: run.beside?.names[index] };
+    });
+    return runs.length === sources.length ? runs : null;
+  }
+
+  /** The second run seeks whenever the first one moves, and cannot be read until it arrives. @param {Source} source */
+  #redrawOnArrival({ store, now }) {
+    this.#unsubscribe?.();
+    this.#unsubscribe = store.subscribe(() => {
+      if (now.isBusy) return;
+      this.#unsubscribe?.();
+      this.#onChange();
+    });
+  }
+}

@@ -1,0 +1,43 @@
+/** The slider named "Timeline", which is the whole-run bar or Overview's lanes. */
+
+import { html } from "lit";
+import { clockText } from "../../pure/format.js";
+import { comparePositions, positionText } from "../../pure/link.js";
+import { historyOf } from "../../state/branches.js";
+import { liveOf } from "../../state/store.js";
+
+/** @import { App, State } from "../panel.js" */
+
+/** @param {App} app @param {unknown} content */
+export function slider(app, content) {
+  const { shown } = app.store.state.run;
+  const live = liveOf(app.store.state).tick;
+  return html`<div class="slider" role="slider" tabindex="0" aria-label="Timeline"
+    aria-valuemin="0" aria-valuemax=${live} aria-valuenow=${shown.tick}
+    aria-valuetext="tick ${positionText(shown)}, ${clockText(shown.tick)}, of ${live}"
+    @keydown=${(/** @type {KeyboardEvent} */ event) => seekByKey(app, event)}>${content}</div>`;
+}
+
+/** Never goes beyond what has been played. @param {App} app @param {number} tick */
+export function scrubTo({ store, time }, tick) {
+  return time.seek({ tick: Math.min(liveOf(store.state).tick, Math.max(0, Math.round(tick))), step: 0 });
+}
+
+/** @param {Readonly<State>} state @returns {number[]} */
+export function violationTicks({ run: { branches, branch, frame } }) {
+  return historyOf(branches, branch, frame?.group).marks.flatMap(({ kind, tick }) => (kind === "violation" ? tick : []));
+}
+
+/** @param {App} app @param {KeyboardEvent} event */
+function seekByKey(app, event) {
+  const live = liveOf(app.store.state);
+  const { shown } = app.store.state.run;
+  const far = Math.max(10, Math.round(live.tick / 20));
+  const steps = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageDown: -far, PageUp: far };
+  const step = { ...steps, Home: -shown.tick, End: 0 }[event.key];
+  if (event.shiftKey || step === undefined) return;
+  event.preventDefault();
+  event.stopPropagation();
+  if (event.key === "End") void app.time.returnToLive();
+  else if (step <= 0 || comparePositions(shown, live) < 0) void scrubTo(app, shown.tick + step);
+}

@@ -1,0 +1,153 @@
+/**
+ * The pictures of a run besides the cluster, for figures, posters, images and clips. Each use plans a picture,
+ * reads it from a simulator at the plan's tick, and draws it in a box.
+ */
+
+import { tasksPicture } from "../executor/draw.js";
+import { readTasks, windowAround } from "../executor/trace.js";
+import { stripRange } from "../figure/forms.js";
+import { logsPicture } from "../logs/picture.js";
+import { readLogs } from "../logs/read.js";
+import { messagesPicture } from "../messages/draw.js";
+import { readMessages } from "../messages/read.js";
+import { at, BOLD, fitted } from "../stage/svg.js";
+import { overviewPicture, readOverview } from "../strip/picture.js";
+import { AUTOMATIC } from "../table/choice.js";
+
+/**
+ * @import { Source as TaskSource } from "../executor/trace.js"
+ * @import { Focus, LogsData, Source as LogSource } from "../logs/types.js"
+ * @import { Source as MessageSource } from "../messages/read.js"
+ * @import { Palette } from "../stage/palette.js"
+ * @import { TableChoice } from "../table/choice.js"
+ * @import { Range } from "../timeline/types.js"
+ * @import { Frame } from "../types.js"
+ */
+
+/**
+ * @typedef {"clients" | "charts" | "messages" | "executor" | "logs"} PictureName as in an embed's `show`
+ * @typedef {TaskSource & LogSource & MessageSource & Parameters<typeof readOverview>[0]} Source a `Sim` fits
+ * @typedef {{ width: number, height: number, colours: Palette, hidesNames?: boolean }} Form
+ *
+ * @typedef {object} Scene
+ * @property {number} tick nothing later is drawn
+ * @property {Range} range it may be endless
+ * @property {boolean} [isFitted] whether the range is known to fit, as the timeline's does
+ * @property {TableChoice | null} [choice] of Logs, a view change or Disks
+ * @property {Focus} [focus]
+ * @property {number | null} [divergence] the tick at which two runs diverge
+ *
+ * @typedef {{ tick: number, range: Range }} Plan where the simulator must stand, and the ticks to read
+ * @typedef {Plan & Pick<Scene, "choice" | "focus"> & { frame: Frame }} Request
+ * @typedef {Form & { range: Range, now: number, names: string[], divergence: number | null }} Context
+ *
+ * @typedef {object} Picture
+ * @property {(scene: Scene) => Plan} plan
+ * @property {(source: Source, request: Request) => unknown} read
+ * @property {(runs: any[], context: Context) => string} draw takes what `read` returned for one run or two
+ * @property {boolean} [advances] whether reading moves the simulator
+ * @property {number} [pageTicks] the length of one page of a long range
+ */
+
+/** The engine retains the events of this many ticks, even of a busy cluster. */
+const MESSAGE_PAGE_TICKS = 200;
+/** A range up to this length is read whole, so that no page cuts a failover in two. */
+const MESSAGE_TICKS_MAX = 2000;
+const TASK_PAGE_TICKS = 4;
+/** Keeps the descenders of an axis or a key inside the box. */
+const BOTTOM_MARGIN = 4;
+const NAME_HEIGHT = 20;
+
+/** @type {Record<PictureName, Picture>} */
+export const PICTURES = {
+  clients: overview(false),
+  charts: overview(true),
+  messages: {
+    pageTicks: MESSAGE_PAGE_TICKS,
+    plan({ tick, range, isFitted }) {
+      const isWhole = isFitted || (tick <= range.to && range.to - range.from <= MESSAGE_TICKS_MAX);
+      const read = isWhole ? range : pageOf(range.from, tick, MESSAGE_PAGE_TICKS);
+      return { tick: read.to, range: read };
+    },
+    read(source, { range }) {
+      const recording = readMessages(source, range);
+      // Heartbeats are all that an idle cluster has to show.
+      return recording.arrows.length > 0 ? recording : readMessages(source, range, true);
+    },
+    draw: (runs, { range, names, divergence, ...form }) => messagesPicture({ runs, range, names, divergence }, form),
+  },
+  executor: {
+    pageTicks: TASK_PAGE_TICKS,
+    advances: true,
+    plan({ tick, range, isFitted }) {
+      const [from, to] = isFitted ? [range.from, range.to] : windowAround(Math.max(1, tick), range);
+      return { tick: Math.max(0, from - 1), range: { from, to } };
+    },
+    read: (source, { range }) => readTasks(source, range.to),
+    draw(runs, context) {
+      const named = runs.map((ticks, index) => ({ ticks, name: context.names[index] }));
+      return tasksPicture(named, context);
+    },
+  },
+  logs: {
+    plan: ({ tick, range }) => ({ tick, range }),
+    read: (source, { frame, choice, focus }) => readLogs(source, frame, choice ?? AUTOMATIC, focus),
+    draw: (runs, context) => (runs.length > 1 ? stackedLogs(runs, context) : logsPicture(runs[0], context)),
+  },
+};
+
+/** @param {boolean} hasCharts @returns {Picture} */
+function overview(hasCharts) {
+  return {
+    plan: ({ tick, range }) => ({ tick, range: stripRange(range, tick) }),
+    read: (source, { range }) => readOverview(source, range, hasCharts).runs[0],
+    draw(runs, { range, names, width, height, colours }) {
+      const named = runs.map((run, index) => ({ ...run, name: names[index] }));
+      return overviewPicture({ runs: named, range }, { width, height, colours });
+    },
+  };
+}
+
+/** @param {LogsData[]} runs @param {Context} context */
+function stackedLogs(runs, { names, width, height, colours }) {
+  const share = height / runs.length;
+  const parts = runs.map((data, index) => {
+    const name = fitted(-NAME_HEIGHT / 2, names[index], 13, width, colours.ink, { ...BOLD, "text-anchor": "start" });
+    const picture = logsPicture(data, { width, height: share - NAME_HEIGHT, colours });
+    return at({ x: 0, y: index * share + NAME_HEIGHT }, name + picture);
+  });
+  return parts.join("");
+}
+
+/** @param {string} view @returns {view is PictureName} */
+export const isPicture = (view) => Object.hasOwn(PICTURES, view);
+
+/** @param {PictureName} name @param {number} tick @returns {Scene} what led up to the tick */
+export function recentScene(name, tick) {
+  const { pageTicks = Number.POSITIVE_INFINITY } = PICTURES[name];
+  return { tick, range: { from: Math.max(0, tick - pageTicks + 1), to: tick } };
+}
+
+/** @param {number} start of the first page @param {number} tick @param {number} length @returns {Range} with the tick */
+export function pageOf(start, tick, length) {
+  const from = Math.max(0, start + Math.floor((tick - start) / length) * length);
+  return { from, to: from + length - 1 };
+}
+
+/** @param {PictureName} name @param {Scene} scene @param {Source} source at the plan's tick @param {Frame} frame */
+export function readPicture(name, scene, source, frame = source.frame()) {
+  return PICTURES[name].read(source, { ...scene, ...PICTURES[name].plan(scene), frame });
+}
+
+/**
+ * @param {PictureName} name
+ * @param {Scene} scene
+ * @param {unknown[]} runs from `readPicture`
+ * @param {string[]} names of two runs
+ * @returns {(form: Form) => string} writes SVG markup that fits the box
+ */
+export function painterOf(name, scene, runs, names = []) {
+  const { plan, draw } = PICTURES[name];
+  const context = { range: plan(scene).range, now: scene.tick, names, divergence: scene.divergence ?? null };
+  return (form) => draw(runs, { ...form, ...context, height: form.height - BOTTOM_MARGIN });
+}

@@ -1,0 +1,70 @@
+// The contract between the timeline and its levels. A level draws, and the timeline handles the playhead and all input.
+
+import type { Selection } from "../../state/slices/selection.js";
+import type { Position } from "../link.js";
+import type { Colours } from "../strip/marks.js";
+
+/** In ticks. */
+export type Range = { from: number; to: number };
+
+export type Point = { x: number; y: number };
+
+/** Something that can be pressed. */
+export type Target = {
+  key: string;
+  left: number;
+  right: number;
+  top: number;
+  bottom: number;
+  /** An arrow is hit near its line, and not in its whole box. */
+  line?: { a: Point; b: Point };
+  /** A press seeks here, and opens the card of `selection`. */
+  position: Position;
+  selection: Selection;
+  /** A pointer seeks to where it pressed instead. */
+  isWide?: boolean;
+  /** Its sentence in the list. */
+  text: string;
+  /** What zooming in on it shows. */
+  span?: Range;
+};
+
+/** x = 0 is the left edge, and the lanes' names are in a gutter of `gutterOf(width)`. */
+export type Drawing = {
+  markup: string;
+  /** More than the form's height scrolls. */
+  height: number;
+  range: Range;
+  /** Topmost last. */
+  targets: Target[];
+  /** Where the playhead and the dimming end, above the axis and the key. */
+  bottom?: number;
+  /** What to scroll into view when it changes. */
+  focus?: { top: number; bottom: number } | null | undefined;
+  xOf(position: Position): number;
+  positionAt(x: number): Position;
+};
+
+export type Form = {
+  width: number;
+  height: number;
+  colours: Colours;
+  /** Null follows the playhead. */
+  range: Range | null;
+  /** Whether Overview has its throughput and latency lanes. */
+  charts?: boolean;
+};
+
+/** Each level's module exports such a class as `Level`, with the constructor `(app, onChange)`. */
+export type Level = {
+  /** Called on every render, so it returns the same object unless something changed. */
+  draw(form: Form): Drawing | null;
+  /** Finds the nearest activity, seeks there if the run is paused, and returns the range to show. */
+  open(span: Range | null): Promise<Range | null>;
+  /** One line about the selection. */
+  sentence?(): string;
+  wantedHeight(): number;
+  /** A few small Lit controls. */
+  controls(): unknown;
+  dispose(): void;
+};
