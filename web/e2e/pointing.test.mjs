@@ -118,7 +118,7 @@ test("a story tells its steps in words, and so do the rows it makes", async () =
   await person.listEvents();
   await person.panel("Runs and branches");
   const story = page.getByRole("region", { name: "Story" });
-  await story.getByRole("heading", { name: "Divergent logs: the latest view beats the longest log" }).waitFor();
+  await story.getByRole("heading", { name: "Divergent logs: which one wins?" }).waitFor();
   const steps = await story.getByRole("listitem").allInnerTexts();
   assert.equal(steps.length, 12);
   assert.ok(steps.every((step) => /^[A-Z0-9][^_]*: [a-zRC0-9]/.test(step)), steps.join("\n"));

@@ -31,7 +31,7 @@ test("the cluster or the logs are saved as an image, for a post or a slide", asy
   const drawing = (await save("SVG")).toString("utf8");
   assert.match(drawing, /^<svg .*width="1200" height="675"/);
   assert.match(drawing, />stale primary</);
-  assert.match(drawing, />Divergent logs: the latest view beats the longest log</);
+  assert.match(drawing, />Divergent logs: which one wins\?</);
   const [which, size] = [page.locator("vsr-portrait select").nth(0), page.locator("vsr-portrait select").nth(1)];
   await which.selectOption("logs");
   await size.selectOption("slide");

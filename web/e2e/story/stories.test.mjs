@@ -172,7 +172,7 @@ test("a card can show another group, and the beginner path has an ending", async
   await person.open("v=1&story=a17&at=1271");
   await person.page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.open("v=1&story=a25&at=1027");
-  await cardOf(person).getByText("That completes “Start here”.").waitFor();
+  await cardOf(person).getByText("This is the last story of “Start here”.").waitFor();
   await cardOf(person).getByRole("button", { name: "Try a challenge" }).waitFor();
   await person.close();
 });
@@ -251,7 +251,7 @@ test("Disks draws a header apart from its prepare, and keeps recovery's decision
   await person.logsDrawing.getByText("corrupt", { exact: true }).waitFor();
   const decision = page.locator("vsr-logs p", { hasText: "Recovery cannot truncate it" });
   assert.equal(await decision.count(), 0);
-  await cardOf(person).getByRole("button", { name: "No: R1 may have acked it" }).click();
+  await cardOf(person).getByRole("button", { name: "No: R1 may have acked this one" }).click();
   await decision.waitFor();
   await person.close();
 });

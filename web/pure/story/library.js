@@ -22,7 +22,7 @@ export const PATHS = [
     description: "The core of Viewstamped Replication, in order. No prior knowledge of the protocol is needed.",
     isNumbered: true,
     ids: [OPENING_ID, "raft", "m01", "a9", "a5", "a1", "a42", "a45", "a25"],
-    ending: "That completes “Start here”. Next, try a challenge or go on to the real bugs.",
+    ending: "This is the last story of “Start here”. Next, try a challenge or the real bugs.",
   },
   {
     title: "Real bugs",

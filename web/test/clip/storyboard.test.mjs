@@ -132,7 +132,7 @@ test("the longest story fits into a clip, with every card at its tick and no oth
   const { telling, ticks, starts } = await wholeStory("iggy4433");
   const answer = starts.findIndex(({ caption }) => caption.title === "Answer");
   assert.match(starts[answer - 1].caption.text, /\n\(A\)\sAt op 5.* \(B\)\sAt op 1/);
-  assert.match(starts[answer].caption.text, /^\(B\)\sAt op 1, the first that it has not executed$/);
+  assert.match(starts[answer].caption.text, /^\(B\)\sAt op 1, the first not executed$/);
   assert.deepEqual(
     starts.filter((_, index) => index !== answer).map(({ frame, caption }) => [frame.tick, caption.title]),
     cardsOf(telling).map(({ title }, index) => [ticks[index], title]),
