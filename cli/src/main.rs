@@ -11,6 +11,7 @@ mod runner;
 mod searcher;
 mod seeds;
 mod stop;
+mod story_answers;
 mod story_input;
 mod story_runs;
 mod target;

@@ -9,8 +9,10 @@ use engine::scenario::{ActionButton, ParsedStory, Question, Run, Staging};
 use engine::trace::{Recorder, Recording};
 use engine::vsr::mutation::Mutation;
 
+use crate::story_answers::Answered;
+
 /// Tick limit for a story run as written.
-const TICKS_MAX: u64 = 100_000;
+pub(crate) const TICKS_MAX: u64 = 100_000;
 /// Tick limit for a violation to appear when the story's rules are disabled.
 const MUTATED_TICKS_MAX: u64 = 10_000;
 /// How long to follow a run after the reader presses a button. The page looks as far ahead.
@@ -36,6 +38,8 @@ pub(crate) struct AsWritten {
     pub(crate) has_all_cards: bool,
     /// What each choice leads to at the cards that wait for the reader.
     pub(crate) choices: Vec<Choice>,
+    /// The run of each of the story's alternatives. Empty unless all of its own cards appeared.
+    pub(crate) answers: Vec<Answered>,
     /// The story demonstrates a bug, and only the invariants that it waits for were violated.
     pub(crate) is_violation_expected: bool,
 }
@@ -77,6 +81,11 @@ impl AsWritten {
         }
         let cards = card_ticks(story.run.clone(), &staging.stops, story.cards.len(), true)?;
         let mut has_all_cards = cards.len() == story.cards.len();
+        let mut answers = Vec::new();
+        for alternative in staging.alternatives.iter().filter(|_| has_all_cards) {
+            let asked_at = cards[alternative.card - 1];
+            answers.push(Answered::run(story, alternative, asked_at)?);
+        }
         let mut broken_cards = Vec::new();
         if let Some(broken) = &staging.broken {
             let (stops, count) = (&broken.staging.stops, broken.cards.len());
@@ -101,6 +110,7 @@ impl AsWritten {
         Ok(Self {
             end,
             choices,
+            answers,
             cards,
             broken_cards,
             has_all_cards,
@@ -154,7 +164,7 @@ impl WithoutRules {
 }
 
 impl End {
-    fn capture(sim: &Simulation) -> Self {
+    pub(crate) fn capture(sim: &Simulation) -> Self {
         Self {
             verdict: sim.verdict(),
             tick: sim.cursor().tick,
@@ -174,7 +184,7 @@ fn without_rules(story: &ParsedStory) -> Run {
 }
 
 /// Returns the ticks of the cards that appear. A broken run goes on after its script is stuck.
-fn card_ticks(
+pub(crate) fn card_ticks(
     run: Run,
     stops: &str,
     count: usize,

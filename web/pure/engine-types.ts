@@ -1784,7 +1784,7 @@ export type Percentiles = {
 export type Plane = "metadata"
   | "partition";
 
-/** A `Speed:`, `Pause:` or `Group:` line. */
+/** A `Speed:`, `Pause:`, `Group:` or `Subject:` line. */
 export type PlaybackCue = {
   card: number,
   setting: PlaybackSetting,
@@ -1801,6 +1801,10 @@ export type PlaybackSetting = {
 }
   | {
   "kind": "group",
+  "value": string
+}
+  | {
+  "kind": "subject",
   "value": string
 };
 
@@ -2454,7 +2458,7 @@ export type Span = {
 
 /** The presentation of a sequence of cards. Card numbers are 1-based, and 0 is the cover. */
 export type Staging = {
-  /** When each card appears, for `Simulation::card_stops`: per card, the number of completed actions and the triggers of its `Wait:` lines, such as `3 5_when-r1-primary_a5`. */
+  /** When each card appears, for `Simulation::card_stops`: per card, the number of completed actions and the triggers of its `Wait:` lines, such as `3 5_when-r1-primary_a5`. With `_b2`, a card appears 2 ticks earlier. */
   stops: string,
   cues: Array<Cue>,
   playback: Array<PlaybackCue>,
@@ -2462,6 +2466,8 @@ export type Staging = {
   broken: BrokenRun | null,
   /** The cards that wait for the reader, in order. */
   questions: Array<StoryQuestion>,
+  /** The answers that have their own actions and cards. */
+  alternatives?: Array<StoryAlternative>,
 };
 
 /** Stall counts by cause. Serialized by name, so that adding a cause keeps saved results valid. */
@@ -2517,6 +2523,24 @@ export type StoredState = "committed"
   | "at-risk"
   | "stale";
 
+/** An answer of a quiz that changes the run, and the cards that narrate the result. */
+export type StoryAlternative = {
+  /** The 1-based line number of its heading. */
+  line: number,
+  /** The 1-based number of the card with the quiz. */
+  card: number,
+  /** The index of the answer in that quiz. */
+  answer: number,
+  /** Each action, with the number of ticks from that card to it. */
+  actions: Array<[number, string]>,
+  /** The text below its heading. */
+  hook: string,
+  /** The first one's wait starts at the card with the quiz. */
+  cards: Array<Card>,
+  formatted: Array<Formatted>,
+  staging: Staging,
+};
+
 /** A parsed story, as the page receives it. */
 export type StoryDocument = {
   title: string,
@@ -2532,7 +2556,7 @@ export type StoryDocument = {
   problems: Array<Problem>,
   cards: Array<Card>,
   formatted: Array<Formatted>,
-  /** When each card appears, for `Simulation::card_stops`: per card, the number of completed actions and the triggers of its `Wait:` lines, such as `3 5_when-r1-primary_a5`. */
+  /** When each card appears, for `Simulation::card_stops`: per card, the number of completed actions and the triggers of its `Wait:` lines, such as `3 5_when-r1-primary_a5`. With `_b2`, a card appears 2 ticks earlier. */
   stops: string,
   cues: Array<Cue>,
   playback: Array<PlaybackCue>,
@@ -2540,6 +2564,8 @@ export type StoryDocument = {
   broken: BrokenRun | null,
   /** The cards that wait for the reader, in order. */
   questions: Array<StoryQuestion>,
+  /** The answers that have their own actions and cards. */
+  alternatives?: Array<StoryAlternative>,
 };
 
 /** A card that replaces a [`Question`] while its conditions hold. Its text may have placeholders. */

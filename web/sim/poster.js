@@ -13,6 +13,7 @@ import { detailedPictureOf } from "../pure/share/picture.js";
 import { isPicture, PICTURES, painterOf, recentScene } from "../pure/share/pictures.js";
 import { outlooksOf } from "../pure/stage/forecast.js";
 import { splitOf } from "../pure/stage/sides.js";
+import { subjectAt } from "../pure/story/playback.js";
 import { cuedTable, parseTable } from "../pure/table/choice.js";
 import { parseRange } from "../pure/timeline/range.js";
 import { withCacheFaults } from "./frames.js";
@@ -23,7 +24,7 @@ import { replayPicture } from "./pictures.js";
  * @typedef {import("./engine.js").Glue} Glue
  * @typedef {import("../pure/types.js").Playground} Playground
  * @typedef {import("../pure/share/figure-poster.js").Pane} Pane
- * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, sentence: string | null, cued?: ReturnType<typeof cuedTable> }} Moment
+ * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, sentence: string | null, named?: string, cued?: ReturnType<typeof cuedTable> }} Moment
  * @typedef {Moment & { glue: Glue, link: string, options: URLSearchParams, figure: import("../pure/share/figure.js").Figure }} Subject
  */
 
@@ -87,7 +88,15 @@ function stepOf(glue, link, story, options) {
   const index = Number(options.get("step") ?? 1) - 1;
   const card = story.cards[index];
   if (!card) throw new Error(`step must be 1 to ${story.cards.length}`);
-  const ticks = withRun(glue, link, 0, (run) => {
+  const ticks = cardTicks(glue, link, story);
+  const cued = cuedTable(story.cues, { step: "card", told: { number: index + 1 } });
+  const named = subjectAt(story, index + 1);
+  return { tick: ticks[index], cued, named, range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
+}
+
+/** @param {Glue} glue @param {string} link @param {import("../pure/types.js").Telling} story @returns {number[]} without the cover */
+export function cardTicks(glue, link, story) {
+  return withRun(glue, link, 0, (run) => {
     run.set_card_stops(story.stops);
     return story.cards.map(({ title }, before) => {
       while (run.cards_reached() <= before && run.tick() < STORY_TICKS_MAX) run.advance_ticks(1);
@@ -95,8 +104,6 @@ function stepOf(glue, link, story, options) {
       return run.tick();
     });
   });
-  const cued = cuedTable(story.cues, { step: "card", told: { number: index + 1 } });
-  return { tick: ticks[index], cued, range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
 }
 
 /** @template T @param {Glue} glue @param {string} link @param {number} tick @param {(run: Playground) => T} read called at that tick */
@@ -131,12 +138,12 @@ function runsOf({ glue, link, options }) {
 
 /** @param {Subject} subject @returns {Pane[]} */
 function clusters(subject) {
-  const { glue, tick, options, figure, sentence } = subject;
+  const { glue, tick, options, figure, sentence, named = "" } = subject;
   const { links, names } = runsOf(subject);
   return links.map((each, index) =>
     withRun(glue, each, tick, (run) => {
       const frame = frameOf(run, options);
-      const still = figure.draw(frame, packetsOf(run.packets(), frame.groups), tick, sentence ?? "");
+      const still = figure.draw(frame, packetsOf(run.packets(), frame.groups), tick, named + (sentence ?? ""));
       if (splitOf(still)) still.outlooks = outlooksOf(frame, { sides: predictSides(run) });
       /** @type {Pane["draw"]} */
       const draw = ({ width, height, look }) => detailedPictureOf(frame, still, { width, height, look, isClear: true });

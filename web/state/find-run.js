@@ -16,6 +16,11 @@ import { messageOf } from "./errors.js";
  */
 
 const loadChallenges = () => onDemand("the challenge", () => import("./challenge/open.js"));
+/** They share that chunk, since a site for embeds may have only so many files. */
+export const loadAnswers = () =>
+  onDemand("the story", () => import("./challenge/open.js")).catch((error) => {
+    throw new StoryLoadError(messageOf(error));
+  });
 
 /**
  * Throws the engine's message if the input describes no run. Unreadable story text in a URL is only a warning, because the

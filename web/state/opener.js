@@ -13,7 +13,7 @@ import { branchOf, challengeOf } from "./store.js";
 import { findBranch, rootBranch } from "./branches.js";
 import { findBuild, siteAbove } from "./builds.js";
 import { messageOf, tellTrap } from "./errors.js";
-import { findRun, fitStory } from "./find-run.js";
+import { findRun, fitStory, loadAnswers } from "./find-run.js";
 
 /** @typedef {import("../sim/engine.js").Sim} Sim */
 /** @typedef {import("../pure/types.js").Telling} Telling */
@@ -73,7 +73,9 @@ export class Opener {
         const run = sim.link();
         const candidate = story ? fitStory(story, run) : builtIn;
         // A challenge stays with a run that differs from its own, so that the judge can say what differs.
-        const telling = story?.challenge ? story : candidate && isOfStory(candidate, run) ? narrationFor(candidate, run) : null;
+        let telling = story?.challenge ? story : candidate && isOfStory(candidate, run) ? narrationFor(candidate, run) : null;
+        if (telling?.alternatives) telling = await (await loadAnswers()).findAnswer(telling, run);
+        if (!isLast()) return;
         const name = telling === null ? `seed ${valueIn(run, "seed")}, as opened` : isWithoutRules(telling, run) ? `without ${valueIn(run, "mutations")}` : telling.title;
         // A story goes on by itself, once its first card was read.
         const isStill = isCalm && (telling === null || this.#store.state.preferences.isCalm);

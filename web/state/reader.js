@@ -90,7 +90,7 @@ export class Reader {
     this.#teller.watch(frame, acts, sim);
     // A challenge pauses at its verdict instead. A violation on the way to the goal would look like the end of the attempt.
     if (this.#store.state.story.caption?.step === "challenge" || this.#store.state.playback.figure) this.#alarm.skip(frame);
-    else if (acts.length > 0 || !this.#teller.willExplain(frame.tick)) this.#alarm.heed(frame);
+    else if (!this.#teller.willExplain(frame.tick)) this.#alarm.heed(frame);
   }
 
   /** Clears what belonged to the last run. @param {Sim} sim @param {import("./branches.js").Branch} branch */

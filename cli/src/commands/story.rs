@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime};
 use engine::error::InputError;
 use engine::ids::Tick;
 use engine::run::VerdictKind;
-use engine::scenario::{BUILT_IN, Card, ParsedStory, StoryProblem};
+use engine::scenario::{Alternative, BUILT_IN, Card, ParsedStory, StoryProblem};
 use serde_json::{Value, json};
 
 use super::challenge;
@@ -15,6 +15,7 @@ use crate::args::analysis::StoryArgs;
 use crate::output::out;
 use crate::output::report::{hex, verdict_name};
 use crate::runner::exit_code;
+use crate::story_answers::Answered;
 use crate::story_input::{StagedStory, label, open, read_file};
 use crate::story_runs::{AsWritten, Choice, End, OUTCOME_TICKS, WithoutRules};
 
@@ -129,6 +130,9 @@ fn print_report(name: &str, (story, staging): &StagedStory) -> Result<u8, InputE
         out::line(format_args!("               {}", verdict.text));
     }
     out::line(format_args!("link           {link}"));
+    for (alternative, answered) in staging.alternatives.iter().zip(&played.answers) {
+        print_answer(alternative, answered);
+    }
     let card_problems = card_problems(story, &played);
     for problem in &card_problems {
         print_problem(name, problem);
@@ -166,6 +170,25 @@ fn print_report(name: &str, (story, staging): &StagedStory) -> Result<u8, InputE
         print_cards(&narration, &played.broken_cards, &[]);
     }
     Ok(passed_exit_code(&played, mutated.as_ref()))
+}
+
+fn print_answer(alternative: &Alternative, answered: &Answered) {
+    let narration = ParsedStory {
+        cards: alternative.cards.clone(),
+        formatted: alternative.formatted.clone(),
+        ..ParsedStory::default()
+    };
+    out::line(format_args!("\nif chosen      {}", answered.text));
+    for text in alternative.hook.lines() {
+        out::line(format_args!("{:14} {}", "", with_urls(&narration, 0, text)));
+    }
+    print_cards(&narration, &answered.cards, &[]);
+    let result = answered.violation.as_ref().map_or_else(
+        || "no violation".to_owned(),
+        |it| format!("{} at tick {}: {}", it.property.id(), it.tick, it.text),
+    );
+    out::line(format_args!("played         {result}"));
+    out::line(format_args!("link           {}", answered.end.link));
 }
 
 fn print_metadata(story: &ParsedStory) {
@@ -279,7 +302,11 @@ fn card_problems(story: &ParsedStory, played: &AsWritten) -> Vec<StoryProblem> {
             expected: expected.to_owned(),
         })
     });
-    unanswered.chain(overlapping_cards(story, played)).collect()
+    let of_answers = played.answers.iter().filter_map(|it| it.problem.clone());
+    unanswered
+        .chain(of_answers)
+        .chain(overlapping_cards(story, played))
+        .collect()
 }
 
 /// Reports story cards shown in the same tick as the previous card despite actions in between.
@@ -397,6 +424,14 @@ impl<'a> Row<'a> {
             });
             result
         });
+        if !self.played.answers.is_empty() {
+            let answers = self.played.answers.iter().map(|answered| {
+                let mut result = end_json(&answered.end);
+                result["answer"] = json!(answered.text);
+                result
+            });
+            row["answers"] = answers.collect();
+        }
         row
     }
 }

@@ -144,3 +144,20 @@ fn each_button_of_a_waiting_card_must_get_an_outcome() {
     assert_eq!(code, Some(2), "{report}");
     assert!(report.contains(":3: no outcome holds"), "{report}");
 }
+
+#[test]
+fn every_answer_of_a_decision_is_played_and_checked() {
+    let lesson = include_str!("../../../engine/stories/two-logs.md");
+    for (from, to, code, expected) in [
+        ("", "", 0, ".mutate.M06"),
+        ("mutate.M06", "restart.0", 2, "an action that is possible"),
+        ("6 ticks before", "before", 2, "violated no invariant"),
+        ("Wait: r2-primary-v2", "Wait: r2-up", 2, "before its answer"),
+    ] {
+        let file = TempFile::with_content("decision.md", lesson.replace(from, to));
+        let output = run_cli(&format!("story {}", file.path()));
+        let report = stdout(&output);
+        assert_eq!(output.status.code(), Some(code), "{report}");
+        assert!(report.contains(expected), "{report}");
+    }
+}

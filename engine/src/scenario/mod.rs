@@ -71,7 +71,7 @@ pub use story::{
     ActionButton, Answer, CARD_WORDS_MAX, Card, Cue, Field, Formatted, ParsedStory,
     STORY_BYTES_MAX, STORY_FIELDS, Span, StoryProblem,
 };
-pub use story::{BrokenRun, Outcome, PlaybackCue, PlaybackSetting, Question, Staging};
+pub use story::{Alternative, BrokenRun, Outcome, PlaybackCue, PlaybackSetting, Question, Staging};
 pub(crate) use story_scripts::StoryScript;
 pub use values::{Cluster, Shards, Values, Workload};
 

@@ -136,6 +136,7 @@ stories! {
     "m86"
     "m87"
     "m88"
+    "two-logs"
 }
 
 #[cfg(test)]

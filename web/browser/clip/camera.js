@@ -96,7 +96,7 @@ export class Camera {
     const upper = { ...form, height: room - lower.height };
     const below = at({ x: 0, y: upper.height }, lower.markup);
     if (logs && hidesCluster) return logsPicture(logs, upper) + below;
-    const still = captionedStill(frame, packets, now, { sentence: `${caption.title} ${caption.text}` });
+    const still = captionedStill(frame, packets, now, { sentence: `${caption.subject ?? ""}${caption.title} ${caption.text}` });
     return detailedPictureOf(frame, { ...still, decision }, upper) + below;
   }
 

@@ -25,7 +25,7 @@ import { VIEWS } from "../../pure/share/embed-views.js";
 import { pictureText } from "../../pure/share/picture.js";
 import { clusterOf } from "../../pure/share/still.js";
 import { branchOf, openCard } from "../../state/store.js";
-import { guidedScreen, guidedStyles, scrubber } from "../guided/screen.js";
+import { guidedScreen, guidedStyles, hasDecision, scrubber } from "../guided/screen.js";
 import "../details/details.js";
 import { insetStyles, isInset } from "../details/inset.js";
 import { RENDER } from "../shell/views.js";
@@ -72,6 +72,7 @@ export class Embed extends Panel {
       frame?.replica_count,
       branchOf(state)?.telling,
       state.playback.figure,
+      hasDecision(state),
       state.notices.broken,
       state.playback.figure && figureButton(state),
     ];

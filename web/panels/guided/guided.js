@@ -19,7 +19,7 @@ import "../stage/fault-tools.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
 import "../timeline/transport.js";
-import { guidedScreen, guidedStyles, runBar, scrubber } from "./screen.js";
+import { guidedScreen, guidedStyles, hasDecision, runBar, scrubber } from "./screen.js";
 
 /** @import { Level } from "../../pure/routes.js" */
 /** @import { State } from "../panel.js" */
@@ -165,6 +165,7 @@ export class Guided extends Screen {
       showsGroups(state),
       branchOf(state)?.telling,
       story.caption?.step,
+      hasDecision(state),
       run.beside,
       timelineView(route),
     ];

@@ -2,6 +2,8 @@
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
+import { decisionAt } from "../../pure/story/playback.js";
+import { branchOf } from "../../state/store.js";
 import { freePlay, timeline } from "../shell/secondary.js";
 import "../story/card.js";
 import "./steps.js";
@@ -26,6 +28,12 @@ export { guidedStyles } from "./styles.js";
 /** @param {import("../../state/slices/story.js").Caption | null} caption @returns {boolean} whether the run follows its story's cards */
 export const isOnSteps = (caption) => ["card", "way", "end", "outcome"].includes(caption?.step ?? "");
 
+/** @param {Readonly<import("../panel.js").State>} state @returns {boolean} whether the story is at or after a decision */
+export function hasDecision(state) {
+  const { caption } = state.story;
+  return isOnSteps(caption) && decisionAt(branchOf(state)?.telling, caption?.told.number ?? 0) > 0;
+}
+
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
 export function guidedScreen(app, size, { picture, words, tabs, table, details, status, tools, steps, isStacked, hasTimeline }) {
   const { caption } = app.store.state.story;
@@ -33,13 +41,14 @@ export function guidedScreen(app, size, { picture, words, tabs, table, details, 
   const lanes = html`<div class="guided-timeline">
     ${timeline(html`<vsr-timeline .app=${app} .hasBar=${false}></vsr-timeline>`)}
   </div>`;
+  const decision = hasDecision(app.store.state) ? freePlay(html`<vsr-decision .app=${app} size=${size}></vsr-decision>`) : nothing;
   // The card comes first, so that its buttons are early tab stops.
   return html`<div class="guided-screen ${size} ${kind} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
     ${caption ? html`<vsr-card .app=${app} size=${size}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
     <div class="guided-tools">${tools ?? nothing}</div>
     ${tabs ? html`<div class="guided-tabs">${tabs}</div>` : nothing}
     <div class="guided-picture ${hasTimeline ? "with-timeline" : ""}">
-      ${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? nothing}
+      ${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? decision}
     </div>
     <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
     <div class="guided-status">${status ?? nothing}</div>

@@ -355,7 +355,7 @@ export const guidedStyles = css`
     }
   }
   @media (width >= 560px) {
-    .embed.with-details .guided-picture {
+    .embed:is(.with-details, :has(vsr-decision)) .guided-picture {
       flex-direction: row;
       & > vsr-details {
         flex: 0 0 clamp(300px, 45%, 400px);

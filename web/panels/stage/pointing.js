@@ -6,7 +6,7 @@ import { mentionsIn } from "../../pure/stage/mentions.js";
 import { freeStill } from "../../pure/stage/own-write.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { guidedStill } from "../../pure/stage/subject.js";
-import { lingeringCard } from "../../pure/story/playback.js";
+import { decisionAt, lingeringCard, subjectAt } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { viewingOf } from "../../state/story/viewing.js";
 
@@ -25,7 +25,11 @@ export function shownStill(state, frame, isGuided) {
   const { forecast, lastStep } = state.run;
   if (figure) return figure.draw(frame, [], frame.tick, cardSentence(state));
   const op = followedOp(state);
-  if (isGuided) return guidedStill(frame, [], frame.tick, { sentence: cardSentence(state), op });
+  const next = (caption?.told.number ?? 0) + 1;
+  // From the card before a decision until it is answered.
+  const decision = decisionAt(branchOf(state)?.telling, next);
+  const hidesAcks = decision === next || (decision === next - 1 && caption?.step === "card");
+  if (isGuided) return guidedStill(frame, [], frame.tick, { sentence: cardSentence(state), op, hidesAcks });
   const line = statusLine(frame, { forecast, milestone, caption, lastStep });
   // The line of a busy cluster changes too fast to follow.
   const mentions = mentionsIn(line && (line.label !== "" || line.tone === "stalled") ? line.text : "", frame);
@@ -55,5 +59,6 @@ export function cardSentence(state) {
   const { caption } = state.story;
   const story = branchOf(state)?.telling;
   const words = caption && (lingeringCard(caption, story) ?? caption);
-  return caption && words && !SILENT.includes(caption.step) ? `${words.title}. ${words.text}` : "";
+  if (!caption || !words || SILENT.includes(caption.step)) return "";
+  return `${subjectAt(story, caption.told.number)}${words.title}. ${words.text}`;
 }

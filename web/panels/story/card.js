@@ -20,7 +20,7 @@ const DOWNLOADS = {
   dare: async () => (await onDemand("the challenge", () => import("./dare-content.js"))).DareContent,
 };
 /** The elements whose buttons lead to a card. */
-const ENTRY_POINTS = "vsr-card, vsr-plant, vsr-find-bugs, vsr-library, vsr-editor";
+const ENTRY_POINTS = "vsr-card, vsr-decision, vsr-plant, vsr-find-bugs, vsr-library, vsr-editor";
 
 /** The last control that was pressed, if it leads to a card. @type {Element | null} */
 let pressed = null;

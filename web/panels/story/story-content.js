@@ -5,7 +5,7 @@ import { guard } from "lit/directives/guard.js";
 import { isEmbed } from "../../browser/host.js";
 import { OPENING_ID, pathEnding, plantedBugOf } from "../../pure/story/library.js";
 import { isPrediction, questionAt } from "../../pure/story/outcomes.js";
-import { cardsOf, lingeringCard, storyAfter } from "../../pure/story/playback.js";
+import { cardsOf, decisionAt, lingeringCard, storyAfter } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { branchOf } from "../../state/store.js";
 import { explain } from "../controls/term.js";
@@ -36,16 +36,18 @@ export class StoryContent extends CardSource {
     const choices = buttons.filter(({ kind }) => kind === "choice");
     const previous = lingeringCard(caption, story);
     const { title, text } = previous ?? caption;
+    // A decision has its answers in its own panel.
+    const isQuiz = decisionAt(story, told.number) !== told.number;
     const verdict = told.verdict ? html`<strong>${told.verdict}</strong>` : nothing;
     return {
       head: head(caption),
       headline: title && proseOf(title, formatted, null),
       isStale: Boolean(previous),
       text: step === "broke" ? html`<p>${explain(text, new Set())}</p>` : paragraphs(text, formatted, seen),
-      body: html`${previous ? answersOf(previous.answers, formatted, -1) : nothing}
+      body: html`${previous && isQuiz ? answersOf(previous.answers, formatted, -1) : nothing}
         ${step === "end" && endingOf(story) ? html`<p><strong>${endingOf(story)}</strong></p>` : nothing}
         ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
-        ${answersOf(told.answers, formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
+        ${answersOf(isQuiz ? told.answers : [], formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
         ${predictions(choices)} ${this.#offers(caption)} ${this.#sources(caption)}`,
       spacers: guard([story], () => spacers(story)),
       buttons: choices.length > 0 ? [] : buttons,
@@ -162,7 +164,7 @@ export class StoryContent extends CardSource {
       card: [{ label: isQuizOpen ? "Show me" : "Next", work: goOn, isMain: !isQuizOpen }, ...back],
       way: [{ label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying }, ...back],
       challenge: [],
-      end: endButtons,
+      end: story?.given ? [...next, ...back] : endButtons,
       outcome: ahead === "nothing" ? withMain([...choices, ...onward, ...retry]) : [...choices, { label: "Skip ahead", work: goOn }, ...retry],
       over: endButtons,
       stuck: [again, ...back, ...next],
@@ -202,7 +204,7 @@ function spacers(story) {
     const isInRow = index >= cards.length || questionAt(story, index) !== undefined;
     const isLast = index === cards.length - 1 && !isInRow;
     const arePredictions = index < cards.length && isPrediction(invites);
-    const buttons = [answers, isInRow && !arePredictions ? [] : invites].filter(({ length }) => length > 0);
+    const buttons = [decisionAt(story, index) === index ? [] : answers, isInRow && !arePredictions ? [] : invites].filter(({ length }) => length > 0);
     const body = html`
       ${isLast && endingOf(story) ? html`<p><strong data-text=${endingOf(story)}></strong></p>` : nothing}
       ${buttons.map((each) => html`<div class="answers ${isInRow && arePredictions ? "choices" : ""}">${each.map(({ text }) => html`<button data-text=${text}></button>`)}</div>`)}

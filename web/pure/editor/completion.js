@@ -19,9 +19,13 @@ const CUES = [
   { label: "Speed", detail: "the playback speed from this card on: 0.5x or auto" },
   { label: "Pause", detail: "no: keep playing under this card" },
   { label: "Group", detail: "the consensus group to show: meta or g1" },
+  { label: "Subject", detail: "what the picture is about: R2, ops 7 to 8, DoViewChange" },
 ];
 
 const READER = { label: "reader", detail: "wait for the reader to act; the cards below have Outcome: lines" };
+
+const BEFORE = { label: "before ", detail: "stop one tick before a condition holds" };
+const IF_CHOSEN = { label: "If chosen: ", detail: "the actions and cards of an answer; add its first words" };
 
 const TABLES = [
   { label: "logs", detail: "the logs, even during a view change" },
@@ -54,11 +58,19 @@ export function completionsFor(before, place, vocabulary) {
     if (place === "card" && before.length === 1) return null;
     return { typed: before, options: suffixed(startingWith(place === "card" ? CUES : [...vocabulary.fields, ...CUES], before), ": ") };
   }
+  const heading = /^#{2,} +(if.*)/i.exec(before)?.[1];
+  if (heading) return { typed: heading, options: startingWith([IF_CHOSEN], heading), isFinal: true };
   const [, name, value = ""] = /^[-*_ ]*(\w+)[*_]*:[*_` ]*(.*)/.exec(before) ?? [];
   const field = name?.toLowerCase();
   if (field === "show" || field === "follow") return inCue(field, value, vocabulary);
   // A line with more words may be ordinary prose, where Enter must not insert a completion.
-  if (field === "wait" && /^[\w-]*$/.test(value) && !/^\d/.test(value)) return inCondition(value, vocabulary, [READER]);
+  if (field === "wait" && /^[\w-]*$/.test(value) && !/^\d/.test(value)) return inCondition(value, vocabulary, [READER, BEFORE]);
+  const event = /^(?:\d+ ?\w+ )?before ([\w-]*)$/.exec(value)?.[1];
+  if (field === "wait" && event !== undefined) return inCondition(event, vocabulary, []);
+  if (field === "subject") {
+    const part = value.split(/, */).at(-1) ?? "";
+    return { typed: part, options: startingWith([...RANGES, ...vocabulary.messages], part), isFinal: true };
+  }
   if (field === "outcome" && /^([\w.-]+, *)*[\w-]*$/.test(value)) return inCondition(value.split(/, */).at(-1) ?? "", vocabulary, vocabulary.outcomes);
   const placeholder = /\{(\w*)$/.exec(before)?.[1];
   if (place === "card" && placeholder !== undefined) return { typed: placeholder, options: suffixed(vocabulary.placeholders, "}") };

@@ -12,6 +12,9 @@ import { KINDS } from "../message-kinds.js";
 /** @type {Mentions} */
 const NO_MENTIONS = { nodes: [], ops: [], kinds: [] };
 
+/** Ends the subject that a card names. The sentence after it is then not searched. */
+export const SUBJECT_END = "\0";
+
 /** Of a longer range, only the ends count. */
 const RANGE_MAX = 8;
 const OP_RANGE = "\\d+(?:(?:–|-| to | through )\\d+)?";
@@ -20,7 +23,7 @@ const OPS = /* @__PURE__ */ new RegExp(`\\bop (\\d+)|\\bops (${OP_RANGE}(?:(?:,|
 
 /** Everyday words for messages. @type {Record<string, string>} */
 const KIND_WORDS = {
-  Commit: "Commit message|[Hh]eartbeat",
+  Commit: "Commit message|Commit(?=, |$)|[Hh]eartbeat",
   PrepareOk: "PrepareOk|[Aa]ck",
   Reply: "[Rr]eply|[Rr]eplies",
   StartViewChange: "StartViewChange|[Vv]ote",
@@ -29,11 +32,12 @@ const KIND_WORDS = {
 const KIND_PATTERNS = /* @__PURE__ */ KINDS.map((kind) => new RegExp(`\\b(?:${KIND_WORDS[kind] ?? kind})s?\\b`));
 
 /**
- * @param {string} sentence
+ * @param {string} text
  * @param {Pick<import("../types.js").Frame, "replicas">} frame
  * @returns {Mentions}
  */
-export function mentionsIn(sentence, { replicas }) {
+export function mentionsIn(text, { replicas }) {
+  const [sentence] = text.split(SUBJECT_END);
   if (sentence === "") return NO_MENTIONS;
   // A user's message is not part of the sentence, even if it reads "R1".
   const words = sentence.replace(/“.*?”/g, "“”");

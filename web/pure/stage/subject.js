@@ -10,7 +10,7 @@ import { stillOf } from "../share/still.js";
 import { shortViewText } from "../views.js";
 import { OWN_NODE } from "./areas.js";
 import { lastOp } from "./logs.js";
-import { mentionsIn } from "./mentions.js";
+import { mentionsIn, SUBJECT_END } from "./mentions.js";
 import { hueIndex } from "./palette.js";
 
 /**
@@ -30,6 +30,7 @@ import { hueIndex } from "./palette.js";
  * @property {number[]} dimmed replicas
  * @property {boolean} [hidesMinor] whether messages that play no part, and the arrows of links' faults, are left out
  * @property {{ id: number, isSettled: boolean }} [own] set for the own client's write in a run without a story. isSettled: it no longer waits
+ * @property {boolean} [isStated] the card names it, so a message of a named kind stands out whatever its op
  * @property {number[]} terms the kinds of message that the sentence calls by their protocol names
  */
 
@@ -69,12 +70,13 @@ export const isSession = ({ request }) => request?.request === 0 && !isHandover(
  * @param {Frame} frame
  * @param {import("../types.js").Packet[]} packets
  * @param {number} now virtual time in ticks, with a fraction
- * @param {{ sentence: string, op?: number | null | undefined, forecast?: import("./forecast.js").Forecast | undefined }} context op: one that the
- *   reader chose to follow
+ * @param {{ sentence: string, op?: number | null | undefined, forecast?: import("./forecast.js").Forecast | undefined, hidesAcks?: boolean }} context
+ *   op: one that the reader chose to follow; hidesAcks: leaves out quorums and replies, which would give a decision away
  * @returns {Still}
  */
-export function guidedStill(frame, packets, now, { sentence, op: chosen, forecast }) {
+export function guidedStill(frame, packets, now, { sentence, op: chosen, forecast, hidesAcks }) {
   const mentions = mentionsIn(sentence, frame);
+  const spoken = sentence.slice(sentence.indexOf(SUBJECT_END) + 1);
   const { op, write } = followed(frame, chosen ? [chosen] : mentions.ops);
   const whole = stillOf(frame, packets, now, forecast, mentions, op);
   const still = withColumns(whole, (each, cells) => each === op || mentions.ops.includes(each) || !cells.some(isSession));
@@ -82,20 +84,22 @@ export function guidedStill(frame, packets, now, { sentence, op: chosen, forecas
   const text = write?.text ?? cells.find(({ request }) => request?.text)?.request?.text;
   const isContested = new Set(cells.flatMap(({ view }) => view ?? [])).size > 1;
   const name = text && (write || !isContested) ? `“${text}”` : `op ${op}`;
-  const quorums = frame.replica_count > 1 ? quorumsOf(frame, { op, write, cells }) : [];
+  const quorums = frame.replica_count > 1 && !hidesAcks ? quorumsOf(frame, { op, write, cells }) : [];
   const named = still.replicas.map((_, id) => mentions.nodes.includes(`${id}`));
+  const shownResult = (/** @type {number} */ id) => (hidesAcks ? { note: "" } : resultOf(frame, id, write));
   const matters = (/** @type {number} */ id) => named[id] || isDownRole(still.replicas[id].role) || quorums.some(({ members }) => members.includes(id));
   return {
     ...still,
     replicas: still.replicas.map((replica, id) => (replica.role === "view change" && id === frame.diagnosis.primary ? { ...replica, isNext: true } : replica)),
-    clients: still.clients.map((client, id) => (client.hasRead ? client : { ...client, ...resultOf(frame, id, write) })),
+    clients: still.clients.map((client, id) => (client.hasRead ? client : { ...client, ...shownResult(id) })),
     subject: {
       op,
       request: write ? requestOf(frame, write) : null,
       tiles: cells.map((cell) => tileOf(cell, op, awaitedName(cell, cells) ?? name, isContested ? cells : [])),
       quorums,
       dimmed: named.includes(true) ? [...named.keys()].filter((id) => !matters(id)) : [],
-      terms: TERMS.flatMap((term, kind) => (term.test(sentence) ? [kind] : [])),
+      ...(spoken !== sentence && { isStated: true }),
+      terms: TERMS.flatMap((term, kind) => (term.test(spoken) ? [kind] : [])),
     },
   };
 }
@@ -229,7 +233,7 @@ export function shownPacket(packet, { subject, mentions, replicas }) {
   const isOther = (op > 0 || request !== undefined) && !isFollowed && !mentions?.ops.includes(op);
   // Every replica gets a DoViewChange, but only the next primary counts it.
   const isUncounted = KINDS[kind] === "DoViewChange" && !replicas[Number(to)].isNext;
-  const isMinor = isTargetDown || isUncounted || isRoutine || isOther || (MINOR_KINDS.includes(KINDS[kind]) && !isNamed);
+  const isMinor = isTargetDown || isUncounted || isRoutine || (isOther && !(isNamed && subject.isStated)) || (MINOR_KINDS.includes(KINDS[kind]) && !isNamed);
   const isTile = isFollowed && cells !== undefined && !isTargetDown;
   const term = packetText(kind, isFollowed ? -1 : op, to, message);
   const everyday = isTile ? "" : term === KINDS[kind] ? EVERYDAY_NAMES[term] : undefined;

@@ -2,6 +2,7 @@
 
 import { plantedBugOf, sectionsOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "../link.js";
+import { SUBJECT_END } from "../stage/mentions.js";
 import { questionAt } from "./outcomes.js";
 import { STORY_BYTES_MAX } from "./url.js";
 
@@ -57,7 +58,7 @@ export function narrationFor(telling, link) {
   if (!telling.broken || !isWithoutRules(telling, link)) return telling;
   const { staging, ...content } = telling.broken;
   const [wanted, found] = [brokenLink(telling), link].map((each) => mutationsIn(each).sort().join());
-  return wanted === found ? { ...telling, ...content, ...staging, isBrokenRun: true } : telling;
+  return wanted === found ? { ...telling, ...content, ...staging, alternatives: [], isBrokenRun: true } : telling;
 }
 
 /**
@@ -69,6 +70,25 @@ export function narrationFor(telling, link) {
 export function playbackSetting({ playback }, kind, card) {
   const value = playback.findLast((cue) => cue.setting.kind === kind && cue.card <= card)?.setting.value;
   return typeof value === "string" ? value : null;
+}
+
+/**
+ * @param {Telling | null | undefined} story
+ * @param {number} card
+ * @returns {string} its `Subject:`, to put before the sentence that a picture is given; empty if it has none
+ */
+export function subjectAt(story, card) {
+  const cue = story?.playback.findLast((each) => each.setting.kind === "subject" && each.card === card);
+  return cue ? cue.setting.value + SUBJECT_END : "";
+}
+
+/**
+ * @param {Telling | null | undefined} story
+ * @param {number} card
+ * @returns {number} the last card up to this one whose answers change the run; -1 if none
+ */
+export function decisionAt(story, card) {
+  return Math.max(-1, ...(story?.alternatives ?? []).map((each) => each.card).filter((each) => each <= card));
 }
 
 /**

@@ -92,7 +92,8 @@ function fieldsOf(story, { mutations, checks }) {
   const rules = mutations.filter(({ id }) => story.rules.includes(id));
   const invariants = checks.filter(({ id }) => rules.some(({ oracles }) => oracles.includes(id)));
   const paths = PATHS.filter(({ ids }) => ids.includes(name));
-  const cards = [...story.cards, ...(story.broken?.cards ?? [])].flatMap((card) => [card.title, card.text, ...card.answers.map(({ text }) => text)]);
+  const others = [story.broken, ...(story.alternatives ?? [])].flatMap((run) => run?.cards ?? []);
+  const cards = [...story.cards, ...others].flatMap((card) => [card.title, card.text, ...card.answers.map(({ text }) => text)]);
   return {
     id: [name, ...story.rules],
     title: [story.title],

@@ -4,6 +4,9 @@ import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { builtInChallenges } from "../../sim/stories.js";
 import { judge, Referee } from "./referee.js";
 
+// For `loadAnswers`.
+export * from "../story/answers.js";
+
 /** @typedef {import("../../pure/types.js").Telling} Telling */
 
 /**

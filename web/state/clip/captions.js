@@ -8,7 +8,7 @@ import { readingMs } from "../../pure/story/playback.js";
 
 /**
  * @typedef {import("./storyboard.js").Shot} Shot
- * @typedef {{ title: string, text: string, kind: "card" | "event" | "status" | "violation", isQuiz?: boolean }} Caption
+ * @typedef {{ title: string, text: string, kind: "card" | "event" | "status" | "violation", isQuiz?: boolean, subject?: string }} Caption
  */
 
 /** 20 frames a second. */
@@ -24,15 +24,17 @@ export function holdMs({ title, text }) {
 
 /**
  * @param {{ title: string, text: string, answers?: import("../../pure/types.js").StoryAnswer[] }} card
+ * @param {number} [chosen] the answer that the run plays, if not the story's own
  * @returns {Caption[]} a quiz has two: its choices, then its answer
  */
-export function cardCaptions({ title, text, answers = [] }) {
+export function cardCaptions({ title, text, answers = [] }, chosen) {
   if (answers.length === 0) return [{ kind: "card", title, text }];
   const choices = answers.map((answer, index) => `(${String.fromCharCode(65 + index)})\u00a0${answer.text}`);
   const right = choices.filter((_, index) => answers[index].is_right);
+  const answer = chosen === undefined ? { title: "Answer", text: right.join("\n") } : { title: "Suppose you choose", text: choices[chosen] };
   return [
     { kind: "card", title, text: `${text}\n${choices.join(" ")}`, isQuiz: true },
-    { kind: "card", title: "Answer", text: right.join("\n") },
+    { kind: "card", ...answer },
   ];
 }
 

@@ -33,6 +33,13 @@ export async function clipChoices({ store, now, copies }, isWanted) {
   if (!range || !isWanted()) return null;
   const picture = store.state.selection.table;
   if (!story) return { suggested: { run: { ...run, picture }, range }, story: null, best: "suggested" };
+  const { given } = story.telling;
+  if (given) {
+    const told = await storyClip(story, { link: branch.cluster, group: run.group, acts: [] }, isWanted);
+    const answer = { ...told, run: { ...told.run, link: mergeLink(branch.cluster, { act: given.join("_") }) } };
+    const isUnchanged = answer.run.link === run.link;
+    return { suggested: { run: isUnchanged ? answer.run : run, range }, story: answer, best: isUnchanged ? "story" : "suggested" };
+  }
   const narrated = narration(story, branch.acts);
   const whole = await storyClip(story, { link: branch.cluster, group: run.group, acts: branch.acts }, isWanted);
   if (!isWanted()) return null;

@@ -6,7 +6,7 @@
 import { readLogs } from "../../pure/logs/read.js";
 import { speedIn } from "../../pure/speed.js";
 import { shownOutcome } from "../../pure/story/outcomes.js";
-import { cardsAt, cardsOf, paceBetween, playbackSetting, playsThrough } from "../../pure/story/playback.js";
+import { cardsAt, cardsOf, paceBetween, playbackSetting, playsThrough, subjectAt } from "../../pure/story/playback.js";
 import { cuedTable } from "../../pure/table/choice.js";
 import { inSlices, replayRun } from "../../sim/replay.js";
 import { Player } from "../player.js";
@@ -144,9 +144,16 @@ function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
   };
   store.playback.play();
   let frame = read(null);
-  const latest = cards[cardsAt(ticks, frame.tick).before];
+  const latest = cardsAt(ticks, frame.tick).before;
+  /** @param {number} index of a card @returns {Caption[]} */
+  const captionsAt = (index) => {
+    const taken = story?.telling.answered?.alternative;
+    const subject = subjectAt(story?.telling, index);
+    const captions = cardCaptions(cards[index], taken?.card === index ? taken.answer : undefined);
+    return subject ? captions.map((caption) => ({ ...caption, subject })) : captions;
+  };
   /** The last card or outcome. */
-  let card = latest ? cardCaptions(latest).at(-1) : undefined;
+  let card = cards[latest] ? captionsAt(latest).at(-1) : undefined;
   /** Whether the run plays on while that card is read. */
   let isFlowing = false;
   /** The last milestone that was shown. */
@@ -180,7 +187,7 @@ function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
     const canFlow = frame.tick < Math.min(to, narratedUntil);
     for (const index of standing) {
       isFlowing = canFlow && index === standing.at(-1) && !detours.has(index) && Boolean(story && playsThrough(story.telling, index));
-      for (card of cardCaptions(cards[index])) {
+      for (card of captionsAt(index)) {
         logs = logsAt(index, frame, card.isQuiz);
         yield shot(isFlowing ? SHOT_MS : holdMs(card));
       }

@@ -10,13 +10,14 @@ import { callParser, parseStory, StoryLoadError, storyErrorLine } from "../../si
 import { messageOf } from "../errors.js";
 import { END_STORY } from "../story/exit.js";
 import { playAhead, STORY_TICKS_MAX, storyDeadline } from "../story/lookahead.js";
+import { AnswerChecker } from "./check-answers.js";
 import { currentEpoch } from "./epoch.js";
 import { actionsSince, EVENTS_MAX } from "./record.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
 /** @typedef {import("../../pure/editor/stale-captions.js").StaleCaption} StaleCaption */
 /** @typedef {{ line: number, message: string, isWarning?: boolean }} Problem a warning does not stop the story from playing */
-/** @typedef {{ story: Telling, ticks: number[] }} Playable ticks: of the cover and each card */
+/** @typedef {{ story: Telling, ticks: number[], answers?: Playable[] }} Playable ticks: of the cover and each card; answers: their runs */
 /**
  * @typedef {object} Trial
  * @property {number[]} ticks the ticks of the cover and of each card that was reached
@@ -39,6 +40,7 @@ export class StoryChecker {
   #buttons = new Map();
   /** @type {string[] | undefined} */
   #sentences;
+  #answers = new AnswerChecker();
 
   /**
    * Uses the current engine, whatever epoch the text states.
@@ -70,11 +72,13 @@ export class StoryChecker {
       if (unreached) return refuse([{ line: unreached.line, message: `what this card waits for does not happen within ${STORY_TICKS_MAX} ticks` }]);
       const unanswered = await this.#unansweredButtons(story, ticks, isWanted);
       if (unanswered.length > 0) return refuse(unanswered);
+      const { answers, problems: ofAnswers } = await this.#answers.check({ story, ticks }, isWanted);
+      if (ofAnswers.length > 0) return refuse(ofAnswers);
       this.#sentences ??= (await callParser("vocabulary")).sentences;
       const sentences = this.#sentences ?? [];
       // The text does not say which consensus group its captions describe, so use the group with the fewest stale ones.
       const [stale] = observed.map((group) => findStaleCaptions(story, group, sentences)).sort((a, b) => countStatements(a) - countStatements(b));
-      const playable = { story, ticks };
+      const playable = { story, ticks, answers };
       return { problems: [...warnings, ...stale.map(staleWarning)].sort((a, b) => a.line - b.line), playable, story, stale };
     } catch (error) {
       const line = error instanceof StoryLoadError ? null : await storyErrorLine(markdown).catch(() => null);

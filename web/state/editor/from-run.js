@@ -23,7 +23,8 @@ const SAMPLE_CARD = "\n\n## Sample card\n";
  * @returns {Promise<{ markdown: string, warning: string }>}
  */
 export async function storyFromRun(branch, group, isWanted, open) {
-  const { cluster, acts, live, telling } = branch;
+  const { cluster, acts, live } = branch;
+  const telling = branch.telling?.answered?.story ?? branch.telling;
   const last = Math.max(live.tick, ...acts.map(tickOf)) || UNSTARTED_TICKS;
   const cards = telling && !telling.challenge_fields && !isWithoutRules(telling, cluster) ? cardsAsMarkdown(telling) : [];
   const settings = await callParser("story_settings", cluster);

@@ -9,7 +9,7 @@ import { branchOf } from "../store.js";
 /** @typedef {import("./check.js").Playable} Playable */
 
 /** @param {Telling} story @returns {string} what determines the run and the ticks of its cards */
-const timingOf = (story) => JSON.stringify([runOf(story.link), story.stops]);
+const timingOf = (story) => JSON.stringify([runOf(story.link), story.stops, story.given]);
 
 export class Preview {
   #app;
@@ -57,7 +57,8 @@ export class Preview {
     const shown = branch?.telling && !isWithoutRules(branch.telling, branch.cluster) ? branch.telling : null;
     const isChallenge = Boolean(story.challenge_fields ?? shown?.challenge_fields);
     // A challenge restarts, so that the author's own attempt is never shared with it.
-    const isCurrent = shown?.words === story.words && !(isChallenge && branch?.acts.length);
+    const isSameAnswer = shown?.given?.join() === story.given?.join();
+    const isCurrent = shown?.words === story.words && isSameAnswer && !(isChallenge && branch?.acts.length);
     const isTextEdit = shown && !isChallenge && branch?.run === this.#run && timingOf(shown) === timingOf(story);
     if (branch && isCurrent && runOf(branch.cluster) === runOf(story.link)) this.#run = branch.run;
     else if (isTextEdit) audience.revise({ ...story, packed });
@@ -76,11 +77,12 @@ export class Preview {
    * @param {Telling} story
    * @param {number | null} tick
    */
-  async #open({ link, words }, tick) {
+  async #open({ link, words, given }, tick) {
     const { store, opener } = this.#app;
     const previous = this.#run;
-    const isReplaced = branchOf(store.state)?.run === previous && !store.state.run.branches.some(({ run, acts }) => run === previous && acts.length > 0);
-    const isShown = await opener.open(mergeLink(link, { at: tick }), { isCalm: true, isGiven: !isReplaced, words });
+    const hasActed = store.state.run.branches.some(({ run, acts, telling }) => run === previous && acts.length > (telling?.given?.length ?? 0));
+    const isReplaced = branchOf(store.state)?.run === previous && !hasActed;
+    const isShown = await opener.open(mergeLink(link, { act: given?.join("_") ?? null, at: tick }), { isCalm: true, isGiven: !isReplaced, words });
     const run = branchOf(store.state)?.run ?? null;
     if (!isShown || run === previous) return false;
     this.#run = run;

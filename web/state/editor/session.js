@@ -188,7 +188,9 @@ export class EditorSession {
   }
 
   async showCursor() {
-    if (this.playable) await this.#preview.show(this.playable, this.playable.story.cards.findLastIndex(({ line = 0 }) => line <= this.#line) + 1);
+    const answer = this.playable?.answers?.findLast(({ story }) => (story.answered?.alternative.line ?? 0) <= this.#line);
+    const shown = answer ?? this.playable;
+    if (shown) await this.#preview.show(shown, shown.story.cards.findLastIndex(({ line = 0 }) => line <= this.#line) + 1);
   }
 
   /** @returns {Promise<boolean>} whether the current text has no errors and is now shown from its start */

@@ -1,6 +1,6 @@
 /** Runs ahead of playback in a second engine instance to find the ticks of upcoming events. */
 
-import { actsOf, tickOf, valueIn } from "../../pure/link.js";
+import { actsOf, mergeLink, tickOf, valueIn } from "../../pure/link.js";
 import { OUTCOME_TICKS } from "../../pure/story/outcomes.js";
 import { eachTick, ignoreTrap, replayRun } from "../../sim/replay.js";
 
@@ -114,10 +114,10 @@ export class StoryLookahead {
    * @param {string} link
    * @param {import("../../pure/types.js").Telling} story
    */
-  async findCards(link, { stops, cards, isBrokenRun }) {
+  async findCards(link, { stops, cards, isBrokenRun, given }) {
     const { ticks } = this;
     const deadline = storyDeadline(link);
-    await this.#play(link, deadline, (sim, tick) => {
+    await this.#play(given ? mergeLink(link, { act: given.join("_") }) : link, deadline, (sim, tick) => {
       if (tick === 0) sim.setCardStops(stops);
       const reached = sim.cardsReached();
       while (ticks.length <= reached) ticks.push(tick);
@@ -125,7 +125,7 @@ export class StoryLookahead {
       this.known = tick;
       if (tick === 1 || ticks[ticks.length - 1] === tick) this.#onChange();
       // The verdict is also `story-stuck` when the cluster has quiesced with actions still to come, so the frame decides.
-      if (!isBrokenRun && tick % VERDICT_INTERVAL_TICKS === 0 && sim.verdict().kind === "story-stuck") this.stuck = sim.frame().story.stuck ?? "";
+      if (!isBrokenRun && !given && tick % VERDICT_INTERVAL_TICKS === 0 && sim.verdict().kind === "story-stuck") this.stuck = sim.frame().story.stuck ?? "";
       if (tick === deadline && reached < cards.length) this.stuck ||= `What it waits for does not happen within ${deadline} ticks.`;
       return reached < cards.length && this.stuck === "";
     });

@@ -190,7 +190,8 @@ export class StoryNavigation {
     const card = this.#playback.last;
     const { caption } = this.#store.state.story;
     const { shown } = this.#store.state.run;
-    const isUntouched = branchOf(this.#store.state)?.acts.length === 0;
+    const branch = branchOf(this.#store.state);
+    const isUntouched = branch?.acts.length === (branch?.telling?.given?.length ?? 0);
     return caption && isUntouched && this.#playback.tickOf(card - 1) === shown.tick ? card : null;
   }
 
@@ -275,8 +276,7 @@ export class StoryNavigation {
 
   /** Returns to the last card before the user's first action. */
   async comeBack() {
-    const [first] = branchOf(this.#store.state)?.acts ?? [];
-    if (first !== undefined) await this.#goTo(this.#playback.lastAt(tickOf(first) - 1));
+    await this.#goTo(this.#store.state.story.caption?.told.number ?? 0);
   }
 
   /** Replays the current story with its rules disabled, up to the first violation. */
@@ -320,17 +320,17 @@ export class StoryNavigation {
     if (!isBroken && !hasLeftRun()) this.#playback.stand(card);
   }
 
-  /** @returns {number} the id of a branch of this run without user actions, created if necessary */
+  /** @returns {number} the id of a branch of this run with no actions but those of its answer, created if necessary */
   #branchWithoutActions() {
     const { branches } = this.#store.state.run;
     const branch = branchOf(this.#store.state);
     if (!branch) throw new Error("no branch is shown");
-    if (branch.acts.length === 0) return branch.id;
-    const other = branches.find(({ run, acts }) => run === branch.run && acts.length === 0);
+    const given = branch.telling?.given ?? [];
+    const other = [branch, ...branches].find(({ run, acts }) => run === branch.run && acts.join() === given.join());
     if (other) return other.id;
-    const at = { tick: Math.max(0, tickOf(branch.acts[0] ?? "0") - 1), step: 0 };
+    const at = { tick: Math.max(0, Math.min(...[...branch.acts, ...given].map(tickOf)) - 1), step: 0 };
     const fork = forkBranch(branch, this.#store.run.nextBranch(), at, branch.telling?.title ?? "the story");
-    this.#store.run.addBranch(fork);
+    this.#store.run.addBranch({ ...fork, acts: given });
     return fork.id;
   }
 }

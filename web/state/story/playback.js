@@ -3,10 +3,10 @@
  * the run, so seeking and playing agree. This module never advances the run.
  */
 
-import { mergeLink, tickOf } from "../../pure/link.js";
+import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { speedIn } from "../../pure/speed.js";
 import { isLoss, questionAt, shownOutcome } from "../../pure/story/outcomes.js";
-import { cardsAt, cardsOf, isWithoutRules, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
+import { cardsAt, cardsOf, decisionAt, isWithoutRules, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
 import { tableCues } from "../../pure/table/choice.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { linkOf } from "../branches.js";
@@ -19,7 +19,7 @@ import { hasClosedStory, hasEndedStory } from "./exit.js";
 /** @typedef {import("../slices/story.js").Caption} Caption */
 /** @typedef {import("../../sim/engine.js").Sim} Sim */
 /** @typedef {{ telling: import("../../pure/types.js").Telling, isBroken: boolean, given: string[], cards: StoryCard[], lookahead: StoryLookahead }} ActiveStory
- *   isBroken: the story's rules are disabled and no cards narrate that; given: actions that came with such a run, not from the user */
+ *   isBroken: the story's rules are disabled and no cards narrate that; given: actions that came with such a run or with an answer, not from the user */
 
 /** Long enough to see which answer was right. */
 const ANSWERED_MS = 2500;
@@ -98,7 +98,7 @@ export class StoryPlayback {
   /** @returns {string | undefined} the user's next action, if the run has one after the shown tick */
   get nextAct() {
     const acts = branchOf(this.#store.state)?.acts ?? [];
-    return acts[this.#seen?.acts.length ?? 0];
+    return acts.slice(this.#seen?.acts.length).find((act) => !this.#story?.given.includes(act));
   }
 
   /**
@@ -119,8 +119,9 @@ export class StoryPlayback {
 
   /** @param {number} tick @returns {boolean} whether a later card will pause the run for a violation at that tick */
   willExplain(tick) {
-    if (!this.#story || this.#isDismissed || this.isBroken) return false;
+    if (!this.#story || this.#isDismissed || this.isBroken || this.#acts.length > 0) return false;
     const { telling, cards, lookahead } = this.#story;
+    if (telling.given) return true;
     if (telling.isBrokenRun) return !this.isHolding && this.lastAt(tick) < cards.length - 1;
     // A script that waits for a violation sees it one tick later.
     return lookahead.ticks.includes(tick + 1);
@@ -133,7 +134,7 @@ export class StoryPlayback {
   begin({ telling, cluster, acts }) {
     this.#story?.lookahead.end();
     this.#story = null;
-    this.#isDismissed = !telling?.challenge && hasClosedStory(acts);
+    this.#isDismissed = !telling?.challenge && hasClosedStory(acts.filter((act) => !telling?.given?.includes(act)));
     this.#card = null;
     this.#read = NOTHING_READ;
     this.#seen = null;
@@ -147,7 +148,7 @@ export class StoryPlayback {
     const lookahead = new StoryLookahead(this.#playAhead, () => this.#refresh());
     const isBroken = isWithoutRules(telling, cluster) && !telling.isBrokenRun;
     const cards = cardsOf(telling);
-    const given = isBroken ? acts : [];
+    const given = isBroken ? acts : (telling.given ?? []);
     this.#story = { telling, isBroken, given, cards, lookahead };
     void (isBroken ? lookahead.findBreak(mergeLink(cluster, { act: given.join("_") || null })) : lookahead.findCards(cluster, telling));
   }
@@ -186,7 +187,9 @@ export class StoryPlayback {
    */
   watch(frame, acts, sim) {
     this.#seen = { frame, acts, sim };
-    this.#acts = acts.filter((act) => !this.#story?.given.includes(act));
+    // Undoing an answer changes its run as much as another action does.
+    const undone = actsUpTo(this.#story?.telling.given ?? [], frame.tick).filter((act) => !acts.includes(act));
+    this.#acts = [...acts.filter((act) => !this.#story?.given.includes(act)), ...undone];
     if (this.#referee && !this.#isDismissed) {
       this.#referee.watch();
       this.#show({ step: "challenge", title: branchOf(this.#store.state)?.telling?.title ?? "", text: "", told: this.#cardState(0) });
@@ -196,7 +199,7 @@ export class StoryPlayback {
     const { tick, step } = frame;
     if (tick !== this.#read.tick) this.#read = NOTHING_READ;
     // A card stays visible while the user steps through the polls of its tick in the Tasks level.
-    const showsCards = !isBroken && acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.route.level === "executor"));
+    const showsCards = !isBroken && this.#acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.route.level === "executor"));
     const standing = showsCards ? cardsAt(lookahead.ticks, tick).standing.filter((card) => this.#pausesAt(card)) : [];
     const card = standing.find((index) => index > this.#read.card);
     if (card !== undefined && this.#card === null && this.#store.state.playback.isPlaying && this.#playsThrough(card)) {
@@ -220,13 +223,15 @@ export class StoryPlayback {
     const content = this.#story?.cards[card];
     if (!content || this.#isDismissed || !this.#pausesAt(card)) return;
     const { isCalm } = this.#store.state.preferences;
-    const { isPlaying } = this.#store.state.playback;
+    const { isPlaying, figure } = this.#store.state.playback;
     this.#enter(card);
     this.#card = card;
     this.#chosen = null;
     this.#prediction = NO_PREDICTION;
     const staysOpen = this.#waitsAt(card) ? this.nextAct === undefined : this.#isLast(card);
-    this.#autoAdvanceMs = isCalm || !isPlaying || staysOpen ? null : readingMs(content);
+    // A figure has no buttons for the answers.
+    const awaitsAnswer = this.#decidesAt(card) && !figure;
+    this.#autoAdvanceMs = isCalm || !isPlaying || staysOpen || awaitsAnswer ? null : readingMs(content);
     this.#store.playback.pause();
     this.#show(this.#pausedCaption(card, content));
   }
@@ -250,7 +255,7 @@ export class StoryPlayback {
   goOn() {
     const card = this.#card;
     if (card === null) return;
-    if (this.#chosen === null && (this.#story?.cards[card]?.answers.length ?? 0) > 0) {
+    if (this.#chosen === null && (this.#story?.cards[card]?.answers.length ?? 0) > 0 && !this.#decidesAt(card)) {
       this.answer(-1);
       return;
     }
@@ -357,6 +362,11 @@ export class StoryPlayback {
   /** @param {number} card */
   #waitsAt(card) {
     return this.#story !== null && questionAt(this.#story.telling, card) !== undefined;
+  }
+
+  /** @param {number} card */
+  #decidesAt(card) {
+    return decisionAt(this.#story?.telling, card) === card;
   }
 
   /** Updates the caption after the lookahead or the story has changed. */

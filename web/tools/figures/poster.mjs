@@ -3,10 +3,11 @@
 import { readFileSync } from "node:fs";
 import { inflateSync } from "node:zlib";
 import { faceRule, SANS } from "../../pure/fonts.js";
-import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
+import { actsOf, mergeLink, pairsOf, valueIn } from "../../pure/link.js";
+import { withAnswerIn } from "../../pure/story/alternatives.js";
 import { isTitled, narrationFor } from "../../pure/story/playback.js";
 import { STORY_BYTES_MAX, splitChallenge, splitStory } from "../../pure/story/url.js";
-import { renderPoster } from "../../sim/poster.js";
+import { cardTicks, renderPoster } from "../../sim/poster.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
 
@@ -30,7 +31,11 @@ export function posterOfUrl({ engine, readStory, site }, url) {
   const found = engine.read_link(own && !packed ? own.link : text);
   const link = mergeLink(found.link, Object.fromEntries(pairsOf(options.get("settings") ?? "")));
   const story = own ?? builtInStory(site, valueIn(link, "story"));
-  return renderPoster(engine, { link, at: found.tick, story: story && narrationFor(story, link) }, options, faces);
+  let told = story && narrationFor(story, link);
+  if (told?.alternatives && options.has("steps")) {
+    told = withAnswerIn(told, actsOf(link), [0, ...cardTicks(engine, mergeLink(link, { act: null }), told)]);
+  }
+  return renderPoster(engine, { link, at: found.tick, story: told }, options, faces);
 }
 
 /** @param {URL} site @param {string | null} name @returns {Telling | null} */

@@ -3,7 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { captionedStill, detailedPictureOf, pictureText } from "../../pure/share/picture.js";
-import { cardsOf } from "../../pure/story/playback.js";
+import { cardsOf, subjectAt } from "../../pure/story/playback.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
 import { glueUrl } from "../glue.mjs";
@@ -30,7 +30,7 @@ export function playToCard(run, story, wanted) {
   const card = Math.min(wanted, story.cards.length);
   while (run.tick() < TICKS_MAX && run.cards_reached() < card) run.advance_ticks(1);
   const { title, text } = cardsOf(story)[card];
-  return `${title}. ${text}`;
+  return `${subjectAt(story, card)}${title}. ${text}`;
 }
 
 /** @param {import("../../pure/types.js").Playground} run @param {string} sentence */

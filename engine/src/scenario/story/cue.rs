@@ -50,7 +50,7 @@ pub(super) fn parse(line: &str) -> Option<Result<String, Problem>> {
 }
 
 /// Splits at punctuation and before a number, so that `op9` reads as `op 9`.
-fn words_of(text: &str) -> Vec<&str> {
+pub(super) fn words_of(text: &str) -> Vec<&str> {
     let mut words = Vec::new();
     for word in text.split(|c: char| !c.is_alphanumeric()) {
         let name = word.trim_end_matches(|c: char| c.is_ascii_digit());

@@ -8,6 +8,7 @@
 //! not call it.
 
 mod actions;
+mod alternative;
 mod card;
 mod cue;
 mod dialects;
@@ -22,6 +23,7 @@ mod problems;
 mod question;
 mod reader;
 mod staging;
+mod subject;
 mod values;
 
 use super::challenge::Challenge;
@@ -30,6 +32,7 @@ use super::run::{Run, Story};
 use super::stories::BuiltIn;
 use crate::error::InputError;
 use crate::vsr::mutation::Mutation;
+pub use alternative::Alternative;
 pub use card::{ActionButton, Answer, CARD_WORDS_MAX, Card, Formatted, Span};
 pub use cue::Cue;
 pub use fields::{Field, STORY_FIELDS};

@@ -1,8 +1,9 @@
-//! Parses the lines of a card that control playback: `Wait:`, `Speed:`, `Pause:` and `Group:`.
-//! None of them changes the run. A line with any other value is narration.
+//! Parses the lines of a card that control playback: `Wait:`, `Speed:`, `Pause:`, `Group:` and
+//! `Subject:`. None of them changes the run. A line with any other value is narration.
 
 use serde::Serialize;
 
+use super::subject;
 use super::values::normalize_typography;
 use crate::scenario::duration::{ticks_per_unit, to_ticks};
 use crate::scenario::problem::Problem;
@@ -10,6 +11,9 @@ use crate::scenario::script::group_name::GroupName;
 use crate::scenario::script::trigger::Trigger;
 
 const WAIT_EXAMPLES: &str = "a condition, a delay or a tick, such as \"Wait: r1-primary, then 5 ticks\" or \"Wait: tick 600\"";
+
+/// How many ticks before its event a card can appear.
+const LEAD_TICKS_MAX: u32 = 1000;
 
 /// A playback setting of a card.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -23,11 +27,13 @@ pub enum PlaybackSetting {
     Pause(bool),
     /// From this card on: the consensus group to show.
     Group(String),
+    /// What the picture of this card is about, such as `R2, ops 7 to 8, DoViewChange`.
+    Subject(String),
 }
 
 pub(super) enum PlaybackLine {
-    /// What the card waits for after its actions, in order.
-    Wait(Vec<Trigger>),
+    /// What the card waits for after its actions, in order, and how many ticks earlier it appears.
+    Wait(Vec<Trigger>, u32),
     Setting(PlaybackSetting),
 }
 
@@ -39,6 +45,10 @@ pub(super) fn parse(line: &str) -> Option<Result<PlaybackLine, Problem>> {
     let setting = match &*label.trim().to_ascii_lowercase() {
         "wait" => return parse_wait(line, value),
         "speed" => return parse_speed(line, value),
+        "subject" => match subject::parse(line, value)? {
+            Ok(subject) => PlaybackSetting::Subject(subject),
+            Err(problem) => return Some(Err(problem)),
+        },
         "pause" => PlaybackSetting::Pause(match value {
             "yes" | "true" | "on" => true,
             "no" | "false" | "off" => false,
@@ -74,6 +84,30 @@ fn parse_speed(line: &str, value: &str) -> Option<Result<PlaybackLine, Problem>>
 }
 
 fn parse_wait(line: &str, value: &str) -> Option<Result<PlaybackLine, Problem>> {
+    let Some((head, event)) = value.split_once("before ") else {
+        let triggers = parse_triggers(line, value)?;
+        return Some(triggers.map(|triggers| PlaybackLine::Wait(triggers, 0)));
+    };
+    // In "r2-up, then 5 ticks before commit", only the last clause says how early the card is.
+    let clauses = head.rsplit_once("then ").or_else(|| head.rsplit_once(','));
+    let (earlier, lead) = clauses.unwrap_or(("", head));
+    let triggers = parse_triggers(line, &format!("{earlier} {event}"))?;
+    let lead = match lead.trim() {
+        "" | "just" | "until just" => Ok(vec![Trigger::After(1)]),
+        lead => parse_triggers(line, lead)?,
+    };
+    Some(match lead.as_deref() {
+        Ok(&[Trigger::After(ticks @ 1..=LEAD_TICKS_MAX)]) => {
+            triggers.map(|triggers| PlaybackLine::Wait(triggers, ticks))
+        }
+        _ => Err(Problem::invalid(
+            line,
+            format!("1 to {LEAD_TICKS_MAX} ticks, such as \"Wait: 5 ticks before r1-primary\""),
+        )),
+    })
+}
+
+fn parse_triggers(line: &str, value: &str) -> Option<Result<Vec<Trigger>, Problem>> {
     const FILLERS: [&str; 7] = ["until", "for", "when", "then", "and", "more", ""];
     let words = value.split([' ', ',', ';', '_']);
     let words: Vec<&str> = words.filter(|word| !FILLERS.contains(word)).collect();
@@ -108,7 +142,7 @@ fn parse_wait(line: &str, value: &str) -> Option<Result<PlaybackLine, Problem>> 
         word.contains(|c: char| c.is_ascii_digit() || c == '-') || ["ticks", "ms"].contains(word)
     };
     match triggers.into_iter().collect::<Result<Vec<_>, _>>() {
-        Ok(triggers) => (!triggers.is_empty()).then_some(Ok(PlaybackLine::Wait(triggers))),
+        Ok(triggers) => (!triggers.is_empty()).then_some(Ok(triggers)),
         Err(_) => {
             let is_mistake = words
                 .iter()

@@ -6,11 +6,13 @@ use std::fmt::Write as _;
 use serde::Serialize;
 
 use super::ParsedStory;
+use super::alternative::{self, Alternative};
 use super::card::{Card, Formatted};
 use super::cue::Cue;
 use super::playback::{PlaybackLine, PlaybackSetting};
 use super::problems::{Problems, StoryProblem};
 use super::question::Question;
+use super::subject;
 
 /// The heading that starts the narration of the broken run.
 const BREAK_HEADING: &str = "break it";
@@ -21,7 +23,8 @@ const BREAK_HEADING: &str = "break it";
 #[non_exhaustive]
 pub struct Staging {
     /// When each card appears, for `Simulation::card_stops`: per card, the number of completed
-    /// actions and the triggers of its `Wait:` lines, such as `3 5_when-r1-primary_a5`.
+    /// actions and the triggers of its `Wait:` lines, such as `3 5_when-r1-primary_a5`. With `_b2`,
+    /// a card appears 2 ticks earlier.
     pub stops: String,
     pub cues: Vec<Cue>,
     pub playback: Vec<PlaybackCue>,
@@ -29,12 +32,15 @@ pub struct Staging {
     pub broken: Option<Box<BrokenRun>>,
     /// The cards that wait for the reader, in order.
     pub questions: Vec<Question>,
+    /// The answers that have their own actions and cards.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub alternatives: Vec<Alternative>,
     /// Warnings that the reader of the file found.
     #[serde(skip)]
     pub(super) advice: Vec<StoryProblem>,
 }
 
-/// A `Speed:`, `Pause:` or `Group:` line.
+/// A `Speed:`, `Pause:`, `Group:` or `Subject:` line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -63,20 +69,21 @@ pub(super) struct CardLine {
 }
 
 impl Staging {
-    /// Returns style advice on outcomes and the cards of the broken run, like [`ParsedStory::warnings`].
+    /// Returns style advice on outcomes and the cards of other runs, like [`ParsedStory::warnings`].
     #[must_use]
     pub fn warnings(&self) -> Vec<StoryProblem> {
         let cards = self.broken.iter().flat_map(|broken| &broken.cards);
         let outcomes = self.questions.iter().flat_map(|it| &it.outcomes);
         let cards = outcomes.map(|outcome| &outcome.card).chain(cards);
+        let cards = cards.chain(self.alternatives.iter().flat_map(|it| &it.cards));
         let too_long = cards.filter_map(Card::length_warning);
         too_long.chain(self.advice.iter().cloned()).collect()
     }
 
-    /// Moves the cards of the broken run out of `story`, and adds the errors of `lines` to it.
+    /// Moves the cards of answers and the broken run out of `story`, and adds the errors of `lines`.
     pub(super) fn extract(
         story: &mut ParsedStory,
-        cues: Vec<Cue>,
+        mut cues: Vec<Cue>,
         lines: &[CardLine],
         mut questions: Vec<Question>,
     ) -> Self {
@@ -87,7 +94,10 @@ impl Staging {
             content,
         } in lines
         {
-            let PlaybackLine::Wait(triggers) = content else {
+            if let PlaybackLine::Setting(PlaybackSetting::Subject(subject)) = content {
+                problems.check(*line, subject::check(subject, story.run.cluster));
+            }
+            let PlaybackLine::Wait(triggers, _) = content else {
                 continue;
             };
             if *card == 0 {
@@ -97,10 +107,25 @@ impl Staging {
                 problems.check(*line, trigger.check(story.run.cluster));
             }
         }
-        let cover = broken_cover(&story.cards, lines).unwrap_or(usize::MAX);
+        let mut alternatives = alternative::extract(story, &mut cues, lines, &mut problems);
+        let cover = broken_cover(&story.cards, lines).unwrap_or(story.cards.len() + 1);
+        if let Some(last) = alternatives.iter().find(|it| it.card + 1 >= cover) {
+            let found = "a decision with no card after it in the story's own run";
+            let expected = "the right answer's cards, above \"If chosen:\" and \"Break it\"";
+            problems.add(story.cards[last.card - 1].line, found, expected);
+        }
+        alternatives.retain(|it| it.card + 1 < cover);
         for question in &mut questions {
             question.compile(story.run.cluster, &mut problems);
-            let card = &story.cards[question.card - 1];
+            let Some(card) = story.cards.get(question.card - 1) else {
+                let line = question.outcomes.first().map_or(1, |it| it.card.line);
+                problems.add(
+                    line,
+                    "an outcome below \"If chosen:\"",
+                    "it above that heading",
+                );
+                continue;
+            };
             if question.card >= cover {
                 let found = "\"Wait: reader\" below \"Break it\"";
                 problems.add(card.line, found, "it in a card above that heading");
@@ -136,12 +161,13 @@ impl Staging {
         Self {
             broken,
             questions,
+            alternatives,
             ..Self::new(&story.cards, 0, cues, lines)
         }
     }
 
     /// `cover` is the number, within the file, of the card before `cards`.
-    fn new(cards: &[Card], cover: usize, cues: Vec<Cue>, lines: &[CardLine]) -> Self {
+    pub(super) fn new(cards: &[Card], cover: usize, cues: Vec<Cue>, lines: &[CardLine]) -> Self {
         let mut stops: Vec<String> = cards
             .iter()
             .map(|card| card.after_actions.to_string())
@@ -155,12 +181,15 @@ impl Staging {
                     card,
                     setting: setting.clone(),
                 }),
-                (PlaybackLine::Wait(triggers), Some(index)) => {
+                (PlaybackLine::Wait(triggers, lead), Some(index)) => {
                     for trigger in triggers {
                         write!(stops[index], "_{trigger}").ok();
                     }
+                    if *lead > 0 {
+                        write!(stops[index], "_b{lead}").ok();
+                    }
                 }
-                (PlaybackLine::Wait(_), None) => {}
+                (PlaybackLine::Wait(..), None) => {}
             }
         }
         Self {
@@ -172,15 +201,18 @@ impl Staging {
     }
 }
 
+pub(super) fn is_break_heading(card: &Card) -> bool {
+    let title = card.title.trim_end_matches(['!', '.', ':']);
+    title.eq_ignore_ascii_case(BREAK_HEADING)
+}
+
 /// Returns the number of the "Break it" card. Without a `Wait:` below it, it is an ordinary card.
 fn broken_cover(cards: &[Card], lines: &[CardLine]) -> Option<usize> {
-    let is_heading = |card: &Card| {
-        let title = card.title.trim_end_matches(['!', '.', ':']);
-        title.eq_ignore_ascii_case(BREAK_HEADING)
+    let cover = 2 + cards.iter().skip(1).position(is_break_heading)?;
+    let waits = |line: &CardLine| {
+        (cover + 1..=cards.len()).contains(&line.card)
+            && matches!(line.content, PlaybackLine::Wait(..))
     };
-    let cover = 2 + cards.iter().skip(1).position(is_heading)?;
-    let waits =
-        |line: &CardLine| line.card > cover && matches!(line.content, PlaybackLine::Wait(_));
     lines.iter().any(waits).then_some(cover)
 }
 
@@ -197,7 +229,11 @@ fn check_broken_cards(story: &ParsedStory, cards: &[Card], problems: &mut Proble
 }
 
 /// Splits `items` at card `cover`, and renumbers the second part so that this card is 0.
-fn split<T>(items: Vec<T>, cover: usize, card: fn(&mut T) -> &mut usize) -> (Vec<T>, Vec<T>) {
+pub(super) fn split<T>(
+    items: Vec<T>,
+    cover: usize,
+    card: fn(&mut T) -> &mut usize,
+) -> (Vec<T>, Vec<T>) {
     let (mut before, mut after) = (Vec::new(), Vec::new());
     for mut item in items {
         if let Some(number) = card(&mut item).checked_sub(cover) {
@@ -227,6 +263,11 @@ mod tests {
             ("**Wait:** until `R1–primary`.", "1_when-r1-primary"),
             ("- wait: for 5 more ticks", "1_a5"),
             ("Wait: 3 seconds", "1_a300"),
+            ("Wait: before commit", "1_when-commit_b1"),
+            (
+                "Wait: 2 ticks, then 50 ms before reply",
+                "1_a2_when-reply_b5",
+            ),
             ("Wait: tick 600", "1_600"),
             ("Wait: reply.meta, then 1 tick", "1_when-reply.meta_a1"),
             ("Wait: when-violation-I4 a5", "1_when-violation-I4_a5"),
@@ -254,11 +295,25 @@ mod tests {
     }
 
     #[test]
+    fn a_subject_gets_its_standard_spelling() {
+        for (line, subject) in [
+            ("**Subject:** r2, Ops 7–9.", "R2, ops 7 to 9"),
+            ("Subject: ops 7 and 9", "op 7, op 9"),
+            ("Subject: `prepares` to R1; C0", "Prepare, R1, C0"),
+        ] {
+            let setting = PlaybackSetting::Subject(subject.to_owned());
+            assert_eq!(read(line).1.playback[0].setting, setting);
+        }
+    }
+
+    #[test]
     fn prose_stays_prose_and_a_mistake_names_its_line() {
         for line in [
             "Wait: is op 3 safe?",
             "Wait: 5 minutes before you answer",
             "Speed: 100 writes per second",
+            "Wait: think before commit",
+            "Subject: R1 and its log",
             "Pause: and think",
             "Group: discuss in pairs",
         ] {
@@ -271,6 +326,10 @@ mod tests {
             "Wait: r7-up",
             "Wait: 5",
             "Wait: 99999999999 ticks",
+            "Wait: before r1-primry",
+            "Wait: 5000 ticks before commit",
+            "Subject: R7",
+            "Subject: ops 5 to 3",
             "Speed: 0",
             "Speed: -1x",
             "Speed: 1.2.3",

@@ -1,0 +1,76 @@
+/** A story's decision: in the page, an embed and the editor. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { openHost, pressPlay } from "../host-page.mjs";
+import { Person } from "../person.mjs";
+import { editor, openEditor, replaceText } from "./editor-controls.mjs";
+
+/** @type {import("../host-page.mjs").Host} */
+let host;
+before(async () => {
+  host = await openHost();
+});
+after(() => host?.close());
+
+const DECISION = "v=1&story=two-logs&at=1683";
+const heading = (root, name) => root.getByRole("article", { name: "Story" }).getByRole("heading", { name }).waitFor();
+const press = (root, name) => root.getByRole("button", { name, exact: true }).click();
+/** Skips to the first card of an answer, once that is playing. */
+async function skipAnswer(root, answer) {
+  await root.getByText(`Your answer: ${answer}`).waitFor();
+  await root.getByRole("slider", { name: "Steps" }).fill("5");
+}
+const knowsLogs = (root) => root.getByRole("row", { name: "R0’s log pear lime view 0" }).waitFor();
+
+test("each answer plays its own cards, survives a reload and a detour, and leads to the other", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  await person.open(DECISION);
+  await knowsLogs(page);
+  await press(page, /^Keep mine/);
+  await skipAnswer(page, "Keep mine");
+  await heading(page, "You kept “plum”");
+  await page.getByRole("slider", { name: "Steps" }).press("End");
+  await press(page, "What if I had chosen the other?");
+  await skipAnswer(page, "Keep R0");
+  await heading(page, "You lost “plum”");
+  await page.waitForURL(/act=1684\.mutate\.M06.*at=1748/);
+  await page.reload();
+  await heading(page, "You lost “plum”");
+  await knowsLogs(page);
+  await press(page, /^Heal/);
+  await press(page, "Back to the story");
+  await heading(page, "You lost “plum”");
+  await page.getByRole("slider", { name: "Steps" }).press("End");
+  await press(page, "Rewind, and choose again");
+  await heading(page, "Which log do you keep?");
+  await page.waitForURL((url) => !url.hash.includes("act="));
+  await person.close();
+});
+
+test("an embed runs the reader's answer", async () => {
+  const { embed, close } = await host.post('<vsr-playground id="v" story="two-logs"></vsr-playground>');
+  await pressPlay(embed);
+  await embed.getByRole("slider", { name: "Steps" }).fill("4");
+  await knowsLogs(embed);
+  await press(embed, /^Keep R0/);
+  await embed.getByRole("button", { name: "Rewind, and choose again" }).or(embed.getByText("You lost “plum”")).first().waitFor();
+  await close();
+});
+
+test("the editor checks an answer, and previews its card at the cursor", async () => {
+  const story = await readFile(new URL("../../../engine/stories/two-logs.md", import.meta.url), "utf8");
+  const person = await Person.calm(host.site);
+  await person.open(DECISION);
+  await openEditor(person, "Edit this story");
+  await replaceText(person, story.replace("6 ticks before", "before"));
+  await editor(person).getByText("this wrong answer has violated no invariant").waitFor();
+  await replaceText(person, story);
+  await heading(person.page, "“plum” is gone");
+  await press(person.page, "Rewind, and choose again");
+  await heading(person.page, "Which log do you keep?");
+  assert.ok(await editor(person).isVisible());
+  await person.close();
+});
