@@ -35,7 +35,7 @@ for (const [form, viewport] of [["wide", { width: 1440, height: 900 }], ...sized
     await person.page.keyboard.press("2");
     await person.button("All fields").click();
     await person.button("Show WAL and superblock").click();
-    await person.page.locator("vsr-logs [data-row='1'][data-op='5']").waitFor();
+    await person.page.locator("vsr-logs").getByRole("cell", { name: /R1.*corrupt/ }).first().waitFor();
     await isClean(person, "damaged disks", { part: "main" });
     await person.panel("Faults");
     await isClean(person, "what can be done to a disk", PANELS);

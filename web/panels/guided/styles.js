@@ -184,7 +184,7 @@ export const guidedStyles = css`
   }
   /* Its height is that of its tallest content, so that no card moves the cluster. */
   .upright .guided-table > * {
-    flex: 0 1 max(${logsHeight} + 15px, var(--tallest, 0px));
+    flex: 0 1 max(${logsHeight} + 25px, var(--tallest, 0px));
   }
   .upright .guided-table {
     flex: 0 1 auto;

@@ -8,7 +8,7 @@ import { KINDS } from "../../pure/message-kinds.js";
 import { showOutageGroup } from "../../state/analysis/inquiry.js";
 import { breakdownOf, wholeSeries } from "../../state/analysis/overview.js";
 import { DetailsCard } from "../details/card.js";
-import { showMessages } from "./show-messages.js";
+import { showMessages } from "../details/zoom.js";
 
 /** @import { Percentiles, Series, SlowReply } from "../../pure/types.js" */
 /** @import { State } from "../panel.js" */

@@ -11,7 +11,7 @@ import { wholeStrip } from "../../state/strip.js";
 import { DetailsCard } from "../details/card.js";
 import { momentList } from "../details/parts.js";
 import { toneOf } from "./history-card.js";
-import { showMessages } from "./show-messages.js";
+import { showMessages } from "../details/zoom.js";
 
 /** @import { Entry, Inspected, ViewChange } from "../../pure/strip/spans.js" */
 /** @import { Actor, OutageCard, Removal, Strip, StripFault } from "../../pure/types.js" */

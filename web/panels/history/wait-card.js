@@ -6,7 +6,7 @@ import { isClient, nodeLabel } from "../../pure/stage/sides.js";
 import { liveOf } from "../../state/store.js";
 import { DetailsCard } from "../details/card.js";
 import { momentList } from "../details/parts.js";
-import { showMessages } from "./show-messages.js";
+import { showMessages } from "../details/zoom.js";
 
 /** @import { LaneWait } from "../../pure/types.js" */
 /** @import { State } from "../panel.js" */
