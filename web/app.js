@@ -78,6 +78,7 @@ class App extends HTMLElement {
       () => calm.removeEventListener("change", followCalm),
       redraw,
       listenToTouches(() => app.audience.touch()),
+      ...(isEmbed ? [] : [listenToTouches(() => app.course.touch()), app.course.follow()]),
       guardSliders(),
       preventDragSelection(),
       followTheme(store, query.get("theme")),

@@ -17,6 +17,8 @@ pub(crate) const TICKS_MAX: u64 = 100_000;
 const MUTATED_TICKS_MAX: u64 = 10_000;
 /// How long to follow a run after the reader presses a button. The page looks as far ahead.
 pub(crate) const OUTCOME_TICKS: u32 = 2_000;
+/// An outcome about a refusal reads the latest events.
+const OUTCOME_EVENTS: usize = 10_000;
 
 /// The final state of a story run.
 pub(crate) struct End {
@@ -207,6 +209,7 @@ pub(crate) fn card_ticks(
 }
 
 /// Presses a button as the page does, and lists the outcomes up to `until`, the tick of the next card.
+/// It goes on with the first button of each outcome that pauses.
 fn follow_choice(
     story: &ParsedStory,
     question: &Question,
@@ -215,20 +218,23 @@ fn follow_choice(
     until: Option<&Tick>,
 ) -> Result<Vec<(Tick, String, String)>, String> {
     // Only a run that records every event remembers its view changes.
-    let recorder = Recorder::new(Recording::Everything, 1);
+    let recorder = Recorder::new(Recording::Everything, OUTCOME_EVENTS);
     let mut sim = Simulation::new(story.run.clone(), recorder).map_err(|it| it.to_string())?;
     while sim.now() < asked_at && !sim.has_failed() {
         sim.tick();
     }
     if let Some(button) = button {
-        let is_running = sim.story_done() < story.run.story.actions().len();
-        let exit = is_running.then_some("end-story");
-        for action in exit.into_iter().chain(button.act.split('_')) {
-            sim.apply_text(action).map_err(|it| it.to_string())?;
+        if sim.story_done() < story.run.story.actions().len() {
+            sim.apply_text("end-story").map_err(|it| it.to_string())?;
         }
+        press(&mut sim, button)?;
     }
     let (mut outcomes, mut last) = (Vec::new(), None);
-    for _ in 0..OUTCOME_TICKS {
+    let (mut pressed, mut pressed_at) = (Vec::new(), 0);
+    for elapsed in 0.. {
+        if elapsed >= pressed_at + OUTCOME_TICKS {
+            break;
+        }
         sim.tick();
         if until.is_some_and(|&tick| sim.now() >= tick) {
             break;
@@ -239,9 +245,23 @@ fn follow_choice(
         {
             let card = &question.outcomes[chosen.index].card;
             outcomes.push((sim.now(), chosen.fill(&card.title), chosen.fill(&card.text)));
+            let asks = question.outcomes[chosen.index].pauses && !pressed.contains(&chosen.index);
+            if let Some(next) = card.invites.first().filter(|_| asks && button.is_some()) {
+                press(&mut sim, next)
+                    .map_err(|reason| format!("then [{}]: {reason}", next.text))?;
+                pressed.push(chosen.index);
+                pressed_at = elapsed;
+            }
         }
     }
     Ok(outcomes)
+}
+
+fn press(sim: &mut Simulation, button: &ActionButton) -> Result<(), String> {
+    for action in button.act.split('_') {
+        sim.apply_text(action).map_err(|it| it.to_string())?;
+    }
+    Ok(())
 }
 
 /// Whether the run checked nothing: no client got a reply, or no op was compared across replicas.

@@ -9,7 +9,7 @@ document.documentElement.dataset.theme = initialTheme();
 // Hide the loading screen's card for a share URL. It shows the opening story, and would be mistaken for the shared run.
 document.documentElement.toggleAttribute("data-shared", location.hash.length > 1);
 
-downloadEarly();
+window.earlyEngine = downloadEarly();
 
 // `app.js` acts on the press once the story is open.
 document.addEventListener("click", ({ target }) => {

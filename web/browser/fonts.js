@@ -15,8 +15,16 @@ export async function facesInline(faces = FACES) {
   return (await Promise.all(rules).catch(() => [])).join("");
 }
 
+/** @type {Promise<void> | undefined} */
+let loading;
+
 /** Loads them all at once, so that the page is set anew only once. */
-export async function loadFonts() {
+export function loadFonts() {
+  loading ??= addFaces();
+  return loading;
+}
+
+async function addFaces() {
   const faces = FACES.map(({ family, file, weight }) => {
     const address = new URL(`../fonts/${file}`, import.meta.url).href;
     return new FontFace(family, `url(${address}) format("woff2")`, { weight, display: "swap" });

@@ -5,13 +5,28 @@
 /** @type {Promise<void> | null} */
 let checking = null;
 
-/** Reloads only if the host now has a page with other files, so it cannot loop. If it reloads, it never resolves. */
+/** @param {string} url @param {RequestCache} cache */
+const get = (url, cache) => fetch(url, { cache, signal: AbortSignal.timeout(10_000) });
+
+/** An error page may have been cached for a year. @param {PerformanceEntry} resource @returns whether one was replaced by the file */
+async function repair({ name }) {
+  if (!/assets\/.*\.(js|css|json)$/.test(name) || (await get(name, "force-cache")).ok) return false;
+  const response = await get(name, "reload");
+  await response.text();
+  return response.ok;
+}
+
+/** Reloads only if the host now has other files than those that were loaded, so it cannot loop. It then never resolves. */
 async function reloadIfUpdated() {
   const used = [...document.querySelectorAll("script[src], link[href]")].map((it) => it.getAttribute("src") ?? it.getAttribute("href") ?? "");
-  const fresh = await fetch(location.href, { cache: "reload", signal: AbortSignal.timeout(10_000) })
+  const fresh = await get(location.href, "reload")
     .then((response) => (response.ok ? response.text() : ""))
     .catch(() => "");
-  if (!fresh.includes("assets/") || used.every((url) => !/^\.\.?\/assets\//.test(url) || fresh.includes(url))) return;
+  if (!fresh.includes("assets/")) return;
+  if (used.every((url) => !/^\.\.?\/assets\//.test(url) || fresh.includes(url))) {
+    const repairs = performance.getEntriesByType("resource").map((each) => repair(each).catch(() => false));
+    if (!(await Promise.all(repairs)).includes(true)) return;
+  }
   dispatchEvent(new Event("vsr-reload"));
   location.reload();
   await new Promise(() => {});

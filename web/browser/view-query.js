@@ -59,7 +59,9 @@ export function viewQuery(state, view = viewOf(state.route)) {
   writeTable(table, query);
   if (follow !== null && follow !== cardFollow(state)) query.set("follow", follow);
   const branch = branchOf(state);
-  if (branch?.telling && hasClosedStory(branch.acts) !== (state.story.caption === null)) query.set("card", state.story.caption ? "on" : "off");
+  if (branch?.telling && hasClosedStory(branch.acts, branch.telling.given) !== (state.story.caption === null)) {
+    query.set("card", state.story.caption ? "on" : "off");
+  }
   if (view === "experiment" && state.jobs.experiment && branch) writeExperiment(state.jobs.experiment, linkOf(branch, null), query);
   if (view === "bug" && state.jobs.planted) {
     const { bug, first, isFixed } = state.jobs.planted;
@@ -92,15 +94,16 @@ function viewIn(query) {
  *   view
  */
 export function showRoute({ store, audience }, query, isFromStart) {
-  const { telling, acts = [] } = branchOf(store.state) ?? {};
+  const { telling, cluster, acts = [] } = branchOf(store.state) ?? {};
   const card = query.get("card");
-  const isGuided = Boolean(telling) && card !== "off" && (card === "on" || Boolean(telling?.challenge) || !hasClosedStory(acts));
+  const isClosed = hasClosedStory(acts, telling?.given);
+  const isGuided = Boolean(telling) && card !== "off" && (card === "on" || Boolean(telling?.challenge) || !isClosed);
   store.batch(() => {
     if (isGuided) audience.resume();
     else audience.hide();
     showPlanted(store, query);
     showExperiment(store, query);
-    store.route.showView(viewIn(query) ?? (isFromStart && isAboutExecutor(telling) ? "executor" : "overview"));
+    store.route.showView(viewIn(query) ?? (isFromStart && isAboutExecutor(telling, cluster) ? "executor" : "overview"));
   });
 }
 

@@ -97,7 +97,7 @@ sweep("at every size, the first screen has the fault tools and Share, and the ca
   ].filter((_, index) => index % sized(2, 1) === 0)) {
     await page.setViewportSize({ width, height });
     await person.open("");
-    const buttons = ["Crash", "Partition", "Clog", "Heal", "Invariants hold", "Stories", "Share", "Open in free play"].map((name) => person.button(name));
+    const buttons = ["Crash", "Partition", "Clog", "Heal", "Invariants hold", "Course", "Share", "Open in free play"].map((name) => person.button(name));
     for (const control of buttons) {
       const box = await control.boundingBox();
       assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, `${control} at ${width}`);
@@ -176,7 +176,7 @@ test("on a phone, a replica's card closes after an action, and the library opens
   await person.replica(0, "crashed").waitFor();
   assert.equal(await page.getByRole("toolbar", { name: "Actions" }).count(), 0);
   await person.library();
-  await page.getByRole("heading", { name: "Start here" }).waitFor();
+  await page.getByRole("heading", { name: "Change the primary" }).waitFor();
   assert.equal(await page.locator("input:focus").count(), 0);
   await person.close();
 });

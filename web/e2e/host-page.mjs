@@ -73,7 +73,7 @@ export async function openHost(headers = {}) {
       await context.close();
       assert.deepEqual(complaints, []);
     };
-    return { page, context, answers, complaints, close, embed: page.locator("iframe").first().contentFrame() };
+    return { page, context, answers, complaints, close, embed: page.locator("body iframe").first().contentFrame() };
   }
 
   const close = async () => {

@@ -254,10 +254,10 @@ export class Person {
     await this.stands();
   }
 
-  /** Opens the story library. */
+  /** Opens the course page. */
   async library() {
-    if (!(await this.button("Stories").isVisible())) await this.goTo("Learn");
-    if (await this.button("Stories").isVisible()) await this.button("Stories").click();
+    if (!(await this.button("Course").isVisible())) await this.goTo("Learn");
+    if (await this.button("Course").isVisible()) await this.button("Course").click();
     await this.loaded();
   }
 

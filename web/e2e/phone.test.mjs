@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { PATHS } from "../pure/story/library.js";
 import { sized, sweep, test } from "../test/soak.mjs";
 import { dist } from "../tools/server.mjs";
 import { builtInStories } from "../tools/story-files.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
+const BEGINNER_STORIES = ["rescue", "raft", "m01", "a9", "a5", "a1", "a42", "a45", "a25"];
 const PHONE = { width: 390, height: 844 };
 
 let site, person, page, finger;
@@ -132,9 +132,9 @@ test("the card of a liveness violation has room for the fault's chip and the his
   }
 });
 
-sweep("every card of the beginner path shows the cluster, the logs and its text at once, and its buttons keep their place", async () => {
+sweep("every card of the beginner stories shows the cluster, the logs and its text at once, and its buttons keep their place", async () => {
   const stories = await builtInStories(dist);
-  for (const story of PATHS[0].ids.slice(0, sized(2, undefined))) {
+  for (const story of BEGINNER_STORIES.slice(0, sized(2, undefined))) {
     const told = stories.find(({ name }) => name === story);
     await person.visit(`v=1&story=${story}`);
     const onward = card().getByRole("button", { name: /^(Next|Show me|Skip ahead)$/ });
@@ -198,10 +198,11 @@ test("what a card refers to is on its screen: a read's result, the group, timest
   await assertOnScreen(person.logsDrawing.locator("text").last());
 
   await person.visit("v=1&story=tick");
+  await page.getByRole("tab", { name: "Tasks" }).tap();
   await person.button("Next poll").waitFor();
-  // A share URL with a tick and no view opens in the Cluster view, whatever its story.
+  // A share URL without a view opens on its card's picture.
   await person.open("v=1&story=tick&at=61");
-  await person.replica(0).waitFor();
+  await assertOnScreen(page.getByRole("img", { name: /^Tasks at poll 1 of tick 61/ }));
 });
 
 test("a challenge's card leaves the whole cluster in view, and no card covers Find bugs", async () => {

@@ -98,7 +98,7 @@ sweep("nothing lies on the cells that prove a violation, and it is told in one l
     await person.button("Play").click();
     await person.replica(1, ".*involved in a violation").waitFor();
     await person.button("Play").waitFor();
-    if (viewport !== PHONE) assert.ok(await person.button("Stories").isVisible());
+    if (viewport !== PHONE) assert.ok(await person.button("Course").isVisible());
     const line = page.getByRole("button", { name: /^Violated at / });
     await line.waitFor();
     const told = [await boxOf(line), ...(await Promise.all((await page.locator("vsr-notices .notice").all()).map(boxOf)))];

@@ -4,5 +4,7 @@ declare const LINK_KEYS: string;
 declare const POSTER_CSS: string;
 /** The ids of the built-in stories that show the logs picture, separated by spaces. */
 declare const TABLE_STORIES: string;
+/** The parsed stories of the articles' figures, as JSON. */
+declare const ARTICLE_STORIES: string;
 /** The files in `assets/` that an embed loads when it starts. */
 declare const EMBED_FILES: { app: string; style: string };

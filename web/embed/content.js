@@ -28,6 +28,8 @@ export function contentOf(element) {
  * @returns {string}
  */
 function textOf(node) {
+  // A site may put its Copy button inside the code block.
+  if (node instanceof Element && node.matches("button,[role=button]")) return "";
   const text = node instanceof Text ? node.data : [...node.childNodes].map(textOf).join("");
   return /^(BR|DIV|P)$/.test(node.nodeName) && !text.endsWith("\n") ? `${text}\n` : text;
 }

@@ -47,8 +47,23 @@ const KEPT_MAX = 7;
 const kept = new Set();
 
 const hasDom = typeof customElements !== "undefined";
-/** Empty if this script was bundled with others. */
-const SCRIPT_URL = (hasDom && /** @type {HTMLScriptElement | null} */ (document.currentScript ?? document.querySelector('script[src*="embed.js"]'))?.src) || "";
+/** A module has no `currentScript`, but its stack names it. Empty if it was bundled with others. */
+const SCRIPT_URL =
+  (hasDom && /** @type {HTMLScriptElement | null} */ (document.currentScript)?.src) || (/http\S+\/embed\.js/.exec(`${new Error().stack}`)?.[0] ?? "");
+/** By URL. @type {Record<string, HTMLIFrameElement>} */
+const sharedFrames = {};
+
+/**
+ * Several embeds from another origin share their compiled engine through a hidden frame of that origin. They can find
+ * it only outside a shadow root, and frameworks leave the head alone.
+ * @param {string} page the URL of an embed's frame
+ */
+function addSharedFrame(page) {
+  const { href: src, origin } = new URL("shared.html", page);
+  if (origin === location.origin || sharedFrames[src]?.isConnected || !document.querySelectorAll(TAG)[1]) return;
+  sharedFrames[src] = Object.assign(document.createElement("iframe"), { src, hidden: true });
+  document.head.append(sharedFrames[src]);
+}
 
 class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLElement} */ (class {})) {
   #root = this.attachShadow({ mode: "open" });
@@ -59,8 +74,9 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   /** Gives the element its size. */
   #box = document.createElement("div");
   /** A figure shows it until the frame has drawn, and in print. */
-  #poster = Object.assign(new Image(), { alt: "", loading: "lazy" });
-  /** A figure gets a frame only near the viewport, so that a long article needs little memory. */
+  #poster = Object.assign(new Image(), { alt: "", loading: "lazy", onclick: () => this.#press() });
+  #progress = Object.assign(document.createElement("label"), { textContent: "Loading… " });
+  /** A figure gets a frame only within a screen of the viewport, so that a long article needs little memory. */
   #isNear = false;
   #nearness = new IntersectionObserver(
     (entries) => {
@@ -70,8 +86,9 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       this.#checkVisibility();
       this.#keep();
       this.#update();
+      this.#prepare();
     },
-    { rootMargin: "40%" },
+    { rootMargin: "100%" },
   );
   /** @type {HTMLIFrameElement | null} */
   #frame = null;
@@ -98,6 +115,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     super();
     this.#root.adoptedStyleSheets = [this.#sheet];
     this.#root.append(this.#box, document.createElement("slot"));
+    this.#progress.append(document.createElement("progress"));
     new MutationObserver(this.#update).observe(this, { attributes: true, childList: true, characterData: true, subtree: true });
   }
 
@@ -121,6 +139,15 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     this.#unload();
   }
 
+  #prepare() {
+    if (this.#isNear && !this.#pending && this.#isOn("figure")) this.#send({ type: "prepare" });
+  }
+
+  #press() {
+    this.#progress.firstChild?.replaceWith("Starting… ");
+    this.#command({ type: "start" });
+  }
+
   #keep() {
     if (!this.#isNear || !this.#isOn("figure") || !this.getAttribute("poster")) return;
     kept.delete(this);
@@ -132,10 +159,14 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     this.#frame?.remove();
     this.#frame = null;
     // A detached iframe loses its document, so queue commands that restore the same position in the next one.
-    if (this.#pending) return;
-    this.#pending = [...this.#loaded];
-    if (this.#position) this.#pending.push({ type: "restore", link: this.#position });
-    if (this.#status?.isPlaying) this.#pending.push({ type: "play" });
+    this.#pending ??= this.#resumption();
+  }
+
+  #resumption() {
+    const commands = [...this.#loaded];
+    if (this.#position) commands.push({ type: "restore", link: this.#position });
+    if (this.#status?.isPlaying) commands.push({ type: "play" });
+    return commands;
   }
 
   get status() {
@@ -213,8 +244,8 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     const poster = isFigure && this.getAttribute("poster");
     if (poster && this.#poster.getAttribute("src") !== poster) this.#poster.src = poster;
     this.#poster.alt = this.title || this.getAttribute("caption") || "VSR Playground";
-    if (poster) this.#root.append(this.#poster);
-    else this.#poster.remove();
+    if (!poster) this.#poster.remove();
+    else if (!this.#poster.isConnected) this.#root.append(this.#poster);
     // Without a poster, only the frame has something to print.
     if (poster && !this.#isNear && !kept.has(this)) {
       this.#unload();
@@ -224,6 +255,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     }
     if (!this.#frame || page !== before.page || (!this.#isStarted && (isNewRun || query !== before.query))) {
       this.#frame?.remove();
+      addSharedFrame(page);
       this.#frame = document.createElement("iframe");
       this.#frame.className = poster ? "loading" : "";
       this.#frame.allow = "clipboard-write";
@@ -299,10 +331,13 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       this.#isUnclosed && this.innerHTML.trim()
         ? `iframe{${size}}`
         : `:host{height:${height || "auto"};overflow:clip;break-inside:avoid}div{display:grid;grid-template-columns:minmax(0,1fr)}div::before{content:"";width:700px;min-width:100%;max-width:100%;${size}}iframe,img{position:absolute;inset:0;height:100%}slot{display:none}`;
-    // A frame is transparent only if it has its element's colour scheme.
-    const figure = `iframe,img{color-scheme:${this.#applied.theme}}img{width:100%;object-fit:contain}.loading{opacity:0}@media screen{iframe:not(.loading)~img{display:none}}@media print{img{color-scheme:light}iframe:has(~img){display:none}}`;
+    // The mark stands where the slider or the pause button will.
+    const place = this.#isOn("steps") ? "inset:auto 0 8px;text-align:center" : "inset:0 0 auto auto";
+    const progress = `label{position:absolute;${place};font:13px system-ui;pointer-events:none}progress{width:2.5em}@media screen{.loading~label{display:block}}`;
+    // An SVG poster gets the whole box, since it has a layout for each width. A frame is transparent only if it has its element's colour scheme.
+    const figure = `iframe,img{color-scheme:${this.#applied.theme}}img{width:100%;object-fit:contain}img[src*=".svg"]{object-fit:fill}.loading{opacity:0}@media screen{iframe:not(.loading)~img{display:none}}@media print{img{color-scheme:light}iframe:has(~img){display:none}}`;
     this.#sheet.replaceSync(
-      `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]){display:none}iframe{display:block;width:100%;border:0;border-radius:8px}slot[name]{display:block;position:absolute;bottom:0;background:Canvas}${layout}${isFigure ? figure : ""}`,
+      `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]),label{display:none}iframe{display:block;width:100%;border:0;border-radius:8px}slot[name]{display:block;position:absolute;bottom:0;background:Canvas}${layout}${isFigure ? figure + progress : ""}`,
     );
   }
 
@@ -320,12 +355,21 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     const emit = (/** @type {string} */ name, /** @type {unknown} */ detail) => this.dispatchEvent(new CustomEvent(name, { detail, bubbles: true }));
     switch (data?.type) {
       case "ready": {
-        const pending = this.#pending ?? [];
+        // A frame that was running has reloaded after a deployment.
+        const pending = this.#pending ?? (this.#position ? this.#resumption() : []);
         this.#pending = null;
         this.#fallback.remove();
         for (const command of pending) this.#send(command);
+        if (this.#frame.className) this.#root.append(this.#progress);
+        this.#prepare();
         break;
       }
+      case "pressed":
+        this.#isStarted = true;
+        break;
+      case "drawn":
+        this.#frame.className = "";
+        break;
       case "height":
         this.#neededHeight = data.needed ?? 0;
         this.#resize();
@@ -346,7 +390,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         emit("failed", { reason: data.reason });
         break;
       case "status": {
-        this.#frame.className = "";
+        if (!data.isDrawing) this.#frame.className = "";
         const { status, link } = data;
         const isNewStep = status.step !== null && status.step !== this.#status?.step;
         this.#isStarted = true;

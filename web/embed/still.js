@@ -5,15 +5,12 @@
 
 import { FRONT_PAGE, isEmbedsOnly } from "../browser/site.js";
 import { openInNewTab } from "../browser/new-tab.js";
-import { LISTENING, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
+import { LISTENING, onSeen, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
 import { FIGURE_THEME, isOn } from "../pure/embed-options.js";
 import { screenQuery, viewsIn } from "../pure/share/embed-views.js";
 import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";
-
-/** Autoplay starts when this share of the embed is on screen, or this many pixels, since it may be taller than the window. */
-const AUTOPLAY_VISIBLE = { share: 0.6, height: 220 };
 
 if (!location.search && window.name.startsWith("?")) history.replaceState(null, "", window.name + location.hash);
 const query = new URLSearchParams(location.search);
@@ -30,11 +27,12 @@ let views = viewsOr();
 let still = query.get("still") ?? "";
 let theme = query.get("theme") || (isFigure ? FIGURE_THEME : "");
 let isStarted = false;
+let isPressed = false;
 /** Shown instead of the poster. */
 let error = "";
 let reported = "";
-/** Messages that arrived before the simulator was listening. @type {unknown[]} */
-const pending = [];
+/** The commands that arrived while the poster was shown. They outlast the reload after a deployment. @type {unknown[]} */
+const pending = history.state?.pending ?? [];
 
 /** @param {string} key a key in the run's link */
 function setting(key) {
@@ -81,6 +79,7 @@ function draw() {
 /** @param {string | undefined} title */
 function setCaption(title) {
   caption.textContent = query.get("caption") ?? title ?? caption.textContent;
+  picture.dataset.title = title ?? "";
   document.title = caption.textContent || document.title;
   draw();
 }
@@ -91,6 +90,10 @@ async function show() {
   const kind = setting("story") ? "story" : "challenge";
   const id = setting(kind);
   error = "";
+  // The drawing leaves room for what will surround it.
+  const surroundings = title || id || setting("text") ? "story" : "tools";
+  picture.className = isFigure ? "" : surroundings;
+  picture.classList.toggle("bare", query.get("controls") === "none");
   const changes = query.get("settings");
   leave.href = FRONT_PAGE;
   leave.hash = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
@@ -104,10 +107,12 @@ async function show() {
   setCaption(title);
   if (still || title || !id || isEmbedsOnly) return;
   // `tools/stills.mjs` writes these variants.
-  const variant = views.find((view) => /messages|executor/.test(view)) ?? (setting("table") && "table");
-  const file = [id.toLowerCase(), kind === "story" ? variant : kind].filter(Boolean).join(".");
+  const variant = /messages|executor/.test(`${views}`) ? ".lanes" : "";
+  const name = id.toLowerCase();
   try {
-    const known = await (await fetch(`assets/${STILLS.posters}/${file}.json`)).json();
+    const file = await (await fetch(`assets/${STILLS.posters}/${kind === "story" ? name + variant : "challenges"}.json`)).json();
+    const known = kind === "story" ? file : file[name];
+    if (!known?.title) throw new SyntaxError();
     if (known.still) {
       const table = /disk|logs|view/.exec(setting("table"));
       views = viewsOr(known.show);
@@ -124,8 +129,15 @@ async function show() {
 }
 
 function press() {
-  if (!isStarted) pending.push(written({ type: "start" }));
-  void start();
+  if (isPressed) return void start();
+  isPressed = true;
+  deliver(written({ type: "start" }));
+  report({ type: "pressed" });
+}
+
+/** @param {unknown} data a command */
+function deliver(data) {
+  dispatchEvent(new MessageEvent("message", { data, source: window.parent }));
 }
 
 async function start() {
@@ -151,28 +163,25 @@ async function start() {
 
 /** @param {MessageEvent} event */
 function receive({ source, data }) {
-  if (source !== window.parent || data?.app !== APP) return;
+  if (source !== window.parent || data?.app !== APP || !picture.isConnected) return;
   pending.push(data);
   if (data.type === "theme") {
     theme = data.theme;
     draw();
-  } else if (/^(play|seek|step|load|act|restore)$/.test(data.type)) void start();
+  } else if (/^(prepare|start|play|seek|step|load|act|restore)$/.test(data.type)) void start();
 }
 
 const sheet = new CSSStyleSheet();
 sheet.replaceSync(POSTER_CSS);
 document.adoptedStyleSheets = [sheet];
 addEventListener("message", receive);
-addEventListener(LISTENING, () => {
-  removeEventListener("message", receive);
-  for (const data of pending.splice(0)) dispatchEvent(new MessageEvent("message", { data, source: window.parent }));
-});
+addEventListener(LISTENING, () => pending.splice(0).forEach(deliver));
 addEventListener("hashchange", () => {
   still = "";
   if (!isStarted) void show();
 });
 // An embed that was running starts again after the reload.
-addEventListener("vsr-reload", () => history.replaceState({ isStarted }, ""));
+addEventListener("vsr-reload", () => history.replaceState(picture.isConnected ? { isStarted, pending } : { isStarted }, ""));
 addEventListener("resize", draw);
 dark.addEventListener("change", draw);
 play.hidden = false;
@@ -181,16 +190,15 @@ picture.addEventListener("click", press);
 leave.addEventListener("click", openInNewTab);
 document.documentElement.classList.toggle("figure", isFigure);
 if (query.get("poster")) Object.assign(poster, { onload: draw, src: query.get("poster") });
-// With reduced motion a figure still loads, and shows the end of its range.
-if (isFigure || (query.get("autoplay") === "1" && !matchMedia("(prefers-reduced-motion: reduce)").matches)) {
-  const isSeen = (/** @type {IntersectionObserverEntry} */ entry) =>
-    entry.intersectionRatio >= AUTOPLAY_VISIBLE.share || entry.intersectionRect.height >= AUTOPLAY_VISIBLE.height;
-  const threshold = Array.from({ length: 21 }, (_, index) => index / 20);
-  new IntersectionObserver((entries) => entries.some(isSeen) && press(), { threshold }).observe(picture);
+// With reduced motion a figure still loads. The margin has no effect across origins, where the element sends `prepare`.
+if (isFigure) {
+  new IntersectionObserver((entries) => entries.at(-1)?.isIntersecting && start(), { rootMargin: "100%" }).observe(picture);
+} else if (query.get("autoplay") === "1" && !matchMedia("(prefers-reduced-motion: reduce)").matches) {
+  onSeen(picture, () => isStarted || press());
 }
-if (history.state?.isStarted) {
+if (history.state) {
+  if (history.state.isStarted) void (pending.length > 0 || isFigure ? start() : press());
   history.replaceState(null, "");
-  press();
 }
 void show();
 report({ type: "ready" });

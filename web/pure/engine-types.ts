@@ -382,7 +382,7 @@ export type CrashKind = "none"
 export type Cue = {
   /** The 1-based card number, or 0 for a line above the first card. */
   card: number,
-  /** The share URL's `table` and `ops` parameters, or its `follow` parameter. Empty for `Show: auto`. */
+  /** The share URL's `table` and `ops`, or its `follow`, or else a `picture`. Empty for `Show: auto`. */
   query: string,
 };
 
@@ -405,6 +405,8 @@ export type Decision = {
   label: string,
   compared: Compared | null,
   op: Op | null,
+  /** The sender and kind of the message that the replica refused. */
+  refused: [ReplicaId, string] | null,
   /** When it last changed. */
   tick: Tick,
   /** The number of the event in which it did, if that is retained. */
@@ -2571,6 +2573,10 @@ export type StoryDocument = {
 /** A card that replaces a [`Question`] while its conditions hold. Its text may have placeholders. */
 export type StoryOutcome = {
   formatted: Array<Formatted>,
+  /** Its `Subject:`, in place of the waiting card's. */
+  subject?: string,
+  /** Whether it says `Pause: yes`. */
+  pauses?: boolean,
   /** The 1-based line number of the card's heading. */
   line: number,
   title: string,

@@ -29,11 +29,12 @@ const TEXT_MAX = 4000;
  */
 
 /**
- * @typedef {{ type: "start" } | { type: "play" } | { type: "pause" } | { type: "seek", tick: number } | { type: "step", to: number | null }
+ * @typedef {{ type: "prepare" } | { type: "start" } | { type: "play" } | { type: "pause" } | { type: "seek", tick: number } | { type: "step", to: number | null }
  *   | { type: "load", run: string, settings?: string | null } | { type: "act", action: string } | { type: "reset" }
  *   | { type: "restore", link: string } | { type: "configure", query: string } | { type: "visible", isVisible: boolean }
  *   | { type: "theme", theme: "auto" | "light" | "dark" }} Command a message from the host page to the embed
- * @typedef {{ type: "ready" } | { type: "height", height: number, needed?: number | null } | { type: "status", status: Status, link?: string | null }
+ * @typedef {{ type: "ready" } | { type: "height", height: number, needed?: number | null } | { type: "status", status: Status, link?: string | null, isDrawing?: boolean }
+ *   | { type: "pressed" } | { type: "drawn" }
  *   | { type: "key", key: string, code: string, keyCode: number, shiftKey: boolean, altKey: boolean, ctrlKey: boolean, metaKey: boolean }
  *   | { type: "state", link: string } | { type: "refused", action: string, reason: string } | { type: "failed", reason: string }} Report a message from the embed to the host page
  */
@@ -78,6 +79,8 @@ const COMMANDS = {
 /** @type {Record<string, Record<string, Validator>>} */
 const REPORTS = {
   ready: {},
+  pressed: {},
+  drawn: {},
   height: { height: isIntegerUpTo(HEIGHT_MAX), needed: isNullOr(isIntegerUpTo(HEIGHT_MAX)) },
   status: { status: (value) => pickValidFields(value, STATUS) !== null, link: isNullOr(isStringUpTo(RUN_MAX)) },
   key: {

@@ -34,6 +34,7 @@ export const VIEW_ROUTES = /** @type {const} */ ({
   executor: { level: "executor" },
   charts: { level: "overview", charts: true },
   stories: { screen: "library", section: "stories" },
+  topics: { screen: "library", section: "topics" },
   challenges: { screen: "library", section: "challenges" },
   bug: { screen: "bugs", task: "bug" },
   fuzz: { screen: "bugs", task: "fuzz" },

@@ -36,6 +36,8 @@ export type Telling = Engine.StoryDocument & {
   packed?: string;
   /** The cards are those of `broken`, since the run has the story's rules disabled. */
   isBrokenRun?: boolean;
+  /** Its run without the script, if it shows other seeds and `link` has only its id. */
+  settings?: string;
   /** The run has the actions of this answer, whose cards replace those of `story` after the decision. */
   answered?: { story: Telling; alternative: Engine.StoryAlternative };
   /** Those actions, with their ticks. They do not count as leaving the story. */

@@ -1,5 +1,8 @@
+/** A module: its compressed file in `assets/`, and the plain one at the site's root. */
+type WasmFile = { file: string; bytes: number; integrity: string; wasm: string; wasmIntegrity: string };
 /** What the build writes into the page. Files are named as they are in `assets/`, beside the scripts. */
-declare const ENGINE: { file: string; bytes: number; integrity: string; wasmIntegrity: string; glue: string; worker: string };
+declare const ENGINE: WasmFile & { glue: string; worker: string };
+declare const PARSER: WasmFile & { glue: string };
 interface Window {
   /** The download that the boot script started. */
   earlyEngine?: Promise<import("./download.js").Download>;
@@ -17,10 +20,9 @@ declare const PACKS: string;
 /** From `tools/stills.mjs`: the folder with a poster for each built-in story, and the file with all their thumbnails. */
 declare const STILLS: { posters: string; thumbnails: string };
 
-/** From `tools/story-files.mjs`: the story files, the parser's checksum, and what a first visit needs. */
+/** From `tools/story-files.mjs`: the story files, and what a first visit needs. */
 declare const STORIES: {
-  files: Record<"library" | "challenges" | "sources" | "parser" | "parserGlue", string>;
-  integrity: string;
+  files: Record<"library" | "challenges" | "sources", string>;
   opening: import("../pure/types.js").Telling;
-  index: [name: string, title: string, shelf: string, level: import("../pure/types.js").Telling["level"], rules: string[], tags: string[]][];
+  index: [name: string, title: string, shelf: string, level: import("../pure/types.js").Telling["level"], rules: string[]][];
 };

@@ -1,24 +1,39 @@
-/** Gets the engine's bytes despite a wrong or missing file, and compiles them. This is separate from `download.js` to keep the boot script small. */
+/** Gets a module's bytes despite a wrong or missing file, and compiles them. This is separate from `download.js` to keep the boot script small. */
 
 import xz from "xz-decompress";
 import { BROWSERS } from "../pure/browsers.js";
-import { checkBrowser, downloadEngine } from "./download.js";
+import { checkBrowser, downloadModule } from "./download.js";
 import { joinStreams } from "./wasm-streams.js";
 
 /** @typedef {import("./download.js").Download} Download */
 
+/** Where the page gets its modules. */
+export let loadModule = compileModule;
+
+/** An embed shares its modules with the other embeds of its host page. @param {typeof loadModule} load */
+export function setModuleLoader(load) {
+  loadModule = load;
+}
+
 /**
  * A browser may keep a wrong response for a year, and a host may refuse `.xz` files. So each file is tried again past the cache, and the
  * uncompressed module is the last resort.
- * @param {Promise<Download> | undefined} early the download that the boot script started
+ * @param {WasmFile} module
+ * @param {Promise<Download>} [early] the download that the boot script started
  * @returns {Promise<WebAssembly.Module>} rejects with the error of the first attempt
  */
-export async function compileEngine(early) {
+export async function compileModule(module, early) {
   checkBrowser();
-  const bytes = await decompress(early ?? downloadEngine(import.meta.url)).catch((error) =>
-    decompress(downloadEngine(import.meta.url, "reload"))
-      .catch(() => downloadUncompressed("default"))
-      .catch(() => downloadUncompressed("reload"))
+  // The decoder takes one stream at a time, so any other download must be complete before it gets its turn.
+  const download = async (/** @type {RequestCache} */ cache) => {
+    const started = await downloadModule(module, import.meta.url, cache);
+    await started.verified;
+    return started;
+  };
+  const bytes = await decompress(early ?? download("force-cache")).catch((error) =>
+    decompress(download("reload"))
+      .catch(() => downloadUncompressed(module, "default"))
+      .catch(() => downloadUncompressed(module, "reload"))
       .catch(() => Promise.reject(error)),
   );
   return WebAssembly.compile(bytes).catch((cause) => {
@@ -26,7 +41,7 @@ export async function compileEngine(early) {
   });
 }
 
-/** Decompresses the engine while it downloads. @param {Promise<Download>} download */
+/** Decompresses a module while it downloads. @param {Promise<Download>} download */
 async function decompress(download) {
   const { body, verified } = await download;
   const split = new Response(new xz.XzReadableStream(body)).arrayBuffer();
@@ -36,9 +51,9 @@ async function decompress(download) {
   return joinStreams(await split);
 }
 
-/** @param {RequestCache} cache */
-async function downloadUncompressed(cache) {
-  const response = await fetch(new URL("../sim-wasm_bg.wasm", import.meta.url), { cache, integrity: ENGINE.wasmIntegrity });
+/** @param {WasmFile} module @param {RequestCache} cache */
+async function downloadUncompressed({ wasm, wasmIntegrity }, cache) {
+  const response = await fetch(new URL(`../${wasm}`, import.meta.url), { cache, integrity: wasmIntegrity });
   if (!response.ok) throw new Error(`HTTP ${response.status}`);
   return response.arrayBuffer();
 }

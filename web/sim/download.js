@@ -1,4 +1,4 @@
-/** Downloads and verifies the compressed engine. The boot script starts this before the page's own bundle has arrived. */
+/** Downloads and verifies a compressed module. The boot script starts on the engine before the page's own bundle has arrived. */
 
 import { BROWSERS } from "../pure/browsers.js";
 
@@ -14,10 +14,10 @@ const SIMD_PROBE = [0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, 1, 5, 1, 0x60, 1, 0x7b, 0];
  * An integrity fetch reports no progress, and logs an error if its frame is removed first. So it is used only over plain HTTP, which has no
  * Web Crypto.
  */
-export const canHash = crypto.subtle !== undefined;
+const canHash = crypto.subtle !== undefined;
 
 /** Rejects if Web Crypto finds another hash. @param {BufferSource} bytes @param {string} integrity */
-export async function checkHash(bytes, integrity) {
+async function checkHash(bytes, integrity) {
   if (!canHash) return;
   const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
   if (`sha256-${btoa(String.fromCharCode(...digest))}` !== integrity) throw new Error(WRONG_FILE);
@@ -35,15 +35,16 @@ export function checkBrowser() {
 }
 
 /**
- * @param {string} base the URL of any file beside the engine
+ * @param {WasmFile} module
+ * @param {string} base the URL of any file beside it
  * @param {RequestCache} cache the URL names the content, so by default any cached copy will do, whatever the host's headers
  * @param {(fraction: number) => void} onProgress
  * @returns {Promise<Download>} resolves as soon as the response begins
  */
-export async function downloadEngine(base, cache = "force-cache", onProgress = () => {}) {
+export async function downloadModule(module, base, cache = "force-cache", onProgress = () => {}) {
   checkBrowser();
-  const url = new URL(ENGINE.file, base).href;
-  const response = await fetch(url, { cache, integrity: canHash ? "" : ENGINE.integrity }).catch(async () => {
+  const url = new URL(module.file, base).href;
+  const response = await fetch(url, { cache, integrity: canHash ? "" : module.integrity }).catch(async () => {
     const exists =
       !canHash &&
       (await fetch(url).then(
@@ -54,7 +55,7 @@ export async function downloadEngine(base, cache = "force-cache", onProgress = (
   });
   if (!response.ok || !response.body) throw new Error(`The download failed with HTTP ${response.status} for ${url}.`);
   const [body, copy] = response.body.tee();
-  const verified = readBody(copy, onProgress).then((bytes) => checkHash(bytes, ENGINE.integrity));
+  const verified = readBody(copy, module.bytes, onProgress).then((bytes) => checkHash(bytes, module.integrity));
   // Suppress an unhandled rejection. The page reports the failure when it awaits `verified`.
   verified.catch(() => {});
   return { body, verified };
@@ -62,11 +63,12 @@ export async function downloadEngine(base, cache = "force-cache", onProgress = (
 
 /**
  * @param {ReadableStream<Uint8Array>} body
+ * @param {number} size
  * @param {(fraction: number) => void} onProgress
  */
-async function readBody(body, onProgress) {
+async function readBody(body, size, onProgress) {
   // Content-Length is of no use if the host compresses the file again.
-  const bytes = new Uint8Array(ENGINE.bytes);
+  const bytes = new Uint8Array(size);
   const reader = body.getReader();
   let length = 0;
   for (;;) {

@@ -6,7 +6,7 @@
  */
 
 import { CheckpointTable } from "./checkpoints.js";
-import { compileEngine } from "./compile.js";
+import { loadModule } from "./compile.js";
 import { frameExpander } from "./frames.js";
 import { Fork } from "./fork.js";
 import { Images, PlainImage } from "./image.js";
@@ -78,7 +78,7 @@ async function load() {
   delete window.earlyEngine;
   try {
     // Only another URL gets past a wrong module that the browser has cached.
-    const [module, glue] = await Promise.all([compileEngine(download), importGlue(address).catch(() => importGlue(`${address}?${Date.now()}`))]);
+    const [module, glue] = await Promise.all([loadModule(ENGINE, download), importGlue(address).catch(() => importGlue(`${address}?${Date.now()}`))]);
     return { module, ...glue };
   } catch (error) {
     await refreshCachedScripts();

@@ -24,6 +24,17 @@ export function replayPicture(run, name, scene, group = null) {
   }
 }
 
+/** @param {import("./engine.js").Glue} glue @param {import("../pure/story/card-picture.js").Plan} plan */
+export function replayCardPicture(glue, { links, tick, read }) {
+  const runs = links.map((link) => new glue.Playground(link));
+  try {
+    for (const run of runs) run.advance_ticks(tick);
+    return read(runs.map((run) => ({ ...sourceOf(run), selectGroup: (name) => run.select_group(name) })));
+  } finally {
+    for (const run of runs) run.free();
+  }
+}
+
 /** @param {Playground} run @returns {Source} */
 export function sourceOf(run) {
   return {

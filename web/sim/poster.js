@@ -6,6 +6,7 @@ import { comparisonOf } from "../pure/comparison.js";
 import { crashJob, drawCrashGrid, NO_CRASHES, withReport } from "../pure/figure/crash-grid.js";
 import { drawDistribution } from "../pure/figure/distribution.js";
 import { valueIn } from "../pure/link.js";
+import { focusOf } from "../pure/logs/brief.js";
 import { figureViews } from "../pure/share/embed-views.js";
 import { figureOf } from "../pure/share/figure.js";
 import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf } from "../pure/share/figure-poster.js";
@@ -13,24 +14,27 @@ import { detailedPictureOf } from "../pure/share/picture.js";
 import { isPicture, PICTURES, painterOf, recentScene } from "../pure/share/pictures.js";
 import { outlooksOf } from "../pure/stage/forecast.js";
 import { splitOf } from "../pure/stage/sides.js";
-import { subjectAt } from "../pure/story/playback.js";
+import { planCardPicture } from "../pure/story/card-picture.js";
+import { cueAt } from "../pure/story/playback.js";
 import { cuedTable, parseTable } from "../pure/table/choice.js";
 import { parseRange } from "../pure/timeline/range.js";
 import { withCacheFaults } from "./frames.js";
 import { packetsOf } from "./packets.js";
-import { replayPicture } from "./pictures.js";
+import { replayCardPicture, replayPicture } from "./pictures.js";
 
 /**
  * @typedef {import("./engine.js").Glue} Glue
  * @typedef {import("../pure/types.js").Playground} Playground
  * @typedef {import("../pure/share/figure-poster.js").Pane} Pane
- * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, sentence: string | null, named?: string, cued?: ReturnType<typeof cuedTable> }} Moment
+ * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, sentence: string | null, step?: import("../pure/share/figure-poster.js").Step, cue?: ReturnType<typeof cueAt>, cued?: ReturnType<typeof cuedTable>, plan?: ReturnType<typeof planCardPicture> }} Moment
  * @typedef {Moment & { glue: Glue, link: string, options: URLSearchParams, figure: import("../pure/share/figure.js").Figure }} Subject
  */
 
 /** About three hours of cluster time, which take a few seconds. */
 const TICKS_MAX = 1_000_000;
 const STORY_TICKS_MAX = 100_000;
+/** The live crash grid keeps this much room for the result of a pressed cell. */
+const CRASH_RESULT_HEIGHT = 60;
 const LOOKAHEAD_EVENTS = 10_000;
 
 /** @type {Partial<Record<import("../pure/share/embed-views.js").ViewName, (subject: Subject) => Pane[]>>} */
@@ -47,7 +51,7 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   const figure = figureOf(options);
   if (figure.error) throw new Error(figure.error);
   const size = { width: sizeIn(options, "width", POSTER_SIZE.width), height: sizeIn(options, "height", figure.hasSteps ? STEPS.height : POSTER_SIZE.height) };
-  const form = { ...size, theme: options.get("theme"), faces };
+  const form = { ...size, theme: options.get("theme"), faces, isFluid: !options.has("width") };
   if (options.has("bug")) return seedsPosterOf(failedSeeds(glue, options), form);
   const [theirs, ours] = [link, glue.default_link()].map((it) => valueIn(it, "epoch"));
   if (theirs !== null && theirs !== ours)
@@ -62,7 +66,7 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   const subject = { ...moment, glue, link, options, figure };
   return posterOf(
     drawn.flatMap((panes) => panes(subject)),
-    moment.sentence,
+    moment.step ?? null,
     form,
   );
 }
@@ -90,8 +94,10 @@ function stepOf(glue, link, story, options) {
   if (!card) throw new Error(`step must be 1 to ${story.cards.length}`);
   const ticks = cardTicks(glue, link, story);
   const cued = cuedTable(story.cues, { step: "card", told: { number: index + 1 } });
-  const named = subjectAt(story, index + 1);
-  return { tick: ticks[index], cued, named, range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
+  const cue = cueAt(story, index + 1);
+  const plan = planCardPicture(story, { link, card: index + 1, tick: ticks[index], isAtCard: true });
+  const step = { shown: card, all: [...story.cards, ...story.questions.flatMap(({ outcomes }) => outcomes)] };
+  return { step, tick: ticks[index], plan, cued, cue, range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
 }
 
 /** @param {Glue} glue @param {string} link @param {import("../pure/types.js").Telling} story @returns {number[]} without the cover */
@@ -138,12 +144,13 @@ function runsOf({ glue, link, options }) {
 
 /** @param {Subject} subject @returns {Pane[]} */
 function clusters(subject) {
-  const { glue, tick, options, figure, sentence, named = "" } = subject;
+  const { glue, tick, options, figure, sentence, cue } = subject;
   const { links, names } = runsOf(subject);
+  if (subject.plan && !names) return [replayCardPicture(glue, subject.plan)];
   return links.map((each, index) =>
     withRun(glue, each, tick, (run) => {
       const frame = frameOf(run, options);
-      const still = figure.draw(frame, packetsOf(run.packets(), frame.groups), tick, named + (sentence ?? ""));
+      const still = figure.draw(frame, packetsOf(run.packets(), frame.groups), tick, sentence ?? "", cue);
       if (splitOf(still)) still.outlooks = outlooksOf(frame, { sides: predictSides(run) });
       /** @type {Pane["draw"]} */
       const draw = ({ width, height, look }) => detailedPictureOf(frame, still, { width, height, look, isClear: true });
@@ -167,7 +174,7 @@ function picture(view, subject) {
   const { links, names } = runsOf(subject);
   // A share URL names only a moment, whose picture is of what led up to it.
   const isMoment = range.from === tick && !Number.isFinite(range.to);
-  const scene = { ...(isMoment ? recentScene(view, tick) : { tick, range }), choice: parseTable(options) ?? cued };
+  const scene = { ...(isMoment ? recentScene(view, tick) : { tick, range }), choice: parseTable(options) ?? cued, focus: focusOf(subject.cue) };
   const shown = isMoment && parseRange(options.get("range"));
   if (shown && shown.from <= tick && shown.to <= TICKS_MAX) scene.range = shown;
   const runs = links.map((link) => replayPicture(new glue.Playground(link), view, scene, options.get("group")));
@@ -193,7 +200,7 @@ function crashes({ glue, link, range }) {
   runJob(glue, crashJob(link, range), (report) => {
     found = withReport(found, report);
   });
-  return [{ draw: (form) => drawCrashGrid(found, form).markup }];
+  return [{ draw: (form) => drawCrashGrid(found, { ...form, height: form.height - CRASH_RESULT_HEIGHT }).markup }];
 }
 
 /** @param {Glue} glue @param {URLSearchParams} options @returns {boolean[]} which seeds fail with the planted bug */

@@ -3,8 +3,9 @@
  * custom stories need the parser, which is a second wasm module.
  */
 
-import { STORY_BYTES_MAX } from "../pure/story/url.js";
-import { canHash, checkHash } from "./download.js";
+import { isTitled } from "../pure/story/playback.js";
+import { STORY_BYTES_MAX, splitStory, unpackStory } from "../pure/story/url.js";
+import { loadModule } from "./compile.js";
 
 /** @typedef {import("../pure/types.js").Telling} Telling */
 
@@ -17,14 +18,16 @@ export class StoryLoadError extends Error {}
 const downloads = new Map();
 /** The built-in stories that have been downloaded in full. @type {Map<string | null, Telling>} */
 const loaded = new Map([[STORIES.opening.name, STORIES.opening]]);
+/** Custom stories that the build has parsed, by their Markdown. @type {Map<string, Telling>} */
+export const preparsed = new Map();
 let parserAttempts = 0;
 
 export const OPENING = STORIES.opening;
 
 /** The URLs of built-in stories differ only in the story's name. */
-const INDEX = STORIES.index.map(([name, title, shelf, level, rules, tags]) => {
+const INDEX = STORIES.index.map(([name, title, shelf, level, rules]) => {
   const link = OPENING.link.replace(/story=[^&]+/, `story=${name}`);
-  return { name, title, shelf, level, rules, tags, link };
+  return { name, title, shelf, level, rules, tags: [], link };
 });
 
 /** @returns {import("../pure/types.js").StoryEntry[]} every built-in story, in full where it has been loaded */
@@ -44,14 +47,14 @@ export async function builtInStory(name) {
 /** @returns {Promise<Telling[]>} every built-in story */
 export async function storyLibrary() {
   /** @type {Telling[]} */
-  const stories = await download("the stories", STORIES.files.library, (response) => response.json());
+  const stories = await download("the stories", STORIES.files.library);
   for (const story of stories) if (!loaded.has(story.name)) loaded.set(story.name, story);
   return stories;
 }
 
 /** @returns {Promise<Telling[]>} every built-in challenge, easiest first */
 export function builtInChallenges() {
-  return download("the challenges", STORIES.files.challenges, (response) => response.json());
+  return download("the challenges", STORIES.files.challenges);
 }
 
 /**
@@ -59,7 +62,7 @@ export function builtInChallenges() {
  * @returns {Promise<string>}
  */
 export async function builtInMarkdown(name) {
-  return (await download("the story's Markdown", STORIES.files.sources, (response) => response.json()))[name];
+  return (await download("the story's Markdown", STORIES.files.sources))[name];
 }
 
 /**
@@ -67,6 +70,8 @@ export async function builtInMarkdown(name) {
  * @returns {Promise<Telling>} rejects with a message for the user if the text is not a story
  */
 export async function parseStory(markdown) {
+  const known = preparsed.get(markdown);
+  if (known) return structuredClone(known);
   // Truncate first, since wasm memory never shrinks. One character over the limit is still rejected.
   return { ...(await callParser("read_story", markdown.slice(0, STORY_BYTES_MAX + 1))), name: null, words: markdown };
 }
@@ -91,31 +96,36 @@ export async function callParser(name, ...args) {
   } catch (cause) {
     if (!(cause instanceof WebAssembly.RuntimeError || cause instanceof RangeError)) throw cause;
     // An instance must not be called again after a trap.
-    downloads.delete(STORIES.files.parser);
+    downloads.delete(PARSER.file);
     throw new Error("The story parser crashed on this text. This is a bug in the playground.", { cause });
   }
 }
 
 /**
- * Prefetches the story or parser that a URL needs while the engine is still downloading. Errors are reported when the URL is opened.
- * @param {string} link
+ * Prefetches the story or parser that a URL or Markdown needs while the engine is still downloading. Errors are reported when it is opened.
+ * @param {string} text
  */
-export function prefetchStory(link) {
-  const pending = link.includes("&text=") ? loadParser() : builtInStory(/\bstory=(\w+)/.exec(link)?.[1] ?? null);
-  pending.catch(() => {});
+export function prefetchStory(text) {
+  const prefetch = async () => {
+    const { packed } = splitStory(text);
+    const markdown = packed ? await unpackStory(packed) : isTitled(text) && text;
+    if (!markdown) await builtInStory(/\bstory=([\w-]+)/.exec(text)?.[1] ?? null);
+    else if (!preparsed.has(markdown)) await loadParser();
+  };
+  prefetch().catch(() => {});
 }
 
 function loadParser() {
-  const instantiate = async (/** @type {Response} */ response) => {
-    const bytes = await response.arrayBuffer();
-    await checkHash(bytes, STORIES.integrity);
+  const importGlue = () => {
     // Browsers keep a failed import, and the glue keeps its instance, so each attempt needs its own URL.
-    const url = `${urlOf(STORIES.files.parserGlue)}?${parserAttempts++}`;
-    const glue = await import(url);
-    await glue.default({ module_or_path: bytes });
-    return glue;
+    const url = `${urlOf(PARSER.glue)}?${parserAttempts++}`;
+    return import(url);
   };
-  return download("the story parser", STORIES.files.parser, instantiate, canHash ? "" : STORIES.integrity);
+  return loadOnce("the story parser", PARSER.file, async () => {
+    const [module, glue] = await Promise.all([loadModule(PARSER), importGlue().catch(importGlue)]);
+    await glue.default({ module_or_path: module });
+    return glue;
+  });
 }
 
 /** @param {string} file */
@@ -123,28 +133,29 @@ function urlOf(file) {
   return new URL(file, import.meta.url).href;
 }
 
-/**
- * @template T
- * @param {string} name for the error message
- * @param {string} file
- * @param {(response: Response) => Promise<T>} read
- * @param {string} integrity
- * @returns {Promise<T>}
- */
-function download(name, file, read, integrity = "") {
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
-  const attempt = (/** @type {RequestCache} */ cache) =>
-    fetch(urlOf(file), { cache, integrity, signal }).then((response) => (response.ok ? read(response) : Promise.reject(new Error(`HTTP ${response.status}`))));
+/** @param {string} name for the error message @param {string} file of JSON */
+function download(name, file) {
+  const attempt = async (/** @type {RequestCache} */ cache) => {
+    const response = await fetch(urlOf(file), { cache, signal: AbortSignal.timeout(TIMEOUT_MS) });
+    if (!response.ok) throw new Error(`HTTP ${response.status}`);
+    return response.json();
+  };
+  // The browser may have cached a wrong response.
+  return loadOnce(name, file, () => attempt("default").catch(() => attempt("reload")));
+}
+
+/** @param {string} name for the error message @param {string} file @param {() => Promise<any>} load */
+function loadOnce(name, file, load) {
   const pending =
     downloads.get(file) ??
-    attempt("default")
-      // The browser may have cached a wrong response.
-      .catch(() => attempt("reload"))
-      .catch(async (cause) => {
-        await globalThis.recoverFromRedeploy?.();
-        downloads.delete(file);
-        throw new StoryLoadError(`Could not load ${name}. Check your connection and try again, or reload the page.`, { cause });
-      });
+    new Promise((resolve, reject) => {
+      AbortSignal.timeout(TIMEOUT_MS).addEventListener("abort", reject);
+      load().then(resolve, reject);
+    }).catch(async (cause) => {
+      await globalThis.recoverFromRedeploy?.();
+      downloads.delete(file);
+      throw new StoryLoadError(`Could not load ${name}. Check your connection and try again, or reload the page.`, { cause });
+    });
   downloads.set(file, pending);
   return pending;
 }

@@ -1,6 +1,6 @@
 /**
- * A reversible filter that makes the engine compress about 8% better. It moves the indexes of locals, memory offsets and the
- * addresses of data into streams of their own, so that code which differs only in them repeats exactly.
+ * A reversible filter that makes the engine compress about 8% better. It moves the indexes of locals, memory offsets, the
+ * addresses of data and branch depths into streams of their own, so that code which differs only in them repeats exactly.
  *
  * It need not decode every instruction: both directions follow the same bytes, so an operand mistaken for an opcode costs only size.
  *
@@ -8,9 +8,9 @@
  * each stream), then the streams. After each `i32.const`, an added byte names the stream of its operand.
  */
 
-const [MAIN, LOCALS, OFFSETS, ADDRESSES] = [0, 1, 2, 3];
+const [MAIN, LOCALS, OFFSETS, ADDRESSES, BRANCHES] = [0, 1, 2, 3, 4];
 const [I32_CONST, I32_ADD] = [0x41, 0x6a];
-const HEADER_BYTES = 28;
+const HEADER_BYTES = 32;
 const CODE_SECTION = 10;
 
 /** For each opcode, the stream of each of its LEB128 operands. */
@@ -18,8 +18,10 @@ const OPERANDS = Array.from({ length: 256 }, (_, opcode) => {
   if (opcode >= 0x20 && opcode <= 0x22) return [LOCALS];
   // A load or store has an alignment and an offset.
   if (opcode >= 0x28 && opcode <= 0x3e) return [MAIN, OFFSETS];
-  // br, br_if, call and i64.const
-  return [0x0c, 0x0d, 0x10, 0x42].includes(opcode) ? [MAIN] : [];
+  // br and br_if
+  if (opcode === 0x0c || opcode === 0x0d) return [BRANCHES];
+  // call and i64.const
+  return [0x10, 0x42].includes(opcode) ? [MAIN] : [];
 });
 
 /**
@@ -29,7 +31,7 @@ const OPERANDS = Array.from({ length: 256 }, (_, opcode) => {
 export function splitStreams(module) {
   const [start, end] = codeSection(module);
   /** @type {number[][]} */
-  const streams = [[], [], [], []];
+  const streams = [[], [], [], [], []];
   const visit = (/** @type {number} */ at, /** @type {number} */ stream) => {
     streams[stream].push(module[at]);
     return module[at];
@@ -58,7 +60,8 @@ export function joinStreams(buffer) {
   const header = new DataView(buffer);
   const field = (/** @type {number} */ index) => header.getUint32(4 * index, true);
   const split = new Uint8Array(buffer, HEADER_BYTES);
-  const next = [0, field(3), field(3) + field(4), field(3) + field(4) + field(5)];
+  const next = [0];
+  for (let stream = MAIN; stream < BRANCHES; stream++) next.push(next[stream] + field(3 + stream));
   const module = new Uint8Array(field(0));
   const visit = (/** @type {number} */ at, /** @type {number} */ stream) => {
     module[at] = split[next[stream]++];

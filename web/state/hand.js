@@ -4,6 +4,7 @@
  */
 
 import { actsAfter, actsUpTo, comparePositions, positionText, tickOf } from "../pure/link.js";
+import { isWalkthrough, questionAt } from "../pure/story/outcomes.js";
 import { EngineTrap } from "../sim/engine.js";
 import { branchWith, changeBranch, forkBranch } from "./branches.js";
 import { guarded, messageOf } from "./errors.js";
@@ -74,9 +75,12 @@ export class Hand {
     const { isCalm } = this.#store.state.preferences;
     const { isPlaying } = this.#store.state.playback;
     const startsAttempt = caption?.step === "challenge" && actsUpTo(branch.acts, isPast ? shown.tick : Number.POSITIVE_INFINITY).length === 0;
-    const resumes = !isCalm && (startsAttempt || caption?.step === "card" || caption?.step === "end");
-    // A challenge judges and undoes whole ticks.
-    const staysOpen = mayShareTick && !isPlaying && !resumes && caption?.step !== "challenge";
+    const isHeld = caption?.step === "card" || caption?.step === "end" || caption?.told.isHeld;
+    const resumes = !isCalm && (startsAttempt || isHeld);
+    const question = branch.telling && caption ? questionAt(branch.telling, caption.told.number) : undefined;
+    // A challenge judges and undoes whole ticks, and each step of a walkthrough needs a tick to go back to.
+    const needsWholeTick = caption?.step === "challenge" || isWalkthrough(question);
+    const staysOpen = mayShareTick && !isPlaying && !resumes && !needsWholeTick;
     let refusal = "";
     guarded(this.#store, () => {
       /** @type {import("../pure/types.js").Acted[]} */

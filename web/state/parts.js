@@ -8,6 +8,7 @@ import { Jobs } from "./analysis/jobs.js";
 import { announceStatus } from "./announcer.js";
 import { Beside } from "./beside.js";
 import { Copies } from "./copies.js";
+import { Course } from "./course/course.js";
 import { Forecaster } from "./forecaster.js";
 import { Hand } from "./hand.js";
 import { Places } from "./navigation/places.js";
@@ -54,6 +55,7 @@ export function makeParts(clock = null) {
   const makeOthers = () => makeParts(player);
   const beside = new Beside(store, time, copies, makeOthers);
   const places = new Places({ store, opener, now, audience });
+  const course = new Course(store, audience, places);
   const jobs = new Jobs(store);
-  return { app: { store, opener, time, hand, tools, now, copies, audience, beside, places, jobs }, travel, recorder, forecaster };
+  return { app: { store, opener, time, hand, tools, now, copies, audience, beside, places, course, jobs }, travel, recorder, forecaster };
 }

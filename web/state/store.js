@@ -1,5 +1,6 @@
 /** The page's state, as one slice for each owner, and the questions that span several slices. */
 
+import { isPictureCue, pictureCueAt, showCueAt } from "../pure/story/picture-cue.js";
 import { AUTOMATIC, cuedTable, isNarrating, tableCues } from "../pure/table/choice.js";
 import { linkOf } from "./branches.js";
 import { JobsSlice } from "./slices/jobs.js";
@@ -145,9 +146,26 @@ export function tableChoice(state) {
  */
 export function showsTable(state, isSteady) {
   const { caption } = state.story;
-  const cues = caption ? tableCues(branchOf(state)?.telling?.cues) : [];
+  const story = branchOf(state)?.telling;
+  const cues = caption ? tableCues(story?.cues) : [];
+  // A decision leaves room for one picture, and a tool needs the cluster.
+  if (caption && story?.alternatives?.length) return !state.selection.tool && (state.selection.table ?? cuedTable(story.cues, caption)) !== null;
   const isCued = cues.some(({ card }) => isSteady || (caption && isNarrating(caption) && card <= caption.told.number));
-  return state.selection.table !== null || isCued;
+  const latest = caption && showCueAt(story?.cues, caption.told.number);
+  return state.selection.table !== null || (isCued && !(latest && isPictureCue(latest)));
+}
+
+/**
+ * The cluster returns for whatever needs it: a fault tool, an open timeline, or a run that has left the cards.
+ * @param {State} state
+ * @returns {boolean} whether a story's `Show:` line puts its tasks or several runs in the cluster's place
+ */
+export function showsCardPicture(state) {
+  const { story, selection, route, playback } = state;
+  const { caption } = story;
+  if (!caption || !["card", "way", "end"].includes(caption.step)) return false;
+  if (selection.tool || route.level !== "overview" || playback.figure?.hasSteps === false) return false;
+  return pictureCueAt(branchOf(state)?.telling, caption.told.number) !== null;
 }
 
 /** @param {State} state @returns {boolean} whether to offer a choice of replication groups */

@@ -7,6 +7,7 @@ import { isClient, nodeNames, sideOf, splitOf } from "../pure/stage/sides.js";
 import { useOn } from "../pure/stage/tools.js";
 import { clusterOf } from "../pure/share/still.js";
 import { clogTicksFor } from "../pure/speed.js";
+import { askedAction, isWalkthrough, questionAt } from "../pure/story/outcomes.js";
 import { branchOf } from "./store.js";
 
 /**
@@ -60,21 +61,44 @@ export class Tools {
 
   /** @param {Tool["name"]} name @param {ReplicaFault | undefined} fault @param {import("../pure/types.js").Frame} frame @returns {Tool} */
   #create(name, fault, frame) {
+    const askedTicks = this.#asked(/clog\.[^.]+\.(\d+)(?:_|$)/);
     if (fault?.needs === "link")
       return {
         kind: "link",
         name,
         from: null,
         isOneWay: false,
-        clogTicks: clogTicksFor({ ...this.#store.state.playback, frame: this.#store.state.run.frame }),
+        clogTicks: Number(askedTicks ?? clogTicksFor({ ...this.#store.state.playback, frame })),
       };
     if (fault) return { kind: "replica", name, fault };
     const { target: selection } = this.#store.state.selection;
     const current = this.arrange(splitOf(clusterOf(frame)));
     const selected = selection.kind === "replicas" ? selection.ids.map(String) : [];
     const others = current?.sides.slice(0, -1) ?? [selected];
-    const last = [...nodeNames(frame.replica_count), ...(current?.sides.flat().filter(isClient) ?? [])].filter((node) => !others.flat().includes(node));
+    // The reader then has to pick only the first side of the partition that a story asks for.
+    const askedClients = this.#asked(/cut\.[c\d]+-([c\d]+)/)?.match(/c\d/g) ?? [];
+    const clients = new Set([...(current?.sides.flat().filter(isClient) ?? []), ...askedClients]);
+    const last = [...nodeNames(frame.replica_count), ...clients].filter((node) => !others.flat().includes(node));
     return { kind: "partition", name: "partition", draft: { sides: [...others, last], flow: current?.flow ?? "both", isDraft: true } };
+  }
+
+  /** @returns {string | undefined} the tool to press next: the one that a walkthrough asks for, or else Heal */
+  get suggested() {
+    const { state } = this.#store;
+    const [story, told] = [branchOf(state)?.telling, state.story.caption?.told];
+    const isGuided = Boolean(told?.isWaiting || told?.outcome?.pauses || told?.outcome?.subject);
+    if (story && told && isGuided && isWalkthrough(questionAt(story, told.number))) {
+      // Earlier actions of the button only prepare for its last one.
+      const verb = this.#asked(/([a-z-]+)[^_]*$/);
+      return verb === "cut" ? "partition" : verb;
+    }
+    return this.faults.some(({ control }) => control !== "heal") ? "heal" : undefined;
+  }
+
+  /** @param {RegExp} pattern @returns {string | undefined} its group, in the action that a story's card asks for */
+  #asked(pattern) {
+    const { state } = this.#store;
+    return askedAction(branchOf(state)?.telling, state.story.caption?.told)?.match(pattern)?.[1];
   }
 
   /** @param {Split | null} split @returns {Split | null} the partition, with its sides in the order that the user chose */

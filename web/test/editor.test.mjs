@@ -232,7 +232,7 @@ test("completions depend on the place in the line", () => {
     ["Goal: l"],
     ["Sh", "Show: "],
     ["fo", "Follow: "],
-    ["Show: ", "logs", "view change", "disk", "auto", "op ", "ops "],
+    ["Show: ", "logs", "view change", "disk", "auto", "tasks", "seed ", "cluster", "op ", "ops "],
     ["**Show:** view c", "view change"],
     ["Show: view change 2, o", "op ", "ops "],
     ["Show: what the d"],

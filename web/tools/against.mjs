@@ -1,10 +1,11 @@
 /**
- * Times the engine in `dist/` and that of another built site in Chromium, in alternation. `cargo xtask bench --against` calls it.
+ * Times the engine and figures in `dist/` and those of another built site in Chromium, in alternation. `cargo xtask bench --against` calls it.
  *
  * Usage: node web/tools/against.mjs OTHER_SITE "CASE RUN..."...
  */
 
 import { openSite } from "../e2e/harness.mjs";
+import { compareLoading } from "./figures/loading.mjs";
 import { serve } from "./server.mjs";
 
 const ROUNDS = 7;
@@ -35,6 +36,7 @@ for (const [name = "", ...links] of cases.map((line) => line.split(" "))) {
 }
 await site.close();
 await server.close();
+await compareLoading(root);
 
 /**
  * @param {string} url a site's base URL

@@ -14,6 +14,7 @@ import { measureCards, printCards } from "./cards/bench.mjs";
 import { measureCauses } from "./causes.mjs";
 import { advance } from "./facade.mjs";
 import { measureArticles, printArticles } from "./figures/bench.mjs";
+import { measureLoading, printLoading } from "./figures/loading.mjs";
 import { measureFrames } from "./frames.mjs";
 import { measureMainThread } from "./main-thread.mjs";
 import { measureSeeks } from "./seeks.mjs";
@@ -59,10 +60,11 @@ const searches = await measureSearch(site);
 const visits = await measureVisit(site);
 await site.close();
 const articles = await measureArticles();
+const loading = await measureLoading();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...cards, ...Object.values(timeline).flat(), ...searches, ...visits, ...articles, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...cards, ...Object.values(timeline).flat(), ...searches, ...visits, ...articles, ...loading, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -94,6 +96,7 @@ if (isJson) {
     console.log(`${visit.padEnd(28)} ${contentMs.toFixed(0).padStart(12)} ${shownMs.toFixed(0).padStart(12)} ${movingMs.toFixed(0).padStart(10)} ${grouped(gzipBytes).padStart(10)} ${grouped(gzipBytes - fontBytes).padStart(13)}`);
   }
   printArticles(articles);
+  printLoading(loading);
   console.log(`\n${"transfer".padEnd(24)} ${"bytes".padStart(12)} ${"gzip".padStart(12)}`);
   for (const entry of sizes) {
     const figures = [entry.bytes, entry.gzipBytes].map((figure) => grouped(figure).padStart(12));

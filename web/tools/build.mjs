@@ -14,10 +14,11 @@ import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FACES } from "../pure/fonts.js";
 import { tableCues } from "../pure/table/choice.js";
-import { ASSETS, bundleOne, integrityOf, readSource, writeAsset, writePage } from "./site/assets.mjs";
+import { ASSETS, bundleOne, readSource, writeAsset, writePage } from "./site/assets.mjs";
 import { excerptsOf, sourceLines } from "./site/excerpts.mjs";
-import { bundleApp } from "./bundle.mjs";
-import { writeArticles } from "./figures/article.mjs";
+import { bundlePosterScript } from "./site/poster-script.mjs";
+import { bundleApp, bundleEmbed } from "./bundle.mjs";
+import { articleStories, writeArticles } from "./figures/article.mjs";
 import { withFirstPaint } from "./first-paint.mjs";
 import { escapeHtml } from "./manual/markdown.mjs";
 import { writeManual } from "./manual/build.mjs";
@@ -26,7 +27,7 @@ import { bugLines, sourceUrl } from "./source-url.mjs";
 import { writeStills } from "./stills.mjs";
 import { builtInStories, storyParser, writeStoryFiles } from "./story-files.mjs";
 import { bytesOf } from "./wat.mjs";
-import { compress } from "./xz.mjs";
+import { compressModule } from "./xz.mjs";
 
 const [given, ...flags] = process.argv.slice(2);
 if (given === undefined || flags.some((flag) => flag !== "--quick" && flag !== "--debug")) {
@@ -42,11 +43,11 @@ const script = async (name, entry, options) => writeAsset(folder, name, await bu
 const constants = (values) => Object.fromEntries(Object.entries(values).map(([name, value]) => [name, JSON.stringify(value)]));
 const base64Of = async (/** @type {string} */ name) => Buffer.from(await bytesOf(name)).toString("base64");
 
-const wasm = await readFile(join(folder, "sim-wasm_bg.wasm"));
-const xz = await compress(wasm, join(web, "../dist", ASSETS), flags.length > 0);
+const writeEngine = await compressModule(folder, "sim-wasm_bg.wasm", flags.length > 0);
+const writeParser = await compressModule(folder, "story-wasm_bg.wasm", flags.length > 0);
 await rm(join(folder, ASSETS), { recursive: true, force: true });
 await mkdir(join(folder, "fonts"), { recursive: true });
-const fixed = ["favicon.svg", "404.html", "_headers", "THIRD-PARTY-NOTICES.txt", "../LICENSE", "embed/embed.d.ts", "embed/embeds-only.html"];
+const fixed = ["favicon.svg", "404.html", "_headers", "THIRD-PARTY-NOTICES.txt", "../LICENSE", "embed/embed.d.ts", "embed/embeds-only.html", "embed/shared.html"];
 for (const file of fixed) await copyFile(join(web, file), join(folder, basename(file)));
 for (const { family, file } of FACES) {
   await copyFile(join(web, "node_modules/@fontsource", family.toLowerCase().replaceAll(" ", "-"), "files", file), join(folder, "fonts", file));
@@ -61,29 +62,34 @@ const glue = await script("sim-glue.js", join(folder, "sim-wasm.js"), {
   define: { "import.meta.url": "undefined" },
 });
 const ENGINE = {
-  file: await writeAsset(folder, "sim-wasm_bg.wasm.xz", xz),
-  bytes: xz.length,
-  integrity: integrityOf(xz),
-  wasmIntegrity: integrityOf(wasm),
+  ...(await writeEngine()),
   glue,
   worker: await script("sim-worker.js", "sim/worker.js", { format: "esm" }),
 };
+const parserGlue = await writeAsset(folder, "story-wasm.js", await readFile(join(folder, "story-wasm.js")));
+const PARSER = { ...(await writeParser()), glue: parserGlue };
 const STORIES = await writeStoryFiles(folder);
 const STILLS = await writeStills(folder);
 const [SUMS, PACKS] = [await base64Of("sim/sums.wat"), await base64Of("sim/packs.wat")];
 // esbuild inlines a string into the one chunk that reads it, but would put an object into the first download.
 const EXCERPTS = JSON.stringify(await excerptsOf(await sourceLines(folder)));
-const define = constants({ ENGINE, STORIES, STILLS, SUMS, PACKS, EXCERPTS, BUG_LINES: bugLines(join(web, "..")) });
-const { app, embed, embedChunks } = await bundleApp(join(folder, ASSETS), { isRelease, define });
+const parser = await storyParser(folder);
+const ARTICLE_STORIES = JSON.stringify((await articleStories()).map(parser.read));
+const define = constants({ ENGINE, PARSER, STORIES, STILLS, SUMS, PACKS, EXCERPTS, ARTICLE_STORIES, BUG_LINES: bugLines(join(web, "..")) });
+const app = await bundleApp(join(folder, ASSETS), { isRelease, define });
+const embed = await bundleEmbed(join(folder, ASSETS), { isRelease, define });
 const style = await writeAsset(folder, "style.css", await readSource("style.css"));
 const boot = await script("boot.js", "browser/boot.js", { define: constants({ ENGINE }) });
 // The poster's style is inlined, to save an unpressed embed a request.
-const still = await script("embed-still.js", "embed/still.js", {
-  define: constants({ POSTER_CSS: await bundleOne("embed/embed.css"), STILLS, EMBED_FILES: { app: embed, style } }),
+const posterConstants = constants({
+  POSTER_CSS: await bundleOne("embed/embed.css"),
+  "STILLS.posters": STILLS.posters,
+  EMBED_FILES: { app: embed.main, style },
 });
+const still = await writeAsset(folder, "embed-still.js", await bundlePosterScript(posterConstants, isRelease));
 
 // By these the element tells run settings from a framework's own attributes.
-const linkKeys = [...(await storyParser(folder)).tables.url_keys.filter((key) => key !== "v"), "challenge"];
+const linkKeys = [...parser.tables.url_keys.filter((key) => key !== "v"), "challenge"];
 const tableStories = (await builtInStories(folder)).filter(({ cues }) => tableCues(cues).length > 0).map(({ name }) => name);
 const elementConstants = constants({ LINK_KEYS: linkKeys.sort().join(" "), TABLE_STORIES: tableStories.join(" ") });
 await writeFile(join(folder, "embed.js"), await bundleOne("embed/element.js", { minify: isRelease, define: elementConstants }));
@@ -91,14 +97,14 @@ await writeFile(join(folder, "embed.js"), await bundleOne("embed/element.js", { 
 // The source URL names the commit. In a script, it would rename every chunk with each push.
 const withSource = (/** @type {string} */ html) => html.replace('data-source=""', () => `data-source="${escapeHtml(sourceUrl(process.env, join(web, "..")) ?? "")}"`);
 const front = await withFirstPaint(folder, withSource(await readSource("index.html")));
-await writePage(folder, "index.html", front, { "./boot.js": boot, "./style.css": style, "./app.js": app, "./sim-glue.js": glue });
+await writePage(folder, "index.html", front, { "./boot.js": boot, "./style.css": style, "./app.js": app.main, "./sim-glue.js": glue });
 await writePage(folder, "embed.html", withSource(await readSource("embed/embed.html")), { "./embed-still.js": still });
 await writePreviews(folder, { "forward.js": await script("forward.js", "browser/forward.js"), "style.css": style });
 await writeArticles(folder);
 await writeManual(folder);
 
 // The npm command and the release make the copy for embeds only from this list.
-const { library, challenges, parser, parserGlue } = STORIES.files;
-const assets = [still, style, ENGINE.file, glue, ENGINE.worker, library, challenges, parser, parserGlue, ...embedChunks];
-const embedFiles = ["embed.js", "embed.html", "LICENSE", "THIRD-PARTY-NOTICES.txt", ...FACES.map(({ file }) => `fonts/${file}`)];
+const { library, challenges } = STORIES.files;
+const assets = [still, style, ENGINE.file, glue, ENGINE.worker, library, challenges, PARSER.file, parserGlue, ...embed.chunks];
+const embedFiles = ["embed.js", "embed.html", "shared.html", "LICENSE", "THIRD-PARTY-NOTICES.txt", ...FACES.map(({ file }) => `fonts/${file}`)];
 await writeFile(join(folder, "embed-files.json"), JSON.stringify([...embedFiles, ...assets.map((name) => `${ASSETS}/${name}`)]));

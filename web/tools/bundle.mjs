@@ -1,16 +1,31 @@
-/** Bundles the page into one chunk, plus an `app-NAME-HASH.js` chunk for each dynamic `import()`. */
+/** Bundles the page and the embed. Each is one main chunk, plus chunks for its dynamic imports. */
 
+import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
+/** @import { Plugin } from "esbuild" */
+/** @typedef {{ isRelease: boolean, define: Record<string, string> }} Options */
+
 const web = fileURLToPath(new URL("../", import.meta.url));
-/** The entry point of `embed.html`, which the full page never loads. */
-const EMBED = "./panels/embed/embed.js";
-/** The chunks that only the full page loads. The copy for embeds only has neither them, nor what they alone import. */
+/** Lazy modules that an embed never loads. */
 const PAGE_ONLY =
   /(free-play\/free-play|editor\/editor(-screen)?|share\/(share-dialog|clip|figure-maker)|timeline\/list|bugs\/(find-bugs|probability-strip)|(learn|presenter|settings|faults)\/[\w-]+|details\/runs|shell\/(earlier|help-dialog)|panel-query)\.js$/;
+
+/**
+ * An embed's lazy modules share a few chunks, so that a figure needs few requests and the copy for embeds only has few
+ * files. A module goes to the first chunk that matches, or else to `views`.
+ */
+const EMBED_CHUNKS = {
+  code: /history\/code\.js$/,
+  story: /(challenge\/open|stage\/(quorums|pair)|data\/send|logs\/logs|story\/[\w-]+)\.js$/,
+  figures: /figure-views\.js$/,
+  messages: /timeline\/messages\.js$/,
+  tasks: /timeline\/tasks\.js$/,
+};
+const EMBED_MAIN = 'import "./app.js"; import "./panels/embed/embed.js";';
 
 /** Small modules of the timeline, each of which would be a chunk. They share one if all their users import them all. */
 const LANE_PARTS = [
@@ -19,7 +34,7 @@ const LANE_PARTS = [
   "state/scale",
   "state/strip",
 ];
-const LANE_USERS = /^panels.(bugs|details|editor|embed|free-play|logs|presenter|share|timeline|stage.pair)\b/;
+const LANE_USERS = /^panels.(bugs|details|editor|free-play|logs|presenter|share|timeline|stage.pair)\b/;
 
 /** @param {string} path of a lazy entry point */
 function importsOf(path) {
@@ -30,13 +45,13 @@ function importsOf(path) {
 /**
  * esbuild makes one chunk per set of entry points that share a module, which would scatter the first download over dozens of
  * files. Making every lazy entry point import the whole app keeps it in one. Default exports are not forwarded.
- * @type {import("esbuild").Plugin}
+ * @type {Plugin}
  */
 const oneMainChunk = {
   name: "one-main-chunk",
   setup(plugin) {
     plugin.onResolve({ filter: /^\./ }, ({ kind, path, resolveDir }) =>
-      kind === "dynamic-import" || (kind === "entry-point" && path === EMBED) ? { namespace: "lazy", path: relative(web, resolve(resolveDir, path)) } : null,
+      kind === "dynamic-import" ? { namespace: "lazy", path: relative(web, resolve(resolveDir, path)) } : null,
     );
     plugin.onLoad({ filter: /./, namespace: "lazy" }, ({ path }) => ({
       contents: `${importsOf(path)} export * from ${JSON.stringify(`./${path}`)};`,
@@ -46,24 +61,69 @@ const oneMainChunk = {
 };
 
 /**
- * Chunks lie beside each other, so that `import.meta.url` resolves alike in all of them.
- * @param {string} folder
- * @param {{ isRelease: boolean, define: Record<string, string> }} options
- * @returns {Promise<{ app: string, embed: string, embedChunks: string[] }>} the names of the entry points, and of all chunks that an embed can load
+ * Redirects each dynamic import to a module that exports everything in its chunk.
+ * @param {Set<string>} lazy the paths of the lazy modules. Those that the build meets are added
+ * @returns {Plugin}
  */
-export async function bundleApp(folder, { isRelease, define }) {
-  const { outputFiles, metafile } = await build({
+function fewChunks(lazy) {
+  const chunkOf = (/** @type {string} */ path) => Object.entries(EMBED_CHUNKS).find(([, test]) => test.test(path))?.[0] ?? "views";
+  return {
+    name: "few-chunks",
+    setup(plugin) {
+      plugin.onResolve({ filter: /^\./ }, ({ kind, path, resolveDir }) => {
+        if (kind === "entry-point") return { namespace: "chunk", path: "main" };
+        if (kind !== "dynamic-import") return null;
+        const module = relative(web, resolve(resolveDir, path)).replaceAll("\\", "/");
+        if (PAGE_ONLY.test(module)) return { external: true };
+        lazy.add(module);
+        return { namespace: "chunk", path: chunkOf(module) };
+      });
+      plugin.onLoad({ filter: /./, namespace: "chunk" }, ({ path }) => {
+        const modules = [...lazy].filter((module) => chunkOf(module) === path).sort();
+        checkExports(modules);
+        return { contents: EMBED_MAIN + modules.map((module) => `export * from "./${module}";`).join(""), resolveDir: web };
+      });
+    },
+  };
+}
+
+/** `export *` silently omits a name that two modules export. @param {string[]} modules of one chunk */
+function checkExports(modules) {
+  const exported = /(?<=^export (?:class|const|(?:async )?function) )\w+/gm;
+  const names = modules.flatMap((module) => readFileSync(join(web, module), "utf8").match(exported) ?? []);
+  const clash = names.find((name, index) => names.indexOf(name) < index);
+  if (clash) throw new Error(`two lazy modules export ${clash}. Rename one, or give it a row in EMBED_CHUNKS`);
+}
+
+/** @param {string} folder @param {Options} options */
+export async function bundleApp(folder, options) {
+  return writeChunks(folder, await split("app", oneMainChunk, options));
+}
+
+/** @param {string} folder @param {Options} options */
+export async function bundleEmbed(folder, options) {
+  const lazy = new Set();
+  // A lazy module may have dynamic imports of its own, so repeat until a build finds no new one.
+  for (;;) {
+    const known = lazy.size;
+    const result = await split("app-embed", fewChunks(lazy), options);
+    if (lazy.size === known) return writeChunks(folder, result);
+  }
+}
+
+/** @param {string} prefix of the chunks' names @param {Plugin} plugin @param {Options} options */
+function split(prefix, plugin, { isRelease, define }) {
+  return build({
     absWorkingDir: web,
-    entryPoints: { stub: "app.js", embed: EMBED },
-    entryNames: "app-[name]-[hash]",
-    outdir: resolve(folder),
-    chunkNames: "app-[name]-[hash]",
+    entryPoints: { stub: "./app.js" },
+    outdir: "build",
+    chunkNames: `${prefix}-[name]-[hash]`,
     bundle: true,
     splitting: true,
     format: "esm",
     target: "es2022",
     define,
-    plugins: [oneMainChunk],
+    plugins: [plugin],
     charset: "utf8",
     minify: isRelease,
     sourcemap: isRelease ? false : "inline",
@@ -74,22 +134,25 @@ export async function bundleApp(folder, { isRelease, define }) {
     metafile: true,
     write: false,
   });
-  const outputs = Object.entries(metafile.outputs);
-  const [main] = outputs.find(([, { inputs }]) => "app.js" in inputs) ?? [""];
-  if (!basename(main).startsWith("app-chunk-")) throw new Error(`expected the app in a shared chunk, but found it in "${main}"`);
-  const app = basename(main).replace("chunk", "main");
-  // The entry stub only imports the main chunk, so the page loads that itself, and saves a round trip.
+}
+
+/**
+ * Chunks lie beside each other, so that `import.meta.url` resolves alike in all of them.
+ * @param {string} folder
+ * @param {Awaited<ReturnType<typeof split>>} result
+ * @returns {Promise<{ main: string, chunks: string[] }>} the name of the chunk to load, and the names of all
+ */
+async function writeChunks(folder, { outputFiles, metafile }) {
+  const shared = basename(Object.entries(metafile.outputs).find(([, { inputs }]) => "app.js" in inputs)?.[0] ?? "");
+  if (!shared.includes("-chunk-")) throw new Error(`expected the app in a shared chunk, but found it in "${shared}"`);
+  const main = shared.replace("chunk", "main");
+  const chunks = [];
   for (const { path, text } of outputFiles) {
-    const name = basename(path);
-    if (!name.startsWith("app-stub-")) await writeFile(join(folder, name.replace(basename(main), app)), text.replaceAll(basename(main), app));
+    const name = basename(path).replace(shared, main);
+    // The entry stub only imports the main chunk, so the page loads that itself, and saves a round trip.
+    if (name === "stub.js") continue;
+    await writeFile(join(folder, name), text.replaceAll(shared, main));
+    chunks.push(name);
   }
-  const [embed] = outputs.find(([, { entryPoint }]) => entryPoint?.replaceAll("\\", "/").endsWith(EMBED.slice(2))) ?? [""];
-  const reached = new Set([embed]);
-  for (const path of reached) {
-    for (const { path: next, kind } of metafile.outputs[path].imports) {
-      const output = metafile.outputs[next];
-      if (output && !(kind === "dynamic-import" && PAGE_ONLY.test(output.entryPoint?.replaceAll("\\", "/") ?? ""))) reached.add(next);
-    }
-  }
-  return { app, embed: basename(embed), embedChunks: [...reached].map((path) => (path === main ? app : basename(path))) };
+  return { main, chunks };
 }

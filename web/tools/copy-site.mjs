@@ -11,7 +11,7 @@ const USAGE = `Usage: vsr-playground copy [--embeds-only] FOLDER
 
 copy    Copies the playground into your site's static files:
           vsr-playground copy public/vsr
-        --embeds-only copies only what embeds and figures need, which is under 3 MB.
+        --embeds-only copies only what embeds and figures need, which is about 3 MB.
 poster  Draws a run or a story file for a figure's poster attribute:
           vsr-playground poster "?to=90&hide=sessions#v=1&story=rescue" rescue.svg
           vsr-playground poster "clog.md?steps&step=2" clog.svg`;
@@ -36,6 +36,9 @@ function copy(target) {
   const isEarlierCopy = ["embed.js", "embed.html", "THIRD-PARTY-NOTICES.txt"].every((name) => existsSync(join(target, name)));
   const clash = isEarlierCopy ? undefined : readdirSync(site).find((name) => existsSync(join(target, name)));
   if (clash) throw new Error(`${join(target, clash)} would be overwritten. Use a separate folder, such as ${join(target, "vsr")}.`);
+  if (isEmbedsOnly && existsSync(join(target, "sim-wasm_bg.wasm"))) {
+    throw new Error(`${target} holds a full copy, whose pages would break. Delete it first, or leave out --embeds-only.`);
+  }
   removeOldAssets(target);
   if (!isEmbedsOnly) {
     cpSync(site, target, { recursive: true });

@@ -18,15 +18,13 @@ import { replayPicture, sourceOf } from "../sim/pictures.js";
 /** @typedef {(lengthMax: number) => string} Sketch */
 
 /** What the scripts leave of the 30 kB that an embed may load before Play. */
-const GZIP_BYTES_MAX = 1200;
+const GZIP_BYTES_MAX = 1500;
 /** The most used first. @type {PictureName[]} */
 const SKETCHED = ["logs", "clients", "charts", "messages", "executor"];
 /** An embed loads one of a story's files. By the ending of its name, these are the views that it must have. */
 const VARIANTS = {
-  "": ["compare", "logs", "charts"],
-  ".table": ["logs-logs", "logs-view", "logs-disk"],
-  ".messages": ["messages"],
-  ".executor": ["executor"],
+  "": ["compare", "logs", "clients", "charts", "logs-logs", "logs-view", "logs-disk"],
+  ".lanes": ["messages", "executor"],
 };
 
 /** @param {string} folder the built site @returns {Promise<typeof STILLS>} */
@@ -50,15 +48,15 @@ async function drawStills(folder) {
     const run = new Playground(link);
     run.set_card_stops(stops);
     // Play starts from the poster's tick, so the poster shows the first card.
-    const sentence = playToCard(run, story, 1);
+    const narration = playToCard(run, story, 1);
     const tick = run.tick();
     const other = new Playground(comparisonOf(link, "", rules)?.other ?? link);
     other.advance_ticks(tick);
-    const still = clusterCode(run, sentence);
+    const still = clusterCode(run, narration);
     const source = sourceOf(run);
     const frame = source.frame();
     const cued = cuedTable(cues, { step: "card", told: { number: 1 } });
-    const compared = posterCode("", { compare: clusterCode(other, sentence) });
+    const compared = posterCode("", { compare: clusterCode(other, narration) });
     /** @type {(view: PictureName, choice?: typeof cued) => Sketch} */
     const sketch = (view, choice = cued) => {
       const scene = { ...recentScene(view, tick), choice };
@@ -83,7 +81,7 @@ async function drawStills(folder) {
     }
   }
   // A challenge has no poster of its own, but an embed checks its id and shows its title.
-  for (const { name, title } of await builtInChallenges(folder)) files[`${name}.challenge`] = { title };
+  files.challenges = Object.fromEntries((await builtInChallenges(folder)).map(({ name, title }) => [name, { title }]));
   return { files, all };
 }
 
@@ -107,5 +105,5 @@ function withViews(poster, required, sketches) {
   return { ...poster, views };
 }
 
-/** @param {import("../pure/types.js").Playground} run @param {string} sentence */
-const clusterCode = (run, sentence) => codeOf(sceneOf(run, sentence).still);
+/** @param {import("../pure/types.js").Playground} run @param {ReturnType<typeof playToCard>} narration */
+const clusterCode = (run, narration) => codeOf(sceneOf(run, narration).still);

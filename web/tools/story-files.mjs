@@ -2,9 +2,9 @@
 
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { valueIn } from "../pure/link.js";
+import { mergeLink, valueIn } from "../pure/link.js";
 import { OPENING_ID } from "../pure/story/library.js";
-import { integrityOf, writeAsset } from "./site/assets.mjs";
+import { writeAsset } from "./site/assets.mjs";
 
 /** @typedef {import("../pure/types.js").Telling} Telling */
 
@@ -38,7 +38,7 @@ export async function builtInChallenges(folder) {
 }
 
 /**
- * Writes the parsed stories and challenges, their Markdown and the parser to `assets/`. Tools read `stories.json` and `challenges.json`.
+ * Writes the parsed stories and challenges and their Markdown to `assets/`. Tools read `stories.json` and `challenges.json`.
  * @param {string} folder the built site, which has the parser
  * @returns {Promise<typeof STORIES>}
  */
@@ -53,7 +53,9 @@ export async function writeStoryFiles(folder) {
     const [problem] = parsed.problems;
     if (problem) throw new Error(`engine/stories/${name}.md:${problem.line}: ${problem.found}; expected ${problem.expected}`);
     const link = `v=1&seed=${valueIn(parsed.link, "seed")}&story=${name}&epoch=${valueIn(parsed.link, "epoch")}`;
-    stories.push({ ...parsed, name, link, words: "" });
+    const showsSeeds = parsed.cues.some(({ query }) => query.startsWith("picture=runs"));
+    const settings = mergeLink(parsed.link, { do: null, text: null });
+    stories.push({ ...parsed, name, link, words: "", ...(showsSeeds && { settings }) });
   }
   for (const name of tables.challenges) sources[`challenge-${name}`] = await readFile(new URL(`../challenges/${name}.md`, SOURCES), "utf8");
   const challenges = tables.challenges.map((name) => ({ ...read(sources[`challenge-${name}`]), name, shelf: "Challenges", words: "" }));
@@ -61,17 +63,13 @@ export async function writeStoryFiles(folder) {
     await writeFile(join(folder, name), JSON.stringify(value));
     return writeAsset(folder, name, JSON.stringify(value));
   };
-  const wasm = await readFile(join(folder, "story-wasm_bg.wasm"));
   const files = {
     library: await publish("stories.json", stories),
     challenges: await publish("challenges.json", challenges),
     sources: await writeAsset(folder, "sources.json", JSON.stringify(sources)),
-    parser: await writeAsset(folder, "story-wasm_bg.wasm", wasm),
-    parserGlue: await writeAsset(folder, "story-wasm.js", await readFile(join(folder, "story-wasm.js"))),
   };
   const opening = /** @type {Telling} */ (stories.find(({ name }) => name === OPENING_ID));
-  // Outside the library, only the tag that selects a view matters.
   /** @type {(typeof STORIES)["index"]} */
-  const index = stories.map(({ name, title, shelf, level, rules, tags }) => [name, title, shelf, level, rules, tags.filter((tag) => tag === "executor")]);
-  return { files, integrity: integrityOf(wasm), opening, index };
+  const index = stories.map(({ name, title, shelf, level, rules }) => [name, title, shelf, level, rules]);
+  return { files, opening, index };
 }

@@ -1,25 +1,46 @@
-/** Compresses the engine with xz, which leaves a quarter less to download than a host's gzip. The page decompresses it. */
+/** Compresses a wasm module with xz, which leaves a quarter less to download than a host's gzip. The page decompresses it. */
 
 import { readdir, readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import xz from "xz-decompress";
 import { splitStreams } from "../sim/wasm-streams.js";
+import { ASSETS, integrityOf, writeAsset } from "./site/assets.mjs";
+
+const LAST_BUILD = new URL(`../../dist/${ASSETS}/`, import.meta.url);
 
 /** Wasm has no alignment (`pb=0`), and its streams compress best with little context (`lc=1`). The page allocates the dictionary. */
 const OPTIONS = ["-txz", "-mx=9", "-m0=LZMA2:d=2m:lc=1:pb=0:fb=273"];
 const QUICK_OPTIONS = ["-txz", "-mx=1"];
 
 /**
- * @param {Buffer} wasm
- * @param {string} folder of an earlier build, whose result is reused if it has the same contents
+ * Call it before the last build's assets are deleted, since an unchanged module is taken from there.
+ * @param {string} folder the site
+ * @param {string} name of a module in it
  * @param {boolean} isQuick whether time matters more than size
+ * @returns {Promise<() => Promise<WasmFile>>} writes the compressed module to `assets/`
+ */
+export async function compressModule(folder, name, isQuick) {
+  const wasm = await readFile(join(folder, name));
+  const last = (await readdir(LAST_BUILD).catch(() => [])).find((each) => each.replace(/-\w+\./, ".") === `${name}.xz`);
+  const packed = await compress(wasm, last ? await readFile(new URL(last, LAST_BUILD)) : null, isQuick);
+  return async () => ({
+    file: await writeAsset(folder, `${name}.xz`, packed),
+    bytes: packed.length,
+    integrity: integrityOf(packed),
+    wasm: name,
+    wasmIntegrity: integrityOf(wasm),
+  });
+}
+
+/**
+ * @param {Buffer} wasm
+ * @param {Buffer | null} existing an earlier result, which is reused if it has the same contents
+ * @param {boolean} isQuick
  * @returns {Promise<Uint8Array>} the module, split into streams and compressed
  */
-export async function compress(wasm, folder, isQuick = false) {
+async function compress(wasm, existing, isQuick) {
   const bytes = Buffer.from(splitStreams(wasm));
-  const name = (await readdir(folder).catch(() => [])).find((each) => each.endsWith(".xz"));
-  const existing = name ? await readFile(join(folder, name)) : null;
   if (existing && (await decompressesTo(existing, bytes))) return existing;
 
   /** @type {(options: { print: () => void }) => Promise<import("7z-wasm").SevenZipModule>} */
@@ -28,7 +49,7 @@ export async function compress(wasm, folder, isQuick = false) {
   sevenZip.FS.writeFile("module", bytes);
   sevenZip.callMain(["a", ...(isQuick ? QUICK_OPTIONS : OPTIONS), "module.xz", "module"]);
   const compressed = sevenZip.FS.readFile("module.xz");
-  if (!(await decompressesTo(compressed, bytes))) throw new Error("the page's decoder cannot read the compressed engine");
+  if (!(await decompressesTo(compressed, bytes))) throw new Error("the page's decoder cannot read the compressed module");
   return compressed;
 }
 

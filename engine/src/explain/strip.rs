@@ -9,9 +9,11 @@ use super::lanes::{LaneWait, timeouts};
 use super::outage::{shared_outages, tenths};
 use crate::collections::sort_by_key;
 use crate::ids::{ReplicaId, Tick, View};
+use crate::machine::codec::pinned_text;
 use crate::run::Simulation;
 use crate::scenario::fault::Impact;
 use crate::sim::faults::incidents::Incident;
+use crate::sim::requests::RequestState;
 use crate::sim::roles::{Role, RoleSpan};
 use crate::trace::Actor;
 use crate::trace::activity::sampling_step;
@@ -133,6 +135,21 @@ pub(super) fn lost_ops(sim: &Simulation) -> u64 {
     sim.simulator().losses().iter().map(|it| it.1.count).sum()
 }
 
+/// The checkers count only the losses that the fault model permits. After a violation, the fate of
+/// the writes from `send` is still known, but not that of generated ones.
+fn violation_harm(sim: &Simulation) -> String {
+    let record = sim.record();
+    let requests = record.tracker.requests().iter();
+    let lost = requests
+        .filter(|it| pinned_text(&it.body).is_some())
+        .filter(|it| sim.simulator().write_state(it) == RequestState::Lost)
+        .count();
+    match lost {
+        0 => "an invariant is violated".into(),
+        _ => format!("at least {lost} lost"),
+    }
+}
+
 impl Headline {
     pub(super) fn of(sim: &Simulation) -> Self {
         let (record, lost) = (sim.record(), lost_ops(sim));
@@ -150,8 +167,7 @@ impl Headline {
             others: others.join(", "),
             acknowledged: count(record.activity.writes, "write") + " acknowledged",
             lost: match lost {
-                // A violation reports its own loss.
-                0 if is_violated => "an invariant is violated".into(),
+                0 if is_violated => violation_harm(sim),
                 0 => "0 lost".into(),
                 _ => count(lost, "acknowledged op") + " lost",
             },
@@ -454,6 +470,7 @@ mod tests {
             format!("{url}_200.crash.0_200.crash.1_200.crash.2_201.wipe.0_201.wipe.1_201.wipe.2");
         assert!(headline(&wiped).ends_with("acknowledged ops lost"));
         assert!(headline("story=a5&mutations=M03").ends_with("an invariant is violated"));
+        assert!(headline("story=two-logs&act=1684.mutate.M06").ends_with("at least 1 lost"));
         assert!(!headline("plane=metadata").contains("; 0"));
     }
 }

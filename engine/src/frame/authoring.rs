@@ -22,7 +22,7 @@ const GOALS: [(&str, &str); 3] = [
     ("no-commits", "no op commits"),
 ];
 
-const OUTCOMES: [(&str, &str); 9] = [
+const OUTCOMES: [(&str, &str); 16] = [
     (
         "surviving-write",
         "the write is acknowledged, and a later view's primary has it",
@@ -34,6 +34,25 @@ const OUTCOMES: [(&str, &str); 9] = [
     ("lost-write", "an acknowledged write is lost"),
     ("acked-write", "the write is acknowledged and not lost"),
     ("pending-write", "the write has no reply yet"),
+    ("sent-write", "the write exists; sent-write.plum names one"),
+    (
+        "truncated-write",
+        "a primary prepared the write, and later truncated it",
+    ),
+    ("r1-has-write", "R1's log has the write"),
+    (
+        "r1-refused-Prepare",
+        "R1 just refused such a message from an older view",
+    ),
+    ("cut-0-12", "these two sides are partitioned"),
+    (
+        "clogged-0-1",
+        "this link is clogged both ways; 0to1 is one way",
+    ),
+    (
+        "no-other-faults",
+        "no fault is active but the cuts and clogs on this line",
+    ),
     ("serving", "a primary has a quorum"),
     ("no-quorum", "nothing can commit while the faults last"),
     ("idle-1s", "the reader has not acted for this long"),

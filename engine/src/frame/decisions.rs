@@ -14,7 +14,7 @@ use crate::vsr::events::protocol::{AbdicationCause, Ignored, ProtocolEvent};
 use crate::vsr::kind::MessageKind;
 
 /// For how long a decision is news. Acks that take longer than this are late.
-const RECENT_TICKS: u64 = 30;
+pub(super) const RECENT_TICKS: u64 = 30;
 
 /// In order of importance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -38,6 +38,8 @@ pub(super) struct Decision {
     pub(super) label: String,
     compared: Option<Compared>,
     op: Option<Op>,
+    /// The sender and kind of the message that the replica refused.
+    refused: Option<(ReplicaId, &'static str)>,
     /// When it last changed.
     tick: Tick,
     /// The number of the event in which it did, if that is retained.
@@ -118,6 +120,7 @@ fn open_tally(sim: &Simulation, replica: &Replica) -> Option<Decision> {
         label: compared.label(),
         compared: Some(compared),
         op,
+        refused: None,
         tick,
         event: event.map(|it| it.number),
         is_open: true,
@@ -171,11 +174,19 @@ fn decided(sim: &Simulation, event: &Event, found: &[Decision]) -> Option<Decisi
         label,
         compared,
         op,
+        refused: refused_message(note),
         tick: event.tick,
         event: Some(event.number),
         is_open: false,
         is_routine,
     })
+}
+
+fn refused_message(note: &ProtocolEvent) -> Option<(ReplicaId, &'static str)> {
+    match *note {
+        ProtocolEvent::MessageIgnored { kind, from, .. } => Some((from?, kind.name())),
+        _ => None,
+    }
 }
 
 fn truncated_op(sim: &Simulation, event: &Event, note: &ProtocolEvent) -> Option<Op> {

@@ -3,6 +3,7 @@
 
 use serde::Serialize;
 
+use super::decisions::RECENT_TICKS;
 use super::tables::{received_log, winning_log};
 use crate::diagnosis::faults::{FaultKind, names};
 use crate::diagnosis::{Diagnosis, GroupPhase, diagnose};
@@ -11,9 +12,13 @@ use crate::ids::{Checksum, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::machine::codec::{Command, pinned_text};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
-use crate::scenario::{Baseline, GroupName, OutcomeTerm, PLACEHOLDERS};
+use crate::scenario::{Baseline, GroupName, Links, OutcomeTerm, PLACEHOLDERS, WriteTerm};
+use crate::sim::faults::spans::Span;
 use crate::sim::requests::RequestState;
+use crate::sim::requests::progress::PreparedEntry;
 use crate::trace::labels::count;
+use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
+use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Vote;
 use crate::vsr::mutation::Mutation;
 
@@ -48,6 +53,7 @@ struct Write {
     /// Its log entry and the view of its reply, once it is acknowledged.
     acked: Option<((Op, Checksum), View)>,
     copies: ProcessSet,
+    entries: Vec<PreparedEntry>,
 }
 
 /// Returns the first outcome whose conditions all hold. `conditions` is a
@@ -60,65 +66,171 @@ pub fn choose_outcome(
     conditions: &str,
     asked_at: Tick,
 ) -> Result<Option<ChosenOutcome>, InputError> {
-    let simulator = sim.simulator();
-    let Some(group) = simulator.group_by_name(GroupName::Partition(0)) else {
+    let Some(group) = sim.simulator().group_by_name(GroupName::Partition(0)) else {
         return Ok(None);
     };
-    let has_acted = sim.run().acts.iter().any(|act| act.tick <= sim.now());
-    let diagnosis = diagnose(simulator, group);
-    let is_serving = !diagnosis.quorum.is_empty();
-    let write = followed_write(sim, group);
-    let write = write.as_ref();
-    let state = write.map(|it| it.state);
-    let is_acked = state == Some(RequestState::Acknowledged);
-    let survivor = write.filter(|it| {
-        let is_older = it.acked.is_some_and(|(_, view)| view < diagnosis.view);
-        is_acked && is_older && is_serving && it.is_on(diagnosis.primary)
-    });
-    let adopted = write.filter(|it| is_acked && is_adopted(sim, group, &diagnosis, it));
-    let kept = survivor.or(adopted);
-    let copies = write.map(|it| it.copies).filter(|it| !it.is_empty());
-    // In the order of `PLACEHOLDERS`.
-    let values = [
-        write.map(Write::name),
-        write.and_then(|it| Some(format!("op {}", it.acked?.0.0))),
-        copies.map(|it| names(it, " and ")),
-        is_serving.then(|| format!("R{}", diagnosis.primary)),
-        is_serving.then(|| format!("view {}", diagnosis.view)),
-        kept.and_then(|it| Some(format!("R{}", winner(sim, group, &diagnosis, it)?))),
-        damage(sim),
-    ];
+    let present = Present {
+        sim,
+        group,
+        diagnosis: diagnose(sim.simulator(), group),
+        faults: sim.simulator().active_faults(),
+        has_acted: sim.run().acts.iter().any(|act| act.tick <= sim.now()),
+        asked_at,
+    };
     for (index, outcome) in conditions.split_ascii_whitespace().enumerate() {
-        let (mut holds, mut is_due) = (true, has_acted);
+        let mut terms = Vec::new();
         for word in outcome.split('_') {
-            let (term, is_negated) =
-                OutcomeTerm::parse(word, sim.run().cluster).map_err(|it| it.at("outcome"))?;
-            let is_true = match term {
-                OutcomeTerm::Script(condition) => condition.holds(simulator, &Baseline::default()),
-                OutcomeTerm::Otherwise => true,
-                OutcomeTerm::PendingWrite => state == Some(RequestState::Pending),
-                OutcomeTerm::AckedWrite => is_acked,
-                OutcomeTerm::SurvivingWrite => survivor.is_some(),
-                OutcomeTerm::AdoptedWrite => adopted.is_some(),
-                OutcomeTerm::LostWrite => state == Some(RequestState::Lost),
-                OutcomeTerm::Serving => is_serving,
-                OutcomeTerm::NoQuorum => diagnosis.phase == GroupPhase::NoQuorum,
-                OutcomeTerm::Idle(ticks) => {
-                    is_due = true;
-                    !has_acted && sim.now().0 >= asked_at.0 + u64::from(ticks)
-                }
-                OutcomeTerm::Placeholder(index) => values[index].is_some(),
-            };
-            holds &= is_true != is_negated;
+            let term = OutcomeTerm::parse(word, sim.run().cluster);
+            terms.push(term.map_err(|problem| problem.at("outcome"))?);
         }
-        if holds && is_due {
-            let named = PLACEHOLDERS.into_iter().zip(values);
+        let is_idle = terms
+            .iter()
+            .any(|(term, _)| matches!(term, OutcomeTerm::Idle(_)));
+        let is_met = |&(term, is_negated): &Term| present.holds(term, &terms) != is_negated;
+        if (present.has_acted || is_idle) && terms.iter().all(is_met) {
+            let named = PLACEHOLDERS.into_iter().zip(present.values(&terms));
             let values = named.filter_map(|(name, value)| Some((name, value?)));
             let values = values.collect();
             return Ok(Some(ChosenOutcome { index, values }));
         }
     }
     Ok(None)
+}
+
+/// A condition, and whether it is negated.
+type Term<'a> = (OutcomeTerm<'a>, bool);
+
+/// The state that conditions are evaluated in.
+struct Present<'a> {
+    sim: &'a Simulation,
+    group: GroupId,
+    diagnosis: Diagnosis,
+    faults: Vec<Span>,
+    has_acted: bool,
+    asked_at: Tick,
+}
+
+impl Present<'_> {
+    /// `outcome` has all the terms of the outcome that `term` belongs to.
+    fn holds(&self, term: OutcomeTerm, outcome: &[Term]) -> bool {
+        match term {
+            OutcomeTerm::Script(condition) => {
+                condition.holds(self.sim.simulator(), &Baseline::default())
+            }
+            OutcomeTerm::Otherwise => true,
+            OutcomeTerm::Write(term, word) => followed_write(self.sim, self.group, word)
+                .is_some_and(|write| self.holds_for(term, &write)),
+            OutcomeTerm::Cut(directions) | OutcomeTerm::Clogged(directions) => links_of(directions)
+                .all(|link| {
+                    self.faults
+                        .iter()
+                        .any(|span| span.target == link && covers(term, span))
+                }),
+            OutcomeTerm::NoOtherFaults => self.faults.iter().all(|span| {
+                outcome
+                    .iter()
+                    .any(|&(term, is_negated)| !is_negated && covers(term, span))
+            }),
+            OutcomeTerm::Refused(replica, kind) => self.has_refused(replica, kind),
+            OutcomeTerm::Serving => self.is_serving(),
+            OutcomeTerm::NoQuorum => self.diagnosis.phase == GroupPhase::NoQuorum,
+            OutcomeTerm::Idle(ticks) => {
+                !self.has_acted && self.sim.now().0 >= self.asked_at.0 + u64::from(ticks)
+            }
+            OutcomeTerm::Placeholder(index) => self.values(outcome)[index].is_some(),
+        }
+    }
+
+    fn holds_for(&self, term: WriteTerm, write: &Write) -> bool {
+        let is_acked = write.state == RequestState::Acknowledged;
+        match term {
+            WriteTerm::Sent => true,
+            WriteTerm::Pending => write.state == RequestState::Pending,
+            WriteTerm::Acked => is_acked,
+            WriteTerm::Surviving => {
+                let is_older = write
+                    .acked
+                    .is_some_and(|(_, view)| view < self.diagnosis.view);
+                is_acked && is_older && self.is_serving() && write.is_on(self.diagnosis.primary)
+            }
+            WriteTerm::Adopted => {
+                is_acked && is_adopted(self.sim, self.group, &self.diagnosis, write)
+            }
+            WriteTerm::Truncated => write.entries.iter().any(PreparedEntry::is_truncated),
+            WriteTerm::Lost => write.state == RequestState::Lost,
+            WriteTerm::InLogOf(replica) => write
+                .entries
+                .iter()
+                .any(|entry| self.is_in_log(replica, entry)),
+        }
+    }
+
+    fn is_serving(&self) -> bool {
+        !self.diagnosis.quorum.is_empty()
+    }
+
+    /// A truncated entry can linger on the disk, and a log can have a header without its body.
+    fn is_in_log(&self, replica: ReplicaId, entry: &PreparedEntry) -> bool {
+        let simulator = self.sim.simulator();
+        let state = simulator.group(replica, self.group);
+        let identity = state.and_then(|state| state.borrow().replica.log().identity(entry.op));
+        identity == Some(entry.checksum)
+            && simulator.has_write(replica, self.group, (entry.op, entry.checksum))
+    }
+
+    /// It holds for as long as the frame lists the refusal among its decisions.
+    fn has_refused(&self, replica: ReplicaId, message: MessageKind) -> bool {
+        let record = self.sim.record();
+        let events = record.recorder().events().iter().rev();
+        let mut recent = events.take_while(|event| event.tick.0 + RECENT_TICKS > self.sim.now().0);
+        recent.any(|event| {
+            matches!(
+                event.decision_of(replica, self.group),
+                Some(ProtocolEvent::MessageIgnored { kind, reason: Ignored::OlderView { .. }, .. })
+                    if *kind == message
+            )
+        })
+    }
+
+    /// In the order of `PLACEHOLDERS`. They describe the first write that the outcome names, if any.
+    fn values(&self, outcome: &[Term]) -> [Option<String>; PLACEHOLDERS.len()] {
+        let (sim, group, diagnosis) = (self.sim, self.group, &self.diagnosis);
+        let word = outcome.iter().find_map(|term| match *term {
+            (OutcomeTerm::Write(_, word), false) => word,
+            _ => None,
+        });
+        let write = followed_write(sim, group, word);
+        let write = write.as_ref();
+        let kept = write.filter(|write| {
+            self.holds_for(WriteTerm::Surviving, write) || self.holds_for(WriteTerm::Adopted, write)
+        });
+        let copies = write.map(|it| it.copies).filter(|it| !it.is_empty());
+        let is_serving = self.is_serving();
+        [
+            write.map(Write::name),
+            write.and_then(|it| Some(format!("op {}", it.acked?.0.0))),
+            copies.map(|it| names(it, " and ")),
+            is_serving.then(|| format!("R{}", diagnosis.primary)),
+            is_serving.then(|| format!("view {}", diagnosis.view)),
+            kept.and_then(|it| Some(format!("R{}", winner(sim, group, diagnosis, it)?))),
+            damage(sim),
+        ]
+    }
+}
+
+fn links_of(directions: [Links; 2]) -> impl Iterator<Item = (Process, Process)> {
+    directions.into_iter().flat_map(Links::iter)
+}
+
+/// Whether a term names this fault.
+fn covers(term: OutcomeTerm, span: &Span) -> bool {
+    match (term, span.fault.kind) {
+        (OutcomeTerm::Cut(directions), FaultKind::Cut)
+        | (OutcomeTerm::Clogged(directions), FaultKind::Clog) => {
+            links_of(directions).any(|link| link == span.target)
+        }
+        _ => false,
+    }
 }
 
 impl Write {
@@ -135,12 +247,16 @@ impl Write {
 }
 
 /// The latest write of the script or the reader, unless one is lost: a later write must not hide that.
-fn followed_write(sim: &Simulation, group: GroupId) -> Option<Write> {
+/// With a `word`, only writes of that word count.
+fn followed_write(sim: &Simulation, group: GroupId, word: Option<&str>) -> Option<Write> {
     let record = sim.record();
     let mut followed = None;
     for request in record.tracker.requests().iter().rev() {
         let is_read = matches!(Command::decode(&request.body), Ok(Command::PollPinned));
-        if request.group != group || is_read {
+        let text = pinned_text(&request.body);
+        let is_named =
+            word.is_none_or(|word| text.is_some_and(|text| text.eq_ignore_ascii_case(word)));
+        if request.group != group || is_read || !is_named {
             continue;
         }
         let reply = request.reply.as_ref();
@@ -155,11 +271,12 @@ fn followed_write(sim: &Simulation, group: GroupId) -> Option<Write> {
         let is_lost = state == RequestState::Lost;
         if is_lost || followed.is_none() {
             followed = Some(Write {
-                text: pinned_text(&request.body).map(str::to_owned),
+                text: text.map(str::to_owned),
                 tick: request.tick,
                 state,
                 acked,
                 copies,
+                entries: request.progress.entries.clone(),
             });
         }
         if is_lost {
@@ -317,6 +434,38 @@ mod tests {
     }
 
     #[test]
+    fn conditions_name_faults_writes_and_refusals() {
+        let clogs = "101.clog.0to12.0_101.clog.12to0.0_102.send.c0.plum_300.heal";
+        for (acts, tick, conditions) in [
+            (
+                "101.cut.0-12",
+                102,
+                "cut-0-12_no-other-faults_not-cut-0c0-12",
+            ),
+            (
+                "101.cut.0-12",
+                102,
+                "cut-0-1_not-no-other-faults_not-clogged-0-1",
+            ),
+            ("101.mute.0-1", 102, "cut-0to1_not-cut-0-1"),
+            (
+                "101.crash.2",
+                102,
+                "not-no-other-faults_not-sent-write.plum",
+            ),
+            (clogs, 120, "clogged-0-12_acked-write.hi_pending-write.plum"),
+            (clogs, 120, "r0-has-write.plum_not-r1-has-write.plum"),
+            (clogs, 299, "not-r1-refused-prepare_not-truncated-write"),
+            (clogs, 310, "r1-refused-prepare_no-other-faults"),
+            (clogs, 400, "not-r1-refused-prepare_truncated-write.plum"),
+        ] {
+            let sim = simulate(&format!("{RUN}&act={acts}"), tick);
+            let chosen = choose_outcome(&sim, conditions, Tick(0)).unwrap();
+            assert!(chosen.is_some(), "{conditions}");
+        }
+    }
+
+    #[test]
     fn nothing_holds_until_the_reader_acts_or_has_been_idle() {
         assert_eq!(answer("", 149, ""), None);
         assert_eq!(answer("140.crash.2", 139, ""), None);
@@ -346,7 +495,19 @@ mod tests {
 
     #[test]
     fn bad_conditions_are_errors() {
-        for conditions in ["r7-up", "new-view", "idle-0", "{nothing}", "serving_"] {
+        for conditions in [
+            "r7-up",
+            "new-view",
+            "idle-0",
+            "{nothing}",
+            "serving_",
+            "cut-0-7",
+            "clogged-0",
+            "r7-has-write",
+            "r1-refused-mail",
+            "serving.hi",
+            "acked-write.",
+        ] {
             let chosen = choose_outcome(&simulate(RUN, 1), conditions, Tick(0));
             assert!(chosen.is_err(), "{conditions}");
         }

@@ -54,7 +54,7 @@ pub use script::condition::{
 pub use script::group_condition::{Baseline, GroupCondition};
 pub use script::group_name::GroupName;
 pub use script::message_text::{MESSAGE_BYTES_MAX, MessageText};
-pub(crate) use script::outcome_term::{OutcomeTerm, PLACEHOLDERS};
+pub(crate) use script::outcome_term::{OutcomeTerm, PLACEHOLDERS, WriteTerm};
 pub use script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX, Skew};
 pub use script::targets::{Links, PacketName, WalPart};
 pub use script::trigger::Trigger;

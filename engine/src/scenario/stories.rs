@@ -136,7 +136,23 @@ stories! {
     "m86"
     "m87"
     "m88"
+    "split-it"
+    "clog-it"
+    "when-to-reply"
+    "what-to-report"
     "two-logs"
+    "late-prepare"
+    "retried-payment"
+    "quick-read"
+    "when-to-ack"
+    "pull-the-plug"
+    "unreadable-entry"
+    "one-seed"
+    "mid-await"
+    "sleeping-shard"
+    "same-length"
+    "endless-view-change"
+    "rolling-restart"
 }
 
 #[cfg(test)]

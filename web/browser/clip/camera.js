@@ -3,6 +3,7 @@
 import { groupText } from "../../pure/groups.js";
 import { logsPicture, wantedHeight } from "../../pure/logs/picture.js";
 import { captionedStill, detailedPictureOf } from "../../pure/share/picture.js";
+import { narrationOf } from "../../state/clip/captions.js";
 import { isRightToLeft, wrapText } from "../../pure/share/wrap.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { at, tag } from "../../pure/stage/svg.js";
@@ -80,7 +81,7 @@ export class Camera {
   }
 
   /** @param {Shot} shot @returns {string} the cluster or the logs, over the timeline or a story's logs */
-  #pictures({ frame, packets, now, caption, logs, hidesCluster, timeline, decision }) {
+  #pictures({ frame, packets, now, caption, logs, hidesCluster, timeline, decision, picture }) {
     const { look } = this.#style;
     const form = { width: this.#width - 2 * INSET, look, colours: PALETTES[look] };
     const room = HEIGHT - FOOTER - this.#top;
@@ -95,8 +96,9 @@ export class Camera {
     }
     const upper = { ...form, height: room - lower.height };
     const below = at({ x: 0, y: upper.height }, lower.markup);
+    if (picture) return picture.draw(upper) + below;
     if (logs && hidesCluster) return logsPicture(logs, upper) + below;
-    const still = captionedStill(frame, packets, now, { sentence: `${caption.subject ?? ""}${caption.title} ${caption.text}` });
+    const still = captionedStill(frame, packets, now, narrationOf(caption, now));
     return detailedPictureOf(frame, { ...still, decision }, upper) + below;
   }
 

@@ -9,10 +9,10 @@ import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
 import { speedIn } from "../../pure/speed.js";
 import { parseRange } from "../../pure/timeline/range.js";
+import { setModuleLoader } from "../../sim/compile.js";
+import { preparsed } from "../../sim/stories.js";
 import { branchOf, challengeOf } from "../../state/store.js";
 import { cardFollow } from "../../state/story/cued-history.js";
-import { downloadEarly } from "../early-download.js";
-import { setHiddenByHost } from "../host.js";
 import { showExperiment, showPlanted } from "../view-query.js";
 import { actForHost } from "./act.js";
 import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
@@ -23,6 +23,8 @@ import { isChallenge, optionsOf, posterTick, showPoll } from "./opening.js";
 import { LISTENING, report, runInUrl } from "./parent.js";
 import { storyFromHtml } from "./rendered-story.js";
 import { reportFailures, reportState, reportStatus } from "./reports.js";
+import { Reveal } from "./reveal.js";
+import { sharedModule } from "./shared-modules.js";
 
 /** @typedef {import("../../pure/messages.js").Command} Command */
 
@@ -35,10 +37,13 @@ const SLIDE_MESSAGES = new Map([
 export class EmbedController {
   /** The original link, if the run's epoch has no embeddable build and it plays on the current engine instead. */
   exactReplay = "";
+  /** Whether the first run has opened with its views, or has failed to. */
+  hasOpened = false;
 
   #app;
   #onChange;
   #figure;
+  #reveal = new Reveal();
   /** @type {Command[]} */
   #queue = [];
   #isWorking = false;
@@ -83,8 +88,9 @@ export class EmbedController {
 
   get views() {
     if (this.isFigure) return figureViews(this.options);
-    // A story with `Show:` directives needs the logs picture.
-    const byStory = tableCues(branchOf(this.#app.store.state)?.telling?.cues).length > 0 ? "cluster logs" : null;
+    // A story with `Show:` directives needs the logs picture. With a decision, that takes the cluster's place instead.
+    const story = branchOf(this.#app.store.state)?.telling;
+    const byStory = tableCues(story?.cues).length > 0 && !story?.alternatives?.length ? "cluster logs" : null;
     return viewsIn(this.options.get("show") ?? byStory, this.options.has("compare"));
   }
 
@@ -101,7 +107,9 @@ export class EmbedController {
   /** An embed runs for as long as its document exists, so nothing is unsubscribed. */
   start() {
     const { store, audience } = this.#app;
-    downloadEarly();
+    setModuleLoader(sharedModule);
+    for (const story of JSON.parse(ARTICLE_STORIES)) preparsed.set(story.words, story);
+    if (this.isFigure) this.#reveal.begin();
     if (this.isFigure && !this.options.get("theme")) store.preferences.setTheme(FIGURE_THEME);
     window.addEventListener("message", ({ source, data }) => {
       const command = source === window.parent ? (SLIDE_MESSAGES.get(data) ?? readCommand(data)) : null;
@@ -117,7 +125,7 @@ export class EmbedController {
       queueMicrotask(() => store.playback.play());
     });
     listenToEmbedKeys(this.#app);
-    reportStatus(this.#app);
+    reportStatus(this.#app, () => this.#reveal.isDrawing);
     reportState(this.#app);
     reportFailures(this.#app);
     const at = Number(this.options.get("at"));
@@ -129,7 +137,9 @@ export class EmbedController {
   enqueue(command) {
     // Coalesce commands: a host that seeks on scroll sends many, and only the last one matters.
     if (command.type !== "act" && this.#queue.at(-1)?.type === command.type) this.#queue.pop();
-    this.#queue.push(command);
+    // A press on the poster applies to the run that the host has set by the time the engine starts.
+    const precedesPress = this.#queue.at(-1)?.type === "start" && /^(load|configure|theme|visible)$/.test(command.type);
+    this.#queue.splice(precedesPress ? -1 : this.#queue.length, 0, command);
     if (!this.#isWorking) void this.#work();
   }
 
@@ -137,6 +147,11 @@ export class EmbedController {
     this.#isWorking = true;
     for (let next = this.#queue.shift(); next; next = this.#queue.shift()) await this.#execute(next).catch(reportError);
     this.#isWorking = false;
+    if (this.hasOpened) return;
+    this.hasOpened = true;
+    this.#onChange();
+    if (this.#reveal.isDrawing && !this.#archived) await this.#reveal.finish(this.#app.store, () => this.views);
+    this.#reveal.hold("drawing", false);
   }
 
   /** @param {Command} command */
@@ -154,7 +169,11 @@ export class EmbedController {
         return this.#onChange();
       }
       case "start":
-        if (store.state.playback.figure) return;
+        if (store.state.playback.figure) {
+          // Without reduced motion, it is playing already.
+          if (store.state.preferences.isCalm && !(await this.#waitsForReader())) await this.#control({ type: "play" });
+          return;
+        }
         if (!(await this.#waitsForReader()) && !this.#isMomentUnseen()) await this.#playFromPoster();
         this.#isFresh = false;
         this.#isPlayDeferred = Boolean(challengeOf(store.state)) && branchOf(store.state)?.acts.length === 0;
@@ -183,7 +202,7 @@ export class EmbedController {
         store.preferences.setTheme(command.theme === "auto" ? "system" : command.theme);
         break;
       case "visible":
-        setHiddenByHost(!command.isVisible);
+        this.#reveal.hold("host", !command.isVisible);
         break;
       default:
         if (!this.#archived) await this.#control(command);
@@ -255,6 +274,7 @@ export class EmbedController {
       for (const key of ["autoplay", "at", "settings"]) query.delete(key);
       query.set("theme", theme);
       this.#archived = new ArchivedEmbed(earlier.address, earlier.link, query);
+      if (this.isFigure && !this.hasOpened && !isRestored) await this.#execute({ type: "start" });
     } else {
       if (earlier) {
         this.exactReplay = earlier.link;
@@ -282,6 +302,7 @@ export class EmbedController {
     this.#isHostStepping = command.type === "step";
     switch (command.type) {
       case "play":
+        this.#reveal.hold("reader", false);
         if (store.state.playback.figure) await this.#figure.play();
         else if (!isAtCard) store.playback.play();
         else if (!isFresh) time.togglePlay();

@@ -3,6 +3,7 @@
  * A figure with steps leaves its playback to its story.
  */
 
+import { figureViews } from "../../pure/share/embed-views.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { hasStoryEnded } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
@@ -34,7 +35,9 @@ export class FigurePlayer {
     this.#acts = branchOf(store.state)?.acts.join() ?? "";
     if (!isRestored) this.#from = store.state.run.shown.tick;
     this.#apply(options);
-    if (hasSteps) void this.#findRange();
+    const range = hasSteps && this.#findRange();
+    // A picture with a time axis would otherwise be drawn at one scale, and then jump to another.
+    if (figureViews(options).join() !== "cluster") await range;
     if (isRestored) return;
     if (hasSteps) await audience.showCard(1);
     else await this.#seek(store.state.preferences.isCalm && Number.isFinite(this.#given.to) ? this.#given.to : this.#from);

@@ -20,6 +20,16 @@ export function runInUrl() {
   }
 }
 
+/** An embed is seen when this share of it is on screen, or this many pixels, since it may be taller than the window. */
+const SEEN = { share: 0.6, height: 220 };
+
+/** @param {Element} element one that fills the frame @param {() => void} listener may be called many times */
+export function onSeen(element, listener) {
+  const isSeen = (/** @type {IntersectionObserverEntry} */ entry) => entry.intersectionRatio >= SEEN.share || entry.intersectionRect.height >= SEEN.height;
+  const threshold = Array.from({ length: 21 }, (_, index) => index / 20);
+  new IntersectionObserver((entries) => entries.some(isSeen) && listener(), { threshold }).observe(element);
+}
+
 /** @returns {number} the height that suits the cluster alone at this width */
 export function preferredHeight() {
   return Math.round(Math.min(520, Math.max(420, innerWidth * 0.6)));

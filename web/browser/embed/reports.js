@@ -15,9 +15,10 @@ const RETRY_MS = 20;
 
 /**
  * @param {App} app
+ * @param {() => boolean} isDrawing whether the element must keep its poster until a `drawn` message
  * @returns {() => void} stops reporting
  */
-export function reportStatus({ store, now }) {
+export function reportStatus({ store, now }, isDrawing) {
   let known = "";
   let tick = -1;
   let sentAt = 0;
@@ -57,7 +58,7 @@ export function reportStatus({ store, now }) {
     known = current;
     tick = shown.tick;
     sentAt = performance.now();
-    report({ type: "status", status: { ...status, ...clients, tick }, link: trap ? null : now.link() });
+    report({ type: "status", status: { ...status, ...clients, tick }, link: trap ? null : now.link(), isDrawing: isDrawing() });
   };
   const stop = store.subscribe(send);
   return () => {

@@ -140,25 +140,48 @@ test("a spinning task is reported as a failure, and the run goes on", async () =
   await person.close();
 });
 
-test("the story path opens in the Tasks level, which follows the cards", async () => {
+test("the Tasks level follows a story's cards, and selects their polls", async () => {
   const person = await Person.calm(host.site);
   await person.open("v=1&at=1");
   await person.library();
   await person.page.getByRole("searchbox").fill("poll");
   await person.page.getByText("One tick, poll by poll").click();
+  await person.page.getByRole("tab", { name: "Tasks" }).click();
   await see(person, "A poll runs one async task");
   await person.page.locator("vsr-card button.main").click();
   await see(person, "Tick 60,");
   await person.page.locator("vsr-card button.main").click();
-  await see(person, "Tick 61, 2 polls");
-  await person.button("Previous poll").click({ clickCount: 2 });
   await see(person, "Tick 61, poll 1 of 2");
+  await person.button("Next poll").click();
+  await see(person, "Tick 61, poll 2 of 2");
   await person.picture("executor-story");
   assert.ok(await person.page.locator("vsr-card").getByText("A packet wakes a pump").isVisible());
   await person.page.locator("vsr-card button.main").click();
   await person.page.locator("vsr-card").getByText("Two tasks are ready at once").waitFor();
   await see(person, "Tick 62, 5 polls");
   await person.close();
+});
+
+test("a card's poll is shown after a reload, in an embed and in a figure, and gives way to a fault tool", async () => {
+  const picture = (root) => root.locator("vsr-card-picture .task.running").getByText("forwards it to pump 2");
+  const person = await Person.calm(host.site);
+  await person.open("v=1&story=hop&at=61");
+  await person.page.reload();
+  await picture(person.page).waitFor();
+  await isClean(person, "a card's tasks");
+  await person.button("Crash").click();
+  await person.replica(0).waitFor();
+  await person.page.keyboard.press("Escape");
+  await picture(person.page).waitFor();
+  await person.close();
+  for (const kind of ["", "figure steps"]) {
+    const markup = `<vsr-playground id="v" story="hop" ${kind}></vsr-playground>`;
+    const { page, embed, close } = await host.post(markup, { reducedMotion: "reduce" });
+    await page.evaluate("v.seek(61)");
+    await picture(embed).waitFor();
+    if (takesScreenshots) await page.locator("#v").screenshot({ path: `${pictures}card-tasks-${kind || "embed"}.png` });
+    await close();
+  }
 });
 
 sweep("the running task and the waits are shown with 1 and 4 shards, on a desktop, a phone and in an embed", async () => {

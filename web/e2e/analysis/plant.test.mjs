@@ -40,7 +40,7 @@ test("by touch, a failure is watched while the search goes on, and its seeds pas
   const { page } = person;
   await keepSearching(person, 40);
   await person.open("v=1&story=rescue&act=37.crash.0&at=200");
-  await person.button("Plant a bug").tap();
+  await person.goTo("Find bugs");
   await title(person, "Plant a bug, and let the simulator find it.");
   await person.button(/^Reply too early/).tap();
   await watch(person).waitFor(SLOW);

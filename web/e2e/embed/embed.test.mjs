@@ -5,6 +5,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { gzipSync } from "node:zlib";
+import { pictureOf } from "../../pure/share/picture.js";
+import { readStill } from "../../pure/share/still-code.js";
 import { dist } from "../../tools/server.mjs";
 import { frameOf, openHost } from "../host-page.mjs";
 
@@ -62,14 +64,34 @@ test("the largest poster of a second view is also under 30 kB", async () => {
   const size = (/** @type {string} */ file) => gzipSync(readFileSync(folder + file)).length;
   const [largest = ""] = readdirSync(folder).sort((a, b) => size(b) - size(a));
   const [story, variant] = largest.split(".");
-  const view = variant === "json" || variant === "table" ? "logs" : variant;
-  const { embed, answers, close } = await post(
-    `<vsr-playground story="${story}" show="cluster ${view}" ${variant === "table" ? 'table="disk"' : ""} theme="dark"></vsr-playground>`,
-  );
+  const view = variant === "json" ? "logs" : "messages";
+  const { embed, answers, close } = await post(`<vsr-playground story="${story}" show="cluster ${view}" theme="dark"></vsr-playground>`);
   await embed.getByRole("img", { name: view }).waitFor();
   const bytes = (await Promise.all(answers.map((answer) => answer.bytes))).reduce((sum, each) => sum + each, 0);
   assert.ok(bytes < STILL_BYTES_MAX, `${bytes} bytes`);
   assert.doesNotMatch(await embed.locator("body").innerHTML(), /undefined|NaN/);
+  await close();
+});
+
+test("the poster script, whose field names are shortened, draws every story as its source does", async () => {
+  const thumbnails = readdirSync(`${dist}assets`).find((name) => name.startsWith("thumbnails-"));
+  const codes = Object.values(JSON.parse(readFileSync(`${dist}assets/${thumbnails}`, "utf8")));
+  const { page, close } = await post("");
+  let still = "";
+  await page.route("**/stills-*/*", (route) => route.fulfill({ json: { title: still, still, views: {} } }));
+  await page.goto(`${site.url}embed.html?caption=#v=1`);
+  for (const [index, code] of codes.entries()) {
+    still = code;
+    const size = await page.locator("#picture div").evaluate((pane, story) => {
+      location.hash = `v=1&story=s${story}`;
+      return { width: pane.clientWidth, height: pane.clientHeight };
+    }, index);
+    const expected = pictureOf(readStill(code) ?? assert.fail(code), { ...size, look: "light" });
+    await page.waitForFunction((svg) => {
+      const parsed = Object.assign(document.createElement("div"), { innerHTML: svg });
+      return parsed.firstElementChild?.innerHTML === document.querySelector("#picture svg")?.innerHTML;
+    }, expected);
+  }
   await close();
 });
 
@@ -239,7 +261,8 @@ test("three embeds stay under 100 MiB after five minutes of virtual time each", 
   // The frames are same-site, so they share this heap. Checkpoints are in its backing storage; wasm memory is not.
   const { usedSize, embedderHeapUsedSize, backingStorageSize } = await devtools.send("Runtime.getHeapUsage");
   let bytes = usedSize + embedderHeapUsedSize + backingStorageSize;
-  for (const frame of page.frames().slice(1)) bytes += await frame.locator("vsr-app").evaluate((app) => /** @type {any} */ (app).footprint.memory);
+  for (const frame of page.frames().filter((each) => each.url().includes("embed.html")))
+    bytes += await frame.locator("vsr-app").evaluate((app) => /** @type {any} */ (app).footprint.memory);
   t.diagnostic(`${Math.round(bytes / 2 ** 20)} MiB`);
   assert.ok(bytes < 100 * 2 ** 20, `${bytes} bytes`);
   await close();

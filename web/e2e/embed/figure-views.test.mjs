@@ -59,6 +59,11 @@ test("a poster that cannot be drawn says why at once", () => {
   assert.match(poster("?steps&step=2&show=executor#v=1&story=await"), /R1 loses power/);
 });
 
+test("the poster of a step shows its card's tasks or seeds", () => {
+  assert.match(poster("?steps&step=2#v=1&story=await"), /class="task dropped"/);
+  assert.match(poster("?steps&step=3#v=1&story=replay"), /same hash/);
+});
+
 test("a figure of two runs' messages has no clusters, and one of the charts is not cropped", async () => {
   const { page, close } = await host.post(
     '<vsr-playground id="a" figure seed="7" to="50" show="messages" compare="seed=8"></vsr-playground><vsr-playground id="b" figure seed="7" to="500" show="charts"></vsr-playground>',

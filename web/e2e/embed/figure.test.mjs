@@ -93,8 +93,9 @@ test("a story with a table keeps its height as it plays, and fits a phone", asyn
 
 test("only the seven figures that were seen last keep their frames", async () => {
   const figure = `<vsr-playground figure seed="7" poster="${host.site.url}favicon.svg"></vsr-playground><p style="height:3000px">Text</p>`;
-  // Just above the viewport, a figure gets its frame but does not start.
   const { page, close } = await host.post(figure.repeat(10), CALM);
+  // Frames are enough, so their simulator never arrives.
+  await page.route("**/app-embed-main-*", () => {});
   for (const element of await page.locator("vsr-playground").all()) {
     await element.evaluate((it) => scrollTo(0, it.offsetTop + 400));
     await element.locator("iframe").waitFor({ state: "attached" });

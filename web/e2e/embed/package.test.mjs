@@ -165,6 +165,7 @@ sweep("plain HTML: the package has its licences, imports without a DOM, and has 
   assert.ok(!existsSync(join(folder, "vsr/assets/boot-0123456789.js")), "an earlier release's file stays");
   assert.match(await readFile(join(folder, "vsr/docs/embedding.html"), "utf8"), /&#123;\{ path_to_root/, "the manual has no template tags");
   await assert.rejects(sh("npx vsr-playground copy .", folder), /index.html would be overwritten/);
+  await assert.rejects(sh("npx vsr-playground copy --embeds-only vsr", folder), /holds a full copy/);
   await crashReplicaIn(folder, async (page) => {
     await page.evaluate(`document.body.innerHTML = '<vsr-playground site="/vsr" caption="No trailing slash"></vsr-playground>'`);
     await frameOf(page).getByText("No trailing slash").waitFor();

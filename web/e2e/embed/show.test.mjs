@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after } from "node:test";
 import { CONTROLS } from "../../pure/embed-options.js";
 import { parseView } from "../../pure/routes.js";
-import { EMBEDDABLE } from "../../pure/share/embed-views.js";
+import { EMBEDDABLE, VIEWS } from "../../pure/share/embed-views.js";
 import { isSoak, sweep, test } from "../../test/soak.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { Person, QUICK, replayer } from "../person.mjs";
@@ -32,6 +32,7 @@ const SHOWN = {
 
 sweep("each view shows the same run, and its link opens that view on the page", async () => {
   assert.deepEqual(Object.keys(SHOWN).sort(), EMBEDDABLE.toSorted());
+  assert.deepEqual(Object.keys(VIEWS), EMBEDDABLE);
   const hash = (await replayer())(RUN);
   const { page, embed, close } = await host.post(`<vsr-playground id="v" link="${RUN}"></vsr-playground>`, { reducedMotion: "reduce" });
   const person = await Person.calm(host.site);

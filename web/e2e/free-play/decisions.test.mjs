@@ -40,11 +40,11 @@ test("the countdown names the replica that will abdicate", async () => {
 
 test("a decision waits until the quiz is answered", async () => {
   const person = await Person.shared(site);
-  await person.open("v=1&seed=211&story=m14&at=568");
+  await person.open("v=1&seed=211&story=a39&at=63");
   await person.button("Show me").waitFor();
   await drawn(person, /^R0$/).waitFor();
-  assert.equal(await drawn(person, /refused/).count(), 0);
+  assert.equal(await drawn(person, /2 of 3 acks/).count(), 0);
   await person.button("Show me").click();
-  await drawn(person, /refused/).waitFor();
+  await drawn(person, /2 of 3 acks/).waitFor();
   await person.close();
 });

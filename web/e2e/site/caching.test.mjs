@@ -20,8 +20,9 @@ after(() => site?.close());
  * Opens a story on a host of its own. Playwright's routes would turn the HTTP cache off.
  * @param {import("node:test").TestContext} context
  * @param {(file: string, count: number) => number | undefined} fault the status of a wrong response to the count-th request for a file
+ * @param {string} start the page and its query
  */
-async function visit(context, fault) {
+async function visit(context, fault, start = "") {
   /** @type {string[]} */
   const requests = [];
   let wrongResponses = 0;
@@ -42,7 +43,7 @@ async function visit(context, fault) {
     await page.close();
     server.close().closeAllConnections();
   });
-  await page.goto(`http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (server.address()).port}/#v=1&story=a5`);
+  await page.goto(`http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (server.address()).port}/${start}#v=1&story=a5`);
   const runs = async () => {
     await page.getByRole("heading", { name: "Split brain" }).waitFor();
     assert.ok(wrongResponses > 0, "the page never requested the faulty file");
@@ -69,6 +70,14 @@ test("a wrong response for the engine's glue is bypassed", async (context) => {
   const { count, runs } = await visit(context, (file, nth) => (file === "sim-glue.js" && nth === 1 ? 200 : undefined));
   await runs();
   assert.equal(count("sim-glue.js"), 2);
+});
+
+test("an embed replaces a cached 404 for any of its scripts and styles", async (context) => {
+  const files = ["embed-still.js", "style.css", "app-embed-main.js", "app-embed-chunk.js"];
+  const fault = (/** @type {string} */ file, /** @type {number} */ nth) => (files.includes(file) && nth === 1 ? 404 : undefined);
+  const { page, count } = await visit(context, fault, "embed.html?figure&show=clients&to=50");
+  await page.locator("vsr-figure-view text").first().waitFor();
+  for (const file of files) assert.ok(count(file) > 1, file);
 });
 
 test("after a wrong response for the page's bundle, a reload works", async (context) => {

@@ -24,9 +24,7 @@ test("title, image and progress show, and the engine downloads once, before the 
   const bundle = new Promise((resolve) => void page.route("**/app-main-*", resolve));
   await page.goto(site.url, { waitUntil: "commit" });
   await page.getByRole("heading", { name: "VSR Playground" }).waitFor();
-  // Nothing is painted until the stylesheet has hidden the other theme's image.
-  await page.locator("#loading img.dark").waitFor({ state: "hidden" });
-  await page.getByRole("img", { name: /cluster/ }).evaluate((image) => /** @type {HTMLImageElement} */ (image).decode());
+  await page.getByRole("img", { name: /cluster/ }).waitFor();
   await page.locator('progress[value="1"]').waitFor();
   await (await bundle).continue();
   await person.stands();
@@ -35,14 +33,43 @@ test("title, image and progress show, and the engine downloads once, before the 
   await person.close();
 });
 
+test("the loading screen has its title, replicas and button where the first card will", async () => {
+  const { page, close } = await site.open({ reducedMotion: "reduce" });
+  const bundle = new Promise((resolve) => void page.route("**/app-main-*", resolve));
+  const screens = ["1440x900", "1280x720", "390x844", "844x390"].map((size) => size.split("x").map(Number));
+  const measure = async (card, picture) => {
+    const centres = [];
+    const replicas = ["R0", "R1", "R2"].map((name) => picture.locator("text:visible").getByText(name, { exact: true }));
+    for (const [width, height] of screens) {
+      await page.setViewportSize({ width, height });
+      await picture.waitFor();
+      for (let frames = 0; frames < 4; frames += 1) await page.evaluate(() => new Promise(requestAnimationFrame));
+      for (const part of [card.locator("h2"), card.getByRole("button", { name: "Next" }), ...replicas]) {
+        const box = await part.boundingBox();
+        centres.push({ name: `${part} at ${width}`, x: box.x + box.width / 2, y: box.y });
+      }
+    }
+    return centres;
+  };
+  await page.goto(site.url, { waitUntil: "commit" });
+  await page.waitForFunction(() => document.styleSheets.length > 0);
+  const before = await measure(page.locator("#loading"), page.locator("#loading"));
+  await (await bundle).continue();
+  await page.waitForFunction(() => document.fonts.size > 0);
+  const after = await measure(page.locator("vsr-card"), page.locator("vsr-stage"));
+  const moves = before.map(({ name, x, y }, index) => ({ name, x: after[index].x - x, y: after[index].y - y }));
+  const jumps = moves.filter(({ x, y }) => Math.hypot(x, y) > 16);
+  assert.deepEqual(jumps, [], `adjust #loading in style.css, and SIZES in first-paint.mjs: ${JSON.stringify(jumps)}`);
+  await close();
+});
+
 test("a shared run does not load behind the opening's image, and a pressed embed shows its progress", async () => {
   const { page, close } = await site.open();
   const held = [];
   await page.route("**/sim-glue-*", (route) => held.push(route));
   await page.goto(`${site.url}#v=1&replicas=5`, { waitUntil: "commit" });
   await page.locator('progress[value="1"]').waitFor();
-  // The images of both themes match until the stylesheet arrives.
-  await page.locator("#loading img:visible").first().waitFor({ state: "detached" });
+  await page.getByRole("img", { name: /cluster/ }).waitFor({ state: "hidden" });
   await page.goto(`${site.url}embed.html#v=1&replicas=5`);
   let downloads = 0;
   page.on("request", (request) => (downloads += Number(request.url().includes(".wasm"))));

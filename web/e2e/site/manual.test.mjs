@@ -104,7 +104,7 @@ test("the tutorial's first steps work in its embeds, with the buttons that it na
   await page.goto(`${base}docs/tutorial.html`);
   const named = await page.locator("article strong").allInnerTexts();
   // story/dare.test.mjs and analysis/plant.test.mjs press these in the page.
-  const inPage = ["Try to lose it", "Crash R0", "Find bugs", "Reply too early", "Watch it happen", "Play it with the fix"];
+  const inPage = ["Try to lose it", "Crash", "Find bugs", "Reply too early", "Watch it happen", "Play it with the fix"];
   assert.deepEqual(named, ["Play", "Next", "Lost", "Survives", ...inPage, "Break it"]);
   const [crash, rule] = await page.locator("vsr-playground").all();
   const start = async (embed) => {

@@ -17,9 +17,10 @@ after(() => host?.close());
 const DECISION = "v=1&story=two-logs&at=1683";
 const heading = (root, name) => root.getByRole("article", { name: "Story" }).getByRole("heading", { name }).waitFor();
 const press = (root, name) => root.getByRole("button", { name, exact: true }).click();
+const panel = (root) => root.getByRole("region", { name: "Your decision" });
 /** Skips to the first card of an answer, once that is playing. */
 async function skipAnswer(root, answer) {
-  await root.getByText(`Your answer: ${answer}`).waitFor();
+  await panel(root).getByRole("paragraph").getByText(answer).waitFor();
   await root.getByRole("slider", { name: "Steps" }).fill("5");
 }
 const knowsLogs = (root) => root.getByRole("row", { name: "R0’s log pear lime view 0" }).waitFor();
@@ -47,6 +48,39 @@ test("each answer plays its own cards, survives a reload and a detour, and leads
   await press(page, "Rewind, and choose again");
   await heading(page, "Which log do you keep?");
   await page.waitForURL((url) => !url.hash.includes("act="));
+  await person.close();
+});
+
+test("a wrong answer shows its harm and its code, and leads to the search for that bug", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  await person.open("v=1&story=two-logs&act=1684.mutate.M06&at=1760");
+  await panel(page)
+    .getByText(/^An acknowledged write was lost, 0\.56\ss later/)
+    .waitFor();
+  assert.equal(await page.getByRole("button", { name: /^(Violated at|Rule disabled)/ }).count(), 0);
+  await press(page, "The real code");
+  await page.getByRole("group", { name: "Source code" }).getByText("LongestLogWins").first().waitFor();
+  await page.getByRole("slider", { name: "Steps" }).press("End");
+  await press(page, "Would random testing have found this?");
+  await page.getByRole("button", { name: /^The longest log wins/, pressed: true }).waitFor();
+  await page.goBack();
+
+  await page.getByRole("button", { name: /^Rewind/ }).press("Enter");
+  await page.getByRole("group", { name: "Answers" }).waitFor();
+  await page.keyboard.press("Tab");
+  await page.locator("button:focus", { hasText: "Keep mine" }).waitFor();
+  await page.keyboard.press("Enter");
+  await page.getByRole("article", { name: "Story" }).locator("button:focus").waitFor();
+  await person.close();
+});
+
+test("the URL of an answer that ends the script opens its cards", async () => {
+  const person = await Person.calm(host.site);
+  const onAll = (action) => [0, 1, 2].map((replica) => `${action}.${replica}`);
+  const acts = ["58.end-story", ...onAll("1059.crash"), ...onAll("1109.restart"), "1809.read-back.c0"];
+  await person.open(`v=1&story=pull-the-plug&act=${acts.join("_")}&at=1059`);
+  await heading(person.page, "The power cut erases “plum”");
   await person.close();
 });
 

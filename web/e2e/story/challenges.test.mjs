@@ -65,7 +65,8 @@ async function copySolution(person) {
 sweep(`${sized("the first three", "all")} built-in challenges are solved in order, starting from the header`, async () => {
   const person = await Person.calm(host.site);
   await person.open("");
-  await press(person, "Stories");
+  await press(person, "Course");
+  await person.button("All stories").click();
   await person.button("Challenges").click();
   await person.button(/Trigger a failover/).click();
   for (const [id, steps] of Object.entries(SOLUTIONS).slice(0, sized(3, undefined))) {

@@ -15,11 +15,18 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
 const title = ({ page }, name) => page.getByRole("heading", { name }).waitFor();
 const copies = ({ page }) => page.getByRole("list", { name: "Copies" });
 
-/** Destroys the four copies on R0 and R2, without time passing in between. */
+/** Destroys the four copies without time passing in between: R0's by its log entry, and R2's with the tools. */
 async function destroy(person, how) {
-  for (const [index, name] of ["Crash R0", "Crash R2", "Corrupt R0’s disk", "Corrupt R2’s disk"].entries()) {
-    await title(person, index === 3 ? "1 copy left" : `${4 - index} copies left`);
-    await copies(person).getByRole("button", { name })[how]();
+  await title(person, "4 copies left");
+  assert.equal(await copies(person).getByRole("button").count(), 0, "the card does not offer the moves");
+  const { width, height } = await person.logOf(0).boundingBox();
+  await person.logOf(0)[how]({ position: { x: width - 16, y: height / 2 } });
+  for (const name of ["Corrupt on disk", "Crash R0"]) await person.acts(person.button(name));
+  await person.button("Close the card")[how]();
+  for (const [tool, left] of Object.entries({ Crash: "2 copies left", "Corrupt last op": "1 copy left" })) {
+    await title(person, left);
+    await person.button(tool)[how]();
+    await person.replica(2)[how]();
   }
 }
 
@@ -43,7 +50,7 @@ for (const [how, options] of Object.entries({ click: {}, tap: PHONE })) {
     const before = await copies(person).boundingBox();
     await person.button("Hint")[how]();
     await page.getByText("Hint 1.").waitFor();
-    assert.deepEqual(await copies(person).boundingBox(), before, "a shorter text moves no button");
+    assert.deepEqual(await copies(person).boundingBox(), before, "a shorter text moves nothing");
     await isClean(person, "the dare");
     await person.button("Partition")[how]();
     await person.button(/^Replica 1, /)[how]();
@@ -61,6 +68,8 @@ for (const [how, options] of Object.entries({ click: {}, tap: PHONE })) {
     await page.getByText("URL copied.").waitFor();
     await page.goto(await page.evaluate(() => navigator.clipboard.readText()));
     await page.getByText("0 moves. Your friend needed 4.").waitFor();
+    await person.library();
+    await person.button("Challenge: Lose “hi” Done: 4 moves").waitFor();
     await person.close();
   });
 }
@@ -68,7 +77,8 @@ for (const [how, options] of Object.entries({ click: {}, tap: PHONE })) {
 test("the first move starts the clock, and the cluster then copies the write and restarts the replica", async () => {
   const person = await Person.hasty(site, { reducedMotion: "no-preference" });
   await person.open("challenge=lose-hi");
-  await copies(person).getByRole("button", { name: "Crash R0" }).press("Enter");
+  await person.button("Crash").press("Enter");
+  await person.replica(0).press("Enter");
   await person.page.getByText("The cluster repaired itself: R1 has stored a new copy.").waitFor({ timeout: 60_000 });
   await title(person, "6 copies left");
   await person.close();

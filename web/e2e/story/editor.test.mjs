@@ -180,6 +180,7 @@ test("the preview is the guided screen, and a draft survives presenting, another
   const { page } = person;
   await person.open("v=1&at=1", "?view=charts");
   await person.library();
+  await person.button("Write your own").click();
   await openEditor(person, "New story");
   await replaceText(person, "# Mine\n\n## One\n\n    50.crash.0\n\nTyped");
   await page.locator("vsr-guided").getByRole("heading", { name: "One" }).waitFor();

@@ -27,6 +27,8 @@ test("by keyboard, the focus is on the next step from the opening to the dare, t
   }
   await isFocused(person, "Lost");
   await page.keyboard.press("Enter");
+  await isFocused(person, "Next lesson");
+  await page.keyboard.press("Tab");
   await isFocused(person, "Try to lose it");
   await isAt(person, "It survived");
   await page.keyboard.press("Enter");
@@ -39,7 +41,7 @@ test("by keyboard, the focus is on the next step from the opening to the dare, t
   await page.goForward();
   await isAt(person, "copies left");
   await person.library();
-  await person.button("Crash it").press("Enter");
+  await person.button("Done: Crash it").press("Enter");
   await isFocused(person, "Next");
   await isAt(person, "Can a crash lose your write?");
   await person.close();

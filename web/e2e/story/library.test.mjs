@@ -24,11 +24,12 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await person.open("");
     await person.library();
     const shelf = page.locator("vsr-library");
-    await shelf.getByRole("heading", { name: "Start here" }).waitFor();
-    assert.equal(await shelf.getByRole("listitem").count(), 9);
+    await shelf.getByRole("heading", { name: "Break it" }).waitFor();
+    assert.equal(await shelf.getByRole("listitem").count(), 18);
     await person.picture(`shelf-${form}`);
-    // The search box has the focus, so the keyboard alone can find and open a story.
+    await page.getByRole("searchbox").focus();
     await page.keyboard.type("unclean leader election");
+    await page.getByText("best match first").waitFor();
     await page.keyboard.press("Tab");
     await page.keyboard.press("Enter");
     const card = page.getByRole("article", { name: "Story" });
@@ -43,10 +44,11 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
 test("sections, tags and sources can be browsed by touch", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   await person.open("");
-  await person.button("Stories").tap();
-  const library = person.page.locator("vsr-library");
+  await person.button("Course").tap();
+  await person.button("All stories").tap();
+  const library = person.page.locator("vsr-library .reference");
   await library.getByRole("button", { name: "Real bugs" }).tap();
-  assert.deepEqual(await library.getByRole("heading", { level: 3 }).allInnerTexts(), ["Real bugs", "Articles", "Write your own"]);
+  assert.deepEqual(await library.getByRole("heading", { level: 3 }).allInnerTexts(), ["Real bugs"]);
   await library.getByRole("button", { name: "Storage faults", exact: true }).tap();
   await library.getByRole("button", { name: "Search for torn write" }).first().tap();
   await library.getByText("best match first").waitFor();
@@ -75,11 +77,12 @@ test("a rule links to the violation that disabling it causes", async () => {
   await person.close();
 });
 
-test("Back returns to the same section and search, Continue to the story, and a search without results says so", async () => {
+test("Back returns to the same section and search, Return to the story, and a search without results says so", async () => {
   const person = await Person.calm(site);
   await person.open("");
   await person.library();
   const { page } = person;
+  await person.button("All stories").click();
   await person.button("Real bugs").click();
   await isClean(person, "the library");
   await page.getByRole("searchbox").fill("split brain");
@@ -92,7 +95,7 @@ test("Back returns to the same section and search, Continue to the story, and a 
   await person.page.getByText("No stories match.").waitFor();
   await page.keyboard.press("Escape");
   await page.getByRole("heading", { name: "Real bugs" }).waitFor();
-  await person.button(/^Continue: Split brain/).click();
+  await person.button(/^Return to: Split brain/).click();
   await page.locator("vsr-card").getByRole("heading", { name: "Split brain" }).waitFor();
   await person.close();
 });

@@ -167,13 +167,13 @@ test("a real bug is narrated past its violation, card by card, and leads back to
   await person.close();
 });
 
-test("a card can show another group, and the beginner path has an ending", async () => {
+test("a card can show another group, and a story that a lesson replaces still leads on", async () => {
   const person = await Person.shared(site);
   await person.open("v=1&story=a17&at=1271");
   await person.page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.open("v=1&story=a25&at=1027");
-  await cardOf(person).getByText("This is the last story of “Start here”.").waitFor();
-  await cardOf(person).getByRole("button", { name: "Try a challenge" }).waitFor();
+  await cardOf(person).getByRole("button", { name: "Next story" }).click();
+  await person.page.waitForURL(/story=(?!a25)/);
   await person.close();
 });
 

@@ -115,7 +115,7 @@ export class Plant extends Task {
    * @param {Planted} planted
    */
   #buttons({ first, seeds, found, isRunning, isChoosing }, { bug, isFixed }) {
-    const { audience, places, store } = this.app;
+    const { audience, course, places, store } = this.app;
     const planter = this.#planter;
     const { preset } = planter;
     const { replay, shrinking } = this.state.jobs.selected.bug ?? {};
@@ -128,7 +128,8 @@ export class Plant extends Task {
     else if (found.length > 0) second = ["Fix it, and run the same seeds", () => store.jobs.plant({ bug, isFixed: true })];
 
     let main = more;
-    if (isFixed) main = ["Go on to free play", () => places.go("free")];
+    if (isFixed && course.isInProgress) main = ["Back to the course", () => course.show()];
+    else if (isFixed) main = ["Go on to free play", () => places.go("free")];
     else if (preset && replay) main = ["Watch it happen", () => audience.replayBug(replay.markdown, preset.rule)];
     else if (preset && (isRunning || isChoosing || shrinking || second === more)) main = ["Watch it happen", null];
 

@@ -24,10 +24,12 @@ import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options
 import { VIEWS } from "../../pure/share/embed-views.js";
 import { pictureText } from "../../pure/share/picture.js";
 import { clusterOf } from "../../pure/share/still.js";
-import { branchOf, openCard } from "../../state/store.js";
+import { isWalkthrough } from "../../pure/story/outcomes.js";
+import { branchOf, openCard, showsCardPicture, showsTable } from "../../state/store.js";
 import { guidedScreen, guidedStyles, hasDecision, scrubber } from "../guided/screen.js";
 import "../details/details.js";
 import { insetStyles, isInset } from "../details/inset.js";
+import { experiment, plant, timeline } from "../shell/secondary.js";
 import { RENDER } from "../shell/views.js";
 import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
@@ -40,6 +42,8 @@ import { embedStyles } from "./styles.js";
 /** The names in `PICTURES`, which only a figure downloads. */
 const PICTURE_VIEWS = ["clients", "charts", "messages", "executor", "logs"];
 const figureView = lazy("the figure", () => import("./figure-views.js"));
+/** @type {Record<string, typeof figureView | undefined>} */
+const LAZY_VIEWS = { messages: timeline, charts: timeline, executor: timeline, clients: timeline, experiment, bug: plant };
 
 export class Embed extends Panel {
   /** @override */
@@ -56,6 +60,11 @@ export class Embed extends Panel {
     if (this.#controller) return;
     this.#controller = new EmbedController(this.app, () => this.requestUpdate());
     this.#controller.start();
+    // Their code downloads beside the engine. If that fails, the view tries again.
+    for (const view of this.#controller.views) {
+      const code = this.#controller.isFigure && PICTURE_VIEWS.includes(view) ? figureView : LAZY_VIEWS[view];
+      code?.preload().catch(() => {});
+    }
   }
 
   /** @override @param {State} state */
@@ -67,6 +76,8 @@ export class Embed extends Panel {
       beside,
       openCard(state),
       isInset(state),
+      showsCardPicture(state),
+      showsTable(state, false),
       seeking?.isLong,
       state.story.caption?.step,
       frame?.replica_count,
@@ -84,12 +95,14 @@ export class Embed extends Panel {
     const controller = this.#controller;
     if (state.run.phase === "failed") return html`<p class="note" role="alert">${failureOf(state)}</p>`;
     if (state.run.earlier) return state.run.earlier.address ? nothing : html`<p class="note" role="status">${state.run.earlier.text}</p>`;
-    if (state.run.phase === "loading" || !controller) return nothing;
+    if (state.run.phase === "loading" || !controller || this.#isCovered) return nothing;
     const { options, exactReplay } = controller;
     const views = this.#views();
     if (controller.isFigure) return this.#figure(controller);
     const isFree = isFreeRun(state.story.caption, state.run.beside !== null);
-    const controls = controlsIn(options.get("controls"), isFree);
+    // A walkthrough's text tells the reader to use the tools.
+    const storyTools = branchOf(state)?.telling?.questions.some(isWalkthrough) ? "crash partition clog heal" : null;
+    const controls = controlsIn(options.get("controls") ?? storyTools, isFree);
     // Offer the fault tools only with the cluster view, where their targets are picked.
     const hasCluster = controller.views.includes("cluster");
     const unknown = state.run.frame ? unknownControls(controls, state.run.frame) : [];
@@ -141,6 +154,13 @@ export class Embed extends Panel {
     `;
   }
 
+  /** The poster stays until the run stands at its first tick, unless there is something to report. */
+  get #isCovered() {
+    const { phase, earlier, seeking } = this.state.run;
+    const hasNews = phase === "failed" || earlier || seeking?.isLong;
+    return !this.#controller?.hasOpened && !hasNews && document.querySelector("#still") !== null;
+  }
+
   get #hasCard() {
     return openCard(this.state) !== null && !isInset(this.state);
   }
@@ -182,8 +202,7 @@ export class Embed extends Panel {
       [...this.renderRoot.children].some((child) => child.matches("vsr-details")),
     );
     document.documentElement.classList.toggle("figure", this.#controller?.isFigure ?? false);
-    const { phase, earlier, seeking } = this.state.run;
-    if (phase !== "loading" || earlier || seeking?.isLong) document.querySelector("#still")?.remove();
+    if (!this.#isCovered) document.querySelector("#still")?.remove();
     this.style.setProperty("--replicas", String(this.state.run.frame?.replica_count ?? 3));
     this.#sizes.disconnect();
     for (const child of [...this.renderRoot.children, ...this.renderRoot.querySelectorAll(".guided-picture")]) this.#sizes.observe(child);
@@ -195,8 +214,11 @@ export class Embed extends Panel {
     const { beside } = this.state.run;
     const { figure } = this.state.playback;
     const shown = beside && names.includes("cluster") ? /** @type {const} */ (["compare", ...names.filter((name) => name !== "cluster")]) : names;
+    // The cards of a story with a decision each choose one picture.
+    const followsCards = !figure && !names.includes("logs") && branchOf(this.state)?.telling?.alternatives?.length;
     return shown.map((name) => {
       const { height } = VIEWS[name];
+      if (name === "cluster" && followsCards && showsTable(this.state, false)) return { height, render: RENDER.logs };
       /** @type {(typeof RENDER)[typeof name]} */
       const picture = (app) => figureView(html`<vsr-figure-view .app=${app} view=${name}></vsr-figure-view>`);
       return { height, render: figure && PICTURE_VIEWS.includes(name) ? picture : RENDER[name] };

@@ -52,7 +52,7 @@ export class FigureView extends Panel {
     const scene = { tick: polled ?? state.run.shown.tick, range, choice: tableChoice(state) };
     const paint = this.#reader.painter(app, view, scene) ?? this.#reader.latest;
     const draw = (/** @type {Form} */ form) => paint?.({ ...form, colours, hidesNames: figure.hidesNames }) ?? "";
-    return html`<vsr-picture .draw=${draw}></vsr-picture>`;
+    return html`<vsr-picture aria-busy=${!paint && this.#reader.isReading} .draw=${draw}></vsr-picture>`;
   }
 }
 

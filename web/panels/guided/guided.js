@@ -2,8 +2,8 @@
 
 import { css, html, nothing } from "lit";
 import { LEVELS, timelineView } from "../../pure/routes.js";
-import { isAboutExecutor } from "../../pure/story/playback.js";
-import { branchOf, challengeOf, openCard, showsGroups, showsTable } from "../../state/store.js";
+import { isPictureCue } from "../../pure/story/picture-cue.js";
+import { branchOf, challengeOf, openCard, showsCardPicture, showsGroups, showsTable } from "../../state/store.js";
 import { short, upright } from "../controls/sizes.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
 import "../data/requests.js";
@@ -162,6 +162,7 @@ export class Guided extends Screen {
       openCard(state),
       isInset(state),
       this.#hasTable,
+      showsCardPicture(state),
       showsGroups(state),
       branchOf(state)?.telling,
       story.caption?.step,
@@ -182,7 +183,7 @@ export class Guided extends Screen {
     const level = timelineView(this.state.route);
     const { run, telling } = branchOf(this.state) ?? {};
     if (level !== "overview") this.#otherView = { run, level };
-    else if (this.#otherView?.run !== run) this.#otherView = isAboutExecutor(telling) ? { run, level: "executor" } : null;
+    else if (this.#otherView?.run !== run) this.#otherView = telling?.tags.includes("executor") ? { run, level: "executor" } : null;
   }
 
   /** @override */
@@ -222,8 +223,9 @@ export class Guided extends Screen {
 
   #tabs() {
     const other = this.#otherView?.level;
-    const offered = other && { overview: VIEWS.overview, [other]: other === "charts" ? LEVELS.overview : LEVELS[other] };
-    const views = this.preview ? VIEWS : offered;
+    const overview = branchOf(this.state)?.telling?.cues.some(isPictureCue) ? { label: "Story" } : VIEWS.overview;
+    const offered = other && { overview, [other]: other === "charts" ? LEVELS.overview : LEVELS[other] };
+    const views = this.preview ? { ...VIEWS, overview } : offered;
     return views && tabList("View", views, timelineView(this.state.route), (view) => this.app.store.route.showView(view));
   }
 

@@ -41,9 +41,11 @@ export function guidedScreen(app, size, { picture, words, tabs, table, details, 
   const lanes = html`<div class="guided-timeline">
     ${timeline(html`<vsr-timeline .app=${app} .hasBar=${false}></vsr-timeline>`)}
   </div>`;
-  const decision = hasDecision(app.store.state) ? freePlay(html`<vsr-decision .app=${app} size=${size}></vsr-decision>`) : nothing;
+  const panel = html`<div class="guided-decision">${freePlay(html`<vsr-decision .app=${app} size=${size}></vsr-decision>`)}</div>`;
+  const decision = hasDecision(app.store.state) ? panel : nothing;
+  const decides = isOnSteps(caption) && branchOf(app.store.state)?.telling?.alternatives?.length ? "decides" : "";
   // The card comes first, so that its buttons are early tab stops.
-  return html`<div class="guided-screen ${size} ${kind} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
+  return html`<div class="guided-screen ${size} ${kind} ${decides} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
     ${caption ? html`<vsr-card .app=${app} size=${size}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
     <div class="guided-tools">${tools ?? nothing}</div>
     ${tabs ? html`<div class="guided-tabs">${tabs}</div>` : nothing}

@@ -20,6 +20,7 @@ export class Steps extends Panel {
         position: absolute;
         inset: 14px 10px;
         pointer-events: none;
+        container-type: inline-size;
         display: flex;
         justify-content: space-between;
         align-items: center;
@@ -42,6 +43,12 @@ export class Steps extends Panel {
       }
       .current {
         scale: 1.9;
+      }
+      /* Many dots on a short track would run together. */
+      @container (width < 200px) {
+        .track:has(:nth-child(11)) i:not(.current) {
+          scale: 0.55;
+        }
       }
       /* The native control takes the pointer and the keys, and the track shows its value. */
       input {

@@ -156,12 +156,12 @@ export const guidedStyles = css`
     grid-template: "head" auto "words" auto "picture" minmax(125px, 1fr) "status" auto "steps" auto "next" auto "tools" auto / minmax(0, 1fr);
   }
   @container (height >= 720px) {
-    .upright.story:not(:has(.guided-table, .guided-tabs)) {
+    .upright.story:is(.decides, :not(:has(.guided-table))):not(:has(.guided-tabs)) {
       --head-display: flex;
       --words-padding: 0 14px 4px;
     }
   }
-  .upright:has(.guided-table) {
+  .upright:where(:not(.decides)):has(.guided-table) {
     --title-size: clamp(16px, 2.4cqh, 22px);
     --text-size: clamp(14px, 1.8cqh, 16px);
   }
@@ -354,8 +354,52 @@ export const guidedStyles = css`
       width: auto;
     }
   }
+  .guided-decision {
+    grid-area: card;
+    flex: none;
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    margin: 2px 8px 6px;
+  }
+  .wide .guided-decision {
+    width: min(40cqw, 580px);
+    margin: 0 3cqw 0 12px;
+  }
+  .wide :is(.guided-timeline, .guided-table) + .guided-decision {
+    width: min(34cqw, 490px);
+    margin-right: 12px;
+  }
+  .short .guided-decision {
+    width: 35cqw;
+  }
+  .short.decides {
+    grid-template-columns: 27% 18% minmax(0, 1fr);
+    .guided-picture:has(.guided-decision) {
+      grid-row-end: status;
+    }
+  }
+  .upright .guided-decision {
+    grid-area: auto;
+  }
+  /* The card and the decision's panel are the only narrators, and they leave room for one picture. */
+  .decides :is(vsr-disabled-rules, .narrated),
+  .decides:has(.guided-decision) :is(vsr-narration, vsr-latest-requests),
+  .decides:is(:not(.wide, .with-details), :has(.guided-decision)) .guided-picture:has(.guided-table) > :first-child {
+    display: none;
+  }
+  .decides:is(:not(.wide), :has(.guided-decision)) .guided-table {
+    flex: 1 1 0;
+    margin: 0;
+    border: 0;
+    & > * {
+      flex: 1 1 0;
+    }
+  }
   @media (width >= 560px) {
-    .embed:is(.with-details, :has(vsr-decision)) .guided-picture {
+    .embed .guided-decision {
+      width: 48%;
+    }
+    .embed:is(.with-details, :has(.guided-decision)) .guided-picture {
       flex-direction: row;
       & > vsr-details {
         flex: 0 0 clamp(300px, 45%, 400px);

@@ -1,17 +1,19 @@
-/** Learn's own screen: the stories and challenges, by section or ranked by a search, the articles, and the ways into the editor. */
+/** Learn's own screen: the course, and under it the search, all stories by topic, the articles and the editor. */
 
 import { html, nothing } from "lit";
 import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
 import { pictureOf } from "../../pure/share/picture.js";
 import { readStill } from "../../pure/share/still-code.js";
-import { sectionsOf } from "../../pure/story/library.js";
+import { lessonNumber, lessonTitle } from "../../pure/story/course.js";
 import { StorySearch } from "../../pure/story/search.js";
+import { sectionsOf } from "../../pure/story/topics.js";
 import { withSource } from "../../pure/story/url.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import "../editor/authoring.js";
 import { openReady } from "../bugs/open-ready.js";
 import { sourceLinks } from "../story/sources.js";
+import { isAfterLastLesson } from "./course.js";
 import { libraryStyles } from "./styles.js";
 
 /** @import { Telling } from "../../pure/types.js" */
@@ -19,17 +21,16 @@ import { libraryStyles } from "./styles.js";
 
 const THUMB = { width: 264, height: 176 };
 const TAGS_SHOWN = 3;
-const CHALLENGES = { title: "Challenges", description: "Reach a goal with a few tools and a limited number of actions. Easiest first.", isNumbered: true };
-const CHALLENGES_INDEX = 1;
+const CHALLENGES = { title: "Challenges", description: "Reach a goal with a few tools and a limited number of actions. Easiest first." };
 const FLAG = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M18 25V8h14l-3 4.5 3 4.5H18" fill="none" stroke="currentColor" stroke-linejoin="round" /></svg>`;
 const BARS = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M14 7v18m0-14h9m-9 5h20m-20 5h14" fill="none" stroke="currentColor" /></svg>`;
-/** The search finds the ready experiments of Find bugs too. They have only the fields that the list and the search read. */
+/** The ready experiments of Find bugs, with only the fields that the list and the search read. */
 const EXPERIMENTS = READY_EXPERIMENTS.map(
   ({ title, hook, tags }) => /** @type {Telling} */ (/** @type {unknown} */ ({ title, hook, tags, shelf: "Experiments", rules: [], sources: [], cards: [] })),
 );
 
 /** Where the visitor is in the library. It outlives the screen, so that Back from a story returns there. */
-const place = { view: "", section: 0, query: "", scrollTop: 0 };
+const place = { view: "", section: 0, extra: "", query: "", scrollTop: 0 };
 
 /** On a touch screen, a focused search box raises the keyboard over the list. */
 const isTouch = () => matchMedia("(pointer: coarse)").matches;
@@ -46,28 +47,31 @@ export class Library extends Panel {
   #download = "idle";
   /** @type {StorySearch | null} built on the first search */
   #search = null;
-  /** @type {Record<string, string> | null} the poster code of each story's thumbnail, loaded when the library first opens */
+  /** @type {Record<string, string> | null} the poster code of each story's thumbnail, loaded with the first list */
   #stills = null;
   /** @type {Map<string, string>} */
   #drawn = new Map();
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [state.route.section, state.preferences.theme, this.app.places.lastStory];
+    return [state.route.section, state.preferences.theme];
   }
 
   /** @override */
   willUpdate() {
-    if (!this.#stills) void this.#loadStills();
     if (this.#download === "idle") void this.#loadStories();
     // An earlier search must not hide the section that a button or a URL asks for.
     const view = this.state.route.section;
-    if (view !== place.view) Object.assign(place, { view, query: "", scrollTop: 0 });
+    if (view !== place.view) Object.assign(place, { view, extra: "", query: "", scrollTop: 0 });
+    if (!this.#stills && (view !== "stories" || place.query !== "")) void this.#loadStills();
   }
 
   /** @override */
   firstUpdated() {
-    if (isTouch()) return;
+    if (isAfterLastLesson(this.state)) place.scrollTop = 0;
+    const isAtCourse = place.view === "stories" && place.scrollTop === 0;
+    if (isAtCourse) /** @type {HTMLElement} */ (this.renderRoot.querySelector("vsr-course")).focus();
+    if (isAtCourse || isTouch()) return;
     const input = this.renderRoot.querySelector("input");
     input?.focus({ preventScroll: true });
     input?.select();
@@ -77,65 +81,77 @@ export class Library extends Panel {
   render() {
     const found = this.#find();
     const clear = html`<p class="all"><button @click=${() => this.#replaceQuery("")}>Clear the search</button></p>`;
-    return html`<div class="top">
-        <div>
-          <h2>Learn consensus by breaking it</h2>
-          <p class="soft">Short stories and challenges. Each one runs the real Rust code in this tab.</p>
+    return html`<vsr-course .app=${this.app}></vsr-course>
+      <div class="reference ${this.#hasList ? "tall" : ""}">
+        <div class="find">
+          <input
+            type="search"
+            aria-label="Search the stories"
+            placeholder="Search all stories: fsync, split brain…"
+            .value=${place.query}
+            @input=${(/** @type {Event} */ { target }) => this.#setQuery(/** @type {HTMLInputElement} */ (target).value)}
+          />
+          ${found ? nothing : this.#shortcuts()}
         </div>
-        ${this.#mainButton()}
-      </div>
-      <div class="find">
-        <input
-          type="search"
-          aria-label="Search the stories"
-          placeholder="Search all stories: fsync, split brain, M08…"
-          .value=${place.query}
-          @input=${(/** @type {Event} */ event) => this.#setQuery(/** @type {HTMLInputElement} */ (event.target).value)}
-        />
-        ${found ? nothing : this.#shortcuts()}
-      </div>
-      <p class="soft" role="status" tabindex="-1">${found ? summaryOf(found) : nothing}</p>
-      ${found ? [this.#list(found.stories, false), clear] : this.#sections()}
-      ${this.#download === "pending" ? nothing : this.#extras()}`;
+        <p class="soft" role="status" tabindex="-1">${found ? summaryOf(found) : nothing}</p>
+        ${found ? [this.#list(found.stories), clear] : this.#openPart()}
+      </div>`;
   }
 
-  #mainButton() {
-    const { places, audience } = this.app;
-    if (!places.lastStory) return html`<button class="main" @click=${() => audience.opening()}>Start the first story</button>`;
-    return html`<button class="main" @click=${() => places.resume("learn")}>Continue: <bdi>${places.lastStory}</bdi></button>`;
+  get #hasList() {
+    return place.view !== "stories" || place.query.trim() !== "";
   }
 
   #shortcuts() {
-    const { audience } = this.app;
-    const jumpTo = (/** @type {string} */ id) => () => this.shadowRoot?.getElementById(id)?.focus();
+    const open = this.#hasList ? "topics" : place.extra;
+    const toggle = (/** @type {string} */ part, /** @type {string} */ label) => {
+      const press = () => this.#showPart(part === open ? "" : part);
+      return html`<button class="quiet" aria-expanded=${part === open} @click=${press}>${label}</button>`;
+    };
     return html`<div class="shortcuts">
-      <button class="quiet" title="The opening story" @click=${() => audience.opening()}>Crash it</button>
-      <button class="quiet" title="Destroy every copy of a write" @click=${() => audience.dare()}>Lose a write</button>
-      <button class="quiet" @click=${jumpTo("articles")}>Two articles</button>
-      <button class="quiet" @click=${jumpTo("write")}>Write your own</button>
+      <button class="quiet" @click=${() => this.app.course.open("raft")}>I know Raft</button>
+      ${toggle("topics", "All stories")} ${toggle("articles", "Two articles")} ${toggle("write", "Write your own")}
     </div>`;
   }
 
-  #extras() {
+  /** @param {string} part empty for none */
+  #showPart(part) {
+    const view = part === "topics" ? part : "stories";
+    Object.assign(place, { view, extra: part });
+    this.app.store.route.showView(view);
+    void this.#reveal();
+  }
+
+  /** The course fills the screen, so what opens under it would go unseen. */
+  async #reveal() {
+    this.requestUpdate();
+    await this.updateComplete;
+    this.renderRoot.querySelector(".reference")?.scrollIntoView();
+  }
+
+  #openPart() {
+    if (this.#hasList) return this.#sections();
+    if (place.extra === "write") return this.#authoring();
+    if (place.extra !== "articles") return nothing;
+    return html`<section aria-label="Articles">
+      <p><a href="article.html">How not to lose a write</a><br /><span class="hook">Consensus, from one machine up.</span></p>
+      <p><a href="simulation.html">How to test it</a><br /><span class="hook">Deterministic simulation testing.</span></p>
+    </section>`;
+  }
+
+  #authoring() {
     const title = branchOf(this.state)?.telling?.title;
-    return html`<div class="extras">
-      <section id="articles" tabindex="-1" aria-label="Articles">
-        <h3>Articles</h3>
-        <p><a href="article.html">How not to lose a write</a><br /><span class="hook">Consensus, from one machine up.</span></p>
-        <p><a href="simulation.html">How to test it</a><br /><span class="hook">Deterministic simulation testing.</span></p>
-      </section>
-      <section id="write" tabindex="-1" aria-label="Write your own">
-        <h3>Write your own</h3>
-        <p class="hook">
-          A <a href="docs/stories.html" target="_blank">story</a> or a <a href="docs/challenges.html" target="_blank">challenge</a> is
-          a Markdown file that fits into a URL. Start from a template, or from your last run${title ? `, “${title}”` : ""}.
-        </p>
-        <div class="row">
-          <button @click=${() => this.app.store.route.openEditor({ kind: "new" })}>New story</button>
-          <vsr-authoring .app=${this.app}></vsr-authoring>
-        </div>
-      </section>
-    </div>`;
+    return html`<section aria-label="Write your own">
+      <p class="hook">
+        A <a href="docs/stories.html" target="_blank">story</a> or a
+        <a href="docs/challenges.html" target="_blank">challenge</a> is a Markdown file that fits into a URL.
+        Start from a template, or from your last run${title ? ` (${title})` : ""}.
+      </p>
+      <div class="row">
+        <button @click=${() => this.app.store.route.openEditor({ kind: "new" })}>New story</button>
+        <vsr-authoring .app=${this.app}></vsr-authoring>
+      </div>
+    </section>`;
   }
 
   #find() {
@@ -150,7 +166,7 @@ export class Library extends Panel {
   /** @param {string} query */
   #setQuery(query) {
     place.query = query;
-    this.requestUpdate();
+    void this.#reveal();
   }
 
   /**
@@ -166,12 +182,13 @@ export class Library extends Panel {
     if (this.#download instanceof Error) return html`<p class="lazy" role="alert">${this.#download.message} <button @click=${this.#retry}>Retry</button></p>`;
     if (this.#download !== "done") return html`<p class="lazy" aria-busy="true">Loading the story library…</p>`;
     const sections = sectionsOf(this.#stories);
-    sections.splice(CHALLENGES_INDEX, 0, { ...CHALLENGES, stories: this.#challenges });
-    const shown = place.view === "challenges" ? CHALLENGES_INDEX : place.section;
-    const { title, description, stories, isNumbered } = sections[shown];
+    const challengesIndex = sections.length;
+    sections.push({ ...CHALLENGES, stories: this.#challenges }, { title: "Experiments", stories: EXPERIMENTS });
+    const shown = place.view === "challenges" ? challengesIndex : place.section;
+    const { title, description, stories } = sections[shown];
     const choose = (/** @type {number} */ index) => {
-      if (index !== CHALLENGES_INDEX) place.section = index;
-      this.app.store.route.showView(index === CHALLENGES_INDEX ? "challenges" : "stories");
+      if (index !== challengesIndex) place.section = index;
+      this.app.store.route.showView(index === challengesIndex ? "challenges" : "topics");
       this.requestUpdate();
     };
     return html`<nav aria-label="Library sections">
@@ -179,20 +196,19 @@ export class Library extends Panel {
       </nav>
       <h3>${title}</h3>
       <p class="soft">${description}</p>
-      ${this.#list(stories, isNumbered)}`;
+      ${this.#list(stories)}`;
   }
 
   /**
    * Tags are left out of the tab order: typing one does the same, and they would more than double the tab stops.
    * @param {Telling[]} stories
-   * @param {boolean} isNumbered
    */
-  #list(stories, isNumbered) {
+  #list(stories) {
     return html`<ol>
       ${stories.map(
-        (story, index) => html`<li>
+        (story) => html`<li>
           <button class="story" @click=${() => this.#open(story)}>
-            ${this.#picture(story)}<b>${isNumbered ? `${index + 1}. ` : prefixOf(story)}${story.title}</b><span class="hook">${story.hook}</span>
+            ${this.#picture(story)}<b>${titleOf(story)}</b><span class="hook">${story.hook}</span>
           </button>
           <div class="tags">
             <span class="level">${story.level ?? (EXPERIMENTS.includes(story) ? "experiment" : "")}</span>
@@ -215,7 +231,8 @@ export class Library extends Panel {
     this.requestUpdate();
     await this.updateComplete;
     this.renderRoot.querySelector("nav [aria-pressed=true]")?.scrollIntoView({ block: "nearest", inline: "center" });
-    this.scrollTop = place.scrollTop;
+    if (place.scrollTop > 0) this.scrollTop = place.scrollTop;
+    else if (place.view !== "stories") void this.#reveal();
     place.scrollTop = 0;
   }
 
@@ -259,7 +276,10 @@ export class Library extends Panel {
 }
 
 /** @param {Telling} story */
-const prefixOf = (story) => (story.challenge_fields ? "Challenge: " : "");
+function titleOf(story) {
+  if (lessonNumber(story) > 0) return `Lesson ${lessonNumber(story)}: ${lessonTitle(story)}`;
+  return story.challenge_fields ? `Challenge: ${story.title}` : story.title;
+}
 
 /** @param {ReturnType<StorySearch["find"]>} found */
 function summaryOf({ stories, isPartial }) {

@@ -1,41 +1,29 @@
-/** The styles of the library. */
+/** The styles of the search and the lists under the course. */
 
 import { css } from "lit";
 
 export const libraryStyles = css`
   :host {
-    padding: clamp(16px, 4.5dvh, 44px) max(14px, 3%, 50% - 590px) 40px;
+    padding: clamp(16px, 12dvh - 66px, 44px) max(14px, 3%, 50% - 590px) 12px;
     overflow: hidden auto;
   }
-  .top,
+  .reference {
+    padding-top: clamp(14px, 3dvh, 32px);
+  }
+  /* A shorter list must not move the search box. */
+  .tall {
+    min-height: 100%;
+  }
   .find {
     display: flex;
     flex-wrap: wrap;
-    gap: 12px 18px;
+    gap: 4px 18px;
     align-items: center;
+    margin-bottom: 12px;
   }
-  .top {
-    justify-content: space-between;
-  }
-  h2 {
-    margin-bottom: 4px;
-    font-size: clamp(23px, 2.7vw, 38px);
-  }
-  .top p {
-    font-size: clamp(15px, 1.35vw, 19px);
-  }
-  .top button {
-    max-width: min(100%, 440px);
-    min-height: 48px;
-    padding-inline: 28px;
-    overflow: hidden;
-    font-size: 17px;
-    font-weight: 600;
-    text-overflow: ellipsis;
-  }
-  .find {
-    row-gap: 4px;
-    margin: clamp(12px, 2.6dvh, 24px) 0 12px;
+  .shortcuts [aria-expanded="true"] {
+    background: var(--press);
+    color: var(--ink);
   }
   input {
     width: min(100%, 382px);
@@ -44,6 +32,9 @@ export const libraryStyles = css`
     border-radius: 8px;
     background: var(--sheet);
     font-size: 16px;
+  }
+  input::placeholder {
+    color: var(--faint);
   }
   nav,
   .shortcuts {
@@ -66,8 +57,7 @@ export const libraryStyles = css`
     margin: 20px 0 2px;
     font-size: 22px;
   }
-  ol,
-  .extras {
+  ol {
     display: grid;
     grid-template-columns: repeat(auto-fill, minmax(min(340px, 100%), 1fr));
     gap: clamp(10px, 1.2vw, 18px);
@@ -147,18 +137,11 @@ export const libraryStyles = css`
   a {
     color: inherit;
   }
-  .extras {
-    grid-template-columns: repeat(auto-fit, minmax(min(340px, 100%), 1fr));
-    margin-top: 36px;
-  }
   section {
     gap: 10px;
     align-content: start;
     padding: 18px 22px;
     overflow-wrap: anywhere;
-  }
-  section h3 {
-    margin: 0;
   }
   section button {
     font-size: 13.5px;
@@ -173,7 +156,6 @@ export const libraryStyles = css`
     }
   }
   @media (width <= 560px) {
-    .top button,
     .shortcuts,
     input {
       flex: auto;

@@ -2,6 +2,7 @@
 
 import { html, nothing, svg } from "lit";
 import { followedOp } from "../../pure/analysis/history.js";
+import { focusOf } from "../../pure/logs/brief.js";
 import { drawLogs } from "../../pure/logs/picture.js";
 import { readLogs } from "../../pure/logs/read.js";
 import { isAboutOp } from "../../pure/message-kinds.js";
@@ -9,7 +10,7 @@ import { mentionsIn } from "../../pure/stage/mentions.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { branchOf, tableChoice } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
-import { cardSentence } from "../stage/pointing.js";
+import { cardSentence, shownCue } from "../stage/pointing.js";
 import { controls, controlsWidth, showOps } from "./controls.js";
 import { logsStyles } from "./styles.js";
 
@@ -125,11 +126,11 @@ export class Logs extends Panel {
     const isCurrent = inputs.every((input, index) => input === this.#shown?.inputs[index]);
     if (isCurrent || !state.run.frame || this.#size.width === 0) return;
     const named = mentionsIn(cardSentence(state), state.run.frame).ops;
-    const focus = { op: followedOp(state), named, divergence, hidesRecovery: isQuizOpen(state), isHeld };
+    const focus = { op: followedOp(state), named, divergence, hidesRecovery: isQuizOpen(state), isHeld, ...focusOf(shownCue(state)) };
     const read = readLogs(app.now, state.run.frame, tableChoice(state), focus);
     const data = read ?? this.#shown?.data;
     if (!data) return;
-    const drawing = drawLogs(data, { ...this.#size, colours: COLOURS, inset: controlsWidth(switched) });
+    const drawing = drawLogs(data, { ...this.#size, colours: COLOURS, inset: data.focus.isBrief ? 0 : controlsWidth(switched) });
     this.#shown = { inputs: read ? inputs : [], data, drawing };
     this.#grow(drawing.wantedHeight);
   }
@@ -156,7 +157,7 @@ export class Logs extends Panel {
   #picture({ data, drawing: { markup, height, name, targets, columns, notes } }) {
     const point = (/** @type {Event} */ event) => this.#point(placeOf(event));
     const leave = () => this.#point(null);
-    return html`${controls(this.app, data, columns, this.switched)}
+    return html`${data.focus.isBrief ? nothing : controls(this.app, data, columns, this.switched)}
       <svg class="drawing" width="100%" height=${height} aria-hidden="true" .innerHTML=${markup}></svg>
       <div ?hidden=${targets.length === 0} @click=${this.#press} @keydown=${this.#onKeydown}
         @pointerover=${point} @pointerleave=${leave} @focusin=${point} @focusout=${leave}>

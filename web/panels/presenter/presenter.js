@@ -6,6 +6,7 @@ import { comparePositions } from "../../pure/link.js";
 import { findStep } from "../../state/milestone-steps.js";
 import { hasChosenCard } from "../../state/navigation/layers.js";
 import { showsTable } from "../../state/store.js";
+import { RENDER } from "../shell/views.js";
 import "../details/details.js";
 import { guidedScreen, guidedStyles, isOnSteps, scrubber } from "../guided/screen.js";
 import "../stage/pair.js";
@@ -77,7 +78,7 @@ export class Presenter extends Panel {
     const { caption } = this.state.story;
     const { level } = this.state.route;
     const { beside, group } = this.state.run;
-    const view = beside ? html`<vsr-pair .app=${app}></vsr-pair>` : html`<vsr-stage .app=${app} .hasTable=${this.#hasTable}></vsr-stage>`;
+    const view = beside ? html`<vsr-pair .app=${app}></vsr-pair>` : RENDER.cluster(app, null, this.#hasTable);
     // A slide has room for only one picture beside the cluster.
     const hasTimeline = level !== "overview" && !this.#hasTable;
     const narration = html`<vsr-narration .app=${app} .milestone=${this.#milestone}></vsr-narration>`;

@@ -109,7 +109,7 @@ export class ShareLink extends Panel {
 
   #purpose() {
     const { route, run, jobs } = this.state;
-    if (route.screen === "library") return "opens the story library.";
+    if (route.screen === "library") return "opens the course, without your progress.";
     if (route.screen === "bugs") {
       if (route.task === "experiment" && jobs.experiment) return "runs the same experiment, with the same results.";
       if (route.task === "bug") return jobs.planted ? "plants the same bug and searches for it." : "opens Plant a bug.";

@@ -8,8 +8,10 @@ import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
-import { tableChoice } from "../../state/store.js";
+import { showsCardPicture, tableChoice } from "../../state/store.js";
+import { ShownPicture } from "../../state/story/shown-picture.js";
 import { shared, Panel } from "../panel.js";
+import { cardSentence, shownCue } from "../stage/pointing.js";
 import { exportStyles } from "./export-styles.js";
 import { levelPicture, sceneOf } from "./scenes.js";
 
@@ -66,6 +68,7 @@ export class ImageExport extends Panel {
   /** @type {SlideSize} */
   #size = "post";
   #reader = new PictureReader(() => this.requestUpdate());
+  #cardPicture = new ShownPicture(() => this.requestUpdate());
   #hasCaption = true;
   #fontFaces = "";
   #status = "";
@@ -95,8 +98,13 @@ export class ImageExport extends Panel {
     const { frame, packets, forecast } = state.run;
     const subject = this.#subject;
     if (!frame) return null;
+    if (subject === "stage" && showsCardPicture(state)) {
+      const picture = this.#cardPicture.of(app);
+      return picture && ((form) => picture.draw({ ...form, colours: PALETTES[form.look] }));
+    }
     if (subject === "stage") {
-      const still = captionedStill(frame, packets, app.now.ticks, { sentence, forecast });
+      const cue = shownCue(state);
+      const still = captionedStill(frame, packets, app.now.ticks, { sentence: cue ? cardSentence(state) : sentence, cue, forecast });
       return (form) => detailedPictureOf(frame, still, form);
     }
     const name = subject === "disks" ? "logs" : subject;
@@ -129,6 +137,7 @@ export class ImageExport extends Panel {
   /** @override */
   render() {
     const picture = this.#picture();
+    const subjects = showsCardPicture(this.state) ? { ...SUBJECTS, stage: "This card" } : SUBJECTS;
     const choice = (
       /** @type {string} */ label,
       /** @type {Record<string, string>} */ names,
@@ -143,7 +152,7 @@ export class ImageExport extends Panel {
     const isPngOnly = this.hasAttribute("png-only");
     const sizes = Object.fromEntries(Object.entries(SLIDE_SIZES).map(([key, { name }]) => [key, name]));
     return html`<div class="fields">
-        ${choice("Content", SUBJECTS, this.#subject, (value) => (this.#subject = /** @type {keyof typeof SUBJECTS} */ (value)))}
+        ${choice("Content", subjects, this.#subject, (value) => (this.#subject = /** @type {keyof typeof SUBJECTS} */ (value)))}
         ${choice("Size", sizes, this.#size, (value) => (this.#size = /** @type {SlideSize} */ (value)))}
         ${choice("Theme", { light: "light", dark: "dark" }, this.#theme, (value) => (this.#theme = /** @type {import("../../pure/stage/palette.js").Look} */ (value)))}
         ${

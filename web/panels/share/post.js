@@ -25,6 +25,7 @@ import { messageOf } from "../../state/errors.js";
 import { stillAt } from "../../state/preview-still.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
+import { shownCue } from "../stage/pointing.js";
 import { imageName } from "./portrait.js";
 import { exportStyles } from "./export-styles.js";
 import "./public-address.js";
@@ -256,7 +257,7 @@ export class Post extends Panel {
       for (const [key, value] of planted) if (key === "bug" || key === "first") query.set(key, value);
     }
     const { title = "", text = "" } = this.state.story.caption ?? {};
-    const cluster = captionedStill(frame, packets, now.ticks, { sentence: `${title}. ${text}`, forecast });
+    const cluster = captionedStill(frame, packets, now.ticks, { sentence: `${title}. ${text}`, cue: shownCue(this.state), forecast });
     const compare = this.#views.includes("compare") ? this.#second.still : "";
     const others = { compare, experiment: experimentCode(experiment), ...this.#sketches() };
     query.set("still", posterCode(codeOf(cluster), others));

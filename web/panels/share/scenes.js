@@ -1,9 +1,11 @@
 /** The ticks and the mode of each picture that Share exports. A picture that is on screen keeps its own. */
 
 import { followedOp } from "../../pure/analysis/history.js";
+import { focusOf } from "../../pure/logs/brief.js";
 import { timelineView } from "../../pure/routes.js";
 import { recentScene } from "../../pure/share/pictures.js";
 import { liveOf, tableChoice } from "../../state/store.js";
+import { shownCue } from "../stage/pointing.js";
 import { drawn } from "../timeline/drawn.js";
 
 /** @import { PictureName, Scene } from "../../pure/share/pictures.js" */
@@ -28,6 +30,6 @@ export function sceneOf(state, name) {
   }
   const lastActive = rows.findLast(({ replica }) => replica !== null)?.tick ?? shown.tick;
   const told = state.story.caption?.told;
-  const focus = { op: followedOp(state), hidesRecovery: Boolean(told?.answers.length) && told?.chosen === null };
+  const focus = { op: followedOp(state), hidesRecovery: Boolean(told?.answers.length) && told?.chosen === null, ...focusOf(shownCue(state)) };
   return { ...recentScene(name, name === "executor" ? lastActive : shown.tick), choice: tableChoice(state), focus };
 }

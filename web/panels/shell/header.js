@@ -43,6 +43,7 @@ export class Header extends Panel {
     const { route } = app.store;
     const { screen } = this.state.route;
     const place = placeOf(this.state);
+    const leadsToCourse = place === "learn" ? screen !== "library" : place === "bugs" && app.course.isInProgress;
     return html`<header @keydown=${this.#keepEscape}>
       <h1>VSR Playground <small>Viewstamped Replication</small></h1>
       <button class="quiet current" aria-label="Menu: ${PLACES[place].label}" popovertarget="menu" @click=${this.#placeMenu}>${PLACES[place].label}</button>
@@ -50,7 +51,7 @@ export class Header extends Panel {
       ${screen === "free" ? freePlayScreen(html`<vsr-run-controls .app=${app}></vsr-run-controls>`) : nothing}
       <div class="tools">
         ${SCREENS[screen].hasRun ? html`<vsr-verdict .app=${app}></vsr-verdict>` : nothing}
-        ${place === "learn" && screen !== "library" ? html`<button class="quiet" @click=${() => route.showView("stories")}>Stories</button>` : nothing}
+        ${leadsToCourse ? html`<button class="quiet" @click=${() => app.course.show()}>Course</button>` : nothing}
         <a class="docs" href="docs/index.html" target="_blank">Docs</a>
         <button class="quiet more" aria-label="Menu" title="Menu" popovertarget="menu" @click=${this.#placeMenu}>•••</button>
         <button class="main" @click=${() => route.showDialog("share")}>Share</button>

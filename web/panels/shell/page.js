@@ -13,7 +13,7 @@ import { freePlayScreen } from "./secondary.js";
 /** @import { Screen } from "../../pure/routes.js" */
 /** @import { App, State } from "../panel.js" */
 
-const library = lazy("the story library", () => import("../learn/library.js"));
+const library = lazy("the course", () => import("../learn/library.js"));
 const editor = lazy("the story editor", () => import("../editor/editor-screen.js"));
 const findBugs = lazy("Find bugs", () => import("../bugs/find-bugs.js"));
 const presenter = lazy("presenter mode", () => import("../presenter/presenter.js"));

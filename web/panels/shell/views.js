@@ -2,8 +2,9 @@
 
 import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
+import { showsCardPicture } from "../../state/store.js";
 import "../stage/stage.js";
-import { experiment, freePlay, plant, timeline } from "./secondary.js";
+import { cardPicture, experiment, freePlay, plant, timeline } from "./secondary.js";
 
 /** @typedef {import("../panel.js").App} App */
 
@@ -17,7 +18,10 @@ function fixedTimeline(app, level, charts = false) {
  * @type {Record<import("../../pure/share/embed-views.js").ViewName, (app: App, controls: string[] | null, hasTable?: boolean) => unknown>}
  */
 export const RENDER = {
-  cluster: (app, controls, hasTable) => html`<vsr-stage .app=${app} .controls=${controls} .hasTable=${hasTable}></vsr-stage>`,
+  cluster(app, controls, hasTable) {
+    if (showsCardPicture(app.store.state)) return cardPicture(html`<vsr-card-picture .app=${app}></vsr-card-picture>`);
+    return html`<vsr-stage .app=${app} .controls=${controls} .hasTable=${hasTable}></vsr-stage>`;
+  },
   compare: (app, controls) => html`<vsr-pair .app=${app} .controls=${controls}></vsr-pair>`,
   messages: (app) => fixedTimeline(app, "messages"),
   charts: (app) => fixedTimeline(app, "overview", true),

@@ -89,7 +89,7 @@ export class FaultTools extends FaultPanel {
   /** @override */
   render() {
     const { tools } = this.app;
-    const isNeeded = tools.faults.some(({ control }) => control !== "heal");
+    const isNeeded = tools.suggested === "heal";
     return html`<div class="bar ${this.offered?.some((name) => !TOOLBAR.includes(name)) || (!isEmbed && this.offered) ? "wraps" : ""}" role="group" aria-label="Fault tools">
       ${this.#tool("crash", "Crash", "Cut a replica’s power: unsynced writes are lost")}
       ${this.allows("more") ? nothing : this.#tool("restart", "Restart", "Restart a replica that is down")}
@@ -108,7 +108,10 @@ export class FaultTools extends FaultPanel {
   /** @param {"crash" | "restart" | "partition" | "clog"} name @param {string} label @param {string} hint */
   #tool(name, label, hint) {
     if (!this.allows(name)) return nothing;
-    return html`<button aria-pressed=${this.state.selection.tool?.name === name} title=${hint} @click=${() => this.app.tools.toggle(name)}>${icon(name)}${label}</button>`;
+    const { tool } = this.state.selection;
+    const isNeeded = !tool && this.app.tools.suggested === name;
+    return html`<button class=${isNeeded ? "needed" : ""} aria-pressed=${tool?.name === name} title=${hint}
+      @click=${() => this.app.tools.toggle(name)}>${icon(name)}${label}</button>`;
   }
 
   /** Each tool that an embed or a challenge names gets a button of its own. */

@@ -6,7 +6,7 @@ import { mentionsIn } from "../../pure/stage/mentions.js";
 import { freeStill } from "../../pure/stage/own-write.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { guidedStill } from "../../pure/stage/subject.js";
-import { decisionAt, lingeringCard, subjectAt } from "../../pure/story/playback.js";
+import { cueAt, decisionAt, lingeringCard } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { viewingOf } from "../../state/story/viewing.js";
 
@@ -17,14 +17,18 @@ const SILENT = ["challenge", "over", "aside"];
  * @param {Readonly<import("../../state/store.js").State>} state
  * @param {import("../../pure/types.js").Frame} frame
  * @param {boolean} isGuided
- * @returns {import("../../pure/share/still.js").Still} without its packets
+ * @param {typeof import("../../pure/focus/drawing.js")} [focused] if the card has a subject
+ * @returns {import("../../pure/share/still.js").Still} whose packets are not for drawing
  */
-export function shownStill(state, frame, isGuided) {
+export function shownStill(state, frame, isGuided, focused) {
   const { caption } = state.story;
   const { milestone, figure } = state.playback;
   const { forecast, lastStep } = state.run;
-  if (figure) return figure.draw(frame, [], frame.tick, cardSentence(state));
+  const cue = focused && shownCue(state);
+  const packets = cue ? state.run.packets : [];
+  if (figure) return figure.draw(frame, packets, frame.tick, cardSentence(state), cue);
   const op = followedOp(state);
+  if (focused) return focused.focusedStill(frame, packets, frame.tick, { sentence: cardSentence(state), op, cue });
   const next = (caption?.told.number ?? 0) + 1;
   // From the card before a decision until it is answered.
   const decision = decisionAt(branchOf(state)?.telling, next);
@@ -60,5 +64,18 @@ export function cardSentence(state) {
   const story = branchOf(state)?.telling;
   const words = caption && (lingeringCard(caption, story) ?? caption);
   if (!caption || !words || SILENT.includes(caption.step)) return "";
-  return `${subjectAt(story, caption.told.number)}${words.title}. ${words.text}`;
+  return `${words.title}. ${words.text}`;
+}
+
+/**
+ * @param {Readonly<import("../../state/store.js").State>} state
+ * @returns {import("../../pure/focus/types.js").Cue | undefined} the shown card, if it has a `Subject:`
+ */
+export function shownCue(state) {
+  const { caption } = state.story;
+  const cue = caption && cueAt(branchOf(state)?.telling, caption.told.number, caption.told.outcome?.subject);
+  if (!caption || !cue) return undefined;
+  const isAtCard = ["card", "end", "outcome"].includes(caption.step) || caption.told.isWaiting;
+  const isResting = caption.told.isHeld || (isAtCard && viewingOf(state).motion === "paused");
+  return { ...cue, isPast: caption.step !== "card", isMoving: !isResting };
 }

@@ -15,6 +15,7 @@ import { hasHadSpares, hasMinorityQuorum, hasUnsafeQuorums } from "../../pure/st
 import { drawRegionBoxes, drawRegionLetters, frameLayout } from "../../pure/stage/regions.js";
 import { DecisionPacer } from "../../pure/decisions/pacer.js";
 import { MemoTable } from "../../pure/memo.js";
+import { onDemand } from "../../pure/on-demand.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { layersOf } from "../../pure/stage/layers.js";
 import { isBusy } from "../../pure/stage/logs.js";
@@ -29,7 +30,7 @@ import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./contro
 import { Gestures } from "./gestures.js";
 import { lazy } from "../lazy.js";
 import { BURST_MS, PacketPainter } from "./packets.js";
-import { shownDecision, shownStill } from "./pointing.js";
+import { shownCue, shownDecision, shownStill } from "./pointing.js";
 import { stageStyles } from "./stage-styles.js";
 import { decisionTarget, linkTargets, logTargets, nodeTargets } from "./targets.js";
 
@@ -37,6 +38,9 @@ import { decisionTarget, linkTargets, logTargets, nodeTargets } from "./targets.
 
 const quorums = lazy("the quorums", () => import("./quorums.js"));
 const legend = lazy("the legend", () => import("./legend.js"));
+
+/** The drawing of a card that has a `Subject:`, once it has loaded. @type {typeof import("../../pure/focus/drawing.js") | undefined} */
+let focusedDrawing;
 
 const TRANSITION_MS = 380;
 /** When idle time is skipped, and from this many ticks a second, random partitions come and go too fast to move replicas for each. */
@@ -80,6 +84,9 @@ export class Stage extends FaultPanel {
   #toolName;
   /** The button that armed the tool by keyboard, and gets the focus back. @type {HTMLElement | null} */
   #opener = null;
+  /** The card for which the focused drawing was last requested. @type {number | undefined} */
+  #requestedAt;
+  #isLoading = false;
 
   constructor() {
     super();
@@ -151,6 +158,20 @@ export class Stage extends FaultPanel {
     return this.state.playback.figure?.isGuided ?? (this.state.story.caption !== null && !this.isHalf);
   }
 
+  get #cue() {
+    return this.#isGuided ? shownCue(this.state) : undefined;
+  }
+
+  /** If the download fails, the plain drawing serves, and the next card tries again. @param {number} card */
+  async #loadFocused(card) {
+    if (focusedDrawing || card === this.#requestedAt) return;
+    this.#requestedAt = card;
+    this.#isLoading = true;
+    focusedDrawing = await onDemand("the drawing", () => import("../../pure/focus/drawing.js")).catch(() => undefined);
+    this.#isLoading = false;
+    this.requestUpdate();
+  }
+
   #measure() {
     const { clientWidth: width, clientHeight: height } = this;
     if (width !== this.#size.width || height !== this.#size.height) this.#painter?.resize(width, height, this.magnification);
@@ -163,7 +184,10 @@ export class Stage extends FaultPanel {
     const { frame } = this.state.run;
     const { tool } = this.state.selection;
     const { isPlaying, pace, isAutoPace, skipsQuiet } = this.state.playback;
-    if (!frame || this.#size.width === 0) return;
+    const cue = this.#cue;
+    if (cue) void this.#loadFocused(cue.card);
+    if (!frame || this.#size.width === 0 || (this.#isLoading && !this.layout)) return;
+    const slots = cue && focusedDrawing?.slotsOf(cue.story);
     const isFlickering = isPlaying && (isAutoPace || skipsQuiet || pace >= FAST_PACE);
     const cluster = clusterOf(frame);
     const lanes = isFlickering ? cluster.lanes.filter(({ block }) => block === "cut") : cluster.lanes;
@@ -180,10 +204,10 @@ export class Stage extends FaultPanel {
     const hasTiles = this.#isGuided || (!this.state.playback.figure && ownWrite(frame) !== undefined);
     const canSend = !this.isHalf && this.allows("send");
     const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips, isGuided: hasTiles, canSend };
-    const key = JSON.stringify([size, frame.replica_count, frame.client_count, frame.own_client, frame.regions, split]);
+    const key = JSON.stringify([size, frame.replica_count, frame.client_count, frame.own_client, frame.regions, split, slots]);
     const now = performance.now();
     if (key !== this.#transition?.key) {
-      const to = frameLayout(size, frame, split);
+      const to = (focusedDrawing?.focusedLayout ?? frameLayout)(size, frame, split, slots);
       const isAnimated = this.layout?.width === to.width && this.layout.height === to.height && !this.#reducedMotion.matches;
       this.#transition = { key, from: this.layout ?? to, to, start: isAnimated ? now : Number.NEGATIVE_INFINITY };
     }
@@ -201,11 +225,12 @@ export class Stage extends FaultPanel {
     const { tool, lit } = this.state.selection;
     const { down, move, up, cancel, leave, click, key, stroke } = this.#gestures;
     const split = layout?.split;
-    const cluster = frame && { ...shownStill(this.state, frame, this.#isGuided), outlooks: outlooksOf(frame, forecast, split?.isDraft), isPredicting: this.state.playback.figure !== null && !forecast.sides };
+    const focused = this.#cue && focusedDrawing;
+    const cluster = frame && { ...shownStill(this.state, frame, this.#isGuided, focused), outlooks: outlooksOf(frame, forecast, split?.isDraft), isPredicting: this.state.playback.figure !== null && !forecast.sides };
     const isReady = frame && cluster && layout;
     if (isReady) cluster.decision = shownDecision(this.state, frame, cluster, this.#pacer);
     const colours = PALETTES[currentLook()];
-    const layers = isReady ? layersOf(cluster, layout, colours, this.#layers.begin(layout, currentLook())) : null;
+    const layers = isReady ? (focused?.focusedLayers ?? layersOf)(cluster, layout, colours, this.#layers.begin(layout, currentLook(), focused && cluster.ops.length)) : null;
     this.#drawn = isReady && layers ? { still: cluster, taken: layers.taken } : null;
     const drawing = (/** @type {string[]} */ markups) => html`<svg class="drawing" aria-hidden="true">${markups.map((markup) => svg`<g .innerHTML=${markup}></g>`)}</svg>`;
     return html`

@@ -34,7 +34,9 @@ export function nodeTargets({ store, tools }, frame, cluster, layout) {
     const side = sideOf(split, node);
     const region = regionOf(frame, node);
     const where = (region ? `, region ${region.name}` : "") + (side < 0 ? "" : `, side ${side + 1} (${quorums[side]?.title})`);
-    return svg`<rect class="node" role="button" tabindex="0" data-node=${node} aria-label=${describeNode(frame, node) + where}
+    const reports = isClient(node) ? cluster.focus?.clients[Number(node.slice(1))].reports : undefined;
+    const seen = reports?.map(({ wordings }) => `, ${wordings[0]}`).join("") ?? "";
+    return svg`<rect class="node" role="button" tabindex="0" data-node=${node} aria-label=${describeNode(frame, node) + seen + where}
       aria-pressed=${selected.includes(node)} aria-disabled=${tool ? !tools.accepts(node) : nothing}
       x=${round(x - half.x)} y=${round(y - half.y)} width=${round(2 * half.x)} height=${round(2 * half.y)} rx=${isClient(node) ? 10 : round(half.x)}/>`;
   });
@@ -139,11 +141,17 @@ export function logTargets(still, layout, lit) {
   return still.replicas.map(({ cells, standing }, id) => {
     if (standing !== undefined) return nothing;
     const { x, y, width, height } = trayOf(layout, log, `${id}`, columns);
-    const entries = columns.map(({ index, op }) => describeCell(op, cells[index]));
+    const { tiles = [], struck = [] } = still.focus?.logs[id] ?? {};
+    const entries = still.focus ? [...tiles, ...struck].map(describeTile) : columns.map(({ index, op }) => describeCell(op, cells[index]));
     return svg`<rect class="log" role="img" aria-label="Log of R${id}: ${entries.join("; ") || "empty"}"
         x=${round(x - width / 2)} y=${round(y - height / 2)} width=${width} height=${height}/>
       ${column ? svg`<rect class="lit" x=${round(x + column.x - column.width / 2 - 1)} y=${round(y - column.height / 2 - 1)} width=${column.width + 2} height=${column.height + 2} rx="4"/>` : nothing}`;
   });
+}
+
+/** @param {import("../../pure/focus/types.js").Tile} tile */
+function describeTile({ op, word, status }) {
+  return status ? [`op ${op}`, word && `“${word}”`, status].filter(Boolean).join(", ") : `op ${op}, unknown to you`;
 }
 
 /** @param {number} op @param {import("../../pure/stage/logs.js").Cell} cell */

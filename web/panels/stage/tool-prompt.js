@@ -176,7 +176,7 @@ export class ToolPrompt extends Panel {
     // Recomputed on click, because the primary may have changed since the render.
     const presets = () => (this.state.run.frame ? partitionPresets(this.state.run.frame) : []);
     return html`<div class="bar" role="group" aria-label="Partition builder">
-      <p class="hint">Pick replicas to move them, or drag across the cluster</p>
+      <p class="hint">Pick replicas or clients to move, or drag across them</p>
       <vsr-strip role="group" aria-label="Presets">
         <span class="soft">Presets</span>
         ${presets().map(({ label, hint, split }, index) => html`<button title=${hint} @click=${() => tools.partition(presets()[index]?.split ?? split)}>${label}</button>`)}

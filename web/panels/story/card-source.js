@@ -16,7 +16,7 @@ import { proseOf } from "./prose.js";
  * @property {string | undefined} [hint] its tooltip
  * @property {boolean} [isMain]
  * @property {boolean} [isOff]
- * @property {"optional" | "choice"} [kind] optional: hidden where the row is full; choice: one of a story's predictions
+ * @property {"choice"} [kind] one of a story's predictions
  */
 
 /**

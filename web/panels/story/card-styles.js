@@ -161,51 +161,34 @@ const challenge = css`
   .row:has(.score) button {
     flex-shrink: 0;
   }
-  /* The copies are at the bottom, so that a shorter status line does not move their buttons. */
+  /* The copies are at the bottom, so that a shorter status line does not move them. */
   .copies,
   .copies-room {
     flex: none;
     display: grid;
     grid-template: minmax(0, 1fr) / repeat(3, minmax(0, 1fr));
     gap: clamp(6px, 2cqw, 18px);
-    height: 124px;
+    height: calc(4lh + 12px);
     margin: auto 0 0;
     padding: 6px 0 0;
     list-style: none;
     font-size: 13.5px;
-    line-height: 1.1;
+    line-height: 1.15;
   }
   .copies li {
-    display: grid;
-    grid-template: 33px 33px minmax(0, 1fr) / minmax(0, 1fr);
-    gap: 3px;
-  }
-  .copies span {
-    grid-column: 1 / -1;
+    padding-top: 3px;
     overflow: hidden;
+    border-top: 3px solid var(--v0);
   }
-  .copies button {
-    padding: 0 3px;
-    border-color: var(--v0);
-    background: var(--v0);
-    color: var(--on);
-    white-space: normal;
-    transition: background 0.6s;
-  }
-  .copies button[aria-disabled="true"] {
-    border: 1px dashed var(--edge);
-    background: transparent;
+  .copies .none {
+    border-top: 3px dotted var(--edge);
     color: var(--soft);
-    cursor: default;
-    transition: none;
   }
   @container (width > 560px) {
     .copies,
     .copies-room {
-      height: 73px;
-    }
-    .copies li {
-      grid-template: 33px minmax(0, 1fr) / 1fr 1fr;
+      height: calc(2lh + 12px);
+      font-size: 15px;
     }
   }
 `;
@@ -230,10 +213,6 @@ const buttons = css`
   .row button:first-child {
     flex-grow: 1;
     font-weight: 600;
-  }
-  :host(:not([size="wide"])) .optional,
-  .row:has(> :nth-child(4)) .optional {
-    display: none;
   }
   /* The progress bar of the auto-advance countdown. */
   i {

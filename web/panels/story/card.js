@@ -80,8 +80,11 @@ export class Card extends Panel {
     const content = source?.content(story, caption) ?? this.#placeholder();
     const isChallenge = this.#kind !== "story";
     const { restMs, number, chosen } = caption.told;
+    // Until the later outcomes are known, this one's buttons can still change.
+    const isLookingAhead = caption.step === "outcome" && caption.told.ahead === "sought";
+    const isBusy = isJudging || isLookingAhead || (!source && !this.#error);
     const countdown = restMs ? keyed(`${number} ${chosen}`, html`<i></i>`) : nothing;
-    return html`<article aria-label=${isChallenge ? "Challenge" : "Story"} aria-busy=${isJudging || (!source && !this.#error)}>
+    return html`<article aria-label=${isChallenge ? "Challenge" : "Story"} aria-busy=${isBusy}>
       <div class="head">${content.head}</div>
       <div class="stack ${isChallenge && source ? "fixed" : ""}" tabindex=${isChallenge ? 0 : nothing}>
         <div class="words" dir="auto">${headlineOf(content)} ${content.text} ${content.body}</div>

@@ -5,6 +5,7 @@ import { isEmbed } from "../../browser/host.js";
 import { writeState } from "../../pure/data.js";
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { progressAt, ticksToVerdict } from "../../pure/story/challenge.js";
+import { CHALLENGES } from "../../pure/story/course.js";
 import { withSource } from "../../pure/story/url.js";
 import { branchOf } from "../../state/store.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
@@ -110,7 +111,10 @@ export class ChallengeContent extends CardSource {
       : { label: "More challenges", work: () => this.app.store.route.showView("challenges") };
     const url = new URL(`${isEmbed ? "./" : location.pathname}#${this.#linkAt(story, solution.tick)}`, location.href).href;
     const copy = { label: "Copy solution URL", work: () => this.#copier.copy(url, "Solution URL copied.") };
+    /** @type {CardButton[]} */
     const leading = next ? [onward, copy] : [copy, onward];
+    const toCourse = { label: "Back to the course", work: () => this.app.course.show() };
+    if (CHALLENGES.includes(story.name ?? "")) leading.unshift(toCourse);
     return withMain([...(isEmbed ? [copy] : leading), this.#retry(story)]);
   }
 

@@ -1,4 +1,4 @@
-/** What the dare puts on the card: each copy of the write with a button that destroys it, what the cluster has repaired, and the score. */
+/** What the dare puts on the card: where the write has copies, what the cluster has repaired, and the score. */
 
 import { html } from "lit";
 import { FRONT_PAGE } from "../../browser/site.js";
@@ -28,6 +28,7 @@ export class DareContent extends CardSource {
   /** The hint on show, and the number of moves at which it was asked for. */
   #hint = { number: 0, moves: -1 };
   #copier = new UrlCopier(this.card);
+  #wasSolved = false;
 
   /** @override */
   watched() {
@@ -64,10 +65,17 @@ export class DareContent extends CardSource {
       ...common,
       headline: announced(op ? `Lose “hi”: ${counted(total(this.#copies), "copy", "copies")} left` : "Lose “hi”"),
       text: statusLine(refusal || this.#status(story, used)),
-      body: this.#list(op),
+      body: this.#list(),
       buttons: [{ label: "Hint", work: () => this.#showNextHint(story, used) }, this.#retry(id)],
       note: html`<span class="score soft num">${moves}. ${friend}</span>`,
     };
+  }
+
+  /** On a small screen, the card of the last move would hide the result. @override */
+  updated() {
+    const isSolved = progressAt(this.state.story.ruling, this.state.run.shown).verdict?.outcome === "solved";
+    if (isSolved && !this.#wasSolved) this.app.store.selection.clear();
+    this.#wasSolved = isSolved;
   }
 
   /** @param {number} op 0 until the write is acknowledged */
@@ -91,20 +99,10 @@ export class DareContent extends CardSource {
     return this.state.playback.isPlaying ? "Time is running, in slow motion. You may pause." : "Paused. Each move takes one tick.";
   }
 
-  /** @param {number} op */
-  #list(op) {
-    const { hand } = this.app;
-    const copy = (/** @type {boolean} */ exists, /** @type {string} */ label, /** @type {string} */ gone, /** @type {string} */ act) =>
-      html`<button aria-disabled=${!exists} @click=${() => exists && hand.act(act)}>${exists ? label : gone}</button>`;
-    return html`<ul class="copies" aria-label="Copies">
-      ${this.#copies.map(
-        (it, id) => html`<li aria-label="R${id}">
-          ${copy(it.in_memory, `Crash R${id}`, "Not in memory", `crash.${id}`)}
-          ${copy(it.in_wal, `Corrupt R${id}’s disk`, "Not on disk", `corrupt.${id}.op${op}.prepare`)}
-          <span><b>R${id}</b> ${it.text}</span>
-        </li>`,
-      )}
-    </ul>`;
+  #list() {
+    const item = (/** @type {OpCopies} */ copies, /** @type {number} */ id) =>
+      html`<li class=${total([copies]) === 0 ? "none" : ""}><b>R${id}</b> ${copies.text}</li>`;
+    return html`<ul class="copies" aria-label="Copies">${this.#copies.map(item)}</ul>`;
   }
 
   /** @param {Telling} story @param {number} moves */
@@ -117,7 +115,7 @@ export class DareContent extends CardSource {
   #wonButtons(id, moves, canImprove) {
     const url = publicUrl(new URL(`${FRONT_PAGE}?beat=${moves}#challenge=${id}`, location.href).href);
     const share = { label: "Dare a friend", work: () => this.#copier.copy(url, "URL copied. It shows your score, but not your moves.") };
-    const onward = isEmbed ? [] : [{ label: "Plant a bug", work: () => this.app.audience.plantBug() }];
+    const onward = isEmbed ? [] : [{ label: "Back to the course", work: () => this.app.course.show() }];
     return withMain(canImprove ? [this.#retry(id), share, ...onward] : [...onward, share, this.#retry(id)]);
   }
 
@@ -126,7 +124,7 @@ export class DareContent extends CardSource {
     const work = () => {
       this.#hint = { ...this.#hint, moves: -1 };
       this.#copier.clear();
-      return this.app.audience.dare(id);
+      return this.app.audience.openChallenge(id);
     };
     return { label: "Try again", work };
   }

@@ -1,68 +1,85 @@
-/** The panel of a story's decision: what the replica knows, the answers, and afterwards the way to the other answer. */
+/** The panel of a story's decision: what the replica knows and the answers, then the chosen rule and what came of it. */
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
-import { knowledgeOf } from "../../pure/story/knowledge.js";
+import { alternativesAt, bugOf, harmOf, rulesAt } from "../../pure/story/consequences.js";
 import { decisionAt, subjectAt } from "../../pure/story/playback.js";
-import { violatedProperties } from "../../pure/violations.js";
 import { messageOf } from "../../state/errors.js";
 import { loadAnswers } from "../../state/find-run.js";
 import { branchOf } from "../../state/store.js";
-import { hueOf, Panel, shared } from "../panel.js";
+import { lazy } from "../lazy.js";
+import { Panel, shared } from "../panel.js";
 import { paragraphs } from "./card-source.js";
+import { knowledgeTable } from "./decision-knowledge.js";
 import { decisionStyles } from "./decision-styles.js";
 import { proseOf } from "./prose.js";
 
-/** @import { Knowledge, Log } from "../../pure/story/knowledge.js" */
-/** @import { Telling } from "../../pure/types.js" */
+/** @import { StoryAlternative, Telling } from "../../pure/types.js" */
+/** @import { DecisionFacts } from "../../state/story/answers.js" */
 /** @import { State } from "../panel.js" */
+
+const code = lazy("the code", () => import("../history/code.js"));
 
 export class Decision extends Panel {
   /** @override */
   static styles = [shared, decisionStyles];
 
-  /** As of the decision, so that the compared values stay in view. @type {Knowledge | null} */
-  #knowledge = null;
-  #knowledgeKey = "";
+  /** As of the decision, so that the compared values stay in view. @type {DecisionFacts | null} */
+  #facts = null;
+  #factsKey = "";
   #isDeciding = false;
   #hadButtons = false;
+  #showsCode = false;
   #warn = (/** @type {unknown} */ error) => this.app.store.notices.notify(messageOf(error), "warn");
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [state.story.caption, branchOf(state)?.telling, state.run.frame?.violations.length];
+    return [state.story.caption, branchOf(state)?.telling, this.#harm];
   }
 
   get #card() {
     return decisionAt(branchOf(this.state)?.telling, this.state.story.caption?.told.number ?? 0);
   }
 
+  /** Compared values explain the result. Any others would soon seem to contradict the picture. */
+  get #recalled() {
+    const knowledge = this.#facts?.knowledge;
+    return knowledge?.compared ? knowledge : null;
+  }
+
+  get #harm() {
+    const { frame } = this.state.run;
+    if (!frame || !this.#facts) return null;
+    const losses = frame.lost_ops > 0 ? this.app.now.moments(0, ["write-lost"]) : null;
+    return harmOf(frame, losses ?? [], this.#facts.tick);
+  }
+
   /** @override */
   willUpdate() {
     const { cluster, telling } = branchOf(this.state) ?? {};
-    const subject = subjectAt(telling, this.#card);
-    const key = [cluster, (telling?.answered?.story ?? telling)?.stops, this.#card, subject].join();
-    if (this.#card < 0 || key === this.#knowledgeKey) return;
-    this.#knowledgeKey = key;
-    this.#knowledge = null;
-    this.#read(subject, () => key === this.#knowledgeKey).catch(this.#warn);
+    const card = this.#card;
+    if (!telling || card < 0) return;
+    const story = telling.answered?.story ?? telling;
+    const question = [story.cards[card - 1], subjectAt(story, card), rulesAt(story, card)];
+    const key = JSON.stringify([cluster, story.stops, question]);
+    if (key === this.#factsKey) return;
+    this.#factsKey = key;
+    this.#facts = null;
+    this.#showsCode = false;
+    this.#read(story, card, () => key === this.#factsKey).catch(this.#warn);
   }
 
-  /** @param {string} subject whose first replica decides @param {() => boolean} isWanted */
-  async #read(subject, isWanted) {
-    const { nodes, ops } = mentionsIn(subject, { replicas: [] });
-    const id = nodes.map(Number).find((each) => this.state.run.frame?.replicas[each]);
-    const tick = await this.app.audience.findCard(this.#card);
-    if (id === undefined || tick === null) return;
-    const copy = await this.app.copies.at(tick, isWanted);
+  /** @param {Telling} story @param {number} card @param {() => boolean} isWanted */
+  async #read(story, card, isWanted) {
+    const [{ factsOf }, tick] = await Promise.all([loadAnswers(), this.app.audience.findCard(card)]);
+    const copy = tick === null ? null : await this.app.copies.at(tick, isWanted);
     if (!isWanted()) return;
     if (copy) {
-      this.#knowledge = knowledgeOf(copy, id, ops);
+      this.#facts = factsOf(copy, story, card);
       this.requestUpdate();
     } else {
       // Another branch is being opened, and will render this panel again.
-      this.#knowledgeKey = "";
+      this.#factsKey = "";
     }
   }
 
@@ -72,60 +89,95 @@ export class Decision extends Panel {
     const story = branchOf(this.state)?.telling;
     if (!caption || !story || this.#card < 0) return nothing;
     const isOpen = caption.step === "card" && caption.told.number === this.#card;
-    return html`<section aria-label="Your decision" tabindex="0">
-      ${this.#knowledge ? knowledge(this.#knowledge, isOpen) : nothing}
-      ${isOpen ? this.#answers(story) : this.#result(story, caption.step === "end")}
+    const isBrief = isOpen ? this.#facts?.knowledge === null : !this.#recalled && !this.#showsCode;
+    return html`<section class=${isBrief ? "brief" : ""} aria-label="Your decision" tabindex="0">
+      ${isOpen ? this.#question(story) : this.#result(story, caption.step === "end")}
     </section>`;
   }
 
   /** The focus follows the next step. It stops short of an answer, which one more Enter would choose. @override */
   updated() {
-    const hasButtons = this.renderRoot.querySelector("button") !== null;
+    const hasButtons = this.renderRoot.querySelector(".buttons") !== null;
     const { activeElement } = /** @type {ShadowRoot} */ (this.getRootNode());
-    if (hasButtons && !this.#hadButtons && activeElement?.matches("vsr-card") && document.hasFocus()) {
-      this.renderRoot.querySelector("section")?.focus({ preventScroll: true });
-    }
+    if (hasButtons && !this.#hadButtons && activeElement?.matches("vsr-card") && document.hasFocus()) this.#focus();
     this.#hadButtons = hasButtons;
   }
 
+  #focus() {
+    this.renderRoot.querySelector("section")?.focus({ preventScroll: true });
+  }
+
   /** @param {Telling} story */
-  #answers(story) {
+  #question(story) {
     const { answers } = story.cards[this.#card - 1];
-    return html`<div class="buttons" role="group" aria-label="Answers">
-      ${answers.map(({ text }, index) => this.#button(proseOf(text, story.formatted, null), index))}
-    </div>`;
+    const knowledge = this.#facts?.knowledge;
+    const button = (/** @type {string} */ text, /** @type {number} */ index) =>
+      html`<button @click=${() => this.#decide(index)}>${proseOf(text, story.formatted, null)}</button>`;
+    return html`${this.#facts ? html`<h3>${knowledge ? "What you know" : "Your choice"}</h3>` : nothing}
+      ${knowledge ? html`<p class="soft summary">${knowledge.summary}</p>` : nothing}
+      ${knowledge ? knowledgeTable(knowledge) : nothing}
+      <div class="buttons" role="group" aria-label="Answers">
+        ${answers.map(({ text }, index) => button(text, index))}
+      </div>`;
   }
 
   /** @param {Telling} story @param {boolean} hasEnded */
   #result(story, hasEnded) {
     const { answers } = story.cards[this.#card - 1];
-    const alternatives = story.alternatives?.filter(({ card }) => card === this.#card) ?? [];
+    const alternatives = alternativesAt(story, this.#card);
     const taken = alternatives.find((each) => each === story.answered?.alternative);
     const chosen = taken?.answer ?? answers.findIndex((_, index) => alternatives.every(({ answer }) => answer !== index));
-    // The page has the violation in its status line.
-    const [worst] = isEmbed ? violatedProperties(this.state.run.frame?.violations ?? []) : [];
-    const onward =
-      answers[chosen].is_right && answers.length === 2
-        ? this.#button("What if I had chosen the other?", 1 - chosen)
-        : this.#button("Rewind, and choose again", null);
-    return html`<div class="result" dir="auto">
-        <p><span class="soft">Your answer:</span> <b>${proseOf(answers[chosen].text, story.formatted, null)}</b></p>
+    const { text, is_right: isRight } = answers[chosen];
+    const [knowledge, sources] = [this.#recalled, this.#facts?.sources];
+    const source = taken ? sources?.get(taken.answer) : [...(sources?.values() ?? [])][0];
+    const isCode = isCodeLine(taken);
+    const body =
+      this.#showsCode && source
+        ? code(html`<vsr-code .path=${source.path} .line=${source.line}></vsr-code>`)
+        : html`${this.#verdict(hasEnded && isRight)} ${knowledge ? knowledgeTable(knowledge, "What you knew") : nothing}`;
+    const toggle = html`<button class="quiet" aria-expanded=${this.#showsCode}
+      @click=${this.#toggleCode}>The real code</button>`;
+    return html`<h3>The cluster ran with your ${rulesAt(story, this.#card).length > 0 ? "rule" : "choice"}</h3>
+      <div class="rule ${isRight ? "" : "wrong"}" dir="auto">
+        <p class=${isCode ? "optional" : ""}><b>${proseOf(text, story.formatted, null)}</b></p>
         ${taken ? paragraphs(taken.hook, taken.formatted, new Set()) : nothing}
-        ${worst ? html`<p class="harm">${worst.first.words}</p>` : nothing}
       </div>
-      ${hasEnded ? html`<div class="buttons">${onward}</div>` : nothing}`;
+      <p class="soft source">${isCode ? html`<span>Simplified.</span>` : nothing} ${source ? toggle : nothing}</p>
+      ${body} ${hasEnded ? this.#onward(isRight && answers.length === 2 ? 1 - chosen : null, taken) : nothing}`;
   }
 
-  /** @param {unknown} label @param {number | null} answer null rewinds */
-  #button(label, answer) {
-    return html`<button class=${answer === null ? "main" : ""} @click=${() => this.#decide(answer)}>${label}</button>`;
+  /** @param {boolean} isFinal no harm is still to come */
+  #verdict(isFinal) {
+    const harm = this.#harm;
+    if (harm) return html`<p class="verdict harm">${harm}</p>`;
+    const isSafe = isFinal && this.#facts && this.state.run.frame?.violations.length === 0;
+    if (isSafe) return html`<p class="verdict safe">The simulator’s checks found no harm.</p>`;
+    return html`<p class="verdict"></p>`;
   }
 
-  /** @param {number | null} answer */
+  /** @param {number | null} other the answer to offer; null rewinds @param {StoryAlternative | undefined} taken */
+  #onward(other, taken) {
+    const bug = taken && !isEmbed && bugOf(taken);
+    const search = bug && (() => this.app.audience.plantBug({ bug, isFixed: false }));
+    const label = other === null ? "Rewind, and choose again" : "What if I had chosen the other?";
+    return html`<div class="buttons onward">
+      <button class=${other === null ? "main" : ""} @click=${() => this.#decide(other)}>${label}</button>
+      ${search ? html`<button @click=${search}>Would random testing have found this?</button>` : nothing}
+    </div>`;
+  }
+
+  #toggleCode() {
+    this.#showsCode = !this.#showsCode;
+    this.requestUpdate();
+  }
+
+  /** @param {number | null} answer null rewinds */
   async #decide(answer) {
     if (this.#isDeciding) return;
     this.#isDeciding = true;
+    this.#showsCode = false;
     const card = this.#card;
+    if (answer === null) this.#focus();
     try {
       await (await loadAnswers()).decide(this.app, card, answer);
     } catch (error) {
@@ -135,24 +187,10 @@ export class Decision extends Panel {
   }
 }
 
-/** @param {Knowledge} known @param {boolean} isOpen */
-function knowledge({ summary, ops, logs, facts }, isOpen) {
-  const table = html`<table>
-    <tr><td></td>${ops.map((op) => html`<th scope="col">op ${op}</th>`)}<th scope="col">log from</th></tr>
-    ${logs.map((log) => logRow(log, ops))}
-  </table>`;
-  return html`<h3>${isOpen ? "What you know" : "What you knew"}</h3>
-    <p class="soft ${isOpen ? "" : "optional"}">${summary}</p>
-    ${logs.length > 0 ? table : nothing} ${facts.map((fact) => html`<p>${fact}</p>`)}`;
-}
-
-/** @param {Log} log @param {number[]} ops */
-function logRow({ name, from, entries }, ops) {
-  const cells = ops.map((op) => {
-    const entry = entries.find((each) => each.op === op);
-    return entry ? html`<td class="tile ${hueOf(entry.view)}">${entry.word}</td>` : html`<td></td>`;
-  });
-  return html`<tr><th scope="row">${name}</th>${cells}<td>${from}</td></tr>`;
+/** @param {StoryAlternative | undefined} answer @returns {boolean} whether its text is one span of inline code */
+function isCodeLine(answer) {
+  const spans = answer?.formatted.flatMap((each) => each.spans) ?? [];
+  return spans.some(({ text, styles }) => text === answer?.hook && styles.includes("code"));
 }
 
 customElements.define("vsr-decision", Decision);

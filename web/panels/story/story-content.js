@@ -3,13 +3,15 @@
 import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { isEmbed } from "../../browser/host.js";
-import { OPENING_ID, pathEnding, plantedBugOf } from "../../pure/story/library.js";
-import { isPrediction, questionAt } from "../../pure/story/outcomes.js";
-import { cardsOf, decisionAt, lingeringCard, storyAfter } from "../../pure/story/playback.js";
+import { isAtEnd } from "../../pure/story/course.js";
+import { OPENING_ID, plantedBugOf } from "../../pure/story/library.js";
+import { isPrediction, isWalkthrough, questionAt } from "../../pure/story/outcomes.js";
+import { cardsOf, decisionAt, lingeringCard } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { branchOf } from "../../state/store.js";
 import { explain } from "../controls/term.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
+import { isLesson, kicker, lessonExits, placeButtons } from "./lesson.js";
 import { proseOf } from "./prose.js";
 import { sourceLinks } from "./sources.js";
 
@@ -40,12 +42,12 @@ export class StoryContent extends CardSource {
     const isQuiz = decisionAt(story, told.number) !== told.number;
     const verdict = told.verdict ? html`<strong>${told.verdict}</strong>` : nothing;
     return {
-      head: head(caption),
+      head: head(story, caption),
       headline: title && proseOf(title, formatted, null),
       isStale: Boolean(previous),
       text: step === "broke" ? html`<p>${explain(text, new Set())}</p>` : paragraphs(text, formatted, seen),
       body: html`${previous && isQuiz ? answersOf(previous.answers, formatted, -1) : nothing}
-        ${step === "end" && endingOf(story) ? html`<p><strong>${endingOf(story)}</strong></p>` : nothing}
+        ${isAtEnd(caption) ? placeButtons(story, this.app) : nothing}
         ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
         ${answersOf(isQuiz ? told.answers : [], formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
         ${predictions(choices)} ${this.#offers(caption)} ${this.#sources(caption)}`,
@@ -69,12 +71,13 @@ export class StoryContent extends CardSource {
   }
 
   /**
-   * Shown at the end, and on the cover except in embeds, where height is scarce.
+   * Shown at the end, and on the cover except in lessons and embeds, where room is scarce.
    * @param {Caption} caption
    */
   #sources({ step, title, told }) {
-    const sources = branchOf(this.state)?.telling?.sources ?? [];
-    const isShown = ["end", "over", "broke"].includes(step) || (title === told.story && !isEmbed);
+    const story = branchOf(this.state)?.telling;
+    const sources = story?.sources ?? [];
+    const isShown = ["end", "over", "broke"].includes(step) || (title === told.story && !isEmbed && !isLesson(story));
     return isShown && sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(sources)}</p>` : nothing;
   }
 
@@ -87,15 +90,11 @@ export class StoryContent extends CardSource {
     this.scrollTo(answers?.length ? "end" : "start");
   }
 
-  /** @param {string | undefined} title of the next story @returns {CardButton[]} where the end of this story leads */
-  #onward(title) {
-    const { audience } = this.app;
+  /** @returns {CardButton[]} where the end of this story leads */
+  #onward() {
     const story = branchOf(this.state)?.telling;
-    if (story?.name !== OPENING_ID) return [{ label: "Next story", hint: title, work: () => audience.next() }];
-    return [
-      { label: "Try to lose it", work: () => audience.dare() },
-      { label: "Plant a bug", work: () => audience.plantBug() },
-    ];
+    if (story && isLesson(story)) return lessonExits(this.app, story);
+    return [{ label: "Next story", work: () => this.app.audience.next() }];
   }
 
   /** @returns {CardButton[] | null} where the end of a found bug's replay leads */
@@ -119,32 +118,33 @@ export class StoryContent extends CardSource {
     );
   }
 
+  /** The button takes the place of a tool that the reader had begun to use. @param {string} action */
+  #perform(action) {
+    this.app.tools.cancel();
+    return this.app.audience.perform(action);
+  }
+
   /**
    * @param {CaptionStep} step
    * @param {Told} told
    * @returns {CardButton[]} the card's buttons, the main one first
    */
-  #buttons(step, { number, count, answers, chosen, hasRules, isWaiting, isReplay, outcome, isLost, ahead }) {
+  #buttons(step, { number, count, answers, chosen, hasRules, isWaiting, isReplay, outcome, isLost, isHeld, isFinished, ahead }) {
     const { audience } = this.app;
     const { beside } = this.state.run;
     const { isPlaying } = this.state.playback;
-    const { stories } = this.state.story;
     const goOn = () => audience.goOn();
     const back = number > 0 ? [{ label: "Back", work: () => audience.back() }] : [];
     const story = branchOf(this.state)?.telling;
-    const offersChallenge = endingOf(story) !== undefined;
-    /** @type {CardButton} */
-    const again = { label: "Replay", work: () => audience.again(), ...(offersChallenge && { kind: "optional" }) };
+    const again = { label: "Replay", work: () => audience.again() };
     const mend = { label: "Restore the rule", work: () => audience.mend(), isMain: step === "broke" };
-    const nextTitle = storyAfter(stories, story?.name ?? null)?.title;
     // An embed shows only its author's story, so it has no "Next story" button.
-    const next = isEmbed ? [] : this.#onward(nextTitle);
-    const breakIt = hasRules ? [{ label: "Break it", work: () => audience.breakIt() }] : [];
+    const next = isEmbed ? [] : this.#onward();
+    const breakIt = hasRules && !isLesson(story) ? [{ label: "Break it", work: () => audience.breakIt() }] : [];
     const compare = { label: "Show side by side", hint: "With and without the rule", work: () => this.app.beside.openRules(), isMain: true };
-    const broke = beside ? [{ ...mend, isMain: true }, ...next] : [compare, { ...mend, isMain: false }, ...next];
+    const broke = withMain(beside ? [mend, ...next] : [compare, mend, ...next]);
     /** @type {CardButton[]} */
     const endButtons = this.#afterBug() ?? (story?.isBrokenRun ? broke : withMain([...breakIt, ...next, again]));
-    if (offersChallenge) endButtons.push({ label: "Try a challenge", work: async () => this.app.store.route.showView("challenges") });
     const isQuizOpen = answers.length > 0 && chosen === null;
     if (isWaiting && isReplay)
       return withMain([
@@ -154,17 +154,24 @@ export class StoryContent extends CardSource {
     const asked = isWaiting ? (story?.cards[number - 1]?.invites ?? []) : [];
     // Neither prediction is the main button, which would suggest an answer.
     if (isPrediction(asked)) return asked.map((button) => ({ label: button.text, work: () => audience.predict(button), kind: "choice" }));
-    const choices = [...asked, ...(outcome?.invites ?? [])].map(({ text, act }) => ({ label: text, work: () => audience.perform(act) }));
+    const choices = [...asked, ...(outcome?.invites ?? [])].map(({ text, act }) => ({ label: text, work: () => this.#perform(act) }));
     if (choices.length > 0 && step !== "outcome") return withMain([...choices, ...back]);
     const clip = isLost && !isEmbed ? [{ label: "Save the clip", work: () => this.app.store.route.share("clip") }] : null;
-    const onward = number < count ? [...(clip ?? []), { label: "Next", work: () => audience.showCard(number + 1) }] : (clip ?? [...breakIt, ...next]);
-    const retry = choices.length > 0 ? [] : [{ label: "Try again", work: () => audience.back() }];
+    const exits = isLesson(story) && choices.length > 0 ? [] : next;
+    const ending = clip ? [...clip, ...(isLesson(story) ? exits.slice(0, 1) : [])] : [...breakIt, ...exits];
+    const onward = number < count ? [...(clip ?? []), { label: "Next", work: () => audience.showCard(number + 1) }] : ending;
+    const retry = choices.length > 0 ? [] : [{ label: "Try again", work: () => audience.comeBack() }];
+    if (step === "outcome" && !isFinished && story && isWalkthrough(questionAt(story, number))) {
+      if (choices.length > 0) return withMain([...choices, ...back]);
+      if (isHeld) return withMain([{ label: "Next", work: goOn }, ...back]);
+      if (ahead === "nothing") return withMain([...retry, ...back]);
+    }
     /** @type {Record<CaptionStep, CardButton[]>} */
     const buttons = {
       card: [{ label: isQuizOpen ? "Show me" : "Next", work: goOn, isMain: !isQuizOpen }, ...back],
       way: [{ label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying }, ...back],
       challenge: [],
-      end: story?.given ? [...next, ...back] : endButtons,
+      end: story?.given || isLesson(story) ? [...next, ...back] : endButtons,
       outcome: ahead === "nothing" ? withMain([...choices, ...onward, ...retry]) : [...choices, { label: "Skip ahead", work: goOn }, ...retry],
       over: endButtons,
       stuck: [again, ...back, ...next],
@@ -177,16 +184,9 @@ export class StoryContent extends CardSource {
   }
 }
 
-/**
- * The closing text of a learning path. Embeds and "Break it" runs have none.
- * @param {Telling | null | undefined} story
- */
-function endingOf(story) {
-  return isEmbed || story?.isBrokenRun ? undefined : pathEnding(story?.name);
-}
-
-/** @param {Caption} caption */
-function head({ title, step, told: { story, number, count, prediction } }) {
+/** @param {Telling} telling @param {Caption} caption */
+function head(telling, { title, step, told: { story, number, count, prediction } }) {
+  if (isLesson(telling)) return kicker(telling, { number, prediction });
   if (prediction) return html`<span>You predicted: <bdi>${prediction}</bdi></span>`;
   if (step === "outcome") return nothing;
   const position = number === 0 ? nothing : html`<span class="num">${number} of ${count}</span>`;
@@ -206,9 +206,9 @@ function spacers(story) {
     const arePredictions = index < cards.length && isPrediction(invites);
     const buttons = [decisionAt(story, index) === index ? [] : answers, isInRow && !arePredictions ? [] : invites].filter(({ length }) => length > 0);
     const body = html`
-      ${isLast && endingOf(story) ? html`<p><strong data-text=${endingOf(story)}></strong></p>` : nothing}
+      ${isLast || (index >= cards.length && invites.length === 0) ? placeButtons(story) : nothing}
       ${buttons.map((each) => html`<div class="answers ${isInRow && arePredictions ? "choices" : ""}">${each.map(({ text }) => html`<button data-text=${text}></button>`)}</div>`)}
-      ${story.sources.length > 0 && (isLast || (index === 0 && !isEmbed)) ? html`<p class="sources" data-text=${sources}></p>` : nothing}`;
+      ${story.sources.length > 0 && (isLast || (index === 0 && !isEmbed && !isLesson(story))) ? html`<p class="sources" data-text=${sources}></p>` : nothing}`;
     return spacer(title, text, body);
   });
 }

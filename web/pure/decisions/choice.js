@@ -87,6 +87,9 @@ function labelOf({ kind, label, compared, op }, followedOp) {
   return isAboutOp && op !== null && op !== followedOp ? `${label} for op ${op}` : label;
 }
 
+/** @param {number} ticks */
+const silenceText = (ticks) => `no heartbeat for ${(ticks / 100).toFixed(1)} s`;
+
 /** @param {Frame} frame @param {Still} still @returns {Candidate[]} the first to expire comes first */
 function overdueTimers({ replicas, knobs }, still) {
   const overdue = replicas.flatMap((replica) => {
@@ -97,10 +100,10 @@ function overdueTimers({ replicas, knobs }, still) {
     return timer.of - timer.left > OVERDUE_HEARTBEATS * knobs.heartbeat_ticks ? [{ ...timer, replica: replica.id }] : [];
   });
   overdue.sort((a, b) => a.left - b.left);
-  return overdue.map(({ replica, timer }) => ({
+  return overdue.map(({ replica, timer, of, left }) => ({
     replica,
     kind: "timer",
-    label: `awaits ${AWAITED[timer]}`,
+    label: still.focus && timer === "heartbeat-wait" ? silenceText(of - left) : `awaits ${AWAITED[timer]}`,
     tally: null,
     op: null,
     event: null,
@@ -119,7 +122,7 @@ function overdueTimers({ replicas, knobs }, still) {
  * @returns {Still}
  */
 export function withDecision(frame, still, sentence) {
-  const isQuestion = /[?？؟]\s*$/.test(sentence);
+  const isQuestion = /[?？؟]/.test(sentence.replace(/“.*?”/g, ""));
   const candidates = isQuestion ? [] : candidatesOf(frame, still);
   return { ...still, decision: candidates.find(({ isOld, isRoutine }) => !isOld && !isRoutine) };
 }

@@ -17,7 +17,7 @@ const CUES = [
   { label: "Wait", detail: "delay the card until a condition, a tick or a delay" },
   { label: "Outcome", detail: "below a card with Wait: reader, show this card while these conditions hold" },
   { label: "Speed", detail: "the playback speed from this card on: 0.5x or auto" },
-  { label: "Pause", detail: "no: keep playing under this card" },
+  { label: "Pause", detail: "no: keep playing under this card; yes: stop at this outcome" },
   { label: "Group", detail: "the consensus group to show: meta or g1" },
   { label: "Subject", detail: "what the picture is about: R2, ops 7 to 8, DoViewChange" },
 ];
@@ -32,6 +32,9 @@ const TABLES = [
   { label: "view change", detail: "the latest view change; add a number for an earlier view" },
   { label: "disk", detail: "every WAL, superblock and snapshot" },
   { label: "auto", detail: "the logs, or a view change while it lasts" },
+  { label: "tasks", detail: "the subject's tasks, in the cluster's place: tasks, poll 2" },
+  { label: "seed ", detail: "runs with their hashes, in the cluster's place: seed 7, this run" },
+  { label: "cluster", detail: "the cluster alone" },
 ];
 
 const RANGES = [

@@ -60,3 +60,14 @@ export function entryAt({ tick, entries }, position, name) {
   const named = entries.find((entry) => entryName(entry) === name);
   return named ?? entries.find(({ step }) => !isEnd && step >= position.step) ?? entries[entries.length - 1];
 }
+
+/**
+ * @param {Traced} traced
+ * @param {URLSearchParams} query of a card's `Show: tasks` line
+ * @returns {Entry | undefined} the poll that it names, or whatever comes just before that poll
+ */
+export function cuedEntry({ entries }, query) {
+  const number = Number(query.get("poll") ?? query.get("before"));
+  const index = entries.findIndex(({ poll }) => poll?.number === number);
+  return entries[query.has("before") ? index - 1 : index];
+}

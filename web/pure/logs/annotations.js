@@ -157,7 +157,7 @@ class Annotations {
     const xs = columns.map(({ left, right }) => (left + right) / 2).filter((x) => x > box.left && x < box.right);
     const ends = [edge, edge + side * length];
     // Many arrows would leave no room for their label.
-    const shown = xs.length > columns.length * 0.6 ? xs.slice(0, 1) : xs;
+    const shown = xs.length > columns.length * 0.7 ? xs.slice(0, 1) : xs;
     const across = { left: shown[0] - 12, right: shown[shown.length - 1] + 12 };
     if (!this.#claim({ ...across, top: Math.min(...ends), bottom: Math.max(...ends) })) return false;
     for (const x of shown) this.#arrow(x, edge, side, length, repair.served === 0);

@@ -15,7 +15,7 @@ export const HEADING_HEIGHT = 15;
 export const KEY_HEIGHT = 22;
 
 /** The height of a row with the space around it. */
-const ROW = { least: 18, wanted: 24, roomy: 44, most: 170 };
+const ROW = { least: 18, wanted: 24, roomy: 44, labelled: 76, most: 170 };
 /** `textWidth` overestimates running text. */
 const PROSE_WIDTH = 0.95;
 const COLUMNS_MAX = 16;
@@ -26,13 +26,16 @@ const CAPTION = { width: 72, height: 22 };
 export function layOut(grid, data, { width, height }) {
   const margin = width < NARROW ? 8 : 16;
   const count = grid.rows.length;
-  const free = height - TITLE_HEIGHT - HEADING_HEIGHT;
-  const footer = footerOf(grid, width - 2 * margin, free);
+  // Without notes, the labels between the rows matter more than the title and the key.
+  const isBare = Boolean(data.focus.isBrief) && data.mode !== "view-change" && height < count * ROW.labelled + TITLE_HEIGHT + KEY_HEIGHT;
+  const head = (isBare ? 0 : TITLE_HEIGHT) + HEADING_HEIGHT;
+  const free = height - head;
+  const footer = footerOf(grid, width - 2 * margin, isBare ? 0 : free);
   const pitch = Math.floor(clamp((free - footer.height) / Math.max(1, count), ROW.least, ROW.most));
   const tileHeight = Math.round(clamp(pitch * 0.5, Math.min(pitch - 3, 32), width < NARROW ? 40 : 58));
   const spare = free - footer.height - count * pitch;
-  const top = TITLE_HEIGHT + HEADING_HEIGHT + Math.max(0, Math.floor(spare / 2));
-  const hasCaptions = grid.hasRoles && width >= NARROW && pitch >= 34 + CAPTION.height;
+  const top = head + Math.max(0, Math.floor(spare / 2));
+  const hasCaptions = grid.hasRoles && (width >= NARROW || grid.heading !== undefined) && pitch >= 34 + CAPTION.height;
   const plainRadius = Math.min(pitch / 2 - 0.5, width < NARROW ? 15 : 24);
   const radius = hasCaptions ? Math.min(36, (pitch - CAPTION.height) / 2) : plainRadius;
   const gutter = hasCaptions ? CAPTION.width + 14 : Math.max(28, 2 * radius + 6);
@@ -42,6 +45,7 @@ export function layOut(grid, data, { width, height }) {
   return {
     ...across,
     footer,
+    isBare,
     width,
     margin,
     top,
@@ -70,7 +74,7 @@ function placeColumns(grid, data, { width, margin, gutter, tileHeight }) {
   const least = grid.pitch * (width < NARROW || fitsUnfolded ? 1 : clamp(tileHeight / 42, 1.1, 1.25));
   const spans = chooseColumns(grid, data, clamp(Math.floor(room / least), 3, COLUMNS_MAX));
   const columnWidth = Math.floor(clamp(room / Math.max(1, spans.length), 28, grid.pitch + 50));
-  const used = Math.max(3, spans.length) * columnWidth;
+  const used = Math.max(data.focus.isBrief ? 1 : 3, spans.length) * columnWidth;
   const left = margin + Math.max(0, Math.floor((room - used) / 2));
   let x = left;
   const take = (/** @type {number} */ length, padding = 0) => {
@@ -105,7 +109,7 @@ function footerOf({ rows, notes, hints }, width, free) {
     if (fits && lines.length + more.length <= 3) lines.push(...more);
   }
   // Two lines are reserved, so that the rows stay put when a repair begins.
-  const reserved = Math.max(lines.length, isRoomy ? 2 : 0);
+  const reserved = Math.max(lines.length, isRoomy && notes.length > 0 ? 2 : 0);
   const padding = isRoomy ? 14 : 2;
   const height = padding + reserved * lineHeight + (hasKey ? KEY_HEIGHT : 0) + 2;
   return { lines, size, lineHeight, hasKey, padding, height };

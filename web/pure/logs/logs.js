@@ -156,7 +156,7 @@ function truncationText(truncated, id) {
 }
 
 /** @param {LogsOnly} data @param {number} width @returns {Side} */
-function progressSide({ logs, replicas, repairs }, width) {
+function progressSide({ logs, replicas, repairs, focus }, width) {
   const isNarrow = width < NARROW;
   return {
     heading: isNarrow ? "executed" : "",
@@ -164,11 +164,11 @@ function progressSide({ logs, replicas, repairs }, width) {
     draw(id, box, size, { ink, soft }) {
       if (!logs[id]) return "";
       const { isUp, executed, checkpoint } = logs[id];
-      const isBehind = repairs.some(({ replica, isPending }) => isPending && replica === id);
+      const isStrong = (focus.isBrief && isUp) || repairs.some(({ replica, isPending }) => isPending && replica === id);
       const count = isNarrow ? `${executed}` : `${executed} executed`;
       const saved = checkpoint > 0 ? `checkpoint ${checkpoint}` : "";
       const lines = [isUp ? count : "down", isNarrow ? "" : replicas[id].standing || saved];
-      return wordsIn(box, lines, size, isBehind ? ink : soft, isBehind ? BOLD : {});
+      return wordsIn(box, lines, size, isStrong ? ink : soft, isStrong ? BOLD : {});
     },
   };
 }

@@ -2,9 +2,10 @@
 
 import { DETAIL } from "../stage/areas.js";
 import { drawReplica } from "../stage/draw-nodes.js";
-import { at, BOLD, escaped, line, tag, text, textWidth } from "../stage/svg.js";
+import { at, BOLD, escaped, line, pill, tag, text, textWidth } from "../stage/svg.js";
 import { label } from "../strip/marks.js";
 import { drawAnnotations } from "./annotations.js";
+import { briefGrid } from "./brief.js";
 import { fold } from "./columns.js";
 import { disksGrid } from "./disks.js";
 import { HEADING_HEIGHT, KEY_HEIGHT, layOut, NARROW, TITLE_HEIGHT } from "./layout.js";
@@ -20,6 +21,12 @@ import { viewChangeGrid } from "./view-change.js";
 
 /** @param {LogsData} data @param {number} width */
 function gridOf(data, width) {
+  const grid = wholeGrid(data, width);
+  return data.focus.isBrief ? briefGrid(grid, data, width) : grid;
+}
+
+/** @param {LogsData} data @param {number} width */
+function wholeGrid(data, width) {
   if (data.mode === "logs") return logsGrid(data, width);
   return data.mode === "disk" ? disksGrid(data, width) : viewChangeGrid(data, width);
 }
@@ -32,10 +39,11 @@ export function drawLogs(data, form) {
   const targets = grid.rows.map((_, index) => rowTargets(grid, index, layout));
   const headings = headingsOf(grid, layout);
   const parts = [
-    drawTitle(grid, layout, form),
+    layout.isBare ? "" : drawTitle(grid, layout, form),
     drawEmphasis(data, layout, colours),
     ...grid.rows.map((row, index) => drawRow(row, index, targets[index], layout, colours)),
-    ...headings.map((heading) => wordsIn(heading, [heading.text], 12, colours.soft)),
+    drawYou(grid, data, layout, colours),
+    ...headings.map((heading) => wordsIn(heading, [heading.text], grid.heading ? 14 : 12, colours.soft)),
     drawAnnotations(grid, layout, headings, colours),
     drawFooter(grid, targets.flat(), layout, colours),
   ];
@@ -83,8 +91,9 @@ function drawTitle({ titles }, { margin, isTall }, { width, inset = 0, colours }
 }
 
 /** @param {Grid} grid @param {Layout} layout @returns {(Box & { text: string })[]} */
-function headingsOf({ slots, repairs }, { columns, sides, isTall, columnWidth, top, gap }) {
+function headingsOf({ slots, repairs, heading: common }, { columns, sides, isTall, columnWidth, top, gap }) {
   const headingOf = (/** @type {Span} */ span) => {
+    if (common) return common;
     if (!isTall) return fitting(spanLabels(span), 12, columnWidth - 4);
     return slots && span.from === span.through ? `slot ${span.from % slots}` : "";
   };
@@ -110,7 +119,9 @@ function band({ left, right, top, bottom }, outset, paint) {
  * @param {Palette} colours
  */
 function drawEmphasis({ range, focus }, { columns, top, bottom }, { ink }) {
-  const asked = columns.filter(({ from, through }) => range && from >= range[0] && through <= range[1]);
+  const named = focus.isBrief && focus.named?.length ? [Math.min(...focus.named), Math.max(...focus.named)] : null;
+  const shaded = range ?? named;
+  const asked = columns.filter(({ from, through }) => shaded && from >= shaded[0] && through <= shaded[1]);
   const diverging = columns.find(({ from }) => from === focus.divergence);
   let markup = diverging ? line(`M${diverging.left - 2} ${top}V${bottom}`, ink, 2, { "stroke-dasharray": "4 4" }) : "";
   if (asked.length > 0 && asked.length < columns.length) {
@@ -140,6 +151,16 @@ function drawRow(row, index, targets, layout, colours) {
   const frame = isWinner ? band(boxOf(index, layout), Math.min(8, gap / 2), paint) : "";
   const beside = sides.map((side) => side.draw(index, boxOf(index, side), size, colours));
   return frame + name + beside.join("") + tiles.join("");
+}
+
+/** @param {Grid} grid @param {LogsData} data @param {Layout} layout @param {Palette} colours */
+function drawYou({ rows }, { focus: { you } }, { names, radius, gap, hasCaptions, boxOf }, { ink, on }) {
+  const index = rows.findIndex(({ id }) => id !== undefined && id === you);
+  const isBeside = names.left > 40;
+  if (index < 0 || (gap < 16 && !isBeside)) return "";
+  const { x, y } = centreOf(boxOf(index, names));
+  const above = hasCaptions ? { x: x - radius - 4, y: y - radius - 2 } : { x, y: y - radius - 7 };
+  return at(isBeside ? { x: names.left - 18, y } : above, pill(0, "you", 11.5, ink, on));
 }
 
 /** @param {Row} row @param {Box} box @param {Layout} layout @param {Palette} colours */

@@ -44,7 +44,8 @@ export function readLogs(source, frame, choice, focus = {}) {
   if (mode === "logs") return { mode, ...common, ...wholeLogs(source, frame, changes) };
   if (mode === "disk") {
     const disks = source.disks() ?? [];
-    return { mode, ...common, disks: focus.hidesRecovery ? disks.map((disk) => ({ ...disk, recovery: [] })) : disks };
+    const words = frame.replicas.map(({ log }) => Object.fromEntries(log.map(({ op, label }) => [op, label?.text])));
+    return { mode, ...common, words, disks: focus.hidesRecovery ? disks.map((disk) => ({ ...disk, recovery: [] })) : disks };
   }
   const view = shownView(choice, changes.views) ?? null;
   return { mode, ...common, view, table: view === null ? null : (source.viewChange(view) ?? null) };

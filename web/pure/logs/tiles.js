@@ -31,6 +31,7 @@ const ABBREVIATIONS = [
   ["no header", "no H"],
   ["not in WAL", "freed"],
   [/ · .*/, ""],
+  [/^C\d joins$/, "joins"],
 ];
 
 /** @param {Cell} cell */
@@ -64,7 +65,7 @@ export const spanLabels = (span) => [spanText(span), spanText(span).replace(/^op
  * @param {Attributes} [style] of the first line
  */
 export function wordsIn(box, [first, second], size, fill, style) {
-  const room = box.right - box.left - 4;
+  const room = box.right - box.left - (box.right - box.left > 34 ? 4 : 1);
   if (!first) return "";
   if (!second || box.bottom - box.top < TWO_LINES) return at(centreOf(box), fitted(0, first, size, room, fill, style));
   const lower = fitted(size * 0.6, second, Math.max(11, size * 0.84), room, fill);
@@ -131,7 +132,8 @@ export function drawTile(tile, box, colours, options) {
 }
 
 /** @param {Tile} tile @param {Box} inside @param {string} face @param {Parameters<typeof drawTile>[3]} options */
-function tileWords({ cell, word, differs, header }, inside, face, { span, size, namesView }) {
+function tileWords({ cell, word, differs, header, isPlain }, inside, face, { span, size, namesView }) {
+  if (isPlain) return wordsIn(inside, [word], 17, face, cell && isAbsent(cell) ? {} : BOLD);
   const box = differs ? { ...inside, left: inside.left + SIGN_WIDTH } : inside;
   const sign = differs ? at({ x: inside.left + 6.5, y: 0 }, line(NOT_EQUAL, face, 1.3)) : "";
   const room = box.right - box.left;

@@ -20,6 +20,10 @@ export type Focus = {
   divergence?: number | null;
   /** The ops that a story's card names. */
   named?: number[];
+  /** Whether to draw only what the card discusses. */
+  isBrief?: boolean;
+  /** The replica that the reader decides for. */
+  you?: number | undefined;
   /** Hides recovery's decisions and repeated requests, which could give away the answer to a quiz. */
   hidesRecovery?: boolean;
   /** Whether to stay on the logs when a view change begins. */
@@ -65,7 +69,8 @@ export type LogsOnly = Common & {
   pinned: number[];
 };
 export type ViewChangeData = Common & { mode: "view-change"; view: number | null; table: ViewChangeTable | null };
-export type DisksData = Common & { mode: "disk"; disks: DiskTable[] };
+/** `words` has the text of users' writes, by replica and op. */
+export type DisksData = Common & { mode: "disk"; disks: DiskTable[]; words: Record<number, string | undefined>[] };
 export type LogsData = LogsOnly | ViewChangeData | DisksData;
 
 export type Box = { left: number; right: number; top: number; bottom: number };
@@ -83,6 +88,8 @@ export type Tile = {
   rank: number;
   /** Whether another log has a different entry for this op. */
   differs?: boolean;
+  /** Whether it shows only its word, in large type. */
+  isPlain?: boolean;
   /** The share of a fold's ops that the replica holds. */
   held?: number;
   /** The redundant header of a WAL slot. */
@@ -132,6 +139,8 @@ export type Grid = {
   pitch: number;
   /** The size of the WAL ring, if the columns are its slots. */
   slots?: number;
+  /** Stands above every column of tiles. */
+  heading?: string;
   hasRoles: boolean;
   repairs: Repair[];
   remarks: Remark[];

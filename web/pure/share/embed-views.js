@@ -9,7 +9,7 @@
 
 const clusterHeight = (/** @type {number} */ replicas) => (replicas > 5 ? 180 : 140);
 
-/** By its name in an embed's `show`, in the order of an embed's layout. */
+/** By its name in an embed's `show`. */
 const TABLE = /** @satisfies {Record<string, View>} */ (
   /** @type {const} */ ({
     cluster: { label: "Cluster", height: clusterHeight },
@@ -34,7 +34,8 @@ const TABLE = /** @satisfies {Record<string, View>} */ (
 /** @type {Record<ViewName, View>} */
 export const VIEWS = TABLE;
 
-export const EMBEDDABLE = /** @type {ViewName[]} */ (Object.keys(VIEWS));
+/** In the order of an embed's layout. It is not read from the table, which an unstarted embed does not download. */
+export const EMBEDDABLE = /** @type {ViewName[]} */ ("cluster compare messages charts executor experiment bug crashes clients summary logs".split(" "));
 
 /**
  * Unknown names are ignored, as in HTML's own token lists.
@@ -58,7 +59,7 @@ export function figureViews(options) {
 export function screenQuery(views) {
   const query = new URLSearchParams();
   const [first] = views;
-  if (VIEWS[first].hidesRun || ["messages", "charts", "executor"].includes(first)) query.set("view", first);
+  if (!/cluster|clients|summary|logs|compare/.test(first)) query.set("view", first);
   if (views.includes("summary")) query.set("panels", "invariants");
   if (views.includes("logs")) query.set("table", "logs");
   return query;

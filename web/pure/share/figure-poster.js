@@ -6,64 +6,136 @@ import { at, BOLD, escaped, tag, text } from "../stage/svg.js";
 import { FONTS } from "./picture.js";
 import { wrapText } from "./wrap.js";
 
+/** @import { Look } from "../stage/palette.js" */
 /**
- * @typedef {import("./pictures.js").Form & { look: import("../stage/palette.js").Look }} PaneForm
+ * @typedef {import("./pictures.js").Form & { look: Look }} PaneForm
  * @typedef {{ draw: (form: PaneForm) => string, heading?: string }} Pane heading: for runs side by side
- * @typedef {{ width: number, height: number, theme: string | null, faces: string }} Form theme: `light` or `dark` to have only that; faces: CSS that
- *   embeds the fonts, since an image cannot load any
+ * @typedef {{ title: string, text: string }} Words
+ * @typedef {{ shown: Words, all: Words[] }} Step all: every sentence of the story, the longest of which limits the picture
+ * @typedef {object} Form
+ * @property {number} width
+ * @property {number} height
+ * @property {string | null} theme `light` or `dark` to have only that
+ * @property {string} faces CSS that embeds the fonts, since an image cannot load any
+ * @property {boolean} isFluid whether it also has layouts for other widths
  */
 
 /** Readable on a phone, and as high as a figure. */
 export const POSTER_SIZE = { width: 480, height: 320 };
-/** The height of a figure with steps, and of their sentence and slider. */
-export const STEPS = { height: 440, footer: 84 };
-const SENTENCE = { size: 16.5, line: 21, lines: 3 };
+/** Phones and columns of text. */
+const FLUID_WIDTHS = [380, 420, POSTER_SIZE.width, 600, 700];
+/** The height of a figure with steps, and the sizes in `panels/embed/figure-steps.js`. */
+export const STEPS = { height: 440, bar: 36, gap: 4, wordsWidth: 640, padding: 8, title: 16.5, text: 15, leading: 1.3 };
+const LINES_MAX = 4;
+const SEEDS = { margin: 17, top: 48 };
 const HEADING = 24;
+/** Up to this width, two runs stand under each other. */
+const STACKED_WIDTH = 560;
 const THEMES = "@media (prefers-color-scheme:dark){.light{display:none}.dark{display:inline}}";
 
 /**
  * @param {Pane[]} panes two runs stand side by side, and other views under each other
- * @param {string | null} sentence of a step
+ * @param {Step | null} step
  * @param {Form} form
  */
-export function posterOf(panes, sentence, form) {
-  const bottom = form.height - (sentence === null ? 0 : STEPS.footer);
-  const columns = panes.filter(({ heading }) => heading).length || 1;
-  const [width, height] = [Math.floor(form.width / columns), Math.floor(bottom / (panes.length - columns + 1))];
-  return themed(form, (look) => {
-    const colours = PALETTES[look];
-    const pictures = panes.map(({ draw, heading }, index) => {
-      if (!heading) return at({ x: 0, y: (index - columns + 1) * height }, draw({ width: form.width, height, colours, look }));
-      const name = at({ x: width / 2, y: -HEADING / 2 }, text(0, escaped(heading), 13, colours.ink));
-      return at({ x: index * width, y: HEADING }, name + draw({ width, height: height - HEADING, colours, look }));
-    });
-    const lines = wrapText(sentence ?? "", form.width / SENTENCE.size, SENTENCE.lines);
-    const words = lines.map((each, index) => text(index * SENTENCE.line, escaped(each), SENTENCE.size, colours.ink, BOLD));
-    return pictures.join("") + at({ x: form.width / 2, y: bottom + 15 }, words.join(""));
+export function posterOf(panes, step, form) {
+  return themed(form, (look, width) => {
+    if (!step) return drawPanes(panes, width, form.height, look);
+    const tallest = Math.max(...step.all.map((words) => drawWords(words, width, look).height));
+    const top = Math.max(form.height / 2, Math.round(form.height - STEPS.bar - tallest));
+    const words = at({ x: width / 2, y: top }, drawWords(step.shown, width, look).markup);
+    return drawPanes(panes, width, top - STEPS.gap, look) + words;
   });
+}
+
+/** @param {Pane[]} panes @param {number} fullWidth @param {number} fullHeight @param {Look} look */
+function drawPanes(panes, fullWidth, fullHeight, look) {
+  const colours = PALETTES[look];
+  const columns = fullWidth > STACKED_WIDTH && panes[0].heading ? 2 : 1;
+  const height = Math.floor(fullHeight / (panes.length - columns + 1));
+  const pictures = panes.map(({ draw, heading }, index) => {
+    const y = Math.max(0, index - columns + 1) * height;
+    if (!heading) return at({ x: 0, y }, draw({ width: fullWidth, height, colours, look }));
+    const width = Math.floor(fullWidth / columns);
+    const name = at({ x: 10, y: -HEADING / 2 }, text(0, escaped(heading), 14, colours.ink, { "text-anchor": "start" }));
+    return at({ x: (index % columns) * width, y: y + HEADING }, name + draw({ width, height: height - HEADING, colours, look }));
+  });
+  return pictures.join("");
+}
+
+/** @param {Words} words @param {number} width @param {Look} look */
+function drawWords(words, width, look) {
+  const room = Math.min(width, STEPS.wordsWidth) - 2 * STEPS.padding;
+  const parts = [
+    { content: words.title, size: STEPS.title, colour: PALETTES[look].ink, weight: BOLD, narrowing: 0.89 },
+    { content: words.text, size: STEPS.text, colour: PALETTES[look].soft, weight: {}, narrowing: 0.86 },
+  ];
+  let [markup, height] = ["", 0];
+  for (const { content, size, colour, weight, narrowing } of parts) {
+    // The embedded font, which has only Latin letters, is narrower than `wrapText` assumes.
+    const em = /^[ -ÿ\p{P}]*$/u.test(content) ? size * narrowing : size;
+    for (const line of content ? balancedLines(content, room / em) : []) {
+      markup += text(height + (size * STEPS.leading) / 2, escaped(line), size, colour, weight);
+      height += size * STEPS.leading;
+    }
+  }
+  return { markup, height };
+}
+
+/** As `text-wrap: balance` breaks them. @param {string} content @param {number} room in em */
+function balancedLines(content, room) {
+  let lines = wrapText(content, room, LINES_MAX);
+  for (let less = room - 1; less > room / 2; less -= 1) {
+    const narrower = wrapText(content, less, LINES_MAX + 1);
+    if (narrower.length > lines.length) break;
+    lines = narrower;
+  }
+  return lines;
 }
 
 /** @param {boolean[]} failed for each seed of a planted bug @param {Form} form its height follows from its width */
 export function seedsPosterOf(failed, form) {
   const field = fieldSize(failed.length);
-  const bottom = Math.round((field.height * form.width) / field.width);
-  return themed({ ...form, height: bottom + 30 }, (look) => {
+  const scale = (form.width - 2 * SEEDS.margin) / field.width;
+  const headline = `${failed.filter(Boolean).length} of ${failed.length} seeds failed`;
+  const svg = themed({ ...form, height: Math.ceil(SEEDS.top + field.height * scale), isFluid: false }, (look) => {
     const cells = drawField(
       failed.map((isFailed) => (isFailed ? "failed" : "passed")),
       PALETTES[look],
     );
-    return (
-      tag("g", { transform: `scale(${form.width / field.width})` }, cells) +
-      at({ x: form.width / 2, y: bottom + 16 }, text(0, `${failed.filter(Boolean).length} of ${failed.length} seeds failed`, 15, PALETTES[look].ink))
-    );
+    const words = at({ x: form.width / 2, y: 18 }, text(0, headline, 14, PALETTES[look].ink, BOLD));
+    return words + at({ x: SEEDS.margin, y: SEEDS.top }, cells, `scale(${scale})`);
   });
+  // The live figure has a failed run below the field.
+  return svg.replace("<svg", '<svg preserveAspectRatio="xMidYMin"');
 }
 
-/** @param {Form} form @param {(look: import("../stage/palette.js").Look) => string} draw */
-function themed({ width, height, theme, faces }, draw) {
-  const content =
-    theme === "light" || theme === "dark"
-      ? tag("style", {}, faces) + draw(theme)
-      : tag("style", {}, THEMES + faces) + tag("g", { class: "light" }, draw("light")) + tag("g", { class: "dark", display: "none" }, draw("dark"));
+/**
+ * Media queries choose a layout by the shape of the image's box, so an image that is only scaled keeps the usual one.
+ * The others overflow the view box, into the margins that a box of their shape leaves.
+ * @param {Form} form
+ * @param {number} other the width of a layout
+ * @returns {{ rule: string, attributes: Record<string, string> }}
+ */
+function fluidLayout({ width, height }, other) {
+  const narrower = FLUID_WIDTHS[FLUID_WIDTHS.indexOf(other) - 1] ?? 0;
+  const least = other > width ? other - 1 : narrower + 1;
+  const scale = Math.max(1, width / other);
+  const transform = `translate(${width / 2} ${height / 2})scale(${scale.toFixed(3)})translate(${-other / 2} ${-height / 2})`;
+  return {
+    rule: `@media (min-aspect-ratio:${least}/${height}){.layout{display:none}.w${other}{display:inline}}`,
+    attributes: { class: `layout w${other}`, transform, display: other === width ? "inline" : "none" },
+  };
+}
+
+/** @param {Form} form @param {(look: Look, width: number) => string} draw */
+function themed(form, draw) {
+  const { width, height, theme, faces } = form;
+  const isFixed = theme === "light" || theme === "dark";
+  const inThemes = (/** @type {number} */ each) =>
+    isFixed ? draw(theme, each) : tag("g", { class: "light" }, draw("light", each)) + tag("g", { class: "dark", display: "none" }, draw("dark", each));
+  const layouts = form.isFluid ? FLUID_WIDTHS.map((each) => ({ ...fluidLayout(form, each), markup: inThemes(each) })) : [];
+  const style = tag("style", {}, (isFixed ? "" : THEMES) + layouts.map(({ rule }) => rule).join("") + faces);
+  const content = style + (layouts.map(({ attributes, markup }) => tag("g", attributes, markup)).join("") || inThemes(width));
   return tag("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS }, content);
 }

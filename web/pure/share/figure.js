@@ -2,9 +2,10 @@
 
 import { withDecision } from "../decisions/choice.js";
 import { isOn } from "../embed-options.js";
+import { focusedStill } from "../focus/still.js";
 import { KINDS } from "../message-kinds.js";
 import { stillOf } from "./still.js";
-import { guidedStill, isSession } from "../stage/subject.js";
+import { isSession } from "../stage/subject.js";
 
 /**
  * @typedef {import("./still.js").Still} Still
@@ -16,7 +17,7 @@ import { guidedStill, isSession } from "../stage/subject.js";
  * @property {boolean} hidesNames of messages
  * @property {boolean} hasSteps whether it rests on the cards of its story, instead of playing a range
  * @property {boolean} isGuided whether it follows one write, which needs the logs
- * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number, sentence?: string) => Still} draw with the author's layers. It emphasises what their highlight and the sentence name
+ * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number, sentence?: string, cue?: import("../focus/types.js").Cue) => Still} draw with the author's layers. It emphasises what their highlight and the sentence name
  * @property {(packet: import("./still.js").StillPacket) => boolean} shows
  * @property {string} error empty if the options are valid
  */
@@ -60,8 +61,8 @@ export function figureOf(options) {
     hidesNames: hidden.includes("names"),
     loops: isOn(options, "loop"),
     shows,
-    draw(frame, packets, now, sentence = "") {
-      const still = isGuided ? guidedStill(frame, packets, now, { sentence: `${highlight} ${sentence}`.trim() }) : stillOf(frame, packets, now);
+    draw(frame, packets, now, sentence = "", cue = undefined) {
+      const still = isGuided ? focusedStill(frame, packets, now, { sentence: `${highlight} ${sentence}`.trim(), cue }) : stillOf(frame, packets, now);
       return withDecision(frame, withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden), sentence);
     },
     error: errors[0] ?? "",
@@ -78,6 +79,6 @@ function withoutLayers(still, hidden) {
     ...(logs && { standing: "", truncated: [] }),
   }));
   const subject = still.subject && { ...still.subject, hidesMinor: minor, ...(quorums && { quorums: [] }) };
-  const hiddenDecisions = hidden.flatMap((layer) => LAYER_DECISIONS[layer] ?? []);
+  const hiddenDecisions = hidden.flatMap((layer) => LAYER_DECISIONS[layer] ?? []).concat(still.hiddenDecisions ?? []);
   return { ...still, replicas, hiddenDecisions, hidesNames: names, ...(subject && { subject }) };
 }

@@ -4,15 +4,15 @@
  */
 
 import { withDecision } from "../decisions/choice.js";
+import { focusedLayers, focusedLayout, focusedStill } from "../focus/drawing.js";
 import { drawMarks, drawSprites, placeNames, placePackets } from "../stage/draw-packets.js";
-import { layersOf, posterLayersOf } from "../stage/layers.js";
+import { posterLayersOf } from "../stage/layers.js";
 import { layoutOf } from "../stage/layout.js";
 import { mentionsIn } from "../stage/mentions.js";
 import { freeStill } from "../stage/own-write.js";
 import { PALETTES } from "../stage/palette.js";
-import { drawRegionBoxes, drawRegionLetters, frameLayout } from "../stage/regions.js";
+import { drawRegionBoxes, drawRegionLetters } from "../stage/regions.js";
 import { splitOf, splitText } from "../stage/sides.js";
-import { guidedStill } from "../stage/subject.js";
 import { tag } from "../stage/svg.js";
 import { shortViewText } from "../views.js";
 import { classOf } from "../message-kinds.js";
@@ -45,11 +45,11 @@ export function pictureOf(still, form) {
  * @param {import("../types.js").Frame} frame
  * @param {import("../types.js").Packet[]} packets
  * @param {number} now virtual time in ticks, with a fraction
- * @param {Parameters<typeof guidedStill>[3]} context
+ * @param {Parameters<typeof focusedStill>[3]} context
  */
 export function captionedStill(frame, packets, now, context) {
   const { sentence, forecast } = context;
-  if (frame.story.steps > 0) return withDecision(frame, guidedStill(frame, packets, now, context), sentence);
+  if (frame.story.steps > 0) return withDecision(frame, focusedStill(frame, packets, now, context), sentence);
   return withDecision(frame, freeStill(frame, packets, now, { forecast, mentions: mentionsIn(sentence, frame) }), sentence);
 }
 
@@ -61,8 +61,8 @@ export function captionedStill(frame, packets, now, context) {
  */
 export function detailedPictureOf(frame, still, form) {
   const colours = PALETTES[form.look];
-  const layout = frameLayout({ ...form, isGuided: still.subject !== undefined }, frame, splitOf(still));
-  const { under, over, taken } = layersOf(still, layout, colours);
+  const layout = focusedLayout({ ...form, isGuided: still.subject !== undefined }, frame, splitOf(still), still.focus?.slots);
+  const { under, over, taken } = focusedLayers(still, layout, colours);
   const packets = placePackets(still.packets, layout, taken, still);
   const isWorthNaming = (/** @type {number} */ kind) => classOf(kind) !== "heartbeat" || still.mentions?.kinds.includes(kind);
   const worthNaming = packets.filter(({ packet }) => !still.hidesNames && isWorthNaming(packet.kind));

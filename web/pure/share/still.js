@@ -26,7 +26,7 @@ import { withoutMembers } from "../views.js";
  * @property {number[]} [truncated] the ops that it truncated recently
  * @property {string} [truncatedText] the message in them, if they are a single write
  * @property {number} [commit] its commit point, in a busy cluster
- * @property {{ ops: number, head: number }} [lag] how many committed ops it lacks, if that is more than its log shows
+ * @property {{ ops: number, head: number } | undefined} [lag] how many committed ops it lacks, if that is more than its log shows
  * @property {boolean} [isInFirstView] whether no election has followed a change of members
  * @property {boolean} [hidesView]
  * @property {boolean} [isNext] whether it is to be the primary of the view that it is changing to
@@ -57,10 +57,10 @@ import { withoutMembers } from "../views.js";
  */
 
 /**
- * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, decision?: Pill | undefined, hiddenDecisions?: Pill["kind"][], isPredicting?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject }} Still
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, decision?: Pill | undefined, hiddenDecisions?: Pill["kind"][], isPredicting?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject, focus?: import("../focus/types.js").Focus }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes; ops: those in the
  *   logs, none in older codes; kept: the ops to show first; idleClogs: the ends of randomly clogged links that hold nothing;
- *   mentions: what the sentence names; subject: what a guided frame is about
+ *   mentions: what the sentence names; subject: what a guided frame is about; focus: what a card's `Subject:` adds
  */
 
 const LOCAL_READ_TICKS = 20;

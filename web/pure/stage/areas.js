@@ -75,7 +75,7 @@ export function emptyLayout(size, replicaCount, clientCount, split) {
  *   sides; unit: the width that a replica adds to its side
  */
 export function divide(layout, area, replicas, clients, split) {
-  const { client, own, nodes, regions, walls, scale } = layout;
+  const { client, own, nodes, regions, walls, scale, sideBase = 3 } = layout;
   const { sides, bridge, isDraft } = split;
   const step = { x: 2 * client.x + 16 * scale, y: 2 * client.y + 10 * scale };
   /** Centres clients in rows, and returns the height used. @param {string[]} names @param {number} middle @param {number} y @param {number} width @returns {number} */
@@ -97,15 +97,15 @@ export function divide(layout, area, replicas, clients, split) {
   // While a partition is being edited, every replica has a slot on both sides, so that moving one does not shift the others.
   const slots = sides.map((side) => (isDraft ? replicas : side.filter((node) => !isClient(node))));
   const gap = bridge ? 90 * scale : Math.min(48 * scale, area.width / (4 * sides.length));
-  const unit = (area.width - gap * (sides.length - 1)) / slots.reduce((sum, { length }) => sum + length + 3, 0);
+  const unit = (area.width - gap * (sides.length - 1)) / slots.reduce((sum, { length }) => sum + length + sideBase, 0);
   // The other sides give up what the own client's side lacks for its box.
   const ownSide = sideOf(split, OWN_NODE);
-  const even = slots.map(({ length }) => unit * (length + 3));
+  const even = slots.map(({ length }) => unit * (length + sideBase));
   const lack = own && ownSide >= 0 ? Math.max(0, 2 * own.x + 10 - even[ownSide]) : 0;
   const widths = even.map((width, index) => width + (index === ownSide ? lack : -lack / Math.max(1, sides.length - 1)));
   // Clients that reach every side are drawn above the sides. A single one sits on the wall between them.
   const shared = clients.filter((name) => sideOf(split, name) < 0);
-  const isOnWall = shared.length === 1 && clientSize(layout, shared[0]) === client;
+  const isOnWall = shared.length === 1 && !layout.isFocused && clientSize(layout, shared[0]) === client;
   const band = placeClients(shared, area.x + (isOnWall ? widths[0] + gap / 2 : area.width / 2), area.y, area.width);
   const y = area.y + (isOnWall ? client.y * (layout.footer > 30 ? 1.6 : 0.5) : band);
   const pad = clamp(area.height / 22 - 4, 2, 16);

@@ -44,7 +44,13 @@ export function drawRegions(still, { split, regions, scale, footer }, { quorum, 
       "stroke-dasharray": !hasQuorum && "6 5",
     });
     if (split.sides[index]?.length === 0 || title === "") return box;
-    const label = pill(0, title, Math.min(Math.max(12, 12.5 * scale), width / 6.6), hasQuorum ? quorum : ink, on);
+    const label = pill(
+      0,
+      title.replace("quorum", still.focus?.quorumTerm ?? "quorum"),
+      Math.min(Math.max(12, 12.5 * scale), width / 6.6),
+      hasQuorum ? quorum : ink,
+      on,
+    );
     return (
       box +
       at({ x: x + width / 2, y: y + height - footer + 10 }, label + (footer > 30 && width > 112 ? text(21, detail, Math.min(13, width / 11.5), soft) : ""))

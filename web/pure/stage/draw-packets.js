@@ -34,7 +34,7 @@ const FAINT = { mark: 0.35, entry: 0.6 };
  * @param {P[]} packets those that come first get room first
  * @param {Layout} layout
  * @param {Box[]} taken what must stay uncovered. The entries are added to it
- * @param {Pick<import("../share/still.js").Still, "kept" | "mentions" | "subject" | "replicas">} still
+ * @param {Pick<import("../share/still.js").Still, "kept" | "mentions" | "subject" | "replicas" | "focus">} still
  * @returns {Placed<P>[]} marks first, since they lie under the entries
  */
 export function placePackets(packets, layout, taken, still) {

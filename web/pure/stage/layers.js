@@ -29,6 +29,8 @@ import { at, tag } from "./svg.js";
  * @property {Memo} memo skips a layer whose inputs are as they were in the last call
  * @typedef {object} Notes
  * @property {string} over
+ * @property {(id: number) => string} [log] draws a replica's entries, in place of the usual ones
+ * @property {(id: number) => string} [client] likewise
  * @property {string} [clogs]
  * @property {string} [stem] from the decision to its replica
  * @property {ShownDecision | null} [decision]
@@ -36,7 +38,7 @@ import { at, tag } from "./svg.js";
  */
 
 /** @type {Memo} */
-const uncached = (_, draw) => draw();
+export const uncached = (_, draw) => draw();
 
 /** @param {Still} still @param {Layout} layout @param {Palette} colours @param {Memo} [memo] */
 export const layersOf = (still, layout, colours, memo = uncached) => stack({ still, layout, colours, memo }, fullNotes);
@@ -55,7 +57,7 @@ export const posterLayersOf = (still, layout, colours) => stack({ still, layout,
  * @returns {{ under: string[], over: string[], taken: Box[], decision: ShownDecision | null }} the markup of the
  *   layers under and over the packets, bottom first, the areas that packets must not cover, and the decision that is drawn
  */
-function stack({ still, layout, colours, memo }, annotate) {
+export function stack({ still, layout, colours, memo }, annotate) {
   const { radius, log } = layout;
   const { replicas, clients, lanes, subject } = still;
   const links = memo([lanes, still.hidesNames, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () => drawLinks(still, layout, colours));
@@ -80,7 +82,7 @@ function stack({ still, layout, colours, memo }, annotate) {
   ];
   const over = [
     ...replicas.flatMap((replica, id) => [
-      log && replica.standing === undefined ? at(trayOf(layout, log, `${id}`, columns), drawEntries(id, log)) : "",
+      log && replica.standing === undefined ? at(trayOf(layout, log, `${id}`, columns), (notes.log ?? drawEntries)(id, log)) : "",
       node(id, [replica.role, replica.view, replica.commit, replica.lag, replica.isInFirstView, replica.hidesView, replica.isNext], () =>
         drawReplica(replica, radius, colours, id),
       ),
@@ -91,7 +93,11 @@ function stack({ still, layout, colours, memo }, annotate) {
       node(id, [replica.hasDiskTrouble, replica.isClockOff, replica.isBroken], () => drawWarnings(replica, radius, colours)),
     ]),
     ...clients.map((client, id) =>
-      node(`c${id}`, client, () => (client.own && layout.own ? drawOwnClient(client, layout.own, colours) : drawClient(client, id, layout.client, colours))),
+      node(
+        `c${id}`,
+        client,
+        () => notes.client?.(id) ?? (client.own && layout.own ? drawOwnClient(client, layout.own, colours) : drawClient(client, id, layout.client, colours)),
+      ),
     ),
     links.labels,
     quorums.labels,
@@ -101,7 +107,7 @@ function stack({ still, layout, colours, memo }, annotate) {
 }
 
 /** What a poster's code does not hold: the decision, truncations, notes on membership and idle clogs. @type {Annotate} */
-function fullNotes({ still, layout, colours, memo, taken, lines }) {
+export function fullNotes({ still, layout, colours, memo, taken, lines }) {
   const { replicas } = still;
   const { log } = layout;
   const pill = pillOf(still);

@@ -21,6 +21,8 @@ import { nodeNames, sideOf } from "./sides.js";
  * @property {number} scale the scale of fault icons, from 0.6 in a thumbnail to 1.2
  * @property {number} footer height of a region's quorum label
  * @property {Map<string, number>} bends cache of how far each link curves
+ * @property {boolean} [isFocused] whether it has room for the tiles and clients of `pure/focus/`
+ * @property {number} [sideBase] the width of an empty side, in replicas
  * @property {Layout} [target] during a transition, the final layout, for which links are routed
  */
 
@@ -138,13 +140,13 @@ function fit(layout, sizes, radiusMax, place) {
 }
 
 /** @param {LogSize} log @param {Layout} layout @returns {LogSize} the size of an entry in flight */
-function packetSizeFor(log, { radius, nodes }) {
+export function packetSizeFor(log, { radius, nodes }) {
   if (log.tile) return FLYING_TILES.find((size) => size.radius <= radius) ?? log;
   return log.cell.height < 24 ? log : "5" in nodes ? NUMBERED : log.cell.height > 36 ? LARGE : MEDIUM;
 }
 
 /** @param {Layout} layout @param {Rect} area @param {string[]} replicas @param {string[]} clients @param {LogSize[]} sizes */
-function placeRing(layout, area, replicas, clients, sizes) {
+export function placeRing(layout, area, replicas, clients, sizes) {
   const { client, nodes } = layout;
   const columns = Math.ceil(clients.length / Math.max(1, Math.floor(area.height / (2 * client.y + 12))));
   const rows = Math.ceil(clients.length / columns);
@@ -216,7 +218,7 @@ function placeRing(layout, area, replicas, clients, sizes) {
 }
 
 /** @param {Layout} layout @param {Rect} area @param {string[]} replicas @param {string[]} clients @param {import("./sides.js").Split} split @param {LogSize[]} sizes */
-function placeSides(layout, area, replicas, clients, split, sizes) {
+export function placeSides(layout, area, replicas, clients, split, sizes) {
   const { nodes } = layout;
   const { bridge } = split;
   const { boxes, gap, unit } = divide(layout, area, replicas, clients, split);
@@ -240,7 +242,7 @@ function placeSides(layout, area, replicas, clients, split, sizes) {
 }
 
 /** @param {"above" | "below" | "left" | "right"} side @param {number} radius @param {LogSize | null} log @returns {Point} */
-function logOffset(side, radius, log) {
+export function logOffset(side, radius, log) {
   const [x, y] = [captionWidth(radius) / 2 + (log?.width ?? 0) / 2 + 1, radius + (log?.height ?? 0) / 2];
   // A log that is lower than its replica clears the role label, so it can stand closer.
   const across = (log?.height ?? 0) <= 2 * radius ? radius + LOG_GAP + (log?.width ?? 0) / 2 : x;

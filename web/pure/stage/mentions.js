@@ -12,9 +12,6 @@ import { KINDS } from "../message-kinds.js";
 /** @type {Mentions} */
 const NO_MENTIONS = { nodes: [], ops: [], kinds: [] };
 
-/** Ends the subject that a card names. The sentence after it is then not searched. */
-export const SUBJECT_END = "\0";
-
 /** Of a longer range, only the ends count. */
 const RANGE_MAX = 8;
 const OP_RANGE = "\\d+(?:(?:–|-| to | through )\\d+)?";
@@ -32,12 +29,11 @@ const KIND_WORDS = {
 const KIND_PATTERNS = /* @__PURE__ */ KINDS.map((kind) => new RegExp(`\\b(?:${KIND_WORDS[kind] ?? kind})s?\\b`));
 
 /**
- * @param {string} text
+ * @param {string} sentence
  * @param {Pick<import("../types.js").Frame, "replicas">} frame
  * @returns {Mentions}
  */
-export function mentionsIn(text, { replicas }) {
-  const [sentence] = text.split(SUBJECT_END);
+export function mentionsIn(sentence, { replicas }) {
   if (sentence === "") return NO_MENTIONS;
   // A user's message is not part of the sentence, even if it reads "R1".
   const words = sentence.replace(/“.*?”/g, "“”");

@@ -26,7 +26,7 @@ const VIOLATION_TICKS = 100;
  * @param {object} [context]
  * @param {import("./forecast.js").Forecast} [context.forecast]
  * @param {import("../types.js").Milestone | null} [context.milestone]
- * @param {{ step: string, text: string } | null} [context.caption]
+ * @param {{ step: string, text: string, told?: { outcome: { subject?: string } | null } } | null} [context.caption]
  * @param {Step | null} [context.lastStep]
  * @returns {StatusLine | null} null if there is nothing to add to the card
  */
@@ -53,7 +53,8 @@ export function statusLine(frame, { forecast, milestone, caption, lastStep } = {
     return { tone, label, loss, text: stepped.text || `Nothing to report. ${text}` };
   }
   if (!isCardSpeaking) return { tone, label: "", loss, text: text + minorityText(frame) };
-  const isOutcome = caption?.step === "outcome";
+  // An outcome with a subject was written for these faults, so it needs no second narrator.
+  const isOutcome = caption?.step === "outcome" && !caption.told?.outcome?.subject;
   if (isOutcome && frame.diagnosis.phase === "no-quorum") return { tone, label: "", loss, text: frame.diagnosis.text };
   // An outcome is about the write, and about the replicas that are down. Nothing else would describe the reader's other faults.
   const hasOtherFault = isOutcome && frame.active_faults.some(({ by, undo }) => by === "person" && !undo[0]?.startsWith("restart."));

@@ -10,7 +10,7 @@ import { stillOf } from "../share/still.js";
 import { shortViewText } from "../views.js";
 import { OWN_NODE } from "./areas.js";
 import { lastOp } from "./logs.js";
-import { mentionsIn, SUBJECT_END } from "./mentions.js";
+import { mentionsIn } from "./mentions.js";
 import { hueIndex } from "./palette.js";
 
 /**
@@ -20,7 +20,7 @@ import { hueIndex } from "./palette.js";
  * @typedef {import("../share/still.js").StillPacket} Packet
  * @typedef {import("./logs.js").Cell} Cell
  * @typedef {{ word: string, status: string, cell?: Cell }} Tile what a replica has of the followed write. cell: drawn in place of its entry at that op
- * @typedef {{ members: number[], hue: number, labels: string[], awaits?: "acks" | "logs" }} Quorum labels: longest first;
+ * @typedef {{ members: number[], hue: number, labels: string[], awaits?: "acks" | "logs", isViewChange?: boolean }} Quorum labels: longest first;
  *   awaits: what it has too few of
  * @typedef {object} Subject
  * @property {number} op of the followed write; 0 while no log has it
@@ -30,8 +30,13 @@ import { hueIndex } from "./palette.js";
  * @property {number[]} dimmed replicas
  * @property {boolean} [hidesMinor] whether messages that play no part, and the arrows of links' faults, are left out
  * @property {{ id: number, isSettled: boolean }} [own] set for the own client's write in a run without a story. isSettled: it no longer waits
- * @property {boolean} [isStated] the card names it, so a message of a named kind stands out whatever its op
  * @property {number[]} terms the kinds of message that the sentence calls by their protocol names
+ * @typedef {object} Context
+ * @property {string} sentence
+ * @property {import("./mentions.js").Mentions} [mentions] in place of what the sentence names
+ * @property {number | null | undefined} [op] one that the reader chose to follow
+ * @property {import("./forecast.js").Forecast | undefined} [forecast]
+ * @property {boolean} [hidesAcks] leaves out quorums and replies, which would give a decision away
  */
 
 /** @type {Record<Cell["state"], string>} */
@@ -47,7 +52,7 @@ const STATUS = {
 };
 
 /** What a message is called unless the sentence uses its protocol name. @type {Partial<Record<(typeof KINDS)[number], string>>} */
-const EVERYDAY_NAMES = {
+export const EVERYDAY_NAMES = {
   Request: "request",
   PrepareOk: "ack",
   Reply: "reply",
@@ -70,13 +75,11 @@ export const isSession = ({ request }) => request?.request === 0 && !isHandover(
  * @param {Frame} frame
  * @param {import("../types.js").Packet[]} packets
  * @param {number} now virtual time in ticks, with a fraction
- * @param {{ sentence: string, op?: number | null | undefined, forecast?: import("./forecast.js").Forecast | undefined, hidesAcks?: boolean }} context
- *   op: one that the reader chose to follow; hidesAcks: leaves out quorums and replies, which would give a decision away
+ * @param {Context} context
  * @returns {Still}
  */
-export function guidedStill(frame, packets, now, { sentence, op: chosen, forecast, hidesAcks }) {
-  const mentions = mentionsIn(sentence, frame);
-  const spoken = sentence.slice(sentence.indexOf(SUBJECT_END) + 1);
+export function guidedStill(frame, packets, now, context) {
+  const { sentence, mentions = mentionsIn(sentence, frame), op: chosen, forecast, hidesAcks } = context;
   const { op, write } = followed(frame, chosen ? [chosen] : mentions.ops);
   const whole = stillOf(frame, packets, now, forecast, mentions, op);
   const still = withColumns(whole, (each, cells) => each === op || mentions.ops.includes(each) || !cells.some(isSession));
@@ -98,8 +101,7 @@ export function guidedStill(frame, packets, now, { sentence, op: chosen, forecas
       tiles: cells.map((cell) => tileOf(cell, op, awaitedName(cell, cells) ?? name, isContested ? cells : [])),
       quorums,
       dimmed: named.includes(true) ? [...named.keys()].filter((id) => !matters(id)) : [],
-      ...(spoken !== sentence && { isStated: true }),
-      terms: TERMS.flatMap((term, kind) => (term.test(spoken) ? [kind] : [])),
+      terms: TERMS.flatMap((term, kind) => (term.test(sentence) ? [kind] : [])),
     },
   };
 }
@@ -193,6 +195,7 @@ function quorumsOf(frame, { op, write, cells }) {
   const text = write?.op === op ? write.text : entry?.request?.text;
   const hasSpread = cells.some(({ state, view }, id) => !acks.includes(id) && ["known", "done", "snapshot"].includes(state) && view === entry?.view);
   const stored = `${hasSpread ? "first " : ""}stored ${text ? `“${text}”` : `op ${op}`}`;
+  /** @type {Quorum[]} */
   const quorums = [{ members: acks, hue: entry?.hue ?? 0, ...(commit ? { labels: [stored] } : incomplete("acks")) }];
   const change = counted.view_change;
   const view = change && replicas[change.primary].view;
@@ -200,7 +203,7 @@ function quorumsOf(frame, { op, write, cells }) {
   if (change && view !== frame.first_view && (!change.is_started || (commit && commit.tick <= change.tick))) {
     const isComplete = change.is_started || change.from.length >= sizes.view_change;
     const words = isComplete ? { labels: [`reported to R${change.primary}`] } : incomplete("logs");
-    quorums.push({ members: change.from, hue: hueIndex(view ?? 0), ...words });
+    quorums.push({ members: change.from, hue: hueIndex(view ?? 0), isViewChange: true, ...words });
   }
   // A quorum of former members says nothing about the present ones.
   return quorums.filter(({ members }) => members.length > 0 && members.every((id) => frame.membership.members.includes(id)));
@@ -212,10 +215,10 @@ const incomplete = (awaits) => ({ awaits, labels: [`${awaits} so far`] });
 /**
  * @template {Packet} P
  * @param {P} packet
- * @param {Pick<Still, "subject" | "mentions" | "replicas">} still
+ * @param {Pick<Still, "subject" | "mentions" | "replicas" | "focus">} still
  * @returns {P & { name: string, isFaint: boolean, isHidden?: boolean }} with only the entry that is to be drawn. name: empty for none
  */
-export function shownPacket(packet, { subject, mentions, replicas }) {
+export function shownPacket(packet, { subject, mentions, replicas, focus }) {
   const { kind, op, to, message, cells } = packet;
   const isTargetDown = isDownRole(replicas[Number(to)]?.role);
   const isNamed = mentions?.kinds.includes(kind) ?? false;
@@ -227,13 +230,18 @@ export function shownPacket(packet, { subject, mentions, replicas }) {
     const name = cells && !isTargetDown ? KINDS[kind] : packetText(kind, op, to, message);
     return { ...packet, name, cells: isTargetDown ? undefined : cells, isFaint: isTargetDown || isRoutine || packet.isLost === true };
   }
+  const arrow = focus?.arrows.find((each) => each.from === packet.from && each.to === to);
+  if (arrow || focus?.isMoving === false) {
+    // A named message lies under the head of its arrow, where it can be pressed.
+    return { ...packet, part: arrow?.tip ?? 0, name: "", cells: undefined, isFaint: true, isHidden: arrow?.kind !== kind };
+  }
   const request = cells?.[0]?.request;
   const isFollowed =
     op > 0 ? op === subject.op : request !== undefined && request.client === subject.request?.client && request.request === subject.request.request;
   const isOther = (op > 0 || request !== undefined) && !isFollowed && !mentions?.ops.includes(op);
   // Every replica gets a DoViewChange, but only the next primary counts it.
   const isUncounted = KINDS[kind] === "DoViewChange" && !replicas[Number(to)].isNext;
-  const isMinor = isTargetDown || isUncounted || isRoutine || (isOther && !(isNamed && subject.isStated)) || (MINOR_KINDS.includes(KINDS[kind]) && !isNamed);
+  const isMinor = isTargetDown || isUncounted || isRoutine || isOther || (MINOR_KINDS.includes(KINDS[kind]) && !isNamed);
   const isTile = isFollowed && cells !== undefined && !isTargetDown;
   const term = packetText(kind, isFollowed ? -1 : op, to, message);
   const everyday = isTile ? "" : term === KINDS[kind] ? EVERYDAY_NAMES[term] : undefined;

@@ -25,6 +25,19 @@ export function questionAt({ questions }, card) {
   return questions.find((question) => question.card === card);
 }
 
+/** @param {StoryQuestion | undefined} question @returns {boolean} whether it leads through outcomes that pause */
+export const isWalkthrough = (question) => question?.outcomes.some(({ pauses }) => pauses) ?? false;
+
+/**
+ * @param {import("../types.js").Telling | null | undefined} story
+ * @param {{ number: number, isWaiting: boolean, outcome: import("../types.js").StoryOutcome | null } | undefined} told
+ * @returns {string | undefined} the actions of the first button of a card or outcome that waits for the reader
+ */
+export function askedAction(story, told) {
+  if (told?.isWaiting) return story?.cards[told.number - 1]?.invites[0]?.act;
+  return told?.outcome?.pauses ? told.outcome.invites[0]?.act : undefined;
+}
+
 /**
  * @param {StoryQuestion} question
  * @param {import("../types.js").ChosenOutcome} chosen

@@ -1,9 +1,9 @@
 /** Story timing: the card shown at a tick, its reading time, and the playback speed until the next one. */
 
-import { plantedBugOf, sectionsOf } from "./library.js";
+import { plantedBugOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "../link.js";
-import { SUBJECT_END } from "../stage/mentions.js";
 import { questionAt } from "./outcomes.js";
+import { isPictureCue } from "./picture-cue.js";
 import { STORY_BYTES_MAX } from "./url.js";
 
 /** @typedef {import("../types.js").Telling} Telling */
@@ -75,12 +75,20 @@ export function playbackSetting({ playback }, kind, card) {
 /**
  * @param {Telling | null | undefined} story
  * @param {number} card
- * @returns {string} its `Subject:`, to put before the sentence that a picture is given; empty if it has none
+ * @returns {string} its `Subject:`, such as `R2, op 7`; empty if it has none
  */
 export function subjectAt(story, card) {
   const cue = story?.playback.findLast((each) => each.setting.kind === "subject" && each.card === card);
-  return cue ? cue.setting.value + SUBJECT_END : "";
+  return cue ? `${cue.setting.value}` : "";
 }
+
+/**
+ * @param {Telling | null | undefined} story
+ * @param {number} card
+ * @param {string | null} [subject] of the outcome that is shown in its place
+ * @returns {import("../focus/types.js").Cue | undefined} if it has a `Subject:`. The cover is drawn like the first card
+ */
+export const cueAt = (story, card, subject) => (story && (subject || subjectAt(story, card || 1)) ? { story, card, subject } : undefined);
 
 /**
  * @param {Telling | null | undefined} story
@@ -151,17 +159,6 @@ export function paceBetween(pace, ticksSince, left) {
 }
 
 /**
- * @param {StoryEntry[]} stories the built-in ones
- * @param {string | null} name of the current story; null if it is not built in
- * @returns {StoryEntry | undefined} the next story in library order, wrapping around
- */
-export function storyAfter(stories, name) {
-  const order = [...new Set(sectionsOf(stories).flatMap((section) => section.stories))];
-  const place = order.findIndex((story) => name !== null && story.name === name);
-  return order[(place + 1) % order.length];
-}
-
-/**
  * @param {string} text
  * @returns {boolean} whether it has a Markdown heading or front matter, and so is worth loading the parser for
  */
@@ -188,7 +185,12 @@ export function isWithoutRules(telling, link) {
   return valueIn(link, "mutations") !== valueIn(telling.link, "mutations");
 }
 
-/** @param {{ tags: string[] } | null | undefined} story @returns {boolean} whether it opens in the Tasks level */
-export function isAboutExecutor(story) {
-  return story?.tags.includes("executor") ?? false;
+/**
+ * @param {Telling | null | undefined} story
+ * @param {string} [link] of its run. With other rules, no card chooses a picture
+ * @returns {boolean} whether it opens in the Tasks level, which it does not if its cards choose their pictures
+ */
+export function isAboutExecutor(story, link) {
+  if (!story?.tags.includes("executor")) return false;
+  return !story.cues.some(isPictureCue) || (!story.isBrokenRun && isWithoutRules(story, link ?? story.link));
 }

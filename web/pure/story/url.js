@@ -77,8 +77,8 @@ export function withSource(link, story) {
  * @returns {{ rest: string, id: string | null }} the text without the `challenge` key, which may be the link's only key
  */
 export function splitChallenge(text) {
-  const key = /(^|#|&(?:amp;)?)challenge=([\w-]{0,40})/;
-  return { rest: text.replace(key, (_, lead) => (lead.startsWith("&") ? "" : `${lead}v=1`)), id: key.exec(text)?.[2] ?? null };
+  const key = /(^|#|%23|%26|&(?:amp;)?)challenge(?:=|%3[Dd])([\w-]{0,40})/;
+  return { rest: text.replace(key, (_, lead) => (/&|%26/.test(lead) ? "" : `${lead}v=1`)), id: key.exec(text)?.[2] ?? null };
 }
 
 /**
@@ -86,8 +86,9 @@ export function splitChallenge(text) {
  * @returns {{ rest: string, packed: string | null }} the text without the `text` key, and the key's value
  */
 export function splitStory(text) {
-  const key = /&(?:amp;)?text=([\w-]*)/g;
-  return { rest: text.replace(key, ""), packed: key.exec(text)?.[1] ?? null };
+  const key = /(?:&(?:amp;)?|%26)text(?:=|%3D)((?:[\w-]|%2D|%5F)*)/gi;
+  const packed = key.exec(text)?.[1];
+  return { rest: text.replace(key, ""), packed: packed === undefined ? null : decodeURIComponent(packed) };
 }
 
 /**

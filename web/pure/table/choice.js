@@ -1,5 +1,6 @@
 /** Which of Logs, View change and Disks is shown: the visitor's choice, else the story card's, else the view change that is in progress. */
 
+import { isPictureCue, showCueAt } from "../story/picture-cue.js";
 import { findView, packView, shortViewText, withoutMembers } from "../views.js";
 
 /**
@@ -50,10 +51,10 @@ export function isNarrating({ step }) {
 
 /**
  * @param {import("../types.js").Cue[] | undefined} cues
- * @returns {import("../types.js").Cue[]} the `Show:` lines
+ * @returns {import("../types.js").Cue[]} the `Show:` lines of logs and disks
  */
 export function tableCues(cues = []) {
-  return cues.filter(({ query }) => !query.startsWith("follow="));
+  return cues.filter((cue) => !cue.query.startsWith("follow=") && !isPictureCue(cue));
 }
 
 /**
@@ -63,9 +64,7 @@ export function tableCues(cues = []) {
  */
 export function cuedTable(cues, caption) {
   if (!caption || !isNarrating(caption)) return null;
-  const cue = tableCues(cues)
-    .filter(({ card }) => card <= caption.told.number)
-    .at(-1);
+  const cue = showCueAt(cues, caption.told.number);
   return cue ? parseTable(new URLSearchParams(cue.query)) : null;
 }
 

@@ -26,6 +26,10 @@ export class PictureReader {
     this.#onChange = onChange;
   }
 
+  get isReading() {
+    return this.#isReading;
+  }
+
   /** @param {Run} app @param {PictureName} name @param {Scene} scene @returns null until it has been read */
   painter(app, name, scene) {
     const { beside } = app.store.state.run;

@@ -1,10 +1,11 @@
 /** Follows the playhead, steps by polls, picks tasks and reseeds streams, for the Tasks level and a poll's card. */
 
 import { cursorOf } from "../../pure/analysis/poll-cursor.js";
-import { cursorAt, entryAt, placesOf } from "../../pure/executor/schedule.js";
+import { cuedEntry, cursorAt, entryAt, placesOf } from "../../pure/executor/schedule.js";
 import { placeHeadline } from "../../pure/executor/text.js";
 import { isActive } from "../../pure/executor/trace.js";
 import { comparePositions, tickOf } from "../../pure/link.js";
+import { pictureCueAt } from "../../pure/story/picture-cue.js";
 import { messageOf } from "../errors.js";
 import { branchOf, liveOf } from "../store.js";
 import { ScheduleReplay } from "./schedule-replay.js";
@@ -194,8 +195,9 @@ export class PollStepper {
   }
 
   #refresh() {
-    const { run, selection, playback } = this.#app.store.state;
-    const watched = [run.frame, run.beside, selection.poll, this.#wantedRange?.from, this.#wantedRange?.to];
+    const { run, selection, playback, story } = this.#app.store.state;
+    const range = this.#wantedRange;
+    const watched = [run.frame, run.beside, selection.poll, story.caption, range?.from, range?.to];
     if (watched.every((value, index) => value === this.#seen[index])) return;
     this.#seen = watched;
     if (this.#isRefreshQueued) return;
@@ -242,7 +244,7 @@ export class PollStepper {
     if (!traced || ticks.length === 0) return;
     this.runs = await this.#withOtherRun(ticks);
     this.range = range;
-    const entry = entryAt(traced, state.run.shown, cursor?.name);
+    const entry = (!cursor && this.#entryOfCard(traced)) || entryAt(traced, state.run.shown, cursor?.name);
     if (entry !== this.selected?.entry) this.selected = { traced, entry };
     // A URL does not say whose poll it names.
     const replica = entry.poll?.task.replica;
@@ -250,6 +252,16 @@ export class PollStepper {
       store.selection.selectPoll({ ...cursor, replica });
     }
     for (const listener of this.#listeners) listener();
+  }
+
+  /** The poll that the story's card shows, while the run stands at that card. @param {Place["traced"]} traced */
+  #entryOfCard(traced) {
+    const { state } = this.#app.store;
+    const { caption } = state.story;
+    if (!caption || !["card", "end"].includes(caption.step) || state.run.shown.step > 0) return;
+    const cue = pictureCueAt(branchOf(state)?.telling, caption.told.number);
+    const query = new URLSearchParams(cue?.query);
+    return cue?.card === caption.told.number && !query.has("tick") ? cuedEntry(traced, query) : undefined;
   }
 
   /** @param {Range} range @param {number} live */

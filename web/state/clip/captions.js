@@ -8,7 +8,8 @@ import { readingMs } from "../../pure/story/playback.js";
 
 /**
  * @typedef {import("./storyboard.js").Shot} Shot
- * @typedef {{ title: string, text: string, kind: "card" | "event" | "status" | "violation", isQuiz?: boolean, subject?: string }} Caption
+ * @typedef {{ title: string, text: string, kind: "card" | "event" | "status" | "violation", isQuiz?: boolean, cue?: import("../../pure/focus/types.js").Cue, tick?: number }} Caption
+ *   tick: that of the cue's card
  */
 
 /** 20 frames a second. */
@@ -36,6 +37,11 @@ export function cardCaptions({ title, text, answers = [] }, chosen) {
     { kind: "card", title, text: `${text}\n${choices.join(" ")}`, isQuiz: true },
     { kind: "card", ...answer },
   ];
+}
+
+/** @param {Caption} caption @param {number} now in ticks @returns what the cluster's drawing needs to know of it */
+export function narrationOf({ title, text, cue, tick, isQuiz }, now) {
+  return { sentence: `${title} ${text}`, cue: cue && { ...cue, isPast: !isQuiz, isMoving: Math.floor(now) !== tick } };
 }
 
 /** @param {Milestone | null} milestone @returns {Caption | null} null unless it stands for a fault */

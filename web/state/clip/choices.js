@@ -1,11 +1,14 @@
 /** What can be made into a clip of the run on screen: its last fault, or its whole story. */
 
 import { mergeLink, tickOf } from "../../pure/link.js";
+import { isWalkthrough } from "../../pure/story/outcomes.js";
+import { replayRun } from "../../sim/replay.js";
 import { cardsAt, isWithoutRules } from "../../pure/story/playback.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 import { END_STORY } from "../story/exit.js";
 import { findOutcomes, playAhead, StoryLookahead } from "../story/lookahead.js";
+import { walkThrough } from "../story/walkthrough.js";
 import { suggestRange } from "./range.js";
 
 /**
@@ -65,14 +68,29 @@ export async function storyClip(story, { link, group, acts }, isWanted) {
     const { card, conditions } = question;
     const [button] = telling.cards[card - 1].invites;
     const pressed = button ? [...(card < telling.cards.length ? [END_STORY] : []), ...button.act.split("_")] : [];
-    const answer = card === actedAt ? acts : pressed.map((act) => `${ticks[card] + 1}.${act}`);
+    const answer = card === actedAt ? acts : await buttonActs(link, ticks[card], question, pressed, isWanted);
     if (answer.length === 0) continue;
     const answered = mergeLink(link, { act: answer.join("_") });
-    const asked = { telling, question, askedAt: ticks[card], ticks: await findOutcomes(answered, conditions, isWanted) };
+    const changes = await findOutcomes(answered, conditions, isWanted);
+    const asked = { telling, question, askedAt: ticks[card], ticks: changes.map(({ tick }) => tick) };
     if (asked.ticks.length > 0) answers.push({ ...run, link: answered, story: { ...story, ticks: ticks.slice(0, card + 1) }, asked });
   }
   const last = answers.at(-1)?.asked.question.card === ticks.length - 1 ? answers.pop() : undefined;
   return { run: { ...(last ?? run), detours: answers }, range: { from: 0, to: (last?.asked.ticks ?? ticks).at(-1) ?? 0 } };
+}
+
+/**
+ * @param {string} link
+ * @param {number} tick of the card that waits
+ * @param {import("../../pure/types.js").StoryQuestion} question
+ * @param {string[]} pressed the actions of its button
+ * @param {() => boolean} isWanted
+ * @returns {Promise<string[]>} those and the actions of its later steps, with their ticks
+ */
+async function buttonActs(link, tick, question, pressed, isWanted) {
+  const sim = isWalkthrough(question) && (await replayRun(link, tick, isWanted));
+  if (!sim) return pressed.map((act) => `${tick + 1}.${act}`);
+  return (await walkThrough(sim, question, pressed, isWanted)).acts;
 }
 
 /**

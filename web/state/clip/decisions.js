@@ -3,7 +3,7 @@
 import { candidatesOf } from "../../pure/decisions/choice.js";
 import { DecisionPacer, READING_MS } from "../../pure/decisions/pacer.js";
 import { captionedStill } from "../../pure/share/picture.js";
-import { byCaption, lengthOf } from "./captions.js";
+import { byCaption, lengthOf, narrationOf } from "./captions.js";
 
 /** @import { Candidate } from "../../pure/decisions/choice.js" */
 /** @import { Shot } from "./storyboard.js" */
@@ -20,7 +20,7 @@ export function addDecisions(shots) {
     let candidates = [];
     for (const [place, shot] of group.entries()) {
       const { frame } = shot;
-      if (frame !== group[place - 1]?.frame) candidates = candidatesOf(frame, captionedStill(frame, [], frame.tick, { sentence }));
+      if (frame !== group[place - 1]?.frame) candidates = candidatesOf(frame, captionedStill(frame, [], frame.tick, narrationOf(shot.caption, frame.tick)));
       const ahead = place > 0 && groups[index + 1]?.[0].caption.isQuiz ? "next" : "none";
       shot.decision = pacer.choose(candidates, { motion: "slow", quiz: isQuiz ? "open" : ahead }, sentence, now);
       now += shot.ms;

@@ -3,15 +3,17 @@
  * It must never read the real clock, so that a range gives the same shots on every machine.
  */
 
+import { focusOf } from "../../pure/logs/brief.js";
 import { readLogs } from "../../pure/logs/read.js";
 import { speedIn } from "../../pure/speed.js";
 import { shownOutcome } from "../../pure/story/outcomes.js";
-import { cardsAt, cardsOf, paceBetween, playbackSetting, playsThrough, subjectAt } from "../../pure/story/playback.js";
+import { cardsAt, cardsOf, cueAt, paceBetween, playbackSetting, playsThrough } from "../../pure/story/playback.js";
 import { cuedTable } from "../../pure/table/choice.js";
 import { inSlices, replayRun } from "../../sim/replay.js";
 import { Player } from "../player.js";
 import { Store } from "../store.js";
 import { cardCaptions, faultCaption, HOLD_MS_MAX, holdMs, lengthOf, makeReadable, SHOT_MS, statusCaption } from "./captions.js";
+import { addCardPictures } from "./card-pictures.js";
 import { addDecisions } from "./decisions.js";
 
 /**
@@ -24,6 +26,8 @@ import { addDecisions } from "./decisions.js";
  * @property {import("../../pure/types.js").Packet[]} packets
  * @property {number} now virtual time in ticks, with a fraction
  * @property {Caption} caption
+ * @property {number} card the number of the story's latest card; -1 if none
+ * @property {import("../../pure/story/card-picture.js").CardPicture | null | undefined} [picture] that card's own
  * @property {import("../../pure/logs/types.js").LogsData | null} logs Logs, a view change or Disks
  * @property {boolean} hidesCluster whether the logs take its place
  * @property {ReturnType<typeof import("../../pure/share/pictures.js").painterOf>} [timeline]
@@ -97,7 +101,8 @@ export async function storyboardOf(run, range, isWanted, open = replayRun) {
   makeReadable(shots);
   if (lengthOf(shots) <= CLIP_MS_MAX) {
     addDecisions(shots);
-    return { shots };
+    await addCardPictures(shots, run, isWanted, open);
+    return isWanted() ? { shots } : null;
   }
   let end = 0;
   const fitting = shots.filter((shot) => {
@@ -128,7 +133,7 @@ function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
   /** @param {number} number of a card @param {Frame} frame @param {boolean} hidesRecovery */
   const logsAt = (number, frame, hidesRecovery = false) => {
     const choice = picture ?? cuedTable(story?.telling.cues, { step: "card", told: { number } });
-    const data = choice && readLogs(sim, frame, choice, { hidesRecovery });
+    const data = choice && readLogs(sim, frame, choice, { hidesRecovery, ...focusOf(cueAt(story?.telling, number)) });
     // The cluster drawing has the newest ops.
     return !picture && data?.mode === "logs" && !data.range && data.repairs.length === 0 ? null : data;
   };
@@ -148,9 +153,9 @@ function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
   /** @param {number} index of a card @returns {Caption[]} */
   const captionsAt = (index) => {
     const taken = story?.telling.answered?.alternative;
-    const subject = subjectAt(story?.telling, index);
+    const cue = cueAt(story?.telling, index);
     const captions = cardCaptions(cards[index], taken?.card === index ? taken.answer : undefined);
-    return subject ? captions.map((caption) => ({ ...caption, subject })) : captions;
+    return cue ? captions.map((caption) => ({ ...caption, cue, tick: ticks[index] })) : captions;
   };
   /** The last card or outcome. */
   let card = cards[latest] ? captionsAt(latest).at(-1) : undefined;
@@ -173,6 +178,7 @@ function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
     packets: store.state.run.packets,
     now: frame.tick + Math.min(1, player.fraction),
     caption,
+    card: cardsAt(ticks, frame.tick).before,
     logs,
     hidesCluster: Boolean(picture),
   });
@@ -189,7 +195,7 @@ function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
       isFlowing = canFlow && index === standing.at(-1) && !detours.has(index) && Boolean(story && playsThrough(story.telling, index));
       for (card of captionsAt(index)) {
         logs = logsAt(index, frame, card.isQuiz);
-        yield shot(isFlowing ? SHOT_MS : holdMs(card));
+        yield { ...shot(isFlowing ? SHOT_MS : holdMs(card)), card: index };
       }
       const detour = detours.get(index);
       if (!detour) continue;
@@ -197,7 +203,7 @@ function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
       card = REWOUND;
     }
     if (!outcome) return;
-    [card, isFlowing] = [outcome, canFlow];
+    [card, isFlowing] = [outcome, canFlow && !outcome.pauses];
     yield shot(isFlowing ? SHOT_MS : holdMs(card));
   }
 
@@ -266,8 +272,12 @@ function withFaults(sim, after, narratedUntil) {
   return /** @type {Sim} */ ({ advanceTicks: (ticks) => sim.advanceTicks(ticks), milestones });
 }
 
-/** @param {Sim} sim @param {Asked} asked @returns {Caption | null} */
+/** @param {Sim} sim @param {Asked} asked @returns {(Caption & { pauses?: boolean }) | null} */
 function outcomeCaption(sim, { telling, question, askedAt }) {
   const chosen = sim.outcome(question.conditions, askedAt);
-  return chosen ? cardCaptions(shownOutcome(telling, question, chosen, sim.frame(), sim))[0] : null;
+  if (!chosen) return null;
+  const frame = sim.frame();
+  const outcome = shownOutcome(telling, question, chosen, frame, sim);
+  const cue = cueAt(telling, question.card, outcome.subject);
+  return { ...cardCaptions(outcome)[0], ...(cue && { cue, tick: frame.tick }), ...(outcome.pauses && { pauses: true }) };
 }

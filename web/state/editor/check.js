@@ -10,6 +10,7 @@ import { callParser, parseStory, StoryLoadError, storyErrorLine } from "../../si
 import { messageOf } from "../errors.js";
 import { END_STORY } from "../story/exit.js";
 import { playAhead, STORY_TICKS_MAX, storyDeadline } from "../story/lookahead.js";
+import { walkThrough } from "../story/walkthrough.js";
 import { AnswerChecker } from "./check-answers.js";
 import { currentEpoch } from "./epoch.js";
 import { actionsSince, EVENTS_MAX } from "./record.js";
@@ -96,11 +97,13 @@ export class StoryChecker {
   async #unansweredButtons({ link, cards, questions }, ticks, isWanted) {
     const tried = new Map();
     const problems = [];
-    for (const { card, conditions } of questions) {
+    for (const question of questions) {
+      const { card, conditions, outcomes } = question;
+      const steps = outcomes.map(({ pauses, invites }) => pauses && invites[0]?.act);
       const { line, invites } = cards[card - 1];
       for (const { text, act } of invites) {
-        const key = `${link} ${ticks[card]} ${act} ${conditions}`;
-        const failure = this.#buttons.get(key) ?? (await tryButton(link, ticks[card], act, conditions, isWanted));
+        const key = `${link} ${ticks[card]} ${act} ${conditions} ${steps}`;
+        const failure = this.#buttons.get(key) ?? (await tryButton(link, ticks[card], act, question, isWanted));
         tried.set(key, failure);
         if (failure !== "") problems.push({ line, message: `[${text}]: ${failure}` });
       }
@@ -130,27 +133,21 @@ export class StoryChecker {
  * @param {string} link
  * @param {number} tick of the button's card
  * @param {string} act the button's actions
- * @param {string} conditions of the card's outcomes
+ * @param {import("../../pure/types.js").StoryQuestion} question
  * @param {() => boolean} isWanted
- * @returns {Promise<string>} why the button gets no outcome; empty if it gets one
+ * @returns {Promise<string>} why the button gets no outcome, or a later step's button fails; empty if all is well
  */
-async function tryButton(link, tick, act, conditions, isWanted) {
+async function tryButton(link, tick, act, question, isWanted) {
   const sim = await startRun(link);
   await replayTo(sim, tick, isWanted);
   const { done, steps } = sim.frame().story;
+  const actions = [...(done < steps ? [END_STORY] : []), ...act.split("_")];
   try {
-    for (const action of [...(done < steps ? [END_STORY] : []), ...act.split("_")]) sim.act(action);
+    if ((await walkThrough(sim, question, actions, isWanted)).isAnswered) return "";
   } catch (error) {
     return messageOf(error);
   }
-  let isAnswered = false;
-  const step = () => {
-    sim.advanceTicks(1);
-    isAnswered = sim.outcome(conditions, tick) !== null;
-    return !isAnswered;
-  };
-  await eachTick(1, OUTCOME_TICKS, step, isWanted);
-  return isAnswered ? "" : `no outcome holds within ${OUTCOME_TICKS} ticks: expected one for this button, or a last one with "Outcome: otherwise"`;
+  return `no outcome holds within ${OUTCOME_TICKS} ticks: expected one for this button, or a last one with "Outcome: otherwise"`;
 }
 
 /** @param {StaleCaption[]} stale */

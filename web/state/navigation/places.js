@@ -1,6 +1,6 @@
 /** Moves between Learn, Free play and Find bugs. Learn and Free play each remember their run, also across a reload of the tab. */
 
-import { actsOf, runOf } from "../../pure/link.js";
+import { actsOf, runOf, valueIn } from "../../pure/link.js";
 import { freePlayLink } from "../../pure/new-run.js";
 import { FREE_PLAY_SEED, SCREENS, timelineView } from "../../pure/routes.js";
 import { plantedBugOf } from "../../pure/story/library.js";
@@ -35,7 +35,9 @@ export function placeOf(state) {
 export function pausedCard(state) {
   const { caption } = state.story;
   const isPaused = caption?.step === "card" || caption?.step === "end";
-  return isPaused && branchOf(state)?.acts.length === 0 ? caption.told.number : null;
+  const branch = branchOf(state);
+  const isUntouched = branch?.acts.length === (branch?.telling?.given?.length ?? 0);
+  return isPaused && isUntouched ? caption.told.number : null;
 }
 
 export class Places {
@@ -62,12 +64,13 @@ export class Places {
     return this.#app.store.subscribe((state) => this.#observe(state));
   }
 
-  /** The title of the story that Learn remembers. */
+  /** The story that Learn remembers. Only a built-in one has an id. */
   get lastStory() {
-    return this.#bookmarks.learn?.title;
+    const { title, run } = this.#bookmarks.learn ?? {};
+    return title ? { title, id: valueIn(String(run), "story") } : null;
   }
 
-  /** Within Learn, its button leads to the library. @param {Place} place */
+  /** Within Learn, its button leads to the course. @param {Place} place */
   async go(place) {
     const { route, state } = this.#app.store;
     if (place === "bugs") route.showView(state.route.task);

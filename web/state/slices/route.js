@@ -15,7 +15,7 @@ import { Slice } from "./slice.js";
  * @property {{ span: Range | null } | null} opening set until the level has found the range to show
  * @property {boolean} charts whether Overview has its throughput and latency lanes
  * @property {BugTask} task the tab of Find bugs
- * @property {"stories" | "challenges"} section where the library opens
+ * @property {"stories" | "topics" | "challenges"} section the course alone, or the list that is open under it
  * @property {PanelName | null} panel
  * @property {"share" | "keys" | "members" | null} dialog
  * @property {"link" | "command" | "image" | "clip" | "post" | "figure"} shareTab the part of Share that is shown

@@ -18,6 +18,8 @@ import { Slice } from "./slice.js";
  * @property {boolean} isWaiting the card waits for the reader, who has not acted yet
  * @property {boolean} isReplay the run already has actions after this tick, as after a rewind or from a share URL
  * @property {import("../../pure/types.js").StoryOutcome | null} outcome
+ * @property {boolean} isHeld playback waits at an outcome that says `Pause: yes`
+ * @property {boolean} isFinished the outcome is the last word on its card
  * @property {boolean} isLost the outcome is about a lost write
  * @property {string} prediction the label of the button with which the reader predicted this outcome; empty if none
  * @property {"nothing" | "sought" | "known"} ahead whether a violation, with rules disabled, or another outcome is still to come

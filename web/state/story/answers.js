@@ -1,15 +1,49 @@
-/** Finds the answer that a URL's actions stand for, and opens the run of a chosen answer. */
+/** Finds the answer that a URL's actions stand for, reads the facts of a decision, and opens the run of a chosen answer. */
 
 import { actsOf, mergeLink } from "../../pure/link.js";
 import { withAnswer, withAnswerIn } from "../../pure/story/alternatives.js";
+import { alternativesAt, rulesOf } from "../../pure/story/consequences.js";
+import { knowledgeOf } from "../../pure/story/knowledge.js";
 import { isWithoutRules } from "../../pure/story/playback.js";
 import { branchOf } from "../store.js";
 import { playAhead, StoryLookahead } from "./lookahead.js";
 
-/** @import { Telling } from "../../pure/types.js" */
+/** @import { Knowledge } from "../../pure/story/knowledge.js" */
+/** @import { SourceLine, Telling } from "../../pure/types.js" */
+/** @import { Sim } from "../../sim/engine.js" */
 /** @import { App } from "../parts.js" */
 
+/**
+ * @typedef {object} DecisionFacts
+ * @property {number} tick
+ * @property {Knowledge | null} knowledge
+ * @property {Map<number, SourceLine>} sources by answer, the line at which its disabled rule first takes effect
+ */
+
+/** How long after a decision its rule may first take effect. */
+const EFFECT_TICKS_MAX = 1000;
+
 export { withAnswer };
+
+/** @param {Sim} copy at the decision, which this runs on @param {Telling} story @param {number} card @returns {DecisionFacts} */
+export function factsOf(copy, story, card) {
+  const tick = copy.tick();
+  const knowledge = knowledgeOf(copy, story, card);
+  const mutating = alternativesAt(story, card).filter((each) => rulesOf(each).length > 0);
+  const actions = mutating.flatMap((each) => each.actions).sort(([a], [b]) => a - b);
+  copy.plan(actions.map(([delay, action]) => `${tick + delay}.${action}`));
+  const sources = new Map();
+  for (let ticks = 0; ticks < EFFECT_TICKS_MAX && sources.size < mutating.length; ticks++) {
+    const from = copy.eventCount();
+    copy.advanceTicks(1);
+    for (const { number } of copy.moments(from, ["mutation"], { allGroups: true })) {
+      const { mutation, source } = copy.eventDetail(number) ?? {};
+      // An answer's further rules only set the scene.
+      for (const each of mutating) if (rulesOf(each)[0] === mutation) sources.set(each.answer, source);
+    }
+  }
+  return { tick, knowledge, sources };
+}
 
 /** @param {Telling} story @param {string} link of a run of it @returns {Promise<Telling>} as that run tells it */
 export async function findAnswer(story, link) {

@@ -13,8 +13,13 @@ export function hasEndedStory(acts) {
   return acts.some((act) => act.split(".")[1] === END_STORY);
 }
 
-/** @param {string[]} acts @returns {boolean} whether the user closed the story, as opposed to ending its script with a fault in the same tick */
-export function hasClosedStory(acts) {
+/**
+ * @param {string[]} all the run's actions
+ * @param {string[]} [given] those of a chosen answer, which may end the script and still have cards
+ * @returns {boolean} whether the user closed the story, as opposed to ending its script with a fault in the same tick
+ */
+export function hasClosedStory(all, given) {
+  const acts = all.filter((act) => !given?.includes(act));
   const index = acts.findIndex((act) => hasEndedStory([act]));
   return index >= 0 && (index + 1 === acts.length || tickOf(acts[index + 1]) > tickOf(acts[index]));
 }

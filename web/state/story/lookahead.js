@@ -17,6 +17,7 @@ const FINAL_VERDICTS = new Set(["violation", "converged", "excused", "stuck", "e
 const PENDING_VERDICTS = new Set(["running", "vacuous"]);
 
 /** @typedef {(sim: import("../../sim/engine.js").Sim, tick: number) => boolean} OnTick called at each tick; returns whether to continue */
+/** @typedef {{ tick: number, index: number }} OutcomeChange a tick at which another outcome begins to hold */
 
 /**
  * @param {string} link
@@ -64,22 +65,22 @@ export async function quiesceAction(link) {
  * @param {string} conditions of a story's question
  * @param {() => boolean} isWanted
  * @param {typeof playAhead} ahead
- * @returns {Promise<number[]>} each tick at which a different outcome begins to hold
+ * @returns {Promise<OutcomeChange[]>} in order
  */
 export async function findOutcomes(link, conditions, isWanted, ahead = playAhead) {
   const acted = actsOf(link).map(tickOf);
-  /** @type {number[]} */
-  const ticks = [];
+  /** @type {OutcomeChange[]} */
+  const changes = [];
   let last = -1;
   /** @type {OnTick} */
   const onTick = (sim, tick) => {
     const index = tick < acted[0] ? last : (sim.outcome(conditions, 0)?.index ?? last);
-    if (index !== last) ticks.push(tick);
+    if (index !== last) changes.push({ tick, index });
     last = index;
     return isWanted();
   };
   await ahead(link, Math.max(...acted) + OUTCOME_TICKS, onTick, acted[0]);
-  return ticks;
+  return changes;
 }
 
 /** The ticks at which a story's playback will pause, found by running it ahead. */

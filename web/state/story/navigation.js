@@ -2,10 +2,12 @@
 
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
-import { DARE_ID, OPENING_ID } from "../../pure/story/library.js";
-import { brokenLink, isAboutExecutor, playbackSetting, storyAfter } from "../../pure/story/playback.js";
+import { onDemand } from "../../pure/on-demand.js";
+import { askedAction } from "../../pure/story/outcomes.js";
+import { brokenLink, isAboutExecutor, playbackSetting } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
+import { messageOf } from "../errors.js";
 import { quiesceAction } from "./lookahead.js";
 import { branchOf } from "../store.js";
 import { END_STORY, isStoryRunning } from "./exit.js";
@@ -62,10 +64,10 @@ export class StoryNavigation {
    */
   async goOn() {
     const { caption } = this.#store.state.story;
-    const button = caption?.told.isWaiting && branchOf(this.#store.state)?.telling?.cards[caption.told.number - 1]?.invites[0];
+    const action = askedAction(branchOf(this.#store.state)?.telling, caption?.told);
     if (caption?.told.isWaiting && caption.told.isReplay) await this.#watch();
-    else if (button) await this.perform(button.act);
-    else if (this.#playback.isHolding) this.#playback.goOn();
+    else if (action && !caption?.told.isReplay) await this.perform(action);
+    else if (this.#playback.isHolding && !caption?.told.isFinished) this.#playback.goOn();
     else if (caption?.step === "outcome") await this.#leaveOutcome(caption.told.number);
     else if (!this.#store.state.playback.isPlaying) this.#store.playback.play();
     else await this.skip();
@@ -84,7 +86,8 @@ export class StoryNavigation {
     // Playback must not pass an outcome while the search for them goes on.
     this.#store.takeOver();
     await this.#playback.outcomesFound;
-    const tick = this.#playback.nextOutcomeTick;
+    const { shown } = this.#store.state.run;
+    const tick = this.#playback.stepTicks.find((each) => each > shown.tick) ?? this.#playback.nextOutcomeTick;
     if (tick === undefined) return this.#goTo(card + 1);
     await this.#travel.go(this.#store.state.run.branch, { tick, step: 0 });
   }
@@ -114,7 +117,7 @@ export class StoryNavigation {
     const { caption } = this.#store.state.story;
     const { branch, shown } = this.#store.state.run;
     const { number = 0, count = 0 } = caption?.told ?? {};
-    const ticks = caption?.step === "outcome" ? this.#playback.outcomeTicks : [];
+    const ticks = caption?.step === "outcome" ? this.#playback.stepTicks : [];
     const cards = Array.from({ length: count + 1 }, (_, card) => ({ card }));
     return {
       steps: [...cards.slice(0, number + 1), ...ticks.map((tick) => ({ branch, tick })), ...cards.slice(number + 1)],
@@ -129,12 +132,20 @@ export class StoryNavigation {
     await this.#travel.go(step.branch, { tick: step.tick, step: 0 });
   }
 
-  /** Seeks to the previous card, or from an outcome to the card that waited. */
+  /** Seeks to the previous card, or from an outcome to the last one that paused, or else to the card that waited. */
   async back() {
     const { caption } = this.#store.state.story;
-    if (caption?.step === "outcome") return this.#goTo(caption.told.number);
+    if (caption?.step === "outcome") return this.#backFromOutcome(caption.told.number);
     const isAtCard = this.#playback.isHolding || caption?.told.isWaiting;
     await this.#goTo(isAtCard ? this.#playback.last - 1 : this.#playback.last);
+  }
+
+  /** @param {number} card the one that waited */
+  async #backFromOutcome(card) {
+    this.#store.takeOver();
+    await this.#playback.outcomesFound;
+    const tick = this.#playback.previousPauseTick;
+    await (tick === undefined ? this.#goTo(card) : this.showStep({ branch: this.#store.state.run.branch, tick }));
   }
 
   /**
@@ -144,7 +155,7 @@ export class StoryNavigation {
   async open(story) {
     const { link, words } = story;
     const onShown = () => {
-      this.#store.route.showView(isAboutExecutor(story) ? "executor" : "overview");
+      this.#store.route.showView(isAboutExecutor(branchOf(this.#store.state)?.telling) ? "executor" : "overview");
       this.#store.route.closePanel();
     };
     await this.#opener.open(link, { isCalm: this.#store.state.preferences.isCalm, isGiven: true, words: words || null, onShown });
@@ -159,14 +170,8 @@ export class StoryNavigation {
     });
   }
 
-  /** Opens the story that the page begins with. */
-  async opening() {
-    const story = this.#store.state.story.stories.find(({ name }) => name === OPENING_ID);
-    if (story) await this.open(story);
-  }
-
-  /** Opens the game that follows the opening. @param {string} id of one of its versions */
-  async dare(id = DARE_ID) {
+  /** @param {string} id of a built-in challenge */
+  async openChallenge(id) {
     await this.#opener.open(`challenge=${id}`, { isCalm: true, isGiven: true });
   }
 
@@ -202,8 +207,14 @@ export class StoryNavigation {
 
   /** Opens the next story in the library. */
   async next() {
-    const story = storyAfter(this.#store.state.story.stories, branchOf(this.#store.state)?.telling?.name ?? null);
-    if (story) await this.open(story);
+    const { state, notices } = this.#store;
+    try {
+      const { storyAfter } = await onDemand("the next story", () => import("../../pure/story/topics.js"));
+      const story = storyAfter(state.story.stories, branchOf(state)?.telling?.name ?? null);
+      if (story) await this.open(story);
+    } catch (error) {
+      notices.notify(messageOf(error), "warn");
+    }
   }
 
   /** Downloads every built-in story. Rejects with a message for the user. */
@@ -297,6 +308,8 @@ export class StoryNavigation {
       isGiven: true,
       words: story.words || null,
     });
+    const { telling, cluster } = branchOf(this.#store.state) ?? {};
+    if (isAboutExecutor(telling, cluster)) this.#store.route.setLevel("executor");
   }
 
   /** Reopens the story with its rules enabled. */

@@ -5,7 +5,7 @@
 
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { speedIn } from "../../pure/speed.js";
-import { isLoss, questionAt, shownOutcome } from "../../pure/story/outcomes.js";
+import { isLoss, isWalkthrough, questionAt, shownOutcome } from "../../pure/story/outcomes.js";
 import { cardsAt, cardsOf, decisionAt, isWithoutRules, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
 import { tableCues } from "../../pure/table/choice.js";
 import { violatedProperties } from "../../pure/violations.js";
@@ -24,10 +24,11 @@ import { hasClosedStory, hasEndedStory } from "./exit.js";
 /** Long enough to see which answer was right. */
 const ANSWERED_MS = 2500;
 const NOTHING_READ = { card: -1, tick: -1 };
-const NO_OUTCOMES = { key: "", ticks: [] };
+const NO_OUTCOMES = { key: "", changes: [] };
+const NO_VISIT = { index: -1, acts: "", tick: 0, isRead: false };
 const NO_PREDICTION = { acts: "", label: "" };
 /** What can change on a card whose text stays the same. */
-const SHOWN_KEYS = /** @type {const} */ (["number", "isWaiting", "isReplay", "prediction", "ahead"]);
+const SHOWN_KEYS = /** @type {const} */ (["number", "isWaiting", "isReplay", "prediction", "ahead", "isHeld", "isFinished"]);
 const TRY_IT_TEXT = "Crash a replica, partition the network or clog a link, and watch the cluster react.";
 const LEFT = { title: "You left the story.", text: "The rest of its script is cancelled. Faults that it already injected stay until you undo them." };
 const UNANSWERED = { title: "Watch the cluster.", text: "" };
@@ -54,8 +55,13 @@ export class StoryPlayback {
   #autoAdvanceMs = null;
   /** @type {{ frame: Frame, acts: string[], sim: Sim } | null} */
   #seen = null;
-  /** The ticks at which the outcome changes in the run with the user's actions; null until known. @type {{ key: string, ticks: number[] | null }} */
+  /**
+   * Where the outcome changes in the run with the user's actions; null until known.
+   * @type {{ key: string, changes: import("./lookahead.js").OutcomeChange[] | null }}
+   */
   #outcomes = NO_OUTCOMES;
+  /** The outcome on show, the actions and tick at which it was last seen, and whether the reader has moved on. */
+  #visit = NO_VISIT;
   /** What the reader predicted, and the actions that it is about. */
   #prediction = NO_PREDICTION;
   /** Resolves once `nextOutcomeTick` is known. */
@@ -70,9 +76,27 @@ export class StoryPlayback {
     this.#playAhead = ahead;
   }
 
-  /** @returns {boolean} whether playback is paused at a card */
+  /** @returns {boolean} whether playback is paused at a card or an outcome */
   get isHolding() {
-    return this.#card !== null;
+    return this.#card !== null || this.#isAtOutcome;
+  }
+
+  get #isAtOutcome() {
+    return this.#store.state.story.caption?.told.isHeld ?? false;
+  }
+
+  /** The question of the outcome on show, if it has outcomes that pause. */
+  get #walkthrough() {
+    const { caption } = this.#store.state.story;
+    if (!this.#story || caption?.step !== "outcome" || caption.told.isWaiting) return undefined;
+    const question = questionAt(this.#story.telling, caption.told.number);
+    return isWalkthrough(question) ? question : undefined;
+  }
+
+  /** @returns {number | undefined} the tick of the last outcome that paused before the one on show */
+  get previousPauseTick() {
+    const reached = this.#outcomes.changes?.filter(({ tick }) => tick <= this.#store.state.run.shown.tick) ?? [];
+    return reached.slice(0, -1).findLast(({ index }) => this.#walkthrough?.outcomes[index].pauses)?.tick;
   }
 
   /** @returns {boolean} whether the story's rules are disabled, so that playback heads for a violation instead of a card */
@@ -87,7 +111,14 @@ export class StoryPlayback {
 
   /** @returns {number[]} the ticks at which the outcome changes, as far as known */
   get outcomeTicks() {
-    return this.#outcomes.ticks ?? [];
+    return this.#outcomes.changes?.map(({ tick }) => tick) ?? [];
+  }
+
+  /** @returns {number[]} those of them that are steps of the story: in a walkthrough, only its pauses */
+  get stepTicks() {
+    const outcomes = this.#walkthrough?.outcomes;
+    const steps = this.#outcomes.changes?.filter(({ index }) => !outcomes || outcomes[index].pauses) ?? [];
+    return steps.map(({ tick }) => tick);
   }
 
   /** @returns {number | undefined} the next tick at which the outcome changes, as far as known */
@@ -134,10 +165,11 @@ export class StoryPlayback {
   begin({ telling, cluster, acts }) {
     this.#story?.lookahead.end();
     this.#story = null;
-    this.#isDismissed = !telling?.challenge && hasClosedStory(acts.filter((act) => !telling?.given?.includes(act)));
+    this.#isDismissed = !telling?.challenge && hasClosedStory(acts, telling?.given);
     this.#card = null;
     this.#read = NOTHING_READ;
     this.#seen = null;
+    this.#visit = NO_VISIT;
     this.#outcomes = NO_OUTCOMES;
     this.#prediction = NO_PREDICTION;
     this.#referee?.end();
@@ -227,6 +259,7 @@ export class StoryPlayback {
     this.#enter(card);
     this.#card = card;
     this.#chosen = null;
+    this.#visit = NO_VISIT;
     this.#prediction = NO_PREDICTION;
     const staysOpen = this.#waitsAt(card) ? this.nextAct === undefined : this.#isLast(card);
     // A figure has no buttons for the answers.
@@ -253,6 +286,12 @@ export class StoryPlayback {
 
   /** Advances to the next card of this tick, or resumes playback. An unanswered quiz reveals its answer first. */
   goOn() {
+    if (this.#isAtOutcome) {
+      this.#visit = { ...this.#visit, isRead: true };
+      this.#refresh();
+      this.#store.playback.play();
+      return;
+    }
     const card = this.#card;
     if (card === null) return;
     if (this.#chosen === null && (this.#story?.cards[card]?.answers.length ?? 0) > 0 && !this.#decidesAt(card)) {
@@ -298,6 +337,7 @@ export class StoryPlayback {
 
   /** @param {number} ms the time elapsed since the last call, for the auto-advance countdown */
   pass(ms) {
+    if (this.#isAtOutcome && this.#store.state.playback.isPlaying) this.#store.playback.pause();
     if (this.#card === null || this.#store.state.route.dialog !== null) return;
     // If the user pressed Play at a card, pause again and start its countdown.
     if (this.#store.state.playback.isPlaying) this.stand(this.#card);
@@ -312,6 +352,7 @@ export class StoryPlayback {
    */
   pace({ playback: { pace, skipsQuiet, isAutoPace }, run: { shown } }) {
     if (this.#referee) return isAutoPace ? this.#challengePace() : null;
+    if (this.#walkthrough) return isAutoPace ? this.#walkthroughPace(pace, shown.tick) : null;
     const left = this.ticksLeft(shown.tick);
     // Skipping idle time would hurry the reader.
     if (left === Number.POSITIVE_INFINITY && this.#store.state.story.caption?.told.isWaiting && this.nextAct === undefined) return pace;
@@ -327,6 +368,16 @@ export class StoryPlayback {
     return Math.min(speed, Math.max(pace, (lookahead.quietUntil * 1000) / readingMs(cover)));
   }
 
+  /** Leaves time to read an outcome that does not pause. @param {number} pace @param {number} tick */
+  #walkthroughPace(pace, tick) {
+    const next = this.nextOutcomeTick;
+    if (next === undefined) return this.#outcomes.changes ? null : pace;
+    const start = this.outcomeTicks.findLast((each) => each <= tick) ?? tick;
+    const speed = paceBetween(pace, tick - start, next - tick);
+    const outcome = this.#store.state.story.caption?.told.outcome;
+    return outcome && !outcome.pauses ? Math.min(speed, ((next - start) * 1000) / readingMs(outcome)) : speed;
+  }
+
   /** @returns {number | null} the speed of a challenge's last `Speed:` line, which also keeps timeouts from being skipped */
   #challengePace() {
     const telling = branchOf(this.#store.state)?.telling;
@@ -340,6 +391,9 @@ export class StoryPlayback {
    */
   ticksLeft(tick) {
     if (this.#referee && !this.#isDismissed) return this.#referee.ticksLeft(tick);
+    // Until the search has ended, any tick may begin an outcome that pauses.
+    if (this.#walkthrough && !this.#outcomes.changes) return 1;
+    if (this.#walkthrough) return (this.nextOutcomeTick ?? Number.POSITIVE_INFINITY) - tick;
     if (!this.#story || this.#isDismissed || this.#acts.length > 0) return Number.POSITIVE_INFINITY;
     const { ticks, known } = this.#story.lookahead;
     return (ticks.find((at) => at > tick) ?? Math.max(tick, known)) - tick;
@@ -422,8 +476,20 @@ export class StoryPlayback {
       return { step: outcome ? "outcome" : "way", title, text, told };
     }
     this.#findOutcomes(conditions);
-    const ahead = this.#outcomes.ticks === null ? "sought" : this.nextOutcomeTick === undefined ? "nothing" : "known";
-    return { step: "outcome", title, text, told: { ...told, ahead } };
+    const ahead = this.#outcomes.changes === null ? "sought" : this.nextOutcomeTick === undefined ? "nothing" : "known";
+    this.#noteVisit(chosen?.index ?? -1, frame.tick);
+    // A figure has no button with which to go on.
+    const isHeld = Boolean(outcome?.pauses) && !this.#visit.isRead && !this.#store.state.playback.figure;
+    const canFinish = !isWalkthrough(question) || Boolean(outcome?.pauses && outcome.invites.length === 0);
+    const isFinished = canFinish && ahead === "nothing";
+    return { step: "outcome", title, text, told: { ...told, ahead, isHeld, isFinished } };
+  }
+
+  /** An action moves on from an outcome, and a rewind brings it back. @param {number} index @param {number} tick */
+  #noteVisit(index, tick) {
+    const [last, acts] = [this.#visit, this.#acts.join()];
+    const isSameVisit = index === last.index && tick >= last.tick;
+    this.#visit = { index, acts, tick, isRead: isSameVisit && (last.isRead || acts !== last.acts) };
   }
 
   /** Runs ahead, unless it has already done so for these actions. @param {string} conditions */
@@ -432,11 +498,11 @@ export class StoryPlayback {
     const link = branch ? linkOf(branch, null) : "";
     const key = `${link} ${conditions}`;
     if (key === this.#outcomes.key) return;
-    this.#outcomes = { key, ticks: null };
+    this.#outcomes = { key, changes: null };
     const search = this.#outcomes;
     const isWanted = () => search === this.#outcomes;
-    this.outcomesFound = findOutcomes(link, conditions, isWanted, this.#playAhead).then((ticks) => {
-      search.ticks = ticks;
+    this.outcomesFound = findOutcomes(link, conditions, isWanted, this.#playAhead).then((changes) => {
+      search.changes = changes;
       if (isWanted()) this.#refresh();
     });
   }
@@ -493,6 +559,8 @@ export class StoryPlayback {
       isWaiting: false,
       isReplay: this.nextAct !== undefined,
       outcome: null,
+      isHeld: false,
+      isFinished: false,
       isLost: false,
       prediction: "",
       ahead: "nothing",

@@ -149,6 +149,12 @@ test("the opening's clip answers its question within 45 s, with the visitor's ac
   assert.deepEqual([lost.titles.slice(0, 5), lost.titles.at(-1)], [[...start, "Stalled, but not lost"], "You lost it"]);
 });
 
+test("a walkthrough's clip presses the button of every step", async () => {
+  const { titles } = await wholeStory("clog-it");
+  assert.ok(titles.includes("The late Prepares are refused"));
+  assert.equal(titles.at(-1), "Late messages did no harm");
+});
+
 test("a clip answers a card in the middle of a story, and goes on without that action", async () => {
   const cards = "## Ask\n\n    20.send.c0.hi\n\n[Crash](crash.2)\n\nWait: reader\n\n### Down\n\nOutcome: r2-down\n\n## Later\n\n    60.expect-r2-up\n";
   const { titles, starts } = await wholeStory((await storyParser(dist)).read(`# Title\n\nA summary.\n\n${cards}`));
@@ -207,7 +213,9 @@ test("a clip shows a decision for long enough to read it, and not before its qui
   const { shots } = await wholeStory("m14");
   const refusals = shots.filter(({ decision }) => decision?.label.includes("view 0 is older"));
   assert.equal(refusals[0].caption.title, "R2 ignores the Prepare");
-  assert.ok(shots.every(({ caption, decision }) => !(caption.isQuiz && decision)));
+  // The quiz of a39 asks for the tally that R0 has at that tick.
+  const withQuizzes = [...shots, ...(await wholeStory("a39")).shots];
+  assert.ok(withQuizzes.every(({ caption, decision }) => !(caption.isQuiz && decision)));
   let shownMs = 0;
   for (const [index, { decision, ms }] of shots.entries()) {
     shownMs += ms;

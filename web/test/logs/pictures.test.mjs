@@ -7,6 +7,7 @@ import { opsIn } from "../../pure/logs/columns.js";
 import { drawLogs, logsPicture } from "../../pure/logs/picture.js";
 import { readLogs, sourceOf } from "../../pure/logs/read.js";
 import { mentionsIn } from "../../pure/stage/mentions.js";
+import { subjectAt } from "../../pure/story/playback.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { cuedTable, TABLE_MODES, tableCues } from "../../pure/table/choice.js";
 import { withCacheFaults } from "../../sim/frames.js";
@@ -198,9 +199,9 @@ test("a card with a Show line draws the ops that it names, and the view change t
     for (const { card } of tableCues(story.cues)) {
       const choice = cuedTable(story.cues, { step: "card", told: { number: card } });
       if (!choice) continue;
-      const sentence = playToCard(run, story, card);
+      const { sentence } = playToCard(run, story, card);
       const frame = frameOf(run);
-      const data = readLogs(sourceOf(run), frame, choice, { named: mentionsIn(sentence, frame).ops });
+      const data = readLogs(sourceOf(run), frame, choice, { named: mentionsIn(subjectAt(story, card) || sentence, frame).ops });
       const context = `${story.name}, card ${card}`;
       labelsOf(drawLogs(data, PHONE), PHONE, context);
       const drawing = drawLogs(data, STORY);

@@ -58,7 +58,7 @@ test("a figure without quorums has no tally, and no quiz has a decision", async 
   assert.deepEqual([kindIn(""), kindIn("hide=quorums timers")], ["acks", undefined]);
   const quizzes = (await builtInStories(dist)).flatMap(({ cards }) => cards.filter(({ answers }) => answers.length > 0));
   assert.ok(quizzes.length > 10);
-  for (const { text } of quizzes) assert.equal(kindIn("highlight=R0 op2", text), undefined, text);
+  for (const { title, text } of quizzes) assert.equal(kindIn("highlight=R0 op2", `${title} ${text}`), undefined, text);
 });
 
 test("under load and faults, no decision appears before the last could be read", () => {

@@ -100,7 +100,7 @@ sweep("at and between the cards of every story, packets show what they carry, th
   const faults = [];
   let count = 0;
   for (const { name, link, cards, stops, cues } of await builtInStories(dist)) {
-    const sizes = Object.values(cues.some(({ query }) => !query.startsWith("follow=")) ? ROOM_WITH_TABLE : ROOM);
+    const sizes = Object.values(cues.some(({ query }) => !/^(follow|picture)=/.test(query)) ? ROOM_WITH_TABLE : ROOM);
     const run = start(link);
     run.set_card_stops(stops);
     const check = (sentence, fraction) => {

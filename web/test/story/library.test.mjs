@@ -3,11 +3,11 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { PATHS, sectionsOf } from "../../pure/story/library.js";
+import { LESSONS } from "../../pure/story/course.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { StorySearch } from "../../pure/story/search.js";
 import { SYNONYMS } from "../../pure/story/synonyms.js";
-import { storyAfter } from "../../pure/story/playback.js";
+import { COLLECTIONS, REPLACED_BY, sectionsOf, storyAfter } from "../../pure/story/topics.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 
@@ -21,6 +21,8 @@ const stories = await builtInStories(dist);
 const frame = new glue.Playground(glue.default_link()).frame();
 const search = new StorySearch(stories, frame);
 const find = (/** @type {string} */ query) => search.find(query).stories.map(({ name }) => name);
+const listedAs = (id) => REPLACED_BY[id] ?? id;
+const realBugs = sectionsOf(stories).find(({ title }) => title === "Real bugs").stories;
 
 /** Story id → queries that must rank it in the top three. The relevance judgements are model-labelled. */
 const EXPECTED = {
@@ -61,13 +63,14 @@ const EXPECTED = {
 
 test("common terms rank a relevant story in the top three", () => {
   const misses = Object.entries(EXPECTED).flatMap(([id, queries]) =>
-    queries.split(", ").flatMap((query) => (find(query).slice(0, 3).includes(id) ? [] : [`${query}: wanted ${id}, got ${find(query).slice(0, 3)}`])),
+    queries.split(", ").flatMap((query) => (find(query).slice(0, 3).includes(listedAs(id)) ? [] : [`${query}: wanted ${id}, got ${find(query).slice(0, 3)}`])),
   );
   assert.deepEqual(misses, []);
 });
 
 test("the number of Iggy's pull request finds the story of its test first", () => {
-  for (const query of ["4433", "#4433", "iggy#4433", "PR 4433", "https://github.com/apache/iggy/pull/4433"]) assert.equal(find(query)[0], "iggy4433", query);
+  for (const query of ["4433", "#4433", "iggy#4433", "PR 4433", "https://github.com/apache/iggy/pull/4433"])
+    assert.equal(find(query)[0], "rolling-restart", query);
 });
 
 test("case, hyphens, plurals and zero padding do not change the results", () => {
@@ -75,12 +78,12 @@ test("case, hyphens, plurals and zero padding do not change the results", () => 
   assert.deepEqual(find("m8"), find("M08"));
 });
 
-test("every story is found by its title, id, tags, rules and invariants", () => {
+test("every story, or the lesson that replaces it, is found by its title, id, tags, rules and invariants", () => {
   for (const { name, title, tags, rules } of stories) {
-    assert.equal(find(title)[0], name);
+    assert.equal(find(title)[0], listedAs(name));
     const codes = frame.mutations.filter(({ id }) => rules.includes(id)).flatMap(({ oracles }) => oracles);
     const names = frame.checks.filter(({ id }) => codes.includes(id)).map((check) => check.name);
-    for (const query of [name ?? "", ...tags, ...rules, ...codes, ...names]) assert.ok(find(query).includes(name), `${query} finds ${name}`);
+    for (const query of [name ?? "", ...tags, ...rules, ...codes, ...names]) assert.ok(find(query).includes(listedAs(name)), `${query} finds ${name}`);
   }
 });
 
@@ -96,24 +99,22 @@ test("unknown words give no results, or results marked as partial", () => {
   assert.deepEqual(search.find("postgres fsync"), { stories: search.find("fsync").stories, isPartial: true });
 });
 
-test("the library starts with its paths, and Next story visits every story", () => {
-  const sections = sectionsOf(stories);
-  for (const [index, { ids }] of PATHS.entries())
-    assert.deepEqual(
-      sections[index]?.stories.map(({ name }) => name),
-      ids,
-    );
-  assert.ok(sections[0]?.stories.every(({ level }) => level === "beginner"));
-  assert.ok(sections[1]?.stories.every(({ sources }) => /Iggy|TigerBeetle/.test(sources.join())));
-  /** @type {(string | null)[]} */
+test("every story is a lesson, is replaced by one, or is listed once, and Next story follows the list", () => {
+  const listed = sectionsOf(stories).flatMap((section) => section.stories.map(({ name }) => name));
+  assert.deepEqual([...LESSONS, ...Object.keys(REPLACED_BY), ...listed].sort(), stories.map(({ name }) => name).sort());
+  assert.ok(Object.values(REPLACED_BY).every((id) => LESSONS.includes(id)));
+  const collected = COLLECTIONS.flatMap(({ ids }) => ids);
+  assert.deepEqual(listed.slice(-collected.length), collected);
+  assert.ok(realBugs.every(({ sources }) => /Iggy|TigerBeetle/.test(sources.join())));
   const visited = [];
-  while (visited.length < stories.length) visited.push(storyAfter(stories, visited.at(-1) ?? null)?.name ?? null);
-  assert.deepEqual(visited.slice(0, PATHS[0]?.ids.length), PATHS[0]?.ids);
-  assert.equal(new Set(visited).size, stories.length);
+  while (visited.length < listed.length) visited.push(storyAfter(stories, visited.at(-1) ?? null).name);
+  assert.deepEqual(visited, listed);
+  assert.equal(storyAfter(stories, "a25").shelf, "Storage faults");
 });
 
 test("every real bug narrates its broken run, and ends on how the model differs", () => {
-  for (const story of sectionsOf(stories)[1].stories) {
+  const replaced = stories.filter(({ name }) => ["iggy4433", "a8", "a16"].includes(name));
+  for (const story of [...realBugs, ...replaced]) {
     const { cards } = story.rules.length > 0 ? story.broken : story;
     assert.ok(cards.length >= 4, story.name);
     assert.match(cards.at(-1).title, /differ/, story.name);

@@ -11,6 +11,7 @@ import { countWords } from "../../pure/story/playback.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 import { sized, sweep, test } from "../soak.mjs";
+import { ALL, each, FAULTS, FIRST_READER, randomOf, randomOrder } from "./random-reader.mjs";
 
 const glue = await import(`data:text/javascript;base64,${await readFile(`${dist}sim-wasm.js`, "base64")}`);
 glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
@@ -18,46 +19,13 @@ glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
 const stories = await builtInStories(dist);
 const storyOf = (id) => stories.find(({ name }) => name === id);
 const READERS = Number(process.env.VSR_READERS ?? sized(40, 200));
-const FIRST = Number(process.env.VSR_FIRST_READER ?? 1);
 /** The story's title and the buttons take the rest of a card's 40 words. */
 const WORDS_MAX = 26;
 const IDLE_TITLES = ["Nothing has failed yet", "Crash R0: is “hi” lost?"];
 /** The two stories have different titles for the same claim. */
 const kindOf = (title) =>
   ({ "You lost it": "It is lost", "Stalled, but not lost": "Not lost, but stalled" })[title] ?? title.replace(/^\S+ (?=is in both)/, "It ");
-const ALL = [0, 1, 2];
-const each = (verb, ids = ALL) => ids.map((id) => `${verb}.${id}`);
-
-/** Each returns the actions of one tick, given the replicas in a random order. */
-const MOVES = [
-  ([a]) => [`crash.${a}`],
-  () => ["crash.0"],
-  ([a, b]) => each("crash", [a, b]),
-  () => each("crash"),
-  ([a]) => [`kill.${a}`],
-  ([a]) => [`restart.${a}`],
-  () => each("restart"),
-  ([a, b, c]) => [`cut.${a}-${b}${c}`],
-  ([a, b, c]) => [`mute.${a}-${b}${c}`],
-  ([a, b]) => [`clog.${a}to${b}.0`],
-  ([a, b, c]) => [`filter.${b}${c}to${a}.Prepare-RepairPrepare`],
-  ([a]) => [`pause.${a}`],
-  () => ["heal", ...each("restart"), ...each("resume")],
-  ([a]) => [`crash.${a}`, `wipe.${a}`],
-  () => [...each("crash"), ...each("wipe")],
-  () => each("lie"),
-  ([a]) => [`corrupt.${a}.op2.both`],
-  () => ["send.c0.again"],
-];
-
-/** @returns {(below: number) => number} */
-function randomOf(seed) {
-  let state = Math.imul(seed, 0x9e3779b1) >>> 1 || 1;
-  return (below) => {
-    state = (state * 48_271) % 2_147_483_647;
-    return state % below;
-  };
-}
+const MOVES = [...FAULTS, () => ["send.c0.again"]];
 
 const replicasIn = (text) => [...text.matchAll(/R(\d)/g)].map(([, id]) => Number(id));
 /** The replicas whose log, or disk while they are down, has the write's body. */
@@ -150,7 +118,7 @@ for (const id of [OPENING_ID, "survive"]) sweep(`every answer of ${id} is true, 
 function checkReaders(id, context) {
   const { link, questions } = storyOf(id);
   const seen = new Map();
-  for (let reader = FIRST; reader < FIRST + READERS; reader += 1) {
+  for (let reader = FIRST_READER; reader < FIRST_READER + READERS; reader += 1) {
     const random = randomOf(reader);
     const run = new glue.Playground(link);
     const acts = [];
@@ -170,8 +138,7 @@ function checkReaders(id, context) {
       run.advance_ticks(isPrompt ? 27 : random(3) === 0 ? random(27) : 27 + random(40));
       let title = "";
       for (let moves = 1 + random(4); moves > 0; moves -= 1) {
-        const first = random(3);
-        const order = random(2) === 0 ? [first, (first + 1) % 3, (first + 2) % 3] : [first, (first + 2) % 3, (first + 1) % 3];
+        const order = randomOrder(random);
         const move = [...(acts.length === 0 ? ["end-story"] : []), ...(isPrompt && acts.length === 0 ? ["crash.0"] : MOVES[random(MOVES.length)](order))];
         run.plan(move.map((act) => `${run.tick() + 1}.${act}`).join("_"));
         acts.push(...move);

@@ -42,3 +42,7 @@ test("a value that would inflate to 60 MB is refused in under 20 MB of memory", 
   assert.match(message, /larger than 64 KiB/);
   assert.ok(grown < 20_000_000, `${grown} bytes`);
 });
+
+test("a percent-encoded fragment keeps its story", () => {
+  assert.deepEqual(splitStory("v%3D1%26seed%3D7%26text%3DeJ%2Dx_z"), { rest: "v%3D1%26seed%3D7", packed: "eJ-x_z" });
+});

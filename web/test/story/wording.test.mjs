@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { PATHS, pathEnding, sectionsOf } from "../../pure/story/library.js";
+import { LESSONS } from "../../pure/story/course.js";
+import { sectionsOf } from "../../pure/story/topics.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 
@@ -13,7 +14,9 @@ glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
 const TICKS_MAX = 10_000;
 const stories = await builtInStories(dist);
 const sections = sectionsOf(stories);
-const quizzes = sections.flatMap((section) => section.stories).flatMap(quizzesOf);
+const lessons = LESSONS.map((id) => stories.find(({ name }) => name === id));
+const inReadingOrder = new Set([...lessons, ...sections.flatMap((section) => section.stories), ...stories]);
+const quizzes = [...inReadingOrder].flatMap(quizzesOf);
 
 function quizzesOf({ name, cards }) {
   const asking = cards.filter(({ answers }) => answers.length > 0);
@@ -65,10 +68,6 @@ test("a card that names the primary of a view agrees with the run", () => {
     }
   }
   assert.ok(count > 5);
-});
-
-test("the last story of a path can be opened alone, so it does not call the path complete", () => {
-  for (const { ids } of PATHS) assert.doesNotMatch(pathEnding(ids.at(-1)) ?? "", /complete|finish/i);
 });
 
 test("the library has one section on repair", () => {

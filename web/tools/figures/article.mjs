@@ -4,6 +4,7 @@ import { copyFile, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
+import { POSTER_SIZE } from "../../pure/share/figure-poster.js";
 import { ASSETS, writeAsset, writePage } from "../site/assets.mjs";
 import { cached } from "../site/cache.mjs";
 import { escapeHtml } from "../manual/markdown.mjs";
@@ -11,6 +12,9 @@ import { escapeHtml } from "../manual/markdown.mjs";
 /** @typedef {{ markup: string, attributes: Record<string, string>, run: string, sentences: string[] }} ArticleFigure run: its link or story */
 
 export const ARTICLES = ["article.html", "simulation.html"];
+
+/** @type {Record<string, string>} */
+const ENTITIES = { amp: "&", lt: "<", gt: ">", quot: '"' };
 
 const source = (/** @type {string} */ name) => fileURLToPath(new URL(`../../article/${name}`, import.meta.url));
 
@@ -20,9 +24,18 @@ export function figuresIn(html) {
     const pairs = [...tag.replaceAll("&amp;", "&").matchAll(/(\w+)(?:="([^"]*)")?/g)].map(([, name, value = ""]) => [name, value]);
     const { link, ...attributes } = Object.fromEntries(pairs);
     const [, indent = "", indented = ""] = /<pre>\n( *)(.*)<\/pre>/s.exec(content) ?? [];
-    const story = indented.replaceAll(`\n${indent}`, "\n").replaceAll("&amp;", "&");
+    const story = indented
+      .replaceAll(`\n${indent}`, "\n")
+      .replace(/&(amp|lt|gt|quot);/g, (_, name) => ENTITIES[name])
+      .trim();
     return { markup, attributes, run: link ?? story, sentences: [...story.matchAll(/^## (.*)/gm)].map(([, sentence]) => sentence) };
   });
+}
+
+/** @returns {Promise<string[]>} the Markdown of the articles' figures, exactly as the element reads it */
+export async function articleStories() {
+  const pages = await Promise.all(ARTICLES.map((name) => readFile(source(name), "utf8")));
+  return pages.flatMap(figuresIn).flatMap(({ run, sentences }) => (sentences.length > 0 ? run : []));
 }
 
 /** @param {string} folder the built site, as an absolute path */
@@ -79,8 +92,10 @@ function drawPosters({ attributes, run, sentences }, poster) {
     return { svg: poster(`?${query}#${sentences.length > 0 ? encodeURIComponent(run) : run}`), alt };
   };
   const first = image(to ? { at: from ?? "0" } : {}, sentences[0] ?? caption);
-  const later = sentences.slice(1).map((sentence, index) => image({ step: String(index + 2) }, sentence));
-  return { first: first.svg, storyboard: to && show !== "crashes" ? [image({}, caption)] : [first, ...later] };
+  // Only the poster needs a layout for each width.
+  const width = String(POSTER_SIZE.width);
+  const later = sentences.slice(1).map((sentence, index) => image({ step: String(index + 2), width }, sentence));
+  return { first: first.svg, storyboard: to && show !== "crashes" ? [image({ width }, caption)] : [first, ...later] };
 }
 
 /**

@@ -3,7 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { captionedStill, detailedPictureOf, pictureText } from "../../pure/share/picture.js";
-import { cardsOf, subjectAt } from "../../pure/story/playback.js";
+import { cardsOf, cueAt } from "../../pure/story/playback.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
 import { glueUrl } from "../glue.mjs";
@@ -11,6 +11,7 @@ import { glueUrl } from "../glue.mjs";
 const TICKS_MAX = 20_000;
 
 /** @typedef {new (link: string) => import("../../pure/types.js").Playground} Engine */
+/** @typedef {Parameters<typeof captionedStill>[3]} Narration */
 
 /** @param {string} folder the built site @returns {Promise<Engine>} a new instance */
 export async function loadEngine(folder) {
@@ -24,19 +25,19 @@ export async function loadEngine(folder) {
  * @param {import("../../pure/types.js").Playground} run
  * @param {import("../../pure/types.js").Telling} story
  * @param {number} wanted the card's number; 0 is the cover. A shorter story stops at its last
- * @returns {string} the card's sentence
+ * @returns {Narration}
  */
 export function playToCard(run, story, wanted) {
   const card = Math.min(wanted, story.cards.length);
   while (run.tick() < TICKS_MAX && run.cards_reached() < card) run.advance_ticks(1);
   const { title, text } = cardsOf(story)[card];
-  return `${subjectAt(story, card)}${title}. ${text}`;
+  return { sentence: `${title}. ${text}`, cue: cueAt(story, card) };
 }
 
-/** @param {import("../../pure/types.js").Playground} run @param {string} sentence */
-export function sceneOf(run, sentence) {
+/** @param {import("../../pure/types.js").Playground} run @param {Narration} narration */
+export function sceneOf(run, narration) {
   const frame = /** @type {import("../../pure/types.js").Frame} */ (withCacheFaults(run.frame()));
-  return { frame, still: captionedStill(frame, packetsOf(run.packets(), frame.groups), frame.tick, { sentence }) };
+  return { frame, still: captionedStill(frame, packetsOf(run.packets(), frame.groups), frame.tick, narration) };
 }
 
 /**

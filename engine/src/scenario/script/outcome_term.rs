@@ -3,37 +3,65 @@
 
 use super::condition::Predicate;
 use super::group_condition::GroupCondition;
+use super::targets::{Links, check_process, parse_replica, parse_sides};
+use crate::ids::{Process, ReplicaId};
 use crate::scenario::duration::parse_duration;
 use crate::scenario::problem::Problem;
 use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
+use crate::vsr::kind::MessageKind;
 
 /// The names that an outcome's text can put in braces.
 pub(crate) const PLACEHOLDERS: [&str; 7] = [
     "write", "op", "copies", "primary", "view", "winner", "damage",
 ];
 
-const NAMED_TERMS: [(&str, OutcomeTerm); 8] = [
+const NAMED_TERMS: [(&str, OutcomeTerm); 11] = [
     ("otherwise", OutcomeTerm::Otherwise),
-    ("pending-write", OutcomeTerm::PendingWrite),
-    ("acked-write", OutcomeTerm::AckedWrite),
-    ("surviving-write", OutcomeTerm::SurvivingWrite),
-    ("adopted-write", OutcomeTerm::AdoptedWrite),
-    ("lost-write", OutcomeTerm::LostWrite),
+    ("sent-write", WriteTerm::Sent.unnamed()),
+    ("pending-write", WriteTerm::Pending.unnamed()),
+    ("acked-write", WriteTerm::Acked.unnamed()),
+    ("surviving-write", WriteTerm::Surviving.unnamed()),
+    ("adopted-write", WriteTerm::Adopted.unnamed()),
+    ("truncated-write", WriteTerm::Truncated.unnamed()),
+    ("lost-write", WriteTerm::Lost.unnamed()),
     ("serving", OutcomeTerm::Serving),
     ("no-quorum", OutcomeTerm::NoQuorum),
+    ("no-other-faults", OutcomeTerm::NoOtherFaults),
 ];
+
+/// A condition on one write.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum WriteTerm {
+    Sent,
+    Pending,
+    Acked,
+    Surviving,
+    Adopted,
+    Truncated,
+    Lost,
+    InLogOf(ReplicaId),
+}
+
+impl WriteTerm {
+    const fn unnamed(self) -> OutcomeTerm<'static> {
+        OutcomeTerm::Write(self, None)
+    }
+}
 
 /// One condition of an outcome. docs/stories.md defines each.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum OutcomeTerm {
+pub(crate) enum OutcomeTerm<'a> {
     Script(GroupCondition),
     Otherwise,
-    PendingWrite,
-    AckedWrite,
-    SurvivingWrite,
-    AdoptedWrite,
-    LostWrite,
+    /// With the word of `acked-write.plum`, if it names one.
+    Write(WriteTerm, Option<&'a str>),
+    /// The links of both directions, or of one direction twice.
+    Cut([Links; 2]),
+    Clogged([Links; 2]),
+    /// The outcome's `Cut` and `Clogged` terms cover every active fault.
+    NoOtherFaults,
+    Refused(ReplicaId, MessageKind),
     Serving,
     NoQuorum,
     /// The reader has not acted, and this many ticks have passed since the card appeared.
@@ -42,9 +70,9 @@ pub(crate) enum OutcomeTerm {
     Placeholder(usize),
 }
 
-impl OutcomeTerm {
+impl<'a> OutcomeTerm<'a> {
     /// Returns the term, and whether `not-` negates it.
-    pub(crate) fn parse(word: &str, cluster: Cluster) -> Result<(Self, bool), Problem> {
+    pub(crate) fn parse(word: &'a str, cluster: Cluster) -> Result<(Self, bool), Problem> {
         if let Some(ticks) = word.strip_prefix("idle-") {
             return Ok((Self::Idle(parse_duration(ticks, 1, 10_000_000)?), false));
         }
@@ -56,7 +84,7 @@ impl OutcomeTerm {
         }
         let negated = word.strip_prefix("not-");
         let name = negated.unwrap_or(word);
-        if let Some(&(_, term)) = NAMED_TERMS.iter().find(|(known, _)| *known == name) {
+        if let Some(term) = Self::parse_own(name, cluster)? {
             return Ok((term, negated.is_some()));
         }
         let condition = GroupCondition::parse(word).map_err(|problem| {
@@ -74,4 +102,48 @@ impl OutcomeTerm {
         }
         Ok((Self::Script(condition), false))
     }
+
+    /// Returns `None` unless it is one of the conditions that only outcomes have.
+    fn parse_own(name: &'a str, cluster: Cluster) -> Result<Option<Self>, Problem> {
+        if let Some((head, word)) = name.split_once('.') {
+            let Some(Self::Write(term, _)) = Self::parse_own(head, cluster)? else {
+                return Ok(None);
+            };
+            if word.is_empty() || word.contains(['-', '.']) {
+                return Err(Problem::invalid(name, "one word, as in acked-write.plum"));
+            }
+            return Ok(Some(Self::Write(term, Some(word))));
+        }
+        let replica = |text: &str| {
+            let id = parse_replica(text.trim_start_matches('r'))?;
+            check_process(Process::Replica(id), cluster).map(|()| id)
+        };
+        Ok(if let Some(links) = name.strip_prefix("cut-") {
+            Some(Self::Cut(parse_directions(links, cluster)?))
+        } else if let Some(links) = name.strip_prefix("clogged-") {
+            Some(Self::Clogged(parse_directions(links, cluster)?))
+        } else if let Some(holder) = name.strip_suffix("-has-write") {
+            Some(WriteTerm::InLogOf(replica(holder)?).unnamed())
+        } else if let Some((receiver, message)) = name.split_once("-refused-") {
+            let mut kinds = MessageKind::ALL.into_iter();
+            let kind = kinds.find(|kind| kind.name().eq_ignore_ascii_case(message));
+            let unknown = || Problem::invalid(message, "a message type, such as Prepare");
+            Some(Self::Refused(replica(receiver)?, kind.ok_or_else(unknown)?))
+        } else {
+            let named = NAMED_TERMS.iter().find(|(known, _)| *known == name);
+            named.map(|&(_, term)| term)
+        })
+    }
+}
+
+/// Parses `0-12` as both directions, and `0to12` as one.
+fn parse_directions(text: &str, cluster: Cluster) -> Result<[Links; 2], Problem> {
+    let directions = if text.contains("to") {
+        [Links::parse(text)?; 2]
+    } else {
+        let Links { from, to } = parse_sides(text)?;
+        [Links { from, to }, Links { from: to, to: from }]
+    };
+    directions[0].check(cluster)?;
+    Ok(directions)
 }

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use serde::Serialize;
 
+use super::picture::{self, are_known};
 use crate::scenario::problem::Problem;
 use crate::scenario::script::condition::INVARIANT_MAX;
 
@@ -21,7 +22,7 @@ const SHOW_WORDS: [&str; 13] = [
 pub struct Cue {
     /// The 1-based card number, or 0 for a line above the first card.
     pub card: usize,
-    /// The share URL's `table` and `ops` parameters, or its `follow` parameter. Empty for `Show: auto`.
+    /// The share URL's `table` and `ops`, or its `follow`, or else a `picture`. Empty for `Show: auto`.
     pub query: String,
 }
 
@@ -30,7 +31,13 @@ pub(super) fn parse(line: &str) -> Option<Result<String, Problem>> {
     let (label, value) = line.split_once([':', '：'])?;
     let lowercase = value.to_lowercase();
     let words = words_of(&lowercase);
-    let (known, query, expected): (&[&str], _, _) = match &*label.trim().to_ascii_lowercase() {
+    let label = label.trim().to_ascii_lowercase();
+    if label == "show"
+        && let Some(query) = picture::parse(line, &words)
+    {
+        return Some(query);
+    }
+    let (known, query, expected): (&[&str], _, _) = match &*label {
         "show" => (
             &SHOW_WORDS,
             table_query(&words),
@@ -43,9 +50,7 @@ pub(super) fn parse(line: &str) -> Option<Result<String, Problem>> {
         ),
         _ => return None,
     };
-    let is_number = |word: &str| word.bytes().all(|byte| byte.is_ascii_digit());
-    let is_known = |word: &&str| known.contains(word) || is_number(word);
-    let is_cue = !words.is_empty() && words.iter().all(is_known);
+    let is_cue = !words.is_empty() && are_known(&words, known);
     is_cue.then(|| query.ok_or_else(|| Problem::invalid(line, expected)))
 }
 
@@ -131,6 +136,17 @@ mod tests {
             ),
             ("Show: ops 1..10", "ops=1-10"),
             ("Show: auto", ""),
+            ("Show: cluster", "picture=cluster"),
+            ("Show: Tasks", "picture=tasks"),
+            ("Show: tasks, poll 2", "picture=tasks&poll=2"),
+            (
+                "Show: tasks before poll 1 of the next tick",
+                "picture=tasks&before=1&tick=next",
+            ),
+            (
+                "Show: seeds 7 and 8, this run",
+                "picture=runs&runs=7.8.this",
+            ),
             ("Follow: op 9", "follow=9"),
             ("follow: Op9.", "follow=9"),
             ("- Follow: 9", "follow=9"),
@@ -157,6 +173,9 @@ mod tests {
             "Follow: I99",
             "Show: disk, ops 5 to 3",
             "Show: ops 0",
+            "Show: tasks, poll 0",
+            "Show: tasks 2",
+            "Show: seeds 1, 2, 3, 4",
             "Show: disk 3",
             "Show: op 99999999999",
         ] {

@@ -18,6 +18,7 @@ mod inline;
 mod markdown;
 mod misspelled;
 mod outline;
+mod picture;
 mod playback;
 mod problems;
 mod question;

@@ -33,6 +33,12 @@ pub struct Outcome {
     #[serde(flatten)]
     pub card: Card,
     pub formatted: Vec<Formatted>,
+    /// Its `Subject:`, in place of the waiting card's.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub subject: String,
+    /// Whether it says `Pause: yes`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub pauses: bool,
     /// The number and value of each `Outcome:` line.
     #[serde(skip)]
     pub(super) lines: Vec<(u32, String)>,
@@ -132,7 +138,14 @@ impl Question {
     /// Fills in [`Self::conditions`], which can be checked only once the cluster is known.
     pub(super) fn compile(&mut self, cluster: Cluster, problems: &mut Problems) {
         let mut compiled = Vec::new();
-        for Outcome { card, lines, .. } in &self.outcomes {
+        for Outcome {
+            card,
+            lines,
+            subject,
+            ..
+        } in &self.outcomes
+        {
+            problems.check(card.line, super::subject::check(subject, cluster));
             let mut terms = Vec::new();
             if let Some(&(line, _)) = lines.get(1) {
                 let expected = "a heading above it, or all conditions on one line";
@@ -192,6 +205,17 @@ mod tests {
     }
 
     #[test]
+    fn an_outcome_has_its_own_subject_and_pause() {
+        let tail = "Outcome: cut-0-12 acked-write.plum\n\nSubject: r1, op 3\n\nPause: yes";
+        let (story, staging) = read("Wait: reader", tail);
+        assert_eq!((story.problems.len(), staging.playback.len()), (0, 0));
+        let question = &staging.questions[0];
+        assert_eq!(question.conditions, "cut-0-12_acked-write.plum");
+        let outcome = &question.outcomes[0];
+        assert_eq!((&*outcome.subject, outcome.pauses), ("R1, op 3", true));
+    }
+
+    #[test]
     fn conditions_are_read_as_people_write_them() {
         for line in [
             "Outcome: r0-down, not-serving",
@@ -227,6 +251,7 @@ mod tests {
             ("Outcome: r7-up", 14, ""),
             ("Outcome: new-view", 14, "view-1"),
             ("Outcome: idle-soon", 14, "2s"),
+            ("Outcome: serving\n\nSubject: R7", 12, "R0 to R2"),
             ("Outcome:", 14, "otherwise"),
             ("Outcome: serving\n\nOutcome: r0-down", 16, "a heading"),
             ("Outcome: serving\n\n{leader} leads.", 12, "{primary}"),

@@ -11,6 +11,7 @@ use super::inline::{Inline, InlineBuf};
 use super::markdown::{Block, Kind};
 use super::misspelled::Misspelled;
 use super::outline::heading_level;
+use super::playback::{PlaybackLine, PlaybackSetting};
 use super::problems::{Problems, StoryProblem};
 use super::question::{Outcome, Question, Role};
 use super::staging::CardLine;
@@ -153,17 +154,27 @@ impl Reader {
             self.problems
                 .add(card.line, "an action in an outcome", expected);
         }
-        let directives = self.cues.extract_if(.., |it| it.card == number).count()
-            + self.playback.extract_if(.., |it| it.card == number).count();
+        let mut directives = self.cues.extract_if(.., |it| it.card == number).count();
+        let (mut subject, mut pauses) = (String::new(), false);
+        for line in self.playback.extract_if(.., |it| it.card == number) {
+            match line.content {
+                PlaybackLine::Setting(PlaybackSetting::Subject(value)) => subject = value,
+                PlaybackLine::Setting(PlaybackSetting::Pause(value)) => pauses = value,
+                _ => directives += 1,
+            }
+        }
         if directives + card.answers.drain(..).count() > 0 {
             let found = "a quiz, or a line such as \"Show:\", in an outcome";
-            let expected = "only text and buttons; the waiting card's lines still apply";
+            let expected =
+                "only Subject:, Pause:, text and buttons; the waiting card's lines still apply";
             self.problems.add(card.line, found, expected);
         }
         let formatted = self.formatted.extract_if(.., |it| it.card == number);
         question.outcomes.push(Outcome {
             card,
             formatted: formatted.collect(),
+            subject,
+            pauses,
             lines: std::mem::take(&mut self.section.outcome_lines),
         });
     }

@@ -49,6 +49,11 @@ enum Fate {
 }
 
 impl PreparedEntry {
+    /// Whether the primary that prepared it has dropped it.
+    pub(crate) fn is_truncated(&self) -> bool {
+        matches!(self.fate, Fate::Truncated | Fate::Discarded(_))
+    }
+
     /// Returns whether the event removes it from that log.
     fn follow(&mut self, number: u64, replica: ReplicaId, note: &ProtocolEvent) -> bool {
         let skipped_to = match *note {

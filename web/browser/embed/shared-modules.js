@@ -1,0 +1,60 @@
+/**
+ * Lets the frames of one host page compile each wasm module once. They keep it in a window of their own origin, which
+ * no other origin can write to. A module must never be taken from a message, since any host could send one.
+ */
+
+import { compileModule } from "../../sim/compile.js";
+import { downloadEarly } from "../early-download.js";
+import { loadFonts } from "../fonts.js";
+
+/**
+ * A compiled module, or the callbacks of the frames that wait for it. A promise would never settle once its frame is removed.
+ * @typedef {Window & Record<symbol, WebAssembly.Module | (() => void)[] | undefined>} Holder
+ */
+
+/** @param {WasmFile} wasm @returns {Promise<WebAssembly.Module>} */
+export async function sharedModule(wasm) {
+  // The name has a hash, so frames of different builds do not mix.
+  const key = Symbol.for(wasm.file);
+  for (;;) {
+    const holders = sameOriginWindows();
+    const found = holders.find((holder) => holder[key])?.[key];
+    if (!found) return compileForAll(wasm, holders[0], key);
+    if (!Array.isArray(found)) return found;
+    await new Promise((resolve) => found.push(() => resolve(null)));
+  }
+}
+
+/** The host itself, its plain iframes, or the element's `shared.html`. Frames in a shadow root are not listed. */
+function sameOriginWindows() {
+  const frames = Array.from({ length: parent.length }, (_, index) => parent[index]);
+  // Another origin's window has no prototype. Reading one of its properties would throw, and log an error in Safari.
+  return /** @type {Holder[]} */ ([parent, ...frames, window].filter((each) => Object.getPrototypeOf(each) !== null));
+}
+
+/** If this frame fails or is removed, one that waits takes over. @param {WasmFile} wasm @param {Holder} holder @param {symbol} key */
+async function compileForAll(wasm, holder, key) {
+  /** @type {(() => void)[]} */
+  const waiting = [];
+  const release = () => {
+    removeEventListener("pagehide", release);
+    for (const wake of waiting) wake();
+    if (holder[key] === waiting) delete holder[key];
+  };
+  holder[key] = waiting;
+  addEventListener("pagehide", release);
+  try {
+    const module = await compileModule(wasm, wasm.file === ENGINE.file ? downloadEngine() : undefined);
+    holder[key] = module;
+    return module;
+  } finally {
+    release();
+  }
+}
+
+/** The fonts use the connection while the engine compiles. */
+function downloadEngine() {
+  const download = downloadEarly();
+  download.then(({ verified }) => verified).then(loadFonts, () => {});
+  return download;
+}

@@ -1,0 +1,193 @@
+/** How embeds and figures load: one engine for a page, posters that stay until the drawing, and early presses. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, test } from "node:test";
+import { articleStories } from "../../tools/figures/article.mjs";
+import { bundleOne } from "../../tools/site/assets.mjs";
+import { dist } from "../../tools/server.mjs";
+import { frameOf, openHost, pressPlay, STORY } from "../host-page.mjs";
+
+const host = await openHost();
+const { site } = host;
+after(() => host.close());
+
+const CALM = { reducedMotion: "reduce" };
+const ENGINE = "**/sim-wasm_bg*";
+const figure = (id, attributes, content = "") => `<vsr-playground id="${id}" figure poster="${site.url}favicon.svg" ${attributes}>${content}</vsr-playground>`;
+const write = (page, html) => page.evaluate((body) => (document.body.innerHTML = body), html);
+const isLive = (page, id) => page.locator(`#${id} iframe:not(.loading)`).waitFor();
+
+async function passFrames(page, count) {
+  for (let frame = 0; frame < count; frame += 1) await page.evaluate(() => new Promise(requestAnimationFrame));
+}
+
+/** Holds back the requests for a file. Routes also turn the cache off, so every use of the file is counted. */
+async function hold(page, pattern) {
+  const held = { count: 0 };
+  const released = new Promise((resolve) => (held.release = resolve));
+  held.requested = page.waitForRequest(pattern);
+  await page.route(pattern, async (route) => {
+    held.count += 1;
+    await released;
+    await route.continue().catch(() => {});
+  });
+  return held;
+}
+
+/** On another origin, frames share nothing until the element's hidden frame has loaded. */
+async function writeShared(page, html) {
+  const app = await hold(page, "**/app-embed-main-*");
+  await write(page, html);
+  await page.frameLocator("head iframe").locator("title").waitFor({ state: "attached" });
+  app.release();
+}
+
+test("a post loads the engine and the parser once and together, and a prepared figure plays only when seen", async () => {
+  const { page, close } = await host.post("");
+  const modules = [await hold(page, ENGINE), await hold(page, "**/story-wasm_bg*")];
+  const story = `<pre>${STORY}</pre>`;
+  await writeShared(page, `${figure("a", "steps", story)}<p style="height:900px"></p>${figure("b", 'from="5" to="9"', story)}`);
+  await Promise.all(modules.map(({ requested }) => requested));
+  for (const { release } of modules) release();
+  await page.waitForFunction("a.status && b.status?.tick === 5");
+  await page.evaluate("scrollTo(0, b.offsetTop - innerHeight + 60)");
+  await isLive(page, "b");
+  await passFrames(page, 30);
+  assert.equal(await page.evaluate("b.status.tick"), 5);
+  await page.evaluate("b.scrollIntoView()");
+  await page.waitForFunction("b.status.tick === 9");
+  for (const { count } of modules) assert.equal(count, 1);
+  await close();
+});
+
+test("a figure takes over from a removed one that was loading the engine, and takes no module from its host", async () => {
+  const { page, context } = await host.post("", CALM);
+  const files = JSON.parse(await readFile(`${dist}embed-files.json`, "utf8"));
+  await page.evaluate(
+    (path) => (window[Symbol.for(path.split("/")[1])] = new WebAssembly.Module(new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0]))),
+    files.find((path) => path.includes("sim-wasm_bg")),
+  );
+  const engine = await hold(page, ENGINE);
+  await writeShared(page, figure("a", 'seed="7" to="5"') + figure("b", 'seed="7" to="5" hidden'));
+  await engine.requested;
+  await page.evaluate("b.hidden = false");
+  await frameOf(page, "#b").locator("vsr-embed").waitFor({ state: "attached" });
+  await page.evaluate("a.remove()");
+  engine.release();
+  await page.waitForFunction("b.status?.tick === 5");
+  await context.close();
+});
+
+test("an article needs no parser, and its poster is marked as loading and remembers a press", async () => {
+  const { page, close } = await site.open(CALM);
+  const requests = [];
+  page.on("request", (request) => requests.push(request.url()));
+  const engine = await hold(page, ENGINE);
+  await page.goto(`${site.url}article.html`);
+  const first = page.locator("vsr-playground").first();
+  await first.getByRole("progressbar", { name: "Loading…" }).waitFor();
+  await first.locator("img").last().click();
+  await first.getByText("Starting…").waitFor();
+  engine.release();
+  await page.waitForFunction(() => document.querySelector("vsr-playground").status?.step > 1);
+  assert.equal(await first.getByRole("progressbar").count(), 0);
+  assert.deepEqual([engine.count, requests.filter((url) => url.includes("story-wasm"))], [1, []]);
+
+  const reader = await bundleOne("embed/content.js", { globalName: "content" });
+  const contents = await page.evaluate(`(async () => {
+    ${reader}
+    const pages = await Promise.all(["article.html", "simulation.html"].map(async (url) => (await fetch(url)).text()));
+    const parsed = new DOMParser().parseFromString(pages.join(""), "text/html");
+    return [...parsed.querySelectorAll("vsr-playground:has(pre)")].map(content.contentOf);
+  })()`);
+  assert.deepEqual(contents, await articleStories());
+  await close();
+});
+
+test("a figure's replicas are where its poster has them, in a column and on a phone", async () => {
+  const { poster } = await import(new URL("../../../dist/poster.mjs", import.meta.url));
+  const { page, context, embed, close } = await host.post(figure("a", "steps", `<pre>${STORY}</pre>`), CALM);
+  await isLive(page, "a");
+  await embed.locator("body").evaluate(async () => {
+    while (document.fonts.size === 0) await new Promise(requestAnimationFrame);
+  });
+  const image = await context.newPage();
+  const svg = poster(`?steps#${encodeURIComponent(STORY)}`);
+  await image.setContent(`<style>body>svg{position:fixed;inset:0;width:100%;height:100%}</style>${svg}`);
+  const placeOf = (root, name) =>
+    root
+      .getByText(name, { exact: true })
+      .filter({ visible: true })
+      .evaluate((it) => it.getBoundingClientRect().toJSON());
+  for (const width of [700, 378]) {
+    await image.setViewportSize({ width, height: 440 });
+    await page.evaluate(`a.width = ${width}`);
+    await embed.locator("body").evaluate(async (_, wanted) => {
+      for (let frames = 0; frames < 3; frames += Number(innerWidth === wanted)) await new Promise(requestAnimationFrame);
+    }, width);
+    for (const name of ["R0", "R1", "R2"]) {
+      const [before, live] = [await placeOf(image, name), await placeOf(embed.locator("vsr-stage"), name)];
+      assert.ok(Math.hypot(before.x - live.x, before.y - live.y) < 6, JSON.stringify({ width, before, live }));
+    }
+  }
+  await close();
+});
+
+test("a poster stays until its figure's code has loaded and its job has ended", async () => {
+  const { page, embed, close } = await host.post("", CALM);
+  for (const [attributes, file, words] of [
+    ['poll="22.1"', "**/app-embed-figures-*", /tick 22/],
+    ['show="crashes" from="20" to="22"', "**/sim-worker-*", /crashes: all recovered/],
+  ]) {
+    const held = await hold(page, file);
+    await write(page, figure("a", `load="0" act="20.send.c0.hi" ${attributes}`));
+    await embed.locator("main.views").waitFor({ state: "attached" });
+    await passFrames(page, 10);
+    assert.ok(await page.locator("#a img").isVisible());
+    held.release();
+    await isLive(page, "a");
+    assert.match(await embed.locator("vsr-picture svg").first().textContent(), words);
+  }
+  await close();
+});
+
+test("an embed plays if an attribute changes between Play and the engine's start", async () => {
+  const { page, embed, close } = await host.post('<vsr-playground id="a" seed="7"></vsr-playground>');
+  const engine = await hold(page, ENGINE);
+  await pressPlay(embed);
+  await engine.requested;
+  await page.evaluate("a.seed = 8; a.caption = 'Another seed'");
+  await passFrames(page, 2);
+  engine.release();
+  await embed.locator("vsr-embed").getByText("Another seed").waitFor();
+  await page.waitForFunction("a.status?.isPlaying && a.status.tick > 0");
+  assert.match(await embed.locator("vsr-app").evaluate((app) => app.link), /seed=8/);
+  await close();
+});
+
+test("queued calls outlast the reload after a deployment", async () => {
+  for (const missing of ["**/app-embed-main-*", ENGINE]) {
+    const { page, embed, context } = await host.post('<vsr-playground id="a" seed="7"></vsr-playground>');
+    // The frame is then of an earlier build, with a file that the host's page no longer names.
+    await embed.locator("#picture svg").evaluate(() => document.querySelector("script[src]").setAttribute("src", "./assets/old.js"));
+    let isReloaded = false;
+    page.on("request", (request) => (isReloaded ||= request.isNavigationRequest()));
+    await page.route(missing, (route) => (isReloaded ? route.continue() : route.fulfill({ status: 404 })));
+    await page.evaluate("a.load('v=1&seed=9'); a.play(); a.pause(); a.seek(70)");
+    await page.waitForFunction("/seed=9.*at=70/.test(a.state) && !a.status.isPlaying");
+    assert.ok(isReloaded);
+    await context.close();
+  }
+});
+
+test("as a module, the script finds its own folder, and a host's Copy button is no part of a story", async () => {
+  const { page, close } = await site.open();
+  const body = `<link rel="icon" href="data:,"><script type="text/plain" src="comments/embed.js"></script>
+    <script type="module" src="embed.js"></script><vsr-playground><pre>${STORY}<button>Copy</button></pre></vsr-playground>`;
+  await page.route("**/post.html", (route) => route.fulfill({ contentType: "text/html", body }));
+  await page.goto(`${site.url}post.html`);
+  const { pathname, hash } = new URL(await page.locator("iframe").getAttribute("src"));
+  assert.deepEqual([pathname, decodeURIComponent(hash)], ["/embed.html", `#${STORY}`]);
+  await close();
+});

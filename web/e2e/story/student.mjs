@@ -1,0 +1,84 @@
+/** Takes any lesson by touch or by keyboard alone. It knows the card's controls, but no lesson's text. */
+
+import assert from "node:assert/strict";
+
+const EXIT = /^(Next lesson|Finish)$/;
+const TABS_MAX = 80;
+const STEP_TIMEOUT_MS = 60_000;
+const POLL_MS = 100;
+
+export class Student {
+  #isTouch;
+  #reloadsEvery;
+  #steps = 0;
+
+  /** @param {import("../person.mjs").Person} person @param {{ isTouch: boolean, reloadsEvery: number }} how */
+  constructor(person, { isTouch, reloadsEvery }) {
+    this.person = person;
+    this.page = person.page;
+    this.exit = person.button(EXIT);
+    this.#isTouch = isTouch;
+    this.#reloadsEvery = reloadsEvery;
+  }
+
+  async press(control) {
+    if (this.#isTouch) return control.tap();
+    for (let tabs = 0; !(await control.evaluate((element) => element.matches(":focus"))); tabs += 1) {
+      assert.ok(tabs < TABS_MAX, `Tab does not reach ${control}`);
+      await this.page.keyboard.press("Tab");
+    }
+    await this.page.keyboard.press("Enter");
+  }
+
+  /** Goes on to the lesson's end. @param {number} answer the index to choose at a decision */
+  async finish(answer) {
+    // An earlier card can show again while the run of an answer opens.
+    const seen = new Set();
+    for (;;) {
+      const { text, control } = await this.#waitForStep(answer, (shown) => !seen.has(shown));
+      seen.add(text);
+      this.#steps += 1;
+      if (this.#steps % this.#reloadsEvery === 0 && (await this.person.button("Play").isVisible())) {
+        await this.#reload();
+        await this.#waitForStep(answer, (shown) => shown === text);
+      }
+      if (control === this.exit) return;
+      await this.press(control);
+    }
+  }
+
+  /** @param {number} answer @param {(text: string) => boolean} isWanted */
+  async #waitForStep(answer, isWanted) {
+    const card = this.page.locator("vsr-card article");
+    const deadline = Date.now() + STEP_TIMEOUT_MS;
+    while (Date.now() < deadline) {
+      const { text, label } = await card.evaluate((article) => ({
+        text: article.querySelector("[aria-busy=false] .words:has(h2)")?.textContent,
+        label: article.querySelector(".row button")?.textContent,
+      }));
+      const control = text && isWanted(text) && (await this.#controlFor(label, answer));
+      if (control) return { text, control };
+      await this.page.waitForTimeout(POLL_MS);
+    }
+    assert.fail(`the lesson does not go on: ${this.page.url()}\n${await card.innerText()}`);
+  }
+
+  /** @param {string | undefined} label of the card's first button @param {number} answer */
+  async #controlFor(label, answer) {
+    // Playback can replace this button under the finger.
+    if (label === "Skip ahead") return null;
+    if (EXIT.test(label)) return this.exit;
+    if (label && !["Back", "Show me"].includes(label)) return this.page.locator("vsr-card .row button").first();
+    const choices = this.page.getByRole("group", { name: /^(Answers|Predictions)$/ });
+    return (await choices.isVisible()) ? choices.getByRole("button").nth(answer) : null;
+  }
+
+  async #reload() {
+    const step = Number(await this.person.steps.inputValue());
+    // Writes to the address are throttled.
+    const isWritten = (card) => location.hash === `#${document.querySelector("vsr-app").link}` && (history.state.pausedCard ?? card) === card;
+    if (step > 0) await this.page.waitForFunction(isWritten, step);
+    await this.page.reload();
+    await this.person.stands();
+  }
+}

@@ -1,0 +1,84 @@
+/** Resets the course's progress, moves it between devices in a URL, and renders its host again when it changes. */
+
+import { html, nothing } from "lit";
+import { publicUrl } from "../../browser/public-address.js";
+import { FRONT_PAGE } from "../../browser/site.js";
+import { decodeProgress, encodeProgress } from "../../pure/story/progress.js";
+import { savedProgress } from "../../state/course/saved-progress.js";
+import { messageOf } from "../../state/errors.js";
+import { UrlCopier } from "../story/url-copier.js";
+
+/** @import { Progress } from "../../pure/story/progress.js" */
+/** @import { Panel } from "../panel.js" */
+
+const NOT_SAVED = "This browser is not saving your progress, so a reload loses it. Copy the progress URL to keep it.";
+
+export class ProgressControls {
+  #host;
+  #copier;
+  /** What Undo restores. @type {Progress | null} */
+  #removed = null;
+  #importError = "";
+  #render = () => this.#host.requestUpdate();
+
+  /** @param {Panel} host */
+  constructor(host) {
+    this.#host = host;
+    this.#copier = new UrlCopier(host);
+    host.addController(this);
+  }
+
+  get wasReset() {
+    return this.#removed !== null;
+  }
+
+  hostConnected() {
+    addEventListener("storage", this.#render);
+    savedProgress.addEventListener("change", this.#render);
+    this.#import();
+  }
+
+  hostDisconnected() {
+    removeEventListener("storage", this.#render);
+    savedProgress.removeEventListener("change", this.#render);
+  }
+
+  /** Reset and Undo are one button, which keeps the focus. */
+  buttons() {
+    const isEmpty = savedProgress.read().size === 0;
+    if (isEmpty && !this.wasReset) return nothing;
+    return html`<button class="link" ?disabled=${isEmpty} @click=${() => this.#copy()}>Copy progress URL</button>
+      <button class="link" @click=${() => this.#resetOrUndo()}>${this.wasReset ? "Undo reset" : "Reset"}</button>`;
+  }
+
+  messages() {
+    const messages = [this.#importError, savedProgress.isSaved ? "" : NOT_SAVED].filter(Boolean);
+    return html`${messages.map((text) => html`<p role="alert">${text}</p>`)}${this.#copier.field("Progress URL")}`;
+  }
+
+  #resetOrUndo() {
+    if (this.#removed) savedProgress.merge(this.#removed);
+    this.#removed = this.#removed ? null : savedProgress.reset();
+    this.#copier.clear();
+  }
+
+  #copy() {
+    const url = new URL(`${FRONT_PAGE}?view=stories&progress=${encodeProgress(savedProgress.read())}`, location.href);
+    return this.#copier.copy(publicUrl(url.href), "URL copied. Open it on another device to add your progress there.");
+  }
+
+  #import() {
+    const url = new URL(location.href);
+    const code = url.searchParams.get("progress");
+    if (code === null) return;
+    // Left in the address, it would undo a reset at the next reload, and be part of every share URL.
+    url.searchParams.delete("progress");
+    try {
+      history.replaceState(history.state, "", url);
+      savedProgress.merge(decodeProgress(code));
+      this.#host.app.store.notices.notify("The progress in this URL was added to yours.", "good");
+    } catch (error) {
+      this.#importError = `${messageOf(error)} Your progress here is unchanged.`;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+/** Progress in the course: its form in a URL, and the lesson to continue with. */
+
+import { CHALLENGES, LESSONS } from "./course.js";
+
+/** @typedef {Map<string, number>} Progress what is done, by id, with the fewest moves; 0 where none are counted */
+
+const URL_VERSION = 1;
+
+export const COURSE_IDS = [...LESSONS, ...CHALLENGES];
+
+/** @param {string | null} text @returns {number | null} */
+export const parseMoves = (text) => (/^\d{1,4}$/.test(text ?? "") ? Number(text) : null);
+
+/**
+ * The version, the results, and their number, which reveals a truncated URL.
+ * @param {Progress} progress
+ * @returns {string} such as `1.rescue.lose-hi_4.2`
+ */
+export function encodeProgress(progress) {
+  const results = [...progress].map(([id, moves]) => (moves > 0 ? `${id}_${moves}` : id));
+  return [URL_VERSION, ...results, results.length].join(".");
+}
+
+/** @param {string} code @returns {Progress} throws an error with a message for the visitor */
+export function decodeProgress(code) {
+  const [version, ...results] = code.split(".");
+  if (Number(version) > URL_VERSION) {
+    throw new Error("This progress URL is from a newer version of the course. Open it on the site that made it.");
+  }
+  const count = results.pop();
+  const progress = new Map();
+  for (const result of results) {
+    const [id, digits = "0"] = result.split("_");
+    const moves = parseMoves(digits);
+    if (COURSE_IDS.includes(id) && moves !== null) progress.set(id, moves);
+  }
+  if (count === undefined || encodeProgress(progress) !== code) {
+    throw new Error("This progress URL is incomplete or damaged. Copy it again on the other device.");
+  }
+  return progress;
+}
+
+/**
+ * @param {Progress} progress
+ * @param {string | null | undefined} lastOpened the id of a story
+ * @returns {string | undefined} the first unfinished lesson from that one on, or else from the furthest finished one
+ */
+export function lessonToContinue(progress, lastOpened) {
+  const opened = LESSONS.indexOf(lastOpened ?? "");
+  const furthest = LESSONS.findLastIndex((id) => progress.has(id));
+  // The front page always opens the first lesson, so that says nothing about where a visitor left off.
+  const from = opened > 0 ? opened : furthest + 1;
+  return [...LESSONS.slice(from), ...LESSONS].find((id) => !progress.has(id));
+}
