@@ -10,7 +10,7 @@ use clap::{Args, Parser, Subcommand, value_parser};
 use engine::command::cut_url;
 use engine::ids::{REPLICAS_MAX, TICK_MICROS};
 use engine::machine::codec::{self, Answer, PAYLOAD_BYTES_MAX, POLL_MAX, send_messages};
-use engine::scenario::{TEXT_BYTES_MAX, find_link, text_from_bytes, ticks_from_text};
+use engine::scenario::{EPOCH, TEXT_BYTES_MAX, find_link, text_from_bytes, ticks_from_text};
 use engine::vsr::ReplicaSet;
 use engine::{ReplicaId, Run, Setting, View};
 use serde_json::json;
@@ -34,7 +34,7 @@ const EXIT_INTERRUPTED: u8 = 130;
 ///
 /// This is a demonstration, not a database: it has no TLS and no authentication.
 #[derive(Parser)]
-#[command(name = "vsr-node", version)]
+#[command(name = "vsr-node", version = format!("{} (epoch {EPOCH})", env!("CARGO_PKG_VERSION")))]
 struct Cli {
     #[command(subcommand)]
     command: Command,

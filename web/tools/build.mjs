@@ -13,6 +13,7 @@ import { copyFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { FACES } from "../pure/fonts.js";
+import { valueIn } from "../pure/link.js";
 import { tableCues } from "../pure/table/choice.js";
 import { ASSETS, bundleOne, readSource, writeAsset, writePage } from "./site/assets.mjs";
 import { excerptsOf, sourceLines } from "./site/excerpts.mjs";
@@ -75,7 +76,8 @@ const [SUMS, PACKS] = [await base64Of("sim/sums.wat"), await base64Of("sim/packs
 const EXCERPTS = JSON.stringify(await excerptsOf(await sourceLines(folder)));
 const parser = await storyParser(folder);
 const ARTICLE_STORIES = JSON.stringify((await articleStories()).map(parser.read));
-const define = constants({ ENGINE, PARSER, STORIES, STILLS, SUMS, PACKS, EXCERPTS, ARTICLE_STORIES, BUG_LINES: bugLines(join(web, "..")) });
+const VERSION = `${JSON.parse(await readSource("package.json")).version} (epoch ${valueIn(STORIES.opening.link, "epoch")})`;
+const define = constants({ VERSION, ENGINE, PARSER, STORIES, STILLS, SUMS, PACKS, EXCERPTS, ARTICLE_STORIES, BUG_LINES: bugLines(join(web, "..")) });
 const app = await bundleApp(join(folder, ASSETS), { isRelease, define });
 const embed = await bundleEmbed(join(folder, ASSETS), { isRelease, define });
 const style = await writeAsset(folder, "style.css", await readSource("style.css"));

@@ -16,7 +16,7 @@ use engine::digest::mix;
 use engine::error::InputError;
 use engine::fuzz::Strategy;
 use engine::fuzz::rotation::SweepStrategy;
-use engine::scenario::{Run, seed_from_text};
+use engine::scenario::{EPOCH, Run, seed_from_text};
 
 use analysis::{
     LinkArgs, MutantsArgs, OddsArgs, RollingArgs, ShrinkArgs, StoryArgs, TestArgs, TraceArgs,
@@ -79,7 +79,7 @@ Examples:
 #[derive(Parser)]
 #[command(
     name = "workload-fuzz",
-    version,
+    version = format!("{} (epoch {EPOCH})", env!("CARGO_PKG_VERSION")),
     args_conflicts_with_subcommands = true,
     after_help = EXIT_CODES,
     after_long_help = format!("{EXAMPLES}\n\n{EXIT_CODES}"),

@@ -103,7 +103,8 @@ export class Header extends Panel {
         <a href="article.html" title="An illustrated introduction to consensus and deterministic simulation">Article</a>
         <a class="docs" href="docs/index.html" target="_blank">Docs</a>
       </div>
-      <p role="group" aria-label="Theme"><span class="soft">Theme</span>${THEMES.map(theme)}</p>`;
+      <p role="group" aria-label="Theme"><span class="soft">Theme</span>${THEMES.map(theme)}</p>
+      <p class="soft">Version ${VERSION}</p>`;
   }
 
   /** The menu's button takes the focus, so that whatever an item opens can give it back. */
