@@ -77,9 +77,9 @@ test("the poster script, whose field names are shortened, draws every story as i
   const thumbnails = readdirSync(`${dist}assets`).find((name) => name.startsWith("thumbnails-"));
   const codes = Object.values(JSON.parse(readFileSync(`${dist}assets/${thumbnails}`, "utf8")));
   const { page, close } = await post("");
-  let still = "";
+  let [still] = codes;
   await page.route("**/stills-*/*", (route) => route.fulfill({ json: { title: still, still, views: {} } }));
-  await page.goto(`${site.url}embed.html?caption=#v=1`);
+  await page.goto(`${site.url}embed.html?caption=#v=1&story=first`);
   for (const [index, code] of codes.entries()) {
     still = code;
     const size = await page.locator("#picture div").evaluate((pane, story) => {

@@ -2,7 +2,7 @@
  * Benchmarks how soon figures are live at 1.6 Mbit/s with gzip, in the articles and in a post on another origin. A figure
  * is live when its poster has gone. It asserts nothing.
  *
- * Usage: node web/tools/figures/loading.mjs OTHER_SITE [ROUNDS], which alternates with another build
+ * Usage: node web/tools/figures/loading.mjs OTHER_SITE [ROUNDS [PAGE]], which alternates with another build
  */
 
 import { existsSync } from "node:fs";
@@ -188,10 +188,10 @@ export function printLoading(results) {
 }
 
 /** @param {string} other a built site */
-export async function compareLoading(other, rounds = ROUNDS) {
+export async function compareLoading(other, rounds = ROUNDS, pages = [...ARTICLES, POST]) {
   // A build without the articles has no figures.
   if (!ARTICLES.every((name) => existsSync(join(other, name)))) return console.log(`${other} has no articles to compare`);
-  for (const page of [...ARTICLES, POST]) {
+  for (const page of pages) {
     const results = [];
     for (let round = 0; round < rounds; round += 1) {
       results.push({ ...(await measure(other, page)), page: `other ${page}` }, await measure(dist, page));
@@ -201,7 +201,7 @@ export async function compareLoading(other, rounds = ROUNDS) {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const [other, rounds = ROUNDS] = process.argv.slice(2);
-  if (other) await compareLoading(other, Number(rounds));
+  const [other, rounds = ROUNDS, page] = process.argv.slice(2);
+  if (other) await compareLoading(other, Number(rounds), page ? [page] : undefined);
   else printLoading(await measureLoading());
 }
