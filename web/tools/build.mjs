@@ -102,7 +102,7 @@ const front = await withFirstPaint(folder, withSource(await readSource("index.ht
 await writePage(folder, "index.html", front, { "./boot.js": boot, "./style.css": style, "./app.js": app.main, "./sim-glue.js": glue });
 await writePage(folder, "embed.html", withSource(await readSource("embed/embed.html")), { "./embed-still.js": still });
 await writePreviews(folder, { "forward.js": await script("forward.js", "browser/forward.js"), "style.css": style });
-await writeArticles(folder);
+await writeArticles(folder, ENGINE.file);
 await writeManual(folder);
 
 // The npm command and the release make the copy for embeds only from this list.

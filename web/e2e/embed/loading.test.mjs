@@ -28,7 +28,8 @@ async function hold(page, pattern) {
   const released = new Promise((resolve) => (held.release = resolve));
   held.requested = page.waitForRequest(pattern);
   await page.route(pattern, async (route) => {
-    held.count += 1;
+    // An article only prefetches the engine into the cache.
+    if (route.request().frame() !== page.mainFrame()) held.count += 1;
     await released;
     await route.continue().catch(() => {});
   });

@@ -38,8 +38,8 @@ export async function articleStories() {
   return pages.flatMap(figuresIn).flatMap(({ run, sentences }) => (sentences.length > 0 ? run : []));
 }
 
-/** @param {string} folder the built site, as an absolute path */
-export async function writeArticles(folder) {
+/** @param {string} folder the built site, as an absolute path @param {string} engine its name in `assets/` */
+export async function writeArticles(folder, engine) {
   const posterModule = await writePosterModule(folder);
   await copyFile(source("sample-post.html"), join(folder, "sample-post.html"));
   /** @type {Record<string, string>} */
@@ -58,6 +58,8 @@ export async function writeArticles(folder) {
       assets[figure.attributes.poster] = pictures.first;
       html = html.replace(figure.markup, () => `${figure.markup}<div class="storyboard">${pictures.storyboard}</div>`);
     }
+    // The connection would otherwise idle until the first figure's frame asks for the engine.
+    html = html.replace("</head>", `<link rel="prefetch" href="${ASSETS}/${engine}" /></head>`);
     await writePage(folder, name, html, assets);
   }
 }
