@@ -21,7 +21,7 @@ const isMain = (button) => button.evaluate(({ classList }) => classList.contains
 
 /** The two take opposite answers, so the soak plays both of every decision. */
 const STUDENTS = [
-  { name: "touch", isTouch: true, answer: 0, sample: LESSONS.slice(0, 2) },
+  { name: "touch", isTouch: true, answer: 0, sample: LESSONS.slice(3, 5) },
   { name: "keyboard", isTouch: false, answer: 1, sample: [LESSONS.at(-1)] },
 ];
 

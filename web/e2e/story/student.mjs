@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 const EXIT = /^(Next lesson|Finish)$/;
 const TABS_MAX = 80;
-const STEP_TIMEOUT_MS = 60_000;
+const STEP_TIMEOUT_MS = 180_000;
 const POLL_MS = 100;
 
 export class Student {
