@@ -114,3 +114,17 @@ sweep("the CLI's zip has the program, its licences and shell completions", () =>
   for (const file of ["workload-fuzz.bash", "_workload-fuzz", "workload-fuzz.fish", "_workload-fuzz.ps1"])
     assert.match(read(`completions/${file}`), /sweep/, file);
 });
+
+test("the CLI, the npm packages and the page's menu give one version, with the epoch", async (context) => {
+  const printed = execFileSync(CLI, ["--version"], { encoding: "utf8" });
+  const [label, version] = /(\S+) \(epoch \d+\)/.exec(printed);
+  for (const path of ["package.json", "web/package.json"]) {
+    assert.equal(JSON.parse(readFileSync(join(ROOT, path), "utf8")).version, version);
+  }
+  const site = await openSite();
+  context.after(() => site.close());
+  const { page } = await site.open({ reducedMotion: "reduce" });
+  await page.goto(site.url);
+  await page.getByRole("button", { name: "Menu", exact: true }).click();
+  await page.getByText(`Version ${label}`).waitFor();
+});
