@@ -73,7 +73,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   #fallback = Object.assign(document.createElement("slot"), { name: "fallback" });
   /** Gives the element its size. */
   #box = document.createElement("div");
-  /** A figure shows it while its frame loads, and in print. Otherwise it is hidden, so that it is not downloaded early. */
+  /** A figure shows it while its frame loads, and in print. Until then it is hidden, so that it is not downloaded early. */
   #poster = Object.assign(new Image(), { alt: "", loading: "lazy", onclick: () => this.#press() });
   #progress = Object.assign(document.createElement("label"), { textContent: "Loading… " });
   /** A figure gets a frame only within a screen of the viewport, so that a long article needs little memory. */
@@ -256,6 +256,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     if (!this.#frame || page !== before.page || (!this.#isStarted && (isNewRun || query !== before.query))) {
       this.#frame?.remove();
       addSharedFrame(page);
+      this.#poster.loading = "eager";
       this.#frame = document.createElement("iframe");
       this.#frame.className = poster ? "loading" : "";
       this.#frame.allow = "clipboard-write";
@@ -333,9 +334,11 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         : `:host{height:${height || "auto"};overflow:clip;break-inside:avoid}div{display:grid;grid-template-columns:minmax(0,1fr)}div::before{content:"";width:700px;min-width:100%;max-width:100%;${size}}iframe,img{position:absolute;inset:0;height:100%}slot{display:none}`;
     // The mark stands where the slider or the pause button will.
     const place = this.#isOn("steps") ? "inset:auto 0 8px;text-align:center" : "inset:0 0 auto auto";
-    const progress = `label{position:absolute;${place};font:13px system-ui;pointer-events:none}progress{width:2.5em}@media screen{.loading~label{display:block}}`;
+    // A native bar would be animated on the main thread, which the start needs.
+    const dot = "appearance:none;width:1em;height:1em;border-radius:50%;overflow:clip;animation:pulse .6s infinite alternate";
+    const progress = `label{position:absolute;${place};font:13px system-ui;pointer-events:none}progress{${dot}}@keyframes pulse{to{opacity:.2}}@media screen{.loading~label{display:block}}`;
     // An SVG poster gets the whole box, since it has a layout for each width. A frame is transparent only if it has its element's colour scheme.
-    const figure = `iframe,img{color-scheme:${this.#applied.theme}}img{width:100%;object-fit:contain}img[src*=".svg"]{object-fit:fill}.loading{opacity:0}@media screen{img:not(.loading~*){display:none}}@media print{img{color-scheme:light}iframe:has(~img){display:none}}`;
+    const figure = `iframe,img{color-scheme:${this.#applied.theme}}img{width:100%;object-fit:contain}img[src*=".svg"]{object-fit:fill}.loading{opacity:0}@media screen{[loading=lazy],iframe:not(.loading)~img{display:none}}@media print{img{color-scheme:light}iframe:has(~img){display:none}}`;
     this.#sheet.replaceSync(
       `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]),label{display:none}iframe{display:block;width:100%;border:0;border-radius:8px}slot[name]{display:block;position:absolute;bottom:0;background:Canvas}${layout}${isFigure ? figure + progress : ""}`,
     );

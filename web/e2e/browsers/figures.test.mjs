@@ -21,8 +21,10 @@ for (const browser of [FIREFOX, WEBKIT]) {
     const files = await serve();
     t.after(files.close);
     const modules = [];
+    let release;
+    const released = new Promise((resolve) => (release = resolve));
     const site = await listen(t, async ({ url }, response) => {
-      if (url.includes(".wasm")) modules.push(url);
+      if (url.includes(".wasm")) await released.then(() => modules.push(url));
       const file = await fetch(files.url + url.slice(1));
       response.writeHead(file.status, { "Content-Type": file.headers.get("Content-Type") ?? "", "Cache-Control": "no-store" });
       response.end(Buffer.from(await file.arrayBuffer()));
@@ -36,9 +38,13 @@ for (const browser of [FIREFOX, WEBKIT]) {
     const visitor = await Visitor.start(browser, t);
     const isLive = () => {
       const { status, shadowRoot } = document.querySelector("vsr-playground");
-      return Boolean(status && shadowRoot.querySelector("iframe:not(.loading)"));
+      const covers = [...shadowRoot.querySelectorAll("img, label")];
+      return Boolean(status && shadowRoot.querySelector("iframe:not(.loading)") && covers.every((it) => !it.checkVisibility()));
     };
     await visitor.open(post);
+    await visitor.sees(/^Loading…/, "label");
+    await visitor.sees(/^$/, "img");
+    release();
     await visitor.until(isLive);
     await visitor.evaluate(() => {
       document.querySelector("vsr-playground").remove();
