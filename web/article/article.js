@@ -1,22 +1,25 @@
-/** The articles' buttons. They use only the documented attributes of the element. */
+/** The articles' controls. Each sets the attribute that it names on its figure, which then reruns the same seed. */
 
-const SEED = 211;
+/** @import { PlaygroundElement } from "../embed/embed.js" */
 
-/** @param {string} id */
-const figure = (id) => /** @type {import("../embed/embed.js").PlaygroundElement} */ (document.getElementById(id));
-
-/** @param {string} id of a button @param {string} undo its label while it is on @param {(isOn: boolean) => void} change */
-function toggle(id, undo, change) {
-  const button = document.getElementById(id);
-  const label = button?.textContent ?? "";
-  button?.addEventListener("click", () => {
-    const isOn = button.textContent === label;
-    button.textContent = isOn ? undo : label;
-    change(isOn);
-  });
+for (const input of document.querySelectorAll("input")) {
+  const figure = /** @type {PlaygroundElement} */ (input.closest("figure")?.querySelector("vsr-playground"));
+  const apply = input.type === "range" ? slide : toggle;
+  input.addEventListener("input", () => apply(input, figure));
 }
 
-toggle("skip-fsync", "Fix the bug", (isOn) => figure("crashes")[isOn ? "setAttribute" : "removeAttribute"]("mutations", "M17"));
-toggle("reseed", "Use the same seed", (isOn) => figure("twice").setAttribute("compare", `seed=${isOn ? 3 : SEED}`));
-toggle("reseed-faults", "Reseed the network instead", (isOn) => figure("streams").setAttribute("act", `1.reseed.1.${isOn ? "faults" : "network"}`));
-toggle("reorder", "Back to the first seed", (isOn) => figure("order").setAttribute("seed", String(isOn ? 214 : SEED)));
+/** @param {HTMLInputElement} input @param {PlaygroundElement} figure */
+function slide(input, figure) {
+  const { name, value, dataset } = input;
+  input.ariaValueText = `${value} ${dataset.unit}`;
+  input.nextElementSibling?.replaceChildren(input.ariaValueText);
+  figure.setAttribute(name, value + dataset.unit);
+  // Whole runs are easier to compare than replays.
+  figure.seek(Number(figure.getAttribute("to")));
+}
+
+/** @param {HTMLInputElement} input @param {PlaygroundElement} figure */
+function toggle({ name, value, checked }, figure) {
+  if (checked) figure.setAttribute(name, value);
+  else figure.removeAttribute(name);
+}

@@ -41,7 +41,7 @@ export interface PlaygroundOptions {
   at: string | number;
   /** Pins the run to the engine of this epoch. */
   epoch: string | number;
-  /** `all`, `none`, or some of `crash restart partition clog heal send reset`. */
+  /** `all`, `none`, or some of `crash restart partition clog heal send reset`. A figure with steps also takes `decide`. */
   controls: string | boolean;
   /** Some of `cluster logs messages charts executor compare experiment bug crashes clients summary`. */
   show: string;

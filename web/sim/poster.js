@@ -8,7 +8,7 @@ import { drawDistribution } from "../pure/figure/distribution.js";
 import { valueIn } from "../pure/link.js";
 import { focusOf } from "../pure/logs/brief.js";
 import { figureViews } from "../pure/share/embed-views.js";
-import { figureOf } from "../pure/share/figure.js";
+import { figureOf, sentencesOf } from "../pure/share/figure.js";
 import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf } from "../pure/share/figure-poster.js";
 import { detailedPictureOf } from "../pure/share/picture.js";
 import { isPicture, PICTURES, painterOf, recentScene } from "../pure/share/pictures.js";
@@ -96,7 +96,8 @@ function stepOf(glue, link, story, options) {
   const cued = cuedTable(story.cues, { step: "card", told: { number: index + 1 } });
   const cue = cueAt(story, index + 1);
   const plan = planCardPicture(story, { link, card: index + 1, tick: ticks[index], isAtCard: true });
-  const step = { shown: card, all: [...story.cards, ...story.questions.flatMap(({ outcomes }) => outcomes)] };
+  const answers = figureOf(options).decides ? card.answers.map(({ text }) => text) : undefined;
+  const step = { shown: card, all: sentencesOf(story), answers };
   return { step, tick: ticks[index], plan, cued, cue, range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
 }
 

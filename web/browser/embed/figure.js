@@ -116,8 +116,14 @@ export class FigurePlayer {
       clearTimeout(this.#timer);
       this.#timer = 0;
     }
-    if (!figure || figure.hasSteps || now.isBusy) return;
+    if (!figure || now.isBusy) return;
     const acts = branchOf(store.state)?.acts.join() ?? "";
+    if (figure.decides && acts !== this.#acts) {
+      // Another answer's cards end at another tick.
+      this.#acts = acts;
+      void this.#findRange();
+    }
+    if (figure.hasSteps) return;
     if (acts !== this.#acts) {
       // The reader wants to see the reaction, so it gets as much time as the range has.
       this.#acts = acts;

@@ -44,8 +44,8 @@ async function findABug(visitor) {
 
 async function watchAFigure(visitor) {
   await visitor.open(`${site.url}simulation.html#await`);
-  await visitor.sees(/^The tasks of R1 and R2 go on/, `p, ${HEADING}`);
-  await visitor.sees(/2 tasks dropped/, "text");
+  await visitor.sees(/^R0 crashes. Both its tasks are dropped/, `p, ${HEADING}`);
+  await visitor.sees(/was awaiting fsync/, "text");
 }
 
 for (const browser of [FIREFOX, WEBKIT]) {

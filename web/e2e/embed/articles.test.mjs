@@ -19,7 +19,11 @@ const SCREENS = [
 const ACKED = ".*ack(nowledg)?ed";
 const ALL_COMMITTED = "R0: hi, committed; R1: hi, committed; R2: hi, committed";
 
-/** By figure: words of the prose or of a step's sentence, and what must be drawn there. A third item is a button to press first. */
+const answer = (name) => (page, id) => frameOf(page, `#${id}`).getByRole("button", { name }).click();
+const slide = (key) => (page, id) => page.locator(`#${id} + label input`).press(key);
+const nextStep = (page, id) => frameOf(page, `#${id}`).getByRole("slider").press("ArrowRight");
+
+/** By figure: words of the prose or of a step's sentence, what must be drawn there, and the control that leads there. */
 const CLAIMS = {
   "article.html": {
     crash: [
@@ -27,11 +31,11 @@ const CLAIMS = {
       ["All three have “hi”", ALL_COMMITTED],
     ],
     one: [
-      ["C0 sends “hi” to R0", "painted: hi; R0: !hi"],
-      ["only in memory", "R0: hi, in memory; C0: .*pending"],
-      ["R0 commits it and replies", "R0: hi, committed; painted: reply; C0: .*pending"],
+      ["C0 sends “hi”", "all: request “hi”, op 2, tea, op 3, jam, op 4, empty, !hi"],
+      ["only in memory", "all: op 4, hi, in memory, no reply yet"],
+      ["R0 commits it and replies", "all: hi, committed, !in memory|on disk, reply.*, no reply yet"],
       ["C0 has its ack", `C0: ${ACKED}`],
-      ["“hi” is on its disk", "R0: crashed, hi, on disk"],
+      ["The log is on its disk", "R0: crashed, hi, on disk"],
     ],
     copies: [
       ["a copy of “hi” to R1 and to R2", "painted: hi; all: filter|drops Prepares?; R1: no “hi”; R2: no “hi”"],
@@ -49,63 +53,70 @@ const CLAIMS = {
       ["R1 is the primary of view 1", "R1: primary, view 1, hi, committed; R2: hi"],
     ],
     split: [
-      ["cuts R0 and C0 off", "all: no quorum, has quorum; R0: primary.*"],
+      ["cuts R0 off", "all: no quorum, has quorum; R0: primary.*"],
+      ["cannot commit them alone", "R0: pear, lime; all: !committed, has 1. needs 2 to commit"],
       ["R0 still acts as primary", "R0: stale primary.*; R1: primary.*, view 1|primary v1"],
-      ["R1 and R2 commit it", `R0: no “jam”; R2: jam, committed; all: stored “jam”; C1: ${ACKED}`],
-      ["R0 stores it, but has only its own ack", "R0: tea, on disk; R2: jam; C0: .*pending; all: has 1. needs 2 to commit"],
+      ["R1 commits it as op 7", `R0: pear, !plum; R2: plum; all: committed; C2: ${ACKED}; C0: no reply.*`],
     ],
-    healed: [
-      ["R0 has “tea” where R1 and R2 have “jam”", "R0: tea; R1: jam; R2: jam; all: !no quorum"],
-      ["becomes a backup, and truncates “tea”", "R0: backup.*, !tea, no “jam”; all: truncated “tea”"],
-      ["R0 has fetched “jam”", "R0: jam; R1: jam; R2: jam; C0: .*pending"],
+    choose: [
+      ["Which do you keep?", "R2: you, plum; R0: pear, lime; R1: crashed; all: log report"],
+      ["R0 truncates “pear” and “lime”", "R0: plum, pear, lime, truncated; R2: plum, primary", answer("Mine")],
+      ["C2 reads “plum” back", "C2: read. “plum”; all: !.*lost"],
+      ["You truncate “plum”", `R2: pear, lime, lost; C2: ${ACKED}, but lost`, answer("R0’s")],
+      ["“plum” is gone", "C2: “plum” missing"],
     ],
-    cost: [["The longer the timeout, the longer the wait", "all: heartbeat-wait 500 ms, median. \\d+ ms, median. 2.\\d+ s, median. 5.\\d+ s"]],
+    cost: [
+      ["The outage lasts as long as the timeout", "all: .*3\\.\\d s; R0: crashed; R1: .*view 1"],
+      ["another timeout", "all: .*1\\.\\d s; R0: crashed", slide("Home")],
+      ["another timeout", "all: .*6\\.\\d s; R0: crashed", slide("End")],
+    ],
   },
   "simulation.html": {
+    twice: [
+      ["seed 211 crashes R1, and seed 2 crashes R0", "all: Seed 211, Seed 2, different hash .*; R0: crashed; R1: crashed"],
+      ["the hash all repeat", "all: Seed 211 again, hash aea671b6, same hash aea671b6; R0: !crashed; R1: crashed"],
+      ["The two runs stay the same", "all: hash 3f0092b1, same hash 3f0092b1"],
+    ],
     crashes: [
       [
-        "each of three replicas crashes at every step",
+        "one crash while op 2 is stored",
         "all: 54 crashes. all recovered, kill -9, power cut. the write is, lost, kept, torn; R1: writing op 2 prepare",
       ],
-      ["In 15 of the 54", "all: 54 crashes. 15 failed", "Plant a bug: ack before fsync"],
+      ["In 15 of the 54", "all: 54 crashes. 15 failed", (page) => page.getByLabel("Plant a bug: ack before fsync").check()],
     ],
     ticks: [
       ["Tick 20: C0 sends a Request", "all: Request.*, !Prepare 2"],
-      ["Tick 22: it arrives as op 2", "all: 0.22 s, Prepare 2, !PrepareOk 2"],
+      ["Tick 24: R0 has made it op 2", "all: 0.22 s, Prepare 2, !PrepareOk 2"],
       ["Tick 29: R2 has the op on disk", "all: PrepareOk 2, !Reply 2; R2: disk.* 50 ms"],
       ["Tick 31: with that ack R0 commits", "all: Reply 2, !.*130 ms.*; R0: .*commits “hi”"],
       ["130 ms after its Request", "C0: waiting 130 ms.*"],
     ],
-    twice: [
-      ["the same crash and the same hash", "all: seed 211, seed 211. again, crashed, hash 97b2ef47, !hash (?!97b2ef47).*"],
-      ["Change the second seed", "all: seed 3, hash 97b2ef47, hash (?!97b2ef47).*", "Change the second seed"],
-    ],
-    profile: [["Only the two partitions that cut off the primary cause outages", "all: .*6.6 s, .*6.7 s, 30 s; R0: cut off; R1: cut off; R2: .*view 2"]],
     streams: [
-      ["The same faults strike at the same times", "all: .*6.7 s, .*5.2 s; R0: cut off; R1: cut off; R2: .*view 2"],
-      ["Reseed the faults instead", "R0: crashed; R1: crashed, !cut off", "Reseed the faults instead"],
+      ["seed 211 from the first figure", "all: NA .*"],
+      ["another mean delay", "all: NB .*", slide("Home")],
+      ["A slower network gives fewer replies", "all: NC .*", slide("End")],
     ],
     order: [
-      ["Copies of an op reach R1 and R2 in the same tick", "all: tick 62, faults.*, timers.*, .*arrive, .*leave; R2: Prepare, 2, 3; R1: Prepare, 4, 5"],
-      ["The seed decides which pump is polled first", "R1: 2", "Try another seed"],
+      ["Two of R0’s tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, !running"],
+      ["The append finishes", "all: running, finishes, ready, !fails", answer("The append")],
+      ["R0 halts", "all: fails, R0 halts, dropped", answer("The pump")],
     ],
     await: [
-      ["starts to write op 2", "R0: 1, 2, .*awaits.* write; R1: !1"],
-      ["R0 awaits its fsync", "R0: .*fsync; R1: .*write; R2: .*write"],
-      ["Both its tasks are dropped", "R0: .*fsync, crashed. 2 tasks dropped"],
-      ["The tasks of R1 and R2 go on", "R0: crashed.*; R2: .*write, 1; R1: 2"],
+      ["awaits the write", "all: stores “hi”, awaits write"],
+      ["awaits its fsync", "all: awaits fsync"],
+      ["Both its tasks are dropped", "all: dropped, was awaiting fsync, !asleep"],
     ],
     wakeup: [
-      ["That wakes pump 0", "all: pump 0, pump 1, 1, 2, !lost wakeup.*"],
-      ["asleep again, with empty inboxes", "all: !lost wakeup.*, !.*in inbox"],
-      ["pump 0 gets a request, but sleeps on", "all: lost wakeup.*"],
+      ["Pump 0 is asleep", "all: R0 pump 0, R0 pump 1, Request, asleep, ready"],
+      ["wakes pump 0", "all: forwards it to pump 0, ready, !asleep"],
+      ["but sleeps on", "all: stuck in inbox, asleep, !ready"],
     ],
     search: [["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."]],
     iggy: [
-      ["It asks for ops", "all: RequestPrepares, !RepairPrepare.*"],
-      ["the first batch: ops 1 to 4", "all: RepairPrepare 1–4, !asks for ops 1 to 8"],
-      ["so it asks from op 1 again", "R0: asks for ops 1 to 8; all: !200 ms.*, !RepairPrepare (?!1–4).*"],
-      ["never gets op 5", "all: 200 ms.*needs ops, RepairPrepare 1–4. ignored, !RepairPrepare (?!1–4).*"],
+      ["have executed none", "all: you, 0 executed, 6 executed"],
+      ["you execute all six", "R0: kiwi, fig; all: 6 executed, !0 executed", answer("missing")],
+      ["You fetch ops 1 to 4", "all: .*1–4 sent once, 0 executed; R0: !kiwi", answer("unexecuted")],
+      ["ask for ops 1 to 4 again", "all: .*1–4 sent 6 times.*, never sent, 0 executed"],
     ],
   },
 };
@@ -136,14 +147,14 @@ for (const name of ARTICLES) {
     await page.goto(site.url + name);
     const size = () => page.evaluate(() => [document.documentElement.scrollWidth, document.documentElement.scrollHeight]);
     const [, height] = await size();
-    for (const { attributes, sentences } of figuresIn(html)) {
+    for (const { attributes, run } of figuresIn(html)) {
       const { id } = attributes;
+      const sentences = run.match(/(?<=^## )(?!If chosen:).*/gm) ?? [];
       if (sentences.length > 0) assert.equal(CLAIMS[name][id].length, sentences.length, id);
-      for (const [index, [words, claims, button]] of CLAIMS[name][id].entries()) {
+      for (const [index, [words, claims, press = nextStep]] of CLAIMS[name][id].entries()) {
         assert.ok((sentences[index] ?? html.replace(/\s+/g, " ")).includes(words), `${id} no longer says: ${words}`);
         await show(page, id);
-        if (button) await page.getByRole("button", { name: button }).click();
-        else if (index > 0) await frameOf(page, `#${id}`).getByRole("slider").press("ArrowRight");
+        if (index > 0) await press(page, id);
         if (sentences.length > 0) await frameOf(page, `#${id}`).getByText(sentences[index]).waitFor();
         // Each step starts at the width at which the last ended.
         for (const viewport of page.viewportSize().width === 390 ? SCREENS : SCREENS.toReversed()) {
@@ -169,7 +180,7 @@ for (const name of ARTICLES) {
         .boundingBox();
       assert.ok(y + height <= SCREENS[0].height, `the first figure ends at ${y + height}`);
       if (javaScriptEnabled) await page.emulateMedia({ media: "print" });
-      assert.equal(await page.locator("vsr-playground:visible, button:visible").count(), 0);
+      assert.equal(await page.locator("vsr-playground:visible, input:visible").count(), 0);
       const texts = figures.flatMap(({ attributes, sentences }) => (sentences.length > 0 ? sentences : attributes.caption));
       assert.deepEqual(await page.locator(".storyboard img:visible").evaluateAll((images) => images.map(({ alt }) => alt)), texts);
       await close();
@@ -191,6 +202,31 @@ test("the reader crashes the first figure's servers by touch, and it is as they 
   await show(page, "split");
   assert.ok(await frame.evaluate((it) => it.isConnected));
   await close();
+});
+
+test("a playing figure waits at its decision, and the keyboard plays one answer after the other", async () => {
+  const { page, close } = await site.open({ viewport: SCREENS[0], reducedMotion: "no-preference" });
+  const requests = [];
+  page.on("request", (request) => requests.push(request.url()));
+  await page.goto(`${site.url}simulation.html#order`);
+  await show(page, "order");
+  const figure = frameOf(page, "#order");
+  await figure.getByRole("button", { name: "Play", exact: true }).waitFor();
+  assert.equal(await figure.getByRole("button", { pressed: true }).count(), 0);
+  await figure.getByRole("button", { name: "The pump" }).press("Enter");
+  await check(page, "order", "all: R0 halts");
+  await figure.getByRole("button", { name: "The pump", pressed: true }).and(figure.locator(":focus")).waitFor();
+  await page.keyboard.press("Tab");
+  await page.keyboard.press("Space");
+  await check(page, "order", "all: finishes, !R0 halts");
+  assert.ok(!requests.some((url) => url.includes("story-wasm")));
+  await close();
+});
+
+test("reader modes, which see no shadow DOM, get no figure's script", async () => {
+  for (const { markup } of figuresIn((await Promise.all(ARTICLES.map(sourceOf))).join())) {
+    assert.equal(markup.replace(/<pre hidden>.*<\/pre>|<[^>]*>/gs, "").trim(), "");
+  }
 });
 
 test("the articles use only documented attributes", async () => {

@@ -176,8 +176,8 @@ export class Embed extends Panel {
     const { options, views } = controller;
     // The run that opened in its place would contradict the text around it.
     if (state.notices.broken && !state.notices.broken.isRunKept) return html`<p class="note" role="alert">${failureOf(state)}</p>`;
-    const controls = controlsIn(options.get("controls"), false);
-    const hasSteps = Boolean(state.playback.figure?.hasSteps && state.story.caption);
+    const controls = controlsIn(options.get("controls"), false).filter((name) => name !== "decide");
+    const hasSteps = Boolean(state.playback.figure?.hasSteps && (state.story.caption || state.playback.figure.decides));
     const isPlayed = !options.has("poll") && !controller.hidesRun && state.playback.figure?.from !== state.playback.figure?.to;
     const label = figureButton(state);
     // A picture takes no press, key or swipe from its host.

@@ -1,12 +1,16 @@
 /** What a figure with steps has under its picture: one sentence, a play button and the slider of its story's cards. */
 
-import { css, html, nothing } from "lit";
+import { css, html, noChange, nothing } from "lit";
+import { sentencesOf } from "../../pure/share/figure.js";
 import { hasStoryEnded, lingeringCard } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import "../guided/steps.js";
+import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
 
 export const FIGURE_ICONS = { Play: "M5 3l8 5-8 5z", Pause: "M5.5 3v10M10.5 3v10", Replay: "M13 9a5 5 0 1 1-1.5-4.2M12 1.5V5H8.5" };
+
+const answers = lazy("the answers", () => import("./figure-answers.js"));
 
 export class FigureSteps extends Panel {
   /** @override */
@@ -44,6 +48,9 @@ export class FigureSteps extends Panel {
       .spacer::after {
         content: attr(data-text);
       }
+      .answers {
+        height: 56px;
+      }
       .bar {
         display: flex;
         gap: 10px;
@@ -76,23 +83,26 @@ export class FigureSteps extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.story.caption, state.playback.isPlaying, branchOf(state)?.telling];
+    return [state.story.caption, state.playback.isPlaying, state.playback.figure, branchOf(state)?.telling];
   }
 
   /** Hidden copies of all sentences keep the picture's height constant. @override */
   render() {
     const { caption } = this.state.story;
-    const { isPlaying } = this.state.playback;
+    const { isPlaying, figure } = this.state.playback;
     const story = branchOf(this.state)?.telling;
-    if (!caption || !story) return nothing;
+    // There is no card while the run of another answer opens.
+    if (!caption || !story) return noChange;
     const { title, text } = lingeringCard(caption, story) ?? caption;
     const { steps, current } = this.app.audience.steps;
     const label = isPlaying || caption.told.restMs !== null ? "Pause" : hasStoryEnded(caption) ? "Replay" : "Play";
-    const sentences = [...story.cards, ...story.questions.flatMap(({ outcomes }) => outcomes)];
+    const sentences = sentencesOf(story);
+    const buttons = figure?.decides && answers(html`<vsr-figure-answers .app=${this.app}></vsr-figure-answers>`);
     return html`<div class="words" dir="auto">
         <p class="soft"><b>${title}</b> ${text}</p>
         ${sentences.map((each) => html`<p class="spacer" data-title=${each.title} data-text=${each.text}></p>`)}
       </div>
+      ${buttons ? html`<div class="answers">${buttons}</div>` : nothing}
       <div class="bar">
         <button class="main" aria-label=${label} title=${label} @click=${() => this.dispatchEvent(new CustomEvent("command", { detail: label === "Pause" ? "pause" : "play" }))}>
           <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${FIGURE_ICONS[label]} /></svg>

@@ -2,11 +2,13 @@
 
 import { css, html, nothing } from "lit";
 import { cursorOf } from "../../pure/analysis/poll-cursor.js";
+import { focusOf } from "../../pure/logs/brief.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
 import { tableChoice } from "../../state/store.js";
 import { Panel } from "../panel.js";
 import "../picture.js";
+import { shownCue } from "../stage/pointing.js";
 
 /** @import { Form, PictureName } from "../../pure/share/pictures.js" */
 /** @import { State } from "../panel.js" */
@@ -49,7 +51,7 @@ export class FigureView extends Panel {
     if (!figure || !state.run.frame) return nothing;
     const polled = view === "executor" ? cursorOf(state)?.tick : undefined;
     const range = polled ? { from: polled, to: polled } : figure.range;
-    const scene = { tick: polled ?? state.run.shown.tick, range, choice: tableChoice(state) };
+    const scene = { tick: polled ?? state.run.shown.tick, range, choice: tableChoice(state), focus: focusOf(shownCue(state)) };
     const paint = this.#reader.painter(app, view, scene) ?? this.#reader.latest;
     const draw = (/** @type {Form} */ form) => paint?.({ ...form, colours, hidesNames: figure.hidesNames }) ?? "";
     return html`<vsr-picture aria-busy=${!paint && this.#reader.isReading} .draw=${draw}></vsr-picture>`;

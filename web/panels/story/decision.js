@@ -2,7 +2,7 @@
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { alternativesAt, bugOf, harmOf, rulesAt } from "../../pure/story/consequences.js";
+import { alternativesAt, bugOf, chosenAnswer, harmOf, rulesAt } from "../../pure/story/consequences.js";
 import { decisionAt, subjectAt } from "../../pure/story/playback.js";
 import { messageOf } from "../../state/errors.js";
 import { loadAnswers } from "../../state/find-run.js";
@@ -126,7 +126,7 @@ export class Decision extends Panel {
     const { answers } = story.cards[this.#card - 1];
     const alternatives = alternativesAt(story, this.#card);
     const taken = alternatives.find((each) => each === story.answered?.alternative);
-    const chosen = taken?.answer ?? answers.findIndex((_, index) => alternatives.every(({ answer }) => answer !== index));
+    const chosen = chosenAnswer(story, this.#card);
     const { text, is_right: isRight } = answers[chosen];
     const [knowledge, sources] = [this.#recalled, this.#facts?.sources];
     const source = taken ? sources?.get(taken.answer) : [...(sources?.values() ?? [])][0];

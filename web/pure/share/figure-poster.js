@@ -11,7 +11,10 @@ import { wrapText } from "./wrap.js";
  * @typedef {import("./pictures.js").Form & { look: Look }} PaneForm
  * @typedef {{ draw: (form: PaneForm) => string, heading?: string }} Pane heading: for runs side by side
  * @typedef {{ title: string, text: string }} Words
- * @typedef {{ shown: Words, all: Words[] }} Step all: every sentence of the story, the longest of which limits the picture
+ * @typedef {object} Step
+ * @property {Words} shown
+ * @property {Words[]} all every sentence of the story, the longest of which limits the picture
+ * @property {string[] | undefined} [answers] if the reader decides; other cards keep their room
  * @typedef {object} Form
  * @property {number} width
  * @property {number} height
@@ -26,6 +29,8 @@ export const POSTER_SIZE = { width: 480, height: 320 };
 const FLUID_WIDTHS = [380, 420, POSTER_SIZE.width, 600, 700];
 /** The height of a figure with steps, and the sizes in `panels/embed/figure-steps.js`. */
 export const STEPS = { height: 440, bar: 36, gap: 4, wordsWidth: 640, padding: 8, title: 16.5, text: 15, leading: 1.3 };
+/** The sizes in `panels/embed/figure-answers.js`. */
+const ANSWERS = { height: 56, width: 560, gap: 8, button: 44, line: 18 };
 const LINES_MAX = 4;
 const SEEDS = { margin: 17, top: 48 };
 const HEADING = 24;
@@ -42,9 +47,10 @@ export function posterOf(panes, step, form) {
   return themed(form, (look, width) => {
     if (!step) return drawPanes(panes, width, form.height, look);
     const tallest = Math.max(...step.all.map((words) => drawWords(words, width, look).height));
-    const top = Math.max(form.height / 2, Math.round(form.height - STEPS.bar - tallest));
+    const bottom = form.height - STEPS.bar - (step.answers ? ANSWERS.height : 0);
+    const top = Math.max(form.height / 2, Math.round(bottom - tallest));
     const words = at({ x: width / 2, y: top }, drawWords(step.shown, width, look).markup);
-    return drawPanes(panes, width, top - STEPS.gap, look) + words;
+    return drawPanes(panes, width, top - STEPS.gap, look) + words + drawAnswers(step.answers ?? [], width, bottom, look);
   });
 }
 
@@ -80,6 +86,22 @@ function drawWords(words, width, look) {
     }
   }
   return { markup, height };
+}
+
+/** @param {string[]} answers @param {number} fullWidth @param {number} top @param {Look} look */
+function drawAnswers(answers, fullWidth, top, look) {
+  const { gap, button: height, line } = ANSWERS;
+  const { ink, rule } = PALETTES[look];
+  const pitch = (Math.min(fullWidth, ANSWERS.width) - gap) / answers.length;
+  const width = pitch - gap;
+  const buttons = answers.map((answer, index) => {
+    const outline = tag("rect", { x: -width / 2, y: -height / 2, width, height, rx: 7, fill: "none", stroke: rule });
+    const lines = wrapText(answer, width / STEPS.text, 2);
+    const words = lines.map((each, row) => text((row - (lines.length - 1) / 2) * line, escaped(each), STEPS.text, ink));
+    const x = fullWidth / 2 + (index - (answers.length - 1) / 2) * pitch;
+    return at({ x, y: top + gap + height / 2 }, outline + words.join(""));
+  });
+  return buttons.join("");
 }
 
 /** As `text-wrap: balance` breaks them. @param {string} content @param {number} room in em */

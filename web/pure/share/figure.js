@@ -1,7 +1,7 @@
 /** The options of an embed in figure mode, and how they change the drawing. The live figure and its poster both use this. */
 
 import { withDecision } from "../decisions/choice.js";
-import { isOn } from "../embed-options.js";
+import { controlsIn, isOn } from "../embed-options.js";
 import { focusedStill } from "../focus/still.js";
 import { KINDS } from "../message-kinds.js";
 import { stillOf } from "./still.js";
@@ -16,6 +16,7 @@ import { isSession } from "../stage/subject.js";
  * @property {boolean} loops
  * @property {boolean} hidesNames of messages
  * @property {boolean} hasSteps whether it rests on the cards of its story, instead of playing a range
+ * @property {boolean} decides whether the reader answers its story's decisions
  * @property {boolean} isGuided whether it follows one write, which needs the logs
  * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number, sentence?: string, cue?: import("../focus/types.js").Cue) => Still} draw with the author's layers. It emphasises what their highlight and the sentence name
  * @property {(packet: import("./still.js").StillPacket) => boolean} shows
@@ -55,6 +56,7 @@ export function figureOf(options) {
   return {
     isGuided,
     hasSteps,
+    decides: hasSteps && controlsIn(options.get("controls"), false).includes("decide"),
     from,
     to: (hasSteps ? null : to) ?? Number.POSITIVE_INFINITY,
     range: { from: from ?? 0, to: to ?? Number.POSITIVE_INFINITY },
@@ -67,6 +69,12 @@ export function figureOf(options) {
     },
     error: errors[0] ?? "",
   };
+}
+
+/** @param {import("../types.js").Telling} story @returns {{ title: string, text: string }[]} all that a step can say */
+export function sentencesOf(story) {
+  const { cards, questions, alternatives = [] } = story.answered?.story ?? story;
+  return [...cards, ...questions.flatMap(({ outcomes }) => outcomes), ...alternatives.flatMap((each) => each.cards)];
 }
 
 /** @param {Still} still @param {string[]} hidden @returns {Still} */

@@ -64,3 +64,11 @@ export function harmOf({ violations, checks, data }, losses, decidedAt) {
   const text = HARMS[worst.property] ?? `“${checks.find(({ id }) => id === worst.property)?.name}” was violated`;
   return `${text}, ${secondsText(worst.tick - decidedAt).replace(" ", "\u00a0")} later.`;
 }
+
+/** @param {Telling} story @param {number} card a decision @returns {number} the index of the answer that this run plays */
+export function chosenAnswer(story, card) {
+  const alternatives = alternativesAt(story, card);
+  const taken = alternatives.find((each) => each === story.answered?.alternative);
+  const { answers } = story.cards[card - 1];
+  return taken?.answer ?? answers.findIndex((_, index) => alternatives.every(({ answer }) => answer !== index));
+}

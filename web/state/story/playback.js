@@ -262,8 +262,7 @@ export class StoryPlayback {
     this.#visit = NO_VISIT;
     this.#prediction = NO_PREDICTION;
     const staysOpen = this.#waitsAt(card) ? this.nextAct === undefined : this.#isLast(card);
-    // A figure has no buttons for the answers.
-    const awaitsAnswer = this.#decidesAt(card) && !figure;
+    const awaitsAnswer = this.#decidesAt(card) && (!figure || figure.decides);
     this.#autoAdvanceMs = isCalm || !isPlaying || staysOpen || awaitsAnswer ? null : readingMs(content);
     this.#store.playback.pause();
     this.#show(this.#pausedCaption(card, content));

@@ -23,12 +23,13 @@ export function figuresIn(html) {
   return [...html.matchAll(/<vsr-playground\s([^>]*)>(.*?)<\/vsr-playground>/gs)].map(([markup, tag, content]) => {
     const pairs = [...tag.replaceAll("&amp;", "&").matchAll(/(\w+)(?:="([^"]*)")?/g)].map(([, name, value = ""]) => [name, value]);
     const { link, ...attributes } = Object.fromEntries(pairs);
-    const [, indent = "", indented = ""] = /<pre>\n( *)(.*)<\/pre>/s.exec(content) ?? [];
+    const [, indent = "", indented = ""] = /<pre hidden>\n( *)(.*)<\/pre>/s.exec(content) ?? [];
     const story = indented
       .replaceAll(`\n${indent}`, "\n")
       .replace(/&(amp|lt|gt|quot);/g, (_, name) => ENTITIES[name])
       .trim();
-    return { markup, attributes, run: link ?? story, sentences: [...story.matchAll(/^## (.*)/gm)].map(([, sentence]) => sentence) };
+    const [ownCards] = story.split("## If chosen:");
+    return { markup, attributes, run: link ?? story, sentences: [...ownCards.matchAll(/^## (.*)/gm)].map(([, sentence]) => sentence) };
   });
 }
 

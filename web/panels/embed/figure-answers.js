@@ -1,0 +1,83 @@
+/** The answers of a decision in a figure. They stay after a choice, so that one press plays the other. */
+
+import { css, html, nothing } from "lit";
+import { chosenAnswer } from "../../pure/story/consequences.js";
+import { decisionAt } from "../../pure/story/playback.js";
+import { messageOf } from "../../state/errors.js";
+import { loadAnswers } from "../../state/find-run.js";
+import { branchOf } from "../../state/store.js";
+import { Panel, shared } from "../panel.js";
+
+/** @import { State } from "../panel.js" */
+
+export class FigureAnswers extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    css`
+      div {
+        display: flex;
+        gap: 8px;
+        max-width: 560px;
+        margin: 0 auto;
+        padding: 8px 8px 4px;
+      }
+      button {
+        flex: 1;
+        min-width: 0;
+        height: 44px;
+        padding: 0 8px;
+        overflow: auto;
+        border: 1.5px solid var(--ink);
+        font-size: 15px;
+        line-height: 1.2;
+        white-space: normal;
+        text-wrap: balance;
+      }
+      button[aria-pressed="true"] {
+        background: var(--ink);
+        color: var(--paper);
+      }
+    `,
+  ];
+
+  /** Presses take effect in order. */
+  #deciding = Promise.resolve();
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    return [state.story.caption, branchOf(state)?.telling];
+  }
+
+  /** The other answer's run opens at its cover, and removing the buttons there would lose the focus. @override */
+  render() {
+    const { caption } = this.state.story;
+    const story = branchOf(this.state)?.telling;
+    const [first] = story?.alternatives ?? [];
+    if (!story || !first) return nothing;
+    const shown = caption?.told.number ?? 0;
+    const card = Math.max(first.card, decisionAt(story, shown));
+    if (shown > 0 && shown < card) return nothing;
+    const isOpen = caption?.step === "card" && shown === card;
+    const chosen = isOpen || shown < card ? -1 : chosenAnswer(story, card);
+    const buttons = story.cards[card - 1].answers.map(({ text }, index) => {
+      return html`<button aria-pressed=${index === chosen} @click=${() => this.#decide(card, index)}>${text}</button>`;
+    });
+    return html`<div role="group" aria-label="Answers" dir="auto">${buttons}</div>`;
+  }
+
+  /** @param {number} card @param {number} answer */
+  #decide(card, answer) {
+    const { app } = this;
+    const play = async () => {
+      const { decide } = await loadAnswers();
+      // The last answer's run is discarded on purpose, so the reader gets no offer to return to it.
+      app.store.run.setActed(false);
+      await decide(app, card, answer);
+      if (this.state.preferences.isCalm) await app.audience.showCard(card + 1);
+    };
+    this.#deciding = this.#deciding.then(play).catch((error) => app.store.notices.notify(messageOf(error), "warn"));
+  }
+}
+
+customElements.define("vsr-figure-answers", FigureAnswers);
