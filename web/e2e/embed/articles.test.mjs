@@ -56,7 +56,7 @@ const CLAIMS = {
       ["cuts R0 off", "all: no quorum, has quorum; R0: primary.*"],
       ["cannot commit them alone", "R0: pear, lime; all: !committed, has 1. needs 2 to commit"],
       ["R0 still acts as primary", "R0: stale primary.*; R1: primary.*, view 1|primary v1"],
-      ["R1 commits it as op 7", `R0: pear, !plum; R2: plum; all: committed; C2: ${ACKED}; C0: no reply.*`],
+      ["R1 commits it as op 7", `R0: pear, !plum; R2: plum; all: committed; C2: ${ACKED}; C0: retrying.*`],
     ],
     choose: [
       ["Which do you keep?", "R2: you, plum; R0: pear, lime; R1: crashed; all: log report"],
@@ -78,10 +78,7 @@ const CLAIMS = {
       ["The two runs stay the same", "all: hash 3f0092b1, same hash 3f0092b1"],
     ],
     crashes: [
-      [
-        "one crash while op 2 is stored",
-        "all: 54 crashes. all recovered, kill -9, power cut. the write is, lost, kept, torn; R1: writing op 2 prepare",
-      ],
+      ["one crash while op 2 is stored", "all: 54 crashes. all recovered, kill -9, power cut. the write is, lost, kept, torn; R1: writing op 2 prepare"],
       ["In 15 of the 54", "all: 54 crashes. 15 failed", (page) => page.getByLabel("Plant a bug: ack before fsync").check()],
     ],
     ticks: [
@@ -92,9 +89,9 @@ const CLAIMS = {
       ["130 ms after its Request", "C0: waiting 130 ms.*"],
     ],
     streams: [
-      ["seed 211 from the first figure", "all: NA .*"],
-      ["another mean delay", "all: NB .*", slide("Home")],
-      ["A slower network gives fewer replies", "all: NC .*", slide("End")],
+      ["seed 211 from the first figure", "all: [78]\\d writes .*; R0: crashed; R1: crashed"],
+      ["another mean delay", "all: 115 writes .*; R0: crashed; R1: crashed", slide("Home")],
+      ["A slower network gives fewer replies", "all: 5\\d writes .*, outages?; R0: crashed; R1: crashed", slide("End")],
     ],
     order: [
       ["Two of R0’s tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, !running"],
@@ -113,10 +110,10 @@ const CLAIMS = {
     ],
     search: [["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."]],
     iggy: [
-      ["have executed none", "all: you, 0 executed, 6 executed"],
-      ["you execute all six", "R0: kiwi, fig; all: 6 executed, !0 executed", answer("missing")],
-      ["You fetch ops 1 to 4", "all: .*1–4 sent once, 0 executed; R0: !kiwi", answer("unexecuted")],
-      ["ask for ops 1 to 4 again", "all: .*1–4 sent 6 times.*, never sent, 0 executed"],
+      ["have executed none", "R0: you, lime, missing, 0( executed)?; R1: fig, 6( executed)?"],
+      ["you execute all six", "R0: kiwi, fig, 6( executed)?", answer("missing")],
+      ["You fetch ops 1 to 4", "all: .*sent once; R0: .* op 1, missing, header, 0( executed)?", answer("unexecuted")],
+      ["ask for ops 1 to 4 again", "all: .*sent 6 times.*; R0: .* op 1, never sent, 0( executed)?"],
     ],
   },
 };

@@ -41,7 +41,7 @@ export class FigureAnswers extends Panel {
     `,
   ];
 
-  /** Presses take effect in order. */
+  /** Presses take effect in order. @type {Promise<unknown>} */
   #deciding = Promise.resolve();
 
   /** @override @param {Readonly<State>} state */
