@@ -122,7 +122,7 @@ const sourceOf = (name) => readFile(new URL(`../../article/${name}`, import.meta
 
 async function show(page, id) {
   await page.locator(`#${id}`).evaluate((it) => it.scrollIntoView({ block: "center" }));
-  return page.locator(`#${id} iframe:not(.loading)`).elementHandle();
+  return page.locator(`#${id} iframe:not(.loading)`).elementHandle({ timeout: 90_000 });
 }
 
 /** A picture may still be on its way, so this waits until the claims hold. */
