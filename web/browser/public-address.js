@@ -7,7 +7,7 @@ const KEY = "vsr-public-address";
 /** Used where storage is blocked. */
 let unsaved = "";
 
-/** @returns {string} the URL of the published site's folder, or an empty string */
+/** @returns {string} the URL or path of the published site's folder, or an empty string */
 export function publicAddress() {
   if (!isLocal(location.href)) return "";
   try {
@@ -31,6 +31,11 @@ export function setPublicAddress(address) {
  * @returns {string} the same URL on the published site, if its address is known
  */
 export function publicUrl(url) {
+  return publicAddress().startsWith("/") ? url : embedUrl(url);
+}
+
+/** As `publicUrl`, for code in a page of the published site, where a path is enough. @param {string} url */
+export function embedUrl(url) {
   const [here, there] = [new URL(".", location.href).href, publicAddress()];
   return there && url.startsWith(here) ? there + url.slice(here.length) : url;
 }

@@ -34,9 +34,9 @@ let reported = "";
 /** The commands that arrived while the poster was shown. They outlast the reload after a deployment. @type {unknown[]} */
 const pending = history.state?.pending ?? [];
 
-/** @param {string} key a key in the run's link */
+/** @param {string} key a key in the run's link. A story's headings are only text */
 function setting(key) {
-  return new RegExp(`[?&\\s\`]${key}=([\\w.-]+)`).exec(`&${query.get("settings")}&${query}&${runInUrl()}`)?.[1] ?? "";
+  return new RegExp(`[?&\\s\`]${key}=([\\w.-]+)`).exec(`&${query.get("settings")}&${query}&${runInUrl().replace(/^#+ .*/gm, "")}`)?.[1] ?? "";
 }
 
 /** @param {string} [byStory] the views that the story needs */

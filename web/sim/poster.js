@@ -3,6 +3,7 @@
 import { parseExperiment } from "../pure/analysis/experiment.js";
 import { BUGS, bugRun, seedCount, TICKS } from "../pure/bugs/ladder.js";
 import { comparisonOf } from "../pure/comparison.js";
+import { isOn } from "../pure/embed-options.js";
 import { crashJob, drawCrashGrid, NO_CRASHES, withReport } from "../pure/figure/crash-grid.js";
 import { drawDistribution } from "../pure/figure/distribution.js";
 import { valueIn } from "../pure/link.js";
@@ -43,7 +44,7 @@ const PANES = { cluster: clusters, compare: () => [], experiment, crashes };
 /**
  * @param {Glue} glue
  * @param {{ link: string, at: number | null, story: import("../pure/types.js").Telling | null }} run at: the tick in its URL
- * @param {URLSearchParams} options those of a figure, and `width`, `height`, `at` and `step`
+ * @param {URLSearchParams} options those of a figure, and `width`, `height`, `at`, `step` and `words`
  * @param {string} faces CSS that embeds the fonts
  * @returns {string} SVG; throws a message for the user
  */
@@ -97,7 +98,9 @@ function stepOf(glue, link, story, options) {
   const cue = cueAt(story, index + 1);
   const plan = planCardPicture(story, { link, card: index + 1, tick: ticks[index], isAtCard: true });
   const answers = figureOf(options).decides ? card.answers.map(({ text }) => text) : undefined;
-  const step = { shown: card, all: sentencesOf(story), answers };
+  const isWordless = options.has("words") && !isOn(options, "words");
+  const shown = isWordless ? { title: "", text: "" } : card;
+  const step = { shown, all: sentencesOf(story), answers };
   return { step, tick: ticks[index], plan, cued, cue, range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
 }
 

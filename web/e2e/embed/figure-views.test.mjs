@@ -153,7 +153,14 @@ test("from the front page, eight actions and some sentences make a stepped figur
   const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save poster").click()]);
   await page.getByLabel("Format").selectOption("url");
   await page.waitForFunction((field) => field.value.startsWith("http"), await page.getByLabel("Code", { exact: true }).elementHandle());
-  assert.equal(await readFile(await download.path(), "utf8"), poster(await page.getByLabel("Code", { exact: true }).inputValue()));
+  const url = await page.getByLabel("Code", { exact: true }).inputValue();
+  const saved = await readFile(await download.path(), "utf8");
+  const posterAt = (index) => poster(url.replace("#", `&words=no&step=${index + 1}#`));
+  assert.ok(
+    (await fields.all()).some((_, index) => posterAt(index) === saved),
+    "the npm command draws the same poster",
+  );
+  assert.match(saved, /\d queued/);
 
   assert.match(code, /highlight="R1"/);
   const { embed, close } = await host.post(code, CALM);

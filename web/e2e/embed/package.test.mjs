@@ -14,12 +14,14 @@ import { after, before } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { build } from "esbuild";
+import { figureCode } from "../../pure/figure/snippet.js";
 import { codeFor } from "../../pure/share/snippets.js";
 import { isSoak, soakTest, sweep, test } from "../../test/soak.mjs";
 import { NOTICES, notices } from "../../tools/notices.mjs";
 import { dist } from "../../tools/server.mjs";
 import { openSite } from "../harness.mjs";
 import { frameOf, pressPlay, replica, STORY } from "../host-page.mjs";
+import { checkPostFromShare, READER_MODE } from "./post-from-share.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -30,6 +32,7 @@ const embedding = await readFile(join(repository, "docs/embedding.md"), "utf8");
 const [PACK = "", INSTALL = "", INSTALL_FROM_GIT = ""] = [...hosting.matchAll(/```sh\n(.*npm .*)\n/g)].map(([, command]) => command);
 const TSC = `"${join(repository, "web/node_modules/.bin/tsc")}" --strict --noEmit --module esnext --moduleResolution bundler`;
 const FENCED_STORY = `<vsr-playground site="/vsr/" at="64">\n\n\`\`\`markdown\n${STORY}\n\`\`\`\n\n</vsr-playground>\n`;
+const FIGURE = { address: "/vsr/embed.html?figure=1&steps=1#", page: "/vsr/", image: "", caption: "A {b} <c>", markdown: STORY };
 const MKDOCS = "mkdocs==1.6.1 markdown==3.9";
 const needs = (/** @type {string} */ program) => ({ skip: spawnSync(program, ["--help"]).status !== 0 && `${program} is not on PATH` });
 const needsPython = needs("python3");
@@ -151,6 +154,13 @@ async function assertStoryPlays(page, url) {
   await frameOf(page).getByRole("button", { name: "Two of three" }).waitFor();
 }
 
+/** @param {Page} page @param {string} url of a page with the code of `FIGURE` */
+async function assertFigurePlays(page, url) {
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await page.goto(url);
+  await page.waitForFunction(() => document.querySelector("vsr-playground").status?.title === "A write");
+}
+
 sweep("plain HTML: the package has its licences, imports without a DOM, and has DOM types", async () => {
   const script = /```js\n(.*?)```/s.exec(embedding)?.[1]?.replace('playground");', 'playground")!;');
   const folder = await followRecipe("Plain HTML", { "script.ts": `import "vsr-playground";\n${script}` });
@@ -184,13 +194,21 @@ test("the third-party notices match the dependencies", async () => {
 const needsGit = { skip: !existsSync(join(repository, ".git")) && "this is not a git checkout" };
 
 // The soak installs it as users do, which compiles the site. The short case packs `dist/` instead.
-sweep(`the package installs from a git URL${isSoak ? ", and builds the site" : ", given a built site"}`, needsGit, async () => {
-  const folder = await newProject({ "index.html": '<!doctype html><script src="vsr/embed.js"></script><vsr-playground seed="7"></vsr-playground>' });
+sweep(`the package installs from a git URL${isSoak ? ", and builds the site" : ", given a built site"}`, needsGit, async (t) => {
+  const folder = await newProject(
+    { "index.html": '<!doctype html><script src="vsr/embed.js"></script><vsr-playground seed="7"></vsr-playground>' },
+    isSoak ? READER_MODE : {},
+  );
   // Without history, it does not build the earlier epochs again.
   await sh(`git clone --quiet --depth 1 "${repositoryUrl.href}" shallow`, scratch);
   await sh(INSTALL_FROM_GIT.replace("REPOSITORY_URL", pathToFileURL(join(scratch, "shallow")).href), folder, { VSR_SITE: isSoak ? "" : dist });
   await sh("npx vsr-playground copy vsr", folder);
   await crashReplicaIn(folder, assertStepsPlay);
+  if (isSoak) await checkPostFromShare(t, folder);
+});
+
+soakTest("a post with three figures from Share can be corrected, printed and read in three browsers", async (t) => {
+  await checkPostFromShare(t, await followRecipe("Plain HTML", {}, READER_MODE));
 });
 
 soakTest("Next.js renders on the server, and plays a figure from the copy for embeds only", async () => {
@@ -300,6 +318,7 @@ soakTest("Astro plays embeds, and stories in MDX", async () => {
       caption: "A *b* {c} <d>",
       height: 420,
     }),
+    "src/pages/figure.mdx": figureCode("mdx", FIGURE),
     "src/pages/fenced.mdx": script + FENCED_STORY,
     "src/pages/pre.mdx": `${script}<vsr-playground>\n\n<pre>\n${STORY}\n</pre>\n\n</vsr-playground>\n`,
   };
@@ -309,6 +328,7 @@ soakTest("Astro plays embeds, and stories in MDX", async () => {
     for (const path of ["fenced/", "pre/"]) await assertStoryPlays(page, url + path);
     await page.goto(`${url}shared/`);
     await page.getByRole("link", { name: "A *b* {c} <d>" }).waitFor();
+    await assertFigurePlays(page, `${url}figure/`);
   });
 });
 
@@ -331,12 +351,15 @@ soakTest("Hugo plays embeds, and keeps a caption from Share as typed", needs("hu
     caption,
     height: 420,
   }).split("\n\n");
+  const [, figureShortcode, figure] = /(.*?)\n(.*)/s.exec(figureCode("hugo", FIGURE));
   const layout = "<!doctype html>{{ .Content }}";
   const files = {
     "hugo.toml": "",
     "layouts/index.html": layout,
     "layouts/_default/single.html": layout,
     "layouts/shortcodes/vsr.html": shortcode,
+    "layouts/shortcodes/vsr-figure.html": figureShortcode,
+    "content/figure.md": `---\n---\n${figure}`,
     "content/shared.md": `---\n---\n${call}`,
   };
   const folder = await followRecipe("Hugo", files);
@@ -345,5 +368,6 @@ soakTest("Hugo plays embeds, and keeps a caption from Share as typed", needs("hu
     await page.goto(`${url}shared/`);
     await page.getByTitle(caption, { exact: true }).contentFrame().getByText(caption).waitFor();
     assert.equal(await page.getByRole("link", { name: caption }).getAttribute("href"), "/vsr/#v=1&seed=7");
+    await assertFigurePlays(page, `${url}figure/`);
   });
 });

@@ -127,6 +127,8 @@ test("on a local server Share warns, and remembers the public address for URLs a
   const field = page.getByLabel("Public address");
   await field.fill("my blog");
   await page.getByText("That is not a web address.").waitFor();
+  await field.fill("/vsr/");
+  assert.match(await code(), /^<iframe src="\/vsr\/embed\.html.*href="\/vsr\/story\/a5\.html#/);
   await field.fill("example.org/lab");
   assert.match(await code(), /^<iframe src="https:\/\/example\.org\/lab\/embed\.html.*href="https:\/\/example\.org\/lab\/story\/a5\.html#/);
   await page.getByLabel("Format").selectOption("element");
@@ -152,5 +154,7 @@ test("local and public addresses are told apart, however they are typed", () => 
     "https://me:secret@example.org/vsr/story/a1.html?x",
   ])
     assert.equal(parseSiteAddress(text), "https://example.org/vsr/", text);
-  for (const text of ["", "/vsr/", "javascript:alert(1)", "ftp://example.org", "https:/example.org", "a b"]) assert.equal(parseSiteAddress(text), null, text);
+  for (const text of ["/vsr", "/vsr/embed.js", "/.//vsr/"]) assert.equal(parseSiteAddress(text), "/vsr/", text);
+  for (const text of ["", "//example.org", "/a b", "./vsr", "javascript:alert(1)", "ftp://example.org", "https:/example.org", "a b"])
+    assert.equal(parseSiteAddress(text), null, text);
 });

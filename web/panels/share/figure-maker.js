@@ -8,22 +8,22 @@ import { FRONT_PAGE } from "../../browser/site.js";
 import { copyText } from "../../browser/clipboard.js";
 import { facesInline } from "../../browser/fonts.js";
 import { save, svgFile } from "../../browser/picture-files.js";
-import { publicUrl } from "../../browser/public-address.js";
+import { embedUrl } from "../../browser/public-address.js";
 import { writeExperiment } from "../../pure/analysis/experiment.js";
+import { FORMATS, figureCode, isElement } from "../../pure/figure/snippet.js";
 import { proposedSentence, STEPS_MAX } from "../../pure/figure/steps.js";
 import { SANS } from "../../pure/fonts.js";
 import { written } from "../../pure/messages.js";
-import { VIEWS } from "../../pure/share/embed-views.js";
+import { screenQuery, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { LAYERS } from "../../pure/share/figure.js";
-import { POSTER_SIZE, STEPS } from "../../pure/share/figure-poster.js";
-import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
+import { frameName } from "../../pure/share/snippets.js";
 import { speedParameters } from "../../pure/speed.js";
 import { writeTable } from "../../pure/table/choice.js";
 import { FigureDraft } from "../../state/editor/figure-draft.js";
 import { messageOf } from "../../state/errors.js";
 import { Panel, shared } from "../panel.js";
 import { exportStyles } from "./export-styles.js";
-import { imageName } from "./portrait.js";
+import "./public-address.js";
 import "./range-strip.js";
 
 /** @typedef {import("../../state/editor/figure-draft.js").Made} Made */
@@ -31,11 +31,19 @@ import "./range-strip.js";
 const FIGURE_VIEWS = /** @type {const} */ (["cluster", "logs", "clients", "charts", "messages", "executor", "crashes", "experiment"]);
 const TOOLS = ["crash", "restart", "partition", "clog", "heal"];
 const TEXT_MAX = 160;
+const HEIGHT = { min: 200, max: 900 };
 const WRITES_OFFERED = 4;
 /** The preview reloads once typing has paused for this long. */
 const TYPING_MS = 500;
 
 const typed = (/** @type {Event} */ { target }) => /** @type {HTMLInputElement} */ (target).value;
+
+/** @param {string} label @param {string[][]} choices @param {string} chosen @param {(value: string) => void} choose */
+const select = (label, choices, chosen, choose) => html`<label>${label}
+  <select @change=${(/** @type {Event} */ event) => choose(typed(event))}>
+    ${choices.map(([value, name]) => html`<option value=${value} .selected=${live(value === chosen)}>${name}</option>`)}
+  </select>
+</label>`;
 
 export class FigureMaker extends Panel {
   /** @override */
@@ -72,6 +80,28 @@ export class FigureMaker extends Panel {
       .step input {
         width: 100%;
       }
+      input[type="number"] {
+        width: 5em;
+      }
+      .new {
+        margin-left: auto;
+      }
+      .code {
+        height: 12em;
+        margin-block: 0;
+        white-space: pre;
+      }
+      /* On a phone the status goes above the buttons, so that its length does not move them. */
+      .copy {
+        flex-wrap: wrap-reverse;
+      }
+      :is(input, select, button, summary) {
+        scroll-margin-bottom: 50px;
+      }
+      [role="status"] {
+        flex: 1 1 14em;
+        font-size: 14px;
+      }
       summary {
         padding: 4px 0;
         cursor: pointer;
@@ -89,8 +119,8 @@ export class FigureMaker extends Panel {
   #shownStep = 0;
   #message = "";
   #error = "";
-  /** The file name of the poster, once it is saved. */
-  #poster = "";
+  /** What New figure discarded, until the next edit. @type {FigureDraft["edits"] | null} */
+  #discarded = null;
 
   get #draft() {
     return FigureDraft.of(this.app.store);
@@ -99,9 +129,10 @@ export class FigureMaker extends Panel {
   /** @override */
   connectedCallback() {
     super.connectedCallback();
-    const { options, recording } = this.#draft;
+    const { options } = this.#draft.edits;
     const picture = this.state.selection.table ? "logs" : "cluster";
-    if (!recording) options.show = this.#views.find((view) => view === viewOf(this.state.route)) ?? picture;
+    const offered = (/** @type {unknown} */ name) => this.#views.find((view) => view === name);
+    options.show = offered(options.show) ?? offered(viewOf(this.state.route)) ?? picture;
     this.#making = this.#draft.record(this.app, () => this.isConnected).catch(this.#fail);
     this.#edit(() => {});
   }
@@ -117,8 +148,9 @@ export class FigureMaker extends Panel {
 
   /** @param {() => unknown} change @param {number} delay of the preview, in ms */
   #edit(change, delay = 0) {
+    [this.#message, this.#discarded] = ["", null];
     change();
-    [this.#message, this.#poster] = ["", ""];
+    this.#draft.save();
     this.requestUpdate();
     const remake = async () => {
       if (!this.#draft.recording || !this.isConnected) return;
@@ -134,9 +166,9 @@ export class FigureMaker extends Panel {
   /** A figure has the page's speed, its experiment, and its choice of Logs or Disks. */
   #pageOptions() {
     const query = new URLSearchParams(speedParameters(this.state.playback));
-    const request = this.#draft.options.show === "experiment" && this.state.jobs.experimentState?.request;
+    const request = this.#draft.edits.options.show === "experiment" && this.state.jobs.experimentState?.request;
     if (request) writeExperiment(request, "", query);
-    if (this.#draft.options.show === "logs") writeTable(this.state.selection.table, query);
+    if (this.#draft.edits.options.show === "logs") writeTable(this.state.selection.table, query);
     return Object.fromEntries(query);
   }
 
@@ -155,14 +187,18 @@ export class FigureMaker extends Panel {
 
   /** @override */
   render() {
-    const { recording, steps, options, hasSteps } = this.#draft;
+    const { recording, steps, isStepped } = this.#draft;
+    const { options, format } = this.#draft.edits;
     const alert = this.#error ? html`<p role="alert">${this.#error}</p>` : nothing;
     if (!recording) return this.#error ? alert : html`<p class="soft">Replaying the run…</p>`;
-    const isStepped = hasSteps && !VIEWS[/** @type {"cluster"} */ (options.show)].hidesRun;
     const setRange = (/** @type {CustomEvent} */ { detail }) => this.#edit(() => this.#draft.setRange(detail));
     const addStep = (/** @type {CustomEvent} */ { detail }) => this.#addStep(detail);
-    const preview = html`<iframe class="preview" name=${frameName(this.#preview)} src=${this.#preview} title="Preview" @load=${() => this.#showStep(this.#shownStep)}></iframe>`;
-    return html`${this.#preview ? keyed(this.#preview, preview) : html`<div class="preview"></div>`}
+    const height = this.#made?.query.get("height");
+    const preview = html`<iframe class="preview" .style=${height ? `height:${height}px` : ""}
+      name=${frameName(this.#preview)} src=${this.#preview} title="Preview" @load=${() => this.#showStep(this.#shownStep)}></iframe>`;
+    return html`<vsr-public-address @change=${() => this.requestUpdate()}></vsr-public-address>
+      ${this.#viewFields()}
+      ${this.#preview ? keyed(this.#preview, preview) : html`<div class="preview"></div>`}
       <div ?hidden=${options.show === "experiment"}>
         <p class="soft">Drag over the strip to choose the range, or press it to add a step.</p>
         <vsr-range-strip .recording=${recording} .ticks=${steps.map(({ tick }) => tick)} @range=${setRange} @step=${addStep}></vsr-range-strip>
@@ -171,11 +207,12 @@ export class FigureMaker extends Panel {
         ${isStepped ? html`<p><button ?disabled=${steps.length === STEPS_MAX} @click=${() => this.#addStep(widestGap(steps, recording.axis))}>Add a step</button></p>` : nothing}
       </div>
       ${this.#fields()} ${alert}
+      <p class="soft">${FORMATS[format].hint}</p>
       <textarea class="code" readonly aria-label="Code" .value=${this.#code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       <div class="row copy">
-        <button class="main" @click=${this.#copy}>Copy code</button>
         <button @click=${this.#savePoster}>Save poster</button>
-        <span role="status">${this.#message}</span>
+        <button class="main" @click=${this.#copy}>Copy code</button>
+        <span role="status"><span>${this.#message}</span> <span class="soft">${this.#posterNote}</span></span>
       </div>`;
   }
 
@@ -212,7 +249,7 @@ export class FigureMaker extends Panel {
 
   /** @param {string} title @param {string} key of a list among the options @param {[string, string][]} choices */
   #toggles(title, key, choices) {
-    const { options } = this.#draft;
+    const { options } = this.#draft.edits;
     const chosen = options[key]?.split(" ").filter(Boolean) ?? [];
     const toggle = (/** @type {string} */ value) =>
       this.#set(key, (chosen.includes(value) ? chosen.filter((it) => it !== value) : [...chosen, value]).join(" "));
@@ -224,28 +261,40 @@ export class FigureMaker extends Panel {
 
   /** @param {string} key @param {string} value */
   #set(key, value) {
-    this.#edit(() => Object.assign(this.#draft.options, { [key]: value }));
+    this.#edit(() => Object.assign(this.#draft.edits.options, { [key]: value }));
+  }
+
+  #viewFields() {
+    const { edits, height } = this.#draft;
+    const views = this.#views.map((view) => [view, VIEWS[view].label]);
+    const setHeight = (/** @type {Event} */ event) => {
+      const pixels = Math.min(HEIGHT.max, Math.max(HEIGHT.min, Math.round(Number(typed(event)))));
+      this.#set("height", typed(event) && String(pixels));
+    };
+    return html`<div class="fields">
+      ${select("View", views, edits.options.show, (value) => this.#set("show", value))}
+      <label>Height
+        <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${String(height)} @change=${setHeight}
+          @blur=${(/** @type {Event} */ { target }) => Object.assign(target ?? {}, { value: this.#draft.height })} />
+      </label>
+      <button class="new" @click=${this.#resetOrUndo}>${this.#discarded ? "Undo" : "New figure"}</button>
+    </div>`;
+  }
+
+  #resetOrUndo() {
+    const [draft, discarded] = [this.#draft, this.#discarded];
+    const { edits } = draft;
+    this.#edit(() => (discarded ? Object.assign(draft, { edits: discarded }) : draft.reset()));
+    this.#discarded = discarded ? null : edits;
+    this.#shownStep = 0;
   }
 
   #fields() {
-    const draft = this.#draft;
-    const { options, format, hasSteps } = draft;
-    /** @type {(label: string, choices: string[][], chosen: string, choose: (value: string) => void) => unknown} */
-    const select = (label, choices, chosen, choose) => html`<label>${label}
-      <select @change=${(/** @type {Event} */ event) => choose(typed(event))}>${choices.map(([value, name]) => html`<option value=${value} ?selected=${value === chosen}>${name}</option>`)}</select>
-    </label>`;
-    const formats = Object.entries(FILE_KINDS).flatMap(([kind, { name }]) => (kind.startsWith("image") ? [] : [[kind, name]]));
+    const { edits } = this.#draft;
+    const { options, format, hasSteps } = edits;
+    const formats = Object.entries(FORMATS).map(([kind, { name }]) => [kind, name]);
     const named = (/** @type {string[]} */ names) => names.map((name) => /** @type {[string, string]} */ ([name, name]));
-    return html`<div class="fields">
-        ${select(
-          "View",
-          this.#views.map((view) => [view, VIEWS[view].label]),
-          options.show,
-          (value) => this.#set("show", value),
-        )}
-        ${select("Format", formats, format, (value) => this.#edit(() => Object.assign(draft, { format: value })))}
-      </div>
-      <details>
+    return html`<details>
         <summary>More options</summary>
         <div class="fields">
           <label>Text alternative <input type="text" dir="auto" maxlength=${TEXT_MAX} .value=${options.caption} @change=${(/** @type {Event} */ event) => this.#set("caption", typed(event))} /></label>
@@ -256,23 +305,45 @@ export class FigureMaker extends Panel {
               ["light", "Light"],
               ["dark", "Dark"],
             ],
-            options.theme,
+            options.theme ?? "",
             (value) => this.#set("theme", value),
           )}
-          <label class="check"><input type="checkbox" .checked=${hasSteps} @change=${() => this.#edit(() => Object.assign(draft, { hasSteps: !hasSteps }))} />Rest on each step</label>
+          <label class="check"><input type="checkbox" .checked=${hasSteps} @change=${() => this.#edit(() => Object.assign(edits, { hasSteps: !hasSteps }))} />Rest on each step</label>
           <label class="check" ?hidden=${hasSteps}><input type="checkbox" .checked=${Boolean(options.loop)} @change=${() => this.#set("loop", options.loop ? "" : "1")} />Loop</label>
         </div>
         ${this.#toggles("Hide", "hide", named(LAYERS))} ${this.#toggles("The reader can", "controls", named(TOOLS))}
       </details>
-      <vsr-public-address @change=${() => this.requestUpdate()}></vsr-public-address>`;
+      <div class="fields">
+        ${select("Format", formats, format, (value) => this.#edit(() => Object.assign(edits, { format: value })))}
+      </div>`;
+  }
+
+  /** The file name of this view's poster, once it is saved. */
+  get #savedPoster() {
+    return this.#draft.edits.posters[this.#made?.query.get("show") ?? ""] ?? "";
+  }
+
+  get #posterNote() {
+    if (!this.#made || !isElement(this.#draft.edits.format)) return "";
+    if (!this.#savedPoster) return "Save the poster first, for print and reader modes.";
+    const isCurrent = this.#savedPoster === this.#made.poster.name;
+    return isCurrent ? `Put ${this.#savedPoster} beside your page.` : "The figure has changed. Save its poster again.";
   }
 
   get #code() {
     if (!this.#made || this.#error) return "";
-    const [{ link, query, story }, { format, options }] = [this.#made, this.#draft];
-    const poster = this.#poster && format === "element" ? `&poster=${this.#poster}` : "";
-    const [address, page] = [`embed.html?${query}${poster}#${link}`, `${FRONT_PAGE}#${link}`].map((url) => publicUrl(new URL(url, location.href).href));
-    return codeFor(format, { address, page, image: "", caption: options.caption, height: story ? STEPS.height : POSTER_SIZE.height });
+    const { link, query, story, poster } = this.#made;
+    const { edits, height } = this.#draft;
+    const page = new URL(`${FRONT_PAGE}#${isElement(edits.format) ? poster.link : link}`, location.href);
+    page.search = String(screenQuery(viewsIn(query.get("show"), false)));
+    return figureCode(edits.format, {
+      address: embedUrl(new URL(`embed.html?${query}#${link}`, location.href).href),
+      page: embedUrl(page.href),
+      image: this.#savedPoster,
+      caption: edits.options.caption,
+      markdown: story?.words ?? "",
+      height,
+    });
   }
 
   async #copy() {
@@ -286,12 +357,12 @@ export class FigureMaker extends Panel {
 
   async #savePoster() {
     await this.#making;
-    const svg = this.#made && (await this.#draft.poster(this.#made, await facesInline(SANS)).catch(this.#fail));
+    const [made, { posters }] = [this.#made, this.#draft.edits];
+    if (!made || this.#error) return;
+    const svg = await this.#draft.poster(made, await facesInline(SANS)).catch(this.#fail);
     if (!svg) return;
-    this.#poster = imageName(this.state, "svg");
-    save(svgFile(svg), this.#poster);
-    this.#message = `Put ${this.#poster} beside your page. The format “HTML element” shows it.`;
-    this.requestUpdate();
+    save(svgFile(svg), made.poster.name);
+    this.#edit(() => Object.assign(posters, { [made.query.get("show") ?? ""]: made.poster.name }));
   }
 }
 

@@ -5,7 +5,7 @@ import { keyed } from "lit/directives/keyed.js";
 import { live } from "lit/directives/live.js";
 import { timelineView, viewOf } from "../../pure/routes.js";
 import { copyText } from "../../browser/clipboard.js";
-import { publicUrl } from "../../browser/public-address.js";
+import { embedUrl } from "../../browser/public-address.js";
 import { shareUrl } from "../../browser/share-url.js";
 import { viewQuery } from "../../browser/view-query.js";
 import { writeExperiment } from "../../pure/analysis/experiment.js";
@@ -122,15 +122,15 @@ export class Post extends Panel {
       this.#views.length > 1 || this.#views.some((view) => view === "executor" || VIEWS[view].hidesRun) || this.state.story.caption?.step === "challenge";
     const height = this.#height ?? (isTall ? HEIGHT.combined : HEIGHT.usual);
     const code = codeFor(this.#kind, {
-      address: publicUrl(address),
-      page: shareUrl(this.app),
+      address: embedUrl(address),
+      page: embedUrl(shareUrl(this.app)),
       image: imageName(this.state, "png"),
       caption: this.#caption,
       height,
     });
-    return html`${this.#isImage ? nothing : keyed(address, html`<iframe class="preview" name=${frameName(address)} src=${address} title="Preview" height=${height}></iframe>`)}
+    return html`<vsr-public-address @change=${this.#edit(() => {})}></vsr-public-address>
+      ${this.#isImage ? nothing : keyed(address, html`<iframe class="preview" name=${frameName(address)} src=${address} title="Preview" height=${height}></iframe>`)}
       ${this.#fields(height)}
-      <vsr-public-address @change=${this.#edit(() => {})}></vsr-public-address>
       <p class="soft">${FILE_KINDS[this.#kind].hint}</p>
       <textarea class="code" readonly aria-label="Code" .value=${code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       <div class="row copy">

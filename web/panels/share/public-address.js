@@ -5,6 +5,15 @@ import { publicAddress, setPublicAddress } from "../../browser/public-address.js
 import { isLocal, parseSiteAddress } from "../../pure/share/address.js";
 import { shared } from "../panel.js";
 
+const INVALID = "That is not a web address. Enter one such as https://example.org/vsr/, or a path such as /vsr/.";
+
+/** @param {string} address */
+function describe(address) {
+  if (address.startsWith("/")) return `Embed code points to ${address} on your site. Share URLs need a full address.`;
+  if (!isLocal(address)) return `This points to ${address}`;
+  return `Other people cannot reach ${new URL(address).host}. Enter the address where you host the playground.`;
+}
+
 export class PublicAddress extends LitElement {
   /** @override */
   static styles = [
@@ -39,11 +48,7 @@ export class PublicAddress extends LitElement {
     if (!isLocal(location.href)) return nothing;
     const address = publicAddress() || location.href;
     const isInvalid = this.#text.trim() !== "" && parseSiteAddress(this.#text) === null;
-    const message = isInvalid
-      ? "That is not a web address. Enter one such as https://example.org/vsr/."
-      : isLocal(address)
-        ? `Other people cannot reach ${new URL(address).host}. Enter the address where you host the playground.`
-        : `This points to ${address}`;
+    const message = isInvalid ? INVALID : describe(address);
     // The message changes with every key, so it is a description and not a live region.
     return html`<div>
       <p id="message">${message}</p>

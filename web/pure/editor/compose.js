@@ -19,7 +19,7 @@ const ACTIONS_PER_LINE = 3;
 const GENERATED_SUMMARY = /^[\d.]+ s of Viewstamped Replication, with \w+ actions?( and [\w, ]+ disabled)?\.$/m;
 
 /** @param {string} text */
-export const escapeMarkdown = (text) => text.replace(/[\p{Cc}\u2028\u2029]/gu, " ").replace(/[\\`*_[\]<>&~|${}]|#(?!\d)/g, "\\$&");
+export const escapeMarkdown = (text) => text.replace(/[\p{Cc}\u2028\u2029]/gu, " ").replace(/[\\`*_[\]<>&~|${}]|#(?!\d)|%(?=%)/g, "\\$&");
 
 /**
  * @param {string} settings URL keys

@@ -17,18 +17,8 @@ import { capitalised, durationText } from "../format.js";
 
 export const STEPS_MAX = 12;
 const PROPOSED_MAX = 6;
-const TICKS = { before: 5, after: 30, open: 1000, withoutFault: 100 };
 /** Above every change but a violation. */
 const ACTION_WEIGHT = 5.5;
-
-/** @param {Recording} recording @param {number} shown a tick @returns {Range} around the latest fault, by preference the author's own */
-export function defaultRange({ strip, axis }, shown) {
-  const faults = strip.faults.filter(({ from }) => from >= axis.from && from <= shown + 1);
-  const fault = faults.findLast(({ by }) => by === "person") ?? faults.at(-1);
-  if (!fault) return { from: Math.max(axis.from, shown - TICKS.withoutFault), to: Math.max(shown, TICKS.withoutFault) };
-  const end = fault.until === null || fault.until === fault.from ? fault.from + TICKS.open : fault.until + TICKS.after;
-  return { from: Math.max(axis.from, fault.from - TICKS.before), to: Math.min(axis.to, end) };
-}
 
 /** @param {Recording} recording @returns {Notable[]} its actions, the ends of their faults, and what the cluster did */
 function notablesOf({ samples, strip }) {
@@ -68,5 +58,7 @@ export function storyOfSteps(recording, steps, title) {
     const script = codeBlock(own.map(({ tick, action }) => `${tick}.${action}`));
     return [`## ${escapeMarkdown(sentence.trim() || proposedSentence(recording, tick))}`, script, `Wait: tick ${tick}`];
   });
-  return `${[`# ${escapeMarkdown(title)}`, `Settings: \`${recording.settings}\``, ...cards].filter(Boolean).join("\n\n")}\n`;
+  const settings = recording.settings.replaceAll("&", " ").trim();
+  // It has no blank lines, at which some Markdown parsers end the HTML around it in a list or a quote.
+  return `${[`# ${escapeMarkdown(title)}`, `Settings: \`${settings}\``, ...cards].filter(Boolean).join("\n")}\n`;
 }

@@ -11,11 +11,12 @@ export function isLocal(url) {
 }
 
 /**
- * @param {string} text a site's address, with or without its scheme, or any URL that the site has made
- * @returns {string | null} the URL of the site's folder; null if the text is not a web address
+ * @param {string} text a site's address, with or without its scheme, its path, or any URL that the site has made
+ * @returns {string | null} the URL or path of the site's folder; null if the text is not a web address
  */
 export function parseSiteAddress(text) {
   const typed = text.trim().replace(/^["'<](.*)["'>]$/, "$1");
+  if (/^\/(?![/\\])/.test(typed)) return parseSiteAddress(`https://host${typed}`)?.replace(/^https:\/\/host\/+/, "/") ?? null;
   if (/\s|^[/.]|^https?(?!:\/\/)[:/]/i.test(typed)) return null;
   try {
     const { protocol, origin, pathname } = new URL(typed.includes("://") ? typed : `https://${typed}`);

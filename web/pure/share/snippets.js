@@ -2,7 +2,7 @@
 
 /**
  * @typedef {object} Embed
- * @property {string} address the URL of the frame
+ * @property {string} address the URL of the frame, which may be a path
  * @property {string} page the URL of the run in the playground
  * @property {string} image the file name of the saved image
  * @property {string} caption
@@ -38,6 +38,9 @@ export function frameName(address) {
   return `?${query}`;
 }
 
+/** @param {string} address of a frame @returns {string} that of the element's script */
+export const scriptUrl = (address) => address.replace(/[^/?#]*([?#].*)?$/s, "embed.js");
+
 /**
  * Returns the embed code. The iframe is not lazy, because one that was never scrolled to prints as an empty box. The link is outside the
  * iframe, because browsers ignore an iframe's content and sanitisers remove it.
@@ -57,9 +60,9 @@ export function codeFor(kind, { address, page, image, caption, height }) {
     case "image-html":
       return `<a href="${href}"><img src="${escaped(image)}" alt="${title}" width="600"></a>`;
     case "element": {
-      const { hash, searchParams } = new URL(address);
+      const { hash, searchParams } = new URL(address, "file:///");
       const attributes = [["link", hash.slice(1)], ...searchParams].map(([key, value = ""]) => `${key}="${escaped(value)}"`);
-      const script = `<script src="${escaped(new URL("embed.js", address).href)}"></script>`;
+      const script = `<script src="${escaped(scriptUrl(address))}"></script>`;
       return `${script}\n<vsr-playground ${attributes.join(" ")}><a slot="fallback" href="${href}">${text}</a></vsr-playground>`;
     }
     case "mdx":
@@ -85,7 +88,7 @@ function withLink(frame, href, text) {
  * @param {string} text
  * @returns {string} text between tags, where Markdown and MDX would read punctuation as markup
  */
-function inline(text) {
+export function inline(text) {
   return escaped(text).replace(/[\\`*_~$|[\]]/g, (letter) => `&#${letter.charCodeAt(0)};`);
 }
 
@@ -93,7 +96,7 @@ function inline(text) {
  * @param {string} text
  * @returns {string} an attribute value, on one line
  */
-function escaped(text) {
+export function escaped(text) {
   const names = /** @type {Record<string, string>} */ ({ "&": "&amp;", '"': "&quot;", "<": "&lt;", ">": "&gt;", "{": "&#123;", "}": "&#125;" });
   return text.replace(/\s+/g, " ").replace(/[&"<>{}]/g, (letter) => names[letter] ?? letter);
 }

@@ -1,8 +1,10 @@
-/** The figure that an author is making in Share. It outlives the dialog, until another run opens. */
+/** The figure that an author is making in Share. It outlives the dialog and a reload, until another run opens. */
 
-import { defaultRange, ordered, proposeSteps, STEPS_MAX, storyOfSteps } from "../../pure/figure/steps.js";
+import { defaultRange, findFocus, posterStep, scaleOf } from "../../pure/figure/ranges.js";
+import { ordered, proposeSteps, STEPS_MAX, storyOfSteps } from "../../pure/figure/steps.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { figureOf } from "../../pure/share/figure.js";
+import { POSTER_SIZE, STEPS } from "../../pure/share/figure-poster.js";
 import { codeOf } from "../../pure/share/still-code.js";
 import { packStory, withStory } from "../../pure/story/url.js";
 import { Engine } from "../../sim/engine.js";
@@ -10,41 +12,48 @@ import { renderPoster } from "../../sim/poster.js";
 import { callParser, parseStory } from "../../sim/stories.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
+import { currentEpoch } from "./epoch.js";
+import { loadEdits, newEdits, saveEdits } from "./figure-edits.js";
 import { recordSamples } from "./record.js";
 
 /**
- * @typedef {import("../../pure/figure/steps.js").Step} Step
- * @typedef {{ link: string, query: URLSearchParams, story: import("../../pure/types.js").Telling | null }} Made link: with the text of its story
+ * @import { Range } from "../../pure/figure/forms.js"
+ * @import { Focus } from "../../pure/figure/ranges.js"
+ * @import { Recording, Step } from "../../pure/figure/steps.js"
+ * @import { Telling } from "../../pure/types.js"
+ * @typedef {object} Made
+ * @property {string} link with the text of its story
+ * @property {URLSearchParams} query
+ * @property {Telling | null} story
+ * @property {{ name: string, options: URLSearchParams, link: string }} poster link: the run at the moment that it shows
  */
 
 /** How far the range can reach from the shown tick, and past the last action. */
 const REACH = { shown: 3000, action: 1100 };
 const STRIP_COLUMNS = 250;
+const CRASH_GRID_HEIGHT = 470;
 
 /** @type {WeakMap<object, FigureDraft>} */
 const drafts = new WeakMap();
 
 export class FigureDraft {
-  /** @type {import("../../pure/figure/steps.js").Recording | null} */
+  /** @type {Recording | null} */
   recording = null;
-  /** @type {Step[]} */
-  steps = [];
-  /** Without steps, it plays from the first step's tick to the last's. */
-  hasSteps = true;
-  /** The element's attributes, apart from those of the range. @type {Record<string, string>} */
-  options = { show: "cluster", caption: "A Viewstamped Replication cluster" };
-  /** @type {import("../../pure/share/snippets.js").FileKind} */
-  format = "element";
+  edits = newEdits();
 
   #run;
   #link = "";
   #group = "";
-  #isEdited = false;
+  /** @type {Focus | null} */
+  #focus = null;
 
   /** @param {import("../store.js").Store} store */
   static of(store) {
-    const [run, known] = [branchOf(store.state)?.run ?? 0, drafts.get(store)];
-    const draft = known && known.#run === run ? known : new FigureDraft(run);
+    const [branch, known] = [branchOf(store.state), drafts.get(store)];
+    const run = branch?.run ?? 0;
+    if (known && known.#run === run) return known;
+    const draft = new FigureDraft(run);
+    if (branch && !known) draft.edits = loadEdits(linkOf(branch, null)) ?? draft.edits;
     drafts.set(store, draft);
     return draft;
   }
@@ -63,62 +72,146 @@ export class FigureDraft {
     const [branch, shown] = [branchOf(state), state.run.shown.tick];
     if (!branch || !state.run.frame) return;
     const { cluster, acts, live } = branch;
-    const kept = this.#isEdited ? this.steps.map(({ tick }) => tick) : [];
+    const kept = Object.values(this.edits.steps).flatMap((steps) => steps.map(({ tick }) => tick));
     const ahead = Math.max(live.tick, Math.max(0, ...acts.map(tickOf)) + REACH.action);
     const axis = { from: Math.max(1, Math.min(shown - REACH.shown, ...kept)), to: Math.max(Math.min(ahead, shown + REACH.shown), ...kept) };
     const copyAt = (/** @type {number} */ tick) => copies.open(linkOf(branch, null), tick, isWanted);
     const source = { copyAt, acts, from: axis.from, end: axis.to, group: state.run.frame.group, cards: [], stops: "" };
-    const [settings, recorded] = await Promise.all([callParser("story_settings", cluster), recordSamples(source, isWanted)]);
-    if (!recorded || !isWanted()) return;
+    const [keys, recorded] = await Promise.all([callParser("story_settings", cluster), recordSamples(source, isWanted)]);
+    if (!recorded) return;
     const { samples, sim } = recorded;
-    this.recording = { settings, samples, axis, strip: sim.strip(axis.from, axis.to, STRIP_COLUMNS) };
-    [this.#link, this.#group] = [mergeLink(linkOf(branch, null), { at: null, hash: null }), state.run.group ?? ""];
-    if (!this.#isEdited) this.steps = proposeSteps(this.recording, defaultRange(this.recording, shown), []);
+    const strip = sim.strip(axis.from, axis.to, STRIP_COLUMNS);
+    // Steps are at fixed ticks, which hold only for this epoch.
+    const recording = { settings: `epoch=${await currentEpoch()}&${keys}`, samples, axis, strip };
+    const focus = await findFocus(recording, shown, async (tick) => {
+      const copy = await copyAt(tick);
+      copy?.selectGroup(source.group);
+      return copy;
+    });
+    if (!isWanted()) return;
+    [this.recording, this.#focus] = [recording, focus];
+    [this.#link, this.#group] = [mergeLink(linkOf(branch, null), { hash: null }), state.run.group ?? ""];
   }
 
-  /** @returns {import("../../pure/figure/forms.js").Range} */
-  get range() {
-    return { from: this.steps[0]?.tick ?? 0, to: this.steps.at(-1)?.tick ?? 0 };
+  /** Keeps the edits for a reload of this tab. */
+  save() {
+    if (this.recording) saveEdits(this.#link, this.edits);
   }
 
-  /** @param {import("../../pure/figure/forms.js").Range} range */
+  /** Starts another figure of the same run, for the same post. */
+  reset() {
+    const { format, options } = this.edits;
+    this.edits = { ...newEdits(), format };
+    this.edits.options.show = options.show;
+  }
+
+  /** @returns {Step[]} the author's for this view, or else a proposal with those of their sentences that it covers */
+  get steps() {
+    const { steps, options } = this.edits;
+    const edited = steps[scaleOf(options.show)];
+    if (edited || !this.recording || !this.#focus) return edited ?? [];
+    const range = defaultRange(this.#focus, options.show, this.recording.axis);
+    const typed = Object.values(steps).findLast((others) => others.some(({ sentence }) => sentence)) ?? [];
+    return proposeSteps(this.recording, range, within(typed, range));
+  }
+
+  /** Otherwise it plays from the first step's tick to the last's. */
+  get isStepped() {
+    return this.edits.hasSteps && !["crashes", "experiment"].includes(this.edits.options.show);
+  }
+
+  get height() {
+    const { height, show } = this.edits.options;
+    return Number(height) || (show === "crashes" ? CRASH_GRID_HEIGHT : this.#elementHeight);
+  }
+
+  get #elementHeight() {
+    return this.isStepped ? STEPS.height : POSTER_SIZE.height;
+  }
+
+  /** @param {Range} range */
   setRange(range) {
-    if (this.recording) this.setSteps(proposeSteps(this.recording, range, this.steps));
+    // A sentence outside the range extends it, unless the figure shows no sentences.
+    const kept = this.isStepped ? this.steps : within(this.steps, range);
+    if (this.recording) this.setSteps(proposeSteps(this.recording, range, kept));
   }
 
   /** @param {Step[]} steps */
   setSteps(steps) {
     if (steps.length === 0 || steps.length > STEPS_MAX) return;
-    this.steps = ordered(steps);
-    this.#isEdited = true;
+    this.edits.steps[scaleOf(this.edits.options.show)] = ordered(steps);
   }
 
   /**
    * @param {Record<string, string>} more options that the draft does not hold
    * @param {import("../../sim/replay.js").OpenRun} open
-   * @returns {Promise<Made>} rejects with a message for the user
+   * @returns {Promise<Made | null>} null before the run is recorded. Rejects with a message for the user
    */
   async make(more, open) {
-    const query = new URLSearchParams(Object.entries({ figure: "1", ...this.options, group: this.#group, ...more }).filter(([, value]) => value));
-    const { from, to } = this.range;
-    if (this.options.show === "experiment") return { link: this.#link, query, story: null };
-    const markdown =
-      this.recording && this.hasSteps && this.options.show !== "crashes" && storyOfSteps(this.recording, this.steps, this.options.caption || "Figure");
-    const story = markdown ? await parseStory(markdown) : null;
-    const problem = story?.problems.find(({ warning }) => !warning);
-    if (problem) throw new Error(`The steps do not make a story: ${problem.found}; expected ${problem.expected}.`);
-    if (story) query.delete("loop");
-    for (const [key, value] of Object.entries(story ? { steps: 1 } : { from, to })) query.set(key, String(value));
-    const first = this.options.show === "cluster" && (await open(story?.link ?? this.#link, from, () => true));
+    const { recording, steps } = this;
+    if (!recording) return null;
+    const { show, caption } = this.edits.options;
+    const query = this.#query(more);
+    const poster = this.#planPoster(recording, query);
+    const story = this.isStepped ? await parseStory(storyOfSteps(recording, steps, caption.trim() || "Figure")) : null;
+    if (story) checkStory(story, steps);
+    const first = show === "cluster" && (await open(story?.link ?? this.#link, steps[0].tick, () => true));
     if (first) query.set("still", stillOf(first, query, story?.cards[0].title));
-    return { link: story ? withStory(story.link, await packStory(story.words)) : this.#link, query, story };
+    return { link: story ? withStory(story.link, await packStory(story.words)) : this.#link, query, story, poster };
   }
 
-  /** @param {Made} made @param {string} faces @returns {Promise<string>} its first picture, as SVG */
-  async poster({ query, story }, faces) {
-    const options = new URLSearchParams({ ...Object.fromEntries(query), at: String(this.range.from) });
-    return (await Engine.make()).use((glue) => renderPoster(glue, { link: story?.link ?? this.#link, at: null, story }, options, faces));
+  /** @param {Record<string, string>} more */
+  #query(more) {
+    const { steps, edits } = this;
+    const range = edits.options.show === "experiment" ? {} : { from: steps[0].tick, to: steps[steps.length - 1].tick };
+    const timing = this.isStepped ? { steps: 1, loop: "" } : range;
+    const height = this.height === this.#elementHeight ? "" : this.height;
+    const options = Object.entries({ figure: 1, ...edits.options, ...timing, height, group: this.#group, ...more });
+    return new URLSearchParams(options.flatMap(([key, value]) => (value ? [[key, String(value)]] : [])));
   }
+
+  /**
+   * The poster has no sentence, so that it stays right when the author rewords one in their post.
+   * Its name follows from what it shows, since a browser renames a second download of the same name.
+   * @param {Recording} recording
+   * @param {URLSearchParams} query
+   * @returns {Made["poster"]}
+   */
+  #planPoster(recording, query) {
+    const [{ steps }, { show }] = [this, this.edits.options];
+    const index = posterStep(recording, steps, show);
+    const { tick, sentence } = steps[index];
+    const options = new URLSearchParams(`${query}&${this.isStepped ? `step=${index + 1}&words=no` : `at=${tick}`}`);
+    for (const key of ["caption", "controls", "loop", "speed", "idle"]) options.delete(key);
+    const link = mergeLink(this.#link, { at: tick });
+    // The cluster emphasises what its sentence names.
+    const shown = [link, options, steps[0].tick, show === "cluster" ? sentence : ""].join();
+    return { name: `vsr-${show}-${shortHash(shown)}.svg`, options, link };
+  }
+
+  /** @param {Made} made @param {string} faces @returns {Promise<string>} SVG */
+  async poster({ poster, story }, faces) {
+    const run = { link: story?.link ?? this.#link, at: null, story };
+    return (await Engine.make()).use((glue) => renderPoster(glue, run, poster.options, faces));
+  }
+}
+
+/** @param {Step[]} steps @param {Range} range */
+const within = (steps, { from, to }) => steps.filter(({ tick }) => tick >= from && tick <= to);
+
+/** @param {Telling} story @param {Step[]} steps */
+function checkStory({ cards, problems }, steps) {
+  const isMisread = cards.length !== steps.length;
+  const missing = isMisread && steps.find(({ sentence }, index) => sentence && sentence.trim() !== cards[index]?.title);
+  if (missing) throw new Error(`“${missing.sentence}” begins with a keyword of the story format. Reword that step.`);
+  const problem = problems.find(({ warning }) => !warning);
+  if (problem) throw new Error(`The steps do not make a story: ${problem.found}; expected ${problem.expected}.`);
+}
+
+/** FNV-1a. @param {string} text */
+function shortHash(text) {
+  const hash = new TextEncoder().encode(text).reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5);
+  return (hash >>> 0).toString(16).padStart(8, "0");
 }
 
 /** @param {import("../../sim/engine.js").Sim} sim @param {URLSearchParams} query @param {string | undefined} sentence */

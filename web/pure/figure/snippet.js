@@ -1,0 +1,69 @@
+/** The code of a figure from Share: an element that holds its story as Markdown, which the author can edit in place. */
+
+import { codeFor, escaped, FILE_KINDS, inline, scriptUrl } from "../share/snippets.js";
+
+/**
+ * @import { Embed } from "../share/snippets.js"
+ * @typedef {keyof typeof FORMATS} Format
+ * @typedef {Embed & { markdown: string }} Figure image: its poster, if one was saved; markdown: empty without steps
+ */
+
+export const FORMATS = {
+  element: { name: "HTML or Markdown", hint: "In Markdown, leave a blank line before and after it." },
+  mdx: { name: "MDX", hint: "If your site does not run script tags in MDX, load the script in its layout." },
+  hugo: { name: "Hugo", hint: "Save the first line as layouts/shortcodes/vsr-figure.html, and paste the rest." },
+  html: { name: "Plain iframe", hint: "It needs no script, but has no poster, and its sentences cannot be edited." },
+  url: FILE_KINDS.url,
+};
+const SWITCHES = ["figure", "steps", "loop"];
+
+/** @param {Format} format */
+export const isElement = (format) => format !== "html" && format !== "url";
+
+/** @param {Format} format @param {Figure} figure @returns {string} */
+export function figureCode(format, figure) {
+  if (!isElement(format)) return codeFor(format, figure);
+  const storyBlock = format === "mdx" ? fenced : preformatted;
+  const story = figure.markdown && `\n${storyBlock(figure.markdown.trim())}`;
+  // React loads only scripts that are async. Elsewhere, a blocking one reserves the figure's height before the first paint.
+  const script = format === "mdx" ? "script async" : "script";
+  // Markdown does not know that the element is a block, and would split it into paragraphs without the `<div>`.
+  const code = [
+    `<${script} src="${escaped(scriptUrl(figure.address))}"></script>`,
+    `<div><vsr-playground ${attributesOf(figure)}>`,
+    fallbackOf(figure),
+    `${story}</vsr-playground></div>`,
+  ].join("\n");
+  return format === "hugo" ? `{{ .Inner }}\n\n{{< vsr-figure >}}\n${code}\n{{< /vsr-figure >}}` : code;
+}
+
+/** @param {Figure} figure */
+function attributesOf({ address, markdown, image }) {
+  const [, search, link] = /\?([^#]*)#(.*)/s.exec(address) ?? [];
+  const options = new URLSearchParams(search);
+  if (!markdown) options.set("link", link);
+  if (image) {
+    options.delete("still");
+    options.set("poster", image);
+  }
+  return [...options].map(([key, value]) => (SWITCHES.includes(key) ? key : `${key}="${escaped(value)}"`)).join(" ");
+}
+
+/** Reader modes and feeds see only the element's children. @param {Figure} figure */
+function fallbackOf({ page, image, caption }) {
+  const name = caption.trim() || "VSR Playground";
+  const content = image ? `<img src="${escaped(image)}" alt="${escaped(name)}" loading="lazy" />` : inline(name);
+  return `<a slot="fallback" href="${escaped(page)}">${content}</a>`;
+}
+
+/**
+ * After a blank line, `<pre>` begins a block that CommonMark leaves alone up to `</pre>`, even across blank lines.
+ * @param {string} markdown
+ */
+function preformatted(markdown) {
+  const text = markdown.replace(/[&<>{}]/g, escaped);
+  return `<pre hidden>\n${text}\n</pre>`;
+}
+
+/** MDX reads Markdown even inside `<pre>`. @param {string} markdown */
+const fenced = (markdown) => `<div hidden>\n\n\`\`\`markdown\n${markdown}\n\`\`\`\n\n</div>`;

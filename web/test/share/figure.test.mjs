@@ -1,0 +1,43 @@
+/** A figure from Share: its range and poster for each view, and its code in a Markdown post. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import MarkdownIt from "markdown-it";
+import { figureCode } from "../../pure/figure/snippet.js";
+import { storyOfSteps } from "../../pure/figure/steps.js";
+import { parse, record } from "./figures.mjs";
+
+const failover = await record("load=0.2&seed=1", "300.crash.0", 900);
+const wordsOf = (svg) => svg.replace(/(<[^>]*>)+/g, "|");
+
+test("each view's poster shows the failover, and the crash grid has one write", async () => {
+  const expected = { cluster: /R1\|view 1/, clients: /no reply for/, messages: /DoViewChange/, executor: /fsync/ };
+  for (const [view, words] of Object.entries(expected)) assert.match(wordsOf(await failover.posterOf(view)), words);
+  const cells = Number(/(\d+) crashes/.exec(await failover.posterOf("crashes"))[1]);
+  assert.ok(cells >= 20 && cells <= 80, `${cells} cells`);
+});
+
+test("without a fault, the range is that of the latest write, however long ago", async () => {
+  const { posterOf } = await record("load=0", "20.send.c0.hi", 900);
+  assert.match(wordsOf(await posterOf("messages")), /Request “hi”/);
+});
+
+test("sentences stay text in a Markdown post, also in a list or a quote", () => {
+  const sentences = ["</pre></vsr-playground></div><script>alert(1)</script> <!--", "*a* `b` ``` &amp; \\ $& %% c %%", "{{< /vsr-figure >}} {% raw %} {#id}"];
+  const steps = sentences.map((sentence, index) => ({ tick: 299 + index, sentence }));
+  const markdown = storyOfSteps(failover.recording, steps, sentences[0]);
+  const address = `/vsr/embed.html?${new URLSearchParams({ figure: 1, steps: 1, caption: sentences[0] })}#v=1&text=x`;
+  const code = figureCode("element", { address, page: "/vsr/", image: "a.svg", caption: sentences[0], markdown });
+  assert.doesNotMatch(code, /[{}]|text=/);
+
+  const renderer = new MarkdownIt({ html: true, typographer: true, linkify: true });
+  const posts = [code, code.replace(/^## /gm, "\n$&"), code.replace(/^/gm, "> "), `1. Item\n\n${code.replace(/^(?=.)/gm, "   ")}`];
+  for (const post of posts) {
+    const html = renderer.render(`Before\n\n${post}\n\nAfter`);
+    const tags = [...html.matchAll(/<([/!\w-]+)/g)].map(([, name]) => name).join(" ");
+    assert.ok(tags.includes("script /script div vsr-playground a img /a pre /pre /vsr-playground /div"), tags);
+    const story = parse(/<pre hidden>(.*?)<\/pre>/s.exec(html)[1].replace(/&#?\w+;/g, renderer.utils.unescapeAll));
+    assert.deepEqual([story.cards.map(({ title }) => title), story.problems], [sentences, []]);
+    for (const setting of ["load=0.2", "seed=1", "300.crash.0"]) assert.ok(story.link.includes(setting), story.link);
+  }
+});

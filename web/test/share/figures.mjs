@@ -1,0 +1,33 @@
+/** Test support: proposes a figure as Share does, without a browser. */
+
+import { readFile } from "node:fs/promises";
+import { defaultRange, findFocus, posterStep } from "../../pure/figure/ranges.js";
+import { proposeSteps } from "../../pure/figure/steps.js";
+import { renderPoster } from "../../sim/poster.js";
+import { Engine } from "../../sim/engine.js";
+import { replayRun } from "../../sim/replay.js";
+import { recordSamples } from "../../state/editor/record.js";
+import { dist } from "../../tools/server.mjs";
+import "../sim/node-engine.mjs";
+
+const parser = await import(`data:text/javascript;base64,${await readFile(`${dist}story-wasm.js`, "base64")}`);
+parser.initSync({ module: await readFile(`${dist}story-wasm_bg.wasm`) });
+export const parse = (markdown) => JSON.parse(parser.read_story(markdown));
+
+export async function record(settings, script, shown) {
+  const [link, axis] = [`v=1&${settings}&act=${script}`, { from: 1, to: 1400 }];
+  const copyAt = (tick) => replayRun(link, tick, () => true);
+  const source = { copyAt, acts: script.split("_"), from: axis.from, end: axis.to, group: "g0", cards: [], stops: "" };
+  const { samples, sim } = await recordSamples(source, () => true);
+  const recording = { settings, samples, axis, strip: sim.strip(axis.from, axis.to, 250) };
+  const focus = await findFocus(recording, shown, copyAt);
+  const engine = await Engine.make();
+  const posterOf = (show) => {
+    const range = defaultRange(focus, show, axis);
+    const steps = proposeSteps(recording, range, []);
+    const at = steps[posterStep(recording, steps, show)].tick;
+    const options = new URLSearchParams({ show, ...range, at, width: 480, height: 400, theme: "light" });
+    return engine.use((glue) => renderPoster(glue, { link, at: null, story: null }, options, ""));
+  };
+  return { recording, posterOf };
+}
