@@ -89,9 +89,9 @@ const CLAIMS = {
       ["130 ms after its Request", "C0: waiting 130 ms.*"],
     ],
     streams: [
-      ["seed 211 from the first figure", "all: [78]\\d writes .*; R0: crashed; R1: crashed"],
-      ["another mean delay", "all: 115 writes .*; R0: crashed; R1: crashed", slide("Home")],
-      ["A slower network gives fewer replies", "all: 5\\d writes .*, outages?; R0: crashed; R1: crashed", slide("End")],
+      ["seed 211 from the first figure", "all: 76 writes .*; R0: crashed; R1: crashed"],
+      ["another mean delay", "all: 108 writes .*; R0: crashed; R1: crashed", slide("Home")],
+      ["A slower network gives fewer replies", "all: 51 writes .*, outages?; R0: crashed; R1: crashed", slide("End")],
     ],
     order: [
       ["Two of R0’s tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, !running"],

@@ -330,7 +330,10 @@ test("every piece of code in the manual does what it says", async () => {
       const figure = frame.contentFrame();
       await frame.scrollIntoViewIfNeeded();
       if (kind === "html" && !code.includes(" figure")) await figure.getByRole("button", { name: "Play" }).click();
-      await figure.getByRole("button", { name: /^Replica 0, / }).waitFor();
+      if (code.includes('type="range"')) {
+        await page.getByRole("slider").press("End");
+        await figure.getByText("waiting 6 s for a heartbeat").first().waitFor();
+      } else await figure.getByRole("button", { name: /^Replica 0, / }).waitFor();
     }
     assert.ok((await page.locator("iframe").count()) > 0, code);
     assert.deepEqual(complaints, [], code);
