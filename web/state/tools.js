@@ -82,7 +82,7 @@ export class Tools {
     return { kind: "partition", name: "partition", draft: { sides: [...others, last], flow: current?.flow ?? "both", isDraft: true } };
   }
 
-  /** @returns {string | undefined} the tool to press next: the one that a walkthrough asks for, or else Heal */
+  /** @returns {string | undefined} the tool to press next: the one that a card asks for, or Heal outside a story */
   get suggested() {
     const { state } = this.#store;
     const [story, told] = [branchOf(state)?.telling, state.story.caption?.told];
@@ -92,6 +92,9 @@ export class Tools {
       const verb = this.#asked(/([a-z-]+)[^_]*$/);
       return verb === "cut" ? "partition" : verb;
     }
+    // A story's faults are deliberate, and its card has the main button.
+    const { caption } = state.story;
+    if (caption && !["challenge", "aside"].includes(caption.step) && !/\bHeal\b/.test(caption.text)) return undefined;
     return this.faults.some(({ control }) => control !== "heal") ? "heal" : undefined;
   }
 

@@ -56,13 +56,13 @@ test("a wrong answer shows its harm and its code, and leads to the search for th
   const { page } = person;
   await person.open("v=1&story=two-logs&act=1684.mutate.M06&at=1760");
   await panel(page)
-    .getByText(/^An acknowledged write was lost, 0\.56\ss later/)
+    .getByText(/^An acknowledged write was lost \(detected 0\.56\ss after your choice\)/)
     .waitFor();
   assert.equal(await page.getByRole("button", { name: /^(Violated at|Rule disabled)/ }).count(), 0);
   await press(page, "The real code");
   await page.getByRole("group", { name: "Source code" }).getByText("LongestLogWins").first().waitFor();
   await page.getByRole("slider", { name: "Steps" }).press("End");
-  await press(page, "Would random testing have found this?");
+  await press(page, "Would fuzzing have found this?");
   await page.getByRole("button", { name: /^The longest log wins/, pressed: true }).waitFor();
   await page.goBack();
 

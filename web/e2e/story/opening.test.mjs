@@ -66,12 +66,12 @@ async function crash(person, id) {
  */
 async function isAnswered(person, title, text) {
   const card = cardOf(person);
-  const skip = card.getByRole("button", { name: "Skip ahead" });
+  const skip = card.getByRole("button", { name: /^(Next|Skip ahead)$/ });
   const last = card.getByRole("button", { name: /^(Try to lose it|Save the clip)/ });
   for (let presses = 0; !(await last.isVisible()); presses += 1) {
     assert.ok(presses < 100, await card.innerText());
     // The run plays on, so the button may have become another since it was found.
-    await skip.evaluateAll(([button]) => button?.textContent.includes("Skip ahead") && button.click());
+    await skip.evaluateAll(([button]) => /^(Next|Skip ahead)$/.test(button?.textContent.trim()) && button.click());
     await person.page.waitForTimeout(200);
     await person.stands();
   }

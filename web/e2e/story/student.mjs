@@ -52,11 +52,14 @@ export class Student {
     const card = this.page.locator("vsr-card article");
     const deadline = Date.now() + STEP_TIMEOUT_MS;
     while (Date.now() < deadline) {
-      const { text, label } = await card.evaluate((article) => ({
+      const { text, label, canRetry } = await card.evaluate((article) => ({
         text: article.querySelector("[aria-busy=false] .words:has(h2)")?.textContent,
         label: article.querySelector(".row button")?.textContent,
+        canRetry: article.querySelector(".row")?.textContent.includes("Try again"),
       }));
-      const control = text && isWanted(text) && (await this.#controlFor(label, answer));
+      // An outcome that does not wait for the reader plays on, or turns out to be the last.
+      const isPassing = canRetry && label === "Next";
+      const control = text && !isPassing && isWanted(text) && (await this.#controlFor(label, answer));
       if (control) return { text, control };
       await this.page.waitForTimeout(POLL_MS);
     }

@@ -74,7 +74,7 @@ test("by keyboard, a wrong fault can be taken back, and clogs last until Heal, a
     ["“plum” is stuck on R0", "Write “plum”"],
     ["The backups start a view change", "Next"],
     ["Two clogs replaced the primary", "Next"],
-    ["The late Prepares are refused", tool(person, "Heal")],
+    ["The late messages are refused", tool(person, "Heal")],
     ["Late messages did no harm", "Next"],
   ]);
   await button(person, /^Next lesson/).waitFor();

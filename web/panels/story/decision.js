@@ -151,7 +151,7 @@ export class Decision extends Panel {
     const harm = this.#harm;
     if (harm) return html`<p class="verdict harm">${harm}</p>`;
     const isSafe = isFinal && this.#facts && this.state.run.frame?.violations.length === 0;
-    if (isSafe) return html`<p class="verdict safe">The simulator’s checks found no harm.</p>`;
+    if (isSafe) return html`<p class="verdict safe">No invariant was violated.</p>`;
     return html`<p class="verdict"></p>`;
   }
 
@@ -162,7 +162,7 @@ export class Decision extends Panel {
     const label = other === null ? "Rewind, and choose again" : "What if I had chosen the other?";
     return html`<div class="buttons onward">
       <button class=${other === null ? "main" : ""} @click=${() => this.#decide(other)}>${label}</button>
-      ${search ? html`<button @click=${search}>Would random testing have found this?</button>` : nothing}
+      ${search ? html`<button @click=${search}>Would fuzzing have found this?</button>` : nothing}
     </div>`;
   }
 

@@ -166,13 +166,14 @@ export class StoryContent extends CardSource {
       if (isHeld) return withMain([{ label: "Next", work: goOn }, ...back]);
       if (ahead === "nothing") return withMain([...retry, ...back]);
     }
+    const forward = { label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying };
     /** @type {Record<CaptionStep, CardButton[]>} */
     const buttons = {
       card: [{ label: isQuizOpen ? "Show me" : "Next", work: goOn, isMain: !isQuizOpen }, ...back],
-      way: [{ label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying }, ...back],
+      way: [forward, ...back],
       challenge: [],
       end: story?.given || isLesson(story) ? [...next, ...back] : endButtons,
-      outcome: ahead === "nothing" ? withMain([...choices, ...onward, ...retry]) : [...choices, { label: "Skip ahead", work: goOn }, ...retry],
+      outcome: ahead === "nothing" ? withMain([...choices, ...onward, ...retry]) : [...choices, forward, ...retry],
       over: endButtons,
       stuck: [again, ...back, ...next],
       aside: [{ label: "Back to the story", work: () => audience.comeBack(), isMain: true }],

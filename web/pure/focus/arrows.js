@@ -28,7 +28,10 @@ const linkOf = ({ from, to }) => [from, to].sort().join();
 /** @param {Frame} frame @param {Card} card @returns {Arrow[]} the messages that its replicas have just refused */
 function refusedArrows(frame, card) {
   if (card.offTopic.includes("refusal")) return [];
-  return frame.decisions.flatMap(({ refused, replica, compared }) => {
+  // Both ends of a link can refuse. The last arrow is drawn, so the replica that the card names first goes last.
+  const rankOf = (/** @type {number} */ replica) => card.nodes.indexOf(`${replica}`);
+  const decisions = frame.decisions.toSorted((a, b) => rankOf(b.replica) - rankOf(a.replica));
+  return decisions.flatMap(({ refused, replica, compared }) => {
     if (!refused || !card.nodes.includes(`${replica}`)) return [];
     const kind = /** @type {readonly string[]} */ (KINDS).indexOf(refused[1]);
     const message = { from: `${refused[0]}`, to: `${replica}`, kind };

@@ -25,18 +25,15 @@ const CACHED_OPS_MAX = 2;
 export function focusOf(cue) {
   if (!cue) return {};
   const { story, card, subject } = cue;
-  const named = mentionsIn(subject || subjectAt(story, card), { replicas: [] }).ops;
-  return { named, you: deciderAt(story, decisionAt(story, card)), isBrief: Boolean(story.alternatives?.length) };
+  const { ops: named, nodes } = mentionsIn(subject || subjectAt(story, card), { replicas: [] });
+  return { named, nodes, you: deciderAt(story, decisionAt(story, card)), isBrief: Boolean(story.alternatives?.length) };
 }
 
 /** @param {Grid} whole @param {LogsData} data @param {number} width @returns {Grid} */
 export function briefGrid(whole, data, width) {
   if (whole.rows.length === 0) return whole;
   const rows = whole.rows.map(plainRow);
-  // A replica keeps asking its peers in turn, but one that is down sends nothing.
-  const isServed = (/** @type {number | null} */ peer) => !isDownRole(data.replicas[peer ?? -1]?.role);
-  const repairs = whole.repairs.map((repair) => (isServed(repair.peer) ? repair : { ...repair, peer: null }));
-  const grid = { ...whole, rows, repairs, notes: [], hints: [] };
+  const grid = { ...whole, rows, repairs: briefRepairs(whole, data), notes: [], hints: [] };
   const ops = (data.focus.named ?? []).toSorted((a, b) => a - b);
   if (data.mode === "logs") return { ...grid, pitch: width < NARROW && grid.last <= WORDS_MAX ? WORD_PITCH : grid.pitch };
   if (ops.length === 0) return grid;
@@ -44,6 +41,17 @@ export function briefGrid(whole, data, width) {
   const narrowed = { ...grid, starts: startsOf(ops, last), last, pitch: WIDE_PITCH };
   if (data.mode === "view-change") return withNacks(narrowed, data, ops) ?? grid;
   return last - ops[0] < CACHED_OPS_MAX ? withPageCache(narrowed, data, ops) : grid;
+}
+
+/** @param {Grid} grid @param {LogsData} data @returns {Grid["repairs"]} the first that the card's subject is about */
+function briefRepairs({ repairs }, { focus: { named = [], nodes = [] }, replicas }) {
+  const byNode = nodes.flatMap((node) => repairs.filter(({ replica }) => `${replica}` === node));
+  const repair = (nodes.length > 0 ? byNode : repairs).find(({ reply }) => named.length === 0 || named.some((op) => op >= reply.from && op <= reply.through));
+  if (!repair) return [];
+  // A replica that is down sends nothing, and arrows that pass its row would seem to come from it.
+  const ends = [repair.replica, repair.peer ?? repair.replica];
+  const crossed = replicas.slice(Math.min(...ends), Math.max(...ends) + 1);
+  return [crossed.some(({ role }) => isDownRole(role)) ? { ...repair, peer: null } : repair];
 }
 
 /** @param {Row} row @returns {Row} without view numbers, lag or the marks of violations */
@@ -96,7 +104,7 @@ function withNacks(grid, { table }, ops) {
     rows: shown,
     before: [],
     remarks: [],
-    pitch: 2 * WIDE_PITCH,
+    pitch: 2.4 * WIDE_PITCH,
   };
 }
 

@@ -20,6 +20,8 @@ export type Focus = {
   divergence?: number | null;
   /** The ops that a story's card names. */
   named?: number[];
+  /** The nodes in the card's subject, most important first. */
+  nodes?: string[];
   /** Whether to draw only what the card discusses. */
   isBrief?: boolean;
   /** The replica that the reader decides for. */

@@ -151,7 +151,7 @@ test("the opening's clip answers its question within 45 s, with the visitor's ac
 
 test("a walkthrough's clip presses the button of every step", async () => {
   const { titles } = await wholeStory("clog-it");
-  assert.ok(titles.includes("The late Prepares are refused"));
+  assert.ok(titles.includes("The late messages are refused"));
   assert.equal(titles.at(-1), "Late messages did no harm");
 });
 

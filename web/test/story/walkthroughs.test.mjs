@@ -111,7 +111,7 @@ function wander(reader, random) {
 
 for (const [id, climax, ending] of [
   ["split-it", "R0 truncates “pear”", "Both writes are committed"],
-  ["clog-it", "The late Prepares are refused", "Late messages did no harm"],
+  ["clog-it", "The late messages are refused", "Late messages did no harm"],
 ]) {
   const story = stories.find(({ name }) => name === id);
   const { outcomes } = story.questions[0];
