@@ -3,6 +3,10 @@
 //!
 //! The search keeps no state. It takes the results of the trials so far, and returns what they prove and the next trial to run. So
 //! the page can run trials from its memory checkpoints, and the CLI from tick 0.
+//!
+//! Candidates are tried in this order: random packet loss, clogs and holds, by setting their rates to zero; each fault
+//! of the outage's time; all of those together, shrunk to a minimal set; then earlier faults. Reseeding changes packet
+//! delays, disk latencies, task order and backoff, while the load and the random faults keep their draws.
 
 use serde::Serialize;
 

@@ -1,4 +1,6 @@
 //! Measures one run from its events: failover, the clients' waits, view changes and lost ops.
+//!
+//! If the primary keeps serving after a fault, the failover is timed from the first request that it leaves unanswered.
 
 use super::clients;
 use super::measurement::Measurement;

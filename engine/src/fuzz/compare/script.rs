@@ -2,6 +2,9 @@
 //!
 //! An action names members by their place after the primary, so a crash of the primary hits whoever is
 //! primary, and waits if there is none. An action that ends a fault follows the one that began it.
+//!
+//! A story's actions wait for their triggers. In a run where the story would miss the primary or get stuck, they run
+//! at their original ticks instead, and the results say how often that happened.
 
 use super::duration_text;
 use super::meter::{Meter, disrupts};

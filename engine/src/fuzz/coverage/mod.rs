@@ -1,5 +1,9 @@
 //! Protocol coverage: which of the protocol's decisions a run reached. A decision is a typed event
 //! with its reason, or a mark on a rare branch.
+//!
+//! Only scripted tests reach the decisions that need invalid input, faults outside the atlas or a very rare schedule:
+//! `ignored.misaddressed`, `ignored.broken-chain`, `ignored.chunk-mismatch`, `request-rejected.number-reused`,
+//! `transfer.snapshot-invalid`, `boot.op-beyond-wal`, `checkpoint.snapshot-overtaken` and `merge.undecidable`.
 
 mod events;
 #[cfg(test)]

@@ -1,4 +1,12 @@
 //! Crashes six scenarios at every crash point, and checks that the cases are what they claim to be.
+//!
+//! One crash in these scenarios does not expose the following rules, which also need:
+//!
+//! - M09, M10, M31, M32, M55: damage to an acked entry. A crash tears only writes that were never acked.
+//! - M16: conflicting logs, so that a stale `log_view` picks the wrong one.
+//! - M18, M51: a message that stays in flight across a restart or a wipe.
+//! - M52 with M56: appends that become durable out of order, and a view change without the other copies.
+//! - M76: M38 disabled too.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;

@@ -4,6 +4,8 @@
 //! A seed alone determines its strategy and its run, so that sweeps can be sharded and resumed. CPU
 //! time is therefore shared out in advance: cheap strategies get more seeds, and a budget of packets
 //! ends the fault phase of an expensive run early.
+//!
+//! Half of the runs end idle, because new ops can hide a replica that would not recover by itself.
 
 mod configuration;
 mod settings;

@@ -1,4 +1,8 @@
 //! The fault atlas: limits random (not scripted) disk faults to those the cluster must survive.
+//!
+//! A half-finished overwrite, which leaves one entry's header beside another's prepare, counts as a corrupt copy,
+//! because it looks like a misdirected write. A snapshot is corrupted only if a peer has an intact one that is at least
+//! as new, and no disk is wiped while another replica's snapshot is corrupt.
 
 pub(super) mod scope;
 
