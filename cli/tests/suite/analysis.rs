@@ -155,7 +155,9 @@ fn trace_respects_tick_range_and_formats_parse() {
     let text = trace("--from 3 --to 9");
     assert!(text.lines().all(|line| line.starts_with('#')), "{text}");
     assert!(!text.contains(" 1.0 ") && text.contains(" 3.0 "), "{text}");
-    for line in trace("--to 30 --format jsonl").lines() {
+    let jsonl = trace("--to 30 --format jsonl");
+    assert!(jsonl.lines().count() > 20, "{jsonl}");
+    for line in jsonl.lines() {
         let _: Value = serde_json::from_str(line).unwrap();
     }
     let perfetto: Value = serde_json::from_str(&trace("--to 30 --format perfetto")).unwrap();
