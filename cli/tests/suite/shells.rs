@@ -5,7 +5,7 @@ use std::path::Path;
 
 use crate::harness::{shell, stderr, stdout};
 
-/// The language and text of each code block in the README and `docs/`.
+/// The language and text of each code block in the README, `CONTRIBUTING.md` and `docs/`.
 fn blocks() -> Vec<(String, String)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let files = fs::read_dir(root.join("docs"))
@@ -13,7 +13,7 @@ fn blocks() -> Vec<(String, String)> {
         .map(|entry| entry.unwrap().path());
     let pages = files.filter(|path| path.extension().is_some_and(|it| it == "md"));
     let mut blocks = Vec::new();
-    for page in pages.chain([root.join("README.md")]) {
+    for page in pages.chain([root.join("README.md"), root.join("CONTRIBUTING.md")]) {
         let text = fs::read_to_string(page).unwrap();
         let fenced = text.split("\n```").skip(1).step_by(2);
         let parts = fenced.filter_map(|block| block.split_once('\n'));

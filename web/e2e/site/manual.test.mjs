@@ -38,7 +38,7 @@ async function deadLinks(urls) {
 
 test("every docs page is in the manual, and no link is dead", async () => {
   const sources = (await readdir(join(dist, "../docs"))).filter((name) => name.endsWith(".md"));
-  const pages = ["index.md", "architecture.md", "changelog.md", ...sources].map((name) => `${base}docs/${name.replace(/md$/, "html")}`);
+  const pages = ["index.md", "architecture.md", "changelog.md", "contributing.md", ...sources].map((name) => `${base}docs/${name.replace(/md$/, "html")}`);
   const urls = [...pages, ...Object.keys(GLOSSARY).map((term) => base + termUrl(term))];
   urls.push(...Object.values(MOVED).map((target) => `${base}docs/${target}`));
   for (const page of pages) {
@@ -69,8 +69,9 @@ test("navigation, search and redirects work by touch", async () => {
   for (const [from, to] of [
     ["editor.html", "stories.html#story-editor"],
     ["history.html#follow-an-op", "page.html#follow-an-op"],
-    ["diagnosis.html#the-truth-test", "testing.html#the-truth-test"],
-    ["challenges.html#adding-a-built-in-challenge", "adding.html#a-challenge"],
+    ["diagnosis.html#the-truth-test", "contributing.html#the-truth-test"],
+    ["challenges.html#adding-a-built-in-challenge", "contributing.html#a-challenge"],
+    ["adding.html#a-setting", "contributing.html#a-setting"],
   ]) {
     await page.goto(`${base}docs/${from}`, { waitUntil: "commit" });
     await page.waitForURL(`${base}docs/${to}`);
