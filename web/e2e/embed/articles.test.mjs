@@ -20,7 +20,7 @@ const ACKED = ".*ack(nowledg)?ed";
 const ALL_COMMITTED = "R0: hi, committed; R1: hi, committed; R2: hi, committed";
 
 const answer = (name) => (page, id) => frameOf(page, `#${id}`).getByRole("button", { name }).click();
-const slide = (key) => (page, id) => page.locator(`#${id} + label input`).press(key);
+const slide = (key) => (page, id) => page.locator(`#${id} ~ label input`).press(key);
 const nextStep = (page, id) => frameOf(page, `#${id}`).getByRole("slider").press("ArrowRight");
 
 /** By figure: words of the prose or of a step's sentence, what must be drawn there, and the control that leads there. */
