@@ -108,3 +108,10 @@ epochTest([3], "a challenge in an archived build waits too", async () => {
   assert.equal(await page.evaluate("v.status.isPlaying"), false);
   await close();
 });
+
+epochTest([NEWEST_EPOCH], "a figure whose Markdown names an earlier epoch plays in that build", async () => {
+  const story = `# Failover\nSettings: \`epoch=${NEWEST_EPOCH} load=0\`\n## R0 is gone.\n    20.crash.0\nWait: tick 20`;
+  const { embed, close } = await host.post(`<vsr-playground figure steps><pre hidden>${story}</pre></vsr-playground>`);
+  await embed.frameLocator(`iframe[src*="/v/${NEWEST_EPOCH}/"]`).getByText("R0 is gone.").first().waitFor();
+  await close();
+});
