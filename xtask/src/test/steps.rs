@@ -94,6 +94,7 @@ const OTHER_BROWSERS: Needs = Needs {
     ..NPM
 };
 const HOSTING: Needs = Needs {
+    other_browsers: true,
     site_tools: true,
     ..BROWSER
 };
