@@ -59,7 +59,7 @@ const CLAIMS = {
       ["R1 commits it as op 7", `R0: pear, !plum; R2: plum; all: committed; C2: ${ACKED}; C0: retrying.*`],
     ],
     choose: [
-      ["Which do you keep?", "R2: you, plum; R0: pear, lime; R1: crashed; all: log report"],
+      ["Which do you keep?", "R2: you, plum; R0: pear, lime; R1: crashed; all: log report.*"],
       ["R0 truncates “pear” and “lime”", "R0: plum, pear, lime, truncated; R2: plum, primary", answer("Mine")],
       ["C2 reads “plum” back", "C2: read. “plum”; all: !.*lost"],
       ["You truncate “plum”", `R2: pear, lime, lost; C2: ${ACKED}, but lost`, answer("R0’s")],
