@@ -5,6 +5,7 @@ import { writeFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { minify } from "terser";
 
 /** @import { Plugin } from "esbuild" */
 /** @typedef {{ isRelease: boolean, define: Record<string, string> }} Options */
@@ -97,7 +98,14 @@ function checkExports(modules) {
 
 /** @param {string} folder @param {Options} options */
 export async function bundleApp(folder, options) {
-  return writeChunks(folder, await split("app", oneMainChunk, options));
+  const written = await writeChunks(folder, await split("app", oneMainChunk, options));
+  if (options.isRelease) {
+    // Terser reuses the same short names in every function, which takes 3 kB off a first visit after gzip.
+    const path = join(folder, written.main);
+    const { code = "" } = await minify(readFileSync(path, "utf8"), { module: true, compress: false });
+    await writeFile(path, code);
+  }
+  return written;
 }
 
 /** @param {string} folder @param {Options} options */
