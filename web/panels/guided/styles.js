@@ -384,10 +384,10 @@ export const guidedStyles = css`
   /* The card and the decision's panel are the only narrators, and they leave room for one picture. */
   .decides :is(vsr-disabled-rules, .narrated),
   .decides:has(.guided-decision) :is(vsr-narration, vsr-latest-requests),
-  .decides:is(:not(.wide, .with-details), :has(.guided-decision)) .guided-picture:has(.guided-table) > :first-child {
+  .decides:not(.with-details) .guided-picture:has(.guided-table) > :first-child {
     display: none;
   }
-  .decides:is(:not(.wide), :has(.guided-decision)) .guided-table {
+  .decides:not(.wide.with-details) .guided-table {
     flex: 1 1 0;
     margin: 0;
     border: 0;

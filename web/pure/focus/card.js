@@ -108,7 +108,7 @@ export function readCard({ story, card, isPast, subject: own }, sentence, frame)
     hidesAcks: isDeciding || decisionAt(story, card + 1) === card + 1,
     offTopic: topics.filter((topic) => (isDeciding && topic !== "timer") || !TOPICS[topic].test(words)),
     isAboutDisk: /disk|fsync/i.test(sentence),
-    isAboutNumbers: /request (#\d|number)/.test(sentence),
+    isAboutNumbers: /(?<!pull )request (#\d|number)/.test(sentence),
     terms: termsOf(story.answered?.story ?? story),
   };
 }
