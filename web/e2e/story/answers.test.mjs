@@ -56,7 +56,7 @@ test("a wrong answer shows its harm and its code, and leads to the search for th
   const { page } = person;
   await person.open("v=1&story=two-logs&act=1684.mutate.M06&at=1760");
   await panel(page)
-    .getByText(/^An acknowledged write was lost \(detected 0\.56\ss after your choice\)/)
+    .getByText(/^An acknowledged write was lost \(seen after 0\.56\ss\)/)
     .waitFor();
   assert.equal(await page.getByRole("button", { name: /^(Violated at|Rule disabled)/ }).count(), 0);
   await press(page, "The real code");

@@ -395,6 +395,10 @@ export const guidedStyles = css`
       flex: 1 1 0;
     }
   }
+  .decides.wide:not(.with-details) .guided-table {
+    max-width: 1000px;
+    margin-inline: auto;
+  }
   @media (width >= 560px) {
     .embed .guided-decision {
       width: 48%;

@@ -62,7 +62,7 @@ export function harmOf({ violations, checks, data }, losses, decidedAt) {
   const [worst = harms[0]] = Object.keys(HARMS).flatMap((id) => harms.filter(({ property }) => property === id));
   if (!worst) return null;
   const text = HARMS[worst.property] ?? `“${checks.find(({ id }) => id === worst.property)?.name}” was violated`;
-  return `${text} (detected ${secondsText(worst.tick - decidedAt).replace(" ", "\u00a0")} after your choice).`;
+  return `${text} (seen after ${secondsText(worst.tick - decidedAt).replace(" ", "\u00a0")}).`;
 }
 
 /** @param {Telling} story @param {number} card a decision @returns {number} the index of the answer that this run plays */

@@ -75,7 +75,7 @@ for (const story of stories) {
         const right = await replayRun(own.link, frame.tick, () => true);
         assert.deepEqual(right.frame().violations, []);
         assert.ok(clientHarm(frame, right.frame()), "a client has seen the harm by the last card");
-        assert.match(harmOf(frame, end.moments(0, ["write-lost"]), facts.tick), /^[A-Z].* \(detected [\d.]+\ss after your choice\)\.$/);
+        assert.match(harmOf(frame, end.moments(0, ["write-lost"]), facts.tick), /^[A-Z].* \(seen after [\d.]+\ss\)\.$/);
         assertTotals(end, false);
       }
 
