@@ -85,7 +85,7 @@ export interface PlaygroundOptions {
   speed: string | number;
   /** `play` keeps that speed while nothing happens. */
   idle: string;
-  /** Some of `views sessions heartbeats timers logs names quorums minor`. */
+  /** Some of `views sessions heartbeats timers logs names quorums minor details seconds`. */
   hide: string;
   /** What a figure highlights, such as `R1 op2`. */
   highlight: string;

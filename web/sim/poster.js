@@ -183,7 +183,8 @@ function picture(view, subject) {
   if (shown && shown.from <= tick && shown.to <= TICKS_MAX) scene.range = shown;
   const runs = links.map((link) => replayPicture(new glue.Playground(link), view, scene, options.get("group")));
   const paint = painterOf(view, scene, runs, names);
-  return [{ draw: (form) => paint({ ...form, hidesNames: figure.hidesNames }) }];
+  const { hidesNames, countsTicks } = figure;
+  return [{ draw: (form) => paint({ ...form, hidesNames, countsTicks }) }];
 }
 
 /** @param {Subject} subject @returns {Pane[]} */

@@ -31,16 +31,17 @@ const CLAIMS = {
       ["All three have “hi”", ALL_COMMITTED],
     ],
     one: [
-      ["C0 sends “hi”", "all: request “hi”, op 2, tea, op 3, jam, op 4, empty, !hi"],
-      ["only in memory", "all: op 4, hi, in memory, no reply yet"],
-      ["R0 commits it and replies", "all: hi, committed, !in memory|on disk, reply.*, no reply yet"],
+      ["C0 sends “hi”", "all: request “hi”, op 2, tea, op 3, empty, !hi"],
+      ["only in memory", "all: op 3, hi, in memory, no reply yet"],
+      ["“hi” is on disk", "all: hi, .*on disk.*, !in memory, !reply.*, no reply yet"],
+      ["commit “hi” and reply", "all: hi, committed, !in memory|on disk, reply.*, no reply yet"],
       ["C0 has its ack", `C0: ${ACKED}`],
       ["The log is on its disk", "R0: crashed, hi, on disk"],
     ],
     copies: [
       ["a copy of “hi” to R1 and to R2", "painted: hi; all: filter|drops Prepares?; R1: no “hi”; R2: no “hi”"],
       ["R0 and R2 have theirs in memory", "R0: in memory; R2: in memory; R1: no “hi”"],
-      ["on disk, and R2 sends its ack", "R0: on disk; R2: on disk; painted: ack; all: 1 of 2 acks"],
+      ["R0 counts its own ack", "R0: on disk; R2: on disk; painted: ack; all: 1 of 2 acks"],
       ["so R0 commits “hi”", "R0: committed; all: stored “hi”; C0: .*pending"],
       ["although R1 never got “hi”", `C0: ${ACKED}; R1: no “hi”`],
     ],
@@ -49,7 +50,7 @@ const CLAIMS = {
       ["vote for a view change", "painted: vote; R1: view 0; R2: view 0"],
       ["R2 reports its log to R1", "painted: log report; R1: next primary"],
       ["R2 is in both quorums", "all: stored “hi”, reported to R1; R1: no “hi”, not fetched"],
-      ["R1 fetches “hi” from R2", "painted: hi; R1: not fetched"],
+      ["fetches “hi” from it", "painted: hi; R1: not fetched"],
       ["R1 is the primary of view 1", "R1: primary, view 1, hi, committed; R2: hi"],
     ],
     split: [
@@ -60,7 +61,7 @@ const CLAIMS = {
     ],
     choose: [
       ["Which do you keep?", "R2: you, plum; R0: pear, lime; R1: crashed; all: log report.*"],
-      ["R0 truncates “pear” and “lime”", "R0: plum, pear, lime, truncated; R2: plum, primary", answer("Mine")],
+      ["R0 truncates “pear” and “lime”", "R0: plum, pear, lime, truncated; R2: plum, primary", answer("Keep mine")],
       ["C2 reads “plum” back", "C2: read. “plum”; all: !.*lost"],
       ["You truncate “plum”", `R2: pear, lime, lost; C2: ${ACKED}, but lost`, answer("R0’s")],
       ["“plum” is gone", "C2: “plum” missing"],
@@ -81,13 +82,7 @@ const CLAIMS = {
       ["one crash while op 2 is stored", "all: 54 crashes. all recovered, kill -9, power cut. the write is, lost, kept, torn; R1: writing op 2 prepare"],
       ["In 15 of the 54", "all: 54 crashes. 15 failed", (page) => page.getByLabel("Plant a bug: ack before fsync").check()],
     ],
-    ticks: [
-      ["Tick 20: C0 sends a Request", "all: Request.*, !Prepare 2"],
-      ["Tick 24: R0 has made it op 2", "all: 0.22 s, Prepare 2, !PrepareOk 2"],
-      ["Tick 29: R2 has the op on disk", "all: PrepareOk 2, !Reply 2; R2: disk.* 50 ms"],
-      ["Tick 31: with that ack R0 commits", "all: Reply 2, !.*130 ms.*; R0: .*commits “hi”"],
-      ["130 ms after its Request", "C0: waiting 130 ms.*"],
-    ],
+    ticks: [["is due in tick 22", "all: tick, 20, 22, Request, Prepare, PrepareOk, Reply, !.*\\d m?s.*; R0: .*commits “hi”"]],
     streams: [
       ["seed 211 from the first figure", "all: 76 writes .*; R0: crashed; R1: crashed"],
       ["another mean delay", "all: 108 writes .*; R0: crashed; R1: crashed", slide("Home")],
@@ -95,8 +90,8 @@ const CLAIMS = {
     ],
     order: [
       ["Two of R0’s tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, !running"],
-      ["The append finishes", "all: running, finishes, ready, !fails", answer("The append")],
-      ["R0 halts", "all: fails, R0 halts, dropped", answer("The pump")],
+      ["The append finishes", "all: running, finishes, ready, !fails", answer("Poll the append")],
+      ["R0 halts", "all: fails, R0 halts, dropped", answer("Poll the pump")],
     ],
     await: [
       ["awaits the write", "all: stores “hi”, awaits write"],
@@ -106,7 +101,9 @@ const CLAIMS = {
     wakeup: [
       ["Pump 0 is asleep", "all: R0 pump 0, R0 pump 1, Request, asleep, ready"],
       ["wakes pump 0", "all: forwards it to pump 0, ready, !asleep"],
-      ["but sleeps on", "all: stuck in inbox, asleep, !ready"],
+      ["a second request", "all: Request, asleep, ready, !stuck in inbox"],
+      ["does not wake pump 0", "all: running, asleep, !ready"],
+      ["the run fails in tick 83", "all: stuck in inbox, asleep, !ready"],
     ],
     search: [["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."]],
     iggy: [
@@ -192,7 +189,10 @@ test("the reader crashes the first figure's servers by touch, and it is as they 
   await figure.getByText("Now press a server").waitFor();
   for (const [id, outcome] of ["R1 is the primary, and “hi” is safe", "Too few are left"].entries()) {
     await replica(figure, id, "primary").tap();
-    await figure.getByRole("button", { name: "Crash replica" }).tap();
+    const crash = figure.getByRole("button", { name: "Crash replica" });
+    await crash.waitFor();
+    assert.equal(await figure.getByText("Page cache").count(), 0);
+    await crash.tap();
     await figure.getByText(outcome).waitFor({ timeout: 60_000 });
   }
   const frame = await show(page, "crash");
@@ -210,9 +210,9 @@ test("a playing figure waits at its decision, and the keyboard plays one answer 
   const figure = frameOf(page, "#order");
   await figure.getByRole("button", { name: "Play", exact: true }).waitFor();
   assert.equal(await figure.getByRole("button", { pressed: true }).count(), 0);
-  await figure.getByRole("button", { name: "The pump" }).press("Enter");
+  await figure.getByRole("button", { name: "Poll the pump" }).press("Enter");
   await check(page, "order", "all: R0 halts");
-  await figure.getByRole("button", { name: "The pump", pressed: true }).and(figure.locator(":focus")).waitFor();
+  await figure.getByRole("button", { name: "Poll the pump", pressed: true }).and(figure.locator(":focus")).waitFor();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Space");
   await check(page, "order", "all: finishes, !R0 halts");

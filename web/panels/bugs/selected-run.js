@@ -8,7 +8,7 @@ import { clusterOf, mergeLink, pairsOf } from "../../pure/link.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { Examiner, lastTick, STRIP_COLUMNS, shownResult } from "../../state/analysis/examiner.js";
 import { estimateFor, FailureEstimator } from "../../state/analysis/failure-estimator.js";
-import { Panel, shared } from "../panel.js";
+import { figure, Panel, shared } from "../panel.js";
 import "../picture.js";
 import "./probability.js";
 import { copyButtons, stepList, stepStyles } from "./steps.js";
@@ -21,6 +21,8 @@ import { openRun } from "./task.js";
 /** @import { State } from "../panel.js" */
 
 const COLOURS = { ...PAGE_COLOURS, bad: "var(--bad)" };
+/** From this window height on, lanes are taller. An embed has less around its strips. */
+const ROOMY_HEIGHT = isEmbed ? 660 : 850;
 /** @type {Selected} */
 const NO_RUN = { name: "", link: "", hasFailed: false };
 
@@ -48,6 +50,13 @@ export class SelectedRun extends Panel {
         gap: 6px;
         padding: 6px 0 12px;
         font-size: 14px;
+      }
+      @media ${figure} {
+        @media (height >= ${ROOMY_HEIGHT}px) {
+          section {
+            margin-block: 18px 8px;
+          }
+        }
       }
       @media (width < 600px) {
         p {
@@ -191,7 +200,7 @@ export class SelectedRun extends Panel {
 /** Both strips of a run have the same time axis. @param {Selected} run @param {Summary | null | undefined} summary @param {boolean} isLast */
 function strip({ whole, shrunk, replay, reproduction, hasFailed }, summary, isLast) {
   const replicas = summary?.strip.replicas ?? 3;
-  const lane = innerHeight < 850 || replicas > 5 ? 14 : 20;
+  const lane = innerHeight < ROOMY_HEIGHT || replicas > 5 ? 14 : 20;
   const until = Math.max(1, whole?.strip.now ?? 0, shrunk?.strip.now ?? 0);
   const form = { lane, until, hasKey: isLast || !hasFailed, colours: COLOURS };
   const harm = isLast && !reproduction ? replay : null;

@@ -34,10 +34,11 @@ export class ReplicaCard extends SubjectCard {
     const { target } = this.state.selection;
     if (!frame || target.kind !== "replicas") return nothing;
     const { ids } = target;
+    const content = () => (ids.length === 1 ? this.#content(ids[0]) : { body: ids.map((id) => this.#summary(id)) });
     return this.card({
       title: ids.map((id) => `R${id}`).join(", "),
       name: `Replica ${ids.join(", ")}`,
-      ...(ids.length === 1 ? this.#content(ids[0]) : { body: ids.map((id) => this.#summary(id)) }),
+      ...(this.state.playback.figure?.hidesDetails ? null : content()),
       ...actionContent(this, replicaActions(this, frame, ids)),
     });
   }

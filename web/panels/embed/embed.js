@@ -167,7 +167,8 @@ export class Embed extends Panel {
 
   /** @param {string[]} controls */
   #details(controls) {
-    return this.#hasCard ? html`<vsr-details .app=${this.app} .controls=${controls}></vsr-details>` : null;
+    const isBare = this.state.playback.figure?.hidesDetails && this.state.selection.target.kind === "replicas";
+    return this.#hasCard ? html`<vsr-details ?data-bare=${isBare} .app=${this.app} .controls=${controls}></vsr-details>` : null;
   }
 
   /** @param {EmbedController} controller */

@@ -97,6 +97,9 @@ export class FigureSteps extends Panel {
     const { steps, current } = this.app.audience.steps;
     const label = isPlaying || caption.told.restMs !== null ? "Pause" : hasStoryEnded(caption) ? "Replay" : "Play";
     const sentences = sentencesOf(story);
+    // The steps that follow the reader's action are found in the background, so their count would jump.
+    const hasActed = caption.step === "outcome" && !caption.told.isWaiting;
+    const count = hasActed ? "your run" : `${Math.max(1, current)} of ${steps.length - 1}`;
     const buttons = figure?.decides && answers(html`<vsr-figure-answers .app=${this.app}></vsr-figure-answers>`);
     return html`<div class="words" dir="auto">
         <p class="soft"><b>${title}</b> ${text}</p>
@@ -108,7 +111,7 @@ export class FigureSteps extends Panel {
           <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${FIGURE_ICONS[label]} /></svg>
         </button>
         <vsr-steps .app=${this.app} .first=${1}></vsr-steps>
-        <span class="count soft small num">${Math.max(1, current)} of ${steps.length - 1}</span>
+        <span class="count soft small num">${count}</span>
       </div>`;
   }
 }

@@ -53,7 +53,8 @@ export class FigureView extends Panel {
     const range = polled ? { from: polled, to: polled } : figure.range;
     const scene = { tick: polled ?? state.run.shown.tick, range, choice: tableChoice(state), focus: focusOf(shownCue(state)) };
     const paint = this.#reader.painter(app, view, scene) ?? this.#reader.latest;
-    const draw = (/** @type {Form} */ form) => paint?.({ ...form, colours, hidesNames: figure.hidesNames }) ?? "";
+    const { hidesNames, countsTicks } = figure;
+    const draw = (/** @type {Form} */ form) => paint?.({ ...form, colours, hidesNames, countsTicks }) ?? "";
     return html`<vsr-picture aria-busy=${!paint && this.#reader.isReading} .draw=${draw}></vsr-picture>`;
   }
 }

@@ -182,6 +182,11 @@ export const embedStyles = css`
       margin: 4px 6px;
       contain: size;
     }
+    vsr-details[data-bare] {
+      place-self: center;
+      width: min(298px, 100% - 12px);
+      height: 120px;
+    }
     footer, vsr-figure-steps {
       grid-area: bar;
     }

@@ -163,7 +163,9 @@ export function nameBundles(bundles, track, sheet) {
     const [arrow] = bundle.arrows;
     const isRoutine = bundle.rank === RANK.faint || (bundle.rank === RANK.related && isLate(arrow));
     if (isRoutine && !isRoomy && arrow.topic !== "heartbeat") continue;
-    const [name, outcome] = [nameOf(bundle.arrows), outcomeOf(arrow)];
+    // Above an axis of ticks, a bare op number would read as a tick.
+    const name = sheet.countsTicks ? arrow.kind : nameOf(bundle.arrows);
+    const outcome = outcomeOf(arrow);
     const text = outcome ? `${name}: ${outcome}` : name;
     const { x } = pointOn(bundle.line, 0.5);
     const reach = isRoomy ? 0 : sheet.width * REPEAT_DISTANCE;

@@ -1,9 +1,10 @@
-/** The time axis of Messages: times in seconds, and for each fold its length and what was awaited. */
+/** The time axis of Messages: times in seconds or ticks, and for each fold its length and what was awaited. */
 
 import { durationText, secondsText } from "../format.js";
 import { round } from "../stage/geometry.js";
 import { nodeLabel } from "../stage/sides.js";
 import { line, tag } from "../stage/svg.js";
+import { label } from "../strip/marks.js";
 
 /** @import { Point } from "../timeline/types.js" */
 /** @import { Stretch } from "./scale.js" */
@@ -13,7 +14,7 @@ import { line, tag } from "../stage/svg.js";
 
 const SIZE = 12;
 /** The least distance between two times, in pixels. */
-const SPACING = 70;
+const SPACING = { seconds: 70, ticks: 30 };
 /** An axis of up to this many ticks labels every second one, and a longer one every fifth. */
 const SHORT_TICKS = 20;
 /** How far a fold's label may reach beyond each of its ends. */
@@ -55,15 +56,30 @@ function foldPiece(fold, { y, top, bottom }, sheet) {
   return { from: fold.from + 1, draw };
 }
 
-/** @param {Sheet} sheet @returns {number[]} the unfolded ticks, roundest first */
-function ticksToLabel({ scale: { range, folds } }) {
+/** @param {Sheet} sheet @returns {number[]} */
+function unfoldedTicks({ scale: { range, folds } }) {
   const ticks = [];
   for (let tick = range.from; tick <= range.to; tick = folds.find(({ from }) => from === tick)?.to ?? tick + 1) {
     ticks.push(tick);
   }
+  return ticks;
+}
+
+/** @param {Sheet} sheet @returns {number[]} the unfolded ticks, roundest first */
+function ticksToLabel(sheet) {
+  const { folds } = sheet.scale;
+  const ticks = unfoldedTicks(sheet);
   const step = ticks.length > SHORT_TICKS ? 5 : 2;
   const roundness = (/** @type {number} */ tick) => Number(tick % 10 === 0) + Number(tick % step === 0);
   return ticks.filter((tick) => folds.length > 0 || roundness(tick) > 0).sort((a, b) => roundness(b) - roundness(a));
+}
+
+/** A line for each tick, and the name of the axis. @param {Place} place @param {Sheet} sheet @returns {Piece} */
+function tickGrid({ y, top, bottom }, sheet) {
+  const { scale, colours } = sheet;
+  const rules = unfoldedTicks(sheet).map((tick) => `M${round(scale.x(tick))} ${top}V${round(bottom + 6)}`);
+  const grid = line(rules.join(""), colours.ink, 1, { "stroke-opacity": 0.12 });
+  return { from: 0, draw: () => grid + label(0, y, "tick", SIZE, colours.soft) };
 }
 
 /** @param {Place} place @param {Sheet} sheet @returns {Piece[]} */
@@ -71,12 +87,15 @@ export function axisPieces(place, sheet) {
   const { scale, labels, colours } = sheet;
   const longestFirst = scale.folds.toSorted((a, b) => b.to - b.from - (a.to - a.from));
   const pieces = longestFirst.map((fold) => foldPiece(fold, place, sheet));
+  if (sheet.countsTicks) pieces.push(tickGrid(place, sheet));
+  const spacing = sheet.countsTicks ? SPACING.ticks : SPACING.seconds;
   /** @type {number[]} */
   const labelled = [];
   for (const tick of ticksToLabel(sheet)) {
     const x = scale.x(tick);
-    if (labelled.some((other) => Math.abs(other - x) < SPACING)) continue;
-    const placed = labels.place([secondsText(tick)], { size: SIZE, fill: colours.soft }, () => [{ x, y: place.y }]);
+    if (labelled.some((other) => Math.abs(other - x) < spacing)) continue;
+    const time = sheet.countsTicks ? String(tick) : secondsText(tick);
+    const placed = labels.place([time], { size: SIZE, fill: colours.soft }, () => [{ x, y: place.y }]);
     if (!placed) continue;
     labelled.push(x);
     // A time beyond a fold would give away how long that will last.

@@ -56,11 +56,11 @@ function coverOf({ wait, bar, slot }) {
 /** @param {Sheet} sheet @param {number} live @returns {Axis} */
 const axisAt = ({ scale: { x, range }, colours }, live) => ({ x, from: range.from, until: range.to, live, colours });
 
-/** @param {Placed} placed @param {number} now @returns {string[]} longest first */
-function textsOf({ wait: { labels, kind, from, until }, owner, isPartlyHidden }, now) {
+/** @param {Placed} placed @param {number} now @param {Sheet} sheet @returns {string[]} longest first */
+function textsOf({ wait: { labels, kind, from, until }, owner, isPartlyHidden }, now, { countsTicks }) {
   // A timeout that has expired has its length in its first label.
   const plain = kind === "timeout" && until !== null ? labels.slice(1) : labels;
-  if (until === null || until > now) return plain.map((text) => owner + text);
+  if (countsTicks || until === null || until > now) return plain.map((text) => owner + text);
   const length = durationText(until - from) + (isPartlyHidden ? " in all" : "");
   const timed = plain.map((text) => {
     return owner + (text.startsWith("waiting") ? text.replace("waiting", `waiting ${length}`) : `${text}, ${length}`);
@@ -122,7 +122,8 @@ function placeWaits({ nodes, y }, { run, subject, focus }, sheet, dots) {
   const covers = [...dots];
   for (const each of placed.toReversed()) {
     const isLabelled = each.isMain || (isSolid(each.wait) && each.bar.height > FADED_HEIGHT);
-    const gap = isLabelled && fitLabel(each.bar, covers, textsOf(each, Infinity), measuredSize(sheet), PADDING + 1);
+    const texts = isLabelled && textsOf(each, Infinity, sheet);
+    const gap = texts && fitLabel(each.bar, covers, texts, measuredSize(sheet), PADDING + 1);
     if (gap) {
       const width = Math.min(gap.right - gap.left, textWidth(gap.text, measuredSize(sheet)) + 2 * PADDING);
       const indent = isSolid(each.wait) ? 0 : Math.min(ROLE_LABEL_WIDTH, (gap.right - gap.left - width) / 2);
@@ -146,7 +147,7 @@ function drawWait(placed, sheet, now) {
   const { wait, bar, slot, isMain, isFaulty, isBatch } = placed;
   const ink = inkOf(placed, sheet);
   const room = slot && { ...slot, right: Math.min(slot.right, bar.right) };
-  const fit = room && fitLabel(room, [], textsOf(placed, now), measuredSize(sheet), PADDING);
+  const fit = room && fitLabel(room, [], textsOf(placed, now, sheet), measuredSize(sheet), PADDING);
   const outlined = { ...halo(colours.on, 2.5), "stroke-opacity": 0.7 };
   const words = fit ? label(fit.left + PADDING + 1, bar.y, fit.text, fontSize - 1, ink, outlined) : "";
   if (!isSolid(wait)) {

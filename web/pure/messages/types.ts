@@ -33,6 +33,8 @@ export type Form = {
   height: number;
   colours: Colours;
   hidesNames?: boolean | undefined;
+  /** The axis has a line for each tick, and waits have no lengths. */
+  countsTicks?: boolean | undefined;
   focus?: Focus;
   /** The branch that a selected fault belongs to. */
   branch?: number;

@@ -15,6 +15,8 @@ import { isSession } from "../stage/subject.js";
  * @property {import("../figure/forms.js").Range} range the ticks that its picture has room for. Those of steps are known once the story is open
  * @property {boolean} loops
  * @property {boolean} hidesNames of messages
+ * @property {boolean} hidesDetails whether a replica's card has only its title and actions
+ * @property {boolean} countsTicks whether Messages has an axis of ticks instead of seconds
  * @property {boolean} hasSteps whether it rests on the cards of its story, instead of playing a range
  * @property {boolean} decides whether the reader answers its story's decisions
  * @property {boolean} isGuided whether it follows one write, which needs the logs
@@ -23,7 +25,7 @@ import { isSession } from "../stage/subject.js";
  * @property {string} error empty if the options are valid
  */
 
-export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names", "quorums", "minor"];
+export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names", "quorums", "minor", "details", "seconds"];
 
 /** The decisions that would speak of a hidden layer. @type {Record<string, Still["hiddenDecisions"]>} */
 const LAYER_DECISIONS = {
@@ -61,6 +63,8 @@ export function figureOf(options) {
     to: (hasSteps ? null : to) ?? Number.POSITIVE_INFINITY,
     range: { from: from ?? 0, to: to ?? Number.POSITIVE_INFINITY },
     hidesNames: hidden.includes("names"),
+    hidesDetails: hidden.includes("details"),
+    countsTicks: hidden.includes("seconds"),
     loops: isOn(options, "loop"),
     shows,
     draw(frame, packets, now, sentence = "", cue = undefined) {

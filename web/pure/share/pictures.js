@@ -27,7 +27,7 @@ import { AUTOMATIC } from "../table/choice.js";
 /**
  * @typedef {"clients" | "charts" | "messages" | "executor" | "logs"} PictureName as in an embed's `show`
  * @typedef {TaskSource & LogSource & MessageSource & Parameters<typeof readOverview>[0]} Source a `Sim` fits
- * @typedef {{ width: number, height: number, colours: Palette, hidesNames?: boolean }} Form
+ * @typedef {{ width: number, height: number, colours: Palette, hidesNames?: boolean, countsTicks?: boolean }} Form
  *
  * @typedef {object} Scene
  * @property {number} tick nothing later is drawn
