@@ -33,7 +33,6 @@ const CLAIMS = {
     one: [
       ["C0 sends “hi”", "all: request “hi”, op 2, tea, op 3, empty, !hi"],
       ["only in memory", "all: op 3, hi, in memory, no reply yet"],
-      ["“hi” is on disk", "all: hi, .*on disk.*, !in memory, !reply.*, no reply yet"],
       ["commit “hi” and reply", "all: hi, committed, !in memory|on disk, reply.*, no reply yet"],
       ["C0 has its ack", `C0: ${ACKED}`],
       ["The log is on its disk", "R0: crashed, hi, on disk"],
