@@ -9,15 +9,15 @@ import { secondsText } from "../format.js";
 const HARMS = {
   I4: "An acknowledged write was lost",
   I5: "One request took effect twice",
-  read: "A read missed an acknowledged write",
+  read: "A read missed an acked write",
   I6: "A client got a wrong reply",
-  I16: "A healthy majority still had not replied",
+  I16: "A healthy majority did not reply",
   I1: "Two replicas disagreed on a committed op",
   I3: "A committed op was dropped",
   I13: "A replica still had not caught up",
   I14: "A wakeup was lost",
   I11: "A replica lost an op that it had acked",
-  I0: "A replica halted on a failed assertion",
+  I0: "An assertion halted a replica",
 };
 
 /** Rules without a preset in “Plant a bug” that fail one in fifty of its seeds or more. */
