@@ -144,7 +144,7 @@ function pageOf(preview, url) {
     <link rel="stylesheet" href="style.css" />
   </head>
   <body>
-    <main id="loading">
+    <main id="preview">
       <h1>${title}</h1>
       <p>${text}</p>
       <img src="../${url}" width="${IMAGE.width}" height="${IMAGE.height}" alt="${alt}" loading="lazy" />
