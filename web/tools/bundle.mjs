@@ -21,7 +21,9 @@ const PAGE_ONLY =
  */
 const EMBED_CHUNKS = {
   code: /history\/code\.js$/,
-  story: /(challenge\/open|stage\/(quorums|pair)|data\/send|logs\/logs|story\/[\w-]+)\.js$/,
+  focus: /focus\/drawing\.js$/,
+  card: /story\/card-picture\.js$/,
+  story: /(challenge\/open|figure-answers|stage\/(quorums|pair)|data\/send|logs\/logs|story\/[\w-]+)\.js$/,
   figures: /figure-views\.js$/,
   messages: /timeline\/messages\.js$/,
   tasks: /timeline\/tasks\.js$/,
@@ -79,6 +81,8 @@ function fewChunks(lazy) {
         lazy.add(module);
         return { namespace: "chunk", path: chunkOf(module) };
       });
+      // An embed never renders the page's header and screens.
+      plugin.onLoad({ filter: /panels.shell.page\.js$/ }, () => ({ contents: "" }));
       plugin.onLoad({ filter: /./, namespace: "chunk" }, ({ path }) => {
         const modules = [...lazy].filter((module) => chunkOf(module) === path).sort();
         checkExports(modules);

@@ -24,7 +24,7 @@ import { LISTENING, report, runInUrl } from "./parent.js";
 import { storyFromHtml } from "./rendered-story.js";
 import { reportFailures, reportState, reportStatus } from "./reports.js";
 import { Reveal } from "./reveal.js";
-import { sharedModule } from "./shared-modules.js";
+import { sharedModule, sharedModuleForFigure } from "./shared-modules.js";
 
 /** @typedef {import("../../pure/messages.js").Command} Command */
 
@@ -107,7 +107,7 @@ export class EmbedController {
   /** An embed runs for as long as its document exists, so nothing is unsubscribed. */
   start() {
     const { store, audience } = this.#app;
-    setModuleLoader(sharedModule);
+    setModuleLoader(this.isFigure ? sharedModuleForFigure : sharedModule);
     for (const story of JSON.parse(ARTICLE_STORIES)) preparsed.set(story.words, story);
     if (this.isFigure) this.#reveal.begin();
     if (this.isFigure && !this.options.get("theme")) store.preferences.setTheme(FIGURE_THEME);

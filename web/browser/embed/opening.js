@@ -4,6 +4,8 @@ import { isEmbedsOnly } from "../site.js";
 import { EXPERIMENT_KEYS } from "../../pure/analysis/experiment.js";
 import { parseCursor } from "../../pure/analysis/poll-cursor.js";
 import { hasRun, valueIn } from "../../pure/link.js";
+import { isPictureCue } from "../../pure/story/picture-cue.js";
+import { isTitled } from "../../pure/story/playback.js";
 import { splitChallenge, splitStory, unpackStory } from "../../pure/story/url.js";
 import { parseStory } from "../../sim/stories.js";
 import { decodeCompared } from "../view-query.js";
@@ -52,6 +54,11 @@ export async function posterTick(link) {
     .then((response) => response.json())
     .catch(() => null);
   return poster?.tick ?? 0;
+}
+
+/** Needs no engine. @param {string} run @returns {Promise<boolean>} whether it is Markdown with a card's own picture */
+export async function hasCardPictures(run) {
+  return isTitled(run) && Boolean((await parseStory(run)).cues?.some(isPictureCue));
 }
 
 /**

@@ -12,17 +12,42 @@ import { loadFonts } from "../fonts.js";
  * @typedef {Window & Record<symbol, WebAssembly.Module | (() => void)[] | undefined>} Holder
  */
 
+/** About how long the first figure of a page takes from the compiled engine to its picture. */
+const HEAD_START_MS = 700;
+
+/**
+ * Figures that wait for one download would all start at once, on one thread. Those on screen go first.
+ * @param {WasmFile} wasm
+ */
+export async function sharedModuleForFigure(wasm) {
+  const found = entryOf(wasm);
+  if (found && !Array.isArray(found)) return found;
+  const onScreen = new Promise((resolve) => {
+    const observer = new IntersectionObserver((entries) => entries.some((each) => each.isIntersecting) && resolve(null));
+    observer.observe(document.documentElement);
+  });
+  const module = await sharedModule(wasm);
+  await Promise.race([onScreen, new Promise((resolve) => setTimeout(resolve, HEAD_START_MS))]);
+  return module;
+}
+
 /** @param {WasmFile} wasm @returns {Promise<WebAssembly.Module>} */
 export async function sharedModule(wasm) {
-  // The name has a hash, so frames of different builds do not mix.
-  const key = Symbol.for(wasm.file);
   for (;;) {
-    const holders = sameOriginWindows();
-    const found = holders.find((holder) => holder[key])?.[key];
-    if (!found) return compileForAll(wasm, holders[0], key);
+    const found = entryOf(wasm);
+    if (!found) return compileForAll(wasm, sameOriginWindows()[0], keyOf(wasm));
     if (!Array.isArray(found)) return found;
     await new Promise((resolve) => found.push(() => resolve(null)));
   }
+}
+
+/** The name has a hash, so frames of different builds do not mix. @param {WasmFile} wasm */
+const keyOf = (wasm) => Symbol.for(wasm.file);
+
+/** @param {WasmFile} wasm */
+function entryOf(wasm) {
+  const key = keyOf(wasm);
+  return sameOriginWindows().find((holder) => holder[key])?.[key];
 }
 
 /** The host itself, its plain iframes, or the element's `shared.html`. Frames in a shadow root are not listed. */

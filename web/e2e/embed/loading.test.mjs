@@ -153,6 +153,27 @@ test("a poster stays until its figure's code has loaded and its job has ended", 
   await close();
 });
 
+test("a poster stays until its first card is drawn, whose picture downloads beside the engine", async () => {
+  const { page, embed, close } = await host.post("", CALM);
+  const withCard = (line) => figure("a", "steps", `<pre># Story\n\n## Card\n\nWait: tick 300\n\n${line}</pre>`);
+  const [engine, picture] = [await hold(page, ENGINE), await hold(page, "**/app-embed-card-*")];
+  await write(page, withCard("Show: seed 1, seed 2"));
+  await picture.requested;
+  for (const { release } of [engine, picture]) release();
+  await isLive(page, "a");
+  assert.equal(await embed.locator("vsr-card-picture vsr-picture").count(), 1);
+
+  const drawing = await hold(page, "**/app-embed-focus-*");
+  await write(page, withCard("Subject: R0"));
+  await drawing.requested;
+  await embed.locator("vsr-stage[aria-busy=true]").waitFor({ state: "attached" });
+  await passFrames(page, 10);
+  assert.ok(await page.locator("#a img").isVisible());
+  drawing.release();
+  await isLive(page, "a");
+  await close();
+});
+
 test("an embed plays if an attribute changes between Play and the engine's start", async () => {
   const { page, embed, close } = await host.post('<vsr-playground id="a" seed="7"></vsr-playground>');
   const engine = await hold(page, ENGINE);

@@ -17,7 +17,8 @@ import "../timeline/run-bar.js";
 import "../timeline/transport.js";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { EmbedController } from "../../browser/embed/controller.js";
-import { preferredHeight, report } from "../../browser/embed/parent.js";
+import { hasCardPictures } from "../../browser/embed/opening.js";
+import { preferredHeight, report, runInUrl } from "../../browser/embed/parent.js";
 import { failureOf } from "../../browser/embed/reports.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options.js";
@@ -29,7 +30,7 @@ import { branchOf, openCard, showsCardPicture, showsTable } from "../../state/st
 import { guidedScreen, guidedStyles, hasDecision, scrubber } from "../guided/screen.js";
 import "../details/details.js";
 import { insetStyles, isInset } from "../details/inset.js";
-import { experiment, plant, timeline } from "../shell/secondary.js";
+import { cardPicture, experiment, plant, timeline } from "../shell/secondary.js";
 import { RENDER } from "../shell/views.js";
 import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
@@ -65,6 +66,9 @@ export class Embed extends Panel {
       const code = this.#controller.isFigure && PICTURE_VIEWS.includes(view) ? figureView : LAZY_VIEWS[view];
       code?.preload().catch(() => {});
     }
+    hasCardPictures(runInUrl())
+      .then((isNeeded) => (isNeeded ? cardPicture.preload() : undefined))
+      .catch(() => {});
   }
 
   /** @override @param {State} state */

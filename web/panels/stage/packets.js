@@ -48,7 +48,9 @@ const FIGURES_MAX = 300;
 
 export class PacketPainter {
   #canvas;
-  #context;
+  /** Made for the first packet, since it gives the browser a bitmap to composite. @type {CanvasRenderingContext2D | null} */
+  #context = null;
+  #ratio = 1;
   #colours = PALETTES.light;
   #font = "";
   /** @type {{ packet: LivePacket, sprite: Sprite }[]} */
@@ -65,7 +67,6 @@ export class PacketPainter {
   /** @param {HTMLCanvasElement} canvas */
   constructor(canvas) {
     this.#canvas = canvas;
-    this.#context = canvas.getContext("2d");
     canvas.addEventListener("contextrestored", () => this.resize(canvas.clientWidth, canvas.clientHeight));
   }
 
@@ -82,7 +83,7 @@ export class PacketPainter {
     const ratio = Math.min(3, (window.devicePixelRatio || 1) * magnification);
     this.#canvas.width = Math.round(width * ratio);
     this.#canvas.height = Math.round(height * ratio);
-    this.#context?.setTransform(ratio, 0, 0, ratio, 0, 0);
+    this.#ratio = ratio;
     this.#painted = null;
     wake();
   }
@@ -104,13 +105,15 @@ export class PacketPainter {
   /** @param {Scene} scene */
   paint(scene) {
     const { layout, frame, still, packets, bursts, now, time, pace, selected, lit } = scene;
+    const isEmpty = packets.length === 0 && bursts.length === 0;
+    if (!isEmpty) this.#context ??= this.#canvas.getContext("2d");
     const context = this.#context;
     if (!context) return;
     // Any drawing makes the browser composite the canvas again, which would keep a paused page busy.
-    const isEmpty = packets.length === 0 && bursts.length === 0;
     const inputs = isEmpty ? [] : [layout, frame, still, now, pace, selected, lit, document.fonts.size, bursts.length > 0 && time, ...packets];
     if (this.#painted?.length === inputs.length && this.#painted.every((value, index) => value === inputs[index])) return;
     this.#painted = inputs;
+    context.setTransform(this.#ratio, 0, 0, this.#ratio, 0, 0);
     context.clearRect(0, 0, layout.width, layout.height);
     // In a guided frame, only the loss of the followed write is news.
     const seen = bursts.filter(({ row }) => isShown(row, frame) && (!still.subject || still.subject.own || (row.op === still.subject.op && row.fate !== "target-down")));

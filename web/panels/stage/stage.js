@@ -186,7 +186,9 @@ export class Stage extends FaultPanel {
     const { isPlaying, pace, isAutoPace, skipsQuiet } = this.state.playback;
     const cue = this.#cue;
     if (cue) void this.#loadFocused(cue.card);
-    if (!frame || this.#size.width === 0 || (this.#isLoading && !this.layout)) return;
+    const awaitsDrawing = this.#isLoading && !this.layout;
+    this.ariaBusy = awaitsDrawing ? "true" : null;
+    if (!frame || this.#size.width === 0 || awaitsDrawing) return;
     const slots = cue && focusedDrawing?.slotsOf(cue.story);
     const isFlickering = isPlaying && (isAutoPace || skipsQuiet || pace >= FAST_PACE);
     const cluster = clusterOf(frame);

@@ -33,6 +33,7 @@ export class CardPictureView extends Panel {
   /** @override */
   render() {
     const picture = this.isConnected && this.#shown.of(this.app);
+    this.ariaBusy = !picture && this.#shown.isReading ? "true" : null;
     if (!picture) return nothing;
     return html`<vsr-picture role="img" aria-label=${picture.text} .draw=${picture.draw}></vsr-picture>`;
   }

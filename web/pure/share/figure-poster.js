@@ -137,17 +137,27 @@ export function seedsPosterOf(failed, form) {
  * The others overflow the view box, into the margins that a box of their shape leaves.
  * @param {Form} form
  * @param {number} other the width of a layout
- * @returns {{ rule: string, attributes: Record<string, string> }}
+ * @param {string} content
  */
-function fluidLayout({ width, height }, other) {
+function fluidLayout({ width, height }, other, content) {
   const narrower = FLUID_WIDTHS[FLUID_WIDTHS.indexOf(other) - 1] ?? 0;
   const least = other > width ? other - 1 : narrower + 1;
   const scale = Math.max(1, width / other);
   const transform = `translate(${width / 2} ${height / 2})scale(${scale.toFixed(3)})translate(${-other / 2} ${-height / 2})`;
   return {
     rule: `@media (min-aspect-ratio:${least}/${height}){.layout{display:none}.w${other}{display:inline}}`,
-    attributes: { class: `layout w${other}`, transform, display: other === width ? "inline" : "none" },
+    markup: variant(`layout w${other}`, other === width, tag("g", { transform }, content)),
   };
+}
+
+/**
+ * Chromium lays out the content of a hidden `<g>`, but not that of a hidden `<svg>`.
+ * @param {string} classes by which a media query shows or hides it
+ * @param {boolean} isDefault
+ * @param {string} content
+ */
+function variant(classes, isDefault, content) {
+  return tag("svg", { class: classes, overflow: "visible", display: isDefault ? "inline" : "none" }, content);
 }
 
 /** @param {Form} form @param {(look: Look, width: number) => string} draw */
@@ -155,9 +165,9 @@ function themed(form, draw) {
   const { width, height, theme, faces } = form;
   const isFixed = theme === "light" || theme === "dark";
   const inThemes = (/** @type {number} */ each) =>
-    isFixed ? draw(theme, each) : tag("g", { class: "light" }, draw("light", each)) + tag("g", { class: "dark", display: "none" }, draw("dark", each));
-  const layouts = form.isFluid ? FLUID_WIDTHS.map((each) => ({ ...fluidLayout(form, each), markup: inThemes(each) })) : [];
+    isFixed ? draw(theme, each) : variant("light", true, draw("light", each)) + variant("dark", false, draw("dark", each));
+  const layouts = form.isFluid ? FLUID_WIDTHS.map((each) => fluidLayout(form, each, inThemes(each))) : [];
   const style = tag("style", {}, (isFixed ? "" : THEMES) + layouts.map(({ rule }) => rule).join("") + faces);
-  const content = style + (layouts.map(({ attributes, markup }) => tag("g", attributes, markup)).join("") || inThemes(width));
+  const content = style + (layouts.map(({ markup }) => markup).join("") || inThemes(width));
   return tag("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS }, content);
 }

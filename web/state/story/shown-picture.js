@@ -25,6 +25,10 @@ export class ShownPicture {
     this.#onChange = onChange;
   }
 
+  get isReading() {
+    return this.#isReading;
+  }
+
   /** @param {App} app always the same @returns {CardPicture | null} the last one, while the next is being read */
   of(app) {
     const { state } = app.store;

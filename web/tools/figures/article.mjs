@@ -59,8 +59,9 @@ export async function writeArticles(folder, engine) {
       assets[figure.attributes.poster] = pictures.first;
       html = html.replace(figure.markup, () => `${figure.markup}<div class="storyboard">${pictures.storyboard}</div>`);
     }
-    // The connection would otherwise idle until the first figure's frame asks for the engine.
-    html = html.replace("</head>", `<link rel="prefetch" href="${ASSETS}/${engine}" /></head>`);
+    // The connection would otherwise idle until the first figure's frame asks for the engine. After the element's
+    // script, which blocks the parser, the download would start a round trip later.
+    html = html.replace("</title>", `</title><link rel="prefetch" href="${ASSETS}/${engine}" />`);
     await writePage(folder, name, html, assets);
   }
 }
