@@ -1,22 +1,15 @@
 /**
  * Saves the clip that Share offers for a URL. It is made by the built site: the URL's host only appears in the clip.
  *
- * Usage: node web/tools/clip.mjs [URL FILE]    FILE ends in .gif, .mp4 or .webm. The default remakes the README's clip from its share URL.
+ * Usage: node web/tools/clip.mjs URL FILE    FILE ends in .gif, .mp4 or .webm.
  */
 
-import { readFile } from "node:fs/promises";
 import { extname } from "node:path";
-import { fileURLToPath } from "node:url";
 import { openSite } from "../e2e/harness.mjs";
 
-const root = new URL("../../", import.meta.url);
-const given = process.argv.slice(2);
-const [url = "", file = ""] =
-  given.length > 0
-    ? given
-    : [/^http:\S+#v=1\S+$/m.exec(await readFile(new URL("README.md", root), "utf8"))?.[0], fileURLToPath(new URL("docs/clip.gif", root))];
+const [url = "", file = ""] = process.argv.slice(2);
 if (!/^https?:/.test(url) || !URL.canParse(url) || !/\.(gif|mp4|webm)$/.test(file)) {
-  console.error("usage: node web/tools/clip.mjs [URL FILE], where URL is a share URL and FILE ends in .gif, .mp4 or .webm");
+  console.error("usage: node web/tools/clip.mjs URL FILE, where URL is a share URL and FILE ends in .gif, .mp4 or .webm");
   process.exit(2);
 }
 

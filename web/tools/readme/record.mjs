@@ -1,0 +1,83 @@
+/**
+ * Records the README's clip from the built page, and writes the recorded run into the README's share URL.
+ *
+ * Usage: node web/tools/readme/record.mjs
+ */
+
+import { readFile, writeFile } from "node:fs/promises";
+import { fileURLToPath } from "node:url";
+import { build } from "esbuild";
+import { openSite } from "../../e2e/harness.mjs";
+import { Person } from "../../e2e/person.mjs";
+import { Recorder } from "./recorder.mjs";
+
+/** @import { Site } from "../../e2e/harness.mjs" */
+
+const README = new URL("../../../README.md", import.meta.url);
+const CLIP = new URL("../../../docs/clip.gif", import.meta.url);
+/** About as wide as a README on GitHub, so that text is not scaled. */
+const SIZE = { width: 830, height: 480 };
+/** Free play's own settings. */
+const RUN = "v=1&seed=211&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
+/** By now the logs have entries, so the first frame works as a still. */
+const START_TICK = 100;
+/** Where the pointer covers nothing. */
+const REST = { x: 590, y: 270 };
+
+/** @param {Person} person */
+async function record(person) {
+  await person.open(`${RUN}&at=${START_TICK}`);
+  await person.page.clock.runFor(1000);
+  await person.button("Play").click();
+  await person.page.clock.runFor(100);
+  const recorder = new Recorder(person, REST);
+  await recorder.capture(800);
+
+  await recorder.press(person.button("Partition"));
+  await recorder.press(person.button("Isolate primary"));
+  await recorder.glideTo(REST);
+  await recorder.watchUntil(person.replica(1, "primary, view 1"));
+  recorder.hold(1000);
+
+  await recorder.press(person.button("Heal"));
+  await recorder.watchUntil(person.replica(0, "backup, view 1"));
+  recorder.hold(700);
+
+  await recorder.press(person.button("Clog"));
+  await recorder.press(person.replica(1));
+  await recorder.press(person.replica(2));
+  await recorder.watchUntil(person.page.locator("vsr-stage .drawing").getByText(/^\d\d queued/));
+  recorder.hold(800);
+
+  await recorder.press(person.button("Crash"));
+  await recorder.press(person.replica(0));
+  await recorder.glideTo(REST);
+  recorder.hold(1800);
+  return recorder.frames;
+}
+
+/** @param {Site} site @param {Recorder["frames"]} frames @returns {Promise<Uint8Array>} */
+async function encode(site, frames) {
+  const entryPoints = [fileURLToPath(new URL("encode.mjs", import.meta.url))];
+  const { outputFiles } = await build({ entryPoints, bundle: true, globalName: "encoder", write: false });
+  const { page } = await site.open();
+  await page.addScriptTag({ content: outputFiles[0].text });
+  return page.evaluate((args) => /** @type {any} */ (window).encoder.encode(...args), [frames, SIZE]);
+}
+
+const site = await openSite();
+try {
+  const person = await Person.clocked(site, { viewport: SIZE });
+  const frames = await record(person);
+  const { acts } = await person.place();
+  await person.close();
+  const gif = await encode(site, frames);
+  await writeFile(CLIP, gif);
+  const fragment = `#${RUN}&act=${acts.join("_")}&at=${START_TICK}`;
+  const readme = await readFile(README, "utf8");
+  await writeFile(README, readme.replace(/(?<=^http:\S+)#v=1\S+/m, fragment));
+  const seconds = frames.reduce((sum, { ms }) => sum + ms, 0) / 1000;
+  console.log(`docs/clip.gif: ${seconds} s, ${Math.ceil(gif.length / 1024)} KiB\nREADME.md: ${fragment}`);
+} finally {
+  await site.close();
+}
