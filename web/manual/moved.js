@@ -66,6 +66,7 @@ export const MOVED = {
   "stories.html#what-a-generated-story-contains": "stories.html#story-editor",
   "stories.html#front-matter": "stories.html#format",
   "stories.html#other-accepted-forms": "stories.html#format",
+  "embedding.html#loading": "embedding.html#many-figures-on-one-page",
   "hosting.html#source-links": "hosting.html#building",
   "adding.html": "contributing.html#extending",
   "adding.html#extending-the-playground": "contributing.html#extending",

@@ -1,7 +1,7 @@
 /** The manual, hosted under a sub-path: links, search, embeds, and the page's links into it. */
 
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, rm, symlink } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
@@ -47,6 +47,16 @@ test("every docs page is in the manual, and no link is dead", async () => {
   }
   assert.ok(urls.length > 500);
   assert.deepEqual(await deadLinks(urls.filter((url) => url.startsWith(site.url))), []);
+});
+
+test("no heading takes an id that the site's styles select", async () => {
+  const styles = await readFile(new URL("../../style.css", import.meta.url), "utf8");
+  const styled = new Set(styles.match(/(?<=#)[\w-]+/g));
+  const pages = (await readdir(join(dist, "docs"))).filter((name) => name.endsWith(".html"));
+  for (const page of pages) {
+    const html = await readFile(join(dist, "docs", page), "utf8");
+    for (const [, id] of html.matchAll(/<h\d id="([^"]+)"/g)) assert.ok(!styled.has(id), `rename ${page}#${id}`);
+  }
 });
 
 test("navigation, search and redirects work by touch", async () => {
