@@ -1,51 +1,49 @@
 /** Benchmarks a first visit: the time until a packet moves, and the bytes downloaded by then. It asserts nothing. */
 
 import { gzipSync, constants } from "node:zlib";
+import { serveSlowly } from "./figures/slow-host.mjs";
+import { dist } from "./server.mjs";
 
 /** @typedef {{ visit: string, contentMs: number, shownMs: number, movingMs: number, gzipBytes: number, fontBytes: number }} Visit */
-
-/** Throughput is in bytes per second. The server does not compress, so a real host is faster. */
-const SLOW = { offline: false, latency: 150, downloadThroughput: 200_000, uploadThroughput: 93_750 };
 
 /**
  * @param {import("../e2e/harness.mjs").Site} site
  * @returns {Promise<Visit[]>}
  */
 export async function measureVisit(site) {
-  return [await measure(site, "first visit", 7, null), await measure(site, "1.6 Mbit/s, 150 ms, no gzip", 3, SLOW)];
+  const local = await measure(site, "first visit", 7, site.url);
+  const host = await serveSlowly(dist);
+  const slow = await measure(site, "1.6 Mbit/s, 150 ms, gzip", 3, `${host.url}index.html`);
+  host.close();
+  return [local, slow];
 }
 
 /**
  * @param {import("../e2e/harness.mjs").Site} site
  * @param {string} name
  * @param {number} visits
- * @param {typeof SLOW | null} network
+ * @param {string} url
  * @returns {Promise<Visit>} medians
  */
-async function measure(site, name, visits, network) {
+async function measure(site, name, visits, url) {
   const content = [];
   const shown = [];
   const moving = [];
   let download = { gzipBytes: 0, fontBytes: 0 };
   for (let visit = 0; visit < visits; visit += 1) {
     // A new browser context has an empty cache.
-    const { page, close } = await site.open({ viewport: { width: 1440, height: 900 } });
+    const page = await site.browser.newPage({ viewport: { width: 1440, height: 900 } });
     const weigh = watchDownloads(page);
     page.setDefaultTimeout(120_000);
-    if (network) {
-      const devtools = await page.context().newCDPSession(page);
-      await devtools.send("Network.enable");
-      await devtools.send("Network.emulateNetworkConditions", network);
-    }
     await page.addInitScript(watch);
-    await page.goto(site.url);
+    await page.goto(url);
     const seen = await page.waitForFunction(() => /** @type {any} */ (globalThis).firstSeen?.movingMs && /** @type {any} */ (globalThis).firstSeen);
     const { shownMs, movingMs } = await seen.jsonValue();
     content.push(await page.evaluate(() => performance.getEntriesByName("first-contentful-paint")[0]?.startTime ?? Number.NaN));
     shown.push(shownMs);
     moving.push(movingMs);
-    download = await weigh();
-    await close();
+    if (visit === 0) download = await weigh();
+    await page.close();
   }
   const median = (/** @type {number[]} */ all) => all.sort((one, other) => one - other)[Math.floor(all.length / 2)] ?? 0;
   return { visit: name, contentMs: median(content), shownMs: median(shown), movingMs: median(moving), ...download };
