@@ -1,15 +1,20 @@
 /**
  * Saves the clip that Share offers for a URL. It is made by the built site: the URL's host only appears in the clip.
  *
- * Usage: node web/tools/clip.mjs URL FILE    FILE ends in .gif, .mp4 or .webm.
+ * Usage: node web/tools/clip.mjs [URL FILE]    FILE ends in .gif, .mp4 or .webm. The default records the README's clip.
  */
 
 import { extname } from "node:path";
 import { openSite } from "../e2e/harness.mjs";
 
-const [url = "", file = ""] = process.argv.slice(2);
+const given = process.argv.slice(2);
+if (given.length === 0) {
+  await import("./readme/record.mjs");
+  process.exit();
+}
+const [url = "", file = ""] = given;
 if (!/^https?:/.test(url) || !URL.canParse(url) || !/\.(gif|mp4|webm)$/.test(file)) {
-  console.error("usage: node web/tools/clip.mjs URL FILE, where URL is a share URL and FILE ends in .gif, .mp4 or .webm");
+  console.error("usage: node web/tools/clip.mjs [URL FILE], where URL is a share URL and FILE ends in .gif, .mp4 or .webm");
   process.exit(2);
 }
 
