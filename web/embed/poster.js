@@ -14,16 +14,18 @@ export function drawPoster(box, { views, still, look, note, replicas, clients, m
   const palette = PALETTES[look];
   const [cluster = "", ...others] = still.split("*");
   /** @type {HTMLElement} */ (box.parentElement).style.cssText = `background:${palette.stage};--ink:${palette.ink};--on:${palette.on}`;
-  const panes = (note ? [""] : views).map((className) => Object.assign(document.createElement("div"), { className }));
-  box.replaceChildren(...panes);
-  for (const pane of panes) {
+  const first = readStill(cluster) ?? idleStill(replicas, clients, members);
+  const hasStrips = views.includes("logs") && !views.includes("compare");
+  box.style.setProperty("--replicas", `${first.replicas.length}`);
+  for (const pane of layOut(box, note ? [""] : views)) {
     const view = pane.className;
     const code = others.find((other) => other.startsWith(`${view}.`))?.slice(view.length + 1);
     let label = view;
     if (view === "cluster" || view === "compare") {
-      const shown = readStill(code ?? cluster) ?? idleStill(replicas, clients, members);
+      const shown = (code && readStill(code)) || first;
       // A frame that is off screen may have no size yet, and must still print.
-      pane.innerHTML = pictureOf(shown, { width: pane.clientWidth || 640, height: pane.clientHeight || 360, look });
+      const size = { width: pane.clientWidth || 640, height: pane.clientHeight || 360 };
+      pane.innerHTML = pictureOf(shown, { ...size, look, hasStrips });
       label = pictureText(shown);
     } else if (code) {
       pane.innerHTML = `<svg text-anchor="middle" font-size="12">${code
@@ -33,6 +35,28 @@ export function drawPoster(box, { views, still, look, note, replicas, clients, m
     } else pane.textContent = note || `Press Play to see the ${view}`;
     Object.assign(pane.firstElementChild ?? {}, { role: "img", ariaLabel: label });
   }
+}
+
+/**
+ * Nests the panes as the player nests its views, for the rules of `panels/embed/view-layout.js`.
+ * @param {HTMLElement} box
+ * @param {string[]} views in the order of `EMBEDDABLE`
+ */
+function layOut(box, views) {
+  const panes = views.map((view) => `<div class="${view}"></div>`);
+  const logs = views.includes("logs") ? panes.splice(-1) : [];
+  if (views.includes("compare")) {
+    panes.unshift(section("pair", panes.splice(0, 2)));
+    // The code has no logs of the second run.
+    if (logs.length > 0) logs.push("<span></span>");
+  }
+  box.innerHTML = section("views", panes) + section("rows", logs);
+  return box.querySelectorAll("div");
+}
+
+/** @param {string} name @param {string[]} children */
+function section(name, children) {
+  return `<section class="${name}" ${children.length > 0 ? "" : "hidden"}>${children.join("")}</section>`;
 }
 
 /**

@@ -11,6 +11,7 @@ import { screenQuery, viewsIn } from "../pure/share/embed-views.js";
 import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";
+import { surroundingsOf } from "./surroundings.js";
 
 if (!location.search && window.name.startsWith("?")) history.replaceState(null, "", window.name + location.hash);
 const query = new URLSearchParams(location.search);
@@ -26,6 +27,8 @@ const poster = new Image();
 let views = viewsOr();
 let still = query.get("still") ?? "";
 let theme = query.get("theme") || (isFigure ? FIGURE_THEME : "");
+/** @type {import("./surroundings.js").StoryLayout | null} */
+let story = null;
 let isStarted = false;
 let isPressed = false;
 /** Shown instead of the poster. */
@@ -42,13 +45,20 @@ function setting(key) {
 /** @param {string} [byStory] the views that the story needs */
 function viewsOr(byStory = "") {
   const view = setting("poll") ? "executor" : setting("view");
-  return viewsIn(query.get("show") ?? (setting("table") || setting("ops") ? `${view || "cluster"} logs` : view || byStory), query.has("compare"));
+  const usual = view || (isFigure ? "" : byStory);
+  return viewsIn(query.get("show") ?? (setting("table") || setting("ops") ? `${view || "cluster"} logs` : usual), query.has("compare"));
 }
 
 /** The poster draws these two settings, so it must not guess at a value that the engine will reject. @param {string} key @param {number} max */
 function sizeError(key, max) {
   const value = setting(key);
   return !value || (/^\d+$/.test(value) && Number(value) > 0 && Number(value) <= max) ? "" : `${key} must be 1 to ${max}, not "${value}"`;
+}
+
+function leaveRoom() {
+  const [above, status] = surroundingsOf(views, query.get("controls"), story);
+  picture.className = story ? "guided-picture" : "free";
+  picture.style.cssText = `--above:${above}px;--status:${status}px`;
 }
 
 function draw() {
@@ -63,6 +73,7 @@ function draw() {
   const isUnknown = isFigure ? views[0] !== "cluster" || (!still && (tick > 0 || isOn(query, "steps"))) : !still && tick > 0;
   const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open tick ${tick}`;
   const note = !runInUrl() ? "This embed is empty" : problem || (isUnknown ? placeholder : "");
+  if (!isFigure) leaveRoom();
   drawPoster(picture, {
     views,
     still,
@@ -79,6 +90,7 @@ function draw() {
 /** @param {string | undefined} title */
 function setCaption(title) {
   caption.textContent = query.get("caption") ?? title ?? caption.textContent;
+  caption.className = (query.get("caption") ?? title) ? "below" : "";
   picture.dataset.title = title ?? "";
   document.title = caption.textContent || document.title;
   draw();
@@ -90,10 +102,10 @@ async function show() {
   const kind = setting("story") ? "story" : "challenge";
   const id = setting(kind);
   error = "";
-  // The drawing leaves room for what will surround it.
-  const surroundings = title || id || setting("text") ? "story" : "tools";
-  picture.className = isFigure ? "" : surroundings;
-  picture.classList.toggle("bare", query.get("controls") === "none");
+  story = title || id || setting("text") ? { isChallenge: /challenge=|Goal:/.test(run) } : null;
+  // This is `defaultShow` for a story that is not parsed yet.
+  const hasLogs = /Show: *(logs|view|disk|op|auto)/.test(run) && !/If chosen:/.test(run);
+  views = viewsOr(hasLogs ? "cluster logs" : "");
   const changes = query.get("settings");
   leave.href = FRONT_PAGE;
   leave.hash = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
@@ -105,25 +117,28 @@ async function show() {
   // A story given as Markdown has no link until the engine has parsed it.
   leave.hidden = Boolean(title) || isEmbedsOnly;
   setCaption(title);
-  if (still || title || !id || isEmbedsOnly) return;
+  if ((still && isFigure) || title || !id || isEmbedsOnly) return;
   // `tools/stills.mjs` writes these variants.
   const variant = /messages|executor/.test(`${views}`) ? ".lanes" : "";
   const name = id.toLowerCase();
   try {
     const file = await (await fetch(`assets/${STILLS.posters}/${kind === "story" ? name + variant : "challenges"}.json`)).json();
+    if (run !== runInUrl()) return;
     const known = kind === "story" ? file : file[name];
     if (!known?.title) throw new SyntaxError();
     if (known.still) {
       const table = /disk|logs|view/.exec(setting("table"));
-      views = viewsOr(known.show);
+      story = known;
+      // A code from Share has only the views that came with it.
+      if (!still) views = viewsOr(known.show);
       const others = views.map((view) => known.views[view === "logs" && table ? `logs-${table}` : view] ?? "");
-      if (!Number(setting("at"))) still = known.still + others.join("");
+      if (!Number(setting("at"))) still ||= known.still + others.join("");
     }
     setCaption(known.title);
   } catch (cause) {
     await globalThis.recoverFromRedeploy?.();
     // The host sent an error page. After a network error, keep the default poster of an idle cluster.
-    if (cause instanceof SyntaxError) error = `Could not find the ${kind} "${id}"`;
+    if (cause instanceof SyntaxError && !still) error = `Could not find the ${kind} "${id}"`;
     draw();
   }
 }

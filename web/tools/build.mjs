@@ -17,7 +17,7 @@ import { valueIn } from "../pure/link.js";
 import { tableCues } from "../pure/table/choice.js";
 import { ASSETS, bundleOne, readSource, writeAsset, writePage } from "./site/assets.mjs";
 import { excerptsOf, sourceLines } from "./site/excerpts.mjs";
-import { bundlePosterScript } from "./site/poster-script.mjs";
+import { bundlePosterScript, posterStyles } from "./site/poster-script.mjs";
 import { bundleApp, bundleEmbed } from "./bundle.mjs";
 import { articleStories, writeArticles } from "./figures/article.mjs";
 import { withFirstPaint } from "./first-paint.mjs";
@@ -84,7 +84,7 @@ const style = await writeAsset(folder, "style.css", await readSource("style.css"
 const boot = await script("boot.js", "browser/boot.js", { define: constants({ ENGINE }) });
 // The poster's style is inlined, to save an unpressed embed a request.
 const posterConstants = constants({
-  POSTER_CSS: await bundleOne("embed/embed.css"),
+  POSTER_CSS: await posterStyles(),
   "STILLS.posters": STILLS.posters,
   EMBED_FILES: { app: embed.main, style },
 });

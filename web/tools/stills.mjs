@@ -7,9 +7,11 @@ import { comparisonOf } from "../pure/comparison.js";
 import { PICTURES, painterOf, readPicture, recentScene } from "../pure/share/pictures.js";
 import { pictureCoder, posterCode, SKETCH_LENGTH_MAX } from "../pure/share/poster-code.js";
 import { codeOf } from "../pure/share/still-code.js";
-import { AUTOMATIC, cuedTable, TABLE_MODES, tableCues } from "../pure/table/choice.js";
+import { defaultControls, defaultShow } from "../pure/share/story-embed.js";
+import { AUTOMATIC, cuedTable, TABLE_MODES } from "../pure/table/choice.js";
 import { ASSETS, hashOf, writeAsset } from "./site/assets.mjs";
 import { cached } from "./site/cache.mjs";
+import { cardHeights } from "./previews/card-height.mjs";
 import { loadEngine, playToCard, sceneOf } from "./previews/story-picture.mjs";
 import { builtInChallenges, builtInStories } from "./story-files.mjs";
 import { replayPicture, sourceOf } from "../sim/pictures.js";
@@ -75,9 +77,11 @@ async function drawStills(folder) {
     all[name] = clusterCode(run, playToCard(run, story, 2));
     run.free();
     other.free();
-    const show = tableCues(cues).length > 0 ? "cluster logs" : undefined;
+    // A story with a decision shows one picture, which its first card chooses.
+    const show = defaultShow(story) ?? (cued ? "logs" : undefined);
+    const layout = { show, controls: defaultControls(story) ?? undefined, cardHeights: cardHeights(story) };
     for (const [ending, views] of Object.entries(VARIANTS)) {
-      files[name + ending] = withViews({ title, still, tick, show }, views, sketches);
+      files[name + ending] = withViews({ title, still, tick, ...layout }, views, sketches);
     }
   }
   // A challenge has no poster of its own, but an embed checks its id and shows its title.

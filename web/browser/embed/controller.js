@@ -2,9 +2,10 @@
 
 import { LEVELS, parseView } from "../../pure/routes.js";
 import { parseFollow } from "../../pure/analysis/history.js";
-import { parseTable, tableCues } from "../../pure/table/choice.js";
+import { parseTable } from "../../pure/table/choice.js";
 import { FIGURE_THEME, isOn } from "../../pure/embed-options.js";
 import { figureViews, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
+import { defaultShow } from "../../pure/share/story-embed.js";
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
 import { speedIn } from "../../pure/speed.js";
@@ -88,9 +89,7 @@ export class EmbedController {
 
   get views() {
     if (this.isFigure) return figureViews(this.options);
-    // A story with `Show:` directives needs the logs picture. With a decision, that takes the cluster's place instead.
-    const story = branchOf(this.#app.store.state)?.telling;
-    const byStory = tableCues(story?.cues).length > 0 && !story?.alternatives?.length ? "cluster logs" : null;
+    const byStory = defaultShow(branchOf(this.#app.store.state)?.telling);
     return viewsIn(this.options.get("show") ?? byStory, this.options.has("compare"));
   }
 

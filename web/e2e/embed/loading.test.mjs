@@ -135,6 +135,63 @@ test("a figure's replicas are where its poster has them, in a column and on a ph
   await close();
 });
 
+/** A wide column, a slide and a phone. */
+const PLAYER_SIZES = ["1000x580", "720x420", "374x760"];
+const SHIFT_MAX = 8;
+
+/** The edges of each view, at each size. */
+async function viewEdges(page, embed, selector) {
+  await page.setViewportSize({ width: 1100, height: 900 });
+  const edges = [];
+  for (const size of PLAYER_SIZES) {
+    const [width, height] = size.split("x");
+    await page.evaluate(`a.width = ${width}; a.height = ${height}`);
+    await embed.locator("body").evaluate(async (_, wanted) => {
+      const isSized = () => `${innerWidth}x${innerHeight}` === wanted;
+      for (let frames = 0; frames < 3; frames += Number(isSized())) await new Promise(requestAnimationFrame);
+    }, size);
+    const views = embed.locator(selector);
+    const boxes = await views.evaluateAll((all) => all.map((view) => view.getBoundingClientRect().toJSON()));
+    for (const [index, box] of boxes.entries()) {
+      for (const edge of ["left", "top", "right", "bottom"]) {
+        edges.push({ name: `${edge} of view ${index} at ${size}`, at: box[edge] });
+      }
+    }
+  }
+  return edges;
+}
+
+for (const [attributes, count] of [
+  ['seed="7" replicas="5" show="cluster logs" caption="Five replicas"', 2],
+  ['seed="7" show="messages charts"', 2],
+  ['story="a3"', 2],
+  ['story="a49" show="cluster messages logs"', 3],
+  ['story="a3" show="logs" still="*logs.l51i5i1i5iR0"', 1],
+  ['story="a3" show="compare"', 2],
+  ['story="pull-the-plug"', 1],
+]) {
+  test(`a player's views are where its poster has them: ${attributes}`, async () => {
+    const { page, embed, close } = await host.post(`<vsr-playground id="a" ${attributes}></vsr-playground>`, CALM);
+    await embed.locator(attributes.includes("story") ? '#picture[data-title*=" "]' : "#picture[data-title]").waitFor();
+    const before = await viewEdges(page, embed, "#picture div");
+    await page.evaluate(attributes.includes("story") ? "a.step(1)" : "a.seek(1)");
+    const views = "vsr-stage, vsr-timeline, vsr-logs";
+    await embed
+      .locator(views)
+      .nth(count - 1)
+      .waitFor();
+    await embed.locator("body").evaluate(async () => {
+      while (document.fonts.size === 0) await new Promise(requestAnimationFrame);
+    });
+    const live = await viewEdges(page, embed, views);
+    assert.equal(before.length, live.length);
+    const moves = before.map(({ name, at }, index) => ({ name, by: live[index].at - at }));
+    const jumps = moves.filter(({ by }) => Math.abs(by) > SHIFT_MAX);
+    assert.deepEqual(jumps, [], `adjust embed/surroundings.js or card-height.mjs: ${JSON.stringify(jumps)}`);
+    await close();
+  });
+}
+
 test("a poster stays until its figure's code has loaded and its job has ended", async () => {
   const { page, embed, close } = await host.post("", CALM);
   for (const [attributes, file, words] of [

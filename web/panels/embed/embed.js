@@ -25,7 +25,7 @@ import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options
 import { VIEWS } from "../../pure/share/embed-views.js";
 import { pictureText } from "../../pure/share/picture.js";
 import { clusterOf } from "../../pure/share/still.js";
-import { isWalkthrough } from "../../pure/story/outcomes.js";
+import { defaultControls } from "../../pure/share/story-embed.js";
 import { branchOf, openCard, showsCardPicture, showsTable } from "../../state/store.js";
 import { guidedScreen, guidedStyles, hasDecision, scrubber } from "../guided/screen.js";
 import "../details/details.js";
@@ -104,9 +104,7 @@ export class Embed extends Panel {
     const views = this.#views();
     if (controller.isFigure) return this.#figure(controller);
     const isFree = isFreeRun(state.story.caption, state.run.beside !== null);
-    // A walkthrough's text tells the reader to use the tools.
-    const storyTools = branchOf(state)?.telling?.questions.some(isWalkthrough) ? "crash partition clog heal" : null;
-    const controls = controlsIn(options.get("controls") ?? storyTools, isFree);
+    const controls = controlsIn(options.get("controls") ?? defaultControls(branchOf(state)?.telling), isFree);
     // Offer the fault tools only with the cluster view, where their targets are picked.
     const hasCluster = controller.views.includes("cluster");
     const unknown = state.run.frame ? unknownControls(controls, state.run.frame) : [];

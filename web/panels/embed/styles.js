@@ -1,7 +1,7 @@
 /** The styles of the embed layout. If the frame is too short, the views shrink first; then the content scrolls. */
 
 import { css } from "lit";
-import { logsHeight, logsMinHeight } from "../controls/sizes.js";
+import { viewLayout } from "./view-layout.js";
 
 export const embedStyles = css`
   :host {
@@ -13,30 +13,12 @@ export const embedStyles = css`
   :host > * {
     flex: none;
   }
-  .views,
-  .rows {
-    display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(min(280px, 100%), 1fr));
-  }
-  .views {
-    flex: 1 1 210px;
-    grid-auto-rows: minmax(140px, 1fr);
-    gap: 1px;
-  }
-  .rows {
-    flex: 0 1 ${logsHeight};
-    grid-auto-rows: minmax(0, 1fr);
-    min-height: ${logsMinHeight};
-  }
+  ${viewLayout}
   vsr-logs {
     overflow: hidden auto;
   }
   .views > * {
     contain: size;
-  }
-  .views[hidden] ~ .rows {
-    flex-grow: 1;
-    max-height: none;
   }
   .tools {
     display: flex;
@@ -80,11 +62,6 @@ export const embedStyles = css`
     flex: 1 1 0;
     grid-template-rows: none;
     min-height: auto;
-  }
-  .guided-picture > .rows {
-    flex: 1 1 0;
-    max-height: ${logsHeight};
-    contain: size;
   }
   /* A story leaves its view little height, so a history also stands beside the logs picture. */
   @media (width >= 660px) {

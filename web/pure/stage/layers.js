@@ -32,6 +32,7 @@ import { at, tag } from "./svg.js";
  * @property {(id: number) => string} [log] draws a replica's entries, in place of the usual ones
  * @property {(id: number) => string} [client] likewise
  * @property {string} [clogs]
+ * @property {string} [hints] on the empty sides of a partition
  * @property {string} [stem] from the decision to its replica
  * @property {ShownDecision | null} [decision]
  * @typedef {(scene: Scene & { taken: Box[], lines: string }) => Notes} Annotate adds what it covers to `taken`
@@ -72,7 +73,7 @@ export function stack({ still, layout, colours, memo }, annotate) {
   const drawEntries = (/** @type {number} */ id, /** @type {import("./layout.js").LogSize} */ size) =>
     subject ? drawTiles(still, subject, id, columns, colours) : drawLog(still, id, columns, size, colours);
   const under = [
-    drawRegions(still, layout, colours) + drawEmptySides(layout, colours),
+    drawRegions(still, layout, colours) + (notes.hints ?? ""),
     quorums.bands,
     notes.clogs ?? "",
     links.lines,
@@ -127,7 +128,8 @@ export function fullNotes({ still, layout, colours, memo, taken, lines }) {
   });
   const standings = replicas.map(({ standing }, id) => (log && standing ? drawStanding(standing, layout, log, `${id}`, colours) : ""));
   const clogs = drawIdleClogs(still.idleClogs?.filter((ends) => !ends.some(isClient)) ?? [], layout);
-  return { over: standings.join("") + body + drawSprites(truncations, colours), clogs, stem, decision };
+  const hints = drawEmptySides(layout, colours);
+  return { over: standings.join("") + body + drawSprites(truncations, colours), clogs, hints, stem, decision };
 }
 
 /** A truncation keeps its words when its pill gives way to a plain label. @param {import("../share/still.js").Still} still */

@@ -15,8 +15,8 @@ const NO_MENTIONS = { nodes: [], ops: [], kinds: [] };
 /** Of a longer range, only the ends count. */
 const RANGE_MAX = 8;
 const OP_RANGE = "\\d+(?:(?:–|-| to | through )\\d+)?";
-/** `op 3`, or `ops 2, 5–6 and 9`. */
-const OPS = /* @__PURE__ */ new RegExp(`\\bop (\\d+)|\\bops (${OP_RANGE}(?:(?:,| and| or|, and) ${OP_RANGE})*)`, "gi");
+/** `op 3`, or `ops 2, 5–6 and 9`. As a constant, it would stay in the poster's script. */
+const opsPattern = () => new RegExp(`\\bop (\\d+)|\\bops (${OP_RANGE}(?:(?:,| and| or|, and) ${OP_RANGE})*)`, "gi");
 
 /** Everyday words for messages. @type {Record<string, string>} */
 const KIND_WORDS = {
@@ -38,7 +38,7 @@ export function mentionsIn(sentence, { replicas }) {
   // A user's message is not part of the sentence, even if it reads "R1".
   const words = sentence.replace(/“.*?”/g, "“”");
   const nodes = [...words.matchAll(/\b([RC])(\d)\b/g)].map(([, letter, id]) => (letter === "C" ? `c${id}` : id));
-  const numbered = [...words.matchAll(OPS)].flatMap(([, one, list]) => (one ?? list).match(new RegExp(OP_RANGE, "g"))?.flatMap(opsInRange) ?? []);
+  const numbered = [...words.matchAll(opsPattern())].flatMap(([, one, list]) => (one ?? list).match(new RegExp(OP_RANGE, "g"))?.flatMap(opsInRange) ?? []);
   const requests = [...words.matchAll(/\bC(\d)(?:['’]s)? (?:request )?#(\d+)/g)].map(([, client, request]) => `${client} ${request}`);
   const hasNames = requests.length > 0 || words !== sentence;
   const named = (hasNames ? replicas : [])
