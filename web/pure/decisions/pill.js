@@ -24,10 +24,7 @@ const WIDTH_MIN = 160;
 /** The distances from the replica's rim that are tried, in pixels. */
 const GAPS = [8, 14, 22, 32, 44, 58, 76, 100, 130, 170, 220];
 /** In radians, from the upper right outwards. */
-const ANGLES = /* @__PURE__ */ Array.from(
-  { length: 32 },
-  (_, index) => ((-1) ** index * Math.ceil(index / 2) - 4) * (Math.PI / 16),
-);
+const ANGLES = /* @__PURE__ */ Array.from({ length: 32 }, (_, index) => ((-1) ** index * Math.ceil(index / 2) - 4) * (Math.PI / 16));
 /** What each flaw of a place is worth, in pixels of distance. */
 const COSTS = { onLink: 40, nearOther: 50, beyondWall: 120, smallerShape: 18, thirdLine: 80 };
 
