@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { soakTest, test } from "../soak.mjs";
-import { BUILT_CLI, NEEDS_SHELL, openShell, ROOT } from "./shell.mjs";
+import { sized, soakTest, test } from "../soak.mjs";
+import { builtCli, NEEDS_SHELL, openShell, ROOT } from "./shell.mjs";
 
-const CLI = process.env.WORKLOAD_FUZZ ?? BUILT_CLI;
+const CLI = process.env.WORKLOAD_FUZZ ?? builtCli(sized("ci", "release"));
 const EXAMPLES = join(ROOT, "cli/examples");
 
 /** @param {string} path */
@@ -41,7 +41,7 @@ test("slurm.sh gives each task its own seeds, resumes, and leaves files that mer
   assert.deepEqual(seedsIn("all.jsonl"), [1, 2, 3]);
 });
 
-// It needs jq.
+// `cargo xtask test hosting` puts jq on PATH.
 soakTest("knossos.sh turns one client's history into a register that reads its last write", NEEDS_SHELL, (context) => {
   const { folder, run } = openShell(context, CLI);
   outputOf(run("workload-fuzz trace 'v=1&load=1&at=5000' --format history --output history.jsonl"));

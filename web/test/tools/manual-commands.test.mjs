@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { soakTest } from "../soak.mjs";
-import { BUILT_CLI, NEEDS_SHELL, openShell, ROOT } from "./shell.mjs";
+import { builtCli, NEEDS_SHELL, openShell, ROOT } from "./shell.mjs";
 
-const CLI = process.env.WORKLOAD_FUZZ ?? BUILT_CLI;
+const CLI = process.env.WORKLOAD_FUZZ ?? builtCli("ci");
 /** The CLI's own tests follow these pages. */
 const TESTED_ELSEWHERE = ["search.md", "tutorial.md"];
 /** These run for minutes, or until they are interrupted. */

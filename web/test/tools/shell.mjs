@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
-export const BUILT_CLI = resolve(ROOT, process.env.CARGO_TARGET_DIR ?? "target", "ci/workload-fuzz");
+export const builtCli = (profile) => resolve(ROOT, process.env.CARGO_TARGET_DIR ?? "target", profile, "workload-fuzz");
 export const NEEDS_SHELL = { skip: process.platform === "win32" && "Windows has no sh" };
 
 /** @param {import("node:test").TestContext} context @param {string} cli the path of `workload-fuzz` */

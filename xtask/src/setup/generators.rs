@@ -1,5 +1,5 @@
-//! Installs the site generators whose embed recipes are tested, unless npm or pip has them, and
-//! the web server that the site is tested on.
+//! Installs the site generators whose embed recipes are tested, unless npm or pip has them,
+//! the web server that the site is tested on, and jq for the example scripts.
 
 use super::conda;
 use super::tool::Tool;
@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 const HUGO_VERSION: &str = "0.162.1";
+const JQ_VERSION: &str = "1.8.2";
 const NGINX_VERSION: &str = "1.31.1";
 const MDBOOK: Tool<'static> = Tool {
     package: "mdbook",
@@ -21,8 +22,10 @@ const MDBOOK: Tool<'static> = Tool {
 pub(super) fn install(project: &Project) -> Vec<PathBuf> {
     let is_missing = |program: &str| stdout_of(Command::new(program).arg("--help")).is_none();
     let mut folders = Vec::new();
-    if is_missing("hugo") {
-        folders.extend(conda::install(project, "hugo", HUGO_VERSION));
+    for (program, version) in [("hugo", HUGO_VERSION), ("jq", JQ_VERSION)] {
+        if is_missing(program) {
+            folders.extend(conda::install(project, program, version));
+        }
     }
     // nginx has no `--help`.
     let runs = |nginx: &Path| stdout_of(Command::new(nginx).arg("-v")).is_some();

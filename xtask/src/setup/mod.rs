@@ -33,7 +33,7 @@ pub(crate) struct Needs {
     pub(crate) browser: bool,
     /// Firefox and WebKit.
     pub(crate) other_browsers: bool,
-    /// Trunk, Hugo and mdBook: to test `Trunk.toml` and the embed recipes.
+    /// Trunk, Hugo, mdBook, nginx and jq: to test `Trunk.toml` and the manual's recipes.
     pub(crate) site_tools: bool,
 }
 

@@ -42,7 +42,7 @@ const JOURNEYS: [&str; 5] = [
 ];
 
 /// The files that need earlier epochs or third-party tools.
-const HOSTING: [&str; 7] = [
+const HOSTING: [&str; 8] = [
     "web/e2e/site/hosts.test.mjs",
     "web/e2e/embed/package.test.mjs",
     "web/e2e/site/release.test.mjs",
@@ -50,6 +50,7 @@ const HOSTING: [&str; 7] = [
     "web/e2e/site/epochs.test.mjs",
     "web/e2e/embed/epochs.test.mjs",
     "web/test/museum.test.mjs",
+    "web/test/tools/example-scripts.test.mjs",
 ];
 
 /// The environment variable that `web/test/soak.mjs` reads.
