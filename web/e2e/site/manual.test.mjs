@@ -46,6 +46,8 @@ test("every docs page is in the manual, and no link is dead", async () => {
     urls.push(...[...html.matchAll(/ (?:href|src)="([^"]+)"/g)].map(([, url]) => new URL(url, page).href));
   }
   assert.ok(urls.length > 500);
+  const dotfile = urls.find((url) => url.startsWith(`${base}docs/.`));
+  assert.equal(dotfile, undefined, "some hosts do not serve dotfiles");
   assert.deepEqual(await deadLinks(urls.filter((url) => url.startsWith(site.url))), []);
 });
 

@@ -68,8 +68,8 @@ function publish(path, pages, folder) {
   const moved = MOVED[path.replace(/^docs\/(.+)\.md$/, "$1.html")];
   if (moved) return moved.split("#")[0];
   if (path.startsWith("web/article/")) return `../${posix.basename(path)}`;
-  // Browsers display source code only if it is served as text.
-  const name = path.replaceAll("/", "-") + (/\.(png|gif)$/.test(path) ? "" : ".txt");
+  // Browsers display source code only if it is served as text, and some hosts do not serve dotfiles.
+  const name = path.replace(/^\./, "").replaceAll("/", "-") + (/\.(png|gif)$/.test(path) ? "" : ".txt");
   copyFileSync(join(root, path), join(folder, name));
   return name;
 }
