@@ -5,12 +5,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BUGS } from "../pure/bugs/ladder.js";
 
-/**
- * @param {Record<string, string | undefined>} env
- * @param {string} root the checkout
- * @returns {string | null} a URL to which a file's path is appended, or null if paths are to be shown as text
- */
-export function sourceUrl(env, root) {
+/** @param {Record<string, string | undefined>} env @returns {string | null} the repository's front page, if it is known */
+export function repositoryUrl(env) {
   const github = env.GITHUB_SERVER_URL && env.GITHUB_REPOSITORY ? `${env.GITHUB_SERVER_URL}/${env.GITHUB_REPOSITORY}` : "";
   const given = env.VSR_REPOSITORY_URL?.trim() || github;
   if (given === "") return null;
@@ -22,14 +18,25 @@ export function sourceUrl(env, root) {
     .replace(/^[^/:@]+@([^/:]+)[:/]\/?/, "https://$1/");
   const url = /^https?:\/\//i.test(web) && URL.canParse(web) ? new URL(web) : null;
   if (!url) throw new Error("VSR_REPOSITORY_URL must be a repository's URL, such as https://github.com/OWNER/NAME");
+  // The origin leaves out any user name and password.
+  return url.origin + url.pathname.replace(/(\.git)?\/*$/, "");
+}
+
+/**
+ * @param {Record<string, string | undefined>} env
+ * @param {string} root the checkout
+ * @returns {string | null} a URL to which a file's path is appended, or null if paths are to be shown as text
+ */
+export function sourceUrl(env, root) {
+  const repository = repositoryUrl(env);
+  if (!repository) return null;
   const git = (/** @type {string[]} */ ...words) => spawnSync("git", words, { cwd: root, encoding: "utf8" });
   const head = git("rev-parse", "HEAD");
   if (head.status !== 0 || git("diff", "--quiet", "HEAD", "--", "engine/src").status !== 0) {
     console.warn("Source links are left out: engine/src does not match a git commit.");
     return null;
   }
-  // The origin leaves out any user name and password.
-  return `${url.origin}${url.pathname.replace(/(\.git)?\/*$/, "")}/blob/${head.stdout.trim()}/`;
+  return `${repository}/blob/${head.stdout.trim()}/`;
 }
 
 /** @param {string} root the checkout @returns {Record<string, { path: string, line: number }>} the line that each planted bug changes */

@@ -2,11 +2,12 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { sourceUrl } from "../../tools/source-url.mjs";
+import { writeManual } from "../../tools/manual/build.mjs";
+import { repositoryUrl, sourceUrl } from "../../tools/source-url.mjs";
 
 test("the source URL comes from the setting or the GitHub workflow", (context) => {
   const root = mkdtempSync(join(tmpdir(), "source-url-"));
@@ -42,4 +43,12 @@ test("the source URL comes from the setting or the GitHub workflow", (context) =
   const warn = context.mock.method(console, "warn", () => {});
   assert.equal(sourceUrl(workflow, root), null);
   assert.equal(warn.mock.callCount(), 1);
+});
+
+test("the manual links to the repository, without its credentials", async (context) => {
+  const site = mkdtempSync(join(tmpdir(), "source-url-"));
+  context.after(() => rmSync(site, { recursive: true }));
+  await writeManual(site, repositoryUrl({ VSR_REPOSITORY_URL: "https://me:secret@example.org/c/d.git" }));
+  const page = readFileSync(join(site, "docs/hosting.html"), "utf8");
+  assert.ok(page.includes('<a href="https://example.org/c/d">Source repository</a>'));
 });

@@ -5,6 +5,7 @@ import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { MOVED } from "../../manual/moved.js";
 import { ASSETS, bundleOne, writeAsset, writePage } from "../site/assets.mjs";
+import { repositoryUrl } from "../source-url.mjs";
 import { escapeHtml, renderMarkdown } from "./markdown.mjs";
 
 /** @typedef {{ group: string, label: string, description: string, path: string, url: string }} Page */
@@ -12,12 +13,13 @@ import { escapeHtml, renderMarkdown } from "./markdown.mjs";
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const read = (/** @type {string} */ path) => readFileSync(join(root, path), "utf8");
 
-/** @param {string} site the site's folder */
-export async function writeManual(site) {
+/** @param {string} site the site's folder @param {string | null} repository its URL */
+export async function writeManual(site, repository = repositoryUrl(process.env)) {
   const folder = join(site, "docs");
   mkdirSync(folder, { recursive: true });
   const pages = listPages();
   const template = read("web/manual/page.html");
+  const source = repository ? `<ul><li><a href="${escapeHtml(repository)}">Source repository</a></li></ul>` : "";
   /** The HTML of each page, by file name. @type {Record<string, string>} */
   const files = {};
   const index = pages.flatMap((page) => {
@@ -26,7 +28,7 @@ export async function writeManual(site) {
     const parts = {
       title: escapeHtml(page.label),
       description: escapeHtml(page.description),
-      navigation: navigation(pages, page, sections),
+      navigation: navigation(pages, page, sections) + source,
       content: html,
     };
     files[page.url] = template.replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]);
