@@ -118,7 +118,7 @@ test("a URL names the bug and its seeds, the search stops, and any seed opens", 
 test("a search ends by itself, and any other rule can be planted", async () => {
   const person = await Person.calm(site);
   await person.open("", "?bug=early-reply&first=1");
-  await person.page.getByText(/That was \d+ minutes in/).waitFor(SLOW);
+  await person.page.getByText(/Simulated \d+ minutes in/).waitFor(SLOW);
   await title(person, /^\d+ of 1.000 clusters/);
   await field(person).click({ position: { x: 300, y: 100 } });
   await person.page.getByText(/^Seed [1-9]\d\d$/).waitFor();

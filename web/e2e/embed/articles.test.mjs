@@ -22,6 +22,7 @@ const ALL_COMMITTED = "R0: hi, committed; R1: hi, committed; R2: hi, committed";
 const answer = (name) => (page, id) => frameOf(page, `#${id}`).getByRole("button", { name }).click();
 const slide = (key) => (page, id) => page.locator(`#${id} ~ label input`).press(key);
 const nextStep = (page, id) => frameOf(page, `#${id}`).getByRole("slider").press("ArrowRight");
+const firstSeed = (page, id) => frameOf(page, `#${id}`).getByRole("slider").press("Home");
 
 /** By figure: words of the prose or of a step's sentence, what must be drawn there, and the control that leads there. */
 const CLAIMS = {
@@ -31,17 +32,17 @@ const CLAIMS = {
       ["All three have “hi”", ALL_COMMITTED],
     ],
     one: [
-      ["C0 sends “hi”", "all: request “hi”, op 2, tea, op 3, empty, !hi"],
-      ["only in memory", "all: op 3, hi, in memory, no reply yet"],
-      ["commit “hi” and reply", "all: hi, committed, !in memory|on disk, reply.*, no reply yet"],
-      ["C0 has its ack", `C0: ${ACKED}`],
-      ["The log is on its disk", "R0: crashed, hi, on disk"],
+      ["C0 sends “hi”", "all: request “hi”, op 2, op 3, empty, !hi"],
+      ["only in memory", "all: op 2, hi, in memory, no reply yet"],
+      ["reaches the disk", "all: hi, on disk, committed, !in memory, reply.*, no reply yet"],
+      ["C0 has its ack", `C0: ${ACKED}; R0: on disk, committed`],
+      ["“hi” is still on its disk", "R0: crashed, hi, on disk"],
     ],
     copies: [
       ["a copy of “hi” to R1 and to R2", "painted: hi; all: filter|drops Prepares?; R1: no “hi”; R2: no “hi”"],
       ["R0 and R2 have theirs in memory", "R0: in memory; R2: in memory; R1: no “hi”"],
       ["R0 counts its own ack", "R0: on disk; R2: on disk; painted: ack; all: 1 of 2 acks"],
-      ["so R0 commits “hi”", "R0: committed; all: stored “hi”; C0: .*pending"],
+      ["so R0 commits it", "R0: committed; all: stored “hi”; C0: .*pending"],
       ["although R1 never got “hi”", `C0: ${ACKED}; R1: no “hi”`],
     ],
     overlap: [
@@ -54,9 +55,9 @@ const CLAIMS = {
     ],
     split: [
       ["cuts R0 off", "all: no quorum, has quorum; R0: primary.*"],
-      ["cannot commit them alone", "R0: pear, lime; all: !committed, has 1. needs 2 to commit"],
+      ["a commit takes 2 replicas", "R0: pear, lime; all: !committed, has 1. needs 2 to commit"],
       ["R0 still acts as primary", "R0: stale primary.*; R1: primary.*, view 1|primary v1"],
-      ["R1 commits it as op 7", `R0: pear, !plum; R2: plum; all: committed; C2: ${ACKED}; C0: retrying.*`],
+      ["R1 commits “plum” as op 7", `R0: pear, !plum; R2: plum; all: committed; C2: ${ACKED}; C0: retrying.*`],
     ],
     choose: [
       ["Which do you keep?", "R2: you, plum; R0: pear, lime; R1: crashed; all: log report.*"],
@@ -66,7 +67,7 @@ const CLAIMS = {
       ["“plum” is gone", "C2: “plum” missing"],
     ],
     cost: [
-      ["The outage lasts as long as the timeout", "all: .*3\\.\\d s; R0: crashed; R1: .*view 1"],
+      ["The outage lasts as long as the timeout", "all: .*3\\.\\d s, !.*registration.*, !down; R0: crashed; R1: .*view 1"],
       ["another timeout", "all: .*1\\.\\d s; R0: crashed", slide("Home")],
       ["another timeout", "all: .*6\\.\\d s; R0: crashed", slide("End")],
     ],
@@ -88,14 +89,14 @@ const CLAIMS = {
       ["A slower network gives fewer replies", "all: 51 writes .*, outages?; R0: crashed; R1: crashed", slide("End")],
     ],
     order: [
-      ["Two of R0’s tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, !running"],
-      ["The append finishes", "all: running, finishes, ready, !fails", answer("Poll the append")],
+      ["Two tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, !running"],
+      ["The append finishes", "all: finished, in poll 2, .*commits op 3, !fails", answer("Poll the append")],
       ["R0 halts", "all: fails, R0 halts, dropped", answer("Poll the pump")],
     ],
     await: [
       ["awaits the write", "all: stores “hi”, awaits write"],
       ["awaits its fsync", "all: awaits fsync"],
-      ["Both its tasks are dropped", "all: dropped, was awaiting fsync, !asleep"],
+      ["Both its tasks are dropped", "all: dropped, R0 is down, was awaiting fsync, !asleep"],
     ],
     wakeup: [
       ["Pump 0 is asleep", "all: R0 pump 0, R0 pump 1, Request, asleep, ready"],
@@ -104,10 +105,11 @@ const CLAIMS = {
       ["does not wake pump 0", "all: running, asleep, !ready"],
       ["the run fails in tick 83", "all: stuck in inbox, asleep, !ready"],
     ],
-    search: [["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."]],
+    search: [["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."], ["In seed 17, the first square", "all: op 5 acknowledged. then lost; R0: .*cut off.*", firstSeed]],
     iggy: [
       ["have executed none", "R0: you, lime, missing, 0( executed)?; R1: fig, 6( executed)?"],
-      ["you execute all six", "R0: kiwi, fig, 6( executed)?", answer("missing")],
+      ["You fetch ops 5 and 6", "all: .*5–6.*; R0: missing, fig, 0( executed)?", answer("missing")],
+      ["you execute all six", "R0: kiwi, fig, 6( executed)?"],
       ["You fetch ops 1 to 4", "all: .*sent once; R0: .* op 1, missing, header, 0( executed)?", answer("unexecuted")],
       ["ask for ops 1 to 4 again", "all: .*sent 6 times.*; R0: .* op 1, never sent, 0( executed)?"],
     ],
@@ -194,6 +196,9 @@ test("the reader crashes the first figure's servers by touch, and it is as they 
     await crash.tap();
     await figure.getByText(outcome).waitFor({ timeout: 60_000 });
   }
+  await replica(figure, 0).tap();
+  await figure.getByRole("button", { name: /^Restart/ }).tap();
+  await figure.getByText("is the primary, and “hi” is safe").waitFor({ timeout: 60_000 });
   const frame = await show(page, "crash");
   await show(page, "split");
   assert.ok(await frame.evaluate((it) => it.isConnected));
@@ -214,7 +219,7 @@ test("a playing figure waits at its decision, and the keyboard plays one answer 
   await figure.getByRole("button", { name: "Poll the pump", pressed: true }).and(figure.locator(":focus")).waitFor();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Space");
-  await check(page, "order", "all: finishes, !R0 halts");
+  await check(page, "order", "all: in poll 2, !R0 halts");
   assert.ok(!requests.some((url) => url.includes("story-wasm")));
   await close();
 });

@@ -37,7 +37,9 @@ export function drawnWords() {
   for (const word of names.length > 0 ? words : []) {
     const above = names.filter(({ box }) => box.top < word.box.bottom);
     const candidates = isTasks && above.length > 0 ? above : names;
-    const name = candidates.reduce((best, each) => (distance(each, word) < distance(best, word) ? each : best)).text.slice(-2);
+    // This label follows its struck-out tiles, and may reach towards another replica.
+    const anchor = word.text === "truncated" ? words[words.indexOf(word) - 1] : word;
+    const name = candidates.reduce((best, each) => (distance(each, anchor) < distance(best, anchor) ? each : best)).text.slice(-2);
     found[name] = [...(found[name] ?? []), word.text];
   }
   return found;

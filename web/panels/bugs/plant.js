@@ -159,7 +159,7 @@ function explanation({ seeds, done, found, elapsed, failedBefore = [], isAll, is
   if (found.length === 0 && failedBefore.length > 0) return `These are the same seeds, including the ${failedBefore.length} that failed with the bug.`;
   if (isAll) return `${square} Finished.`;
   const ticks = found.reduce((sum, { tick }) => sum + tick, (done - found.length) * TICKS);
-  return `${square} That was ${counted(Math.round((ticks * TICK_MS) / 60_000), "minute")} in ${elapsed.toFixed(1)}\u00a0s.`;
+  return `${square} Simulated ${counted(Math.round((ticks * TICK_MS) / 60_000), "minute")} in ${elapsed.toFixed(1)}\u00a0s.`;
 }
 
 /** @param {Mutation} mutation @param {boolean} isFixed */

@@ -53,8 +53,9 @@ export class FigureView extends Panel {
     const range = polled ? { from: polled, to: polled } : figure.range;
     const scene = { tick: polled ?? state.run.shown.tick, range, choice: tableChoice(state), focus: focusOf(shownCue(state)) };
     const paint = this.#reader.painter(app, view, scene) ?? this.#reader.latest;
-    const { hidesNames, countsTicks } = figure;
-    const draw = (/** @type {Form} */ form) => paint?.({ ...form, colours, hidesNames, countsTicks }) ?? "";
+    const { hidesNames, hidesSessions, countsTicks } = figure;
+    const look = { colours, hidesNames, hidesSessions, countsTicks };
+    const draw = (/** @type {Form} */ form) => paint?.({ ...form, ...look }) ?? "";
     return html`<vsr-picture aria-busy=${!paint && this.#reader.isReading} .draw=${draw}></vsr-picture>`;
   }
 }

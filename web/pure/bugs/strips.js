@@ -12,7 +12,9 @@ import { label } from "../strip/marks.js";
  */
 
 /** Right of the axis, for the violation's mark. */
-const MARGIN = 12;
+const MARGIN = 19;
+/** The mark stands after the end of its lane, so that it does not cover a new primary. */
+const MARK_OFFSET = 9;
 const NOTES_HEIGHT = 16;
 const NOTE_SIZE = 12.5;
 
@@ -35,15 +37,16 @@ export function drawRun({ strip, violator }, { width, lane, until, hasKey, colou
   const drawing = drawOverview({ runs: [run], range: { from: 0, to: until } }, { width: width - MARGIN, height, colours, hasKey });
   const x = (/** @type {number} */ tick) => drawing.xOf({ tick, step: 0 });
   const laneCentre = (/** @type {number} */ id) => (id + 1.5) * lane;
+  const end = x(strip.now) + MARK_OFFSET;
   let { markup } = drawing;
   if (violator !== null) {
     const mark = tag("circle", { r: 8, fill: colours.bad, stroke: colours.sheet, "stroke-width": 1.5 }) + text(0, "!", 12, colours.on, BOLD);
-    markup += at({ x: x(strip.now), y: laneCentre(violator) }, mark);
+    markup += at({ x: end, y: laneCentre(violator) }, mark);
   }
   if (replay && violator !== null) {
     const { op, acknowledged, executed } = replay.write;
     const isAcknowledged = acknowledged !== null && acknowledged <= strip.now;
-    const [start, end] = [x((isAcknowledged ? acknowledged : executed) ?? 0), x(strip.now)];
+    const start = x((isAcknowledged ? acknowledged : executed) ?? 0);
     const words = `op ${op} ${isAcknowledged ? "acknowledged" : "executed"}, then ${replay.outcome}`;
     const room = textWidth(words, NOTE_SIZE) * 0.92;
     const left = Math.max(0, Math.min((start + end - room) / 2, width - room));

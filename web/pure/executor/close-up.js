@@ -118,7 +118,8 @@ function statusOf(task, past, running) {
   if (end && isCrash) {
     const halt = `R${task.replica} halts`;
     if (end === polled && violationOf(end)) return { state: "failed", word: "fails", notes: [halt] };
-    return { state: "dropped", word: "dropped", notes: awaited ? [`was awaiting ${task.waits_for}`, "mid-await"] : [] };
+    const notes = awaited ? [`was awaiting ${task.waits_for}`, "mid-await"] : [`R${task.replica} is down`];
+    return { state: "dropped", word: "dropped", notes };
   }
   if (polled === running) {
     return { state: "running", word: "running", notes: awaited ? [`then ${awaited}`, awaited] : workOf(polled) };

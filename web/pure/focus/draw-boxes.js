@@ -13,6 +13,8 @@ import { at, BOLD, fitted, line, tag, textWidth } from "../stage/svg.js";
 
 /** A lower tile has its op and its word on one line. */
 const THREE_LINES = 40;
+/** The same for a tile with two states. */
+const FOUR_LINES = 50;
 /** A narrower tile has room for one short word in each line. */
 const WHOLE_WORDS = 42;
 /** Half the size of a client that plays no part. */
@@ -21,7 +23,8 @@ const NAME_ONLY = { x: 36, y: 14 };
 /** @param {Tile} tile @param {Size} size @param {Palette} colours @param {boolean} isDown whether its replica is */
 export function drawTile(tile, size, colours, isDown) {
   const { cell, op } = tile;
-  const words = (/** @type {string} */ face) => tileText(tile, size, face);
+  const write = tile.done && size.height >= THREE_LINES ? twoStateText : tileText;
+  const words = (/** @type {string} */ face) => write(tile, size, face);
   if (cell.state === "truncated") return drawStruck(tile, size, colours, words);
   if (!cell.isDamaged) return drawEntry(cell, size, colours, { op, isDown, words });
   const hazard = { ...colours, sheet: FAULT.fill, ink: FAULT.ink };
@@ -29,7 +32,7 @@ export function drawTile(tile, size, colours, isDown) {
 }
 
 /** @param {Tile} tile @param {Size} size @param {string} face */
-function tileText({ op, word, status, cell, hasCheck }, { width, height }, face) {
+function tileText({ op, word, status, cell }, { width, height }, face) {
   const small = Math.max(10, height * 0.215);
   const large = Math.max(12, height * 0.34);
   const room = width - 6;
@@ -47,9 +50,22 @@ function tileText({ op, word, status, cell, hasCheck }, { width, height }, face)
     fitted(hasHeading && !status ? height * 0.1 : nameY, name, word ? large : small + 2, room, face, weight),
     status && fitted(height * (hasHeading ? 0.3 : 0.22), isNarrow ? brief : status, small, room, face),
     cell.state === "truncated" && line(`M${-reach} ${round(nameY + 1)}H${reach}`, face, 1.4),
-    isTall && hasCheck && at({ x: width / 2 - 7, y: 8 - height / 2 }, line("M-3 0l2 2.4 3.6-4.8", face, 1.5)),
   ];
   return parts.filter(Boolean).join("");
+}
+
+/** Where an entry is stored, and that it is committed. @param {Tile} tile @param {Size} size @param {string} face */
+function twoStateText({ op, word, status, done = "" }, { width, height }, face) {
+  const short = word ? `${op}: ${word}` : `op ${op}`;
+  const names = word && height >= FOUR_LINES ? [`op ${op}`, word] : [short];
+  const lines = [...names, status, done];
+  const pitch = (height - 5) / lines.length;
+  const texts = lines.map((words, row) => {
+    const isName = row === names.length - 1;
+    const size = Math.max(10, height * 0.19) * (isName ? 1.25 : 1);
+    return fitted((row - (lines.length - 1) / 2) * pitch, words, size, width - 6, face, isName ? BOLD : {});
+  });
+  return texts.join("");
 }
 
 /** @param {Tile} tile @param {Palette} colours */

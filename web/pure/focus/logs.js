@@ -72,18 +72,18 @@ function tileOf(frame, replica, op, card) {
  * @param {Replica} replica
  * @param {number} op
  * @param {Card} card
- * @returns {Partial<Tile> & { status: string }} where the entry is, or that it is committed
+ * @returns {Partial<Tile> & { status: string }} where the entry is, that it is committed, or both
  */
 function storageOf(cell, { disk, writes_pending }, op, { terms, isAboutDisk }) {
   const isDone = cell.state === "done";
   const isCached = cell.state !== "snapshot" && (cell.place === "not fsynced" || disk.cached_ops.includes(op));
   if (isCached && (terms.cached || !isDone)) {
-    return { cell: { ...cell, state: "memory" }, status: terms.cached || "in memory", hasCheck: isDone };
+    return { cell: { ...cell, state: "memory" }, status: terms.cached || "in memory", done: isDone ? terms.done : "" };
   }
   if (!isDone) return { status: tileStatus(cell) || "stored" };
   // A replica can execute an op before its own write has completed.
   const isOnDisk = !isCached && writes_pending === 0;
-  return isAboutDisk && isOnDisk ? { status: "on disk", hasCheck: true } : { status: terms.done };
+  return isAboutDisk && isOnDisk ? { status: "on disk", done: terms.done } : { status: terms.done };
 }
 
 /** @param {Frame} frame @param {Cell} cell @param {number} op @returns {string} */

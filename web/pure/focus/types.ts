@@ -25,8 +25,8 @@ export interface Tile {
   status: string;
   /** The sentence quotes its word. */
   isQuoted?: boolean;
-  /** It is committed, and its status says something else. */
-  hasCheck?: boolean;
+  /** The story's word for a committed entry, if the status says where that is stored. */
+  done?: string;
   /** It was acknowledged, and is gone. */
   isLost?: boolean;
 }

@@ -194,12 +194,18 @@ function drawBundle(bundle, sheet, now) {
   const hasEnded = sheet.scale.has(arrow.ended) && (arrow.ended ?? 0) <= now;
   const isCrossed = hasEnded && isLost(arrow);
   const angle = round((Math.atan2(b.y - a.y, b.x - a.x) * 180) / Math.PI);
+  // On a grid of ticks, a message in flight points at the tick at which it is due.
+  const showsDue = sheet.countsTicks && !hasEnded;
+  const end = showsDue ? bundle.line.b : b;
   const tip = isCrossed
     ? at(b, line(crossPath(3.5), sheet.colours.ink, 1.8, { class: "lost" }))
-    : at(b, tag("path", { d: "M1.5 0l-10-4v8Z", fill: colour }), ` rotate(${angle}) scale(${head})`);
+    : at(end, tag("path", { d: "M1.5 0l-10-4v8Z", fill: colour }), ` rotate(${angle}) scale(${head})`);
   const dashes = { "stroke-dasharray": (isCrossed || arrow.is_held) && "4 4" };
   const shaft = line(`M${round(a.x)} ${round(a.y)}L${round(b.x)} ${round(b.y)}`, colour, width, dashes);
-  return tag("g", { class: isStrong(bundle) ? "arrow strong" : "arrow", opacity: opacity < 1 && opacity }, shaft + tip);
+  const rest = `M${round(b.x)} ${round(b.y)}L${round(end.x)} ${round(end.y)}`;
+  const ahead = showsDue ? line(rest, colour, width, { "stroke-dasharray": "0 5" }) : "";
+  const look = { class: isStrong(bundle) ? "arrow strong" : "arrow", opacity: opacity < 1 && opacity };
+  return tag("g", look, ahead + shaft + tip);
 }
 
 /** @param {Arrow} arrow @param {Box} box @param {Sheet} sheet @param {number} now @returns {Target} */

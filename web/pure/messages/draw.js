@@ -1,5 +1,6 @@
 /** Draws the Messages level: lanes with arrows, waits and decisions, for the page, figures, posters and clips. */
 
+import { clamp } from "../stage/areas.js";
 import { nodeLabel, nodeNames } from "../stage/sides.js";
 import { at, BOLD, fitted, textWidth } from "../stage/svg.js";
 import { gutterOf } from "../strip/bar.js";
@@ -31,6 +32,8 @@ const WANTED_HEIGHT = 330;
 const AXIS_HEIGHT = 24;
 const HEADING_HEIGHT = 18;
 const END_MARGIN = 8;
+/** Keeps the first lane clear of a figure's Play button, if the lanes can spare the room. */
+const HEADROOM = 22;
 
 /** @param {Cluster} cluster @param {boolean} isShared whether the workload's clients share a lane */
 function rowsOf({ replicas, clients, own_client: own }, isShared) {
@@ -202,11 +205,13 @@ function pageAt({ runs, range }, capacity, now) {
 
 /** @param {Messages} messages @param {Form & { now: number }} form @returns {string} SVG markup that fits the box */
 export function messagesPicture(messages, form) {
-  const { width, height, now } = form;
+  const { width, now } = form;
+  const top = clamp(form.height - heightWith(messages.runs, LANE_GAP.wanted), 0, HEADROOM);
+  const height = form.height - top;
   const zoom = Math.min(1, height / heightWith(messages.runs, LANE_GAP.min));
   const range = pageAt(messages, fullCapacity(width), now);
   const runs = messages.runs.map((run) => within(run, range));
   const size = { width: width / zoom, height: height / zoom };
   const drawing = layOutMessages({ ...messages, runs, range }, { ...form, ...size })(now);
-  return at({ x: 0, y: Math.max(0, (height - drawing.height) / 2) }, drawing.markup, ` scale(${zoom})`);
+  return at({ x: 0, y: top + Math.max(0, (height - drawing.height) / 2) }, drawing.markup, ` scale(${zoom})`);
 }

@@ -15,6 +15,7 @@ import { isSession } from "../stage/subject.js";
  * @property {import("../figure/forms.js").Range} range the ticks that its picture has room for. Those of steps are known once the story is open
  * @property {boolean} loops
  * @property {boolean} hidesNames of messages
+ * @property {boolean} hidesSessions whether totals leave out registrations
  * @property {boolean} hidesDetails whether a replica's card has only its title and actions
  * @property {boolean} countsTicks whether Messages has an axis of ticks instead of seconds
  * @property {boolean} hasSteps whether it rests on the cards of its story, instead of playing a range
@@ -63,6 +64,7 @@ export function figureOf(options) {
     to: (hasSteps ? null : to) ?? Number.POSITIVE_INFINITY,
     range: { from: from ?? 0, to: to ?? Number.POSITIVE_INFINITY },
     hidesNames: hidden.includes("names"),
+    hidesSessions: hidden.includes("sessions"),
     hidesDetails: hidden.includes("details"),
     countsTicks: hidden.includes("seconds"),
     loops: isOn(options, "loop"),

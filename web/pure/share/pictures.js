@@ -27,7 +27,8 @@ import { AUTOMATIC } from "../table/choice.js";
 /**
  * @typedef {"clients" | "charts" | "messages" | "executor" | "logs"} PictureName as in an embed's `show`
  * @typedef {TaskSource & LogSource & MessageSource & Parameters<typeof readOverview>[0]} Source a `Sim` fits
- * @typedef {{ width: number, height: number, colours: Palette, hidesNames?: boolean, countsTicks?: boolean }} Form
+ * @typedef {{ hidesNames?: boolean, hidesSessions?: boolean, countsTicks?: boolean }} Layers
+ * @typedef {Layers & { width: number, height: number, colours: Palette }} Form
  *
  * @typedef {object} Scene
  * @property {number} tick nothing later is drawn
@@ -101,9 +102,9 @@ function overview(hasCharts) {
   return {
     plan: ({ tick, range }) => ({ tick, range: stripRange(range, tick) }),
     read: (source, { range }) => readOverview(source, range, hasCharts).runs[0],
-    draw(runs, { range, names, width, height, colours }) {
+    draw(runs, { range, names, width, height, colours, hidesSessions }) {
       const named = runs.map((run, index) => ({ ...run, name: names[index] }));
-      return overviewPicture({ runs: named, range }, { width, height, colours });
+      return overviewPicture({ runs: named, range }, { width, height, colours }, hidesSessions);
     },
   };
 }

@@ -25,7 +25,8 @@ const ICONS = {
   change: ["M0-4 4 0 0 4-4 0Z", "planned change"],
 };
 /** By verb, the faults that share an icon. @type {Record<string, string>} */
-const LINK_FAULTS = {
+const FAULT_NAMES = {
+  crash: "crashed",
   clog: "clog",
   delay: "delay",
   filter: "message filter",
@@ -87,7 +88,7 @@ export const faultBox = (icon, bar, colours) =>
 export const faultIcon = (icon, x, y, colours) => at({ x, y }, line(ICONS[icon][0], faultColours(icon, colours).ink, icon === "down" ? 1.8 : 1.3));
 
 /** @param {Strip["faults"][number]} fault @returns {string} its kind, for a key */
-export const faultName = ({ icon, verb }) => LINK_FAULTS[verb] ?? ICONS[icon][1];
+export const faultName = ({ icon, verb }) => FAULT_NAMES[verb] ?? ICONS[icon][1];
 
 /**
  * The first of the texts that fits a part of the bar which nothing covers.

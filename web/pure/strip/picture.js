@@ -26,11 +26,12 @@ export function readOverview(sim, range, hasCharts) {
 }
 
 /** @param {Overview} overview @param {Form} form @returns {string} SVG markup */
-export function overviewPicture(overview, form) {
+export function overviewPicture(overview, form, hidesSessions = false) {
   const { colours } = form;
   const lines = overview.runs.flatMap(({ strip: { headline }, name }) => {
     const writes = `${name ? `${name}: ` : ""}${headline.acknowledged}, ${headline.lost}`;
-    const others = otherRepliesText(headline);
+    const counts = headline.others.split(", ").filter((count) => !(hidesSessions && count.includes("registration")));
+    const others = otherRepliesText({ ...headline, others: counts.join(", ") });
     // The width alone decides, so that the lanes do not move as the totals grow.
     const texts = form.width < 520 ? [writes, others] : [[writes, others].filter(Boolean).join(", ")];
     return texts.map((text) => ({ text, fill: headline.is_harmed ? colours.bad : colours.ink }));
