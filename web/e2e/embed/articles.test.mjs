@@ -105,7 +105,10 @@ const CLAIMS = {
       ["does not wake pump 0", "all: running, asleep, !ready"],
       ["the run fails in tick 83", "all: stuck in inbox, asleep, !ready"],
     ],
-    search: [["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."], ["In seed 17, the first square", "all: op 5 acknowledged. then lost; R0: .*cut off.*", firstSeed]],
+    search: [
+      ["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."],
+      ["In seed 17, the first square", "all: op 5 acknowledged. then lost; R0: .*cut off.*", firstSeed],
+    ],
     iggy: [
       ["have executed none", "R0: you, lime, missing, 0( executed)?; R1: fig, 6( executed)?"],
       ["You fetch ops 5 and 6", "all: .*5–6.*; R0: missing, fig, 0( executed)?", answer("missing")],
