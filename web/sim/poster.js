@@ -183,8 +183,8 @@ function picture(view, subject) {
   if (shown && shown.from <= tick && shown.to <= TICKS_MAX) scene.range = shown;
   const runs = links.map((link) => replayPicture(new glue.Playground(link), view, scene, options.get("group")));
   const paint = painterOf(view, scene, runs, names);
-  const { hidesNames, countsTicks } = figure;
-  return [{ draw: (form) => paint({ ...form, hidesNames, countsTicks }) }];
+  const { hidesNames, hidesSessions, countsTicks } = figure;
+  return [{ draw: (form) => paint({ ...form, hidesNames, hidesSessions, countsTicks }) }];
 }
 
 /** @param {Subject} subject @returns {Pane[]} */
