@@ -90,7 +90,8 @@ const CLAIMS = {
     ],
     order: [
       ["Two tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, !running"],
-      ["The append finishes", "all: finished, in poll 2, .*commits op 3, !fails", answer("Poll the append")],
+      ["The append finishes", "all: finished, in poll 2, disk result ×2|2 messages, !fails", answer("Poll the append")],
+      ["reads the first result", "all: disk result, .*commits op 3, !fails"],
       ["R0 halts", "all: fails, R0 halts, dropped", answer("Poll the pump")],
     ],
     await: [

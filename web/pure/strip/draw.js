@@ -240,7 +240,7 @@ function drawReplies({ replies, outage_ticks: limit }, { x, from, until, colours
 
 /** Three shades, relative to the busiest column. @param {Strip} strip @param {Axis} axis @param {number} top */
 function drawDensity({ brief_faults: counts }, { x }, top) {
-  const most = Math.max(3, ...counts.map(([, count]) => count));
+  const most = Math.max(...counts.map(([, count]) => count));
   const shades = ["", "", ""];
   for (const [tick, count] of counts) shades[Math.ceil((3 * count) / most) - 1] += `M${round(x(tick))} ${top}v5`;
   const style = (/** @type {number} */ shade) => ({ "stroke-linecap": "butt", opacity: 0.4 + 0.3 * shade });
