@@ -36,7 +36,8 @@ async function share(person, loading) {
     await page.waitForTimeout(200);
   }
   if (await page.getByRole("group", { name: "Menu" }).isVisible()) await person.button(/^Menu/).click();
-  // A draft is not shared.
+  // A draft is not shared. The editor loads in two stages, with no request pending between them.
+  await person.loaded();
   if ((await page.locator("vsr-editor").count()) > 0) {
     const cover = person.button(/^Close the (panel|card)$/);
     if (await cover.isVisible()) await cover.click();

@@ -53,7 +53,7 @@ for (let seed = first; seed <= last; seed += 1) {
       async act() {
         await person.goTo("Free play");
         await check();
-        await pressIfShown(person.button("Close the panel"));
+        await pressIfShown(person.button(/^Close the (panel|card)$/));
         await person.acts(person.button("Send"));
         own = (await person.place()).acts.join();
       },
