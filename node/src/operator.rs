@@ -171,7 +171,8 @@ impl Operator {
             self.poll().await?;
             ensure!(
                 self.highest_ticket <= self.ticket,
-                "a later `vsr-node members` command has superseded this one. Switch off only the machines that it names"
+                "a later `vsr-node members` command has superseded this one. \
+                 Switch a machine off only once that command says so"
             );
             let before = std::mem::replace(&mut self.polled, SystemTime::now());
             if before.elapsed().unwrap_or_default() > SUSPENSION {

@@ -34,7 +34,7 @@ Exit codes:
   5    excused: an expected stall, printed with its reason
   6    story stuck: a story's condition or expectation was never met
   70   engine fault: a simulator bug, or a replay with a different hash
-  101  violation: a safety invariant was violated
+  101  violation: a safety or liveness invariant was violated, other than convergence
   130  interrupted: partial results were printed
 
 Every run prints a share link that reproduces it. Paste it into the playground, or pass

@@ -63,7 +63,7 @@ mutations! {
         "Half of the other replicas are enough, so the quorums need not intersect."
         ["I4", "I8", "I1"];
     TruncateOnOneNack 3 "M03"
-        "A view change truncates an op only if a nack quorum never wrote it."
+        "Truncating an op takes a nack quorum, unless in-memory acks were lost."
         "One nack is enough to truncate."
         ["I4", "I1"];
     CountDuplicateAcks 4 "M04"
@@ -91,7 +91,7 @@ mutations! {
         "The replica nacks the op as if it had never written it."
         ["I4", "I1", "I17"];
     NackAboveUncertainHead 10 "M10"
-        "A replica that is unsure of its head must not nack ops above it."
+        "Above an uncertain head, a replica nacks only slots that it can read."
         "The replica nacks every op above its last readable entry."
         ["I4", "I1", "I17"];
     TruncateUndecidedOp 11 "M11"
@@ -175,7 +175,7 @@ mutations! {
         "The prepare is trusted as the slot's latest write."
         ["I4", "I11"];
     TruncateUnreadableTail 32 "M32"
-        "An unreadable entry at the end of the WAL is treated as possibly acked."
+        "An unreadable WAL tail may have been acked, unless its header was never written."
         "The entry is treated as a torn write and truncated."
         ["I4"];
     NeverWithdrawVote 34 "M34"
@@ -239,8 +239,8 @@ mutations! {
         "The backup appends any entry with the next op number."
         ["I1", "I2"];
     CountPreWipeVotes 51 "M51"
-        "A vote cast before the voter's disk was wiped is discarded."
-        "The stale vote still counts."
+        "A DoViewChange from before its sender's disk wipe is discarded."
+        "The stale DoViewChange still counts."
         ["I4"];
     AckOutOfOrder 52 "M52"
         "Acks are sent in op order."
@@ -292,8 +292,8 @@ mutations! {
         "The replica serves only executed entries."
         ["I13", "I16", "I12"];
     IgnoreStartViewHeaders 65 "M65"
-        "A StartView carries the headers of the view's log."
-        "StartView gives only the head op, and the receiver keeps its own entries."
+        "A replica adopts the log headers in a StartView."
+        "The replica ignores a StartView's headers, and keeps its own entries."
         ["I1", "I2", "I9", "I13"];
     DropDelayedSelfAck 66 "M66"
         "A primary counts its own ack once that op and all earlier ops are durable."
@@ -316,7 +316,7 @@ mutations! {
         "Heartbeats are not forwarded."
         ["I12"];
     ReportOnlyExecutedOps 71 "M71"
-        "A DoViewChange carries the whole log, executed or not."
+        "A DoViewChange reports ops up to the head, executed or not."
         "DoViewChange carries only executed ops."
         ["I4", "I3"];
     BusyWait 72 "M72"
@@ -381,7 +381,7 @@ mutations! {
         ["I7", "I4"];
     HandoverWithoutIncarnations 87 "M87"
         "A wiped replica gets an incarnation above those of every earlier configuration."
-        "The new members may count a vote from before a wipe."
+        "The new members may count a DoViewChange from before a wipe."
         ["I7", "I4"];
     SkipReadiness 88 "M88"
         "A handover waits until the new members can serve."
