@@ -106,20 +106,32 @@ impl Replica {
         {
             return Some(Awaited::Primary(cause));
         }
+        // Scanning the log comes last, because a lagging replica is asked after every input.
         let mut ops = (self.log.floor().0 + 1..=head.0).map(Op);
-        Some(match ops.find(|&op| !self.log.is_synced(op)) {
-            _ if self.is_rebuilding() && !self.rebuild.has_target() => Awaited::Rebuild,
-            _ if !self.is_durable() => Awaited::Superblock,
-            _ if self.is_recovering() => Awaited::CurrentView,
-            _ if is_changing && !self.is_primary() => Awaited::StartView,
-            _ if self.needs_snapshot() => Awaited::Snapshot,
-            _ if held >= self.journal_limit() => Awaited::Checkpoint,
-            _ if held < self.last_known_op() => Awaited::Entry(held.next()),
-            _ if self.commit_min < self.commit_max => Awaited::Execution(self.commit_min.next()),
-            Some(op) => Awaited::Fsync(op),
-            None if head > self.ack_limit() => Awaited::Checkpoint,
-            None if self.commit_max < head => Awaited::Commit(self.commit_max.next()),
-            None => return None,
+        Some(if self.is_rebuilding() && !self.rebuild.has_target() {
+            Awaited::Rebuild
+        } else if !self.is_durable() {
+            Awaited::Superblock
+        } else if self.is_recovering() {
+            Awaited::CurrentView
+        } else if is_changing && !self.is_primary() {
+            Awaited::StartView
+        } else if self.needs_snapshot() {
+            Awaited::Snapshot
+        } else if held >= self.journal_limit() {
+            Awaited::Checkpoint
+        } else if held < self.last_known_op() {
+            Awaited::Entry(held.next())
+        } else if self.commit_min < self.commit_max {
+            Awaited::Execution(self.commit_min.next())
+        } else if let Some(op) = ops.find(|&op| !self.log.is_synced(op)) {
+            Awaited::Fsync(op)
+        } else if head > self.ack_limit() {
+            Awaited::Checkpoint
+        } else if self.commit_max < head {
+            Awaited::Commit(self.commit_max.next())
+        } else {
+            return None;
         })
     }
 
