@@ -74,7 +74,7 @@ for (const [form, viewport] of /** @type {const} */ ([
       await page.getByRole("rowheader", { name: /^R1,/ }).press("Enter");
       await person.button("All fields").click();
       await person.button("Show WAL and superblock").click();
-      await page.getByRole("cell", { name: /^R1, slot 5, op 5/ }).hover();
+      await page.getByRole("cell", { name: /^R1.*corrupt/ }).hover();
       await picture("16-a-disk-in-full");
       await person.panel("Faults");
       await picture("17-what-can-be-done-to-a-disk");
