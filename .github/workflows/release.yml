@@ -18,7 +18,7 @@ jobs:
         # A binary needs at least the glibc that it was built with, so Linux uses an older image.
         os: [ubuntu-24.04, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 120
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v7
         with:
