@@ -39,8 +39,8 @@ async function share(person, loading) {
   // A draft is not shared. The editor loads in two stages, with no request pending between them.
   await person.loaded();
   if ((await page.locator("vsr-editor").count()) > 0) {
-    const cover = person.button(/^Close the (panel|card)$/);
-    if (await cover.isVisible()) await cover.click();
+    // A card closes by itself when the draft's run opens, so find and press its button in one step.
+    await person.button(/^Close the (panel|card)$/).evaluateAll(([button]) => button?.click());
     await person.button("Close the editor").click();
   }
   await person.stands();
