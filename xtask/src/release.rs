@@ -13,10 +13,10 @@ use crate::test::soak;
 pub(crate) const HELP: &str = "\
 cargo xtask release [--address URL] [--cli-only]
 
-Builds the site and the CLI, and writes three files to target/downloads/: the site as a zip with
-its earlier epochs, the npm tarball, and this machine's CLI with shell completions. It needs the
-whole git history, and uploads nothing. It first runs `cargo xtask soak`, unless that has passed on
-this commit.
+Builds the site and the CLI, and writes four files to target/downloads/: the site as a zip with
+its earlier epochs, a smaller zip for embeds only, the npm tarball, and this machine's CLI with
+shell completions. It needs the whole git history, and uploads nothing. It first runs
+`cargo xtask soak`, unless that has passed on this commit.
 
   --address URL  the URL where the site will be hosted; link previews need it for their image
   --cli-only     add another machine's CLI to a release: no site, npm tarball or soak";
