@@ -347,27 +347,34 @@ function checkStall({ frame, tone, text }, run, copy, judge) {
   const hasActed = eventsSince(rest, frame.next_event).some(({ by, up }) => by === "person" || by === "story" || up === false);
   if (!hopeless && (hasNewFault || hasActed)) return "none";
 
-  /** @param {string[]} acts @param {number} ticks */
-  const ends = (acts, ticks) => {
+  /** @param {string[]} acts */
+  const copyWith = (acts) => {
     const ahead = copy();
     replan(ahead, [...holdFaults(frame), ...acts]);
+    return ahead;
+  };
+  /** @param {string[]} acts @param {number} ticks */
+  const ends = (acts, ticks) => {
+    const ahead = copyWith(acts);
     return watch(ahead, frame, { ticks }, (later, previous) => oldest(later) > since || hasCommitted(ahead, previous, later)) !== null;
   };
   const lost = /no log has a copy of op (\d+)/.exec(text)?.[1];
   if (lost) {
-    const ahead = copy();
-    replan(ahead, [...holdFaults(frame), ...undo]);
+    const ahead = copyWith(undo);
     const isReported = (/** @type {Frame} */ _, /** @type {Frame} */ previous) =>
       firstEvent(ahead, previous, new RegExp(`op ${lost} may have been committed, but every replica replied`)) !== null;
     judge("an op that has no copy stops a merge", watch(ahead, frame, { ticks: EXPECT_TICKS }, isReported) !== null);
   }
   const isEnded = !hopeless && ends(undo, undo.length > 0 ? EXPECT_TICKS : 2 * EXPECT_NONE_TICKS);
+  // A disabled rule may violate an invariant during the recovery. The page then shows that instead of the stall.
+  const endsInViolation = () =>
+    frame.mutations.some(({ on }) => on) && watch(copyWith(undo), frame, { ticks: EXPECT_TICKS }, ({ violations }) => violations.length > 0) !== null;
   if (hopeless) judge("healing does not help", !ends(healEverything(frame), Math.min(EXPECT_NONE_TICKS, Number(hopeless) * 50)));
   // Lost data or the settings can make a stall that no action ends.
   else
     judge(
       "undoing the named causes ends the stall",
-      isEnded || (undo.length === 0 && (rawFaults(frame).length === 0 || !ends(healEverything(frame), EXPECT_NONE_TICKS / 2))),
+      isEnded || (undo.length === 0 && (rawFaults(frame).length === 0 || !ends(healEverything(frame), EXPECT_NONE_TICKS / 2))) || endsInViolation(),
     );
   // If undoing faults does not end a stall, its cause must be damage that the text names.
   return cause !== null && (isEnded || DAMAGE.test(text)) ? "explained" : "unexplained";

@@ -210,6 +210,14 @@ test("a wiped replica that gets a log from the primary before it crashes may sti
   assert.deepEqual(tally.failures, []);
 });
 
+test("undoing a stall's causes may lead to a violation if a rule is disabled", async () => {
+  const tally = new Tally();
+  const acts = "114.crash.0_115.corrupt-snapshot.0_120.boot.0.4_421.crash.0_422.wipe.0_427.boot.0.4_427.slow.1.200_437.cut.0c0-12c1_437.mutate.M72";
+  await tally.check(`v=1&seed=8013&replicas=3&clients=8&faults=none&mutations=M77&act=${acts}`, [{ tick: 1112, step: 0 }]);
+  assert.equal(tally.checked["undoing the named causes ends the stall"], 1);
+  assert.deepEqual(tally.failures, []);
+});
+
 test("a fixed delay has a chip, and Heal removes it", async () => {
   const { chips, frame } = await look("act=100.delay.0to1.300.exact_150.crash.2", 200);
   assert.deepEqual(
