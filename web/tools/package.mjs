@@ -10,10 +10,9 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { cp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { dist } from "./server.mjs";
+import { dist as site } from "./server.mjs";
 
 const LICENCES = ["LICENSE", "THIRD-PARTY-NOTICES.txt"];
-const site = process.env.VSR_SITE || dist;
 
 /** @param {string} message */
 function fail(message) {

@@ -9,7 +9,7 @@ import { once } from "node:events";
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { createServer } from "node:http";
-import { basename, extname, join, normalize, relative, sep } from "node:path";
+import { basename, extname, join, normalize, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createGzip } from "node:zlib";
 import { buildWith, epochsOnDemand } from "./epochs.mjs";
@@ -36,8 +36,8 @@ const mediaTypes = {
 
 const COMPRESSED = [".gif", ".png", ".woff2", ".xz"];
 
-/** The folder that `cargo xtask` builds into. */
-export const dist = fileURLToPath(new URL("../../dist/", import.meta.url));
+/** The built site: the folder that `cargo xtask` builds into, unless `VSR_SITE` names another. */
+export const dist = process.env.VSR_SITE ? resolve(process.env.VSR_SITE) + sep : fileURLToPath(new URL("../../dist/", import.meta.url));
 
 /** @typedef {{status: number, text: string, headers?: import("node:http").OutgoingHttpHeaders}} Refusal */
 
