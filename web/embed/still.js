@@ -118,11 +118,9 @@ async function show() {
   leave.hidden = Boolean(title) || isEmbedsOnly;
   setCaption(title);
   if ((still && isFigure) || title || !id || isEmbedsOnly) return;
-  // `tools/stills.mjs` writes these variants.
-  const variant = /messages|executor/.test(`${views}`) ? ".lanes" : "";
   const name = id.toLowerCase();
   try {
-    const file = await (await fetch(`assets/${STILLS.posters}/${kind === "story" ? name + variant : "challenges"}.json`)).json();
+    const file = await (await fetch(`assets/${STILLS.posters}/${kind === "story" ? name : "challenges"}.json`)).json();
     if (run !== runInUrl()) return;
     const known = kind === "story" ? file : file[name];
     if (!known?.title) throw new SyntaxError();

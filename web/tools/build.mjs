@@ -12,12 +12,13 @@
 import { copyFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { transform } from "esbuild";
+import { viewLayout } from "../panels/embed/view-layout.js";
 import { FACES } from "../pure/fonts.js";
 import { valueIn } from "../pure/link.js";
 import { tableCues } from "../pure/table/choice.js";
 import { ASSETS, bundleOne, readSource, writeAsset, writePage } from "./site/assets.mjs";
 import { excerptsOf, sourceLines } from "./site/excerpts.mjs";
-import { bundlePosterScript, posterStyles } from "./site/poster-script.mjs";
 import { bundleApp, bundleEmbed } from "./bundle.mjs";
 import { articleStories, writeArticles } from "./figures/article.mjs";
 import { withFirstPaint } from "./first-paint.mjs";
@@ -83,12 +84,13 @@ const embed = await bundleEmbed(join(folder, ASSETS), { isRelease, define });
 const style = await writeAsset(folder, "style.css", await readSource("style.css"));
 const boot = await script("boot.js", "browser/boot.js", { define: constants({ ENGINE }) });
 // The poster's style is inlined, to save an unpressed embed a request.
+const posterStyle = viewLayout.cssText + (await readSource("embed/embed.css"));
 const posterConstants = constants({
-  POSTER_CSS: await posterStyles(),
+  POSTER_CSS: (await transform(posterStyle, { loader: "css", minify: true })).code,
   "STILLS.posters": STILLS.posters,
   EMBED_FILES: { app: embed.main, style },
 });
-const still = await writeAsset(folder, "embed-still.js", await bundlePosterScript(posterConstants, isRelease));
+const still = await script("embed-still.js", "embed/still.js", { define: posterConstants });
 
 // By these the element tells run settings from a framework's own attributes.
 const linkKeys = [...parser.tables.url_keys.filter((key) => key !== "v"), "challenge"];

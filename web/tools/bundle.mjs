@@ -5,7 +5,6 @@ import { writeFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { minify } from "terser";
 
 /** @import { Plugin } from "esbuild" */
 /** @typedef {{ isRelease: boolean, define: Record<string, string> }} Options */
@@ -30,21 +29,6 @@ const EMBED_CHUNKS = {
 };
 const EMBED_MAIN = 'import "./app.js"; import "./panels/embed/embed.js";';
 
-/** Small modules of the timeline, each of which would be a chunk. They share one if all their users import them all. */
-const LANE_PARTS = [
-  ...["bar", "lane", "marks", "spans"].map((name) => `pure/strip/${name}`),
-  ...["axis", "charts", "latency"].map((name) => `pure/analysis/${name}`),
-  "state/scale",
-  "state/strip",
-];
-const LANE_USERS = /^panels.(bugs|details|editor|free-play|logs|presenter|share|timeline|stage.pair)\b/;
-
-/** @param {string} path of a lazy entry point */
-function importsOf(path) {
-  const modules = LANE_USERS.test(path) ? ["app", ...LANE_PARTS] : ["app"];
-  return modules.map((name) => `import "./${name}.js";`).join("");
-}
-
 /**
  * esbuild makes one chunk per set of entry points that share a module, which would scatter the first download over dozens of
  * files. Making every lazy entry point import the whole app keeps it in one. Default exports are not forwarded.
@@ -57,7 +41,7 @@ const oneMainChunk = {
       kind === "dynamic-import" ? { namespace: "lazy", path: relative(web, resolve(resolveDir, path)) } : null,
     );
     plugin.onLoad({ filter: /./, namespace: "lazy" }, ({ path }) => ({
-      contents: `${importsOf(path)} export * from ${JSON.stringify(`./${path}`)};`,
+      contents: `import "./app.js"; export * from ${JSON.stringify(`./${path}`)};`,
       resolveDir: web,
     }));
   },
@@ -102,14 +86,7 @@ function checkExports(modules) {
 
 /** @param {string} folder @param {Options} options */
 export async function bundleApp(folder, options) {
-  const written = await writeChunks(folder, await split("app", oneMainChunk, options));
-  if (options.isRelease) {
-    // Terser reuses the same short names in every function, which takes 3 kB off a first visit after gzip.
-    const path = join(folder, written.main);
-    const { code = "" } = await minify(readFileSync(path, "utf8"), { module: true, compress: false });
-    await writeFile(path, code);
-  }
-  return written;
+  return writeChunks(folder, await split("app", oneMainChunk, options));
 }
 
 /** @param {string} folder @param {Options} options */

@@ -2,7 +2,6 @@
 
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
 import { comparisonOf } from "../pure/comparison.js";
 import { PICTURES, painterOf, readPicture, recentScene } from "../pure/share/pictures.js";
 import { pictureCoder, posterCode, SKETCH_LENGTH_MAX } from "../pure/share/poster-code.js";
@@ -17,17 +16,9 @@ import { builtInChallenges, builtInStories } from "./story-files.mjs";
 import { replayPicture, sourceOf } from "../sim/pictures.js";
 
 /** @import { PictureName } from "../pure/share/pictures.js" */
-/** @typedef {(lengthMax: number) => string} Sketch */
 
-/** What the scripts leave of the 30 kB that an embed may load before Play. */
-const GZIP_BYTES_MAX = 1500;
-/** The most used first. @type {PictureName[]} */
+/** @type {PictureName[]} */
 const SKETCHED = ["logs", "clients", "charts", "messages", "executor"];
-/** An embed loads one of a story's files. By the ending of its name, these are the views that it must have. */
-const VARIANTS = {
-  "": ["compare", "logs", "clients", "charts", "logs-logs", "logs-view", "logs-disk"],
-  ".lanes": ["messages", "executor"],
-};
 
 /** @param {string} folder the built site @returns {Promise<typeof STILLS>} */
 export async function writeStills(folder) {
@@ -58,18 +49,17 @@ async function drawStills(folder) {
     const source = sourceOf(run);
     const frame = source.frame();
     const cued = cuedTable(cues, { step: "card", told: { number: 1 } });
-    const compared = posterCode("", { compare: clusterCode(other, narration) });
-    /** @type {(view: PictureName, choice?: typeof cued) => Sketch} */
+    /** @type {(view: PictureName, choice?: typeof cued) => string} */
     const sketch = (view, choice = cued) => {
       const scene = { ...recentScene(view, tick), choice };
       const replay = PICTURES[view].advances && new Playground(link);
       const data = replay ? replayPicture(replay, view, scene) : readPicture(view, scene, source, frame);
       const code = pictureCoder(view, painterOf(view, scene, [data]));
-      return (length) => posterCode("", { [view]: code(length) });
+      return posterCode("", { [view]: code(SKETCH_LENGTH_MAX) });
     };
     // One for each view, and for each `table` attribute.
-    const sketches = Object.fromEntries([
-      ["compare", () => compared],
+    const views = Object.fromEntries([
+      ["compare", posterCode("", { compare: clusterCode(other, narration) })],
       ...SKETCHED.map((view) => [view, sketch(view)]),
       ...TABLE_MODES.map((mode) => [`logs-${mode.slice(0, 4)}`, sketch("logs", { ...AUTOMATIC, mode })]),
     ]);
@@ -80,33 +70,11 @@ async function drawStills(folder) {
     // A story with a decision shows one picture, which its first card chooses.
     const show = defaultShow(story) ?? (cued ? "logs" : undefined);
     const layout = { show, controls: defaultControls(story) ?? undefined, cardHeights: cardHeights(story) };
-    for (const [ending, views] of Object.entries(VARIANTS)) {
-      files[name + ending] = withViews({ title, still, tick, ...layout }, views, sketches);
-    }
+    files[name] = { title, still, tick, ...layout, views };
   }
   // A challenge has no poster of its own, but an embed checks its id and shows its title.
   files.challenges = Object.fromEntries((await builtInChallenges(folder)).map(({ name, title }) => [name, { title }]));
   return { files, all };
-}
-
-/**
- * Simplifies the required sketches until the file is small enough, and then adds any others that fit.
- * @param {object} poster
- * @param {string[]} required
- * @param {Record<string, Sketch>} sketches
- */
-function withViews(poster, required, sketches) {
-  const fits = (/** @type {object} */ views) => gzipSync(JSON.stringify({ ...poster, views })).length <= GZIP_BYTES_MAX;
-  let views = {};
-  for (let length = SKETCH_LENGTH_MAX; length > 0; length -= 200) {
-    views = Object.fromEntries(required.map((view) => [view, sketches[view](length)]));
-    if (fits(views)) break;
-  }
-  for (const [view, sketch] of Object.entries(sketches)) {
-    const more = { ...views, [view]: sketch(SKETCH_LENGTH_MAX) };
-    if (fits(more)) views = more;
-  }
-  return { ...poster, views };
 }
 
 /** @param {import("../pure/types.js").Playground} run @param {ReturnType<typeof playToCard>} narration */
