@@ -171,6 +171,25 @@ export type Card = {
   after_actions: number,
 };
 
+/** Something that a picture shows only if its card asks for it. */
+export type CardMark = "quorum"
+  | "acks"
+  | "votes"
+  | "reports"
+  | "replies"
+  | "heartbeats"
+  | "timer"
+  | "refusal"
+  | "truncation"
+  | "disk"
+  | "request numbers"
+  | "writers"
+  | "question"
+  | "heal"
+  | "memory"
+  | "page cache"
+  | "repair";
+
 /** One crash, and the verdict on the recovery from it. */
 export type CaseResult = {
   /** The case's number. Case 0 is the run without a crash. */
@@ -253,6 +272,8 @@ export type ChosenOutcome = {
   index: number,
   /** The name and value of each placeholder that has a value. */
   values: Array<[string, string]>,
+  /** The replicas, op or write that each of those values names. */
+  marks: Array<[string, NamedMarks]>,
 };
 
 /** A client's state in the selected consensus group. */
@@ -456,6 +477,8 @@ export type Details = {
   op: Op | null,
   /** Whether a message is still on its link. */
   is_in_flight: boolean,
+  /** Null unless it describes a message. */
+  message: MessageFacts | null,
 };
 
 /** A [`Frame`] with the selected group's diagnosis and the active faults. */
@@ -560,6 +583,10 @@ export type Diagnosis = {
   text: string,
   /** The actions that undo the faults named in `context`. */
   undo: Array<string>,
+  /** The op that holds the group up, or else the first commit of a new view. */
+  op: Op | null,
+  /** The replicas that wait, or that are waited for. */
+  involved: ReplicaSet,
   /** Whether `text` says what a change of members is waiting for. */
   names_change: boolean,
   /** Whether the group is blocked, and availability (I16) demands nothing of it meanwhile. */
@@ -583,6 +610,10 @@ export type DiskOperation = {
   replica: ReplicaId,
   /** The block that is written, in words. An fsync has none. */
   block: string | null,
+  /** The block's group, such as `g0`. */
+  group: string | null,
+  /** The block within its group, such as `op 3 header`. */
+  part: string | null,
   /** The tick of the crashes that find it in flight. */
   before: number | null,
   /** The tick of the crashes that follow its completion. */
@@ -632,6 +663,10 @@ export type DiskView = {
   snapshots: Array<SnapshotSlotView>,
 };
 
+export type DiskWait = "write"
+  | "fsync"
+  | "read";
+
 /** Decides which failures an acknowledged op of a topic survives (`docs/replicated.md`). */
 export type Durability = "persisted"
   | "replicated";
@@ -667,6 +702,8 @@ export type EventDetail = {
   mutation: MutationId | null,
   manual: ManualSection,
   source: SourceLine,
+  /** The code of that rule itself. For the event of a disabled rule, `source` is the planted bug. */
+  rule_source: SourceLine | null,
 };
 
 export type ExperimentCell = {
@@ -999,6 +1036,9 @@ export type Impact = {
   reads: string,
   /** The remaining replies, such as `1 registration, 2 refusals`, or empty. */
   others: string,
+  /** The two parts of `others`. Each may be empty. */
+  registrations: string,
+  refusals: string,
   is_harmed: boolean,
 };
 
@@ -1139,8 +1179,14 @@ export type LaneWait = {
   op: Op | null,
   /** Longest first. */
   labels: Array<string>,
-  /** How long it waited for what, and why it must. */
+  /** What completes "waiting for", longest first. Empty for a disk. */
+  awaited: Array<string>,
+  /** The headline, and then the reason. */
   text: string,
+  /** How long it waited for what. */
+  headline: string,
+  /** Why it must. */
+  reason: string,
   /** The vote, retry or reply that ended it. */
   event: number | null,
 };
@@ -1248,6 +1294,17 @@ export type ManualSection = {
   anchor: string,
 };
 
+/** The lines of one card that choose what its picture shows. */
+export type MarkedCard = {
+  /** The 1-based card number, or 0 for the cover. */
+  card: number,
+  subject?: NamedMarks,
+  /** Without a `Marks:` line, the page takes them from the card's words. */
+  marks?: NamedMarks,
+  /** The replica that the reader decides for. */
+  decider?: number,
+};
+
 /** The members of one consensus group, and any change of them. */
 export type MembershipFrame = {
   /** It is 1 until the members first change. */
@@ -1321,6 +1378,20 @@ export type MergeOutcome = {
   "is": "chosen-at-risk",
   head: Op,
   commit_max: Op,
+};
+
+/** What the page needs to know about a message, so that it need not look up a field by its label. */
+export type MessageFacts = {
+  /** Its type, such as `Prepare`. */
+  kind: string,
+  /** Null if a client sent it. */
+  view: View | null,
+  /** The view of the log in a DoViewChange. */
+  log_view: View | null,
+  /** What a request asks for. Null for a registration. */
+  payload: string | null,
+  /** Its main fields, apart from the headers of a log. */
+  fields: Fields,
 };
 
 /** The type of a message without its payload, for filters, counters and colours. */
@@ -1576,6 +1647,24 @@ export type MutationText = {
   rule: string,
   instead: string,
   oracles: Array<string>,
+};
+
+/** What a `Subject:` or `Marks:` line names. Nodes and ops come most important first. */
+export type NamedMarks = {
+  /** By script name: `0` or `c0`. */
+  nodes?: Array<string>,
+  ops?: Array<number>,
+  /** The text of each write. */
+  writes?: Array<string>,
+  /** Each client with a request number. */
+  requests?: Array<[number, number]>,
+  /** The numbers of message kinds, in ascending order. */
+  kinds?: Array<number>,
+  /** Those of them that are labelled with their protocol names. */
+  terms?: Array<number>,
+  shows?: Array<CardMark>,
+  /** In an outcome: the placeholders whose values are marked too. */
+  placeholders?: Array<string>,
 };
 
 /** What a tool acts on. */
@@ -1906,6 +1995,8 @@ export type ReadFrame = {
   texts: Array<string> | null,
   /** False while it is queued at its client. */
   is_sent: boolean,
+  /** The ids of the writes that were acknowledged before it was sent, and that it should have returned but did not. */
+  missed: Array<number>,
 };
 
 /** What the logs picture shows of the selected group besides its logs. */
@@ -2336,7 +2427,9 @@ export type SessionFrame = {
 
 export type SettingEntry = {
   key: string,
+  /** The heading of its section. */
   topic: string,
+  topic_id: SettingTopic,
   meaning: string,
   label: string,
   /** How a slider shows the value. `None` if it has no slider. */
@@ -2357,6 +2450,39 @@ export type SettingEntry = {
   live: boolean,
 };
 
+/** What a value must be. Numbers are as the `set` action takes them. */
+export type SettingLimit = {
+  "is": "range",
+  min: number,
+  max: number,
+  unit: SettingUnit,
+}
+  | {
+  "is": "at-least",
+  other: string,
+  factor: number,
+  bound: number,
+}
+  | {
+  "is": "above",
+  other: string,
+  bound: number,
+}
+  | {
+  "is": "needed-by",
+  other: string,
+};
+
+/** A setting whose value is invalid. */
+export type SettingRefusal = {
+  /** Its URL key. */
+  key: string,
+  /** The valid values, as an error message gives them. */
+  expected: string,
+  /** Null if `expected` names neither a unit nor another setting. */
+  limit: SettingLimit | null,
+};
+
 export type SettingTerm = {
   label: string,
   detail: string,
@@ -2365,6 +2491,20 @@ export type SettingTerm = {
   /** Whether the `set` action can change this setting during a run. */
   live: boolean,
 };
+
+/** The section of the page that shows a setting, in display order. */
+export type SettingTopic = "crashes"
+  | "network"
+  | "partitions"
+  | "disks"
+  | "clocks"
+  | "workload"
+  | "deployment"
+  | "timeouts"
+  | "limits";
+
+export type SettingUnit = "ppm"
+  | "ticks";
 
 /** A shard's index within its replica, 0 to 3. */
 export type ShardId = number;
@@ -2470,6 +2610,14 @@ export type Staging = {
   questions: Array<StoryQuestion>,
   /** The answers that have their own actions and cards. */
   alternatives?: Array<StoryAlternative>,
+  /** The cards that have a `Subject:`, `Marks:` or `Decider:` line, in order. */
+  marked: Array<MarkedCard>,
+  /** The story's `Terms:`. Without them, the page takes them from the cards that name no marks. */
+  terms?: Array<StoryTerm>,
+  /** Absent if the story states none, and may be in English. */
+  language?: StoryLanguage,
+  /** The texts that the story's actions and buttons send, which tell a quoted write from other quotations. */
+  writes?: Array<string>,
 };
 
 /** Stall counts by cause. Serialized by name, so that adding a cause keeps saved results valid. */
@@ -2568,6 +2716,22 @@ export type StoryDocument = {
   questions: Array<StoryQuestion>,
   /** The answers that have their own actions and cards. */
   alternatives?: Array<StoryAlternative>,
+  /** The cards that have a `Subject:`, `Marks:` or `Decider:` line, in order. */
+  marked: Array<MarkedCard>,
+  /** The story's `Terms:`. Without them, the page takes them from the cards that name no marks. */
+  terms?: Array<StoryTerm>,
+  /** Absent if the story states none, and may be in English. */
+  language?: StoryLanguage,
+  /** The texts that the story's actions and buttons send, which tell a quoted write from other quotations. */
+  writes?: Array<string>,
+};
+
+/** The language of a story's own words. */
+export type StoryLanguage = {
+  /** For HTML's `lang`. Empty if the story is in a language that it does not state. */
+  tag: string,
+  /** For HTML's `dir`. */
+  direction: "ltr" | "rtl" | "auto",
 };
 
 /** A card that replaces a [`Question`] while its conditions hold. Its text may have placeholders. */
@@ -2575,6 +2739,8 @@ export type StoryOutcome = {
   formatted: Array<Formatted>,
   /** Its `Subject:`, in place of the waiting card's. */
   subject?: string,
+  /** Its `Subject:` and `Marks:` as values. */
+  marked: MarkedCard,
   /** Whether it says `Pause: yes`. */
   pauses?: boolean,
   /** The 1-based line number of the card's heading. */
@@ -2604,6 +2770,13 @@ export type StorySteps = {
   steps: Array<string>,
 };
 
+/** A term that a story's pictures use in place of a plainer one. */
+export type StoryTerm = "majority"
+  | "executed"
+  | "fsync"
+  | "page cache"
+  | "headers";
+
 /** The progress of the story's script. */
 export type StoryView = {
   name: string | null,
@@ -2630,7 +2803,7 @@ export type Strip = {
   /** By replica, and then by tick. */
   roles: Array<StripRole>,
   faults: Array<StripFault>,
-  /** Those that overlap an outage, and are wide enough to be seen. */
+  /** Those that overlap an outage and are wide enough to be seen, and loops of state transfers. */
   timeouts: Array<LaneWait>,
 };
 
@@ -2642,6 +2815,8 @@ export type StripFault = {
   until: Tick | null,
   /** The lanes on which it is drawn. Empty for the clients' lane. */
   replicas: ReplicaSet,
+  /** Null for an action that does not last. */
+  kind: string | null,
   icon: FaultIcon,
   /** Such as `cut off`, or empty. */
   word: string,
@@ -2663,6 +2838,9 @@ export type StripHeadline = {
   reads: string,
   /** The remaining replies, such as `1 registration, 2 refusals`, or empty. */
   others: string,
+  /** The two parts of `others`. Each may be empty. */
+  registrations: string,
+  refusals: string,
   is_harmed: boolean,
 };
 
@@ -2675,6 +2853,8 @@ export type StripOutage = {
   title: string,
   /** Such as `5.6 s`. */
   length: string,
+  /** The longest wait, which `length` rounds. */
+  ticks: number,
   /** Such as `C1` or `3 clients`. Null if all clients waited. */
   who: string | null,
 };
@@ -2730,6 +2910,19 @@ export type TableEntry = {
   hands_over_to?: ReplicaSet,
 };
 
+/** What a `TaskView` says in words. */
+export type TaskFacts = {
+  kind: TaskVerb,
+  /** The group for which it works, such as `g0` or `meta`. */
+  group: string | null,
+  /** The op that it appends. */
+  op: Op | null,
+  /** What else it works on, such as `snapshot`. */
+  object: string | null,
+  /** Null if it is ready. */
+  wait: TaskWait | null,
+};
+
 /** One scheduling decision. */
 export type TaskPoll = {
   /** The poll's number within the tick, starting at 1. */
@@ -2742,6 +2935,16 @@ export type TaskPoll = {
   drawn: [number, number],
 };
 
+/** What a task does. Tasks of one kind can share a lane. */
+export type TaskVerb = "task"
+  | "pump"
+  | "boot"
+  | "check"
+  | "open"
+  | "append"
+  | "write"
+  | "serve";
+
 /** A task between polls. */
 export type TaskView = {
   id: [number, number],
@@ -2751,6 +2954,16 @@ export type TaskView = {
   name: string,
   /** What the task is blocked on, or `None` if it is ready. */
   waits_for: string | null,
+};
+
+/** What would wake a task. If nothing is set, nothing will. */
+export type TaskWait = {
+  /** Whether its replica is paused. Nothing else is then set. */
+  resume: boolean,
+  disk: DiskWait | null,
+  inbox: boolean,
+  /** When its timer fires. */
+  timer: Tick | null,
 };
 
 export type Term = {
@@ -2769,23 +2982,6 @@ export type TickPhase = "start"
   | "deliver"
   | "second-round"
   | "drain";
-
-/** Everything that the executor did in one tick. */
-export type TickSchedule = {
-  tick: Tick,
-  /** The number of shards per replica. */
-  shards: number,
-  /** The poll budget of one round, which runs tasks until none is ready. */
-  budget: number,
-  /** The number of polls in all earlier ticks. */
-  polls_before: number,
-  /** The number of polls in this tick. If there are very many, `moments` lists only the first. */
-  polls: number,
-  /** The seed of each PRNG stream by name, as of the end of the tick. */
-  seeds: Array<[string, Checksum]>,
-  /** The state before the tick, then after each poll and each phase without polls. */
-  moments: Array<ScheduleEntry>,
-};
 
 export type Timer = "heartbeat"
   | "heartbeat-wait"
@@ -2906,6 +3102,25 @@ export type Totals = {
   stalls_permanent: StallCounts,
 };
 
+/** A schedule, and the fields for which its released types have no room. */
+export type TracedTick = {
+  /** For each of `moments`, the facts of its `changed` tasks, in their order. */
+  task_facts: Array<Array<TaskFacts>>,
+  tick: Tick,
+  /** The number of shards per replica. */
+  shards: number,
+  /** The poll budget of one round, which runs tasks until none is ready. */
+  budget: number,
+  /** The number of polls in all earlier ticks. */
+  polls_before: number,
+  /** The number of polls in this tick. If there are very many, `moments` lists only the first. */
+  polls: number,
+  /** The seed of each PRNG stream by name, as of the end of the tick. */
+  seeds: Array<[string, Checksum]>,
+  /** The state before the tick, then after each poll and each phase without polls. */
+  moments: Array<ScheduleEntry>,
+};
+
 /** The progress of a state transfer: `have` of `of` chunks are received. */
 export type TransferFrame = {
   checkpoint: Op,
@@ -2937,6 +3152,8 @@ export type VariantSummary = {
   new_view_ticks: Percentiles | null,
   /** Runs that ended while a client still waited for a reply. */
   never_recovered: number,
+  /** Those of them in which the cluster was serving other clients. */
+  runs_with_stranded_clients: number,
   /** One sample per run, which is 0 without an outage. */
   longest_outage_ticks: Percentiles | null,
   /** A client's time in outages per fault on the primary, averaged over the runs. `None` if an outage never ended. */
@@ -3060,6 +3277,10 @@ export type Vocabulary = {
   tools: Array<Term>,
   rules: Array<Term>,
   messages: Array<Term>,
+  /** The keywords of a `Marks:` line. */
+  marks: Array<Term>,
+  /** The values of `Terms:`. */
+  story_terms: Array<Term>,
   fields: Array<Term>,
   levels: Array<Term>,
   settings: Array<SettingTerm>,

@@ -15,6 +15,7 @@ import { detailedPictureOf } from "../pure/share/picture.js";
 import { isPicture, PICTURES, painterOf, recentScene } from "../pure/share/pictures.js";
 import { outlooksOf } from "../pure/stage/forecast.js";
 import { splitOf } from "../pure/stage/sides.js";
+import { marksAt } from "../pure/story/card-marks.js";
 import { planCardPicture } from "../pure/story/card-picture.js";
 import { cueAt } from "../pure/story/playback.js";
 import { cuedTable, parseTable } from "../pure/table/choice.js";
@@ -27,7 +28,7 @@ import { replayCardPicture, replayPicture } from "./pictures.js";
  * @typedef {import("./engine.js").Glue} Glue
  * @typedef {import("../pure/types.js").Playground} Playground
  * @typedef {import("../pure/share/figure-poster.js").Pane} Pane
- * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, sentence: string | null, step?: import("../pure/share/figure-poster.js").Step, cue?: ReturnType<typeof cueAt>, cued?: ReturnType<typeof cuedTable>, plan?: ReturnType<typeof planCardPicture> }} Moment
+ * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, marks: import("../pure/story/marks.js").Marks | null, step?: import("../pure/share/figure-poster.js").Step, cue?: ReturnType<typeof cueAt>, cued?: ReturnType<typeof cuedTable>, plan?: ReturnType<typeof planCardPicture> }} Moment
  * @typedef {Moment & { glue: Glue, link: string, options: URLSearchParams, figure: import("../pure/share/figure.js").Figure }} Subject
  */
 
@@ -84,7 +85,7 @@ function momentOf({ from, to }, at, options, isTimeless) {
   const [polled, chosen] = ["poll", "at"].map((key) => Number.parseInt(options.get(key) ?? "", 10));
   const tick = polled || (chosen >= 0 ? chosen : Number.isFinite(to) ? to : (from ?? (at || null)));
   if (tick === null && !isTimeless) throw new Error("the URL names no moment to draw. Add one, such as &at=90");
-  return { tick: tick ?? 0, range: polled ? { from: polled, to: polled } : { from: from ?? (Number.isFinite(to) ? 0 : (at ?? 0)), to }, sentence: null };
+  return { tick: tick ?? 0, range: polled ? { from: polled, to: polled } : { from: from ?? (Number.isFinite(to) ? 0 : (at ?? 0)), to }, marks: null };
 }
 
 /** @param {Glue} glue @param {string} link @param {import("../pure/types.js").Telling | null} story @param {URLSearchParams} options @returns {Moment} */
@@ -100,8 +101,8 @@ function stepOf(glue, link, story, options) {
   const answers = figureOf(options).decides ? card.answers.map(({ text }) => text) : undefined;
   const isWordless = options.has("words") && !isOn(options, "words");
   const shown = isWordless ? { title: "", text: "" } : card;
-  const step = { shown, all: sentencesOf(story), answers };
-  return { step, tick: ticks[index], plan, cued, cue, range: { from: ticks[0], to: ticks[ticks.length - 1] }, sentence: `${card.title} ${card.text}`.trim() };
+  const step = { shown, all: sentencesOf(story), answers, language: story.language };
+  return { step, tick: ticks[index], plan, cued, cue, range: { from: ticks[0], to: ticks[ticks.length - 1] }, marks: marksAt(story, index + 1) };
 }
 
 /** @param {Glue} glue @param {string} link @param {import("../pure/types.js").Telling} story @returns {number[]} without the cover */
@@ -148,13 +149,13 @@ function runsOf({ glue, link, options }) {
 
 /** @param {Subject} subject @returns {Pane[]} */
 function clusters(subject) {
-  const { glue, tick, options, figure, sentence, cue } = subject;
+  const { glue, tick, options, figure, marks, cue } = subject;
   const { links, names } = runsOf(subject);
   if (subject.plan && !names) return [replayCardPicture(glue, subject.plan)];
   return links.map((each, index) =>
     withRun(glue, each, tick, (run) => {
       const frame = frameOf(run, options);
-      const still = figure.draw(frame, packetsOf(run.packets(), frame.groups), tick, sentence ?? "", cue);
+      const still = figure.draw(frame, packetsOf(run.packets(), frame.groups), tick, marks, cue);
       if (splitOf(still)) still.outlooks = outlooksOf(frame, { sides: predictSides(run) });
       /** @type {Pane["draw"]} */
       const draw = ({ width, height, look }) => detailedPictureOf(frame, still, { width, height, look, isClear: true });

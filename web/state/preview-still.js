@@ -14,5 +14,5 @@ export async function stillAt(link, tick, isWanted) {
   const sim = await startRun(link);
   await replayTo(sim, tick, isWanted);
   const frame = sim.frame();
-  return codeOf(captionedStill(frame, sim.packets(frame.groups), tick, { sentence: "" }));
+  return codeOf(captionedStill(frame, sim.packets(frame.groups), tick, { marks: null }));
 }

@@ -7,7 +7,9 @@ import { isClient, nodeNames, sideOf, splitOf } from "../pure/stage/sides.js";
 import { useOn } from "../pure/stage/tools.js";
 import { clusterOf } from "../pure/share/still.js";
 import { clogTicksFor } from "../pure/speed.js";
+import { captionMarks } from "../pure/story/card-marks.js";
 import { askedAction, isWalkthrough, questionAt } from "../pure/story/outcomes.js";
+import { lingeringCard } from "../pure/story/playback.js";
 import { branchOf } from "./store.js";
 
 /**
@@ -94,7 +96,8 @@ export class Tools {
     }
     // A story's faults are deliberate, and its card has the main button.
     const { caption } = state.story;
-    if (caption && !["challenge", "aside"].includes(caption.step) && !/\bHeal\b/.test(caption.text)) return undefined;
+    const asksToHeal = caption && !lingeringCard(caption, story) && captionMarks(caption, story)?.shows.includes("heal");
+    if (caption && !["challenge", "aside"].includes(caption.step) && !asksToHeal) return undefined;
     return this.faults.some(({ control }) => control !== "heal") ? "heal" : undefined;
   }
 

@@ -3,7 +3,9 @@
 use serde::Serialize;
 
 use crate::ids::REPLICAS_MAX;
-use crate::scenario::{Action, Profile, Run, Setting, Story, Verb, encode};
+use crate::scenario::{
+    Action, CARD_MARKS, Condition, Profile, Run, STORY_TERMS, Setting, Story, Verb, encode, words,
+};
 use crate::trace::action_summary;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::kind::MessageType;
@@ -75,13 +77,15 @@ const PLACEHOLDERS: [(&str, &str); 7] = [
     ),
 ];
 
-const FIELDS: [(&str, &str); 13] = [
+const FIELDS: [(&str, &str); 15] = [
     ("Settings", "the cluster, as URL keys"),
     ("Rules", "the rules that Break it disables"),
     ("Source", "a reference or URL"),
     ("Topic", "the library section"),
     ("Level", "the difficulty"),
     ("Tags", "search terms"),
+    ("Language", "a language tag, such as de, zh or ar"),
+    ("Terms", "the terms that its pictures use, such as majority"),
     ("Goal", "challenge: the conditions to reach"),
     (
         "Hold",
@@ -109,6 +113,10 @@ pub struct Vocabulary {
     tools: Vec<Term>,
     rules: Vec<Term>,
     messages: Vec<Term>,
+    /// The keywords of a `Marks:` line.
+    marks: Vec<Term>,
+    /// The values of `Terms:`.
+    story_terms: Vec<Term>,
     fields: Vec<Term>,
     levels: Vec<Term>,
     settings: Vec<SettingTerm>,
@@ -162,10 +170,8 @@ fn describe(action: &str) -> String {
 #[must_use]
 pub fn vocabulary() -> Vocabulary {
     let condition = |label: &str| {
-        term(
-            label,
-            describe(&format!("expect-{label}")).trim_start_matches("expect that "),
-        )
+        let clause = Condition::parse(label).map(words::describe_condition);
+        term(label, &clause.unwrap_or_default())
     };
     let examples = Verb::examples();
     let mut tools: Vec<&str> = examples
@@ -197,6 +203,8 @@ pub fn vocabulary() -> Vocabulary {
             .map(|rule| term(rule.name(), rule.rule()))
             .collect(),
         messages: MessageKind::ALL.map(message_term).into(),
+        marks: CARD_MARKS.map(|it| term(it.1[0], it.2)).into(),
+        story_terms: STORY_TERMS.map(|it| term(it.1[0], it.2)).into(),
         fields: FIELDS.map(|(label, detail)| term(label, detail)).into(),
         levels: ["beginner", "intermediate", "advanced"]
             .map(|level| term(level, ""))

@@ -12,7 +12,7 @@ use crate::ids::{Checksum, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::machine::codec::{Command, pinned_text};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
-use crate::scenario::{Baseline, GroupName, Links, OutcomeTerm, PLACEHOLDERS, WriteTerm};
+use crate::scenario::{Baseline, GroupName, Links, Marks, OutcomeTerm, PLACEHOLDERS, WriteTerm};
 use crate::sim::faults::spans::Span;
 use crate::sim::requests::RequestState;
 use crate::sim::requests::progress::PreparedEntry;
@@ -31,6 +31,8 @@ pub struct ChosenOutcome {
     pub index: usize,
     /// The name and value of each placeholder that has a value.
     pub values: Vec<(&'static str, String)>,
+    /// The replicas, op or write that each of those values names.
+    pub(crate) marks: Vec<(&'static str, Marks)>,
 }
 
 impl ChosenOutcome {
@@ -89,9 +91,15 @@ pub fn choose_outcome(
         let is_met = |&(term, is_negated): &Term| present.holds(term, &terms) != is_negated;
         if (present.has_acted || is_idle) && terms.iter().all(is_met) {
             let named = PLACEHOLDERS.into_iter().zip(present.values(&terms));
-            let values = named.filter_map(|(name, value)| Some((name, value?)));
-            let values = values.collect();
-            return Ok(Some(ChosenOutcome { index, values }));
+            let known = named.filter_map(|(name, value)| {
+                value.map(|(text, marks)| ((name, text), (name, marks)))
+            });
+            let (values, marks) = known.unzip();
+            return Ok(Some(ChosenOutcome {
+                index,
+                values,
+                marks,
+            }));
         }
     }
     Ok(None)
@@ -193,7 +201,7 @@ impl Present<'_> {
     }
 
     /// In the order of `PLACEHOLDERS`. They describe the first write that the outcome names, if any.
-    fn values(&self, outcome: &[Term]) -> [Option<String>; PLACEHOLDERS.len()] {
+    fn values(&self, outcome: &[Term]) -> [Option<(String, Marks)>; PLACEHOLDERS.len()] {
         let (sim, group, diagnosis) = (self.sim, self.group, &self.diagnosis);
         let word = outcome.iter().find_map(|term| match *term {
             (OutcomeTerm::Write(_, word), false) => word,
@@ -206,13 +214,15 @@ impl Present<'_> {
         });
         let copies = write.map(|it| it.copies).filter(|it| !it.is_empty());
         let is_serving = self.is_serving();
+        let op = write.and_then(|it| Some(it.acked?.0.0));
+        let replica = |id: ReplicaId| (format!("R{id}"), Marks::of_nodes(vec![id.into()]));
         [
-            write.map(Write::name),
-            write.and_then(|it| Some(format!("op {}", it.acked?.0.0))),
-            copies.map(|it| names(it, " and ")),
-            is_serving.then(|| format!("R{}", diagnosis.primary)),
-            is_serving.then(|| format!("view {}", diagnosis.view)),
-            kept.and_then(|it| Some(format!("R{}", winner(sim, group, diagnosis, it)?))),
+            write.map(|it| (it.name(), Marks::of_write(it.text.clone()))),
+            op.map(|op| (format!("op {op}"), Marks::of_op(op))),
+            copies.map(|it| (names(it, " and "), Marks::of_nodes(it.iter().collect()))),
+            is_serving.then(|| replica(diagnosis.primary)),
+            is_serving.then(|| (format!("view {}", diagnosis.view), Marks::default())),
+            kept.and_then(|it| winner(sim, group, diagnosis, it).map(replica)),
             damage(sim),
         ]
     }
@@ -320,7 +330,7 @@ fn is_adopted(sim: &Simulation, group: GroupId, diagnosis: &Diagnosis, write: &W
 }
 
 /// Lists what has happened in the run that can destroy an acknowledged write.
-fn damage(sim: &Simulation) -> Option<String> {
+fn damage(sim: &Simulation) -> Option<(String, Marks)> {
     let simulator = sim.simulator();
     let mut spans = simulator.fault_log().ended(Tick(0), sim.now());
     spans.extend(simulator.active_faults());
@@ -345,7 +355,8 @@ fn damage(sim: &Simulation) -> Option<String> {
             causes.push(format!("disabling rule {}", mutation.name()));
         }
     }
-    (!causes.is_empty()).then(|| causes.join(" and "))
+    let marks = Marks::of_nodes(ignoring.iter().collect());
+    (!causes.is_empty()).then(|| (causes.join(" and "), marks))
 }
 
 #[cfg(test)]

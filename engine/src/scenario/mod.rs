@@ -30,14 +30,15 @@ pub(crate) mod suggest;
 mod swarm;
 mod values;
 
+pub(crate) use bounds::Relation;
 #[doc(hidden)]
 pub use duration::ticks_from_text;
 pub use epoch::{EPOCH, commit_of_epoch};
 pub(crate) use faults::PageCacheFaults;
 pub use faults::{ClockFaults, DiskFaults, Faults, Profile};
 pub use golden::{GOLDEN, GoldenRun};
-pub(crate) use link::keys as url_keys;
 pub use link::{LINK_BYTES_MAX, decode, encode, seed_from_text};
+pub(crate) use link::{decode_unchecked, keys as url_keys};
 pub use mutations::{mutations_from_text, write_mutations};
 #[doc(hidden)]
 pub use pasted::has_different_runs;
@@ -72,6 +73,7 @@ pub use story::{
     STORY_BYTES_MAX, STORY_FIELDS, Span, StoryProblem,
 };
 pub use story::{Alternative, BrokenRun, Outcome, PlaybackCue, PlaybackSetting, Question, Staging};
+pub(crate) use story::{CARD_MARKS, Marks, STORY_TERMS};
 pub(crate) use story_scripts::StoryScript;
 pub use values::{Cluster, Shards, Values, Workload};
 

@@ -4,7 +4,8 @@ import { groupText } from "../../pure/groups.js";
 import { logsPicture, wantedHeight } from "../../pure/logs/picture.js";
 import { captionedStill, detailedPictureOf } from "../../pure/share/picture.js";
 import { narrationOf } from "../../state/clip/captions.js";
-import { isRightToLeft, wrapText } from "../../pure/share/wrap.js";
+import { wrapText } from "../../pure/share/wrap.js";
+import { languageOf } from "../../pure/story/language.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { at, tag } from "../../pure/stage/svg.js";
 import { verdictOf } from "../../pure/verdict.js";
@@ -68,8 +69,8 @@ export class Camera {
     context.fillStyle = stage;
     context.fillRect(0, 0, Math.ceil(width), HEIGHT);
     paintSvg(context, tag("g", { "font-family": SANS }, at({ x: INSET, y: this.#top }, this.#pictures(shot))));
-    for (const { text, font, y, isTitle, isRtl } of this.#lines(caption)) {
-      this.#write(text, font, isTitle && caption.kind === "violation" ? bad : ink, { y, side: isRtl ? "right" : "left", isRtl });
+    for (const { text, font, y, isTitle, lang, dir } of this.#lines(caption)) {
+      this.#write(text, font, isTitle && caption.kind === "violation" ? bad : ink, { y, side: dir === "rtl" ? "right" : "left", lang, dir });
     }
     const { state, label } = verdictOf(frame);
     const isBad = state === "violated" || state === "lost";
@@ -108,7 +109,7 @@ export class Camera {
   }
 
   /** @param {Shot["caption"]} caption */
-  #lines({ title, text }) {
+  #lines({ title, text, language }) {
     let y = 6;
     return [TITLE, TEXT].flatMap((type) => {
       const words = type === TITLE ? title : text;
@@ -117,7 +118,7 @@ export class Camera {
       // A long card gives up its paragraph breaks.
       return (lines.length > type.linesMax ? wrap(words) : lines).map((line) => {
         y += type.line;
-        return { text: line, font: type.font, y, isTitle: type === TITLE, isRtl: isRightToLeft(words) };
+        return { text: line, font: type.font, y, isTitle: type === TITLE, ...languageOf(words, language) };
       });
     });
   }
@@ -126,11 +127,11 @@ export class Camera {
    * @param {string} text
    * @param {string} font
    * @param {string} colour
-   * @param {{ y: number, side: "left" | "right", isRtl?: boolean, share?: number }} place share: of the width, at most
+   * @param {{ y: number, side: "left" | "right", lang?: string, dir?: string, share?: number }} place share: of the width, at most
    */
-  #write(text, font, colour, { y, side, isRtl = false, share = 1 }) {
-    Object.assign(this.#context, { font, fillStyle: colour, textAlign: side, direction: isRtl ? "rtl" : "ltr" });
+  #write(text, font, colour, { y, side, lang = "en", dir = "ltr", share = 1 }) {
+    Object.assign(this.#context, { lang, font, fillStyle: colour, textAlign: side, direction: dir });
     this.#context.fillText(text, side === "left" ? MARGIN : this.#width - MARGIN, y, share * (this.#width - 2 * MARGIN));
-    this.#context.direction = "ltr";
+    Object.assign(this.#context, { lang: "en", direction: "ltr" });
   }
 }

@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { chosenAnswer } from "../../pure/story/consequences.js";
+import { languageOf } from "../../pure/story/language.js";
 import { decisionAt } from "../../pure/story/playback.js";
 import { messageOf } from "../../state/errors.js";
 import { loadAnswers } from "../../state/find-run.js";
@@ -60,10 +61,12 @@ export class FigureAnswers extends Panel {
     if (shown > 0 && shown < card) return nothing;
     const isOpen = caption?.step === "card" && shown === card;
     const chosen = isOpen || shown < card ? -1 : chosenAnswer(story, card);
-    const buttons = story.cards[card - 1].answers.map(({ text }, index) => {
-      return html`<button aria-pressed=${index === chosen} @click=${() => this.#decide(card, index)}>${text}</button>`;
+    const { answers } = story.cards[card - 1];
+    const { lang, dir } = languageOf(answers[0].text, story.language);
+    const buttons = answers.map(({ text }, index) => {
+      return html`<button lang=${lang} aria-pressed=${index === chosen} @click=${() => this.#decide(card, index)}>${text}</button>`;
     });
-    return html`<div role="group" aria-label="Answers" dir="auto">${buttons}</div>`;
+    return html`<div role="group" aria-label="Answers" dir=${dir}>${buttons}</div>`;
   }
 
   /** @param {number} card @param {number} answer */

@@ -2,6 +2,8 @@
 
 import { css, html, noChange, nothing } from "lit";
 import { sentencesOf } from "../../pure/share/figure.js";
+import { isStoryText } from "../../pure/story/card-marks.js";
+import { languageOf } from "../../pure/story/language.js";
 import { hasStoryEnded, lingeringCard } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import "../guided/steps.js";
@@ -95,19 +97,22 @@ export class FigureSteps extends Panel {
     if (!caption || !story) return noChange;
     const { title, text } = lingeringCard(caption, story) ?? caption;
     const { steps, current } = this.app.audience.steps;
-    const label = isPlaying || caption.told.restMs !== null ? "Pause" : hasStoryEnded(caption) ? "Replay" : "Play";
+    const command = isPlaying || caption.told.restMs !== null ? "pause" : "play";
+    const playLabel = hasStoryEnded(caption) ? "Replay" : "Play";
+    const label = command === "pause" ? "Pause" : playLabel;
     const sentences = sentencesOf(story);
     // The steps that follow the reader's action are found in the background, so their count would jump.
     const hasActed = caption.step === "outcome" && !caption.told.isWaiting;
     const count = hasActed ? "your run" : `${Math.max(1, current)} of ${steps.length - 1}`;
     const buttons = figure?.decides && answers(html`<vsr-figure-answers .app=${this.app}></vsr-figure-answers>`);
-    return html`<div class="words" dir="auto">
+    const { lang, dir } = languageOf(`${title} ${text}`, isStoryText(caption) ? story.language : undefined);
+    return html`<div class="words" lang=${lang} dir=${dir}>
         <p class="soft"><b>${title}</b> ${text}</p>
         ${sentences.map((each) => html`<p class="spacer" data-title=${each.title} data-text=${each.text}></p>`)}
       </div>
       ${buttons ? html`<div class="answers">${buttons}</div>` : nothing}
       <div class="bar">
-        <button class="main" aria-label=${label} title=${label} @click=${() => this.dispatchEvent(new CustomEvent("command", { detail: label === "Pause" ? "pause" : "play" }))}>
+        <button class="main" aria-label=${label} title=${label} @click=${() => this.dispatchEvent(new CustomEvent("command", { detail: command }))}>
           <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${FIGURE_ICONS[label]} /></svg>
         </button>
         <vsr-steps .app=${this.app} .first=${1}></vsr-steps>

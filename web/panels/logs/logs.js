@@ -6,11 +6,12 @@ import { focusOf } from "../../pure/logs/brief.js";
 import { drawLogs } from "../../pure/logs/picture.js";
 import { readLogs } from "../../pure/logs/read.js";
 import { isAboutOp } from "../../pure/message-kinds.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
+import { mentionsOf } from "../../pure/stage/mentions.js";
+import { NO_MARKS } from "../../pure/story/marks.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { branchOf, tableChoice } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
-import { cardSentence, shownCue } from "../stage/pointing.js";
+import { shownCue, shownMarks } from "../stage/pointing.js";
 import { controls, controlsWidth, showOps } from "./controls.js";
 import { logsStyles } from "./styles.js";
 
@@ -99,7 +100,13 @@ export class Logs extends Panel {
 
   /** What the drawing depends on. @param {Readonly<State>} state */
   #inputs(state) {
-    return [state.run.frame, JSON.stringify(tableChoice(state)), followedOp(state), isQuizOpen(state), cardSentence(state)];
+    return [
+      state.run.frame,
+      JSON.stringify(tableChoice(state)),
+      followedOp(state),
+      isQuizOpen(state),
+      JSON.stringify([shownMarks(state), shownCue(state)?.card]),
+    ];
   }
 
   /** @override */
@@ -125,7 +132,7 @@ export class Logs extends Panel {
     const inputs = [...this.#inputs(state), this.#size, divergence, switched];
     const isCurrent = inputs.every((input, index) => input === this.#shown?.inputs[index]);
     if (isCurrent || !state.run.frame || this.#size.width === 0) return;
-    const named = mentionsIn(cardSentence(state), state.run.frame).ops;
+    const named = mentionsOf(shownMarks(state) ?? NO_MARKS, state.run.frame).ops;
     const focus = { op: followedOp(state), named, divergence, hidesRecovery: isQuizOpen(state), isHeld, ...focusOf(shownCue(state)) };
     const read = readLogs(app.now, state.run.frame, tableChoice(state), focus);
     const data = read ?? this.#shown?.data;

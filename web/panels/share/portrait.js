@@ -6,12 +6,13 @@ import { pngOf, save, svgFile } from "../../browser/picture-files.js";
 import { captionedStill, detailedPictureOf } from "../../pure/share/picture.js";
 import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
 import { PALETTES } from "../../pure/stage/palette.js";
+import { isStoryText } from "../../pure/story/card-marks.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
-import { showsCardPicture, tableChoice } from "../../state/store.js";
+import { branchOf, showsCardPicture, tableChoice } from "../../state/store.js";
 import { ShownPicture } from "../../state/story/shown-picture.js";
 import { shared, Panel } from "../panel.js";
-import { cardSentence, shownCue } from "../stage/pointing.js";
+import { shownCue, shownMarks } from "../stage/pointing.js";
 import { exportStyles } from "./export-styles.js";
 import { levelPicture, sceneOf } from "./scenes.js";
 
@@ -92,8 +93,8 @@ export class ImageExport extends Panel {
     this.#shown = { svg: "", address: "" };
   }
 
-  /** @param {string} sentence @returns {Parameters<typeof slideOf>[0]["draw"] | null} null until it has been read */
-  #painter(sentence) {
+  /** @returns {Parameters<typeof slideOf>[0]["draw"] | null} null until it has been read */
+  #painter() {
     const { app, state } = this;
     const { frame, packets, forecast } = state.run;
     const subject = this.#subject;
@@ -104,7 +105,8 @@ export class ImageExport extends Panel {
     }
     if (subject === "stage") {
       const cue = shownCue(state);
-      const still = captionedStill(frame, packets, app.now.ticks, { sentence: cue ? cardSentence(state) : sentence, cue, forecast });
+      const marks = cue || this.#hasCaption ? shownMarks(state) : null;
+      const still = captionedStill(frame, packets, app.now.ticks, { marks, cue, forecast });
       return (form) => detailedPictureOf(frame, still, form);
     }
     const name = subject === "disks" ? "logs" : subject;
@@ -120,9 +122,10 @@ export class ImageExport extends Panel {
     const { caption } = this.state.story;
     if (!frame) return null;
     const words = this.#hasCaption && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
-    const draw = this.#painter(`${words.title} ${words.text}`);
+    const draw = this.#painter();
     if (!draw) return null;
-    return slideOf({ title: words.title, text: words.text, look: this.#theme, size: this.#size, verdict: verdictOf(frame), faces: this.#fontFaces, draw });
+    const language = caption && isStoryText(caption) ? branchOf(this.state)?.telling?.language : undefined;
+    return slideOf({ ...words, language, look: this.#theme, size: this.#size, verdict: verdictOf(frame), faces: this.#fontFaces, draw });
   }
 
   /** @param {string} svg */

@@ -25,7 +25,7 @@ import { messageOf } from "../../state/errors.js";
 import { stillAt } from "../../state/preview-still.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
-import { shownCue } from "../stage/pointing.js";
+import { shownCue, shownMarks } from "../stage/pointing.js";
 import { imageName } from "./portrait.js";
 import { exportStyles } from "./export-styles.js";
 import "./public-address.js";
@@ -256,8 +256,7 @@ export class Post extends Panel {
       const planted = new URLSearchParams(viewQuery(this.state, "bug"));
       for (const [key, value] of planted) if (key === "bug" || key === "first") query.set(key, value);
     }
-    const { title = "", text = "" } = this.state.story.caption ?? {};
-    const cluster = captionedStill(frame, packets, now.ticks, { sentence: `${title}. ${text}`, cue: shownCue(this.state), forecast });
+    const cluster = captionedStill(frame, packets, now.ticks, { marks: shownMarks(this.state), cue: shownCue(this.state), forecast });
     const compare = this.#views.includes("compare") ? this.#second.still : "";
     const others = { compare, experiment: experimentCode(experiment), ...this.#sketches() };
     query.set("still", posterCode(codeOf(cluster), others));

@@ -2,16 +2,14 @@
 
 import { candidatesOf } from "../../pure/decisions/choice.js";
 import { followedOp } from "../../pure/analysis/history.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
+import { NO_MENTIONS } from "../../pure/stage/mentions.js";
 import { freeStill } from "../../pure/stage/own-write.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { guidedStill } from "../../pure/stage/subject.js";
+import { captionMarks, isSilent } from "../../pure/story/card-marks.js";
 import { cueAt, decisionAt, lingeringCard } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { viewingOf } from "../../state/story/viewing.js";
-
-/** The caption steps at which the card does not describe the shown moment. */
-const SILENT = ["challenge", "over", "aside"];
 
 /**
  * @param {Readonly<import("../../state/store.js").State>} state
@@ -26,17 +24,17 @@ export function shownStill(state, frame, isGuided, focused) {
   const { forecast, lastStep } = state.run;
   const cue = focused && shownCue(state);
   const packets = cue ? state.run.packets : [];
-  if (figure) return figure.draw(frame, packets, frame.tick, cardSentence(state), cue);
+  if (figure) return figure.draw(frame, packets, frame.tick, shownMarks(state), cue);
   const op = followedOp(state);
-  if (focused) return focused.focusedStill(frame, packets, frame.tick, { sentence: cardSentence(state), op, cue });
+  if (focused) return focused.focusedStill(frame, packets, frame.tick, { marks: shownMarks(state), op, cue });
   const next = (caption?.told.number ?? 0) + 1;
   // From the card before a decision until it is answered.
   const decision = decisionAt(branchOf(state)?.telling, next);
   const hidesAcks = decision === next || (decision === next - 1 && caption?.step === "card");
-  if (isGuided) return guidedStill(frame, [], frame.tick, { sentence: cardSentence(state), op, hidesAcks });
+  if (isGuided) return guidedStill(frame, [], frame.tick, { marks: shownMarks(state), op, hidesAcks });
   const line = statusLine(frame, { forecast, milestone, caption, lastStep });
   // The line of a busy cluster changes too fast to follow.
-  const mentions = mentionsIn(line && (line.label !== "" || line.tone === "stalled") ? line.text : "", frame);
+  const mentions = line && (line.label !== "" || line.tone === "stalled") ? line.mentions : NO_MENTIONS;
   return freeStill(frame, [], frame.tick, { mentions, op });
 }
 
@@ -59,12 +57,14 @@ export function shownDecision(state, frame, still, pacer) {
 }
 
 /** @param {Readonly<import("../../state/store.js").State>} state */
-export function cardSentence(state) {
+export const shownMarks = (state) => captionMarks(state.story.caption, branchOf(state)?.telling);
+
+/** @param {Readonly<import("../../state/store.js").State>} state @returns {string} which tells one card from the next */
+function cardSentence(state) {
   const { caption } = state.story;
-  const story = branchOf(state)?.telling;
-  const words = caption && (lingeringCard(caption, story) ?? caption);
-  if (!caption || !words || SILENT.includes(caption.step)) return "";
-  return `${words.title}. ${words.text}`;
+  if (!caption || isSilent(caption)) return "";
+  const { title, text } = lingeringCard(caption, branchOf(state)?.telling) ?? caption;
+  return `${title}. ${text}`;
 }
 
 /**
@@ -73,7 +73,7 @@ export function cardSentence(state) {
  */
 export function shownCue(state) {
   const { caption } = state.story;
-  const cue = caption && cueAt(branchOf(state)?.telling, caption.told.number, caption.told.outcome?.subject);
+  const cue = caption && cueAt(branchOf(state)?.telling, caption.told.number, caption.told.outcome);
   if (!caption || !cue) return undefined;
   const isAtCard = ["card", "end", "outcome"].includes(caption.step) || caption.told.isWaiting;
   const isResting = caption.told.isHeld || (isAtCard && viewingOf(state).motion === "paused");

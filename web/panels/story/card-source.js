@@ -1,8 +1,9 @@
 /** What a story, a challenge or the dare supplies to the card, and the pieces that they share. */
 
-import { html } from "lit";
+import { html, nothing } from "lit";
 import { proseOf } from "./prose.js";
 
+/** @import { TextLanguage } from "../../pure/story/language.js" */
 /** @import { Span, Telling } from "../../pure/types.js" */
 /** @import { Caption } from "../../state/slices/story.js" */
 /** @import { Panel } from "../panel.js" */
@@ -17,6 +18,7 @@ import { proseOf } from "./prose.js";
  * @property {boolean} [isMain]
  * @property {boolean} [isOff]
  * @property {"choice"} [kind] one of a story's predictions
+ * @property {TextLanguage} [language] of a label that the story's author wrote
  */
 
 /**
@@ -25,6 +27,7 @@ import { proseOf } from "./prose.js";
  * @property {unknown} headline
  * @property {boolean} [isStale] the headline describes an earlier tick, so it is not a heading
  * @property {unknown} [text]
+ * @property {TextLanguage | undefined} [language] of the headline, text and body
  * @property {unknown} [body] under the text
  * @property {unknown} [spacers] from `spacer`
  * @property {CardButton[]} buttons the first is the widest
@@ -75,10 +78,16 @@ export function withMain(buttons) {
   return buttons.map((button, index) => ({ ...button, isMain: index === 0 }));
 }
 
-/** @param {string} text one paragraph per line @param {Formatted} formatted @param {Set<string> | null} seen as for `proseOf` */
-export function paragraphs(text, formatted, seen) {
+/**
+ * @param {string} text one paragraph per line
+ * @param {Formatted} formatted
+ * @param {Set<string> | null} seen as for `proseOf`
+ * @param {TextLanguage} [language] if it is not that of their parent
+ */
+export function paragraphs(text, formatted, seen, language) {
+  const { lang = nothing, dir = nothing } = language ?? {};
   const lines = text.split("\n").filter(Boolean);
-  return lines.map((line) => html`<p>${proseOf(line, formatted, seen)}</p> `);
+  return lines.map((line) => html`<p lang=${lang} dir=${dir}>${proseOf(line, formatted, seen)}</p> `);
 }
 
 /**

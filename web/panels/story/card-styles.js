@@ -99,7 +99,7 @@ const answers = css`
   }
   .answers button {
     padding: 2px 9px;
-    text-align: left;
+    text-align: start;
     white-space: normal;
   }
   :host([size="wide"]) .answers button {

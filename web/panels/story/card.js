@@ -87,7 +87,7 @@ export class Card extends Panel {
     return html`<article aria-label=${isChallenge ? "Challenge" : "Story"} aria-busy=${isBusy}>
       <div class="head">${content.head}</div>
       <div class="stack ${isChallenge && source ? "fixed" : ""}" tabindex=${isChallenge ? 0 : nothing}>
-        <div class="words" dir="auto">${headlineOf(content)} ${content.text} ${content.body}</div>
+        <div class="words" lang=${content.language?.lang ?? nothing} dir=${content.language?.dir ?? "auto"}>${headlineOf(content)} ${content.text} ${content.body}</div>
         ${content.spacers}
       </div>
       <div class="row">${content.buttons.map((each, index) => button(each, index === 0 ? countdown : nothing))} ${content.note}</div>
@@ -149,8 +149,9 @@ function headlineOf({ headline, isStale }) {
 }
 
 /** @param {CardButton} button @param {unknown} countdown */
-function button({ label, hint, work, isMain, isOff = false, kind }, countdown) {
-  return html`<button class="${isMain ? "main" : ""} ${kind}" title=${hint ?? nothing} ?disabled=${isOff} @click=${work}>${label}${countdown}</button>`;
+function button({ label, hint, work, isMain, isOff = false, kind, language }, countdown) {
+  return html`<button class="${isMain ? "main" : ""} ${kind}" title=${hint ?? nothing} ?disabled=${isOff}
+    lang=${language?.lang ?? nothing} dir=${language?.dir ?? nothing} @click=${work}>${label}${countdown}</button>`;
 }
 
 customElements.define("vsr-card", Card);

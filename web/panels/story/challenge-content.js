@@ -6,6 +6,7 @@ import { writeState } from "../../pure/data.js";
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { progressAt, ticksToVerdict } from "../../pure/story/challenge.js";
 import { CHALLENGES } from "../../pure/story/course.js";
+import { languageOf } from "../../pure/story/language.js";
 import { withSource } from "../../pure/story/url.js";
 import { branchOf } from "../../state/store.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
@@ -55,12 +56,12 @@ export class ChallengeContent extends CardSource {
   content(story) {
     const { verdict, used } = this.#progress;
     const challenge = /** @type {Challenge} */ (story.challenge);
-    const prose = (/** @type {string} */ text) => paragraphs(text, story.formatted ?? [], new Set());
+    const prose = (/** @type {string} */ text) => paragraphs(text, story.formatted ?? [], new Set(), languageOf(text, story.language));
     const sources = story.sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(story.sources)}</p>` : nothing;
     const detail = verdict ? story.title : story.level;
     const common = {
       head: html`<span>Challenge${detail ? ` · ${detail}` : ""}</span>`,
-      headline: verdict ? html`<span class=${verdict.outcome}>${headlineOf(verdict)}</span>` : story.title,
+      headline: verdict ? html`<span class=${verdict.outcome}>${headlineOf(verdict)}</span>` : inLanguage(story, story.title),
       text: verdict ? html`<p><b>${verdict.reason}</b></p>` : prose(taskOf(story)),
       spacers: spacers(story, challenge),
     };
@@ -170,7 +171,7 @@ function termsOf({ named_goal, tools, budget: { max, unit } }, used) {
   const units = (max ?? used) === 1 ? unit : `${unit}s`;
   return [
     ["Goal:", named_goal],
-    ["Tools:", tools.join(", ").replace("one-way", "one-way cut")],
+    ["Tools:", tools.map((tool) => (tool === "one-way" ? "one-way cut" : tool)).join(", ")],
     ["Used:", max === null ? `${used} ${units}` : `${used} of ${max} ${units}`],
   ];
 }
@@ -181,7 +182,13 @@ function hintOf(story) {
   const label = html`<b>Hint ${number} of ${hints.length}.</b> `;
   const explained = new Set();
   const lines = hints[number - 1]?.split("\n") ?? [];
-  return lines.map((line, index) => html`<p class="detail">${index === 0 ? label : nothing}${proseOf(line, story.formatted ?? [], explained)}</p>`);
+  return lines.map((line, index) => html`<p class="detail">${index === 0 ? label : nothing}${inLanguage(story, line, explained)}</p>`);
+}
+
+/** @param {Telling} story @param {string} text its own, among English labels @param {Set<string> | null} explained */
+function inLanguage(story, text, explained = null) {
+  const { lang, dir } = languageOf(text, story.language);
+  return html`<bdi lang=${lang} dir=${dir}>${proseOf(text, story.formatted ?? [], explained)}</bdi>`;
 }
 
 /** Room for the task with each of its hints, and for the explanation. @param {Telling} story @param {Challenge} challenge */

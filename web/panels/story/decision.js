@@ -3,7 +3,8 @@
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { alternativesAt, bugOf, chosenAnswer, harmOf, rulesAt } from "../../pure/story/consequences.js";
-import { decisionAt, subjectAt } from "../../pure/story/playback.js";
+import { languageOf } from "../../pure/story/language.js";
+import { decisionAt, markedAt } from "../../pure/story/playback.js";
 import { messageOf } from "../../state/errors.js";
 import { loadAnswers } from "../../state/find-run.js";
 import { branchOf } from "../../state/store.js";
@@ -60,7 +61,7 @@ export class Decision extends Panel {
     const card = this.#card;
     if (!telling || card < 0) return;
     const story = telling.answered?.story ?? telling;
-    const question = [story.cards[card - 1], subjectAt(story, card), rulesAt(story, card)];
+    const question = [story.cards[card - 1], markedAt(story, card), rulesAt(story, card)];
     const key = JSON.stringify([cluster, story.stops, question]);
     if (key === this.#factsKey) return;
     this.#factsKey = key;
@@ -111,8 +112,11 @@ export class Decision extends Panel {
   #question(story) {
     const { answers } = story.cards[this.#card - 1];
     const knowledge = this.#facts?.knowledge;
-    const button = (/** @type {string} */ text, /** @type {number} */ index) =>
-      html`<button @click=${() => this.#decide(index)}>${proseOf(text, story.formatted, null)}</button>`;
+    const button = (/** @type {string} */ text, /** @type {number} */ index) => {
+      const { lang, dir } = languageOf(text, story.language);
+      const label = proseOf(text, story.formatted, null);
+      return html`<button lang=${lang} dir=${dir} @click=${() => this.#decide(index)}>${label}</button>`;
+    };
     return html`${this.#facts ? html`<h3>${knowledge ? "What you know" : "Your choice"}</h3>` : nothing}
       ${knowledge ? html`<p class="soft summary">${knowledge.summary}</p>` : nothing}
       ${knowledge ? knowledgeTable(knowledge) : nothing}
@@ -129,8 +133,9 @@ export class Decision extends Panel {
     const chosen = chosenAnswer(story, this.#card);
     const { text, is_right: isRight } = answers[chosen];
     const [knowledge, sources] = [this.#recalled, this.#facts?.sources];
-    const source = taken ? sources?.get(taken.answer) : [...(sources?.values() ?? [])][0];
+    const source = taken ? sources?.get(taken.answer)?.bug : [...(sources?.values() ?? [])][0]?.rule;
     const isCode = isCodeLine(taken);
+    const { lang, dir } = languageOf(text, story.language);
     const body =
       this.#showsCode && source
         ? code(html`<vsr-code .path=${source.path} .line=${source.line}></vsr-code>`)
@@ -138,7 +143,7 @@ export class Decision extends Panel {
     const toggle = html`<button class="quiet" aria-expanded=${this.#showsCode}
       @click=${this.#toggleCode}>The real code</button>`;
     return html`<h3>The cluster ran with your ${rulesAt(story, this.#card).length > 0 ? "rule" : "choice"}</h3>
-      <div class="rule ${isRight ? "" : "wrong"}" dir="auto">
+      <div class="rule ${isRight ? "" : "wrong"}" lang=${lang} dir=${dir}>
         <p class=${isCode ? "optional" : ""}><b>${proseOf(text, story.formatted, null)}</b></p>
         ${taken ? paragraphs(taken.hook, taken.formatted, new Set()) : nothing}
       </div>

@@ -3,7 +3,9 @@
 import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { isEmbed } from "../../browser/host.js";
+import { isStoryText } from "../../pure/story/card-marks.js";
 import { isAtEnd } from "../../pure/story/course.js";
+import { languageOf } from "../../pure/story/language.js";
 import { OPENING_ID, plantedBugOf } from "../../pure/story/library.js";
 import { isPrediction, isWalkthrough, questionAt } from "../../pure/story/outcomes.js";
 import { cardsOf, decisionAt, lingeringCard } from "../../pure/story/playback.js";
@@ -45,6 +47,7 @@ export class StoryContent extends CardSource {
       head: head(story, caption),
       headline: title && proseOf(title, formatted, null),
       isStale: Boolean(previous),
+      language: isStoryText(caption) ? languageOf(`${title} ${text}`, story.language) : undefined,
       text: step === "broke" ? html`<p>${explain(text, new Set())}</p>` : paragraphs(text, formatted, seen),
       body: html`${previous && isQuiz ? answersOf(previous.answers, formatted, -1) : nothing}
         ${isAtEnd(caption) ? placeButtons(story, this.app) : nothing}
@@ -78,7 +81,7 @@ export class StoryContent extends CardSource {
     const story = branchOf(this.state)?.telling;
     const sources = story?.sources ?? [];
     const isShown = ["end", "over", "broke"].includes(step) || (title === told.story && !isEmbed && !isLesson(story));
-    return isShown && sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(sources)}</p>` : nothing;
+    return isShown && sources.length > 0 ? html`<p class="sources" lang="en" dir="ltr">Source: ${sourceLinks(sources)}</p>` : nothing;
   }
 
   /** @override */
@@ -154,7 +157,11 @@ export class StoryContent extends CardSource {
     const asked = isWaiting ? (story?.cards[number - 1]?.invites ?? []) : [];
     // Neither prediction is the main button, which would suggest an answer.
     if (isPrediction(asked)) return asked.map((button) => ({ label: button.text, work: () => audience.predict(button), kind: "choice" }));
-    const choices = [...asked, ...(outcome?.invites ?? [])].map(({ text, act }) => ({ label: text, work: () => this.#perform(act) }));
+    const choices = [...asked, ...(outcome?.invites ?? [])].map(({ text, act }) => ({
+      label: text,
+      language: languageOf(text, story?.language),
+      work: () => this.#perform(act),
+    }));
     if (choices.length > 0 && step !== "outcome") return withMain([...choices, ...back]);
     const clip = isLost && !isEmbed ? [{ label: "Save the clip", work: () => this.app.store.route.share("clip") }] : null;
     const exits = isLesson(story) && choices.length > 0 ? [] : next;
@@ -191,7 +198,9 @@ function head(telling, { title, step, told: { story, number, count, prediction }
   if (prediction) return html`<span>You predicted: <bdi>${prediction}</bdi></span>`;
   if (step === "outcome") return nothing;
   const position = number === 0 ? nothing : html`<span class="num">${number} of ${count}</span>`;
-  return html`<span>${title === story ? "Story" : story}</span>${position}`;
+  if (title === story) return html`<span>Story</span>${position}`;
+  const { lang, dir } = languageOf(story, telling.language);
+  return html`<span lang=${lang} dir=${dir}>${story}</span>${position}`;
 }
 
 /** One for each card and outcome. @param {Telling} story */

@@ -1,7 +1,9 @@
 /** Makes a found bug an ordinary story: its cards narrate the run with the fix, and its “Break it” section the failure. */
 
+import { marksLine } from "../editor/marks-line.js";
 import { mergeLink, tickOf, valueIn } from "../link.js";
 import { PLANTED_TAG } from "../story/library.js";
+import { marksInProse } from "../story/prose-marks.js";
 import { fixedSteps, LESSONS } from "./lessons.js";
 
 /**
@@ -52,6 +54,7 @@ export async function replayOf(bug, link, play) {
 function cards(steps, acts) {
   return steps.flatMap(({ tick, title, text }, index) => {
     const script = acts.filter((act) => steps.findIndex((step) => step.tick >= tickOf(act)) === index);
-    return [`## ${title}`, ...(script.length > 0 ? [`    ${script.join(" ")}`] : []), text.trim(), `Wait: tick ${tick}`];
+    const lines = [text.trim(), `Wait: tick ${tick}`, marksLine(marksInProse({ title, text }))];
+    return [`## ${title}`, ...(script.length > 0 ? [`    ${script.join(" ")}`] : []), ...lines];
   });
 }

@@ -118,11 +118,10 @@ function overdueTimers({ replicas, knobs }, still) {
  * Adds the decision to a picture that does not move.
  * @param {Frame} frame
  * @param {Still} still
- * @param {string} sentence shown with it. If it asks a question, a decision could give away the answer
+ * @param {import("../story/marks.js").Marks | null} marks of its card. If that asks a question, a decision could give away the answer
  * @returns {Still}
  */
-export function withDecision(frame, still, sentence) {
-  const isQuestion = /[?？؟]/.test(sentence.replace(/“.*?”/g, ""));
-  const candidates = isQuestion ? [] : candidatesOf(frame, still);
+export function withDecision(frame, still, marks) {
+  const candidates = marks?.shows.includes("question") ? [] : candidatesOf(frame, still);
   return { ...still, decision: candidates.find(({ isOld, isRoutine }) => !isOld && !isRoutine) };
 }

@@ -20,7 +20,23 @@ const CUES = [
   { label: "Pause", detail: "no: keep playing under this card; yes: stop at this outcome" },
   { label: "Group", detail: "the consensus group to show: meta or g1" },
   { label: "Subject", detail: "what the picture is about: R2, ops 7 to 8, DoViewChange" },
+  { label: "Marks", detail: "what the picture shows, whatever the card's words: R0, “hi”, acks, quorum" },
+  { label: "Decider", detail: "the replica that the reader decides for: R2" },
 ];
+
+const NO_MARKS = { label: "none", detail: "the picture has no marks" };
+const LANGUAGES = Object.entries({
+  ar: "Arabic",
+  de: "German",
+  en: "English",
+  es: "Spanish",
+  fr: "French",
+  ja: "Japanese",
+  pt: "Portuguese",
+  ru: "Russian",
+  zh: "Chinese",
+}).map(([label, detail]) => ({ label, detail }));
+const DECIDERS = ["R0", "R1", "R2"].map((label) => ({ label, detail: "" }));
 
 const READER = { label: "reader", detail: "wait for the reader to act; the cards below have Outcome: lines" };
 
@@ -70,10 +86,11 @@ export function completionsFor(before, place, vocabulary) {
   if (field === "wait" && /^[\w-]*$/.test(value) && !/^\d/.test(value)) return inCondition(value, vocabulary, [READER, BEFORE]);
   const event = /^(?:\d+ ?\w+ )?before ([\w-]*)$/.exec(value)?.[1];
   if (field === "wait" && event !== undefined) return inCondition(event, vocabulary, []);
-  if (field === "subject") {
-    const part = value.split(/, */).at(-1) ?? "";
-    return { typed: part, options: startingWith([...RANGES, ...vocabulary.messages], part), isFinal: true };
+  if (field === "subject") return inList(value, [...RANGES, ...vocabulary.messages]);
+  if (field === "marks" && !/\{\w*$/.test(value)) {
+    return inList(value, [...vocabulary.marks, NO_MARKS, ...RANGES, ...vocabulary.messages]);
   }
+  if (field === "decider") return inList(value, DECIDERS);
   if (field === "outcome" && /^([\w.-]+, *)*[\w-]*$/.test(value)) return inCondition(value.split(/, */).at(-1) ?? "", vocabulary, vocabulary.outcomes);
   const placeholder = /\{(\w*)$/.exec(before)?.[1];
   if (place === "card" && placeholder !== undefined) return { typed: placeholder, options: suffixed(vocabulary.placeholders, "}") };
@@ -88,6 +105,10 @@ export function completionsFor(before, place, vocabulary) {
     }
     case "rules":
       return { typed, options: vocabulary.rules };
+    case "language":
+      return inList(value, LANGUAGES);
+    case "terms":
+      return inList(value, vocabulary.story_terms);
     case "level":
       return { typed, options: vocabulary.levels };
     case "tools":
@@ -111,6 +132,12 @@ function inCue(cue, value, { invariants }) {
     return { typed: value, options: startingWith([{ label: "op ", detail: "the history of one op: op 9" }, ...invariants], value), isFinal: true };
   const range = /^(?:logs?|disks?|auto|view.change(?: \d+)?)[, ]+(.*)/i.exec(value)?.[1];
   return { typed: range ?? value, options: startingWith(range === undefined ? [...TABLES, ...RANGES] : RANGES, range ?? value), isFinal: true };
+}
+
+/** @param {string} list separated by commas @param {Term[]} terms @returns {Completions} for its last item */
+function inList(list, terms) {
+  const typed = list.split(/[,،，、] */).at(-1) ?? "";
+  return { typed, options: startingWith(terms, typed), isFinal: true };
 }
 
 /** @param {string} action @param {Vocabulary} vocabulary @returns {Completions} */

@@ -1,7 +1,11 @@
 /** Writes the Markdown of a story from the recorded samples of a run. */
 
 import { valueIn } from "../link.js";
+import { marksAt } from "../story/card-marks.js";
+import { mergeMarks } from "../story/marks.js";
+import { subjectAt } from "../story/playback.js";
 import { captionOf, changesBetween } from "./captions.js";
+import { marksLine, marksLineFor } from "./marks-line.js";
 
 /**
  * @typedef {object} Sample a tick that may become a card
@@ -42,7 +46,8 @@ export function composeStory(settings, [start, ...recorded], keptHeader = "") {
     );
     const isTimed = actions.at(-1)?.tick === tick || expectation === "";
     const script = [...actions, ...(isTimed ? [] : [{ tick, action: expectation }])].map(write);
-    const draft = { title: escapeMarkdown(title || `After ${tick / 100} s`), body: escapeMarkdown(text) };
+    const body = [text, marksLineFor({ title, text }, summary)].filter(Boolean).map(escapeMarkdown).join("\n\n");
+    const draft = { title: escapeMarkdown(title || `After ${tick / 100} s`), body };
     return (sample.cards.length > 0 ? sample.cards : [draft]).flatMap((card, place) => [`## ${card.title}`, place === 0 ? codeBlock(script) : "", card.body]);
   });
   const [title, summary, fields] = header(settings, start, samples);
@@ -134,7 +139,8 @@ export function cardsAsMarkdown(story) {
     const write = (/** @type {string} */ plain) => markdownOf(story, index + 1, plain);
     const quiz = answers.map((answer) => `- [${answer.is_right ? "x" : " "}] ${write(answer.text)}`).join("\n");
     const links = invites.map((invite) => `[${write(invite.text)}](${invite.act})`);
-    return { title: write(title), body: [...text.split("\n").map(write), quiz, ...links].filter(Boolean).join("\n\n") };
+    const marks = escapeMarkdown(marksLine(mergeMarks(subjectAt(story, index + 1), marksAt(story, index + 1))));
+    return { title: write(title), body: [...text.split("\n").map(write), quiz, ...links, marks].filter(Boolean).join("\n\n") };
   });
 }
 
@@ -144,11 +150,13 @@ export function cardsAsMarkdown(story) {
  * @returns {string} its title, summary and fields, without those of a challenge
  */
 export function headerAsMarkdown(story, settings) {
-  const { title, hook, shelf, level, tags, rules, sources } = story;
+  const { title, hook, shelf, level, tags, rules, sources, language, terms } = story;
   const fields = [
     ["Topic", escapeMarkdown(shelf)],
     ["Level", level],
     ["Tags", escapeMarkdown(tags.join(", "))],
+    ["Language", language?.tag],
+    ["Terms", terms?.join(", ")],
     ["Settings", `\`${settings}\``],
     ["Rules", rules.join(", ")],
     ...sources.map((source) => ["Source", source]),

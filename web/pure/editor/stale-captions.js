@@ -4,9 +4,11 @@
  */
 
 import { capitalised } from "../format.js";
-import { countWords } from "../story/playback.js";
+import { marksAt } from "../story/card-marks.js";
+import { countWords, markedAt } from "../story/playback.js";
 import { captionOf, changesBetween, pendingWrites, WORDS_MAX } from "./captions.js";
 import { escapeMarkdown } from "./compose.js";
+import { marksLine, marksLineFor } from "./marks-line.js";
 
 /** @typedef {import("./captions.js").Summary} Summary */
 /**
@@ -19,6 +21,7 @@ import { escapeMarkdown } from "./compose.js";
  * @property {string} title the title if it is stale, otherwise empty
  * @property {string[]} sentences the stale ones
  * @property {{ title: string, text: string }} fresh the regenerated caption
+ * @property {[stale: string, fresh: string]} [marks] its `Marks:` line, if that was generated too
  */
 
 /**
@@ -108,12 +111,13 @@ function trueStatements(summary) {
 }
 
 /**
- * @param {Pick<import("../types.js").Telling, "title" | "cards" | "words">} story
+ * @param {import("../types.js").Telling} story
  * @param {Observation[]} observed the state at tick 0, then at each card
  * @param {string[]} examples of the sentences of the engine's diagnosis
  * @returns {StaleCaption[]}
  */
-export function findStaleCaptions({ title, cards, words }, observed, examples) {
+export function findStaleCaptions(story, observed, examples) {
+  const { title, cards, words } = story;
   const isGenerated = recognizerOf(examples);
   const truths = observed.map(({ summary }) => trueStatements(summary));
   const stale = cards.flatMap((card, index) => {
@@ -134,7 +138,12 @@ export function findStaleCaptions({ title, cards, words }, observed, examples) {
     const added = sentencesOf(fresh.text).filter((sentence) => !all.includes(sentence));
     while (added.length > 0 && countWords([...kept, ...added].join(" ")) > WORDS_MAX) added.pop();
     const text = added.join(" ");
-    return [{ line: card.line ?? 1, title: isTitleStale ? card.title : "", sentences, fresh: { title: fresh.title || "Later", text } }];
+    const refreshed = { title: isTitleStale ? fresh.title : card.title, text: [...kept, ...added].join(" ") };
+    const generated = marksLineFor(card, summary);
+    const isGeneratedLine = markedAt(story, index + 1).marks && marksLine(marksAt(story, index + 1)) === generated;
+    /** @type {Pick<StaleCaption, "marks">} */
+    const marks = isGeneratedLine ? { marks: [generated, marksLineFor(refreshed, summary)] } : {};
+    return [{ line: card.line ?? 1, title: isTitleStale ? card.title : "", sentences, fresh: { title: fresh.title || "Later", text }, ...marks }];
   });
   if (!isGenerated(title) || truths.some((truth) => truth.has(title))) return stale;
   const outcome = changesBetween(observed[0].summary, observed[observed.length - 1].summary)[0]?.title ?? "A cluster at work";
@@ -153,10 +162,10 @@ export function refreshCaptions(markdown, stale) {
     const pattern = plain.replace(/[!-/:-@[-`{-~]/g, (mark) => `\\\\?\\${mark}`).replaceAll(" ", "\\s+");
     return text.replace(new RegExp(`${pattern}${replacement ? "" : " ?"}`), () => escapeMarkdown(replacement));
   };
-  return stale.reduceRight((text, { line, title, sentences, fresh }) => {
+  return stale.reduceRight((text, { line, title, sentences, fresh, marks }) => {
     const lines = text.split("\n");
     const heading = title ? replace(lines[line - 1], title, fresh.title) : lines[line - 1];
     const body = sentences.reduce((rest, sentence, index) => replace(rest, sentence, index === 0 ? fresh.text : ""), lines.slice(line).join("\n"));
-    return [...lines.slice(0, line - 1), heading, body].join("\n");
+    return [...lines.slice(0, line - 1), heading, marks ? replace(body, ...marks) : body].join("\n");
   }, markdown);
 }

@@ -2,6 +2,7 @@
 
 import { changesBetween } from "../editor/captions.js";
 import { codeBlock, escapeMarkdown } from "../editor/compose.js";
+import { marksLineFor } from "../editor/marks-line.js";
 import { capitalised, durationText } from "../format.js";
 
 /**
@@ -53,10 +54,14 @@ export const ordered = (steps) =>
 /** @param {Recording} recording @param {Step[]} steps @param {string} title @returns {string} Markdown */
 export function storyOfSteps(recording, steps, title) {
   const actions = recording.samples.flatMap((sample) => sample.actions);
+  const last = recording.samples[recording.samples.length - 1];
   const cards = steps.flatMap(({ tick, sentence }, index) => {
     const own = actions.filter((action) => action.tick <= tick && action.tick > (steps[index - 1]?.tick ?? -1));
     const script = codeBlock(own.map(({ tick, action }) => `${tick}.${action}`));
-    return [`## ${escapeMarkdown(sentence.trim() || proposedSentence(recording, tick))}`, script, `Wait: tick ${tick}`];
+    const title = sentence.trim() || proposedSentence(recording, tick);
+    const { summary } = recording.samples.find((sample) => sample.tick >= tick) ?? last;
+    const marks = marksLineFor({ title, text: "" }, summary);
+    return [`## ${escapeMarkdown(title)}`, script, `Wait: tick ${tick}`, escapeMarkdown(marks)];
   });
   const settings = recording.settings.replaceAll("&", " ").trim();
   // It has no blank lines, at which some Markdown parsers end the HTML around it in a list or a quote.

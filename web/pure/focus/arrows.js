@@ -94,12 +94,12 @@ function arrowOf(frame, lane, card) {
 }
 
 /** @param {Frame} frame @param {Pick<Packet, "kind" | "from" | "to" | "message">} packet @param {Card} card */
-function nameOf({ data: { read } }, { kind, from, to, message }, { sentence }) {
+function nameOf({ data: { read } }, { kind, from, to, message }, { arrowTerms }) {
   const term = packetText(kind, -1, to, message);
   if (term === "Request" && read?.state === "pending" && read.is_sent && from === `c${read.client}`) return "read";
   if (term !== KINDS[kind]) return term;
   const everyday = { ...EVERYDAY_NAMES, StartView: "new log", RepairPrepare: "repair" }[term] ?? term;
-  return sentence.includes(term) && !sentence.includes(everyday) ? term : everyday;
+  return arrowTerms.includes(kind) ? term : everyday;
 }
 
 /** @param {Frame} frame @param {Packet} packet @param {Card} card @returns {string[]} the writes that it is about */

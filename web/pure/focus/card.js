@@ -1,10 +1,15 @@
 /** Reads from a story what the picture of one of its cards is about. */
 
-import { mentionsIn } from "../stage/mentions.js";
+import { KINDS } from "../message-kinds.js";
+import { marksAt } from "../story/card-marks.js";
+import { NO_MARKS, subjectIn } from "../story/marks.js";
 import { questionAt } from "../story/outcomes.js";
-import { decisionAt, subjectAt } from "../story/playback.js";
+import { decisionAt, markedAt, subjectAt } from "../story/playback.js";
+import { addressesReplica, termsInProse } from "../story/prose-marks.js";
 import { cuedTable } from "../table/choice.js";
 
+/** @import { CardMark } from "../engine-types.js" */
+/** @import { Marks } from "../story/marks.js" */
 /** @import { Frame, Telling } from "../types.js" */
 /** @import { Cue } from "./types.js" */
 
@@ -13,36 +18,35 @@ const SLOTS_MAX = 4;
 const READER_SLOTS = 2;
 /** A picture of the logs has all of its card's ops. */
 const TABLE_SLOTS = 2;
-const NO_LOGS = { replicas: [] };
 
-/** The words that call for each tally, refusal or timer. */
+/**
+ * The marks and messages that call for each tally, refusal or timer.
+ * @type {Record<"acks" | "votes" | "logs" | "refusal" | "timer", (CardMark | (typeof KINDS)[number])[]>}
+ */
 const TOPICS = {
-  acks: /\b(acks?|acked|PrepareOks?)\b/,
-  votes: /\bvot(e|ing)|StartViewChange/i,
-  logs: /\breport|DoViewChange|\bnack/i,
-  refusal: /\b(refus|reject|ignor|discard)/i,
-  timer: /heartbeat|\btimer|\btime[sd]? ?out/i,
+  acks: ["acks", "PrepareOk"],
+  votes: ["votes", "StartViewChange"],
+  logs: ["reports", "DoViewChange"],
+  refusal: ["refusal"],
+  timer: ["timer", "heartbeats"],
 };
-
-/** @param {string} text @returns {string[]} */
-const quotedIn = (text) => [...new Set(text.match(/“.*?”/g))].map((each) => each.slice(1, -1));
 
 /** @type {WeakMap<Telling, number>} */
 const knownSlots = /* @__PURE__ */ new WeakMap();
 
 /** @param {Telling} story @returns {number} the most ops that one of its cards shows */
 export function slotsOf(story) {
-  /** @param {{ title: string, text: string }} card @param {number} index */
-  const countAt = ({ title, text }, index) => {
+  /** @param {unknown} _ @param {number} index */
+  const countAt = (_, index) => {
     const subject = subjectAt(story, index + 1);
-    const implied = questionAt(story, index + 1) ? READER_SLOTS : quotedIn(title + text).length;
-    const count = subject ? mentionsIn(subject, NO_LOGS).ops.length || implied : 0;
+    const implied = questionAt(story, index + 1) ? READER_SLOTS : marksAt(story, index + 1).writes.length;
+    const count = subject ? subject.ops.length || implied : 0;
     const hasTable = cuedTable(story.cues, { step: "card", told: { number: index + 1 } })?.mode;
     return hasTable ? Math.min(count, TABLE_SLOTS) : count;
   };
   if (!knownSlots.has(story)) {
     const outcomes = story.questions.flatMap((question) => question.outcomes);
-    const counts = outcomes.map(({ subject }) => mentionsIn(subject ?? "", NO_LOGS).ops.length);
+    const counts = outcomes.map(({ marked }) => subjectIn(marked)?.ops.length ?? 0);
     knownSlots.set(story, Math.min(SLOTS_MAX, Math.max(...counts, ...story.cards.map(countAt))));
   }
   return knownSlots.get(story) || 1;
@@ -52,10 +56,12 @@ export function slotsOf(story) {
 export function deciderAt(story, decision) {
   const card = story.cards[decision - 1];
   if (!card) return undefined;
+  const { decider, marks, subject } = markedAt(story, decision);
+  if (decider !== undefined) return decider;
   const actions = (story.alternatives ?? []).flatMap((each) => (each.card === decision ? each.actions : []));
   const choosesRule = actions.some(([, action]) => action.startsWith("mutate."));
-  if (!choosesRule && !/You are R\d/.test(card.title + card.text)) return undefined;
-  return mentionsIn(subjectAt(story, decision), NO_LOGS).nodes.map(Number).find(Number.isInteger);
+  const isReplica = choosesRule || (!marks && addressesReplica(card));
+  return isReplica ? subject?.nodes?.map(Number).find(Number.isInteger) : undefined;
 }
 
 /** @param {Frame} frame @param {(word: string) => boolean} isWanted @returns {number[]} the ops of those writes */
@@ -67,48 +73,50 @@ function opsOfWrites({ replicas, data }, isWanted) {
 }
 
 /** The drawing uses a specialist's term only if its story does. @param {Telling} story */
-function termsOf({ cards, questions }) {
-  const all = [...cards, ...questions.flatMap(({ outcomes }) => outcomes)];
-  const uses = (/** @type {string} */ term) => all.some(({ title, text }) => `${title} ${text}`.includes(term));
-  const unsynced = uses("fsync") ? "not fsynced" : "";
+function termsOf(story) {
+  const cards = story.cards.filter((_, index) => !markedAt(story, index + 1).marks);
+  const outcomes = story.questions.flatMap((question) => question.outcomes).filter(({ marked }) => !marked.marks);
+  const terms = story.terms ?? termsInProse([...cards, ...outcomes]);
+  const unsynced = terms.includes("fsync") ? "not fsynced" : "";
   return {
-    cached: uses("page cache") ? "page cache" : unsynced,
-    hasHeaders: uses("header"),
-    done: uses("execut") ? "executed" : "committed",
-    quorum: uses("majority") && !uses("quorum") ? "majority" : "quorum",
+    cached: terms.includes("page cache") ? "page cache" : unsynced,
+    hasHeaders: terms.includes("headers"),
+    done: terms.includes("executed") ? "executed" : "committed",
+    quorum: terms.includes("majority") ? "majority" : "quorum",
   };
 }
 
-/** @param {Cue} cue @param {string} sentence empty if the card no longer describes the run @param {Frame} frame */
-export function readCard({ story, card, isPast, subject: own }, sentence, frame) {
-  const subject = sentence && (own || subjectAt(story, card));
-  const stated = mentionsIn(subject, NO_LOGS);
-  const spoken = mentionsIn(sentence, NO_LOGS);
+/** @param {Cue} cue @param {Marks | null} marks null if the card no longer describes the run @param {Frame} frame */
+export function readCard({ story, card, isPast, subject: own }, marks, frame) {
+  const subject = marks && (own ?? subjectAt(story, card));
+  const stated = subject ?? NO_MARKS;
+  const { nodes, writes, kinds, terms, arrowTerms, shows } = marks ?? NO_MARKS;
   // The author cannot know which nodes and ops the reader's actions involve.
-  const isOpenEnded = subject === "" || (!own && questionAt(story, card) !== undefined);
-  const quoted = quotedIn(sentence);
-  const isShown = (/** @type {string} */ word) => isOpenEnded || quoted.includes(word);
+  const isOpenEnded = !subject || (!own && questionAt(story, card) !== undefined);
+  const isShown = (/** @type {string} */ word) => isOpenEnded || writes.includes(word);
   const ops = stated.ops.length > 0 ? stated.ops : opsOfWrites(frame, isShown);
-  const quotedWrites = frame.data.writes.filter(({ text }) => text && quoted.includes(text));
-  const writers = /client|acknowledg/i.test(sentence) ? quotedWrites.map(({ client }) => `c${client}`) : [];
-  const decision = sentence ? decisionAt(story, card) : -1;
+  const namedWrites = frame.data.writes.filter(({ text }) => text && writes.includes(text));
+  const writers = shows.includes("writers") ? namedWrites.map(({ client }) => `c${client}`) : [];
+  const decision = marks ? decisionAt(story, card) : -1;
   const isDeciding = decision === card && !isPast;
-  const words = `${subject} ${sentence}`;
+  const named = [...shows, ...[...stated.kinds, ...terms].map((kind) => KINDS[kind])];
   const topics = /** @type {(keyof typeof TOPICS)[]} */ (Object.keys(TOPICS));
+  const isNamed = (/** @type {keyof typeof TOPICS} */ topic) => TOPICS[topic].some((each) => named.includes(each));
   return {
-    sentence,
-    quoted,
+    shows,
+    arrowTerms,
+    quoted: writes,
     isOpenEnded,
     isDeciding,
     ops: ops.slice(0, slotsOf(story)),
-    nodes: [...new Set([...stated.nodes, ...spoken.nodes, ...writers])],
-    kinds: isOpenEnded ? [...new Set([...spoken.kinds, ...stated.kinds])] : stated.kinds,
+    nodes: [...new Set([...stated.nodes, ...nodes, ...writers])],
+    kinds: isOpenEnded ? [...new Set([...kinds, ...stated.kinds])] : stated.kinds,
     you: deciderAt(story, decision),
     /** Quorums and other clients' replies would give the decision away. */
     hidesAcks: isDeciding || decisionAt(story, card + 1) === card + 1,
-    offTopic: topics.filter((topic) => (isDeciding && topic !== "timer") || !TOPICS[topic].test(words)),
-    isAboutDisk: /disk|fsync/i.test(sentence),
-    isAboutNumbers: /(?<!pull )request (#\d|number)/.test(sentence),
+    offTopic: topics.filter((topic) => (isDeciding && topic !== "timer") || !isNamed(topic)),
+    isAboutDisk: shows.includes("disk"),
+    isAboutNumbers: shows.includes("request numbers"),
     terms: termsOf(story.answered?.story ?? story),
   };
 }

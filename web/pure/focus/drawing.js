@@ -19,7 +19,7 @@ export { focusedStill } from "./still.js";
 /** @import { Layout } from "../stage/layout.js" */
 /** @import { Focus } from "./types.js" */
 
-/** What a filter's label calls these messages, unless the sentence uses their protocol names. */
+/** What a filter's label calls these messages, unless the card uses their protocol names. */
 const PLURALS = {
   Prepare: "Prepares",
   RepairPrepare: "Prepares",

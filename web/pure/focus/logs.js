@@ -13,6 +13,15 @@ import { tileStatus } from "../stage/subject.js";
 /** @type {Cell} */
 const BLANK = { state: "", hue: -1, isDamaged: false };
 
+/** By the story's term for the page cache, longest first. @type {Record<string, string[]>} */
+const CACHED_STATUS = {
+  "": ["in memory", "memory"],
+  "not fsynced": ["not fsynced"],
+  "page cache": ["page cache", "cache"],
+};
+/** @type {Partial<Record<Cell["state"], string>>} */
+const SHORT_STATUS = { memory: "memory", snapshot: "snapshot" };
+
 /** @param {Frame} frame @param {Packet[]} packets @param {Card} card @param {number[]} ops @returns {Log[]} */
 export function logsOf(frame, packets, card, ops) {
   const decider = card.isDeciding ? frame.replicas[card.you ?? -1] : undefined;
@@ -25,7 +34,7 @@ export function logsOf(frame, packets, card, ops) {
     }
     const struck = struckIn(frame, replica).filter(({ op, word, isLost }) => {
       const isQuoted = card.quoted.includes(word);
-      if (isLost || /truncat/i.test(card.sentence)) return isQuoted || ops.includes(op);
+      if (isLost || card.shows.includes("truncation")) return isQuoted || ops.includes(op);
       // A retry may have brought the word back.
       const isBack = replica.log.some(({ label }) => label?.text === word);
       return !isBack && (isQuoted || (card.isOpenEnded && ops.includes(op)));
@@ -55,7 +64,9 @@ function tileOf(frame, replica, op, card) {
   const cell = cellOf(replica, op, frame.truncated);
   const { state, request } = cell;
   if (cell.isDamaged) return { cell, op, word: "", status: "damaged" };
-  if (state === "header" && card.terms.hasHeaders) return { cell, op, word: "", status: "header only" };
+  if (state === "header" && card.terms.hasHeaders) {
+    return { cell, op, word: "", status: "header only", shortStatus: "header" };
+  }
   if (state === "" || state === "header" || state === "truncated") {
     return { cell: BLANK, op, word: "", status: op <= replica.head ? "missing" : "empty" };
   }
@@ -76,11 +87,15 @@ function tileOf(frame, replica, op, card) {
  */
 function storageOf(cell, { disk, writes_pending }, op, { terms, isAboutDisk }) {
   const isDone = cell.state === "done";
-  const isCached = cell.state !== "snapshot" && (cell.place === "not fsynced" || disk.cached_ops.includes(op));
+  const isCached = cell.state !== "snapshot" && (cell.isOnlyCached || disk.cached_ops.includes(op));
   if (isCached && (terms.cached || !isDone)) {
-    return { cell: { ...cell, state: "memory" }, status: terms.cached || "in memory", done: isDone ? terms.done : "" };
+    const [status, shortStatus = status] = CACHED_STATUS[terms.cached];
+    return { cell: { ...cell, state: "memory" }, status, shortStatus, done: isDone ? terms.done : "" };
   }
-  if (!isDone) return { status: tileStatus(cell) || "stored" };
+  if (!isDone) {
+    const status = tileStatus(cell) || "stored";
+    return { status, shortStatus: cell.place ?? SHORT_STATUS[cell.state] ?? status };
+  }
   // A replica can execute an op before its own write has completed.
   const isOnDisk = !isCached && writes_pending === 0;
   return isAboutDisk && isOnDisk ? { status: "on disk", done: terms.done } : { status: terms.done };

@@ -26,7 +26,7 @@ import { logsOf } from "./logs.js";
  */
 export function focusedStill(frame, packets, now, { cue, ...context }) {
   if (!cue) return guidedStill(frame, packets, now, context);
-  const card = readCard(cue, context.sentence, frame);
+  const card = readCard(cue, context.marks, frame);
   const slots = slotsOf(cue.story);
   const kept = context.op ? [...new Set([context.op, ...card.ops])].slice(0, slots) : card.ops;
   const ops = [...kept].sort((a, b) => a - b);
@@ -75,9 +75,9 @@ export function focusedStill(frame, packets, now, { cue, ...context }) {
 }
 
 /** @param {StillReplica} replica @param {Card} card */
-function showsTimer({ role }, { offTopic, sentence }) {
+function showsTimer({ role }, { offTopic, shows }) {
   // The ring of a joining replica is its state transfer, and only a backup waits for heartbeats.
-  return role === "joining" || (!offTopic.includes("timer") && (role === "backup" || /\btime/i.test(sentence)));
+  return role === "joining" || (!offTopic.includes("timer") && (role === "backup" || shows.includes("timer")));
 }
 
 /** The struck-out tiles and the clients show the harm. @param {StillReplica} replica @param {Log} log */
@@ -86,8 +86,8 @@ function withLog(replica, { tiles }) {
 }
 
 /** @param {Quorum[]} quorums @param {Card} card @param {number[]} dimmed @returns {Quorum[]} those that it speaks of */
-function bandsOf(quorums, { sentence, offTopic }, dimmed) {
-  if (!/quorum|majorit/i.test(sentence)) return [];
+function bandsOf(quorums, { shows, offTopic }, dimmed) {
+  if (!shows.includes("quorum")) return [];
   return quorums.filter(({ members, awaits, isViewChange }) => {
     const isWhole = !awaits && members.length > 1 && !members.some((id) => dimmed.includes(id));
     return isWhole && !(isViewChange && offTopic.includes("logs"));

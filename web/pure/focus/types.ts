@@ -1,6 +1,7 @@
 /** The types of the focused drawing: the cluster at a story card that has a `Subject:`. */
 
 import type { Cell } from "../stage/logs.js";
+import type { Marks } from "../story/marks.js";
 import type { Telling } from "../types.js";
 
 /** The card that a picture illustrates. */
@@ -9,7 +10,7 @@ export interface Cue {
   /** 0 is the cover. */
   card: number;
   /** The `Subject:` of the outcome that is shown in the card's place, if it has one. */
-  subject?: string | null | undefined;
+  subject?: Marks | undefined;
   /** The run has left the card's tick, or its decision is answered. */
   isPast?: boolean;
   /** The run is playing, so a label on a message in flight would only flash. */
@@ -23,7 +24,9 @@ export interface Tile {
   /** Empty if the op's number is its only name. */
   word: string;
   status: string;
-  /** The sentence quotes its word. */
+  /** For a narrow tile. */
+  shortStatus?: string;
+  /** The card names its write. */
   isQuoted?: boolean;
   /** The story's word for a committed entry, if the status says where that is stored. */
   done?: string;

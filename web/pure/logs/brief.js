@@ -5,7 +5,7 @@
 
 import { deciderAt } from "../focus/card.js";
 import { isDownRole } from "../replica-state.js";
-import { mentionsIn } from "../stage/mentions.js";
+import { NO_MARKS } from "../story/marks.js";
 import { decisionAt, subjectAt } from "../story/playback.js";
 import { RANK, startsOf } from "./columns.js";
 import { NARROW } from "./layout.js";
@@ -25,7 +25,7 @@ const CACHED_OPS_MAX = 2;
 export function focusOf(cue) {
   if (!cue) return {};
   const { story, card, subject } = cue;
-  const { ops: named, nodes } = mentionsIn(subject || subjectAt(story, card), { replicas: [] });
+  const { ops: named, nodes } = subject ?? subjectAt(story, card) ?? NO_MARKS;
   return { named, nodes, you: deciderAt(story, decisionAt(story, card)), isBrief: Boolean(story.alternatives?.length) };
 }
 

@@ -3,6 +3,7 @@
 import { drawField, fieldSize } from "../bugs/field.js";
 import { PALETTES } from "../stage/palette.js";
 import { at, BOLD, escaped, tag, text } from "../stage/svg.js";
+import { languageOf } from "../story/language.js";
 import { FONTS } from "./picture.js";
 import { wrapText } from "./wrap.js";
 
@@ -15,6 +16,7 @@ import { wrapText } from "./wrap.js";
  * @property {Words} shown
  * @property {Words[]} all every sentence of the story, the longest of which limits the picture
  * @property {string[] | undefined} [answers] if the reader decides; other cards keep their room
+ * @property {import("../engine-types.js").StoryLanguage | undefined} [language] of the story
  * @typedef {object} Form
  * @property {number} width
  * @property {number} height
@@ -50,8 +52,15 @@ export function posterOf(panes, step, form) {
     const bottom = form.height - STEPS.bar - (step.answers ? ANSWERS.height : 0);
     const top = Math.max(form.height / 2, Math.round(bottom - tallest));
     const words = at({ x: width / 2, y: top }, drawWords(step.shown, width, look).markup);
-    return drawPanes(panes, width, top - STEPS.gap, look) + words + drawAnswers(step.answers ?? [], width, bottom, look);
+    const narration = words + drawAnswers(step.answers ?? [], width, bottom, look);
+    return drawPanes(panes, width, top - STEPS.gap, look) + inLanguage(step, narration);
   });
+}
+
+/** @param {Step} step @param {string} markup of its words */
+function inLanguage({ shown, language }, markup) {
+  const { lang, dir } = languageOf(`${shown.title} ${shown.text}`, language);
+  return language || dir === "rtl" ? tag("g", { lang, direction: dir }, markup) : markup;
 }
 
 /** @param {Pane[]} panes @param {number} fullWidth @param {number} fullHeight @param {Look} look */

@@ -6,6 +6,8 @@ import { focusedStill } from "../focus/still.js";
 import { KINDS } from "../message-kinds.js";
 import { stillOf } from "./still.js";
 import { isSession } from "../stage/subject.js";
+import { mergeMarks } from "../story/marks.js";
+import { marksInText } from "../story/prose-marks.js";
 
 /**
  * @typedef {import("./still.js").Still} Still
@@ -21,7 +23,7 @@ import { isSession } from "../stage/subject.js";
  * @property {boolean} hasSteps whether it rests on the cards of its story, instead of playing a range
  * @property {boolean} decides whether the reader answers its story's decisions
  * @property {boolean} isGuided whether it follows one write, which needs the logs
- * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number, sentence?: string, cue?: import("../focus/types.js").Cue) => Still} draw with the author's layers. It emphasises what their highlight and the sentence name
+ * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number, marks?: import("../story/marks.js").Marks | null, cue?: import("../focus/types.js").Cue) => Still} draw with the author's layers. It emphasises what their highlight and the marks name
  * @property {(packet: import("./still.js").StillPacket) => boolean} shows
  * @property {string} error empty if the options are valid
  */
@@ -69,9 +71,11 @@ export function figureOf(options) {
     countsTicks: hidden.includes("seconds"),
     loops: isOn(options, "loop"),
     shows,
-    draw(frame, packets, now, sentence = "", cue = undefined) {
-      const still = isGuided ? focusedStill(frame, packets, now, { sentence: `${highlight} ${sentence}`.trim(), cue }) : stillOf(frame, packets, now);
-      return withDecision(frame, withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden), sentence);
+    draw(frame, packets, now, marks = null, cue = undefined) {
+      const writes = frame.data.writes.flatMap(({ text }) => text ?? []);
+      const emphasised = highlight.trim() ? mergeMarks(marksInText(highlight, writes), marks) : marks;
+      const still = isGuided ? focusedStill(frame, packets, now, { marks: emphasised, cue }) : stillOf(frame, packets, now);
+      return withDecision(frame, withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden), marks);
     },
     error: errors[0] ?? "",
   };

@@ -8,12 +8,13 @@ import { focusedLayers, focusedLayout, focusedStill } from "../focus/drawing.js"
 import { drawMarks, drawSprites, placeNames, placePackets } from "../stage/draw-packets.js";
 import { posterLayersOf } from "../stage/layers.js";
 import { layoutOf } from "../stage/layout.js";
-import { mentionsIn } from "../stage/mentions.js";
+import { mentionsOf } from "../stage/mentions.js";
 import { freeStill } from "../stage/own-write.js";
 import { PALETTES } from "../stage/palette.js";
 import { drawRegionBoxes, drawRegionLetters } from "../stage/regions.js";
 import { splitOf, splitText } from "../stage/sides.js";
 import { tag } from "../stage/svg.js";
+import { NO_MARKS } from "../story/marks.js";
 import { shortViewText } from "../views.js";
 import { classOf } from "../message-kinds.js";
 
@@ -48,9 +49,10 @@ export function pictureOf(still, form) {
  * @param {Parameters<typeof focusedStill>[3]} context
  */
 export function captionedStill(frame, packets, now, context) {
-  const { sentence, forecast } = context;
-  if (frame.story.steps > 0) return withDecision(frame, focusedStill(frame, packets, now, context), sentence);
-  return withDecision(frame, freeStill(frame, packets, now, { forecast, mentions: mentionsIn(sentence, frame) }), sentence);
+  const { marks, forecast } = context;
+  if (frame.story.steps > 0) return withDecision(frame, focusedStill(frame, packets, now, context), marks);
+  const mentions = mentionsOf(marks ?? NO_MARKS, frame);
+  return withDecision(frame, freeStill(frame, packets, now, { forecast, mentions }), marks);
 }
 
 /**

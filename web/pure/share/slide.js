@@ -1,8 +1,9 @@
 /** A self-contained SVG slide: title, drawing and caption. User text is escaped. */
 
 import { PALETTES } from "../stage/palette.js";
+import { languageOf } from "../story/language.js";
 import { VERDICT_ICONS } from "../verdict.js";
-import { isRightToLeft, wrapText } from "./wrap.js";
+import { wrapText } from "./wrap.js";
 
 /** The slide's size in SVG units. Each export size is a multiple of it. */
 const WIDTH = 960;
@@ -22,6 +23,7 @@ export const SLIDE_SIZES = { post: { name: "a post, 1200 × 675", scale: 1.25 },
  * @param {object} slide
  * @param {string} slide.title
  * @param {string} slide.text
+ * @param {import("../engine-types.js").StoryLanguage | undefined} [slide.language] of the title and the text
  * @param {import("../stage/palette.js").Look} slide.look
  * @param {SlideSize} slide.size
  * @param {import("../verdict.js").PageVerdict} [slide.verdict] shown in a corner, unless the invariants hold
@@ -30,7 +32,7 @@ export const SLIDE_SIZES = { post: { name: "a post, 1200 × 675", scale: 1.25 },
  *   SVG markup of the given size
  * @returns {{ svg: string, width: number, height: number }}
  */
-export function slideOf({ title, text, look, size, verdict, faces, draw }) {
+export function slideOf({ title, text, language, look, size, verdict, faces, draw }) {
   const { stage, ink, soft, bad } = PALETTES[look];
   const { scale } = SLIDE_SIZES[size];
   const titles = wrapText(title, (WIDTH - 2 * MARGIN) / (TITLE.size * BOLD_SERIF), TITLE.linesMax);
@@ -39,22 +41,25 @@ export function slideOf({ title, text, look, size, verdict, faces, draw }) {
   const hasVerdict = verdict !== undefined && verdict.state !== "holds";
   const bottom = lines.length === 0 && !hasVerdict ? MARGIN / 2 : MARGIN + lines.length * TEXT.line;
   const form = { width: WIDTH - 2 * MARGIN, height: HEIGHT - top - bottom, look };
-  /** @param {string} words @param {boolean} isRtl @param {number} y @param {string} style */
-  const write = (words, isRtl, y, style) =>
-    `<text x="${isRtl ? WIDTH - MARGIN : MARGIN}" y="${y}" direction="${isRtl ? "rtl" : "ltr"}" ${style}>${asText(words)}</text>`;
+  /** @param {string} line @param {string} whole its paragraph @param {number} y @param {string} style */
+  const write = (line, whole, y, style) => {
+    const { lang, dir } = languageOf(whole, language);
+    const x = dir === "rtl" ? WIDTH - MARGIN : MARGIN;
+    return `<text x="${x}" y="${y}" lang="${lang}" direction="${dir}" ${style}>${asText(line)}</text>`;
+  };
   const parts = [
     faces === "" ? "" : `<style>${faces}</style>`,
     `<rect width="${WIDTH}" height="${HEIGHT}" fill="${stage}"/>`,
     ...titles.map((line, index) =>
       write(
         line,
-        isRightToLeft(title),
+        title,
         MARGIN + index * TITLE.line + TITLE.size * 0.8,
         `font-family="'Source Serif 4',Georgia,serif" font-weight="600" font-size="${TITLE.size}" fill="${ink}"`,
       ),
     ),
     `<g transform="translate(${MARGIN} ${top})">${draw(form)}</g>`,
-    ...lines.map((line, index) => write(line, isRightToLeft(text), HEIGHT - bottom + TEXT.line * (index + 1) - 4, `font-size="${TEXT.size}" fill="${soft}"`)),
+    ...lines.map((line, index) => write(line, text, HEIGHT - bottom + TEXT.line * (index + 1) - 4, `font-size="${TEXT.size}" fill="${soft}"`)),
     hasVerdict ? verdictMarkup(verdict, verdict.state === "suspended" ? soft : bad) : "",
   ];
   const [width, height] = [WIDTH * scale, HEIGHT * scale];

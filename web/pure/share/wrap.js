@@ -1,11 +1,7 @@
-/** Line breaking and text direction for SVG, which does neither by itself. Widths are generous estimates, since the viewer's fonts are unknown. */
+/** Line breaking for SVG, which does not wrap text by itself. Widths are generous estimates, since the viewer's fonts are unknown. */
 
 const WIDE = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\u3000-\u30ff\uff00-\uffef]/u;
 const UNSPACED = /[\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
-const RIGHT_TO_LEFT = /[\p{sc=Hebrew}\p{sc=Arabic}\p{sc=Syriac}\p{sc=Thaana}\p{sc=Nko}\p{sc=Adlam}]/u;
-
-/** Decides by the first letter, as `dir="auto"` does. @param {string} text */
-export const isRightToLeft = (text) => RIGHT_TO_LEFT.test(/\p{L}/u.exec(text)?.[0] ?? "");
 
 /** Older Firefox has no segmenter, and breaks between code points. @param {string} text @param {"word" | "grapheme"} granularity */
 const segments = (text, granularity) =>

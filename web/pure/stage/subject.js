@@ -7,10 +7,11 @@ import { isHandover } from "../data.js";
 import { classOf, KINDS, packetText } from "../message-kinds.js";
 import { isDownRole } from "../replica-state.js";
 import { stillOf } from "../share/still.js";
+import { NO_MARKS } from "../story/marks.js";
 import { shortViewText } from "../views.js";
 import { OWN_NODE } from "./areas.js";
 import { lastOp } from "./logs.js";
-import { mentionsIn } from "./mentions.js";
+import { mentionsOf } from "./mentions.js";
 import { hueIndex } from "./palette.js";
 
 /**
@@ -30,10 +31,10 @@ import { hueIndex } from "./palette.js";
  * @property {number[]} dimmed replicas
  * @property {boolean} [hidesMinor] whether messages that play no part, and the arrows of links' faults, are left out
  * @property {{ id: number, isSettled: boolean }} [own] set for the own client's write in a run without a story. isSettled: it no longer waits
- * @property {number[]} terms the kinds of message that the sentence calls by their protocol names
+ * @property {number[]} terms the kinds of message that the card calls by their protocol names
  * @typedef {object} Context
- * @property {string} sentence
- * @property {import("./mentions.js").Mentions} [mentions] in place of what the sentence names
+ * @property {import("../story/marks.js").Marks | null} marks of the card; null if none describes the run
+ * @property {import("./mentions.js").Mentions} [mentions] in place of what the marks name
  * @property {number | null | undefined} [op] one that the reader chose to follow
  * @property {import("./forecast.js").Forecast | undefined} [forecast]
  * @property {boolean} [hidesAcks] leaves out quorums and replies, which would give a decision away
@@ -51,7 +52,7 @@ const STATUS = {
   plain: "",
 };
 
-/** What a message is called unless the sentence uses its protocol name. @type {Partial<Record<(typeof KINDS)[number], string>>} */
+/** What a message is called unless the card uses its protocol name. @type {Partial<Record<(typeof KINDS)[number], string>>} */
 export const EVERYDAY_NAMES = {
   Request: "request",
   PrepareOk: "ack",
@@ -62,7 +63,6 @@ export const EVERYDAY_NAMES = {
   StartView: "headers",
   RequestPrepares: "fetch request",
 };
-const TERMS = /* @__PURE__ */ KINDS.map((kind) => new RegExp(`\\b${kind}s?\\b`));
 const LOAD_REPLIES = ["PrepareOk", "Reply"];
 /** These only accompany another message. */
 const MINOR_KINDS = ["RepairDone", "RequestStartView"];
@@ -79,7 +79,8 @@ export const isSession = ({ request }) => request?.request === 0 && !isHandover(
  * @returns {Still}
  */
 export function guidedStill(frame, packets, now, context) {
-  const { sentence, mentions = mentionsIn(sentence, frame), op: chosen, forecast, hidesAcks } = context;
+  const marks = context.marks ?? NO_MARKS;
+  const { mentions = mentionsOf(marks, frame), op: chosen, forecast, hidesAcks } = context;
   const { op, write } = followed(frame, chosen ? [chosen] : mentions.ops);
   const whole = stillOf(frame, packets, now, forecast, mentions, op);
   const still = withColumns(whole, (each, cells) => each === op || mentions.ops.includes(each) || !cells.some(isSession));
@@ -101,7 +102,7 @@ export function guidedStill(frame, packets, now, context) {
       tiles: cells.map((cell) => tileOf(cell, op, awaitedName(cell, cells) ?? name, isContested ? cells : [])),
       quorums,
       dimmed: named.includes(true) ? [...named.keys()].filter((id) => !matters(id)) : [],
-      terms: TERMS.flatMap((term, kind) => (term.test(sentence) ? [kind] : [])),
+      terms: marks.terms,
     },
   };
 }

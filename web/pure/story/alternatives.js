@@ -21,6 +21,7 @@ export function withAnswer(story, alternative, ticks) {
     formatted: join(story.formatted, formatted),
     cues: join(story.cues, staging.cues),
     playback: join(story.playback, staging.playback),
+    marked: join(story.marked, staging.marked),
     questions: join(story.questions, []),
     alternatives: join(story.alternatives ?? [], []),
     given: actions.map(([delay, action]) => `${ticks[decision] + delay}.${action}`),

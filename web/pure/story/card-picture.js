@@ -3,7 +3,6 @@
 import { closeUpText, readCloseUp } from "../executor/close-up.js";
 import { drawCloseUp } from "../executor/draw-close-up.js";
 import { mergeLink } from "../link.js";
-import { mentionsIn } from "../stage/mentions.js";
 import { drawSeeds, readSeed, seedsText } from "../strip/seeds.js";
 import { pictureCueAt } from "./picture-cue.js";
 import { subjectAt } from "./playback.js";
@@ -46,8 +45,7 @@ export function planCardPicture(story, moment) {
 /** @param {Telling} story @param {URLSearchParams} query @param {Moment} moment @returns {Plan} */
 function tasksPlan(story, query, { link, card, tick, isAtCard }) {
   const last = Math.max(1, query.has("tick") ? tick + 1 : tick);
-  const { nodes } = mentionsIn(subjectAt(story, card), { replicas: [] });
-  const replicas = nodes.map(Number).filter(Number.isInteger);
+  const replicas = subjectAt(story, card)?.nodes.map(Number).filter(Number.isInteger) ?? [];
   return {
     links: [link],
     tick: Math.max(0, last - (isAtCard ? TRACED_TICKS : 1)),

@@ -1,15 +1,16 @@
 /** What a replica knows at a decision. The engine supplies every value, and the card selects those that matter. */
 
 import { entryName } from "../data.js";
+import { deciderAt } from "../focus/card.js";
 import { capitalised, counted, listText, secondsText } from "../format.js";
-import { mentionsIn } from "../stage/mentions.js";
 import { nodeLabel } from "../stage/sides.js";
 import { viewText } from "../views.js";
-import { rulesAt } from "./consequences.js";
+import { NO_MARKS } from "./marks.js";
 import { pictureCueAt } from "./picture-cue.js";
-import { subjectAt } from "./playback.js";
+import { markedAt, subjectAt } from "./playback.js";
+import { decisionMarksInProse } from "./prose-marks.js";
 
-/** @import { PayloadEntry, ReplicaFrame, Sequence } from "../engine-types.js" */
+/** @import { CardMark, MessageFacts, PayloadEntry, ReplicaFrame, Sequence } from "../engine-types.js" */
 /** @import { Details, Frame, LogEntry, Packet, Telling, ViewChangeTable } from "../types.js" */
 
 /**
@@ -31,15 +32,11 @@ import { subjectAt } from "./playback.js";
  * @property {Row[]} rows
  * @property {string} compared the heading of the rows' views; empty if they do not matter
  * @property {Fact[]} facts
- * @typedef {{ kind: string, sender: string, fields: Map<string, string>, entries: PayloadEntry[] }} Message
+ * @typedef {MessageFacts & { sender: string, entries: PayloadEntry[] }} Message
  * @typedef {{ run: Source, frame: Frame, self: ReplicaFrame }} Standpoint
  */
 
 const COLUMNS_MAX = 4;
-const STORAGE_WORDS = /fsync|memory|page cache/i;
-const CACHE_WORDS = /page cache/i;
-const ACK_WORDS = /\backs?\b|quorum/i;
-const REPAIR_WORDS = /repair/i;
 /** @type {Pick<Tile, "word" | "state">} */
 const STORED = { word: "stored", state: "held" };
 /** @type {Record<string, typeof STORED>} */
@@ -65,38 +62,38 @@ const lastOp = ({ entries }) => entries.at(-1)?.op ?? 0;
  */
 export function knowledgeOf(run, story, card) {
   const frame = run.frame();
-  const { nodes, ops, kinds } = mentionsIn(subjectAt(story, card), { replicas: [] });
-  const [self] = nodes.flatMap((node) => frame.replicas[Number(node)] ?? []);
-  const { title, text, answers } = story.cards[card - 1];
-  const words = [title, text, ...answers.map((answer) => answer.text)].join(" ");
-  const isReplica = rulesAt(story, card).length > 0 || /You are R\d/.test(words);
+  const { ops, kinds } = subjectAt(story, card) ?? NO_MARKS;
+  const self = frame.replicas[deciderAt(story, card) ?? -1];
+  const { marks } = markedAt(story, card);
+  const shows = marks ? (marks.shows ?? []) : decisionMarksInProse(story.cards[card - 1]);
   // A picture of its tasks already shows what it knows.
-  if (!self?.up || !isReplica || pictureCueAt(story, card)) return null;
+  if (!self?.up || pictureCueAt(story, card)) return null;
 
   const standpoint = { run, frame, self };
   const messages = arriving(standpoint, kinds);
   const hasNewLog = messages.some(({ kind }) => kind === "StartView");
   const summary = hasNewLog ? roleText(standpoint) : `${roleText(standpoint)} ${commitText(self)}`;
   const isRange = Math.max(...ops) - Math.min(...ops) >= COLUMNS_MAX;
-  if (isRange && REPAIR_WORDS.test(words)) return { summary, ...repairTable(standpoint, messages) };
-  return { summary, ...entryTable(standpoint, messages, ops, words) };
+  if (isRange && shows.includes("repair")) return { summary, ...repairTable(standpoint, messages) };
+  return { summary, ...entryTable(standpoint, messages, ops, shows) };
 }
 
 /**
  * @param {Standpoint} standpoint
  * @param {Message[]} messages
  * @param {number[]} ops that the card names
- * @param {string} words of the card
+ * @param {CardMark[]} shows
  * @returns {Omit<Knowledge, "summary">}
  */
-function entryTable(standpoint, messages, ops, words) {
+function entryTable(standpoint, messages, ops, shows) {
   const { run, self } = standpoint;
   const theirs = [...reportedLogs(standpoint), ...carriedEntries(messages)];
   const columns = columnsOf(ops, [...self.log, ...theirs.flatMap(({ tiles }) => tiles)]);
   const facts = messages.flatMap((message) => messageFacts(standpoint, message));
-  if (ACK_WORDS.test(words)) facts.push(...ackFacts(standpoint, columns));
-  if (STORAGE_WORDS.test(words)) {
-    return { columns, rows: [...theirs, ...storageRows(standpoint, CACHE_WORDS.test(words))], compared: "", facts };
+  if (shows.includes("acks") || shows.includes("quorum")) facts.push(...ackFacts(standpoint, columns));
+  const hasCache = shows.includes("page cache");
+  if (hasCache || shows.includes("memory")) {
+    return { columns, rows: [...theirs, ...storageRows(standpoint, hasCache)], compared: "", facts };
   }
   // A Prepare is compared with the replica's view, and a log with the view in which its own was last up to date.
   const isPrepare = messages.some(({ kind }) => kind === "Prepare");
@@ -159,11 +156,10 @@ function arriving({ run, frame, self }, kinds) {
     const link = frame.links.find((each) => each.from === from && each.to === to);
     const isMoving = !isHeld || link?.clogged_until === frame.tick + 1;
     const isArriving = to === `${self.id}` && group === frame.group && isMoving && kinds.includes(kind);
-    const details = isArriving && run.details("message", key);
-    if (!details) continue;
-    const fields = new Map(details.fields);
-    const batch = [from, kind, fields.get("view")].join();
-    const message = messages.get(batch) ?? { kind: details.title, sender: nodeLabel(from), fields, entries: [] };
+    const facts = isArriving && run.details("message", key)?.message;
+    if (!facts) continue;
+    const batch = [from, kind, facts.view].join();
+    const message = messages.get(batch) ?? { ...facts, sender: nodeLabel(from), entries: [] };
     message.entries.push(...(frame.payloads.find(({ packets }) => packets.includes(key))?.entries ?? []));
     messages.set(batch, message);
   }
@@ -174,10 +170,10 @@ function arriving({ run, frame, self }, kinds) {
 function carriedEntries(messages) {
   return messages
     .filter(({ kind }) => kind in CARRIERS)
-    .map(({ kind, sender, fields, entries }) => ({
+    .map(({ kind, sender, view, log_view, entries }) => ({
       name: `${sender}’s ${CARRIERS[kind]}`,
       tiles: entries.map((entry) => reportedTile(entry, entry.lacks_body)),
-      view: fields.get("log from") ?? `view ${fields.get("view")}`,
+      view: `view ${viewText(log_view ?? view ?? 0)}`,
     }));
 }
 
@@ -197,19 +193,19 @@ function reportedLogs({ run, self }) {
 
 /** @param {Standpoint} standpoint @param {Message} message @returns {Fact[]} */
 function messageFacts(standpoint, message) {
-  const { kind, sender, fields } = message;
+  const { kind, sender, fields, payload } = message;
   if (kind in CARRIERS) return [];
-  if (kind === "Request" && fields.has("request")) return requestFacts(standpoint, message);
-  const shown = [...fields].filter(([name]) => name !== "headers").map((field) => field.join(" "));
+  if (payload !== null) return requestFacts(standpoint, message);
+  const shown = fields.map((field) => field.join(" "));
   return [[`${sender}’s ${kind}`, shown.join(", ")]];
 }
 
 /** @param {Standpoint} standpoint @param {Message} request @returns {Fact[]} */
-function requestFacts(standpoint, { sender, fields, entries: [entry] }) {
+function requestFacts(standpoint, { sender, payload: asked, entries: [entry] }) {
   const { frame, self } = standpoint;
   const { read } = frame.data;
   const isRead = read?.state === "pending" && read.is_sent && `C${read.client}` === sender;
-  const payload = isRead ? "a read" : (fields.get("payload") ?? "");
+  const payload = isRead ? "a read" : (asked ?? "");
   const session = self.sessions.find(({ client }) => client === entry?.client);
   if (!session || session.request < entry.request) return [[`From ${sender}`, payload], ...lastAck(standpoint)];
   return [

@@ -1,6 +1,7 @@
 /** The text of a story's outcome. The engine chooses the outcome and the values of its placeholders. */
 
 import { listText } from "../format.js";
+import { mergeMarks } from "./marks.js";
 
 /** @typedef {import("../types.js").StoryQuestion} StoryQuestion */
 /**
@@ -43,7 +44,7 @@ export function askedAction(story, told) {
  * @param {import("../types.js").ChosenOutcome} chosen
  * @returns {import("../types.js").StoryOutcome} that outcome, with its placeholders replaced
  */
-export function fillOutcome({ outcomes }, { index, values }) {
+export function fillOutcome({ outcomes }, { index, values, marks }) {
   const known = new Map(values);
   /** A value that starts a paragraph gets a capital. @param {string} text */
   const fill = (text, startsParagraph = true) =>
@@ -53,7 +54,19 @@ export function fillOutcome({ outcomes }, { index, values }) {
     });
   const outcome = outcomes[index];
   const formatted = outcome.formatted.map(({ card, spans }) => ({ card, spans: spans.map((span, at) => ({ ...span, text: fill(span.text, at === 0) })) }));
-  return { ...outcome, title: fill(outcome.title), text: fill(outcome.text), formatted };
+  const marked = withValues(outcome.marked, marks);
+  return { ...outcome, title: fill(outcome.title), text: fill(outcome.text), formatted, marked };
+}
+
+/**
+ * @param {import("../engine-types.js").MarkedCard} marked
+ * @param {import("../types.js").ChosenOutcome["marks"]} values
+ * @param {string[]} placeholders those whose values are added to its marks, if it names any
+ */
+function withValues(marked, values, placeholders = marked.marks?.placeholders ?? []) {
+  if (!marked.marks) return marked;
+  const byName = new Map(values);
+  return { ...marked, marks: mergeMarks(...placeholders.map((name) => byName.get(name)), marked.marks) };
 }
 
 /**
@@ -73,7 +86,8 @@ export function shownOutcome(telling, question, chosen, frame, run) {
   if (removal === null) return outcome;
   const copies = chosen.values.some(([name]) => name === "copies") ? "{write} is on {copies}. " : "";
   const text = `${copies}${removal}, so the usual guarantees may not hold.`;
-  return { ...outcome, text: fillOutcome({ ...question, outcomes: [{ ...outcome, text }] }, { ...chosen, index: 0 }).text };
+  const marked = withValues(outcome.marked, chosen.marks, copies ? ["write", "copies"] : []);
+  return { ...outcome, marked, text: fillOutcome({ ...question, outcomes: [{ ...outcome, text }] }, { ...chosen, index: 0 }).text };
 }
 
 /**

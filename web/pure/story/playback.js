@@ -2,6 +2,7 @@
 
 import { plantedBugOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "../link.js";
+import { subjectIn } from "./marks.js";
 import { questionAt } from "./outcomes.js";
 import { isPictureCue } from "./picture-cue.js";
 import { STORY_BYTES_MAX } from "./url.js";
@@ -75,20 +76,26 @@ export function playbackSetting({ playback }, kind, card) {
 /**
  * @param {Telling | null | undefined} story
  * @param {number} card
- * @returns {string} its `Subject:`, such as `R2, op 7`; empty if it has none
+ * @returns {Omit<import("../engine-types.js").MarkedCard, "card">} its `Subject:`, `Marks:` and `Decider:` lines
  */
-export function subjectAt(story, card) {
-  const cue = story?.playback.findLast((each) => each.setting.kind === "subject" && each.card === card);
-  return cue ? `${cue.setting.value}` : "";
+export function markedAt(story, card) {
+  // An answer's first card also has the lines below its "If chosen:" heading.
+  return Object.assign({}, ...(story?.marked ?? []).filter((each) => each.card === card));
 }
+
+/** @param {Telling | null | undefined} story @param {number} card */
+export const subjectAt = (story, card) => subjectIn(markedAt(story, card));
 
 /**
  * @param {Telling | null | undefined} story
  * @param {number} card
- * @param {string | null} [subject] of the outcome that is shown in its place
+ * @param {import("../types.js").StoryOutcome | null} [outcome] that is shown in its place
  * @returns {import("../focus/types.js").Cue | undefined} if it has a `Subject:`. The cover is drawn like the first card
  */
-export const cueAt = (story, card, subject) => (story && (subject || subjectAt(story, card || 1)) ? { story, card, subject } : undefined);
+export function cueAt(story, card, outcome) {
+  const subject = outcome ? subjectIn(outcome.marked) : undefined;
+  return story && (subject || markedAt(story, card || 1).subject) ? { story, card, subject } : undefined;
+}
 
 /**
  * @param {Telling | null | undefined} story

@@ -2,14 +2,19 @@
 
 import { narrate } from "../../pure/stage/narration.js";
 import { statusLine } from "../../pure/stage/status-line.js";
+import { mergeMarks } from "../../pure/story/marks.js";
 import { readingMs } from "../../pure/story/playback.js";
 
+/** @import { Mentions } from "../../pure/stage/mentions.js" */
 /** @import { Milestone } from "../../pure/types.js" */
 
 /**
  * @typedef {import("./storyboard.js").Shot} Shot
- * @typedef {{ title: string, text: string, kind: "card" | "event" | "status" | "violation", isQuiz?: boolean, cue?: import("../../pure/focus/types.js").Cue, tick?: number }} Caption
- *   tick: that of the cue's card
+ * @typedef {{ title: string, text: string, kind: "card" | "event" | "status" | "violation", isQuiz?: boolean, cue?: import("../../pure/focus/types.js").Cue, tick?: number, mentions?: Mentions } & StoryCaption} Caption
+ *   tick: that of the cue's card; mentions: what a generated caption is about
+ * @typedef {object} StoryCaption what only a caption from a story has
+ * @property {import("../../pure/story/marks.js").Marks} [marks]
+ * @property {import("../../pure/engine-types.js").StoryLanguage | undefined} [language]
  */
 
 /** 20 frames a second. */
@@ -40,13 +45,19 @@ export function cardCaptions({ title, text, answers = [] }, chosen) {
 }
 
 /** @param {Caption} caption @param {number} now in ticks @returns what the cluster's drawing needs to know of it */
-export function narrationOf({ title, text, cue, tick, isQuiz }, now) {
-  return { sentence: `${title} ${text}`, cue: cue && { ...cue, isPast: !isQuiz, isMoving: Math.floor(now) !== tick } };
+export function narrationOf({ cue, tick, isQuiz, marks, mentions }, now) {
+  const shown = cue && { ...cue, isPast: !isQuiz, isMoving: Math.floor(now) !== tick };
+  return { marks: marks ?? mergeMarks(mentions), cue: shown };
 }
 
-/** @param {Milestone | null} milestone @returns {Caption | null} null unless it stands for a fault */
+/**
+ * @param {(Milestone & { mentions?: Mentions }) | null} milestone
+ * @returns {Caption | null} null unless it stands for a fault
+ */
 export function faultCaption(milestone) {
-  return milestone && /** @type {string} */ (milestone.kind) === "fault" ? { kind: "event", title: milestone.row.text, text: "" } : null;
+  if (!milestone || /** @type {string} */ (milestone.kind) !== "fault") return null;
+  const { row, mentions } = milestone;
+  return { kind: "event", title: row.text, text: "", ...(mentions && { mentions }) };
 }
 
 /**
@@ -61,7 +72,7 @@ export function statusCaption(frame, milestone, isBrief) {
   const kind = line.tone === "violated" ? "violation" : line.label ? "event" : "status";
   const isShortened = isBrief && kind === "event" && milestone && milestone.view !== null;
   const text = isShortened ? `${milestone.title}.` : line.text;
-  return { kind, title: line.label, text: `${line.loss} ${text}`.trim() };
+  return { kind, title: line.label, text: `${line.loss} ${text}`.trim(), mentions: line.mentions };
 }
 
 /** @param {Shot[]} shots @returns {Shot[][]} the runs of shots with the same caption */

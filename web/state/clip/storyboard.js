@@ -6,7 +6,9 @@
 import { focusOf } from "../../pure/logs/brief.js";
 import { readLogs } from "../../pure/logs/read.js";
 import { speedIn } from "../../pure/speed.js";
+import { momentMentions } from "../../pure/stage/status-subject.js";
 import { shownOutcome } from "../../pure/story/outcomes.js";
+import { marksAt, outcomeMarks } from "../../pure/story/card-marks.js";
 import { cardsAt, cardsOf, cueAt, paceBetween, playbackSetting, playsThrough } from "../../pure/story/playback.js";
 import { cuedTable } from "../../pure/table/choice.js";
 import { inSlices, replayRun } from "../../sim/replay.js";
@@ -152,10 +154,16 @@ function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
   const latest = cardsAt(ticks, frame.tick).before;
   /** @param {number} index of a card @returns {Caption[]} */
   const captionsAt = (index) => {
-    const taken = story?.telling.answered?.alternative;
-    const cue = cueAt(story?.telling, index);
-    const captions = cardCaptions(cards[index], taken?.card === index ? taken.answer : undefined);
-    return cue ? captions.map((caption) => ({ ...caption, cue, tick: ticks[index] })) : captions;
+    if (!story) return [];
+    const { telling } = story;
+    const taken = telling.answered?.alternative;
+    const cue = cueAt(telling, index);
+    return cardCaptions(cards[index], taken?.card === index ? taken.answer : undefined).map((caption) => ({
+      ...caption,
+      marks: marksAt(telling, index, caption),
+      language: telling.language,
+      ...(cue && { cue, tick: ticks[index] }),
+    }));
   };
   /** The last card or outcome. */
   let card = cards[latest] ? captionsAt(latest).at(-1) : undefined;
@@ -267,7 +275,8 @@ function withFaults(sim, after, narratedUntil) {
     const others = sim.milestones(from).filter(({ row }) => row.tick > narratedUntil);
     if (faults.length === 0) return others;
     const text = faults.map((fault) => fault.text).join(" ");
-    return [{ kind: "fault", view: null, row: { tick: faults[0].tick, replica: null, text } }, ...others];
+    const row = { tick: faults[0].tick, replica: null, text };
+    return [{ kind: "fault", view: null, row, mentions: momentMentions(faults) }, ...others];
   };
   return /** @type {Sim} */ ({ advanceTicks: (ticks) => sim.advanceTicks(ticks), milestones });
 }
@@ -278,6 +287,7 @@ function outcomeCaption(sim, { telling, question, askedAt }) {
   if (!chosen) return null;
   const frame = sim.frame();
   const outcome = shownOutcome(telling, question, chosen, frame, sim);
-  const cue = cueAt(telling, question.card, outcome.subject);
-  return { ...cardCaptions(outcome)[0], ...(cue && { cue, tick: frame.tick }), ...(outcome.pauses && { pauses: true }) };
+  const cue = cueAt(telling, question.card, outcome);
+  const caption = { ...cardCaptions(outcome)[0], marks: outcomeMarks(telling, outcome), language: telling.language };
+  return { ...caption, ...(cue && { cue, tick: frame.tick }), ...(outcome.pauses && { pauses: true }) };
 }

@@ -6,6 +6,7 @@ import { mergeLink, tickOf } from "../../pure/link.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { POSTER_SIZE, STEPS } from "../../pure/share/figure-poster.js";
 import { codeOf } from "../../pure/share/still-code.js";
+import { marksAt } from "../../pure/story/card-marks.js";
 import { packStory, withStory } from "../../pure/story/url.js";
 import { Engine } from "../../sim/engine.js";
 import { renderPoster } from "../../sim/poster.js";
@@ -156,7 +157,7 @@ export class FigureDraft {
     const story = this.isStepped ? await parseStory(storyOfSteps(recording, steps, caption.trim() || "Figure")) : null;
     if (story) checkStory(story, steps);
     const first = show === "cluster" && (await open(story?.link ?? this.#link, steps[0].tick, () => true));
-    if (first) query.set("still", stillOf(first, query, story?.cards[0].title));
+    if (first) query.set("still", stillOf(first, query, story && marksAt(story, 1)));
     return { link: story ? withStory(story.link, await packStory(story.words)) : this.#link, query, story, poster };
   }
 
@@ -214,9 +215,13 @@ function shortHash(text) {
   return (hash >>> 0).toString(16).padStart(8, "0");
 }
 
-/** @param {import("../../sim/engine.js").Sim} sim @param {URLSearchParams} query @param {string | undefined} sentence */
-function stillOf(sim, query, sentence) {
+/**
+ * @param {import("../../sim/engine.js").Sim} sim
+ * @param {URLSearchParams} query
+ * @param {import("../../pure/story/marks.js").Marks | null} marks
+ */
+function stillOf(sim, query, marks) {
   if (query.has("group")) sim.selectGroup(query.get("group") ?? "");
   const frame = sim.frame();
-  return codeOf(figureOf(query).draw(frame, sim.packets(frame.groups), frame.tick, sentence));
+  return codeOf(figureOf(query).draw(frame, sim.packets(frame.groups), frame.tick, marks));
 }

@@ -57,7 +57,8 @@ async function headerOf(story, settings) {
     .trimEnd();
   const sample = `${written}${SAMPLE_CARD}`;
   const parsed = await parseStory(sample).catch(() => null);
-  const fieldsOf = (/** @type {typeof story} */ each) => JSON.stringify([each.title, each.hook, each.shelf, each.level, each.tags, each.rules, each.sources]);
+  const fieldsOf = (/** @type {typeof story} */ each) =>
+    JSON.stringify([each.title, each.hook, each.shelf, each.level, each.tags, each.rules, each.sources, each.terms, each.language?.tag ?? ""]);
   const isWhole = parsed && !parsed.challenge_fields && parsed.cards.length === 1 && fieldsOf(parsed) === fieldsOf(story);
   if (!isWhole || (await callParser("story_settings", parsed.link)) !== settings) return headerAsMarkdown(story, settings);
   // If the header pins an engine version (epoch), update it: the new cards describe a run on the current engine.

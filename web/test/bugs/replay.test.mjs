@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import { BUGS, bugRun, CLUSTER, hasHarm } from "../../pure/bugs/ladder.js";
 import { mergeLink, valueIn } from "../../pure/link.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
+import { mentionsOf } from "../../pure/stage/mentions.js";
 import { plantedBugOf } from "../../pure/story/library.js";
 import { brokenLink, narrationFor } from "../../pure/story/playback.js";
+import { marksInText } from "../../pure/story/prose-marks.js";
 import { dist } from "../../tools/server.mjs";
 import { storyParser } from "../../tools/story-files.mjs";
 import { sized, sweep } from "../soak.mjs";
@@ -21,7 +22,7 @@ function play(story, link) {
     while (run.tick() < 3000 && run.cards_reached() <= index) run.advance_ticks(1);
     assert.ok(run.cards_reached() > index, `“${title}” is reached`);
     const frame = run.frame();
-    return { sentence: `${title}. ${text}`, frame, op: mentionsIn(`${title}. ${text}`, frame).ops[0] };
+    return { sentence: `${title}. ${text}`, frame, op: mentionsOf(marksInText(`${title}. ${text}`), frame).ops[0] };
   });
   const events = run.events(0, 100_000).map(({ text }) => text);
   run.free();

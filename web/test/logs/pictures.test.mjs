@@ -6,8 +6,8 @@ import { entryName } from "../../pure/data.js";
 import { opsIn } from "../../pure/logs/columns.js";
 import { drawLogs, logsPicture } from "../../pure/logs/picture.js";
 import { readLogs, sourceOf } from "../../pure/logs/read.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
-import { subjectAt } from "../../pure/story/playback.js";
+import { mentionsOf } from "../../pure/stage/mentions.js";
+import { cardsOf, subjectAt } from "../../pure/story/playback.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { cuedTable, TABLE_MODES, tableCues } from "../../pure/table/choice.js";
 import { withCacheFaults } from "../../sim/frames.js";
@@ -199,15 +199,16 @@ test("a card with a Show line draws the ops that it names, and the view change t
     for (const { card } of tableCues(story.cues)) {
       const choice = cuedTable(story.cues, { step: "card", told: { number: card } });
       if (!choice) continue;
-      const { sentence } = playToCard(run, story, card);
+      const { marks } = playToCard(run, story, card);
+      const { title, text } = cardsOf(story)[card];
       const frame = frameOf(run);
-      const data = readLogs(sourceOf(run), frame, choice, { named: mentionsIn(subjectAt(story, card) || sentence, frame).ops });
+      const data = readLogs(sourceOf(run), frame, choice, { named: mentionsOf(subjectAt(story, card) ?? marks, frame).ops });
       const context = `${story.name}, card ${card}`;
       labelsOf(drawLogs(data, PHONE), PHONE, context);
       const drawing = drawLogs(data, STORY);
       labelsOf(drawing, STORY, context);
       assert.ok(drawing.targets.length > 0, context);
-      for (const [, op] of sentence.matchAll(/\bop (\d+)/gi)) {
+      for (const [, op] of `${title}. ${text}`.matchAll(/\bop (\d+)/gi)) {
         const isFolded = drawing.columns.some(({ from, through }) => from < through && from <= op && op <= through);
         assert.ok(!isFolded, `${context}: op ${op} is folded`);
       }

@@ -6,6 +6,7 @@ import { DecisionPacer, READING_MS } from "../../pure/decisions/pacer.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { detailedPictureOf, pictureOf } from "../../pure/share/picture.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
+import { marksInText } from "../../pure/story/prose-marks.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 import { sized, sweep, test } from "../soak.mjs";
@@ -54,7 +55,7 @@ test("a picture has the tally, and it and its poster say what a filter drops", (
 
 test("a figure without quorums has no tally, and no quiz has a decision", async () => {
   const { frame } = sceneAt(FILTERED, 32);
-  const kindIn = (options, sentence) => figureOf(new URLSearchParams(options)).draw(frame, [], frame.tick, sentence).decision?.kind;
+  const kindIn = (options, sentence) => figureOf(new URLSearchParams(options)).draw(frame, [], frame.tick, marksInText(sentence ?? "")).decision?.kind;
   assert.deepEqual([kindIn(""), kindIn("hide=quorums timers")], ["acks", undefined]);
   const quizzes = (await builtInStories(dist)).flatMap(({ cards }) => cards.filter(({ answers }) => answers.length > 0));
   assert.ok(quizzes.length > 10);

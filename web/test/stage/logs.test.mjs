@@ -7,10 +7,11 @@ import { pictureOf } from "../../pure/share/picture.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { columnsOf, trayOf } from "../../pure/stage/draw-log.js";
 import { layoutOf } from "../../pure/stage/layout.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
+import { mentionsOf } from "../../pure/stage/mentions.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { entryAt } from "../../pure/stage/stage-motion.js";
 import { sendAction } from "../../pure/data.js";
+import { marksInText } from "../../pure/story/prose-marks.js";
 import { inspect } from "./covered.mjs";
 import { QUICK, SIZES, sceneAt, sceneOf, start } from "./scenes.mjs";
 
@@ -80,7 +81,7 @@ test("logs shrink as replicas are added and the stage narrows", () => {
 
 test("a sentence names replicas, clients, ops and messages", () => {
   const { frame } = sceneAt(RESCUE, 35);
-  const found = (/** @type {string} */ sentence) => mentionsIn(sentence, frame);
+  const found = (/** @type {string} */ sentence) => mentionsOf(marksInText(sentence), frame);
   assert.deepEqual(found("C0 sent “hi” to R0, whose Prepares miss R1."), { nodes: ["c0", "0", "1"], ops: [2], kinds: [KINDS.indexOf("Prepare")] });
   assert.deepEqual(found("Ops 3, 5–6 and 9 to 10 follow op 1, and 4 acks.").ops, [3, 5, 6, 9, 10, 1]);
   assert.deepEqual(found("It repairs ops 1–4000000000.").ops, [1, 4000000000]);

@@ -10,7 +10,7 @@ import { layoutOf } from "../../pure/stage/layout.js";
 import { isClient, nodeNames } from "../../pure/stage/sides.js";
 import { SIZES, sceneAt, sceneOf, start } from "./scenes.mjs";
 
-const stillIn = (frame) => captionedStill(frame, [], frame.tick, { sentence: "" });
+const stillIn = (frame) => captionedStill(frame, [], frame.tick, { marks: null });
 
 /** @param {import("../../pure/stage/layout.js").Layout} layout @param {string} what */
 function assertOwnBoxIsClear(layout, what) {

@@ -4,8 +4,9 @@ import { readFile } from "node:fs/promises";
 import { withDecision } from "../../pure/decisions/choice.js";
 import { detailedPictureOf } from "../../pure/share/picture.js";
 import { stillOf } from "../../pure/share/still.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
+import { mentionsOf } from "../../pure/stage/mentions.js";
 import { guidedStill } from "../../pure/stage/subject.js";
+import { marksInText } from "../../pure/story/prose-marks.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
 import { glueUrl } from "../../tools/glue.mjs";
@@ -26,8 +27,8 @@ export const start = (link) => new glue.Playground(link);
 /** @param {import("../../pure/types.js").Playground} run @param {string} sentence that the reader sees @param {number} fraction of a tick */
 export function sceneOf(run, sentence = "", fraction = 0) {
   const frame = withCacheFaults(run.frame());
-  const plain = stillOf(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, {}, mentionsIn(sentence, frame));
-  const still = withDecision(frame, plain, sentence);
+  const plain = stillOf(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, {}, mentionsOf(marksInText(sentence), frame));
+  const still = withDecision(frame, plain, marksInText(sentence));
   const draw = (/** @type {{ width: number, height: number, hasStrips?: boolean }} */ size) => detailedPictureOf(frame, still, { ...size, look: "light" });
   return { frame, still, draw };
 }
@@ -35,8 +36,8 @@ export function sceneOf(run, sentence = "", fraction = 0) {
 /** Like `sceneOf`, as a story or a figure shows it. @param {import("../../pure/types.js").Playground} run */
 export function guidedSceneOf(run, sentence = "", fraction = 0) {
   const frame = withCacheFaults(run.frame());
-  const plain = guidedStill(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, { sentence });
-  const still = withDecision(frame, plain, sentence);
+  const plain = guidedStill(frame, packetsOf(run.packets(), frame.groups), frame.tick + fraction, { marks: marksInText(sentence) });
+  const still = withDecision(frame, plain, marksInText(sentence));
   return { frame, still, draw: (/** @type {{ width: number, height: number }} */ size) => detailedPictureOf(frame, still, { ...size, look: "light" }) };
 }
 

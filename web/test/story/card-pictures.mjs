@@ -9,6 +9,7 @@ import { detailedPictureOf, pictureOf } from "../../pure/share/picture.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { withAnswer } from "../../pure/story/alternatives.js";
+import { outcomeMarks } from "../../pure/story/card-marks.js";
 import { planCardPicture } from "../../pure/story/card-picture.js";
 import { fillOutcome } from "../../pure/story/outcomes.js";
 import { brokenLink, cueAt, decisionAt, narrationFor, playbackSetting } from "../../pure/story/playback.js";
@@ -115,7 +116,7 @@ function drawOutcomes(pictures, prefix, story, question) {
     if (!chosen || pictures.has(prefix + (chosen.index + 1))) continue;
     changedAt = run.tick();
     const outcome = fillOutcome(question, chosen);
-    const narration = { sentence: `${outcome.title}. ${outcome.text}`, cue: cueAt(story, question.card, outcome.subject) };
+    const narration = { marks: outcomeMarks(story, outcome), cue: cueAt(story, question.card, outcome) };
     pictures.set(prefix + (chosen.index + 1), drawCard(run, story, question.card, narration));
     if (outcome.pauses) press(outcome);
   }

@@ -30,11 +30,7 @@ function postersOf(story, attributes) {
 /** @returns {AsyncGenerator<[string, string[]]>} each name with its SVG documents */
 async function* allPictures() {
   for (const story of await builtInStories(dist)) yield* picturesOf(story, story.name);
-  for (const challenge of await builtInChallenges(dist)) {
-    // A challenge's words never describe its picture.
-    const cards = challenge.cards.map((card) => ({ ...card, title: "", text: "" }));
-    yield* picturesOf({ ...challenge, title: "", hook: "", cards }, `challenge-${challenge.name}`);
-  }
+  for (const story of await builtInChallenges(dist)) yield* picturesOf(story, `challenge-${story.name}`);
   const { read } = await storyParser(dist);
   for (const article of ARTICLES) {
     const html = await readFile(new URL(`../../article/${article}.html`, import.meta.url), "utf8");

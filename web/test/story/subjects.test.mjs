@@ -1,11 +1,12 @@
 /** What a built-in card is about exists at its tick, so that the picture can show it. */
 
+import { NO_MARKS } from "../../pure/story/marks.js";
+import { marksInText } from "../../pure/story/prose-marks.js";
 import "../sim/node-engine.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { mergeLink } from "../../pure/link.js";
 import { KINDS } from "../../pure/message-kinds.js";
-import { mentionsIn } from "../../pure/stage/mentions.js";
 import { withAnswer } from "../../pure/story/alternatives.js";
 import { questionAt } from "../../pure/story/outcomes.js";
 import { playbackSetting, subjectAt } from "../../pure/story/playback.js";
@@ -14,20 +15,19 @@ import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 
 const TICKS_MAX = 20_000;
-const NO_LOGS = { replicas: [] };
 const ARRIVAL = /\b(arrives|is arriving|about to (arrive|reach)|now R\d receives|reaches R\d)\b/i;
 
 /** Returns what the card names and the run lacks. */
 function missingAt(sim, story, card) {
   const frame = sim.frame();
   const inFlight = sim.packets(frame.groups).map(({ kind }) => KINDS[kind]);
-  const subject = mentionsIn(subjectAt(story, card), NO_LOGS);
+  const subject = subjectAt(story, card) ?? NO_MARKS;
   const justEnded = sim.sequence(frame.tick - 1, frame.tick, true).arrows.map(({ kind }) => kind);
   const missing = subject.kinds.map((kind) => KINDS[kind]).filter((kind) => ![...inFlight, ...justEnded].includes(kind));
 
   const { title, text } = story.cards[card - 1];
   for (const sentence of [title, ...text.split(/[.?] /)].filter((each) => ARRIVAL.test(each))) {
-    const { kinds } = mentionsIn(sentence, NO_LOGS);
+    const { kinds } = marksInText(sentence);
     if (kinds.length > 0 && !kinds.some((kind) => inFlight.includes(KINDS[kind]))) missing.push(`“${sentence}”`);
   }
 

@@ -108,7 +108,7 @@ function drawRun(Playground, link) {
   const [first] = actsOf(link);
   run.advance_ticks(first ? tickOf(first) + 10 : WARM_TICK);
   const frame = withCacheFaults(run.frame());
-  const still = captionedStill(frame, packetsOf(run.packets(), frame.groups), run.tick(), { sentence: "" });
+  const still = captionedStill(frame, packetsOf(run.packets(), frame.groups), run.tick(), { marks: null });
   run.free();
   return { alt: pictureText(still), draw: (form) => detailedPictureOf(frame, still, form) };
 }

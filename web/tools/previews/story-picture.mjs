@@ -3,7 +3,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { captionedStill, detailedPictureOf, pictureText } from "../../pure/share/picture.js";
-import { cardsOf, cueAt } from "../../pure/story/playback.js";
+import { marksAt } from "../../pure/story/card-marks.js";
+import { cueAt } from "../../pure/story/playback.js";
 import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
 import { glueUrl } from "../glue.mjs";
@@ -30,8 +31,7 @@ export async function loadEngine(folder) {
 export function playToCard(run, story, wanted) {
   const card = Math.min(wanted, story.cards.length);
   while (run.tick() < TICKS_MAX && run.cards_reached() < card) run.advance_ticks(1);
-  const { title, text } = cardsOf(story)[card];
-  return { sentence: `${title}. ${text}`, cue: cueAt(story, card) };
+  return { marks: marksAt(story, card), cue: cueAt(story, card) };
 }
 
 /** @param {import("../../pure/types.js").Playground} run @param {Narration} narration */

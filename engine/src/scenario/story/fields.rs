@@ -4,6 +4,8 @@
 use serde::Serialize;
 
 use super::inline::{Inline, is_web_url};
+use super::language::Language;
+use super::marks::parse_terms;
 use super::misspelled::Misspelled;
 use super::values::{is_rule_list, is_url_key, parse_level, starts_with_rule, starts_with_setting};
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
@@ -49,6 +51,8 @@ pub(super) enum Name {
     Settings,
     Rules,
     Source,
+    Language,
+    Terms,
     Challenge(&'static str),
 }
 
@@ -65,6 +69,8 @@ impl Name {
             "settings" => Self::Settings,
             "rule" | "rules" => Self::Rules,
             "source" | "sources" => Self::Source,
+            "language" | "lang" => Self::Language,
+            "terms" => Self::Terms,
             other => Self::Challenge(challenge_field(other)?),
         })
     }
@@ -98,16 +104,9 @@ impl Name {
             Self::Source => value
                 .style_runs()
                 .any(|run| run.link().is_some_and(is_web_url)),
-            Self::Challenge(name) => {
-                let line = value.text.lines().next().unwrap_or_default();
-                // Another field may follow on the same line.
-                let next_field = line
-                    .match_indices(' ')
-                    .map(|(at, _)| at + 1)
-                    .find(|&at| split_field_name(value.slice(at..line.len())).is_some());
-                let own = &line[..next_field.unwrap_or(line.len())];
-                is_valid_field(name, own.trim_end_matches([' ', '|', '·']))
-            }
+            Self::Language => Language::parse(own_line(value)).is_some(),
+            Self::Terms => parse_terms(own_line(value)).is_some(),
+            Self::Challenge(name) => is_valid_field(name, own_line(value)),
             _ => false,
         }
     }
@@ -133,11 +132,21 @@ impl Name {
                         || (!is_capitalized && (is_url_key(first_word) || next.contains('=')))
                 }
                 Self::Rules => !is_capitalized || is_rule_list(next),
-                Self::Level => false,
+                Self::Level | Self::Language | Self::Terms => false,
                 Self::Challenge("hint" | "explanation") => true,
                 _ => !is_capitalized || !(ends_with_url(previous) || is_sentence()),
             }
     }
+}
+
+/// The first line of a value, up to another field that follows on that line.
+fn own_line(value: Inline<'_>) -> &str {
+    let line = value.text.lines().next().unwrap_or_default();
+    let next_field = line
+        .match_indices(' ')
+        .map(|(at, _)| at + 1)
+        .find(|&at| split_field_name(value.slice(at..line.len())).is_some());
+    line[..next_field.unwrap_or(line.len())].trim_end_matches([' ', '|', '·'])
 }
 
 /// Resolves a lowercase label such as `tool`, `time-limit` or `hint 2`.
@@ -202,7 +211,7 @@ impl Scope {
             }
             (Region::Card | Region::Footer, Name::Rules) => name.is_plausible_value(value),
             (Region::Card, _) => name == Name::Shelf,
-            (_, Name::Level) => name.is_plausible_value(value),
+            (_, Name::Level | Name::Language | Name::Terms) => name.is_plausible_value(value),
             _ => true,
         }
     }

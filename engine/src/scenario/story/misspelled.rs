@@ -1,6 +1,7 @@
 //! Finds misspelled challenge fields. Read as prose, they would drop a limit or reveal a hint.
 
 use super::fields::{CHALLENGE_FIELDS, Name, RawField, is_valid_field};
+use super::marks::Marks;
 use super::problems::Problems;
 use crate::scenario::problem::excerpt_for_error;
 
@@ -47,6 +48,9 @@ impl Misspelled {
             });
         }
         if Name::parse(label).is_some() || label.split_whitespace().count() > LABEL_WORDS_MAX {
+            return None;
+        }
+        if label.eq_ignore_ascii_case("marks") && Marks::parse(value).is_some() {
             return None;
         }
         // Labels like "Points: 10" or "Estimated time: 15 min" are prose, not simulation limits.

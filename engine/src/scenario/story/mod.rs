@@ -15,7 +15,9 @@ mod dialects;
 mod fields;
 mod front_matter;
 mod inline;
+mod language;
 mod markdown;
+mod marks;
 mod misspelled;
 mod outline;
 mod picture;
@@ -38,6 +40,7 @@ pub use card::{ActionButton, Answer, CARD_WORDS_MAX, Card, Formatted, Span};
 pub use cue::Cue;
 pub use fields::{Field, STORY_FIELDS};
 use fields::{Name, RawField, is_valid_field};
+pub(crate) use marks::{CARD_MARKS, Marks, STORY_TERMS};
 pub use playback::PlaybackSetting;
 pub use problems::StoryProblem;
 use problems::{LineIndex, Problems};
@@ -154,9 +157,20 @@ impl ParsedStory {
         let lines = std::mem::take(&mut reader.playback);
         let questions = std::mem::take(&mut reader.questions);
         let advice = std::mem::take(&mut reader.advice);
+        let writes = reader.writes();
+        let language = reader.first_value(Name::Language, language::Language::parse);
+        let terms = reader.first_value(Name::Terms, marks::parse_terms);
         let mut story = Self::assemble(title, reader);
-        let mut staging = Staging::extract(&mut story, cues, &lines, questions);
-        staging.advice = advice;
+        let mut staging = Staging {
+            writes,
+            language,
+            terms,
+            ..Staging::extract(&mut story, cues, &lines, questions)
+        };
+        staging.advice.extend(advice);
+        if !is_challenge {
+            staging.check_language(&story);
+        }
         Ok((story, staging))
     }
 
@@ -278,6 +292,8 @@ impl ParsedStory {
         let line = field.line;
         let joined = field.values.join(", ");
         match field.name {
+            // These two belong to the staging.
+            Name::Language | Name::Terms => {}
             Name::Topic if !self.shelf.is_empty() => {}
             Name::Topic | Name::Shelf => self.shelf = joined,
             Name::Level => self.level = self.level.or(values::parse_level(&joined)),

@@ -1,8 +1,10 @@
-//! Parses the lines of a card that control playback: `Wait:`, `Speed:`, `Pause:`, `Group:` and
-//! `Subject:`. None of them changes the run. A line with any other value is narration.
+//! Parses the lines of a card that control playback: `Wait:`, `Speed:`, `Pause:`, `Group:`,
+//! `Subject:`, `Marks:` and `Decider:`. None of them changes the run. A line with any other value is
+//! narration.
 
 use serde::Serialize;
 
+use super::marks::{self, MarkedCard, Marks};
 use super::subject;
 use super::values::normalize_typography;
 use crate::scenario::duration::{ticks_per_unit, to_ticks};
@@ -35,20 +37,38 @@ pub(super) enum PlaybackLine {
     /// What the card waits for after its actions, in order, and how many ticks earlier it appears.
     Wait(Vec<Trigger>, u32),
     Setting(PlaybackSetting),
+    /// Its standard spelling, and what it names.
+    Subject(String, Marks),
+    Marks(Marks),
+    Decider(u8),
+}
+
+impl PlaybackLine {
+    /// Adds the line to `card`, if it chooses what the picture shows.
+    pub(super) fn mark(&self, card: &mut MarkedCard) {
+        match self {
+            Self::Subject(_, subject) => card.subject = Some(subject.clone()),
+            Self::Marks(marks) => card.marks.get_or_insert_default().extend(marks),
+            Self::Decider(replica) => card.decider = Some(*replica),
+            Self::Wait(..) | Self::Setting(_) => {}
+        }
+    }
 }
 
 /// Returns `None` for prose, such as "Wait: is that safe?".
 pub(super) fn parse(line: &str) -> Option<Result<PlaybackLine, Problem>> {
-    let (label, value) = line.split_once([':', '：'])?;
-    let value = normalize_typography(value).to_lowercase();
+    let (label, written) = line.split_once([':', '：'])?;
+    let value = normalize_typography(written).to_lowercase();
     let value = value.trim().trim_end_matches('.');
     let setting = match &*label.trim().to_ascii_lowercase() {
         "wait" => return parse_wait(line, value),
         "speed" => return parse_speed(line, value),
-        "subject" => match subject::parse(line, value)? {
-            Ok(subject) => PlaybackSetting::Subject(subject),
-            Err(problem) => return Some(Err(problem)),
-        },
+        "subject" => {
+            let subject = subject::parse(line, value)?;
+            return Some(subject.map(|(text, marks)| PlaybackLine::Subject(text, marks)));
+        }
+        "marks" => return Some(Ok(PlaybackLine::Marks(Marks::parse(written)?))),
+        "decider" => return Some(Ok(PlaybackLine::Decider(marks::parse_decider(value)?))),
         "pause" => PlaybackSetting::Pause(match value {
             "yes" | "true" | "on" => true,
             "no" | "false" | "off" => false,

@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use super::card::{Card, Formatted};
 use super::markdown::{Block, Kind};
+use super::marks::MarkedCard;
 use super::problems::Problems;
 use super::values::normalize_typography;
 use crate::scenario::problem::Problem;
@@ -36,6 +37,8 @@ pub struct Outcome {
     /// Its `Subject:`, in place of the waiting card's.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub subject: String,
+    /// Its `Subject:` and `Marks:` as values.
+    pub(crate) marked: MarkedCard,
     /// Whether it says `Pause: yes`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub pauses: bool,
@@ -141,11 +144,13 @@ impl Question {
         for Outcome {
             card,
             lines,
-            subject,
+            marked,
             ..
         } in &self.outcomes
         {
-            problems.check(card.line, super::subject::check(subject, cluster));
+            if let Some(subject) = &marked.subject {
+                problems.check(card.line, subject.check(cluster));
+            }
             let mut terms = Vec::new();
             if let Some(&(line, _)) = lines.get(1) {
                 let expected = "a heading above it, or all conditions on one line";

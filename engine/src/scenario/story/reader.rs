@@ -9,6 +9,7 @@ use super::cue::Cue;
 use super::fields::{self, Name, Part, RawField, Region, Scope};
 use super::inline::{Inline, InlineBuf};
 use super::markdown::{Block, Kind};
+use super::marks::MarkedCard;
 use super::misspelled::Misspelled;
 use super::outline::heading_level;
 use super::playback::{PlaybackLine, PlaybackSetting};
@@ -97,6 +98,26 @@ impl Reader {
         reader
     }
 
+    /// Parses the first field with this name.
+    pub(super) fn first_value<T>(&self, name: Name, parse: fn(&str) -> Option<T>) -> Option<T> {
+        let mut fields = self.fields.iter().filter(|field| field.name == name);
+        fields.find_map(|field| parse(&field.values.join(", ")))
+    }
+
+    /// The text of each write that the script or a button sends.
+    pub(super) fn writes(&self) -> Vec<String> {
+        let script = self.actions.iter().map(|(_, step)| step.action);
+        let actions = script.chain(self.buttons.iter().map(|&(_, action)| action));
+        let texts = actions.filter_map(|action| match action.verb {
+            Verb::Send(_, text) => Some(text.as_str().to_owned()),
+            _ => None,
+        });
+        let mut texts: Vec<String> = texts.collect();
+        texts.sort_unstable();
+        texts.dedup();
+        texts
+    }
+
     fn scope(&self, region: Region) -> Scope {
         Scope {
             region,
@@ -156,17 +177,22 @@ impl Reader {
         }
         let mut directives = self.cues.extract_if(.., |it| it.card == number).count();
         let (mut subject, mut pauses) = (String::new(), false);
+        let mut marked = MarkedCard {
+            card: question.card,
+            ..MarkedCard::default()
+        };
         for line in self.playback.extract_if(.., |it| it.card == number) {
+            line.content.mark(&mut marked);
             match line.content {
-                PlaybackLine::Setting(PlaybackSetting::Subject(value)) => subject = value,
+                PlaybackLine::Subject(value, _) => subject = value,
+                PlaybackLine::Marks(_) => {}
                 PlaybackLine::Setting(PlaybackSetting::Pause(value)) => pauses = value,
                 _ => directives += 1,
             }
         }
         if directives + card.answers.drain(..).count() > 0 {
             let found = "a quiz, or a line such as \"Show:\", in an outcome";
-            let expected =
-                "only Subject:, Pause:, text and buttons; the waiting card's lines still apply";
+            let expected = "only Subject:, Marks:, Pause:, text and buttons; the waiting card's lines still apply";
             self.problems.add(card.line, found, expected);
         }
         let formatted = self.formatted.extract_if(.., |it| it.card == number);
@@ -174,6 +200,7 @@ impl Reader {
             card,
             formatted: formatted.collect(),
             subject,
+            marked,
             pauses,
             lines: std::mem::take(&mut self.section.outcome_lines),
         });

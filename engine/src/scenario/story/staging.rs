@@ -9,10 +9,12 @@ use super::ParsedStory;
 use super::alternative::{self, Alternative};
 use super::card::{Card, Formatted};
 use super::cue::Cue;
+use super::language::Language;
+use super::marks::{MarkedCard, StoryTerm, check_node};
 use super::playback::{PlaybackLine, PlaybackSetting};
 use super::problems::{Problems, StoryProblem};
 use super::question::Question;
-use super::subject;
+use crate::ids::ReplicaId;
 
 /// The heading that starts the narration of the broken run.
 const BREAK_HEADING: &str = "break it";
@@ -35,6 +37,19 @@ pub struct Staging {
     /// The answers that have their own actions and cards.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub alternatives: Vec<Alternative>,
+    /// The cards that have a `Subject:`, `Marks:` or `Decider:` line, in order.
+    pub(crate) marked: Vec<MarkedCard>,
+    /// The story's `Terms:`. Without them, the page takes them from the cards that name no marks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub(crate) terms: Option<Vec<StoryTerm>>,
+    /// Absent if the story states none, and may be in English.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub(crate) language: Option<Language>,
+    /// The texts that the story's actions and buttons send, which tell a quoted write from other quotations.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) writes: Vec<String>,
     /// Warnings that the reader of the file found.
     #[serde(skip)]
     pub(super) advice: Vec<StoryProblem>,
@@ -80,6 +95,46 @@ impl Staging {
         too_long.chain(self.advice.iter().cloned()).collect()
     }
 
+    /// Guesses the language if the story states none, and warns if its pictures would depend on
+    /// English words that it does not have.
+    pub(super) fn check_language(&mut self, story: &ParsedStory) {
+        let cards = self.all_cards(&story.cards);
+        let texts = cards.iter().flat_map(|(card, _)| [&card.title, &card.text]);
+        let texts = [&story.title, &story.hook].into_iter().chain(texts);
+        let text = texts.map(String::as_str).collect::<Vec<_>>().join("\n");
+        let unmarked = cards.iter().filter(|(_, has_marks)| !has_marks);
+        let first_unmarked = unmarked.map(|(card, _)| card.line).min();
+        self.language = self.language.take().or_else(|| Language::guess(&text));
+        let is_english = self.language.as_ref().is_none_or(Language::is_english);
+        if let Some(line) = first_unmarked.filter(|_| !is_english) {
+            self.advice.push(StoryProblem {
+                line,
+                found: "a card names no marks, and the story is not in English".to_owned(),
+                expected: "a line such as \"Marks: R0, acks, quorum\" or \"Marks: none\" in each \
+                    card, since otherwise English words choose what is drawn"
+                    .to_owned(),
+            });
+        }
+    }
+
+    /// `own`, the outcomes and the cards of other runs, each with whether it has a `Marks:` line.
+    fn all_cards<'a>(&'a self, own: &'a [Card]) -> Vec<(&'a Card, bool)> {
+        let has_marks = |number| {
+            let found = self.marked.binary_search_by_key(&number, |it| it.card);
+            found.is_ok_and(|index| self.marked[index].marks.is_some())
+        };
+        let mut cards: Vec<_> = own.iter().zip((1..).map(has_marks)).collect();
+        let outcomes = self.questions.iter().flat_map(|it| &it.outcomes);
+        cards.extend(outcomes.map(|it| (&it.card, it.marked.marks.is_some())));
+        if let Some(broken) = &self.broken {
+            cards.extend(broken.staging.all_cards(&broken.cards));
+        }
+        for alternative in &self.alternatives {
+            cards.extend(alternative.staging.all_cards(&alternative.cards));
+        }
+        cards
+    }
+
     /// Moves the cards of answers and the broken run out of `story`, and adds the errors of `lines`.
     pub(super) fn extract(
         story: &mut ParsedStory,
@@ -88,15 +143,22 @@ impl Staging {
         mut questions: Vec<Question>,
     ) -> Self {
         let mut problems = Problems(std::mem::take(&mut story.problems));
+        let mut advice = Problems::default();
+        let cluster = story.run.cluster;
         for CardLine {
             card,
             line,
             content,
         } in lines
         {
-            if let PlaybackLine::Setting(PlaybackSetting::Subject(subject)) = content {
-                problems.check(*line, subject::check(subject, story.run.cluster));
-            }
+            match content {
+                PlaybackLine::Subject(_, subject) => problems.check(*line, subject.check(cluster)),
+                PlaybackLine::Marks(marks) => advice.check(*line, marks.check(cluster)),
+                &PlaybackLine::Decider(id) => {
+                    advice.check(*line, check_node(ReplicaId(id).into(), cluster))
+                }
+                PlaybackLine::Wait(..) | PlaybackLine::Setting(_) => None,
+            };
             let PlaybackLine::Wait(triggers, _) = content else {
                 continue;
             };
@@ -162,6 +224,7 @@ impl Staging {
             broken,
             questions,
             alternatives,
+            advice: advice.0,
             ..Self::new(&story.cards, 0, cues, lines)
         }
     }
@@ -173,6 +236,11 @@ impl Staging {
             .map(|card| card.after_actions.to_string())
             .collect();
         let mut playback = Vec::new();
+        let unmarked = |card| MarkedCard {
+            card,
+            ..MarkedCard::default()
+        };
+        let mut marked: Vec<_> = (0..=cards.len()).map(unmarked).collect();
         let own = cover..=cover + cards.len();
         for line in lines.iter().filter(|line| own.contains(&line.card)) {
             let card = line.card - cover;
@@ -180,6 +248,10 @@ impl Staging {
                 (PlaybackLine::Setting(setting), _) => playback.push(PlaybackCue {
                     card,
                     setting: setting.clone(),
+                }),
+                (PlaybackLine::Subject(text, _), _) => playback.push(PlaybackCue {
+                    card,
+                    setting: PlaybackSetting::Subject(text.clone()),
                 }),
                 (PlaybackLine::Wait(triggers, lead), Some(index)) => {
                     for trigger in triggers {
@@ -189,11 +261,15 @@ impl Staging {
                         write!(stops[index], "_b{lead}").ok();
                     }
                 }
-                (PlaybackLine::Wait(..), None) => {}
+                (PlaybackLine::Wait(..), None)
+                | (PlaybackLine::Marks(_) | PlaybackLine::Decider(_), _) => {}
             }
+            line.content.mark(&mut marked[card]);
         }
+        marked.retain(|it| *it != unmarked(it.card));
         Self {
             stops: stops.join(" "),
+            marked,
             cues,
             playback,
             ..Self::default()

@@ -10,6 +10,7 @@ use crate::scenario::story::card::{ActionButton, Answer};
 use crate::scenario::story::cue::{self, Cue};
 use crate::scenario::story::fields::{Name, misspelled_field, split_field_name};
 use crate::scenario::story::inline::{Inline, InlineBuf, Mark};
+use crate::scenario::story::marks;
 use crate::scenario::story::playback;
 use crate::scenario::story::problems::StoryProblem;
 use crate::scenario::story::question::{self, Role};
@@ -171,6 +172,13 @@ impl Reader {
     }
 
     fn check_near_misses(&mut self, line: Inline<'_>, stands_alone: bool) {
+        if let Some(problem) = marks::near_miss(line.text) {
+            self.advice.push(StoryProblem {
+                line: line.line(),
+                found: problem.found,
+                expected: problem.expected,
+            });
+        }
         let style = line.style();
         let takes_settings = self.cards.is_empty() || self.is_challenge;
         if takes_settings && style.del == 0 && (stands_alone || line.text.contains(':')) {
