@@ -6,6 +6,7 @@
 import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analysis/experiment.js";
 import { parseFollow } from "../pure/analysis/history.js";
 import { cursorOf, parseCursor } from "../pure/analysis/poll-cursor.js";
+import { decodeCompared } from "../pure/link.js";
 import { onDemand } from "../pure/on-demand.js";
 import { parseView, timelineView, viewOf } from "../pure/routes.js";
 import { speedIn, speedParameters } from "../pure/speed.js";
@@ -149,15 +150,6 @@ export function showPlanted(store, query) {
   const [bug, digits] = [query.get("bug"), query.get("first") ?? ""];
   const [first, isFixed] = [/^\d{1,9}$/.test(digits) ? Number(digits) : null, query.has("fixed")];
   if (bug) store.jobs.plant({ bug, first, isFixed });
-}
-
-/** @param {string} text base64; anything else is left for the engine to read or reject */
-export function decodeCompared(text) {
-  try {
-    return atob(text);
-  } catch {
-    return text;
-  }
 }
 
 /**

@@ -6,11 +6,19 @@
 import { FRONT_PAGE, isEmbedsOnly } from "../browser/site.js";
 import { openInNewTab } from "../browser/new-tab.js";
 import { LISTENING, onSeen, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
-import { FIGURE_THEME, isOn } from "../pure/embed-options.js";
-import { screenQuery, viewsIn } from "../pure/share/embed-views.js";
+import { sourceText } from "../browser/embed/rendered-story.js";
+import { FIGURE_THEME, isOn, optionsOf } from "../pure/embed-options.js";
+import { screenQuery } from "../pure/share/embed-views.js";
+import { embedViews } from "../pure/share/story-embed.js";
+import { languageOf } from "../pure/story/language.js";
+import { isTitled } from "../pure/story/playback.js";
+import { splitStory, unpackStory } from "../pure/story/url.js";
+import { parseTable } from "../pure/table/choice.js";
 import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
+import { isRightToLeft } from "../pure/story/language.js";
 import { drawPoster } from "./poster.js";
+import { skimStory } from "./skim.js";
 import { surroundingsOf } from "./surroundings.js";
 
 if (!location.search && window.name.startsWith("?")) history.replaceState(null, "", window.name + location.hash);
@@ -20,11 +28,17 @@ const dark = matchMedia("(prefers-color-scheme: dark)");
 const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const [picture, caption, play, leave] = [part("picture"), part("caption"), part("play"), /** @type {HTMLAnchorElement} */ (part("leave"))];
 
+/** The options that the full page also reads from its URL. */
+const PAGE_KEYS = /^(poll|table|ops|group|follow|range|bug|first|vary|seeds|ticks|base)$/;
+
 const isFigure = isOn(query, "figure");
 /** The author's poster, which replaces ours once it has loaded. */
 const poster = new Image();
 
-let views = viewsOr();
+let options = optionsOf(location.search, runInUrl());
+let views = embedViews(options, null);
+/** The text that has the run's URL keys: its link, or its story's settings. */
+let link = "";
 let still = query.get("still") ?? "";
 let theme = query.get("theme") || (isFigure ? FIGURE_THEME : "");
 /** @type {import("./surroundings.js").StoryLayout | null} */
@@ -37,16 +51,22 @@ let reported = "";
 /** The commands that arrived while the poster was shown. They outlast the reload after a deployment. @type {unknown[]} */
 const pending = history.state?.pending ?? [];
 
-/** @param {string} key a key in the run's link. A story's headings are only text */
+/** @param {string} key a URL key, which may also be written as a flag of the command line */
 function setting(key) {
-  return new RegExp(`[?&\\s\`]${key}=([\\w.-]+)`).exec(`&${query.get("settings")}&${query}&${runInUrl().replace(/^#+ .*/gm, "")}`)?.[1] ?? "";
+  const at = Number(query.get("at")) > 0 ? `at=${query.get("at")}` : "";
+  const pattern = new RegExp(`(?:(?:^|[^\\w-]|%26)${key}(?:=|%3D)|--${key}[= ] *)([\\w.-]*\\w)`, "i");
+  return pattern.exec(`${at}&${query.get("settings")}&${link}`)?.[1] ?? "";
 }
 
-/** @param {string} [byStory] the views that the story needs */
-function viewsOr(byStory = "") {
-  const view = setting("poll") ? "executor" : setting("view");
-  const usual = view || (isFigure ? "" : byStory);
-  return viewsIn(query.get("show") ?? (setting("table") || setting("ops") ? `${view || "cluster"} logs` : usual), query.has("compare"));
+/** @param {import("./surroundings.js").StoryLayout | null} outline */
+function setStory(outline) {
+  story = outline;
+  views = embedViews(options, story);
+  // Each card of a story with a decision chooses one picture. A code from Share has only the cluster.
+  if (story?.hasDecision && story.opensWithLogs && `${views}` === "cluster" && !isFigure && !still) views = ["logs"];
+  const view = screenQuery(options.has("poll") ? ["executor", ...views] : views);
+  for (const [key, value] of options) if (PAGE_KEYS.test(key)) view.set(key, value);
+  leave.search = `${view}`;
 }
 
 /** The poster draws these two settings, so it must not guess at a value that the engine will reject. @param {string} key @param {number} max */
@@ -56,7 +76,7 @@ function sizeError(key, max) {
 }
 
 function leaveRoom() {
-  const [above, status] = surroundingsOf(views, query.get("controls"), story);
+  const [above, status] = surroundingsOf(views, options, story);
   picture.className = story ? "guided-picture" : "free";
   picture.style.cssText = `--above:${above}px;--status:${status}px`;
 }
@@ -90,7 +110,9 @@ function draw() {
 /** @param {string | undefined} title */
 function setCaption(title) {
   caption.textContent = query.get("caption") ?? title ?? caption.textContent;
+  caption.dir = isRightToLeft(caption.textContent ?? "") ? "rtl" : "ltr";
   caption.className = (query.get("caption") ?? title) ? "below" : "";
+  Object.assign(caption, languageOf(caption.textContent, story?.language));
   picture.dataset.title = title ?? "";
   document.title = caption.textContent || document.title;
   draw();
@@ -98,37 +120,40 @@ function setCaption(title) {
 
 async function show() {
   const run = runInUrl();
-  const title = /^(?:\s*#\s|<h1.*?>)([^<\n]+)/m.exec(run)?.[1];
-  const kind = setting("story") ? "story" : "challenge";
-  const id = setting(kind);
+  const source = sourceText(run);
+  const skimmed = isTitled(source) ? skimStory(source) : null;
+  // Markdown without a title is read for the link in it.
+  const inline = skimmed?.title ? skimmed : null;
+  options = optionsOf(location.search, source);
+  link = inline?.settings ?? source.replace(/^\s*[^\s#]*#/, "");
   error = "";
-  story = title || id || setting("text") ? { isChallenge: /challenge=|Goal:/.test(run) } : null;
-  // This is `defaultShow` for a story that is not parsed yet.
-  const hasLogs = /Show: *(logs|view|disk|op|auto)/.test(run) && !/If chosen:/.test(run);
-  views = viewsOr(hasLogs ? "cluster logs" : "");
+  const kind = setting("story") ? "story" : "challenge";
+  const id = inline ? "" : setting(kind);
+  const { packed } = splitStory(link);
   const changes = query.get("settings");
   leave.href = FRONT_PAGE;
   leave.hash = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
-  const view = screenQuery(setting("poll") ? ["executor", ...views] : views);
-  for (const key of ["poll", "table", "ops", "group", "follow", "range", "bug", "first"]) if (setting(key)) view.set(key, setting(key));
-  // An experiment's values have punctuation, at which `setting` stops.
-  for (const [key, value] of query) if (/^(vary|seeds|ticks|base)$/.test(key)) view.set(key, value);
-  leave.search = `${view}`;
   // A story given as Markdown has no link until the engine has parsed it.
-  leave.hidden = Boolean(title) || isEmbedsOnly;
-  setCaption(title);
-  if ((still && isFigure) || title || !id || isEmbedsOnly) return;
+  leave.hidden = Boolean(inline) || isEmbedsOnly;
+  setStory(inline ?? (id || packed ? { ...skimStory(""), isChallenge: Boolean(setting("challenge")) } : null));
+  setCaption(inline?.title);
+  if (packed) {
+    // The player reports a damaged text.
+    const markdown = await unpackStory(packed).catch(() => "");
+    if (!markdown || run !== runInUrl()) return;
+    setStory(skimStory(markdown));
+    return setCaption(story?.title);
+  }
+  if ((still && isFigure) || !id || isEmbedsOnly) return;
   const name = id.toLowerCase();
   try {
     const file = await (await fetch(`assets/${STILLS.posters}/${kind === "story" ? name : "challenges"}.json`)).json();
     if (run !== runInUrl()) return;
     const known = kind === "story" ? file : file[name];
     if (!known?.title) throw new SyntaxError();
+    setStory(known);
     if (known.still) {
-      const table = /disk|logs|view/.exec(setting("table"));
-      story = known;
-      // A code from Share has only the views that came with it.
-      if (!still) views = viewsOr(known.show);
+      const table = parseTable(options)?.mode?.slice(0, 4);
       const others = views.map((view) => known.views[view === "logs" && table ? `logs-${table}` : view] ?? "");
       if (!Number(setting("at"))) still ||= known.still + others.join("");
     }
@@ -167,6 +192,7 @@ async function start() {
     await globalThis.recoverFromRedeploy?.();
     play.hidden = self.origin === "null";
     caption.textContent = play.hidden ? "This page's sandbox blocks the simulator." : "The simulator failed to load.";
+    caption.dir = "ltr";
     caption.role = "alert";
     report({ type: "failed", reason: caption.textContent });
     play.ariaBusy = null;
@@ -206,7 +232,7 @@ if (query.get("poster")) Object.assign(poster, { onload: draw, src: query.get("p
 // With reduced motion a figure still loads. The margin has no effect across origins, where the element sends `prepare`.
 if (isFigure) {
   new IntersectionObserver((entries) => entries.at(-1)?.isIntersecting && start(), { rootMargin: "100%" }).observe(picture);
-} else if (query.get("autoplay") === "1" && !matchMedia("(prefers-reduced-motion: reduce)").matches) {
+} else if (isOn(query, "autoplay") && !matchMedia("(prefers-reduced-motion: reduce)").matches) {
   onSeen(picture, () => isStarted || press());
 }
 if (history.state) {

@@ -3,7 +3,9 @@
  * `e2e/embed/loading.test.mjs` compares it with the player.
  */
 
-/** @typedef {{ cardHeights?: number[], controls?: string, isChallenge?: boolean }} StoryLayout */
+import { embedControls } from "../pure/share/story-embed.js";
+
+/** @typedef {import("../pure/share/story-embed.js").StoryOutline & { cardHeights?: number[] }} StoryLayout */
 
 /** A built-in story's poster has the height of its card at each of these widths of the frame. */
 export const CARD_WIDTHS = { min: 300, step: 10, max: 900 };
@@ -13,20 +15,18 @@ const FRAME_HEIGHT_MIN = 400;
 
 /**
  * @param {string[]} views
- * @param {string | null} chosen the author's `controls`
+ * @param {URLSearchParams} options
  * @param {StoryLayout | null} story
  * @returns {number[]} the room above the views, and the room for the status lines
  */
-export function surroundingsOf(views, chosen, story) {
+export function surroundingsOf(views, options, story) {
   if (innerHeight < FRAME_HEIGHT_MIN || /^(experiment|bug|crashes)$/.test(`${views}`)) return [0, 0];
   // These are typical, since only the engine knows a challenge's tools and terms.
   if (story?.isChallenge) return innerWidth < 640 ? [218, 68] : [164, 14];
   const isFree = !story && !views.includes("compare");
   const hasCluster = views.includes("cluster");
-  // `controlsIn` is too large for the poster's script.
-  const controls = chosen ?? story?.controls ?? (isFree ? "all" : "none");
-  const hasFaults = hasCluster && !/^(send|read|reset|none|no|\W)+$/.test(controls);
-  const hasSend = /^$|all|send|read/.test(controls);
+  const { faults, hasSend } = embedControls(options, story, isFree);
+  const hasFaults = faults.length > 0;
   const faultTools = hasFaults ? 36 : 0;
   const sendField = hasSend ? 33 : 0;
   const tools = innerWidth < 640 ? faultTools + sendField : faultTools || sendField;

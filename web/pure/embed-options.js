@@ -1,9 +1,34 @@
-/** The values of an embed's `controls` option, and its switches. `share/embed-views.js` reads `show`. */
+/** An embed's options: where they come from, the values of `controls`, and the switches. `share/embed-views.js` reads `show`. */
 
+import { EXPERIMENT_KEYS } from "./analysis/experiment.js";
+import { decodeCompared, hasRun } from "./link.js";
 import { controlName } from "./stage/tools.js";
 
 /** The default controls. Any tool of the engine can be named too. */
 export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", "clog", "heal", "send", "reset"]);
+
+/**
+ * Merges the view options in a share URL's query with the author's options, which take precedence.
+ * @param {string} query the author's options
+ * @param {string} run a link, a whole URL or a story
+ * @returns {URLSearchParams}
+ */
+export function optionsOf(query, run) {
+  const options = new URLSearchParams(query);
+  for (const [key, value] of new URLSearchParams(/^\s*[^\s#?]*\?([^\s#]*)#/.exec(run)?.[1])) {
+    if (
+      ["view", "range", "poll", "group", "compare", "speed", "idle", "table", "ops", "follow", "bug", "first", ...EXPERIMENT_KEYS].includes(key) &&
+      !options.has(key)
+    )
+      options.set(key, value);
+  }
+  const compared = decodeCompared(options.get("compare") ?? "");
+  if (hasRun(compared)) options.set("compare", compared);
+  const view = options.has("poll") ? "executor" : options.has("vary") ? "experiment" : options.has("bug") ? "bug" : options.get("view");
+  const show = options.has("table") || options.has("ops") ? `${view ?? "cluster"} logs` : view;
+  if (show && !options.has("show")) options.set("show", show);
+  return options;
+}
 
 /**
  * @template {string} Name

@@ -28,6 +28,15 @@ export function hasRun(text) {
   return /\bv=\d|#challenge=|\bworkload-fuzz\b|^\s*--[a-z]/.test(text);
 }
 
+/** @param {string} text base64; anything else is left for the engine to read or reject */
+export function decodeCompared(text) {
+  try {
+    return atob(text);
+  } catch {
+    return text;
+  }
+}
+
 /**
  * @param {string} link
  * @param {string} key

@@ -6,7 +6,7 @@ import { comparisonOf } from "../pure/comparison.js";
 import { PICTURES, painterOf, readPicture, recentScene } from "../pure/share/pictures.js";
 import { pictureCoder, posterCode, SKETCH_LENGTH_MAX } from "../pure/share/poster-code.js";
 import { codeOf } from "../pure/share/still-code.js";
-import { defaultControls, defaultShow } from "../pure/share/story-embed.js";
+import { outlineOf } from "../pure/share/story-embed.js";
 import { AUTOMATIC, cuedTable, TABLE_MODES } from "../pure/table/choice.js";
 import { ASSETS, hashOf, writeAsset } from "./site/assets.mjs";
 import { cached } from "./site/cache.mjs";
@@ -37,7 +37,7 @@ async function drawStills(folder) {
   /** @type {Record<string, string>} */
   const all = {};
   for (const story of await builtInStories(folder)) {
-    const { name, title, link, rules, cues, stops } = story;
+    const { name, link, rules, cues, stops } = story;
     const run = new Playground(link);
     run.set_card_stops(stops);
     // Play starts from the poster's tick, so the poster shows the first card.
@@ -67,13 +67,10 @@ async function drawStills(folder) {
     all[name] = clusterCode(run, playToCard(run, story, 2));
     run.free();
     other.free();
-    // A story with a decision shows one picture, which its first card chooses.
-    const show = defaultShow(story) ?? (cued ? "logs" : undefined);
-    const layout = { show, controls: defaultControls(story) ?? undefined, cardHeights: cardHeights(story) };
-    files[name] = { title, still, tick, ...layout, views };
+    files[name] = { ...outlineOf(story, 1), cardHeights: cardHeights(story), still, tick, views };
   }
   // A challenge has no poster of its own, but an embed checks its id and shows its title.
-  files.challenges = Object.fromEntries((await builtInChallenges(folder)).map(({ name, title }) => [name, { title }]));
+  files.challenges = Object.fromEntries((await builtInChallenges(folder)).map((each) => [each.name, outlineOf(each)]));
   return { files, all };
 }
 

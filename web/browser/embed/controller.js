@@ -3,9 +3,9 @@
 import { LEVELS, parseView } from "../../pure/routes.js";
 import { parseFollow } from "../../pure/analysis/history.js";
 import { parseTable } from "../../pure/table/choice.js";
-import { FIGURE_THEME, isOn } from "../../pure/embed-options.js";
-import { figureViews, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
-import { defaultShow } from "../../pure/share/story-embed.js";
+import { FIGURE_THEME, isOn, optionsOf } from "../../pure/embed-options.js";
+import { VIEWS } from "../../pure/share/embed-views.js";
+import { embedViews, outlineOf } from "../../pure/share/story-embed.js";
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
 import { speedIn } from "../../pure/speed.js";
@@ -20,9 +20,9 @@ import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
 import { openComparison } from "./comparison.js";
 import { FigurePlayer } from "./figure.js";
 import { listenToEmbedKeys } from "./keys.js";
-import { isChallenge, optionsOf, posterTick, showPoll } from "./opening.js";
+import { isChallenge, posterTick, showPoll } from "./opening.js";
 import { LISTENING, report, runInUrl } from "./parent.js";
-import { storyFromHtml } from "./rendered-story.js";
+import { sourceText } from "./rendered-story.js";
 import { reportFailures, reportState, reportStatus } from "./reports.js";
 import { Reveal } from "./reveal.js";
 import { sharedModule, sharedModuleForFigure } from "./shared-modules.js";
@@ -88,9 +88,7 @@ export class EmbedController {
   }
 
   get views() {
-    if (this.isFigure) return figureViews(this.options);
-    const byStory = defaultShow(branchOf(this.#app.store.state)?.telling);
-    return viewsIn(this.options.get("show") ?? byStory, this.options.has("compare"));
+    return embedViews(this.options, outlineOf(branchOf(this.#app.store.state)?.telling));
   }
 
   get #hasSecondRun() {
@@ -158,7 +156,7 @@ export class EmbedController {
     const { store } = this.#app;
     switch (command.type) {
       case "load": {
-        const source = { run: command.run.startsWith("<h1") ? storyFromHtml(command.run) : command.run, settings: command.settings ?? "" };
+        const source = { run: sourceText(command.run), settings: command.settings ?? "" };
         const kept = this.#source;
         this.#source = source;
         const playsOn = store.state.playback.isPlaying && isOn(this.options, "autoplay");

@@ -1,37 +1,12 @@
-/** Decides how an embed opens: its options, its selected poll, and whether it plays when the poster is clicked. */
+/** Decides how an embed opens: its selected poll, and whether it plays when the poster is clicked. */
 
 import { isEmbedsOnly } from "../site.js";
-import { EXPERIMENT_KEYS } from "../../pure/analysis/experiment.js";
 import { parseCursor } from "../../pure/analysis/poll-cursor.js";
-import { hasRun, valueIn } from "../../pure/link.js";
+import { valueIn } from "../../pure/link.js";
 import { isPictureCue } from "../../pure/story/picture-cue.js";
 import { isTitled } from "../../pure/story/playback.js";
 import { splitChallenge, splitStory, unpackStory } from "../../pure/story/url.js";
 import { parseStory } from "../../sim/stories.js";
-import { decodeCompared } from "../view-query.js";
-
-/**
- * Merges the view options in a share URL's query with the author's options, which take precedence.
- * @param {string} query the author's options
- * @param {string} run a link, a whole URL or a story
- * @returns {URLSearchParams}
- */
-export function optionsOf(query, run) {
-  const options = new URLSearchParams(query);
-  for (const [key, value] of new URLSearchParams(/^\s*[^\s#?]*\?([^\s#]*)#/.exec(run)?.[1])) {
-    if (
-      ["view", "range", "poll", "group", "compare", "speed", "idle", "table", "ops", "follow", "bug", "first", ...EXPERIMENT_KEYS].includes(key) &&
-      !options.has(key)
-    )
-      options.set(key, value);
-  }
-  const compared = decodeCompared(options.get("compare") ?? "");
-  if (hasRun(compared)) options.set("compare", compared);
-  const view = options.has("poll") ? "executor" : options.has("vary") ? "experiment" : options.has("bug") ? "bug" : options.get("view");
-  const show = options.has("table") || options.has("ops") ? `${view ?? "cluster"} logs` : view;
-  if (show && !options.has("show")) options.set("show", show);
-  return options;
-}
 
 /**
  * @param {import("../../state/parts.js").App} app

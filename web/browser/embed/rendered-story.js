@@ -1,11 +1,12 @@
 /** Recovers a story's Markdown from HTML. MDX renders whatever stands between two tags as Markdown, even inside `<pre>`. */
 
 /**
- * @param {string} html
- * @returns {string}
+ * @param {string} run a link, a story, or the HTML that a story was rendered to
+ * @returns {string} the link, or the story's Markdown
  */
-export function storyFromHtml(html) {
-  return markdownOf(new DOMParser().parseFromString(html, "text/html").body).replaceAll("\u200b", "").trim();
+export function sourceText(run) {
+  if (!run.startsWith("<h1")) return run;
+  return markdownOf(new DOMParser().parseFromString(run, "text/html").body).replaceAll("\u200b", "").trim();
 }
 
 /**
@@ -13,7 +14,9 @@ export function storyFromHtml(html) {
  * @returns {string}
  */
 function markdownOf(node) {
-  if (!(node instanceof Element)) return node instanceof Text ? node.data : "";
+  // The parser would take a bare `<` for the start of a tag.
+  if (node instanceof Text) return node.parentElement?.closest("pre, code") ? node.data : node.data.replaceAll("<", "\\<");
+  if (!(node instanceof Element)) return "";
   if (node.matches("button, script, style, .lang, [aria-hidden=true]")) return "";
   const inner = [...node.childNodes].map(markdownOf).join("");
   const block = (/** @type {string} */ text) => `\n\n${text}\n\n`;

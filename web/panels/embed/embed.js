@@ -25,7 +25,8 @@ import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options
 import { VIEWS } from "../../pure/share/embed-views.js";
 import { pictureText } from "../../pure/share/picture.js";
 import { clusterOf } from "../../pure/share/still.js";
-import { defaultControls } from "../../pure/share/story-embed.js";
+import { embedControls, outlineOf } from "../../pure/share/story-embed.js";
+import { languageOf } from "../../pure/story/language.js";
 import { branchOf, openCard, showsCardPicture, showsTable } from "../../state/store.js";
 import { guidedScreen, guidedStyles, hasDecision, scrubber } from "../guided/screen.js";
 import "../details/details.js";
@@ -104,16 +105,15 @@ export class Embed extends Panel {
     const views = this.#views();
     if (controller.isFigure) return this.#figure(controller);
     const isFree = isFreeRun(state.story.caption, state.run.beside !== null);
-    const controls = controlsIn(options.get("controls") ?? defaultControls(branchOf(state)?.telling), isFree);
-    // Offer the fault tools only with the cluster view, where their targets are picked.
+    const { controls, faults: named, hasSend } = embedControls(options, outlineOf(branchOf(state)?.telling), isFree);
     const hasCluster = controller.views.includes("cluster");
     const unknown = state.run.frame ? unknownControls(controls, state.run.frame) : [];
-    const faults = controls.filter((name) => hasCluster && !["send", "read", "reset", ...unknown].includes(name));
-    const hasSend = controls.includes("send") || controls.includes("read");
+    const faults = named.filter((name) => !unknown.includes(name));
     const inPicture = controls.includes("send") ? [...faults, "send"] : faults;
     const panes = views.filter(({ height }) => height);
     const inset = isInset(state) ? html`<vsr-details class="inset" .app=${app} .controls=${controls}></vsr-details>` : nothing;
     const caption = options.get("caption") ?? (state.story.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
+    const { lang, dir } = languageOf(caption ?? "", branchOf(state)?.telling?.language);
     if (controller.hidesRun) {
       // These views do not play the run, so omit the tools, the timeline and the story's title.
       return html`<vsr-banners .app=${app}></vsr-banners>
@@ -151,7 +151,7 @@ export class Embed extends Panel {
       ${controller.isEmpty ? html`<p class="note" role="note">This embed is empty: it has no link, story or settings, so it shows the built-in introduction.</p>` : nothing}
       ${unknown.length > 0 ? html`<p class="note" role="note">This embed has no control named ${unknown.join(" or ")}. Use a tool such as crash, kill, partition or send.</p>` : nothing}
       ${screen}
-      ${caption ? html`<p class="caption" dir="auto">${caption}</p>` : nothing}
+      ${caption ? html`<p class="caption" lang=${lang} dir=${dir}>${caption}</p>` : nothing}
       <vsr-notices .app=${app}></vsr-notices>
     `;
   }
