@@ -4,6 +4,8 @@
  */
 
 import { html, render } from "lit";
+// Before any element is defined.
+import "./browser/translation.js";
 import { Address } from "./browser/address.js";
 import { onFrame, wake } from "./browser/animation.js";
 import { preventDragSelection } from "./browser/dragging.js";

@@ -98,6 +98,8 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   #pending = [];
   /** The last `load()` call, until an attribute replaces it. @type {Command[]} */
   #loaded = [];
+  /** @type {string | undefined} */
+  #content;
   #isStarted = false;
   #isParsed = this.isConnected || document.readyState === "loading";
   /** @type {boolean | undefined} */
@@ -281,7 +283,9 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   #read() {
     const pairs = (/** @type {string[]} */ names) => [...this.attributes].filter(({ name }) => names.includes(name)).map(({ name, value }) => [name, value]);
     const keys = pairs(KEYS).map(([name, value]) => `${name}=${value?.trim() || "yes"}`);
-    const content = contentOf(this);
+    // A browser's translator rewrites the content in <font> elements, which must not replace the author's script.
+    if (this.#content === undefined || !this.querySelector("font:not([slot] *)")) this.#content = contentOf(this);
+    const content = this.#content;
     const isContentRun = !this.matches("[link],[story],[do]") && isRun(content);
     const source = this.getAttribute("link") ?? (isContentRun ? content : "");
     // HTML ignores the slash in `<vsr-playground />`, so the rest of the parent ends up inside the element.

@@ -3,6 +3,7 @@
 import { html } from "lit";
 import { AsyncDirective, directive } from "lit/async-directive.js";
 import { reloadPage } from "../browser/address.js";
+import { rendering } from "../browser/translation.js";
 import { onDemand } from "../pure/on-demand.js";
 
 /**
@@ -57,7 +58,7 @@ export function lazy(name, load) {
       };
 
       #show() {
-        if (this.isConnected) this.setValue(isLoaded ? this.#content : this.#placeholder);
+        if (this.isConnected) rendering(() => this.setValue(isLoaded ? this.#content : this.#placeholder));
       }
 
       /** @override */
