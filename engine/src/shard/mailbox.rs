@@ -138,7 +138,8 @@ impl Mailbox {
         fits
     }
 
-    /// Queues a message from another shard. Drops it and returns false if the channel is full.
+    /// Queues a message from another shard, and wakes the pump, which would otherwise sleep on. Drops the message
+    /// and returns false if the channel is full.
     pub fn push_forwarded(&self, frame: Frame) -> bool {
         let fits = self.forwarded.push(frame, self.capacity.channel_frames);
         if fits {

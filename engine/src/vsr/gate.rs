@@ -10,6 +10,7 @@
 //! A DoViewChange can also become stale after it has passed, when its sender turns out to have been wiped. The merge
 //! checks that each time it runs.
 
+use crate::ids::View;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{Message, StartView};
@@ -56,7 +57,7 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) -> Option<Ignored> {
         let (view, ours) = (sender.view, self.view);
-        let older = (view < ours).then_some(Ignored::OlderView { view, ours });
+        let older = self.sent_in_older_view(view);
         let newer = (view > ours).then_some(Ignored::NewerView { view, ours });
         let unless = |mutation| older.filter(|_| !self.mutations.contains(mutation));
         match message {
@@ -104,6 +105,13 @@ impl Replica {
             | Message::Login(_)
             | Message::LoginReply { .. } => Some(Ignored::Foreign),
         }
+    }
+
+    /// A message from an older view is ignored. Its primary has been deposed, so an ack of its Prepare could commit
+    /// an op that the current view does not have.
+    fn sent_in_older_view(&self, view: View) -> Option<Ignored> {
+        let ours = self.view;
+        (view < ours).then_some(Ignored::OlderView { view, ours })
     }
 
     fn sent_before_wipe(&self, sender: Sender) -> Option<Ignored> {

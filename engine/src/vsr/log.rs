@@ -367,12 +367,7 @@ impl Log {
             let Some(slot) = self.slot_mut(header.op) else {
                 continue;
             };
-            let same = match slot {
-                Slot::Missing => false,
-                Slot::Known(known) => known.checksum == header.checksum,
-                Slot::Held { prepare, .. } => prepare.header.checksum == header.checksum,
-            };
-            if !same {
+            if !slot.agrees_with(header) {
                 let old = std::mem::replace(slot, Slot::Known(Rc::clone(header)));
                 dropped.extend(old.into_dropped());
             }
@@ -580,6 +575,16 @@ impl Log {
 }
 
 impl Slot {
+    /// An entry is kept only if it has the checksum that the view's log gives for its op. Equal op numbers prove
+    /// nothing, because two primaries can each prepare an entry for the same op.
+    fn agrees_with(&self, header: &Header) -> bool {
+        match self {
+            Self::Missing => false,
+            Self::Known(known) => known.checksum == header.checksum,
+            Self::Held { prepare, .. } => prepare.header.checksum == header.checksum,
+        }
+    }
+
     fn into_dropped(self) -> Option<DroppedEntry> {
         match self {
             Self::Missing => None,

@@ -72,6 +72,11 @@ test("a wrong answer shows its harm and its code, and leads to the search for th
   await page.locator("button:focus", { hasText: "Keep mine" }).waitFor();
   await page.keyboard.press("Enter");
   await page.getByRole("article", { name: "Story" }).locator("button:focus").waitFor();
+  await press(page, "The real code");
+  const code = page.getByRole("group", { name: "Source code" });
+  await code.locator("[aria-current]", { hasText: "(log.log_view, log.head)" }).waitFor();
+  assert.doesNotMatch(await code.innerText(), /Mutation/);
+  await person.picture("real-rule");
   await person.close();
 });
 

@@ -17,7 +17,8 @@ import { playAhead, StoryLookahead } from "./lookahead.js";
  * @typedef {object} DecisionFacts
  * @property {number} tick
  * @property {Knowledge | null} knowledge
- * @property {Map<number, SourceLine>} sources by answer, the line at which its disabled rule first takes effect
+ * @property {Map<number, { bug: SourceLine, rule: SourceLine | null }>} sources by answer that disables a rule: the
+ *   line of the planted bug, and that of the rule
  */
 
 /** How long after a decision its rule may first take effect. */
@@ -37,9 +38,9 @@ export function factsOf(copy, story, card) {
     const from = copy.eventCount();
     copy.advanceTicks(1);
     for (const { number } of copy.moments(from, ["mutation"], { allGroups: true })) {
-      const { mutation, source } = copy.eventDetail(number) ?? {};
+      const { mutation, source: bug, rule_source: rule } = copy.eventDetail(number) ?? {};
       // An answer's further rules only set the scene.
-      for (const each of mutating) if (rulesOf(each)[0] === mutation) sources.set(each.answer, source);
+      for (const each of mutating) if (rulesOf(each)[0] === mutation) sources.set(each.answer, { bug, rule });
     }
   }
   return { tick, knowledge, sources };

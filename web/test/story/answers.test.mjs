@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { TICKS } from "../../pure/bugs/ladder.js";
 import { mergeLink } from "../../pure/link.js";
-import { harmOf, missedWrites, QUICKLY_FOUND, rulesOf } from "../../pure/story/consequences.js";
+import { harmOf, QUICKLY_FOUND, rulesOf } from "../../pure/story/consequences.js";
 import { knowledgeOf } from "../../pure/story/knowledge.js";
 import { Engine } from "../../sim/engine.js";
 import { replayRun } from "../../sim/replay.js";
@@ -13,6 +13,7 @@ import { storyboardOf } from "../../state/clip/storyboard.js";
 import { factsOf, findAnswer, withAnswer } from "../../state/story/answers.js";
 import { playAhead, StoryLookahead } from "../../state/story/lookahead.js";
 import { dist } from "../../tools/server.mjs";
+import { excerptsOf } from "../../tools/site/excerpts.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 
 const stories = (await builtInStories(dist)).filter(({ alternatives }) => alternatives);
@@ -33,7 +34,7 @@ const writesIn = ({ data }, wanted) => data.writes.filter(({ state }) => state =
 /** What a client sees in the wrong run and not in the right one. Both frames are of the same tick. */
 function clientHarm(wrong, right) {
   if (wrong.violations.some(({ property }) => property === LINEARIZABILITY)) return "a reply contradicts an earlier one";
-  if (missedWrites(wrong.data).length > 0) return "a read lacks an acknowledged write";
+  if (wrong.data.read?.missed.length > 0) return "a read lacks an acknowledged write";
   const isAnswered = ({ id }) => writesIn(right, "acknowledged").some((write) => write.id === id);
   return writesIn(wrong, "pending").some(isAnswered) ? "a write gets no reply" : null;
 }
@@ -45,9 +46,18 @@ function assertTotals(sim, isRight) {
   assert.equal(Number(lost.match(/(\d+) lost/)?.[1] ?? 0), writesIn(frame, "lost").length, `the totals say “${lost}”`);
 }
 
+/** The right answer's code is one whole, short function without a planted bug. The wrong answer's is the bug. */
+async function assertRuleStandsAlone({ bug, rule }) {
+  const quote = async (source) => Object.values(await excerptsOf([source]))[0].map(([, text]) => text);
+  const [ofBug, ofRule] = [await quote(bug), await quote(rule)];
+  assert.match(ofBug.join("\n"), /Mutation::/);
+  assert.doesNotMatch(ofRule.join("\n"), /mutat/i);
+  assert.ok(ofRule.length <= 16 && ofRule.at(-1).trim() === "}", ofRule.join("\n"));
+}
+
 function assertHarmless(sim) {
   const { violations, lost_ops, data } = sim.frame();
-  assert.deepEqual([violations, lost_ops, missedWrites(data)], [[], 0, []]);
+  assert.deepEqual([violations, lost_ops, data.read?.missed ?? []], [[], 0, []]);
   assert.equal(sim.impact().lost, "0 lost");
   assertTotals(sim, true);
 }
@@ -67,6 +77,7 @@ for (const story of stories) {
       const [facts, otherFacts] = decisions.map((sim) => factsOf(sim, story, card));
       assert.deepEqual(facts, otherFacts);
       assert.equal(facts.sources.has(answer), rulesOf(alternative).length > 0, "a rule leads to its code");
+      if (facts.sources.has(answer)) await assertRuleStandsAlone(facts.sources.get(answer));
 
       const end = await other.at(-1);
       const frame = end.frame();
@@ -117,7 +128,11 @@ for (const [name, expected] of Object.entries(KNOWLEDGE)) {
   test(`${name}: the reader knows what the decision needs`, async () => {
     const story = stories.find((each) => each.name === name);
     const [{ card }] = story.alternatives;
-    const knowledge = knowledgeOf(await (await play(story)).at(card), story, card);
+    const run = await (await play(story)).at(card);
+    const details = run.details.bind(run);
+    // The title and the labelled fields of a message's card are only for display.
+    run.details = (kind, key) => ({ ...details(kind, key), title: "", fields: [] });
+    const knowledge = knowledgeOf(run, story, card);
     if (expected) assert.match(knowledgeText(knowledge), expected);
     else assert.equal(knowledge, null);
   });

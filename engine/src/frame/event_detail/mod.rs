@@ -34,6 +34,8 @@ pub struct EventDetail {
     pub mutation: Option<Mutation>,
     pub manual: ManualSection,
     pub source: SourceLine,
+    /// The code of that rule itself. For the event of a disabled rule, `source` is the planted bug.
+    pub rule_source: Option<SourceLine>,
 }
 
 /// A section of a page in `docs/`.
@@ -97,7 +99,9 @@ impl EventReplay {
 /// Every line that an [`EventDetail`] can name, for the site's excerpts. Unstable.
 #[must_use]
 pub fn source_lines() -> Vec<SourceLine> {
-    references::all().iter().map(|it| it.source).collect()
+    let of_events = references::all().into_iter().map(|it| it.source);
+    let of_rules = Mutation::all().filter_map(references::rule_source);
+    of_events.chain(of_rules).collect()
 }
 
 /// Returns `None` unless the event is retained. Unstable.
@@ -129,6 +133,7 @@ pub fn event_detail(sim: &Simulation, number: u64) -> Option<EventDetail> {
         mutation: reference.mutation,
         manual: ManualSection::new(reference.section),
         source: reference.source,
+        rule_source: reference.mutation.and_then(references::rule_source),
     })
 }
 

@@ -86,7 +86,7 @@ references! { of_decision, DECISIONS, &E {
         "In a replicated group, a replica acks an entry once it is in memory.";
     E::Acked { .. } => DURABLE ACKS "Event::Acked" [AckBeforeSync];
     E::AckCounted { .. } => NORMAL NORMAL "Event::AckCounted" [CountDuplicateAcks];
-    E::CommitAdvanced { .. } => NORMAL NORMAL "&& self.has_commit_quorum(" [CommitWithoutQuorum];
+    E::CommitAdvanced { .. } => NORMAL NORMAL "acks >= self.quorums.replication" [CommitWithoutQuorum];
     E::Executed { effect: false, .. } => SESSIONS COMMIT "Event::Executed" [SkipSessionRecheck];
     E::Executed { .. } => NORMAL COMMIT "Event::Executed" [ExecutePastGaps];
     E::Proven { .. } => MERGING COMMIT "Event::Proven" [ExecuteUnproven];
@@ -104,7 +104,7 @@ references! { of_decision, DECISIONS, &E {
     E::ViewEntered { .. } => VOTING TRANSITIONS "Event::ViewEntered" [SmallViewQuorum];
     E::Forfeited { .. } => VOTING FORFEIT "Event::Forfeited" [NeverForfeitView];
     E::Merged { outcome: MergeOutcome::AwaitingVotes { .. }, .. } => MERGING MERGE "if have < quorums.view_change" [SmallViewQuorum];
-    E::Merged { outcome: MergeOutcome::Chosen { .. }, .. } => MERGING MERGE "(dvc.log_view, Op(0))" [LongestLogWins];
+    E::Merged { outcome: MergeOutcome::Chosen { .. }, .. } => MERGING MERGE "(log.log_view, log.head)" [LongestLogWins];
     E::Merged { outcome: MergeOutcome::AwaitingTrust { .. } | MergeOutcome::ChosenAtRisk { .. }, .. }
         => DURABILITY MERGE "if trusted >= quorums.view_change" [NackAfterLosingMemory];
     E::Merged { .. } => MERGING MERGE "if !has_copy {" [TruncateUndecidedOp];
@@ -158,10 +158,10 @@ references! { of_decision, DECISIONS, &E {
 
 // Any other refusal is made by the message's handler.
 references! { of_refusal, REFUSALS, (MessageType, Ignored) {
-    (MessageType::Prepare, Ignored::OlderView { .. }) => LATE GATE "let older = " [AcceptOldViewPrepare];
-    (MessageType::PrepareOk, Ignored::OlderView { .. }) => LATE GATE "let older = " [CountStaleAcks];
-    (MessageType::StartView, Ignored::OlderView { .. }) => LATE GATE "let older = " [AdoptOlderView];
-    (_, Ignored::OlderView { .. }) => LATE GATE "let older = " "A message from an earlier view is stale.";
+    (MessageType::Prepare, Ignored::OlderView { .. }) => LATE GATE "(view < ours)" [AcceptOldViewPrepare];
+    (MessageType::PrepareOk, Ignored::OlderView { .. }) => LATE GATE "(view < ours)" [CountStaleAcks];
+    (MessageType::StartView, Ignored::OlderView { .. }) => LATE GATE "(view < ours)" [AdoptOlderView];
+    (_, Ignored::OlderView { .. }) => LATE GATE "(view < ours)" "A message from an earlier view is stale.";
     (_, Ignored::NewerView { .. }) => LATE GATE "(Ignored::NewerView { .. }, _)" "A replica fetches a newer view's log before it acts in that view.";
     (MessageType::StartView, Ignored::OtherIncarnation { .. }) => LATE GATE "fn for_other_incarnation(" [AcceptStaleStartView];
     (MessageType::Prepare, Ignored::Gap { .. }) => NORMAL NORMAL "Ignored::Gap" "A backup appends only the op that follows its head.";
@@ -246,10 +246,10 @@ mutation_sites! {
     IDENTITY: SkipClusterSizeCheck;
     MERGE: TruncateOnOneNack ">= nack_quorum", LongestLogWins, LastEntryWins, NackAboveUncertainHead,
         TruncateUndecidedOp;
-    NORMAL: CommitWithoutQuorum, CountDuplicateAcks, CountStaleAcks, AckBeforeSync,
-        ExecuteDuplicates, ReplyBeforeCommit, ServeLocalReads, SkipRepairChecksum, DiscardEntriesBelowHead,
-        ParentUnchecked, NoPrepareRetransmit, NonMonotonicTimestamps, AcceptRequestsEarly,
-        RejectRequestNumberGaps;
+    NORMAL: CountDuplicateAcks, CountStaleAcks, AckBeforeSync, SkipRepairChecksum, DiscardEntriesBelowHead,
+        ParentUnchecked, NoPrepareRetransmit, NonMonotonicTimestamps;
+    NORMAL_MUTATIONS: CommitWithoutQuorum, ExecuteDuplicates, ReplyBeforeCommit, ServeLocalReads,
+        AcceptRequestsEarly, RejectRequestNumberGaps;
     FORWARDING: NoHeartbeatForwarding;
     GATE: AcceptOldViewPrepare, AdoptOlderView;
     INVENTORY: WithholdReportedBody;
@@ -267,6 +267,40 @@ mutation_sites! {
     VIEW_CHANGE: SmallViewQuorum, SkipLogMerge, NackCorruptSlot, SendDoViewChangeBeforeSync, NeverWithdrawVote,
         NoViewChangeBackoff, ViewChangeOnOneVote, IgnoreNewerDoViewChange, IgnoreNewerStartViewChange,
         NoProbeOnPrimaryTimeout, AbstainOnMissingBody, ReportOnlyExecutedOps;
+}
+
+/// Defines where a rule itself is written, in a function that has no mutation in it.
+macro_rules! rule_sites {
+    ($($($mutation:ident)|+ => $file:ident $code:literal;)+) => {
+        static RULE_SITES: &[(&[Mutation], SourceLine)] =
+            &[$((&[$(Mutation::$mutation),+], source::$file.find($code))),+];
+    };
+}
+
+rule_sites! {
+    CommitWithoutQuorum | ReplyBeforeCommit => NORMAL "acks >= self.quorums.replication";
+    ServeLocalReads => NORMAL "=> self.prepare_or_queue(";
+    ExecuteDuplicates => SESSION_TABLE "request > last";
+    AckBeforeSync => ACKS "self.log.is_synced(op) ||";
+    AcceptOldViewPrepare => GATE "(view < ours)";
+    ReportOnlyExecutedOps => VIEW_CHANGE "self.build_do_view_change(self.log.head(),";
+    NackCorruptSlot => VIEW_CHANGE "if self.log.is_damaged(op) => Vote::Abstain";
+    AbstainOnMissingBody => VIEW_CHANGE "SlotState::Missing => Vote::Nack";
+    LongestLogWins | LastEntryWins => MERGE "(log.log_view, log.head)";
+    IgnoreStartViewHeaders => LOG "Self::Held { prepare, .. } => prepare.header.checksum == header.checksum";
+    TruncateOnNewerView => RECOVERY "if may_ask {";
+    RepairFromExecuted => REPAIR ".find(is_missing)";
+    NoInboxWakeup => MAILBOX "pub fn push_forwarded(";
+    BorrowAcrossAwait => HOST "if groups[index].is_held()";
+    AckFromPageCache => STORAGE "bus.sync().await";
+}
+
+/// Where the rule that `mutation` disables is written, or else a decision that the rule governs.
+pub(super) fn rule_source(mutation: Mutation) -> Option<SourceLine> {
+    let own = RULE_SITES.iter().find(|site| site.0.contains(&mutation));
+    let mut governed = [DECISIONS, REFUSALS, MESSAGES].into_iter().flatten();
+    own.map(|site| site.1)
+        .or_else(|| Some(governed.find(|it| it.mutation == Some(mutation))?.source))
 }
 
 /// A checker's file starts by stating its invariant.

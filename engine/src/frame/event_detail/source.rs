@@ -61,6 +61,8 @@ source_files! {
     BOOT "shard/boot.rs";
     GROUP "shard/group.rs";
     LOGIN "shard/login.rs";
+    HOST "shard/host.rs";
+    MAILBOX "shard/mailbox.rs";
     CLIENT_POOL "sim/client_pool.rs";
     PUMP "shard/pump.rs";
     START "shard/start.rs";
@@ -72,6 +74,9 @@ source_files! {
     ACKS "vsr/normal/acks.rs";
     COMMIT "vsr/normal/commit.rs";
     NORMAL "vsr/normal/mod.rs";
+    NORMAL_MUTATIONS "vsr/normal/mutations.rs";
+    LOG "vsr/log.rs";
+    SESSION_TABLE "vsr/sessions/mod.rs";
     FORWARDING "vsr/normal/forwarding.rs";
     QUEUE "vsr/normal/queue.rs";
     GATE "vsr/gate.rs";

@@ -19,6 +19,13 @@ fn every_reference_names_an_existing_heading_and_line() {
         let SourceLine { path, line } = reference.source;
         assert!(line > 0, "the code of reference {index} has left {path}");
     }
+    for mutation in Mutation::all() {
+        let rule = references::rule_source(mutation);
+        assert!(
+            rule.is_none_or(|it| it.line > 0),
+            "the rule of {mutation:?} has moved"
+        );
+    }
     for (invariant, text) in Invariant::CHECKED.iter().zip(references::CHECKER_TEXTS) {
         let mut words = text.lines().next().unwrap().split([' ', ',', ':']);
         assert!(words.any(|word| word == invariant.id()), "{invariant:?}");

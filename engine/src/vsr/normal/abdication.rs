@@ -153,8 +153,8 @@ impl Replica {
         }
         *next = position.saturating_add(1);
         progress.backups.insert(backup);
-        let has_quorum = ackers.union(progress.backups).len() >= self.quorums.replication;
-        if has_quorum && self.timers.is_running(Timer::Abdicate) {
+        let expected_acks = ackers.union(progress.backups).len();
+        if self.has_commit_quorum(expected_acks) && self.timers.is_running(Timer::Abdicate) {
             self.restart_abdication_timer();
         }
     }

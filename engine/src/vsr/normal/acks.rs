@@ -70,9 +70,10 @@ impl Replica {
         self.is_recovering() || self.is_rebuilding()
     }
 
-    /// Whether an entry may be acked: it is fsynced, or in memory if the group acks from memory.
+    /// An entry may be acked only once it is fsynced, because an ack promises that it survives a power cut. A
+    /// `replicated` group gives up that promise, and acks from memory.
     fn is_stored(&self, op: Op) -> bool {
-        self.log.is_synced(op) || self.acks_from_memory() && self.log.prepare(op).is_some()
+        self.log.is_synced(op) || (self.acks_from_memory() && self.log.prepare(op).is_some())
     }
 
     /// Restarts the scan for contiguously stored ops at the head of the durable suffix. Gaps below

@@ -4,6 +4,7 @@ pub(super) mod abdication;
 pub(super) mod acks;
 pub(super) mod commit;
 mod forwarding;
+mod mutations;
 mod queue;
 pub(super) mod stable_commit;
 pub(super) mod unserved;
@@ -31,10 +32,7 @@ impl Replica {
     // Primary.
 
     pub(super) fn on_request(&mut self, request: &Rc<Request>, ctx: &mut Context<'_>) {
-        let accepts = self.accepts_requests()
-            || (self.is_starting_view()
-                && self.mutation_applies(Mutation::AcceptRequestsEarly, ctx));
-        if !accepts {
+        if !self.accepts_requests() && !self.accepts_requests_early(ctx) {
             let reason = RequestDropped::NotPrimary {
                 primary: self.primary(),
                 status: self.status(),
@@ -43,17 +41,19 @@ impl Replica {
             Self::drop_request(request, reason, ctx);
             return self.watch_retries(request, ctx);
         }
-        match self.check_session(request, ctx) {
-            Verdict::New if self.rejects_request_number_gap(request, ctx) => {
-                Self::drop_request(request, RequestDropped::NumberMissing, ctx);
-            }
-            Verdict::New if self.serve_local_read(request, ctx) => {}
+        let verdict = self.sessions.classify(request, self.commit_min);
+        if let Some(verdict) = self.apply_request_mutations(request, verdict, ctx) {
+            self.serve_request(request, verdict, ctx);
+        }
+    }
+
+    /// Every new request goes through the log, even a read. A primary may have been deposed without knowing it, and
+    /// only a quorum of acks proves that its state is current.
+    fn serve_request(&mut self, request: &Rc<Request>, verdict: Verdict, ctx: &mut Context<'_>) {
+        match verdict {
             // Only the log can tell whether an unknown session is still to be opened, or was lost with its op.
             Verdict::New | Verdict::Ahead => self.prepare_or_queue(request, ctx),
-            Verdict::Duplicate(reply) => {
-                self.resend_cached_reply(reply, ctx);
-                self.watch_retries(request, ctx);
-            }
+            Verdict::Duplicate(reply) => self.resend_cached_reply(reply, ctx),
             Verdict::Rejected(rejection) => self.reject(request, rejection, ctx),
         }
     }
@@ -61,50 +61,6 @@ impl Replica {
     #[must_use]
     pub fn accepts_requests(&self) -> bool {
         self.is_normal_primary() && self.is_durable()
-    }
-
-    /// Mutation M69: whether a request is dropped because its client skipped a request number.
-    fn rejects_request_number_gap(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
-        self.sessions.has_gap_before(request)
-            && self.mutation_applies(Mutation::RejectRequestNumberGaps, ctx)
-    }
-
-    /// Mutation M26: serves a read from local state, bypassing the log. Returns whether it did.
-    fn serve_local_read(&self, request: &Request, ctx: &mut Context<'_>) -> bool {
-        let is_enabled = self.mutations.contains(Mutation::ServeLocalReads);
-        let result = is_enabled
-            .then(|| ctx.machine.read(&request.body))
-            .flatten();
-        let (Some(result), Some(checksum)) = (result, self.log.identity(self.commit_min)) else {
-            return false;
-        };
-        self.record_mutation_hit(Mutation::ServeLocalReads, ctx);
-        let reply = Reply {
-            client: request.client,
-            session: request.session,
-            request: request.request,
-            op: self.commit_min,
-            checksum,
-            result,
-        };
-        ctx.effects.push(Effect::SendClient {
-            to: request.client,
-            view: self.view,
-            message: Message::Reply(Rc::new(reply)),
-        });
-        true
-    }
-
-    fn check_session(&self, request: &Request, ctx: &mut Context<'_>) -> Verdict {
-        use Rejection::{NumberReused, RequestTooOld};
-        match self.sessions.classify(request, self.commit_min) {
-            Verdict::Duplicate(_) | Verdict::Rejected(RequestTooOld | NumberReused)
-                if self.mutation_applies(Mutation::ExecuteDuplicates, ctx) =>
-            {
-                Verdict::New
-            }
-            verdict => verdict,
-        }
     }
 
     fn drop_request(request: &Request, reason: RequestDropped, ctx: &mut Context<'_>) {
@@ -287,11 +243,10 @@ impl Replica {
         }
     }
 
-    fn has_commit_quorum(&self, ackers: u8, ctx: &mut Context<'_>) -> bool {
-        ackers >= self.quorums.replication
-            || (ackers > 0 && self.mutation_applies(Mutation::CommitWithoutQuorum, ctx))
-            || self.mutation_applies(Mutation::ReplyBeforeCommit, ctx)
-            || (ackers > 0 && self.skips_handover_quorum(ctx))
+    /// An op commits, and its client gets a reply, once a replication quorum has acked it. The primary's own ack
+    /// counts. Every view change hears from one of those replicas, so the op outlives its primary.
+    fn has_commit_quorum(&self, acks: u8) -> bool {
+        acks >= self.quorums.replication
     }
 
     /// Commits ops in order, for as long as the next one has a replication quorum of acks.
@@ -303,8 +258,8 @@ impl Replica {
             "only a primary may commit an op"
         );
         let before = self.commit_max;
-        while let Some(ackers) = self.phase.acks.front().copied()
-            && self.has_commit_quorum(ackers.len(), ctx)
+        while let Some(acks) = self.phase.acks.front().map(|ackers| ackers.len())
+            && (self.has_commit_quorum(acks) || self.commits_without_quorum(acks, ctx))
         {
             self.phase.acks.pop_front();
             self.commit_max = self.commit_max.next();
@@ -358,7 +313,7 @@ impl Replica {
         let unacked: Vec<(Op, ReplicaSet)> =
             (first..).map(Op).zip(self.phase.acks.clone()).collect();
         for (op, ackers) in unacked {
-            if ackers.len() >= self.quorums.replication {
+            if self.has_commit_quorum(ackers.len()) {
                 continue;
             }
             let Some(prepare) = self.log.prepare(op).map(Rc::clone) else {
@@ -421,6 +376,7 @@ impl Replica {
         let op = prepare.header.op;
         // A retransmission is no heartbeat, because an abdicated primary sends those too.
         if op > self.phase.newest_prepare {
+            self.record_service(&prepare.header);
             self.phase.newest_prepare = op;
             if !self.count_as_heartbeat(commit_max, ctx) {
                 return;
@@ -500,14 +456,16 @@ impl Replica {
                 op,
                 checkpoint: self.log.floor(),
             },
+            SlotState::Missing => Ignored::Gap {
+                op,
+                head: self.log.head(),
+            },
             _ if !is_known => Ignored::OtherIdentity { op },
             SlotState::Held { .. } => Ignored::Duplicate { op },
-            SlotState::Known | SlotState::Missing => {
-                match self.fill_missing_body(prepare, false, ctx) {
-                    Ok(()) => return,
-                    Err(reason) => reason,
-                }
-            }
+            SlotState::Known => match self.fill_missing_body(prepare, false, ctx) {
+                Ok(()) => return,
+                Err(reason) => reason,
+            },
         };
         sender.ignore(reason, ctx);
         // A checkpointed op is committed, so it matches this view's log.
@@ -533,7 +491,9 @@ impl Replica {
         {
             return Err(Ignored::Duplicate { op });
         }
-        let mut filled = match self.is_from_another_log(&prepare.header) {
+        let is_from_another_log = self.is_from_another_log(&prepare.header);
+        let is_in_gap = is_from_another_log && self.log.state(op) == SlotState::Missing;
+        let mut filled = match is_from_another_log {
             true => Err(FillError::ChecksumMismatch),
             false => self.log.fill(prepare),
         };
@@ -545,8 +505,8 @@ impl Replica {
         }
         filled.map_err(|unfilled| match unfilled {
             FillError::Duplicate => Ignored::Duplicate { op },
-            FillError::ChecksumMismatch => Ignored::OtherIdentity { op },
-            FillError::AboveHead => Ignored::Gap {
+            FillError::ChecksumMismatch if !is_in_gap => Ignored::OtherIdentity { op },
+            FillError::ChecksumMismatch | FillError::AboveHead => Ignored::Gap {
                 op,
                 head: self.log.head(),
             },
@@ -606,7 +566,6 @@ impl Replica {
     fn count_as_heartbeat(&mut self, commit_max: Op, ctx: &mut Context<'_>) -> bool {
         self.reset_heartbeat_timeout();
         self.phase.commit_reports.record_announced(commit_max);
-        self.record_last_op(commit_max.max(self.phase.newest_prepare));
         self.watch_primary_commit(commit_max, ctx);
         self.status() == Status::Normal
     }

@@ -303,6 +303,12 @@ impl Replica {
             };
             self.adopt_view(sender.view, &start, ctx);
         }
+        self.ask_for_view_log(sender, ctx);
+    }
+
+    /// A replica keeps its whole log until the newer view's log arrives. It may have acked ops above its commit
+    /// number, and another view change may need them first.
+    fn ask_for_view_log(&mut self, sender: Sender, ctx: &mut Context<'_>) {
         let recovering = self.is_recovering();
         let may_ask = self.may_request_newer_view()
             && !self.is_rebuilding()

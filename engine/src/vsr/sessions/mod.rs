@@ -70,6 +70,12 @@ fn opened_by(registration: &Header) -> Op {
     registration.op.max(Op(registration.request.0))
 }
 
+/// A request is new if its number is above the `last` that its session has executed. Any other is a retry, which
+/// gets the cached reply and must not take effect again.
+fn is_new_request(request: RequestNumber, last: RequestNumber) -> bool {
+    request > last
+}
+
 impl Sessions {
     #[must_use]
     pub fn new(sessions_max: u32) -> Self {
@@ -96,7 +102,7 @@ impl Sessions {
             _ if request.session > executed => return Verdict::Ahead,
             _ => return Verdict::Rejected(Rejection::NoSession),
         };
-        if request.request > session.latest_request {
+        if is_new_request(request.request, session.latest_request) {
             return Verdict::New;
         }
         let cached = session
@@ -147,8 +153,15 @@ impl Sessions {
     pub fn has_executed(&self, header: &Header) -> bool {
         header.operation == Operation::Machine
             && self.sessions.get(&header.client).is_some_and(|session| {
-                session.epoch == header.session && header.request <= session.latest_request
+                session.epoch == header.session
+                    && !is_new_request(header.request, session.latest_request)
             })
+    }
+
+    /// Whether the entry is a registration that would change nothing, because its client has a newer session.
+    pub(super) fn is_repeated_registration(&self, header: &Header) -> bool {
+        header.operation == Operation::Register
+            && (self.sessions.get(&header.client)).is_some_and(|open| open.epoch > header.session)
     }
 
     /// Executes a committed entry. The session is validated again, because it may have been evicted
@@ -250,7 +263,7 @@ impl Sessions {
         if session.epoch != header.session {
             return no_effect(Rejection::SessionTooOld);
         }
-        if header.request <= session.latest_request && !execute_duplicates {
+        if !is_new_request(header.request, session.latest_request) && !execute_duplicates {
             return no_effect(Rejection::RequestTooOld);
         }
         let reply = Rc::new(Reply {

@@ -159,7 +159,8 @@ impl Replica {
         self.log.held_through() < self.last_fetchable()
     }
 
-    /// Returns the lowest range of ops neither held nor in flight, up to one request's size.
+    /// Returns the lowest range of ops neither held nor in flight, up to one request's size. It does not depend on
+    /// what has been executed, because execution may itself be waiting for the repair.
     fn next_missing_range(&self) -> Option<(Op, Op)> {
         let end = self.last_fetchable();
         let is_missing = |op: &Op| self.log.prepare(*op).is_none();

@@ -237,7 +237,7 @@ impl Replica {
         {
             self.build_do_view_change(executed, executed)
         } else {
-            self.build_do_view_change(head, self.reported_commit())
+            self.own_do_view_change()
         };
         let dvc = Rc::new(dvc);
         self.record_vote_mutations(&dvc, ctx);
@@ -246,6 +246,12 @@ impl Replica {
         if self.is_primary() {
             self.record_do_view_change(self.config.replica, self.incarnation, dvc, ctx);
         }
+    }
+
+    /// A DoViewChange reports the log up to its head. An op above our commit number may have committed on the old
+    /// primary, and we may be the only replica in the view change that has it.
+    fn own_do_view_change(&self) -> DoViewChange {
+        self.build_do_view_change(self.log.head(), self.reported_commit())
     }
 
     /// Builds a DoViewChange that lists our log from the commit point up. After recovery or
@@ -261,7 +267,7 @@ impl Replica {
         let entries = (first..=last.0).map(Op).map(|op| DvcEntry {
             op,
             header: self.log.header(op).map(Rc::clone),
-            vote: self.vote_on(op),
+            vote: self.apply_vote_mutations(op, self.vote_on(op)),
         });
         let lineage = self.lineage_below(commit_max).map(|header| DvcEntry {
             op: header.op,
@@ -286,23 +292,29 @@ impl Replica {
         }
     }
 
-    /// Returns our vote on `op` for a DoViewChange. A corrupt slot abstains instead of nacking,
-    /// because it may have held an acked entry (story a21).
+    /// Returns our vote on `op` for a DoViewChange. A nack promises that we never acked the op.
     fn vote_on(&self, op: Op) -> Vote {
         match self.log.state(op) {
             SlotState::Held { .. } | SlotState::Checkpointed => Vote::Present,
-            SlotState::Known | SlotState::Missing
-                if self.log.is_damaged(op)
-                    && !self.mutations.contains(Mutation::NackCorruptSlot) =>
-            {
-                Vote::Abstain
-            }
-            SlotState::Known if self.mutations.contains(Mutation::AbstainOnMissingBody) => {
-                Vote::Abstain
-            }
-            // The slot is readable, and this body was never written to it.
+            // A corrupt slot may have held an entry that we acked.
+            SlotState::Known | SlotState::Missing if self.log.is_damaged(op) => Vote::Abstain,
+            // The slot is readable, and this body was never written to it, even if we know its header.
             SlotState::Known | SlotState::Missing => Vote::Nack,
         }
+    }
+
+    /// Mutations M09 and M67: the vote that is sent in place of `vote`.
+    fn apply_vote_mutations(&self, op: Op, mut vote: Vote) -> Vote {
+        if vote == Vote::Abstain && self.mutations.contains(Mutation::NackCorruptSlot) {
+            vote = Vote::Nack;
+        }
+        if vote == Vote::Nack
+            && self.mutations.contains(Mutation::AbstainOnMissingBody)
+            && matches!(self.log.state(op), SlotState::Known)
+        {
+            vote = Vote::Abstain;
+        }
+        vote
     }
 
     /// Records a hit for each mutation that changed one of our votes in `dvc`.

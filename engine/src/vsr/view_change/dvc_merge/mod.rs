@@ -199,6 +199,23 @@ impl Tally {
     }
 }
 
+/// The new primary takes the log that ranks highest: that of the latest view, and of those the longest. A log from
+/// an earlier view may be longer, but only by ops that never committed.
+fn rank_log(log: &DoViewChange) -> (View, Op) {
+    (log.log_view, log.head)
+}
+
+/// Mutations M06 and M07: the rank that replaces that of `rank_log`.
+fn mutated_rank(log: &DoViewChange, mutations: Mutations) -> Option<(View, Op)> {
+    if mutations.contains(Mutation::LongestLogWins) {
+        Some((View(0), log.head))
+    } else if mutations.contains(Mutation::LastEntryWins) {
+        Some((last_prepared_in(log), log.head))
+    } else {
+        None
+    }
+}
+
 /// The DoViewChange messages being merged, and values derived from all of them.
 struct MergeInput<'a> {
     senders: &'a [&'a DoViewChange],
@@ -210,15 +227,8 @@ struct MergeInput<'a> {
 
 impl<'a> MergeInput<'a> {
     fn new(senders: &'a [&'a DoViewChange], mutations: Mutations) -> Self {
-        let best = senders.iter().max_by_key(|dvc| {
-            if mutations.contains(Mutation::LongestLogWins) {
-                (View(0), dvc.head)
-            } else if mutations.contains(Mutation::LastEntryWins) {
-                (last_prepared_in(dvc), dvc.head)
-            } else {
-                (dvc.log_view, Op(0))
-            }
-        });
+        let rank = |log| mutated_rank(log, mutations).unwrap_or_else(|| rank_log(log));
+        let best = senders.iter().copied().max_by_key(|&log| rank(log));
         let log_view = best.map(|dvc| dvc.log_view).unwrap_or_default();
         let canonical = senders.iter().filter(|dvc| dvc.log_view == log_view);
         let commits = senders.iter().map(|dvc| valid_commit(dvc, log_view));
