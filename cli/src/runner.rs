@@ -36,6 +36,8 @@ pub(crate) struct Outcome {
     pub(crate) suspensions: Vec<Suspension>,
     /// The longest outage in which availability could not be judged, as a sentence.
     pub(crate) unjudged_wait: Option<String>,
+    /// Why the loss of acknowledged ops, if there was one, is permitted.
+    pub(crate) loss_reason: Option<&'static str>,
     /// The clients' outages, only for `--json`. Explaining each is costly.
     pub(crate) outages: Vec<Outage>,
     /// Why the selected group commits nothing, only for `--json`. The account also covers other groups, and evictions.
@@ -241,6 +243,7 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
             .collect(),
         suspensions: sim.suspensions(),
         unjudged_wait: sim.unjudged_wait(),
+        loss_reason: sim.loss_reason(),
         outages: Vec::new(),
         stall: None,
         unfinished_script: sim.unfinished_script(),

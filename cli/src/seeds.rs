@@ -23,6 +23,8 @@ pub(crate) struct Seeds {
     range: RangeInclusive<u64>,
     shard_index: u64,
     shard_count: u64,
+    /// The range is a default that only supplies seeds, until the time is up or the user interrupts.
+    is_open_ended: bool,
 }
 
 impl Seeds {
@@ -44,6 +46,8 @@ impl Seeds {
             range,
             shard_index,
             shard_count,
+            is_open_ended: arguments.seeds.is_none()
+                && (arguments.all || arguments.seconds.is_some()),
         })
     }
 
@@ -64,6 +68,11 @@ impl Seeds {
     pub(crate) fn contains(&self, seed: u64) -> bool {
         self.range.contains(&seed)
             && (seed - self.range.start()) % self.shard_count == self.shard_index
+    }
+
+    /// The number of seeds that the sweep is meant to finish, if there is one.
+    pub(crate) fn goal(&self) -> Option<u64> {
+        (!self.is_open_ended).then(|| self.count())
     }
 
     /// Returns the number of seeds in this shard, saturating at `u64::MAX`.
@@ -103,6 +112,7 @@ mod tests {
             range,
             shard_index,
             shard_count,
+            is_open_ended: false,
         }
     }
 

@@ -6,5 +6,6 @@ pub(crate) mod explanation;
 pub(crate) mod history;
 pub(crate) mod out;
 pub(crate) mod outage;
+pub(crate) mod progress;
 pub(crate) mod report;
 pub(crate) mod summary;

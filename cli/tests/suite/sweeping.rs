@@ -319,6 +319,18 @@ const EARLIER: &[(u32, &str, &str, u64)] = &[
         "--ticks 600 --all",
         0,
     ),
+    (
+        9,
+        include_str!("museum/epoch-9-swarm.jsonl"),
+        "--ticks 1000 --faults swarm --clients 2 --set own-client=yes",
+        0,
+    ),
+    (
+        9,
+        include_str!("museum/epoch-9-all.jsonl"),
+        "--ticks 600 --all",
+        0,
+    ),
 ];
 
 #[test]
@@ -626,4 +638,61 @@ fn totals_count_lost_ops_and_stalls_by_cause() {
 fn state_transfer_from_a_slow_source_does_not_alternate_between_snapshots() {
     let output = run_cli("--seed 3004964 --faults swarm-3");
     assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
+}
+
+/// A power cut of the whole cluster, just after a write was acknowledged from memory.
+const POWER_CUT: &str = "v=1&load=0&durability=replicated&do=0.warm.1_a20.slow.0.1000_a0.slow.1.1000_a0.slow.2.1000\
+    _a0.write.c0_a30.crash.0_a0.crash.1_a0.crash.2_a0.slow.0.1_a0.slow.1.1_a0.slow.2.1\
+    _a1.restart.0_a0.restart.1_a0.restart.2";
+
+#[test]
+fn a_permitted_loss_has_a_reason_and_a_url_also_after_resuming() {
+    let file = TempFile::named("losses");
+    let sweep = format!(
+        "sweep --seeds 3 --ticks 600 --link {POWER_CUT} --resume {}",
+        file.path()
+    );
+    for format in ["--summary", "--verbose"] {
+        let output = run_cli(&format!("{sweep} {format}"));
+        let text = stdout(&output);
+        assert_eq!(output.status.code(), Some(0), "{text}");
+        let (_, loss) = text
+            .split_once("3 acknowledged ops in 3 seeds, which is not a bug: ")
+            .expect(&text);
+        let (reason, rest) = loss.split_once('\n').unwrap();
+        assert!(reason.contains("acks from memory"), "{text}");
+        let link = rest[rest.find("v=1").unwrap()..]
+            .split(['\'', '\n'])
+            .next()
+            .unwrap();
+        let replayed = stdout(&run_cli(&format!("replay {link}")));
+        assert_eq!(report_value(&replayed, "acked ops lost"), "1");
+    }
+    assert_eq!(
+        totals(&run_cli(&format!("{sweep} --json")))["permitted_losses"][0]["ops"],
+        3
+    );
+}
+
+#[test]
+fn a_report_leads_with_its_result() {
+    for (flags, result) in [
+        ("--all --seeds 1..=6", "No bugs found in 6 seeds."),
+        (
+            "--seeds 2 --ticks 600 --faults heavy --mutations M23",
+            "Failed in 2 of 2 seeds.",
+        ),
+        (
+            "--seeds 1 --ticks 50 --min-commits 9999",
+            "Inconclusive: too little was tested in 1 seed.",
+        ),
+    ] {
+        let text = stdout(&run_cli(&format!("sweep {flags} --summary")));
+        let (_, report) = text.split_once("\n\n").unwrap();
+        assert_eq!(report.lines().next(), Some(result), "{text}");
+        assert!(report.matches("\nsuspended").count() <= 1, "{text}");
+        assert!(stdout(&run_cli(&format!("sweep {flags}"))).contains(&format!("\n\n{result}\n")));
+    }
+    let timed = stdout(&run_cli("sweep --ticks 100 --seconds 1 --summary"));
+    assert!(!report_value(&timed, "seeds").contains(" of "), "{timed}");
 }

@@ -111,6 +111,13 @@ impl Simulation {
         self.record().oracles.unjudged_wait()
     }
 
+    /// Why the acknowledged ops that [`Totals`](crate::Totals) counts as lost violate no invariant. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn loss_reason(&self) -> Option<&'static str> {
+        self.simulator.loss_reason()
+    }
+
     /// Says which action the script is waiting at, unless it has finished, failed or been cancelled. Unstable.
     #[doc(hidden)]
     #[must_use]

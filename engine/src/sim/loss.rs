@@ -4,7 +4,7 @@
 use super::Simulator;
 use super::requests::{RequestState, TrackedRequest};
 use crate::ids::{Checksum, GroupId, Op};
-use crate::oracle::{Loss, Stall, prove_view_change_stall};
+use crate::oracle::{BrokenAssumption, Loss, Stall, prove_view_change_stall};
 
 impl Simulator {
     /// The last op that is in some machine's state machine or intact snapshot.
@@ -54,6 +54,24 @@ impl Simulator {
             }
         }));
         (!losses.is_empty()).then(|| format!("Acknowledged but lost: {}", losses.join(", ")))
+    }
+
+    /// Why the losses of this run are no bug, as a clause. It has few values, so that runs can be grouped by it.
+    pub(crate) fn loss_reason(&self) -> Option<&'static str> {
+        let oracles = &self.record().oracles;
+        let mut groups = oracles.losses().map(|(group, _)| group).peekable();
+        groups.peek()?;
+        let replicated = oracles.replicated_groups();
+        let is_from_memory = groups.all(|group| replicated.contains(&group));
+        let mut faults = oracles.broken_assumptions().iter();
+        let has_ignored_fsync = faults.any(|it| matches!(it.1, BrokenAssumption::IgnoredFsync(_)));
+        Some(match (has_ignored_fsync, is_from_memory) {
+            (true, _) => "a disk ignored fsync, or faults destroyed every copy",
+            (false, true) => {
+                "a `replicated` topic acks from memory, and faults destroyed every copy"
+            }
+            (false, false) => "faults destroyed every copy",
+        })
     }
 
     /// The tracker learns of a loss from the next view, which never starts if every disk is wiped.

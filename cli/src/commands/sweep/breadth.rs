@@ -62,22 +62,37 @@ impl Strategies {
     }
 }
 
-/// The seeds and ticks in which a liveness check was suspended, keyed like [`Row::suspensions`].
+/// When liveness checks were suspended.
 #[derive(Default)]
-pub(crate) struct Suspensions(BTreeMap<String, (u64, u64)>);
+pub(crate) struct Suspensions {
+    /// The seeds and ticks, keyed like [`Row::suspensions`].
+    by_reason: BTreeMap<String, (u64, u64)>,
+    /// The seeds with any suspension.
+    seeds: u64,
+}
 
 impl Suspensions {
     pub(crate) fn add(&mut self, row: &Row) {
+        self.seeds += u64::from(!row.suspensions.is_empty());
         for (key, added) in &row.suspensions {
-            let (seeds, ticks) = self.0.entry(key.clone()).or_default();
+            let (seeds, ticks) = self.by_reason.entry(key.clone()).or_default();
             *seeds += 1;
             *ticks += added;
         }
     }
 
+    /// Empty if there were none.
+    pub(crate) fn summary(&self) -> String {
+        if self.seeds == 0 {
+            return String::new();
+        }
+        let seeds = counted(self.seeds, "seed", "seeds");
+        format!("a liveness check, for part of {seeds} (--coverage lists the reasons)")
+    }
+
     /// One text for each invariant and reason.
     pub(crate) fn lines(&self) -> impl Iterator<Item = String> {
-        self.0.iter().map(|(key, &(seeds, ticks))| {
+        self.by_reason.iter().map(|(key, &(seeds, ticks))| {
             let each = counted(ticks / seeds, "tick", "ticks");
             format!(
                 "{key}: in {}, for {each} on average",
@@ -87,7 +102,7 @@ impl Suspensions {
     }
 
     pub(crate) fn json(&self) -> Value {
-        let all = self.0.iter().map(|(key, (seeds, ticks))| {
+        let all = self.by_reason.iter().map(|(key, (seeds, ticks))| {
             let (invariant, reason) = key.split_once(' ').unwrap_or((key, ""));
             json!({ "invariant": invariant, "reason": reason, "seeds": seeds, "ticks": ticks })
         });

@@ -104,6 +104,7 @@ impl Job {
                     suspensions: BTreeMap::new(),
                     coverage: Coverage::default(),
                     decisions: DecisionSet::default(),
+                    loss_reason: None,
                     explanation: message,
                     link: report::panic_link(&run, self.phases),
                 }));
@@ -121,6 +122,7 @@ impl Job {
                 .decisions
                 .map(|it| DecisionSet::new(it.reached()))
                 .unwrap_or_default(),
+            loss_reason: outcome.loss_reason.map(str::to_owned),
             explanation: outcome.explanation,
             link: outcome.link,
         }))

@@ -4,7 +4,7 @@ mod breadth;
 mod crash_points;
 mod decisions;
 mod job;
-mod progress;
+mod losses;
 pub(crate) mod resume_file;
 pub(crate) mod totals;
 
@@ -24,10 +24,10 @@ use crate::args::SweepArgs;
 
 use crate::args::values;
 use crate::commands::sweep::job::{Job, Jobs};
-use crate::commands::sweep::progress::ProgressMeter;
 use crate::commands::sweep::resume_file::{Header, HeaderVersions, ResumeFile, Row};
 use crate::commands::sweep::totals::{End, SweepStats, Tally};
 use crate::output::out;
+use crate::output::progress::ProgressMeter;
 use crate::output::report::{self, verdict_name};
 use crate::output::summary;
 use crate::runner;
@@ -102,7 +102,7 @@ pub(crate) fn run(arguments: &SweepArgs) -> Result<u8, InputError> {
     }
     let began = Instant::now();
     let stop = Stop::on_signals().with_time_limit(limit);
-    let left = seeds.count().saturating_sub(resumed);
+    let left = seeds.goal().map(|all| all.saturating_sub(resumed));
     let sweep = Sweep {
         jobs,
         progress: ProgressMeter::new(left, "seeds", stop.deadline()),

@@ -53,8 +53,20 @@ pub(crate) struct Row {
     pub(crate) coverage: Coverage,
     #[serde(default)]
     pub(crate) decisions: DecisionSet,
+    /// Why its loss of acknowledged ops is permitted. Files from before epoch 10 lack it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) loss_reason: Option<String>,
     pub(crate) explanation: String,
     pub(crate) link: String,
+}
+
+impl Row {
+    /// Becomes `other` if that has the shorter URL. The seed breaks a tie, so the order of results does not matter.
+    pub(super) fn keep_shorter(&mut self, other: &Self) {
+        if (other.link.len(), other.seed) < (self.link.len(), self.seed) {
+            self.clone_from(other);
+        }
+    }
 }
 
 /// The header that identifies a sweep. It records the flags, not the randomized settings, since

@@ -10,6 +10,7 @@ use serde_json::json;
 
 use crate::commands::sweep::breadth::{Configurations, Strategies, Suspensions};
 use crate::commands::sweep::decisions::DecisionTotals;
+use crate::commands::sweep::losses::PermittedLosses;
 use crate::commands::sweep::resume_file::Row;
 use crate::output::coverage::Coverage;
 use crate::output::out;
@@ -34,6 +35,7 @@ pub(crate) struct Tally {
     pub(super) strategies: Strategies,
     pub(super) configurations: Configurations,
     suspensions: Suspensions,
+    losses: PermittedLosses,
     coverage: Coverage,
     decisions: DecisionTotals,
     findings: BTreeMap<FailureKind, Finding>,
@@ -85,6 +87,7 @@ impl Tally {
             self.seeds_checked[index] += u64::from(count > 0);
         }
         self.suspensions.add(row);
+        self.losses.add(row);
         self.coverage.add(&row.coverage);
         self.decisions.add(row.seed, &row.decisions);
         row.verdict != VerdictKind::Converged && self.record_failure(row)
@@ -99,14 +102,12 @@ impl Tally {
                 shortest: row.clone(),
             });
         finding.seeds += 1;
-        let key = |row: &Row| (row.link.len(), row.seed);
-        if key(row) < key(&finding.shortest) {
-            finding.shortest = row.clone();
-        }
+        finding.shortest.keep_shorter(row);
         finding.seeds == 1
     }
 
     pub(crate) fn print(&self, stats: &SweepStats<'_>) {
+        out::line(self.headline(stats.end));
         out::text(&report::totals_text(&self.totals));
         out::text(&report::counts_text(
             "compared",
@@ -148,6 +149,9 @@ impl Tally {
         for (verdict, count) in self.named_verdicts() {
             out::line(format_args!("{verdict:<14} {count}"));
         }
+        for (loss, link) in self.losses.lines() {
+            out::line(format_args!("\npermitted loss: {loss}\n  {link}"));
+        }
         for (kind, finding) in self.findings_worst_last() {
             let (name, shortest) = (kind_name(kind), &finding.shortest);
             out::line(format_args!(
@@ -159,6 +163,15 @@ impl Tally {
                 finding.seeds, self.seeds, shortest.seed, shortest.link
             ));
         }
+    }
+
+    fn headline(&self, end: End) -> String {
+        let seeds = counted(self.seeds, "seed", "seeds");
+        headline(
+            &self.verdicts,
+            &seeds,
+            self.seeds > 0 && self.exit_code(end) == 0,
+        )
     }
 
     /// Failures come after expected stalls and vacuous runs, so that they stay on the screen.
@@ -180,14 +193,16 @@ impl Tally {
 
     /// The short form of [`Tally::print`], for a terminal.
     pub(crate) fn summary(&self, stats: &SweepStats<'_>) -> String {
-        let (done, all) = (self.seeds, stats.seeds.count());
-        let mut progress = format!("{done} of {all} in {:.1} s", stats.took.as_secs_f64());
+        let done = self.seeds;
+        let goal = stats.seeds.goal();
+        let of_goal = goal.map_or(String::new(), |all| format!(" of {all}"));
+        let mut progress = format!("{done}{of_goal} in {:.1} s", stats.took.as_secs_f64());
         if stats.resumed > 0 {
             progress += &format!(", {} from the resume file", stats.resumed);
         }
         progress += match stats.end {
-            End::Complete => "",
-            End::Early => " (ended early)",
+            End::Early if goal.is_some() => " (ended early)",
+            End::Complete | End::Early => "",
             End::Interrupted => " (interrupted)",
         };
         let unfinished: Vec<_> = stats
@@ -205,20 +220,29 @@ impl Tally {
             self.decisions.summary(),
             self.configurations.summary()
         );
-        let mut text = String::new();
-        if stats.lists_coverage {
-            text = self.coverage_lists();
+        let mut text = self.headline(stats.end) + "\n";
+        let suspended = if stats.lists_coverage {
+            text += &self.coverage_lists();
+            String::from_iter(self.suspensions.lines().map(|it| row("suspended", &it)))
         } else {
             coverage += " (--coverage lists them)";
-        }
+            row("suspended", &self.suspensions.summary())
+        };
         text = text
             + &self.strategies.text()
             + &row("seeds", &progress)
             + &row("unfinished", &unfinished.join(", "))
-            + &summary::counts(&self.totals)
-            + &String::from_iter(self.suspensions.lines().map(|it| row("suspended", &it)))
+            + &summary::counts(&Totals {
+                // The losses have rows of their own, with their reasons.
+                acked_ops_lost: 0,
+                ..self.totals
+            })
+            + &suspended
             + &row("coverage", &coverage)
             + &row("verdicts", &verdicts.join(", "));
+        for (loss, link) in self.losses.lines() {
+            text += &(row("data loss", &loss) + &summary::replay(link));
+        }
         for ((verdict, id), finding) in self.findings_worst_last() {
             let share = format!("in {} of {}", finding.seeds, counted(done, "seed", "seeds"));
             let shortest = &finding.shortest;
@@ -254,6 +278,7 @@ impl Tally {
             "unfinished": unfinished.collect::<Vec<_>>(),
             "verdicts": self.named_verdicts(),
             "findings": findings.collect::<Vec<_>>(),
+            "permitted_losses": self.losses.json(),
             "totals": report::totals_json(&self.totals),
             "checks": report::counts_json(&by_invariant(&self.checks)),
             "seeds_checked": report::counts_json(&by_invariant(&self.seeds_checked)),
@@ -282,6 +307,20 @@ impl Tally {
             return runner::exit_code(VerdictKind::Vacuous);
         }
         0
+    }
+}
+
+/// The first line of a report. `runs` counts the seeds or cases, such as "89 seeds".
+pub(super) fn headline(
+    verdicts: &BTreeMap<VerdictKind, u64>,
+    runs: &str,
+    is_conclusive: bool,
+) -> String {
+    let failures = verdicts.iter().filter(|(verdict, _)| verdict.is_failure());
+    match failures.map(|(_, count)| count).sum::<u64>() {
+        0 if is_conclusive => format!("No bugs found in {runs}."),
+        0 => format!("Inconclusive: too little was tested in {runs}."),
+        failed => format!("Failed in {failed} of {runs}."),
     }
 }
 

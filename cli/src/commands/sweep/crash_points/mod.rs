@@ -14,10 +14,10 @@ use engine::scenario::{Run, encode};
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use serde_json::json;
 
-use super::progress::ProgressMeter;
 use super::totals::End;
 use crate::args::{SweepArgs, values};
 use crate::output::out;
+use crate::output::progress::ProgressMeter;
 use crate::output::report::verdict_name;
 use crate::stop::{self, Stop};
 use crate::{links, runner};
@@ -94,17 +94,17 @@ fn run_cases(
     arguments: &SweepArgs,
     stop: &Stop,
 ) -> Result<Tally, InputError> {
-    let progress = ProgressMeter::new(points.case_count().into(), "cases", stop.deadline());
+    let progress = ProgressMeter::new(Some(points.case_count().into()), "cases", stop.deadline());
     let tally = Mutex::new(Tally::default());
     let wanted = (0..points.case_count()).take_while(|_| !stop.should_stop());
     let finished = wanted.par_bridge().try_for_each(|case| {
-        let result = run_case(points, case)?;
+        let (result, loss_reason) = run_case(points, case)?;
         let is_failure = result.verdict.is_failure();
         if arguments.fail_fast && is_failure {
             stop.request();
         }
         let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
-        if tally.add(&result) && is_failure {
+        if tally.add(&result, loss_reason) && is_failure {
             let (verdict, why) = (verdict_name(result.verdict), &result.explanation);
             progress.print(&format!("{verdict} case {case}: {why}\n  {}", result.link));
         }
@@ -119,15 +119,23 @@ fn run_cases(
     finished.map(|()| tally.into_inner().unwrap_or_else(PoisonError::into_inner))
 }
 
-/// A panic of the engine is that case's result, so that the others still run.
-fn run_case(points: &CrashPoints, case: u32) -> Result<CaseResult, InputError> {
+/// Returns the result, and why a loss is permitted. A panic of the engine is that case's result, so that the others
+/// still run.
+fn run_case(
+    points: &CrashPoints,
+    case: u32,
+) -> Result<(CaseResult, Option<&'static str>), InputError> {
     let mut run = points.begin(case)?;
     let result = runner::catch_panic(|| {
         while !run.advance() {}
-        points.result(case, run.simulation())
+        let sim = run.simulation();
+        (points.result(case, sim), sim.loss_reason())
     });
     Ok(result.unwrap_or_else(|message| {
         let link = encode(run.simulation().run());
-        points.result_with(case, VerdictKind::EngineFault, message, link)
+        (
+            points.result_with(case, VerdictKind::EngineFault, message, link),
+            None,
+        )
     }))
 }

@@ -1,6 +1,6 @@
 //! Counts the results of crash point cases, and formats them with the first case of each kind of failure.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use engine::fuzz::crash_points::{CaseResult, CrashPoints, DiskOperation, Scope};
@@ -8,7 +8,7 @@ use engine::run::VerdictKind;
 use engine::scenario::Run;
 use serde_json::{Value, json};
 
-use crate::commands::sweep::totals::{End, worst_failure};
+use crate::commands::sweep::totals::{End, headline, worst_failure};
 use crate::output::report::verdict_name;
 use crate::output::summary::{self, counted, row};
 use crate::runner;
@@ -96,16 +96,19 @@ pub(super) struct Tally {
     findings: BTreeMap<(VerdictKind, Option<&'static str>), Finding>,
     /// The cases that lost an acknowledged op without failing.
     losses: Option<Finding>,
+    /// Why those losses are permitted.
+    loss_reasons: BTreeSet<&'static str>,
 }
 
 impl Tally {
     /// Adds a finished case. Returns whether it is the first finding of its kind.
-    pub(super) fn add(&mut self, result: &CaseResult) -> bool {
+    pub(super) fn add(&mut self, result: &CaseResult, loss_reason: Option<&'static str>) -> bool {
         self.cases += 1;
         self.has_crashed |= !result.replicas.is_empty();
         *self.verdicts.entry(result.verdict).or_default() += 1;
         self.is_run_vacuous |= result.case == 0 && result.verdict == VerdictKind::Vacuous;
         if result.lost_acknowledged {
+            self.loss_reasons.extend(loss_reason);
             self.losses
                 .get_or_insert_with(|| Finding::new(result))
                 .add(result);
@@ -128,12 +131,20 @@ impl Tally {
         };
         let verdicts = self.verdicts.iter();
         let verdicts = verdicts.map(|(&kind, count)| format!("{count} {}", verdict_name(kind)));
-        let mut text = row("cases", &format!("{done} of {all} in {seconds:.1} s{end}"))
+        let cases = counted(done.into(), "case", "cases");
+        let mut text = headline(&self.verdicts, &cases, self.exit_code() == 0)
+            + "\n"
+            + &row("cases", &format!("{done} of {all} in {seconds:.1} s{end}"))
             + &row("verdicts", &Vec::from_iter(verdicts).join(", "));
         text.extend(
             self.losses
                 .iter()
                 .map(|losses| losses.text("data lost", done)),
+        );
+        text.extend(
+            self.loss_reasons
+                .iter()
+                .map(|reason| row("permitted", reason)),
         );
         // Failures come last, so that they stay on the screen.
         let mut findings = Vec::from_iter(self.findings.values());

@@ -26,6 +26,7 @@ fn file(rows: &[u64]) -> String {
             suspensions: Default::default(),
             coverage: Coverage::default(),
             decisions: Default::default(),
+            loss_reason: None,
             explanation: String::new(),
             link: String::new(),
         });

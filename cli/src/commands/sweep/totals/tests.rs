@@ -12,6 +12,7 @@ fn row(seed: u64, verdict: VerdictKind, explanation: &str, link: &str) -> Row {
         suspensions: BTreeMap::new(),
         coverage: Coverage::default(),
         decisions: Default::default(),
+        loss_reason: None,
         explanation: explanation.to_owned(),
         link: link.to_owned(),
     }
