@@ -12,6 +12,7 @@ mod searcher;
 mod seeds;
 mod stop;
 mod story_answers;
+mod story_budget;
 mod story_input;
 mod story_runs;
 mod target;

@@ -7,13 +7,15 @@ use engine::run::Simulation;
 use engine::scenario::{Alternative, ParsedStory, StoryProblem, decode, encode};
 use engine::trace::Recorder;
 
-use crate::story_runs::{End, TICKS_MAX, card_ticks};
+use crate::story_runs::{CardSearch, End, TICKS_MAX};
 
 /// The run of one answer, up to its last card.
 pub(crate) struct Answered {
     pub(crate) text: String,
     /// The ticks of the cards that appeared.
     pub(crate) cards: Vec<Tick>,
+    /// How long the run is: up to its last action or card, or to the limit if it never gets there.
+    pub(crate) ticks: u64,
     pub(crate) end: End,
     pub(crate) violation: Option<Violation>,
     pub(crate) problem: Option<StoryProblem>,
@@ -28,14 +30,15 @@ impl Answered {
         let answer = &story.cards[alternative.card - 1].answers[alternative.answer];
         let mut sim = Simulation::new(story.run.clone(), Recorder::default())?;
         let acts = try_actions(&mut sim, alternative, asked_at);
+        let last_delay = alternative.actions.last().map_or(0, |(delay, _)| *delay);
+        let mut ticks = (asked_at.0 + u64::from(last_delay)).min(TICKS_MAX);
         let mut cards = Vec::new();
         if let Ok(acts) = &acts {
             let run = decode(&format!("{}&act={acts}", encode(&story.run)))?;
             let stops = format!("0_{} {}", asked_at.0, alternative.staging.stops);
-            let ticks = card_ticks(run.clone(), &stops, alternative.cards.len() + 1, false)?;
-            cards.extend(ticks.into_iter().skip(1));
-            sim = Simulation::new(run, Recorder::default())?;
-            advance_to(&mut sim, cards.last().unwrap_or(&asked_at).0);
+            (cards, sim) = CardSearch::of_branch(&stops, alternative.cards.len() + 1).play(run)?;
+            cards.drain(..cards.len().min(1));
+            ticks = ticks.max(sim.now().0);
         }
         let violation = sim.violations().into_iter().next();
         let problem = match acts {
@@ -51,6 +54,7 @@ impl Answered {
         Ok(Self {
             text: answer.text.clone(),
             cards,
+            ticks,
             end: End::capture(&sim),
             violation,
             problem: problem.map(|(line, found, expected)| StoryProblem {

@@ -5,13 +5,14 @@ use engine::frame::choose_outcome;
 use engine::ids::Tick;
 use engine::oracle::Violation;
 use engine::run::{Simulation, Verdict, VerdictKind};
-use engine::scenario::{ActionButton, ParsedStory, Question, Run, Staging};
+use engine::scenario::{ActionButton, ParsedStory, Question, Run, Staging, StoryProblem, Trigger};
 use engine::trace::{Recorder, Recording};
 use engine::vsr::mutation::Mutation;
 
 use crate::story_answers::Answered;
+use crate::story_budget::{Budget, CHECK_TICKS_MAX};
 
-/// Tick limit for a story run as written.
+/// Tick limit for an answer or a broken run, and for what a story waits for.
 pub(crate) const TICKS_MAX: u64 = 100_000;
 /// Tick limit for a violation to appear when the story's rules are disabled.
 const MUTATED_TICKS_MAX: u64 = 10_000;
@@ -42,6 +43,8 @@ pub(crate) struct AsWritten {
     pub(crate) choices: Vec<Choice>,
     /// The run of each of the story's alternatives. Empty unless all of its own cards appeared.
     pub(crate) answers: Vec<Answered>,
+    /// Where checking stopped, if the choices and answers take too long.
+    pub(crate) overrun: Option<StoryProblem>,
     /// The story demonstrates a bug, and only the invariants that it waits for were violated.
     pub(crate) is_violation_expected: bool,
 }
@@ -64,55 +67,45 @@ pub(crate) struct WithoutRules {
 }
 
 impl AsWritten {
-    /// Runs a story's whole script, then heals the cluster and lets it converge.
+    /// Plays a story's cards, buttons and answers. Its verdict covers all that a reader sees who only watches.
     pub(crate) fn run(story: &ParsedStory, staging: &Staging) -> Result<Self, InputError> {
-        let mut sim = Simulation::new(story.run.clone(), Recorder::default())?;
-        let mut is_done = story.cards.is_empty();
-        while !is_done && sim.cursor().tick < Tick(TICKS_MAX) {
-            if sim.story_stuck().is_some() || sim.has_failed() {
-                break;
-            }
-            is_done = sim.story_done() == story.run.story.actions().len();
-            sim.advance_ticks(1);
-        }
-        let is_violation_expected = sim.has_only_expected_violations();
-        sim.settle();
-        let mut end = End::capture(&sim);
-        if end.verdict.kind == VerdictKind::Excused && is_vacuous(&sim) {
-            end.verdict.kind = VerdictKind::Vacuous;
-        }
-        let cards = card_ticks(story.run.clone(), &staging.stops, story.cards.len(), true)?;
-        let mut has_all_cards = cards.len() == story.cards.len();
-        let mut answers = Vec::new();
-        for alternative in staging.alternatives.iter().filter(|_| has_all_cards) {
-            let asked_at = cards[alternative.card - 1];
-            answers.push(Answered::run(story, alternative, asked_at)?);
-        }
+        let own = CardSearch {
+            stops: &staging.stops,
+            count: story.cards.len(),
+            deadline: deadline(&story.run),
+            needs_script: true,
+        };
+        let (cards, _) = own.play(story.run.clone())?;
+        let has_own_cards = cards.len() == story.cards.len();
+        let mut has_all_cards = has_own_cards;
         let mut broken_cards = Vec::new();
         if let Some(broken) = &staging.broken {
-            let (stops, count) = (&broken.staging.stops, broken.cards.len());
-            broken_cards = card_ticks(without_rules(story), stops, count, false)?;
-            has_all_cards &= broken_cards.len() == count;
+            let search = CardSearch::of_branch(&broken.staging.stops, broken.cards.len());
+            (broken_cards, _) = search.play(without_rules(story))?;
+            has_all_cards &= broken_cards.len() == broken.cards.len();
         }
-        let mut choices = Vec::new();
-        for question in &staging.questions {
-            let Some(&asked_at) = cards.get(question.card - 1) else {
+        let mut budget = Budget::new(story, staging);
+        let choices = follow_choices(story, staging, &cards, &mut budget);
+        let mut answers = Vec::new();
+        for alternative in &staging.alternatives {
+            if !has_own_cards || budget.overrun.is_some() {
                 break;
-            };
-            let buttons = story.cards[question.card - 1].invites.iter().cloned();
-            for button in buttons.map(Some).chain([None]) {
-                let until = cards.get(question.card).filter(|_| button.is_none());
-                choices.push(Choice {
-                    card: question.card,
-                    outcomes: follow_choice(story, question, button.as_ref(), asked_at, until),
-                    button,
-                });
             }
+            let answered = Answered::run(story, alternative, cards[alternative.card - 1])?;
+            budget.spend(answered.ticks, alternative.line);
+            budget.finish_run();
+            answers.push(answered);
         }
+        let unprompted = choices.iter().filter(|it| it.button.is_none());
+        let outcomes =
+            unprompted.flat_map(|it| it.outcomes.iter().flatten().map(|outcome| outcome.0));
+        let last_shown = outcomes.chain(cards.last().copied()).max();
+        let (end, is_violation_expected) = judge(story, last_shown.unwrap_or_default())?;
         Ok(Self {
             end,
             choices,
             answers,
+            overrun: budget.overrun.take(),
             cards,
             broken_cards,
             has_all_cards,
@@ -132,8 +125,8 @@ impl AsWritten {
 
 impl WithoutRules {
     /// Runs a story with its rules disabled until an invariant that they protect is violated.
-    /// Returns `None` if the story lists no rules.
-    pub(crate) fn run(story: &ParsedStory) -> Result<Option<Self>, InputError> {
+    /// Returns `None` if the story lists no rules. The quiesce phase waits for the `cards` that narrate the run.
+    pub(crate) fn run(story: &ParsedStory, cards: &[Tick]) -> Result<Option<Self>, InputError> {
         if story.rules.is_empty() {
             return Ok(None);
         }
@@ -147,11 +140,12 @@ impl WithoutRules {
             rules.any(|oracles| oracles.contains(&found.property.id()))
         };
         let broken = |sim: &Simulation| sim.violations().into_iter().find(is_protected);
+        let until = cards
+            .iter()
+            .copied()
+            .fold(Tick(MUTATED_TICKS_MAX), Tick::max);
         let mut violation = None;
-        while violation.is_none()
-            && !sim.has_failed()
-            && sim.cursor().tick < Tick(MUTATED_TICKS_MAX)
-        {
+        while violation.is_none() && !sim.has_failed() && sim.now() < until {
             sim.advance_ticks(1);
             violation = broken(&sim);
         }
@@ -185,27 +179,105 @@ fn without_rules(story: &ParsedStory) -> Run {
     run
 }
 
-/// Returns the ticks of the cards that appear. A broken run goes on after its script is stuck.
-pub(crate) fn card_ticks(
-    run: Run,
-    stops: &str,
-    count: usize,
-    needs_script: bool,
-) -> Result<Vec<Tick>, InputError> {
-    let mut sim = Simulation::new(run, Recorder::default())?;
-    let mut ticks = Vec::new();
-    // The parser has already reported stops that do not fit the cluster.
-    let Ok(mut stops) = sim.card_stops(stops) else {
-        return Ok(ticks);
-    };
-    while ticks.len() < count && sim.now() < Tick(TICKS_MAX) {
-        if sim.has_failed() || (needs_script && sim.story_stuck().is_some()) {
+/// The tick at which to give up on a story's own run. Waiting for a fixed tick or delay does not count.
+fn deadline(run: &Run) -> Tick {
+    let triggers = run.story.actions().iter().map(|it| it.trigger);
+    let fixed = triggers.fold(0_u64, |tick, trigger| match trigger {
+        Trigger::At(at) => tick.max(at.0),
+        Trigger::After(ticks) => tick.saturating_add(ticks.into()),
+        Trigger::When(_) => tick,
+    });
+    Tick(fixed.saturating_add(TICKS_MAX).min(CHECK_TICKS_MAX))
+}
+
+/// Runs a story's whole script and on to `last_shown`, then heals the cluster and lets it converge. Also returns
+/// whether the story demonstrates a violation, and had no other.
+fn judge(story: &ParsedStory, last_shown: Tick) -> Result<(End, bool), InputError> {
+    let mut sim = Simulation::new(story.run.clone(), Recorder::default())?;
+    let deadline = deadline(&story.run);
+    let mut is_done = story.cards.is_empty();
+    while (!is_done && sim.now() < deadline) || sim.now() < last_shown {
+        if sim.story_stuck().is_some() || sim.has_failed() {
             break;
         }
-        ticks.resize(sim.cards_reached(&mut stops), sim.now());
+        is_done = sim.story_done() == story.run.story.actions().len();
         sim.tick();
     }
-    Ok(ticks)
+    let is_violation_expected = sim.has_only_expected_violations();
+    sim.settle();
+    let mut end = End::capture(&sim);
+    if end.verdict.kind == VerdictKind::Excused && is_vacuous(&sim) {
+        end.verdict.kind = VerdictKind::Vacuous;
+    }
+    Ok((end, is_violation_expected))
+}
+
+/// A search for the ticks at which cards appear.
+pub(crate) struct CardSearch<'a> {
+    stops: &'a str,
+    count: usize,
+    deadline: Tick,
+    /// Whether a stuck script ends the search.
+    needs_script: bool,
+}
+
+impl<'a> CardSearch<'a> {
+    /// For an answer or a broken run, which goes on after its script is stuck.
+    pub(crate) fn of_branch(stops: &'a str, count: usize) -> Self {
+        Self {
+            stops,
+            count,
+            deadline: Tick(TICKS_MAX),
+            needs_script: false,
+        }
+    }
+
+    /// Returns the ticks of the cards that appear, and the run at the last card or where the search gave up.
+    pub(crate) fn play(&self, run: Run) -> Result<(Vec<Tick>, Simulation), InputError> {
+        let mut sim = Simulation::new(run, Recorder::default())?;
+        let mut ticks = Vec::new();
+        // The parser has already reported stops that do not fit the cluster.
+        let Ok(mut stops) = sim.card_stops(self.stops) else {
+            return Ok((ticks, sim));
+        };
+        while !(sim.has_failed() || self.needs_script && sim.story_stuck().is_some()) {
+            ticks.resize(sim.cards_reached(&mut stops), sim.now());
+            if ticks.len() >= self.count || sim.now() >= self.deadline {
+                break;
+            }
+            sim.tick();
+        }
+        Ok((ticks, sim))
+    }
+}
+
+/// Tries each button of the waiting `cards` that appeared, and also none.
+fn follow_choices(
+    story: &ParsedStory,
+    staging: &Staging,
+    cards: &[Tick],
+    budget: &mut Budget,
+) -> Vec<Choice> {
+    let mut choices = Vec::new();
+    for question in &staging.questions {
+        let Some(&asked_at) = cards.get(question.card - 1) else {
+            break;
+        };
+        if !budget.spend_on_question(story, question, asked_at) {
+            break;
+        }
+        let buttons = story.cards[question.card - 1].invites.iter().cloned();
+        for button in buttons.map(Some).chain([None]) {
+            let until = cards.get(question.card).filter(|_| button.is_none());
+            choices.push(Choice {
+                card: question.card,
+                outcomes: follow_choice(story, question, button.as_ref(), asked_at, until),
+                button,
+            });
+            budget.finish_run();
+        }
+    }
+    choices
 }
 
 /// Presses a button as the page does, and lists the outcomes up to `until`, the tick of the next card.

@@ -143,7 +143,7 @@ fn print_report(name: &str, (story, staging): &StagedStory) -> Result<u8, InputE
     if !played.passed() {
         return Ok(exit_code(verdict.kind));
     }
-    let mutated = WithoutRules::run(story)?;
+    let mutated = WithoutRules::run(story, &played.broken_cards)?;
     if let Some(mutated) = &mutated {
         let violation = match &mutated.violation {
             Some(violation) => format!(
@@ -209,12 +209,16 @@ fn print_metadata(story: &ParsedStory) {
 }
 
 fn print_problem(name: &str, problem: &StoryProblem) {
+    out::line(problem_text(name, problem));
+}
+
+fn problem_text(name: &str, problem: &StoryProblem) -> String {
     let StoryProblem {
         line,
         found,
         expected,
     } = problem;
-    out::line(format_args!("{name}:{line}: {found}; expected {expected}"));
+    format!("{name}:{line}: {found}; expected {expected}")
 }
 
 fn print_cards(story: &ParsedStory, ticks: &[Tick], choices: &[Choice]) {
@@ -305,6 +309,7 @@ fn card_problems(story: &ParsedStory, played: &AsWritten) -> Vec<StoryProblem> {
     let of_answers = played.answers.iter().filter_map(|it| it.problem.clone());
     unanswered
         .chain(of_answers)
+        .chain(played.overrun.clone())
         .chain(overlapping_cards(story, played))
         .collect()
 }
@@ -328,6 +333,7 @@ fn overlapping_cards(story: &ParsedStory, played: &AsWritten) -> Vec<StoryProble
 
 fn describe_verdict(played: &AsWritten) -> &'static str {
     match played.end.verdict.kind {
+        _ if played.passed() && !played.has_all_cards => "not as written: a card is never reached",
         VerdictKind::Running | VerdictKind::Converged => "as written; all replicas converged",
         VerdictKind::Excused => "as written; the cluster stalled, as expected",
         VerdictKind::Vacuous => "vacuous: too little activity to check the invariants",
@@ -370,10 +376,14 @@ impl<'a> Row<'a> {
             return Err(InputError::new(what, &problem.found, &problem.expected));
         }
         let played = AsWritten::run(story, staging)?;
-        let mutated = WithoutRules::run(story)?;
+        let mutated = WithoutRules::run(story, &played.broken_cards)?;
+        let problems = card_problems(story, &played);
         let code = if !story.challenge_fields.is_empty() {
             challenge::validate(name, story).map(|_| 0)?
-        } else if !card_problems(story, &played).is_empty() {
+        } else if !problems.is_empty() {
+            for problem in &problems {
+                out::note!("{}", problem_text(name, problem));
+            }
             out::BAD_INPUT
         } else if played.passed() {
             passed_exit_code(&played, mutated.as_ref())

@@ -3,7 +3,7 @@
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
 
-use crate::harness::{TempFile, assert_refused, command, run_cli, stdout};
+use crate::harness::{TempFile, assert_refused, command, run_cli, stderr, stdout};
 
 /// Returns the example story from `docs/stories.md`, with `from` replaced by `to`.
 fn example(from: &str, to: &str) -> String {
@@ -160,4 +160,53 @@ fn every_answer_of_a_decision_is_played_and_checked() {
         assert_eq!(output.status.code(), Some(code), "{report}");
         assert!(report.contains(expected), "{report}");
     }
+}
+
+fn check(text: &str, flags: &str) -> (Option<i32>, String) {
+    let file = TempFile::with_content("story.md", text);
+    let output = run_cli(&format!("story {flags} {}", file.path()));
+    (output.status.code(), stdout(&output) + &stderr(&output))
+}
+
+#[test]
+fn the_verdict_covers_the_last_card_and_the_outcomes_after_it() {
+    let start =
+        "# T\n\nSettings: `faults=chaos&seed=3&mutations=M25`\n\n## Start\n\n    10.heal\n\n";
+    for (rest, code) in [
+        ("## Early\n\nWait: tick 20\n", 0),
+        ("## Late\n\nWait: tick 6000\n", 101),
+        (
+            "## Ask\n\nWait: tick 2500\nWait: reader\nPause: no\n\n### Lost\n\nOutcome: violation, idle-30\n",
+            101,
+        ),
+    ] {
+        let (found, report) = check(&format!("{start}{rest}"), "");
+        assert_eq!(found, Some(code), "{report}");
+        assert_eq!(
+            report.contains("all replicas converged"),
+            code == 0,
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn disabled_rules_have_until_the_last_card_that_narrates_them() {
+    let story = "# T\n\nSettings: `load=0`\nRules: M01\n\n\
+        ## Late\n\n    0.warm.1 11000.cut.0c0-12 send.c0.hi a600.heal\n\n\
+        ## Break it\n\n## Lost\n\nWait: violation\n";
+    let (code, report) = check(story, "");
+    assert_eq!(code, Some(0), "{report}");
+}
+
+/// `web/test/story/checkers.test.mjs` covers the limit on answers.
+#[test]
+fn a_story_that_exceeds_the_limit_says_where_also_with_json() {
+    let buttons = "[Crash](crash.0) ".repeat(500);
+    let story = format!(
+        "# T\n\n## Ask\n\n    5.heal\n\n{buttons}\n\nWait: reader\n\n### Done\n\nOutcome: otherwise\n"
+    );
+    let (code, report) = check(&story, "--json");
+    assert_eq!(code, Some(2), "{report}");
+    assert!(report.contains(":3: checking stopped here"), "{report}");
 }

@@ -212,6 +212,8 @@ export class StoryEditor extends Panel {
     const failed = `${counted(errors.length, "error")}.${isShown ? " Showing the last working version." : ""}`;
     const passed = warnings > 0 ? `${counted(warnings, "warning")}.` : "No errors.";
     const status = errors.length > 0 ? failed : !playable ? "Checking…" : isShown ? passed : "The cluster shows another run.";
+    const { progress } = session;
+    const checking = progress && `Checked ${progress.done} of ${progress.count} buttons and answers…`;
     const branch = branchOf(this.state);
     const canAddActions = branch?.acts.length && isShown && errors.length === 0 && !playable?.story.challenge_fields;
     return html`${failure ? html`<p class="warning" role="alert">${NOT_SAVED[failure]}</p>` : nothing}
@@ -226,7 +228,7 @@ export class StoryEditor extends Panel {
         )}
       </ul>
       <div class="foot">
-        <span role="status">${status} ${failure ? "" : "Draft saved."}</span>
+        <span role="status">${checking ?? status} ${failure ? "" : "Draft saved."}</span>
         ${stale.length > 0 ? html`<button class="link" @click=${() => this.#replace(session.withFreshCaptions())}>Update captions</button>` : nothing}
         ${canAddActions ? html`<button class="link" @click=${() => this.app.store.route.openEditor({ kind: "run", branch })}>Add my actions</button>` : nothing}
         <button class="link" @click=${() => this.#fromStart(() => this.app.store.playback.play())}>Play story</button>

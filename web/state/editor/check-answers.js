@@ -8,7 +8,8 @@ import { playAhead, STORY_TICKS_MAX } from "../story/lookahead.js";
 
 /** @import { StoryAlternative, Telling } from "../../pure/types.js" */
 /** @import { Playable, Problem } from "./check.js" */
-/** @typedef {{ ticks: number[], refusal: string, isViolated: boolean }} Trial */
+/** @import { CheckBudget } from "./check-budget.js" */
+/** @typedef {{ ticks: number[], length: number, refusal: string, isViolated: boolean }} Trial length: in ticks */
 
 export class AnswerChecker {
   /** From the last check, since most edits change only captions. @type {Map<string, Trial>} */
@@ -16,10 +17,11 @@ export class AnswerChecker {
 
   /**
    * @param {Playable} own the story's own run
+   * @param {CheckBudget} budget
    * @param {() => boolean} isWanted
    * @returns {Promise<{ answers: Playable[], problems: Problem[] }>}
    */
-  async check(own, isWanted) {
+  async check(own, budget, isWanted) {
     const trials = new Map();
     const answers = [];
     const problems = [];
@@ -31,6 +33,8 @@ export class AnswerChecker {
       answers.push({ story, ticks: trial.ticks });
       const problem = problemOf(story, alternative, trial);
       if (problem) problems.push(problem);
+      if (!isWanted() || !budget.spend(trial.length, alternative.line)) break;
+      budget.finishRun();
     }
     if (isWanted()) this.#trials = trials;
     return { answers, problems };
@@ -39,10 +43,12 @@ export class AnswerChecker {
 
 /** @param {Telling} story with an answer @param {() => boolean} isWanted @returns {Promise<Trial>} */
 async function play({ link, given = [], stops, cards }, isWanted) {
-  const trial = { ticks: [0], refusal: await refusalOf(link, given, isWanted), isViolated: false };
+  const length = Math.min(tickOf(given.at(-1) ?? "0"), STORY_TICKS_MAX);
+  const trial = { ticks: [0], length, refusal: await refusalOf(link, given, isWanted), isViolated: false };
   if (trial.refusal) return trial;
   await playAhead(mergeLink(link, { act: given.join("_") }), STORY_TICKS_MAX, (sim, tick) => {
     if (tick === 0) sim.setCardStops(stops);
+    trial.length = Math.max(length, tick);
     const reached = sim.cardsReached();
     while (trial.ticks.length <= reached) trial.ticks.push(tick);
     if (reached === cards.length) trial.isViolated = sim.frame().violations.length > 0;

@@ -12,6 +12,7 @@ import { END_STORY } from "../story/exit.js";
 import { playAhead, STORY_TICKS_MAX, storyDeadline } from "../story/lookahead.js";
 import { walkThrough } from "../story/walkthrough.js";
 import { AnswerChecker } from "./check-answers.js";
+import { CHECK_TICKS_MAX, CheckBudget } from "./check-budget.js";
 import { currentEpoch } from "./epoch.js";
 import { actionsSince, EVENTS_MAX } from "./record.js";
 
@@ -47,9 +48,10 @@ export class StoryChecker {
    * Uses the current engine, whatever epoch the text states.
    * @param {string} markdown
    * @param {() => boolean} isWanted once false, the check stops early and its result is meaningless
+   * @param {(progress: import("./check-budget.js").CheckProgress) => void} [onProgress]
    * @returns {Promise<Result>}
    */
-  async check(markdown, isWanted) {
+  async check(markdown, isWanted, onProgress = () => {}) {
     try {
       const parsed = await parseStory(markdown);
       const story = { ...parsed, link: mergeLink(parsed.link, { epoch: await currentEpoch() }) };
@@ -71,10 +73,14 @@ export class StoryChecker {
       if (failure) return refuse([{ line: story.action_lines?.[failure.action] ?? 1, message: failure.message }]);
       const unreached = story.cards[ticks.length - 1] ?? (await this.#unreachedBrokenCard(story, isWanted));
       if (unreached) return refuse([{ line: unreached.line, message: `what this card waits for does not happen within ${STORY_TICKS_MAX} ticks` }]);
-      const unanswered = await this.#unansweredButtons(story, ticks, isWanted);
+      const budget = new CheckBudget(story, onProgress);
+      const unanswered = await this.#unansweredButtons(story, ticks, budget, isWanted);
+      if (budget.overrun) unanswered.push(budget.overrun);
       if (unanswered.length > 0) return refuse(unanswered);
-      const { answers, problems: ofAnswers } = await this.#answers.check({ story, ticks }, isWanted);
+      const { answers, problems: ofAnswers } = await this.#answers.check({ story, ticks }, budget, isWanted);
+      if (budget.overrun) ofAnswers.push(budget.overrun);
       if (ofAnswers.length > 0) return refuse(ofAnswers);
+      warnings.push(...overlappingCards(story, ticks));
       this.#sentences ??= (await callParser("vocabulary")).sentences;
       const sentences = this.#sentences ?? [];
       // The text does not say which consensus group its captions describe, so use the group with the fewest stale ones.
@@ -91,19 +97,23 @@ export class StoryChecker {
    * Presses each button of the cards that wait for the reader.
    * @param {Telling} story
    * @param {number[]} ticks of the cover and each card
+   * @param {CheckBudget} budget
    * @param {() => boolean} isWanted
    * @returns {Promise<Problem[]>}
    */
-  async #unansweredButtons({ link, cards, questions }, ticks, isWanted) {
+  async #unansweredButtons({ link, cards, questions }, ticks, budget, isWanted) {
     const tried = new Map();
     const problems = [];
     for (const question of questions) {
       const { card, conditions, outcomes } = question;
+      if (!budget.spendOnQuestion(question, ticks[card])) break;
       const steps = outcomes.map(({ pauses, invites }) => pauses && invites[0]?.act);
       const { line, invites } = cards[card - 1];
       for (const { text, act } of invites) {
         const key = `${link} ${ticks[card]} ${act} ${conditions} ${steps}`;
         const failure = this.#buttons.get(key) ?? (await tryButton(link, ticks[card], act, question, isWanted));
+        if (!isWanted()) return problems;
+        budget.finishRun();
         tried.set(key, failure);
         if (failure !== "") problems.push({ line, message: `[${text}]: ${failure}` });
       }
@@ -150,6 +160,21 @@ async function tryButton(link, tick, act, question, isWanted) {
   return `no outcome holds within ${OUTCOME_TICKS} ticks: expected one for this button, or a last one with "Outcome: otherwise"`;
 }
 
+/**
+ * The story still plays, but the reader never sees the cluster between the two cards.
+ * @param {Telling} story
+ * @param {number[]} ticks of the cover and each card
+ * @returns {Problem[]} for the cards that share a tick with the one before, despite actions in between
+ */
+function overlappingCards({ cards }, ticks) {
+  return cards.flatMap(({ line, after_actions: actions }, index) => {
+    const before = cards[index - 1];
+    if (!before || ticks[index] !== ticks[index + 1] || before.after_actions === actions) return [];
+    const found = `this card appears in the same tick as "${before.title}"`;
+    return [{ line, message: `${found}: expected a delay before its first action, such as a1`, isWarning: true }];
+  });
+}
+
 /** @param {StaleCaption[]} stale */
 const countStatements = (stale) => stale.reduce((sum, { title, sentences }) => sum + (title ? 1 : 0) + sentences.length, 0);
 
@@ -194,7 +219,7 @@ async function runScript({ link, stops, cards }, isWanted) {
     observeCards();
     return ticks.length <= cards.length && !(tick > 0 && tick % FRAME_TICKS === 0 && sim.frame().story.stuck);
   };
-  await eachTick(0, storyDeadline(link), step, isWanted);
+  await eachTick(0, Math.min(storyDeadline(link), CHECK_TICKS_MAX), step, isWanted);
   const { done, stuck } = sim.frame().story;
   if (stuck) return { ticks, observed, failure: { action: sim.storyFailedAction() ?? done, message: stuck } };
   return {

@@ -20,6 +20,8 @@ import { Preview } from "./preview.js";
  */
 
 const TYPING_PAUSE_MS = 300;
+/** A quicker check shows no progress. Screen readers announce each update. */
+const PROGRESS_INTERVAL_MS = 1000;
 const TEMPLATE = `# Untitled story
 
 One sentence on what the story shows.
@@ -45,6 +47,8 @@ export class EditorSession {
   playable = null;
   isLoading = false;
   isChecked = false;
+  /** Set while a slow check runs. @type {import("./check-budget.js").CheckProgress | null} */
+  progress = null;
   warning = "";
   /** @type {import("./check.js").StaleCaption[]} */
   stale = [];
@@ -207,6 +211,7 @@ export class EditorSession {
     this.#version += 1;
     this.draft = draft;
     this.isChecked = false;
+    this.progress = null;
     rememberOpenDraft(draft?.id ?? "");
     this.#changed();
   }
@@ -218,10 +223,17 @@ export class EditorSession {
     if (!this.draft) return;
     const version = ++this.#version;
     const { draft } = this;
-    const { problems, playable, story, stale } = await this.#checker.check(draft.text, () => version === this.#version);
+    const isWanted = () => version === this.#version;
+    let shownAt = performance.now();
+    const { problems, playable, story, stale } = await this.#checker.check(draft.text, isWanted, (progress) => {
+      if (!isWanted() || performance.now() - shownAt < PROGRESS_INTERVAL_MS) return;
+      shownAt = performance.now();
+      this.progress = progress;
+      this.#changed();
+    });
     const otherEpoch = await findOtherEpoch(draft, story);
     if (version !== this.#version) return;
-    Object.assign(this, { problems, stale, otherEpoch });
+    Object.assign(this, { problems, stale, otherEpoch, progress: null });
     this.playable = playable ?? this.playable;
     this.isChecked = true;
     if (playable && shows) await this.showCursor();
