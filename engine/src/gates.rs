@@ -47,8 +47,13 @@ impl Gates {
         let min_commits = self.min_commits.unwrap_or(u64::from(is_quiesced));
         if totals.commits < min_commits || (totals.replies == 0 && min_commits > 0) {
             let (commits, replies) = (totals.commits, totals.replies);
+            let hint = if has_load_client(run) {
+                ""
+            } else {
+                ". With own-client=yes, C0 sends no load. Add a second client"
+            };
             return Some(format!(
-                "too little progress to check anything (ops committed: {commits}, replies: {replies})"
+                "too little progress to check anything (ops committed: {commits}, replies: {replies}){hint}"
             ));
         }
         if let Some((count, what)) = self.too_few_comparisons(run, record, is_quiesced) {
@@ -118,6 +123,11 @@ impl Gates {
         };
         counts.into_iter().find_map(below_minimum)
     }
+}
+
+/// Whether some client may send the background load. The user's own client never does.
+pub(crate) fn has_load_client(run: &Run) -> bool {
+    run.cluster.clients > 1 || run.deployment().own_client().is_none()
 }
 
 /// Describes a random fault that was enabled but never occurred.

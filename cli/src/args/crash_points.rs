@@ -26,20 +26,24 @@ pub(crate) struct CrashPointArgs {
         conflicts_with_all = [
             "seeds", "resume", "shard_index", "shard_count", "coverage", "all", "strategy", "actions", "--story", "--no-quiesce",
         ],
-        help_heading = HEADING
+        help_heading = HEADING,
+        hide_short_help = true
     )]
     pub(crate) crash_points: bool,
     /// Crash all replicas at each crash point, instead of only the one that writes
-    #[arg(long, help_heading = HEADING)]
+    #[arg(long, help_heading = HEADING, hide_short_help = true)]
     crash_together: bool,
     /// Crash only in these ticks: 100..200 (exclusive), 100..=199 (inclusive) or 100.. [default: the whole fault phase]
-    #[arg(long, value_name = "A..B", allow_hyphen_values = true, help_heading = HEADING)]
+    #[arg(long, value_name = "A..B", allow_hyphen_values = true)]
+    #[arg(help_heading = HEADING, hide_short_help = true)]
     crash_ticks: Option<String>,
     /// Crash only at the writes and fsyncs of this replica, such as 0
-    #[arg(long, value_name = "REPLICA", allow_hyphen_values = true, help_heading = HEADING)]
+    #[arg(long, value_name = "REPLICA", allow_hyphen_values = true)]
+    #[arg(help_heading = HEADING, hide_short_help = true)]
     crash_replica: Option<String>,
     /// Refuse a run with more cases than this [default: 50000]
-    #[arg(long, value_name = "COUNT", allow_hyphen_values = true, help_heading = HEADING)]
+    #[arg(long, value_name = "COUNT", allow_hyphen_values = true)]
+    #[arg(help_heading = HEADING, hide_short_help = true)]
     max_cases: Option<String>,
 }
 

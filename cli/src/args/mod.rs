@@ -4,6 +4,7 @@ pub(crate) mod analysis;
 pub(crate) mod challenge;
 pub(crate) mod compare;
 pub(crate) mod crash_points;
+mod help;
 pub(crate) mod search;
 pub(crate) mod shape;
 pub(crate) mod values;
@@ -23,57 +24,6 @@ use analysis::{
 };
 use shape::RunConfigArgs;
 
-const EXIT_CODES: &str = "\
-Exit codes:
-  0    converged: the healed replicas agree and no invariant was violated
-  1    mutants and story: a disabled rule caused no violation; challenge: not solved;
-       search: nothing found
-  2    bad input: an invalid flag, URL or file
-  3    vacuous: too little happened to test anything, or time ran out before any result
-  4    stuck: a liveness failure; the healed replicas should have converged
-  5    excused: an expected stall, printed with its reason
-  6    story stuck: a story's condition or expectation was never met
-  70   engine fault: a simulator bug, or a replay with a different hash
-  101  violation: a safety or liveness invariant was violated, other than convergence
-  130  interrupted: partial results were printed
-
-Every run prints a share link that reproduces it. Paste it into the playground, or pass
-it to `workload-fuzz replay --link`.";
-
-const EXAMPLES: &str = "\
-Examples:
-  workload-fuzz --seed 211 --ticks 4000 --crash-prob 0.02 --restart-prob 0.08 --crash-primary
-      Crash replicas, including the primary, for 40 simulated seconds, then heal and check
-  workload-fuzz --replicas 5 --clients 4 --faults heavy --json
-      Run a random seed on an unreliable network and print the result as JSON
-  workload-fuzz --seed 211 --plane metadata --journal-slots 80 --require-faults --crash-prob 0.02 \
-      --restart-prob 0.08 --crash-primary --ticks 4000
-      Run metadata operations with frequent checkpoints; fail if no fault was injected
-  workload-fuzz --story a1
-      Run a built-in scenario and check its expectation
-  workload-fuzz --seed 7 --packet-loss-prob 0.1 --set heartbeat-wait=200
-      Override individual settings; --set takes their URL keys
-  workload-fuzz sweep --seeds 1..=2000 --replicas 5 --faults light --crash-prob 0.01
-      Fuzz 2,000 seeds on all cores and count the verdicts
-  workload-fuzz sweep --seeds 1..=100000 --faults swarm --resume swarm.jsonl
-      Randomize the cluster, network and load per seed; run it again to resume
-  workload-fuzz sweep --all --seconds 600
-      Look for bugs with every strategy for ten minutes, on new seeds each day
-  workload-fuzz sweep --link 'v=1&load=0&do=0.warm.1' --crash-points
-      Crash at every write and fsync of a commit, in every way, and check the recovery
-  workload-fuzz shrink --link 'v=1&seed=211&faults=heavy&mutations=M23'
-      Reduce a failure, here caused by a disabled rule, to a minimal script
-  workload-fuzz search --link 'v=1&mutations=M01&at=100' --until lost-write
-      Find actions that lose an acknowledged write from tick 100 on
-  workload-fuzz odds --link 'v=1&story=a9&mutations=M02'
-      Find the tick at which losing the write became inevitable
-  workload-fuzz compare --link 'v=1&act=300.crash.0' --vary replicas=3,5,7 --seeds 1..=200
-      Compare the failover time of three cluster sizes
-  workload-fuzz trace --link 'v=1&seed=211&at=500' --format perfetto --output trace.json
-      Export a trace for ui.perfetto.dev
-  workload-fuzz replay --link 'v=1&seed=211&faults=light&at=4000'
-      Replay a share link, and verify its hash if it has one";
-
 /// Deterministic simulation testing of a Viewstamped Replication cluster: inject faults, check safety
 /// and liveness invariants, and reproduce any run from its seed.
 #[derive(Parser)]
@@ -81,8 +31,10 @@ Examples:
     name = "workload-fuzz",
     version = format!("{} (epoch {EPOCH})", env!("CARGO_PKG_VERSION")),
     args_conflicts_with_subcommands = true,
-    after_help = EXIT_CODES,
-    after_long_help = format!("{EXAMPLES}\n\n{EXIT_CODES}"),
+    help_template = help::TEMPLATE,
+    before_long_help = help::examples(""),
+    after_help = help::SEE_LONG_HELP,
+    after_long_help = help::EXIT_CODES,
 )]
 pub(crate) struct Arguments {
     #[command(flatten)]
@@ -105,7 +57,13 @@ pub(crate) enum Command {
     /// Replay a share link or URL, and verify its hash if it has one
     Replay(ReplayArgs),
     /// Fuzz many seeds on all cores and count the verdicts
-    #[command(visible_aliases = ["fuzz"])]
+    #[command(
+        visible_aliases = ["fuzz"],
+        help_template = help::TEMPLATE,
+        before_long_help = help::examples("sweep"),
+        after_help = help::SEE_LONG_HELP,
+        after_long_help = "`workload-fuzz --help` lists the exit codes."
+    )]
     Sweep(Box<SweepArgs>),
     /// Reduce a failing run to a minimal script with the same failure
     Shrink(ShrinkArgs),
@@ -167,7 +125,12 @@ pub(crate) struct SingleArgs {
     #[command(flatten)]
     pub(crate) shape: RunConfigArgs,
     /// Prove the cause of the worst outage by replays [default: off, or quick with --json]
-    #[arg(long, value_name = "EFFORT", help_heading = "Output")]
+    #[arg(
+        long,
+        value_name = "EFFORT",
+        help_heading = "Output",
+        hide_short_help = true
+    )]
     pub(crate) prove: Option<Prove>,
     /// Print the result as one JSON object
     #[arg(long, help_heading = "Output")]
@@ -227,6 +190,7 @@ pub(crate) struct SweepArgs {
         long,
         value_name = "INDEX",
         requires = "shard_count",
+        hide_short_help = true,
         allow_hyphen_values = true
     )]
     pub(crate) shard_index: Option<String>,
@@ -235,6 +199,7 @@ pub(crate) struct SweepArgs {
         long,
         value_name = "COUNT",
         requires = "shard_index",
+        hide_short_help = true,
         allow_hyphen_values = true
     )]
     pub(crate) shard_count: Option<String>,
@@ -245,10 +210,12 @@ pub(crate) struct SweepArgs {
     pub(crate) all: bool,
     /// With --all, give every seed to this strategy
     #[arg(long, value_name = "NAME", requires = "all", value_parser = sweep_strategies())]
+    #[arg(hide_short_help = true)]
     pub(crate) strategy: Option<&'static SweepStrategy>,
     /// Also fuzz script actions: `random` draws every verb and setting change, `view-change` times faults to hit view
     /// changes, `recovery` aims at the WAL and state transfer. The cluster is drawn from the seed unless flags set it
     #[arg(long, value_name = "STRATEGY", num_args = 0..=1, default_missing_value = "random", value_parser = strategies(), conflicts_with = "--story")]
+    #[arg(hide_short_help = true)]
     pub(crate) actions: Option<Strategy>,
     /// Run the settings and script of this share link with every seed. It may be in a file; - reads standard input.
     /// Other flags override single values

@@ -6,6 +6,7 @@ use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches};
 use engine::command::{Flag, RunFlags};
 use engine::scenario::Run;
 
+use super::help::COMMON_FLAGS;
 use crate::output::out;
 
 /// The flags that configure a run, except `--seed`.
@@ -48,6 +49,7 @@ fn argument(flag: Flag) -> Arg {
         .long(bare(flag.name()))
         .visible_aliases(flag.alias().map(bare))
         .help(flag.help())
+        .hide_short_help(!COMMON_FLAGS.contains(&flag))
         .help_heading(flag.heading());
     match flag.value_name() {
         None => argument.action(ArgAction::SetTrue),

@@ -45,11 +45,11 @@ impl WorstOutage {
             Prove::Quick => PROOF_EVENTS,
             Prove::Full => u64::MAX,
         };
-        let (card, link) = (prove_worst_within(sim, events)?, sim.link());
-        let run = decode(&link).ok()?;
+        let card = prove_worst_within(sim, events)?;
+        let run = decode(&sim.link()).ok()?;
         Some(Self {
             links: card.causes.iter().map(|it| it.removal.link(&run)).collect(),
-            note: note(&card, prove, &link),
+            note: note(&card, prove),
             wall: (prove != Prove::Off).then(|| began.elapsed()),
             card,
         })
@@ -104,14 +104,11 @@ fn is_complete(card: &OutageCard) -> bool {
 }
 
 /// What to say unless the search has ended with a cause.
-fn note(card: &OutageCard, prove: Prove, link: &str) -> Option<String> {
+fn note(card: &OutageCard, prove: Prove) -> Option<String> {
     let has_cause = !card.causes.is_empty();
     match prove {
         Prove::Off if is_complete(card) => None,
-        Prove::Off => Some(format!(
-            "To prove its cause: {} --prove full",
-            replay_command(link)
-        )),
+        Prove::Off => Some("To prove its cause, replay this run with `--prove full`.".into()),
         _ if is_complete(card) => (!has_cause).then(|| "No replay showed a cause.".into()),
         Prove::Quick if has_cause => Some(format!(
             "The replays stopped early, so there may be other causes. {LIFT_BUDGET}"

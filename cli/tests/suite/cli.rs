@@ -392,6 +392,21 @@ fn help_has_examples_and_exit_codes() {
 }
 
 #[test]
+fn short_help_is_short_and_long_help_starts_with_examples() {
+    for command in ["", "sweep"] {
+        let short = stdout(&run_cli(&format!("{command} -h")));
+        assert!(short.lines().count() <= 60, "{short}");
+        assert!(
+            short.contains("--replicas") && short.contains("--help lists every flag"),
+            "{short}"
+        );
+        let long = stdout(&run_cli(&format!("{command} --help")));
+        let examples = long.lines().position(|line| line == "Examples:");
+        assert!(examples.is_some_and(|line| line < 10), "{long}");
+    }
+}
+
+#[test]
 fn subcommand_help_shows_its_own_defaults() {
     let trace = stdout(&run_cli("trace --help"));
     assert!(trace.contains("no quiesce phase follows"), "{trace}");

@@ -42,3 +42,22 @@ fn the_own_client_is_a_setting_of_any_run() {
     assert!(output.status.success(), "{}", stderr(&output));
     assert!(stdout(&output).contains("&own-client=yes"));
 }
+
+#[test]
+fn a_run_whose_only_client_sends_no_load_is_vacuous() {
+    for (arguments, code) in [
+        ("--seed 1 --ticks 500 --set own-client=yes", 3),
+        ("--seed 1 --ticks 500 --set own-client=yes --no-quiesce", 3),
+        ("sweep --seeds 2 --ticks 500 --set own-client=yes", 3),
+        ("replay --ticks 500 v=1&own-client=yes", 3),
+        (
+            "replay --ticks 500 v=1&own-client=yes&act=100.send.c0.hi",
+            0,
+        ),
+    ] {
+        let output = run_cli(arguments);
+        let text = stdout(&output);
+        assert_eq!(output.status.code(), Some(code), "{arguments}: {text}");
+        assert_eq!(text.contains("Add a second client"), code == 3, "{text}");
+    }
+}

@@ -90,14 +90,19 @@ fn a_saved_report_replays_the_original_run_and_not_one_without_a_cause() {
 }
 
 #[test]
-fn a_plain_run_prints_the_command_that_proves_its_cause() {
+fn a_plain_run_prints_its_url_once_and_says_how_to_prove_its_cause() {
     let flags = "--seed 211 --ticks 1000 --faults chaos";
-    let reason = report_value(&stdout(&run_cli(flags)), "reason");
-    let (facts, command) = reason
-        .split_once("To prove its cause: workload-fuzz")
+    let report = stdout(&run_cli(flags));
+    for text in [&report, &stdout(&run_cli(&format!("{flags} --summary")))] {
+        assert_eq!(text.matches("v=1&").count(), 1, "{text}");
+    }
+    let reason = report_value(&report, "reason");
+    let facts = reason
+        .strip_suffix("To prove its cause, replay this run with `--prove full`.")
         .unwrap();
     assert!(facts.contains("got a reply") && !facts.contains("Cause"));
-    let proved = stdout(&run_cli(&command.replace('\'', "")));
+    let link = report_value(&report, "link");
+    let proved = stdout(&run_cli(&format!("replay {link} --prove full")));
     assert!(report_value(&proved, "reason").contains("Cause: R"));
     assert!(report_value(&proved, "wall time").ends_with("s of replays"));
     for (more, is_proved) in [("", true), ("--prove off", false)] {

@@ -6,7 +6,7 @@ use super::coverage::ProtocolCoverage;
 use super::rotation::Plan;
 use crate::deployment::Deployment;
 use crate::error::InputError;
-use crate::gates::Gates;
+use crate::gates::{Gates, has_load_client};
 use crate::ids::ClientId;
 use crate::run::Simulation;
 use crate::scenario::{Action, Run, Verb};
@@ -137,6 +137,7 @@ impl FuzzRun {
         let run = self.simulation.run();
         if run.deployment() != Deployment::DEFAULT
             && run.workload.load_per_million > 0
+            && has_load_client(run)
             && self.simulation.totals().replies == 0
         {
             self.simulation

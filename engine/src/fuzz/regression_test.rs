@@ -26,10 +26,9 @@ pub fn test_source(run: &Run, invariant: Invariant, name: &str, ticks: u64) -> S
     format!(
         r#"//! Printed by `workload-fuzz test`: a regression test for a run that violated an invariant.
 
-use engine::oracle::Property;
-use engine::run::Session;
 use engine::scenario::decode;
-use engine::trace::{{Recorder, Recording}};
+use engine::trace::Recorder;
+use engine::{{Invariant, Recording, Simulation}};
 
 /// {id}, {title}: {meaning}
 #[test]
@@ -37,14 +36,14 @@ fn {name}() {{
     let link = "{link}";
     let run = decode(link).expect("the URL is valid for this build");
     let recorder = Recorder::new(Recording::Nothing, 0);
-    let mut session = Session::new(run, recorder).expect("the run is valid for its cluster");
-    session.keep_histories();
-    session.advance_ticks({ticks});
-    session.search_histories();
+    let mut sim = Simulation::new(run, recorder).expect("the run is valid for its cluster");
+    sim.keep_histories();
+    sim.advance_ticks({ticks});
+    sim.search_histories();
     // A livelock stops the simulation early, so the check below would prove nothing.
-    assert!(!session.has_failed(), "{{}}", session.verdict().text);
-    let mut violations = session.violations();
-    violations.retain(|violation| violation.property == Property::{id});
+    assert!(!sim.has_failed(), "{{}}", sim.verdict().text);
+    let mut violations = sim.violations();
+    violations.retain(|violation| violation.property == Invariant::{id});
     assert!(violations.is_empty(), "{{violations:#?}}");
 }}
 "#
