@@ -5,7 +5,7 @@ use std::process::{Output, Stdio};
 
 use crate::harness::{TempFile, command, run_cli, stderr, stdout};
 
-const LINK: &str = "v=1&seed=3&act=20.crash.1&at=100&epoch=9";
+const LINK: &str = "v=1&seed=3&act=20.crash.1&at=100&epoch=10";
 
 /// Runs `replay --link given` with `input` on stdin. Returns the output, stdout and stderr.
 fn replay(given: &str, input: &[u8]) -> (Output, String, String) {

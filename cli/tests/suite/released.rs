@@ -52,7 +52,7 @@ fn every_released_flag_still_exists() {
             assert!(offered.contains(flag), "{command} {flag}");
         }
     }
-    assert_eq!(commands, 61);
+    assert_eq!(commands, 64);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 /// The version of this build's behaviour, incremented whenever a golden run hash changes. URLs
 /// record it, so that a URL from another version can be distinguished from a corrupt one.
-pub const EPOCH: u32 = 9;
+pub const EPOCH: u32 = 10;
 
 /// One `EPOCH COMMIT` line per earlier released epoch. `cargo xtask dist` also reads this file.
 const RELEASED: &str = include_str!("../../epochs.txt");

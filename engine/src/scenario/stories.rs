@@ -153,6 +153,8 @@ stories! {
     "same-length"
     "endless-view-change"
     "rolling-restart"
+    "from-raft"
+    "paper-bug"
 }
 
 #[cfg(test)]
@@ -193,7 +195,7 @@ mod tests {
     fn story_url_omits_the_settings_that_the_story_implies() {
         for story in BUILT_IN {
             let link = encode(&story.run());
-            assert_eq!(link, format!("v=1&seed=211&story={}&epoch=9", story.name));
+            assert_eq!(link, format!("v=1&seed=211&story={}&epoch=10", story.name));
             assert_eq!(decode(&link).unwrap(), story.run());
         }
     }

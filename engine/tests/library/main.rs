@@ -11,6 +11,7 @@ mod printed_at_ad4e525;
 mod printed_at_ec2b105;
 mod printed_by_workload_fuzz;
 mod program_at_1548e669;
+mod program_at_2c8519a3;
 mod program_at_611d0f4d;
 mod program_at_74866c6;
 mod program_at_98a744f2;

@@ -37,16 +37,16 @@ fn example_url_decodes_to_the_expected_fields() {
 
 #[test]
 fn encoding_omits_defaults_and_orders_keys() {
-    assert_eq!(encode(&Run::default()), "v=1&seed=211&epoch=9");
+    assert_eq!(encode(&Run::default()), "v=1&seed=211&epoch=10");
     let run = decode(
         "act=9.heal&hash=00000000000000ff&at=12.7&loss=0.5&delay-mean=3&clients=2&v=1&faults=light\
-         &sessions=64&crash-primary=yes&min-survivors=2&epoch=9",
+         &sessions=64&crash-primary=yes&min-survivors=2&epoch=10",
     )
     .unwrap();
     assert_eq!(
         encode(&run),
         "v=1&seed=211&clients=2&faults=light&crash-primary=yes&min-survivors=2&loss=0.5\
-         &act=9.heal&at=12.7&epoch=9&hash=00000000000000ff"
+         &act=9.heal&at=12.7&epoch=10&hash=00000000000000ff"
     );
 }
 
@@ -73,7 +73,7 @@ fn mutations_are_encoded_sorted_and_before_the_story() {
     let run = decode("v=1&story=a3&act=9.mutate.M52_10.mutate.M52.off&mutations=M08-M03").unwrap();
     assert_eq!(
         encode(&run),
-        "v=1&seed=211&mutations=M03-M08&story=a3&act=9.mutate.M52_10.mutate.M52.off&epoch=9"
+        "v=1&seed=211&mutations=M03-M08&story=a3&act=9.mutate.M52_10.mutate.M52.off&epoch=10"
     );
 }
 

@@ -43,7 +43,7 @@ fn swarm_runs_are_valid_and_have_short_urls() {
         assert_eq!(run.validate(), Ok(()), "seed {seed}");
         let link = encode(&run);
         let faults = profile.name();
-        assert_eq!(link, format!("v=1&seed={seed}&faults={faults}&epoch=9"));
+        assert_eq!(link, format!("v=1&seed={seed}&faults={faults}&epoch=10"));
         assert_eq!(decode(&link), Ok(run), "seed {seed}");
     }
 }
