@@ -115,7 +115,7 @@ export class Distribution extends LitElement {
     const isActive = this.#cursor?.variant === variant;
     const rank = Math.min(points.length - 1, isActive ? (this.#cursor?.rank ?? 0) : points.length >> 1);
     const { value = null, seed_offset = 0 } = points[rank] ?? {};
-    const text = `seed ${firstSeed + BigInt(seed_offset)}: ${value === null ? "never recovered" : METRICS[metric].text(value)}`;
+    const text = `seed ${firstSeed + BigInt(seed_offset)}: ${value === null ? "a client got no reply" : METRICS[metric].text(value)}`;
     const nearest = (/** @type {MouseEvent} */ { clientX, clientY, currentTarget }) => {
       const { left, top, width, height } = /** @type {Element} */ (currentTarget).getBoundingClientRect();
       const distances = points.map((point, index) =>

@@ -7,18 +7,71 @@
 use super::measurement::Measurement;
 use super::stats::{NEVER, narrow};
 use crate::collections::sort_by_key;
+use crate::ids::{ClientId, Process};
+use crate::process_set::ProcessSet;
+use crate::run::Simulation;
 use crate::trace::Wait;
 
-/// `waits` are those that began within the run `length`, in the order in which they ended.
-pub(super) fn measure(waits: &mut [Wait], length: u64, result: &mut Measurement) {
+/// The clients that a run's figures are about. An idle client has no requests that could succeed or fail.
+#[derive(Clone, Copy)]
+pub(super) struct Demand {
+    /// Those that count for the whole run.
+    steady: ProcessSet,
+    /// The user's own client, beside others. It sends at no rate, so it counts only during its outages.
+    occasional: Option<ClientId>,
+}
+
+impl Demand {
+    pub(super) fn of(sim: &Simulation, waits: &[Wait]) -> Self {
+        let (run, record) = (sim.run(), sim.record());
+        let own = run.deployment().own_client();
+        let has_requests = |&id: &ClientId| {
+            run.workload.load_per_million > 0 && Some(id) != own
+                || waits
+                    .iter()
+                    .any(|it| it.client == id && !it.is_registration)
+                || record.tracker.requests().iter().any(|it| it.client == id)
+        };
+        let all = || (0..run.cluster.clients).map(ClientId);
+        let mut active = Vec::from_iter(all().filter(has_requests));
+        if active.is_empty() {
+            active.extend(all());
+        }
+        let occasional = own.filter(|it| active.len() > 1 && active.contains(it));
+        active.retain(|&it| Some(it) != occasional);
+        Self {
+            steady: active.into_iter().map(Process::Client).collect(),
+            occasional,
+        }
+    }
+
+    pub(super) fn includes(self, client: ClientId) -> bool {
+        self.steady.contains(Process::Client(client)) || self.occasional == Some(client)
+    }
+}
+
+/// `waits` are those that began within the run `length`, in the order in which they ended. Returns how many clients
+/// share the outages.
+pub(super) fn measure(
+    waits: &mut [Wait],
+    demand: Demand,
+    length: u64,
+    result: &mut Measurement,
+) -> u32 {
     let threshold = u64::from(result.outage_threshold_ticks);
     let is_outage = |wait: &Wait| !wait.is_answered || wait.ticks > threshold;
+    let is_occasional = |wait: &Wait| Some(wait.client) == demand.occasional;
+    result.client_ticks = narrow(length * u64::from(demand.steady.len()));
     // A client can wait for several groups at once, and that time counts once.
     let mut counted_from = [length; crate::ids::CLIENTS_MAX as usize];
     for wait in waits.iter().rev().filter(|it| is_outage(it)) {
         let limit = &mut counted_from[usize::from(wait.client.0)];
         let end = (wait.from.0 + wait.ticks).min(*limit);
-        result.outage_ticks += narrow(end.saturating_sub(wait.from.0));
+        let lost_ticks = narrow(end.saturating_sub(wait.from.0));
+        result.outage_ticks += lost_ticks;
+        if is_occasional(wait) {
+            result.client_ticks += lost_ticks;
+        }
         *limit = wait.from.0.min(*limit);
         let ticks = if wait.is_answered {
             narrow(wait.ticks)
@@ -47,9 +100,16 @@ pub(super) fn measure(waits: &mut [Wait], length: u64, result: &mut Measurement)
             .iter()
             .filter(|it| is_outage(it) || !it.is_registration)
         {
+            // Without a rate, no request was omitted.
+            let interval = if is_occasional(wait) {
+                u64::MAX
+            } else {
+                interval
+            };
             add_latency(wait, interval, length, result);
         }
     }
+    demand.steady.len() + u32::from(waits.iter().any(|it| is_occasional(it) && is_outage(it)))
 }
 
 /// `interval` is the connection's mean time between two requests, outside outages.

@@ -19,7 +19,7 @@ pub struct Measurement {
     pub(super) new_view_ticks: u32,
     /// The tick of the failover's fault, or else of the first action, or 0.
     pub(super) fault_tick: u32,
-    /// The run length times the number of clients.
+    /// The time for which each client counts, in total.
     pub(super) client_ticks: u32,
     /// The part of `client_ticks` that was an outage.
     pub(super) outage_ticks: u32,
@@ -33,6 +33,8 @@ pub struct Measurement {
     /// When that outage began.
     pub(super) outage_tick: u32,
     pub(super) unanswered: u32,
+    /// A client was never answered, while the cluster served others.
+    pub(super) has_stranded_client: bool,
     pub(super) view_changes: u32,
     pub(super) lost_ops: u32,
     /// One bit for each violated invariant, by its place in [`Invariant::CHECKED`].
@@ -161,7 +163,7 @@ impl Measurement {
             self.lost_ops,
             self.violations,
             self.actions_missed,
-            self.is_retimed.into(),
+            u32::from(self.is_retimed) | u32::from(self.has_stranded_client) << 1,
         ];
         // Every reply's latency is also a corrected one.
         for (ticks, count) in self.corrected_latencies.counts() {
@@ -201,11 +203,12 @@ impl Measurement {
             lost_ops: next()?,
             violations: next()?,
             actions_missed: next()?,
-            is_retimed: next()? == 1,
-            latencies: Histogram::default(),
-            corrected_latencies: Histogram::default(),
             link,
+            ..Self::default()
         };
+        let flags = next()?;
+        (measurement.is_retimed, measurement.has_stranded_client) =
+            (flags & 1 != 0, flags & 2 != 0);
         while let Some(ticks) = next() {
             let Some(count) = next() else {
                 measurement.short_failover_ticks = ticks;

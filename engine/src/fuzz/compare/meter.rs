@@ -2,13 +2,13 @@
 //!
 //! If the primary keeps serving after a fault, the failover is timed from the first request that it leaves unanswered.
 
-use super::clients;
+use super::clients::{self, Demand};
 use super::measurement::Measurement;
 use super::stats::{NEVER, narrow};
 use crate::collections::VecSet;
 use crate::ids::{
-    CLIENTS_MAX, Checksum, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId,
-    Tick, View,
+    CLIENTS_MAX, Checksum, ClientId, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process,
+    ReplicaId, Tick, View,
 };
 use crate::oracle::Invariant;
 use crate::run::Simulation;
@@ -76,6 +76,8 @@ pub(super) struct Meter {
     waits: Vec<Wait>,
     /// The view of each client's last reply.
     client_views: [View; CLIENTS_MAX as usize],
+    /// For each client and group, when the last request that got a reply was sent.
+    served: Vec<(ClientId, GroupId, Tick)>,
     acknowledged: Vec<Entry>,
     /// The executed entries that were prepared after view 0, sorted by group and op.
     executed: Vec<Entry>,
@@ -103,10 +105,10 @@ impl Meter {
             starts: Vec::new(),
             waits: Vec::new(),
             client_views: [run.first_view(); _],
+            served: Vec::new(),
             acknowledged: Vec::new(),
             executed: Vec::new(),
             result: Measurement {
-                client_ticks: narrow(length * u64::from(run.cluster.clients)),
                 outage_threshold_ticks: tracker.threshold_ticks,
                 ..Measurement::default()
             },
@@ -186,12 +188,17 @@ impl Meter {
                 self.on_note(now, *replica, *group, note);
             }
             &EventKind::Replied {
+                client,
                 group,
                 ref reply,
                 view,
                 latency_ticks,
-                ..
             } => {
+                if reply.request.0 > 0 {
+                    self.served.retain(|it| (it.0, it.1) != (client, group));
+                    self.served
+                        .push((client, group, Tick(now.0 - latency_ticks)));
+                }
                 if reply.op > Op(0) {
                     let (op, checksum) = (reply.op, reply.checksum);
                     self.acknowledged.push(Entry {
@@ -360,12 +367,33 @@ impl Meter {
             || self.starts.iter().any(is_dropped)
     }
 
+    /// Whether another client was served long after this wait began, and has no outage at the end.
+    fn are_others_served(&self, wait: &Wait, now: Tick) -> bool {
+        self.served.iter().any(|&(client, group, sent)| {
+            let mut own_waits = self
+                .tracker
+                .open_waits(now)
+                .filter(|it| (it.client, it.group) == (client, group));
+            group == wait.group
+                && sent.0 > wait.from.0 + u64::from(self.tracker.threshold_ticks)
+                && !own_waits.any(|it| self.tracker.is_outage(&it))
+        })
+    }
+
     pub(super) fn finish(mut self, sim: &Simulation) -> Measurement {
         let open = self.tracker.open_waits(sim.now());
         self.waits
             .extend(open.filter(|it| it.from.0 <= self.length));
-        clients::measure(&mut self.waits, self.length, &mut self.result);
+        let mut unanswered = self.waits.iter().filter(|it| !it.is_answered);
+        let is_serving = unanswered.clone().next().is_some()
+            && unanswered.all(|it| self.are_others_served(it, sim.now()));
+        let demand = Demand::of(sim, &self.waits);
+        self.waits.retain(|it| demand.includes(it.client));
+        let clients = clients::measure(&mut self.waits, demand, self.length, &mut self.result);
+        self.result.has_stranded_client = is_serving && self.result.unanswered > 0;
+        // A primary that serves the other clients has had no failover.
         if self.is_waiting()
+            && !is_serving
             && let Some(fault) = self.fault.take()
         {
             self.record_failover(&fault, self.group, fault.tick, NEVER);
@@ -378,7 +406,7 @@ impl Meter {
         }
         let faults = narrow(self.fault_ticks.len() as u64).max(1);
         Measurement {
-            client_faults: faults * u32::from(sim.run().cluster.clients),
+            client_faults: faults * clients,
             ticks: narrow(sim.now().0),
             lost_ops,
             violations,

@@ -61,6 +61,8 @@ pub struct VariantSummary {
     pub new_view_ticks: Option<Percentiles>,
     /// Runs that ended while a client still waited for a reply.
     pub never_recovered: u32,
+    /// Those of them in which the cluster was serving other clients.
+    pub runs_with_stranded_clients: u32,
     /// One sample per run, which is 0 without an outage.
     pub longest_outage_ticks: Option<Percentiles>,
     /// A client's time in outages per fault on the primary, averaged over the runs. `None` if an outage never ended.
@@ -236,6 +238,7 @@ impl Results {
                 .outage_threshold_ticks
                 .max(run.outage_threshold_ticks);
             summary.never_recovered += u32::from(run.never_recovered());
+            summary.runs_with_stranded_clients += u32::from(run.has_stranded_client);
             summary.unanswered += u64::from(run.unanswered);
             summary.view_changes += u64::from(run.view_changes);
             summary.lost_ops += u64::from(run.lost_ops);

@@ -53,6 +53,7 @@ pub struct Cell {
 enum Figure {
     Of(Metric),
     NeverRecovered,
+    StrandedClient,
     FailoverP99,
 }
 
@@ -62,7 +63,10 @@ const SECTIONS: [&[(&str, Figure)]; 7] = [
         ("Lost ops", Figure::Of(Metric::LostOps)),
         ("Violations", Figure::Of(Metric::Violations)),
     ],
-    &[("Never recovered", Figure::NeverRecovered)],
+    &[
+        ("Never recovered", Figure::NeverRecovered),
+        ("Recovered, but a client did not", Figure::StrandedClient),
+    ],
     &[
         ("Total wait per fault", Figure::Of(Metric::OutagePerFault)),
         ("Longest outage p50", Figure::Of(Metric::LongestOutage)),
@@ -152,7 +156,7 @@ impl Figure {
     fn metric(self) -> Metric {
         match self {
             Self::Of(metric) => metric,
-            Self::NeverRecovered => Metric::LongestOutage,
+            Self::NeverRecovered | Self::StrandedClient => Metric::LongestOutage,
             Self::FailoverP99 => Metric::Failover,
         }
     }
@@ -160,7 +164,8 @@ impl Figure {
     fn value(self, it: &VariantSummary) -> Option<u32> {
         match self {
             Self::Of(metric) => metric.figure(it),
-            Self::NeverRecovered => Some(it.never_recovered),
+            Self::NeverRecovered => Some(it.never_recovered - it.runs_with_stranded_clients),
+            Self::StrandedClient => Some(it.runs_with_stranded_clients),
             Self::FailoverP99 => it.failover_ticks.map(|it| it.p99.unwrap_or(NEVER)),
         }
     }
@@ -171,7 +176,7 @@ impl Figure {
         for value in summaries.iter().filter_map(|it| self.value(it)) {
             (low, high) = (low.min(value.into()), high.max(value.into()));
         }
-        if low > high || self == Self::NeverRecovered && high == 0 {
+        if low > high || matches!(self, Self::NeverRecovered | Self::StrandedClient) && high == 0 {
             return None;
         }
         let metric = self.metric();
@@ -181,7 +186,7 @@ impl Figure {
         let clear = CLEAR * u32::from(has_verdict(summaries, &is_clear));
         let weight = match self {
             Self::Of(Metric::LostOps | Metric::Violations) => 3 * CLEAR * u32::from(high > 0),
-            Self::NeverRecovered => 2 * CLEAR,
+            Self::NeverRecovered | Self::StrandedClient => 2 * CLEAR,
             Self::FailoverP99 => 0,
             // Clients feel these only through the other figures.
             Self::Of(Metric::NewView | Metric::ViewChanges) => clear,
@@ -232,7 +237,9 @@ impl Figure {
             value: Some(value),
         };
         cell.text = match self {
-            Self::Of(Metric::LostOps | Metric::Violations) | Self::NeverRecovered => {
+            Self::Of(Metric::LostOps | Metric::Violations)
+            | Self::NeverRecovered
+            | Self::StrandedClient => {
                 (cell.is_bad, cell.note) = (value > 0, String::new());
                 match self {
                     _ if value == 0 => "0".to_owned(),
@@ -266,10 +273,11 @@ impl Figure {
             Metric::Availability | Metric::NormalLatencyP50 | Metric::NormalLatencyP99
                 if it.never_recovered > 0 =>
             {
-                cell.note = format!(
-                    "then no reply in {}",
-                    count(it.never_recovered.into(), "run")
-                );
+                let runs = count(it.never_recovered.into(), "run");
+                cell.note = match it.runs_with_stranded_clients {
+                    0 => format!("then no reply in {runs}"),
+                    _ => format!("then no reply to a client in {runs}"),
+                };
             }
             _ => {}
         }

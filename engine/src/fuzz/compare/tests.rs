@@ -272,6 +272,64 @@ fn client_that_is_never_answered_counts_although_another_is_served() {
     }
 }
 
+const FREE_PLAY: &str = "v=1&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes&at=900";
+
+#[test]
+fn idle_client_counts_for_nothing() {
+    for acts in [
+        "170.crash.0",
+        "1.cut.c0-012_170.crash.0",
+        "100.send.c0.hi_170.crash.0",
+    ] {
+        let experiment =
+            Experiment::new(&format!("{FREE_PLAY}&act={acts}"), "replicas=3", "1", "900").unwrap();
+        let mut results = Results::new(&experiment);
+        results.add(experiment.measure(0).unwrap());
+        let (it, run) = (&results.summaries()[0], &results.figures(0)[0]);
+        let outage = run.longest_outage_ticks.unwrap();
+        assert_eq!(
+            it.availability_ppm / 1_000,
+            (900 - outage) * 1_000 / 900,
+            "{acts}"
+        );
+        assert_eq!(
+            (it.outage_per_fault_ticks, it.never_recovered),
+            (Some(outage), 0),
+            "{acts}"
+        );
+    }
+}
+
+#[test]
+fn cluster_that_serves_all_but_one_client_has_recovered() {
+    for (acts, label) in [
+        (
+            "170.crash.0_180.cut.c0-012_190.send.c0.hi",
+            "Recovered, but a client did not",
+        ),
+        (
+            "170.cut.0-1_180.cut.c0-012_190.send.c0.hi",
+            "Recovered, but a client did not",
+        ),
+        (
+            "100.cut.c0-012_110.send.c0.hi_700.crash.0_700.crash.1",
+            "Never recovered",
+        ),
+    ] {
+        let results = run_all(&format!("{FREE_PLAY}&act={acts}"), "replicas=3", "1");
+        let labels = results.table().rows.into_iter().map(|it| it.label);
+        assert_eq!(
+            Vec::from_iter(labels.filter(|it| it.contains("ecovered"))),
+            [label],
+            "{acts}"
+        );
+        let has_endless_failover = results.summaries()[0]
+            .failover_ticks
+            .is_some_and(|it| it.p50.is_none());
+        assert_eq!(has_endless_failover, label == "Never recovered", "{acts}");
+    }
+}
+
 #[test]
 fn sessions_that_keep_being_replaced_are_an_outage() {
     let link = format!("{QUICK}&load=1&clients=8&sessions=1&prepare-resend=5&at=600")

@@ -77,7 +77,7 @@ impl Compared {
             Ignored::OlderView { view, ours } | Ignored::NewerView { view, ours } => {
                 ("view", view, ours)
             }
-            Ignored::Gap { op, head } => ("op", op, head),
+            Ignored::Gap { op, head } if op > head => ("op", op, head),
             Ignored::OtherRoster { theirs, ours } => ("cluster size", theirs, ours),
             Ignored::OtherConfiguration { theirs, ours } => ("configuration", theirs, ours),
             Ignored::OtherIncarnation { answers, ours } => ("incarnation", answers, ours),
@@ -109,6 +109,7 @@ pub(crate) fn refusal_label(event: &ProtocolEvent) -> Option<String> {
         ProtocolEvent::MessageIgnored { reason, .. } => match reason {
             Ignored::OlderView { view, ours } => format!("view {view} is older than mine, {ours}"),
             Ignored::NewerView { view, ours } => format!("view {view} is newer than mine, {ours}"),
+            Ignored::Gap { op, head } if op <= head => format!("my log has a gap at op {op}"),
             Ignored::Gap { op, head } => format!("op {op} does not follow my op {head}"),
             Ignored::BrokenChain { op } => format!("op {op} has another parent"),
             Ignored::OtherIdentity { op } => format!("not the op {op} that my log lists"),
