@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::silence::{AckDelay, Withheld, withheld};
 use super::wording::Evidence;
+use crate::trace::labels::capitalised;
 use crate::vsr::awaited::Awaited;
 use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
 use crate::vsr::io::Status;
@@ -71,17 +72,20 @@ pub(super) struct Row {
     pub(super) phase: GroupPhase,
     pub(super) cause: WaitCause,
     pub(super) sentence: &'static str,
+    /// The length of the phase's name with which the sentence begins, if it does.
+    heading_bytes: usize,
 }
 
 macro_rules! blockers {
-    ($($kind:ident: $phase:ident $cause:ident $sentence:literal;)+) => {
+    ($($kind:ident: $phase:ident $cause:ident $([$heading:literal])? $sentence:literal;)+) => {
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub(crate) enum Kind { $($kind),+ }
 
         pub(super) static ROWS: &[Row] = &[$(Row {
             phase: GroupPhase::$phase,
             cause: WaitCause::$cause,
-            sentence: $sentence,
+            sentence: concat!($($heading,)? $sentence),
+            heading_bytes: concat!($($heading)?).len(),
         }),+];
     };
 }
@@ -91,27 +95,27 @@ blockers! {
     SnapshotLost: Merge DataLost "Every snapshot of op {op} is corrupt.";
     OpLost: Merge DataLost "No replica has an intact copy of op {op}, which was acknowledged.";
     // Too few members.
-    TooFewToCommit: NoQuorum NoQuorum "No quorum: a commit needs {need} of {members} and can get {only}.";
-    TooFewToElect: NoQuorum NoQuorum "No quorum: a view change needs {need} of {members} and can get {only}.";
+    TooFewToCommit: NoQuorum NoQuorum ["No quorum: "] "a commit needs {need} of {members} and can get {only}.";
+    TooFewToElect: NoQuorum NoQuorum ["No quorum: "] "a view change needs {need} of {members} and can get {only}.";
     TooFewTrusted: Merge UntrustedReplicas "{who} may have lost ops in a restart, so no view can start while {others} cannot vote.";
-    TooFewEntered: DoViewChange ViewChange "Handover: {who} cannot vote in configuration {configuration} before storing its snapshot.";
+    TooFewEntered: DoViewChange ViewChange ["Handover: "] "{who} cannot vote in configuration {configuration} before storing its snapshot.";
     // No primary.
     Unopened: Recovery Recovering "No replica has opened this topic partition: none knows yet that a quorum has fsynced the commit of op {op}, which created it in the metadata group.";
     NoPrimary: Recovery Recovering "No {member} knows of a running primary yet.";
     OlderView: Recovery Recovering "{who} {is} in a view before view {view}.";
-    Heartbeat: Timeout PrimarySilent "Timeout: {who} {is} waiting for a heartbeat from {primary}.";
-    Votes: Votes PrimarySilent "Votes: {who} voted to leave view {view}; a view change needs {need}.";
+    Heartbeat: Timeout PrimarySilent ["Timeout: "] "{who} {is} waiting for a heartbeat from {primary}.";
+    Votes: Votes PrimarySilent ["Votes: "] "{who} voted to leave view {view}; a view change needs {need}.";
     Abdicated: Votes PrimarySilent "{primary} abdicated. Votes: {who} voted to leave view {view}; a view change needs {need}.";
-    StartView: DoViewChange PrimarySilent "DoViewChange: {who} {is} waiting for {primary} to start view {view}.";
+    StartView: DoViewChange PrimarySilent ["DoViewChange: "] "{who} {is} waiting for {primary} to start view {view}.";
     // A new primary.
-    Logs: DoViewChange ViewChange "DoViewChange: {primary} has {have} of the {need} log{s} it needs for view {view}.";
-    PersistingView: DoViewChange ViewChange "DoViewChange: {primary} is persisting view {view} before it merges the logs.";
-    TrustedLogs: Merge UntrustedReplicas "Merge: {who} may have lost ops in a restart, so {primary} is waiting for {others}.";
-    UndecidedOp: Merge UndecidedOp "Merge: {primary} needs more logs to keep or truncate op {op}.";
-    UndecidableOp: Merge UndecidedOp "Merge: op {op} may have been committed, but no log has a copy.";
-    PersistingLog: Merge ViewChange "Merge: {primary} chose the log of view {view}, up to op {op}, and is persisting it.";
-    Repairing: StartView ViewChange "StartView: {primary} announced view {view} and is repairing its log.";
-    Joining: StartView ViewChange "StartView: {primary} announced view {view} and is waiting for backups to join.";
+    Logs: DoViewChange ViewChange ["DoViewChange: "] "{primary} has {have} of the {need} log{s} it needs for view {view}.";
+    PersistingView: DoViewChange ViewChange ["DoViewChange: "] "{primary} is persisting view {view} before it merges the logs.";
+    TrustedLogs: Merge UntrustedReplicas ["Merge: "] "{who} may have lost ops in a restart, so {primary} is waiting for {others}.";
+    UndecidedOp: Merge UndecidedOp ["Merge: "] "{primary} needs more logs to keep or truncate op {op}.";
+    UndecidableOp: Merge UndecidedOp ["Merge: "] "op {op} may have been committed, but no log has a copy.";
+    PersistingLog: Merge ViewChange ["Merge: "] "{primary} chose the log of view {view}, up to op {op}, and is persisting it.";
+    Repairing: StartView ViewChange ["StartView: "] "{primary} announced view {view} and is repairing its log.";
+    Joining: StartView ViewChange ["StartView: "] "{primary} announced view {view} and is waiting for backups to join.";
     // A primary in normal status.
     Backups: Normal TooFewBackups "{primary} is replicating to {have} of the {need} replica{s} that a commit needs.";
     Disks: Normal BlockedDisk "{who} cannot ack new ops, and {primary} is short of a quorum.";
@@ -160,6 +164,12 @@ impl Blocker {
 
     pub(crate) fn text(&self) -> String {
         self.evidence.fill(self.row().sentence)
+    }
+
+    /// The sentence without the name of its phase, which only the status line shows.
+    pub(super) fn text_without_heading(&self) -> String {
+        let row = self.row();
+        capitalised(self.evidence.fill(&row.sentence[row.heading_bytes..]))
     }
 
     /// Whether it is a shortage of acks or logs, which silent replicas can explain.

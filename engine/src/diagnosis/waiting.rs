@@ -9,7 +9,7 @@ use crate::ids::{GROUP_METADATA, GroupId, Process, ReplicaId};
 use crate::scenario::fault::{FaultKind, Impact};
 use crate::sim::Simulator;
 use crate::sim::faults::spans::Span;
-use crate::trace::labels::{capitalised, count, numeral};
+use crate::trace::labels::{count, numeral};
 use crate::vsr::awaited::Awaited;
 use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
 use crate::vsr::io::{Status, Timer};
@@ -192,6 +192,9 @@ impl Waiting {
         };
         if lag > 0 {
             this.say(&format!("It is {} behind.", count(lag, "op")));
+        }
+        if let Some(text) = simulator.record().describe_transfer_loop(members.group, id) {
+            this.say(&text);
         }
         if votes.contains(id) {
             let verb = if replica.has_abdicated() {
@@ -499,11 +502,7 @@ impl Waiting {
             }
         }
         for blocker in blockers.iter().take(PEERS_QUOTED_MAX) {
-            let text = blocker.text();
-            // The status line's sentences begin with the name of their phase.
-            self.say(&capitalised(
-                text.rsplit(": ").next().unwrap_or_default().into(),
-            ));
+            self.say(&blocker.text_without_heading());
         }
     }
 }

@@ -10,7 +10,8 @@ use crate::trace::moment::{Compared, Counted, refusal_label};
 use crate::trace::{Event, EventKind, MomentKind};
 use crate::vsr::Replica;
 use crate::vsr::awaited::Awaited;
-use crate::vsr::events::protocol::{AbdicationCause, Ignored, ProtocolEvent};
+use crate::vsr::events::protocol::{AbdicationCause, Ignored, ProtocolEvent, RequestDropped};
+use crate::vsr::io::Status;
 use crate::vsr::kind::MessageKind;
 
 /// For how long a decision is news. Acks that take longer than this are late.
@@ -151,7 +152,8 @@ fn decided(sim: &Simulation, event: &Event, found: &[Decision]) -> Option<Decisi
     let is_replaced = found
         .iter()
         .any(|it| (it.replica, it.kind) == (replica, kind) && (is_routine || !it.is_routine));
-    if is_replaced || sim.replica(replica).is_none() {
+    let state = sim.simulator().group(replica, sim.selected_group())?;
+    if is_replaced || is_outdated_refusal(note, &state.borrow().replica) {
         return None;
     }
     let compared = match kind {
@@ -180,6 +182,34 @@ fn decided(sim: &Simulation, event: &Event, found: &[Decision]) -> Option<Decisi
         is_open: false,
         is_routine,
     })
+}
+
+/// A refusal's label gives the replica's own state as the reason, in the present tense. The refused
+/// message often makes the replica catch up, and the label would then contradict the drawing.
+fn is_outdated_refusal(note: &ProtocolEvent, replica: &Replica) -> bool {
+    match *note {
+        ProtocolEvent::MessageIgnored { reason, .. } => match reason {
+            Ignored::OlderView { ours, .. } | Ignored::NewerView { ours, .. } => {
+                replica.view() != ours
+            }
+            Ignored::OtherConfiguration { ours, .. } => replica.view().configuration() != ours,
+            Ignored::Gap { head, .. } => replica.log().head() != head,
+            Ignored::WrongStatus { status } => replica.status() != status,
+            Ignored::RecoveringNotPulled => {
+                matches!(replica.status(), Status::Normal | Status::ViewChange)
+            }
+            Ignored::NotMember { spare } => replica.members().contains(spare),
+            _ => false,
+        },
+        ProtocolEvent::RequestDropped { reason, .. } => match reason {
+            RequestDropped::NotPrimary { primary, status } => {
+                (replica.primary(), replica.status()) != (primary, status)
+            }
+            RequestDropped::Sealed { .. } => !replica.is_sealed(),
+            _ => false,
+        },
+        _ => false,
+    }
 }
 
 fn refused_message(note: &ProtocolEvent) -> Option<(ReplicaId, &'static str)> {
@@ -219,9 +249,9 @@ fn is_routine(sim: &Simulation, replica: ReplicaId, note: &ProtocolEvent) -> boo
         }
         // Prepares overtake each other in a healthy cluster.
         ProtocolEvent::MessageIgnored {
-            reason: Ignored::Gap { head, .. },
+            reason: Ignored::Gap { op, head },
             ..
-        } => {
+        } if op > head => {
             sim.current_settings().workload.load_per_million > 0
                 && sim
                     .record()

@@ -77,14 +77,12 @@ impl Simulation {
         let (record, replica_count) = (self.record(), self.run.cluster.replicas);
         let recorder = record.recorder();
         let (events, place) = (recorder.events(), recorder.first_index_from(event.number));
-        let mut moment = Moment::new(
-            recorder.row(place, replica_count),
-            &Context {
-                replica_count,
-                events,
-                place,
-            },
-        );
+        let context = Context {
+            replica_count,
+            events,
+            place,
+        };
+        let mut moment = Moment::new(recorder.row(place, replica_count), &context);
         if let Some(milestone) = recorder.milestones().of_event(event.number) {
             (moment.milestone, moment.view) =
                 (Some(milestone.kind), moment.view.or(milestone.view));
@@ -103,7 +101,7 @@ impl Simulation {
         {
             self.add_merged_logs(&mut moment, group);
         }
-        moment.describe(&event.kind, replica_count);
+        moment.describe(&context);
         moment
     }
 
@@ -170,6 +168,7 @@ impl Simulation {
             client: Some(request.client),
             request: request.reply.as_ref().map(|it| it.0.request),
             op: Some(entry.0),
+            more_ops: Vec::new(),
             checksum: Some(entry.1),
             word: word().map(str::to_owned),
             by: request.by,

@@ -5,6 +5,9 @@
 
 mod compared;
 mod kind;
+#[cfg(test)]
+mod tests;
+mod title;
 mod wording;
 
 use serde::Serialize;
@@ -15,6 +18,7 @@ use super::text::{Context, Row};
 use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{EnterCause, ProtocolEvent};
+use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::Message;
 pub(crate) use compared::{Compared, Counted, refusal_label};
 pub use kind::MomentKind;
@@ -40,6 +44,8 @@ pub struct Moment {
     pub(crate) request: Option<RequestNumber>,
     /// For a whole log, its head.
     pub(crate) op: Option<Op>,
+    /// The other ops that it is about: the rest of a repair, or the commit number of a new log.
+    pub(crate) more_ops: Vec<Op>,
     pub(crate) checksum: Option<Checksum>,
     pub(crate) view: Option<View>,
     /// The view of the log in a DoViewChange.
@@ -57,6 +63,9 @@ pub struct Moment {
     pub(crate) title: String,
     /// A sentence, with the reason.
     pub(crate) text: String,
+    /// What `title` says of the row's replica or client.
+    #[serde(skip)]
+    pub(crate) predicate: String,
     /// The event's row, with the words of `text`.
     #[serde(skip)]
     pub(crate) row: Row,
@@ -78,6 +87,7 @@ impl Moment {
             client: row.client,
             request: None,
             op: row.op,
+            more_ops: more_ops(&event.kind),
             checksum: checksum_in(event),
             view: row.view,
             log_view: None,
@@ -87,6 +97,7 @@ impl Moment {
             latency: row.waited_ticks,
             compared: None,
             title: String::new(),
+            predicate: String::new(),
             text: String::new(),
             row,
         };
@@ -158,6 +169,29 @@ impl Moment {
             }
             _ => {}
         }
+    }
+}
+
+fn more_ops(event: &EventKind) -> Vec<Op> {
+    use ProtocolEvent as E;
+    /// Of a longer range, only the ends are listed.
+    const RANGE_MAX: u64 = 8;
+    let EventKind::Noted { note, .. } = event else {
+        return Vec::new();
+    };
+    match *note {
+        E::RepairRequested { from, through, .. } | E::RepairServed { from, through, .. } => {
+            match through.0.saturating_sub(from.0) {
+                ..RANGE_MAX => (from.0 + 1..=through.0).map(Op).collect(),
+                _ => vec![through],
+            }
+        }
+        E::ViewStarted { commit_max, .. }
+        | E::Merged {
+            outcome: MergeOutcome::Chosen { commit_max, .. },
+            ..
+        } => vec![commit_max],
+        _ => Vec::new(),
     }
 }
 

@@ -23,7 +23,7 @@ use crate::vsr::quorum::Quorums;
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::kind::MessageType;
-use crate::vsr::message::{Frame, Message, MessageKind};
+use crate::vsr::message::{Frame, Message, MessageKind, Reply};
 use labels::numeral;
 
 /// One row of the event log.
@@ -396,6 +396,20 @@ pub(crate) fn describe_with(event: &Event, context: &Context, quorums: Quorums) 
     row
 }
 
+/// Whether a disabled rule made the replica do something other than what the event usually means.
+pub(super) fn is_reworded(context: &Context) -> bool {
+    let EventKind::Noted {
+        replica,
+        group,
+        note,
+    } = &context.events[context.place].kind
+    else {
+        return false;
+    };
+    mutated::describe((*replica, *group), note, context).is_some()
+        || describe_skipped_merge(note, context).is_some()
+}
+
 fn set_packet_fields(row: &mut Row, (from, to): (Process, Process), number: u64) {
     row.packet = Some(format!("{from}to{to}.{number}"));
     row.from = Some(from.to_string());
@@ -457,6 +471,20 @@ fn describe_sourced_action(act: &SourcedAction) -> String {
     }
 }
 
+/// Describes a client's receipt of a reply. `waited` is its latency, in words.
+pub(super) fn reply_text(group: GroupId, reply: &Reply, view: View, waited: &str) -> String {
+    let what = labels::request(reply.request);
+    let means = match reply.op {
+        Op(0) => format!("served by the primary of view {view} without replication"),
+        op => format!("acknowledged as op {op} in view {view}"),
+    };
+    let mut text = format!("got the reply to {what} after {waited}: {means}");
+    if let Some(read) = labels::messages_read(&reply.result).filter(|_| group != GROUP_METADATA) {
+        text += &format!("; it read {read}");
+    }
+    text
+}
+
 fn describe_client_event(row: &mut Row, kind: &EventKind) {
     match kind {
         EventKind::Requested {
@@ -491,18 +519,7 @@ fn describe_client_event(row: &mut Row, kind: &EventKind) {
             row.waited_ticks = Some(*latency_ticks);
             // Op 0 means that the primary replied without replicating the request.
             row.op = Some(reply.op).filter(|op| *op > Op(0));
-            let what = labels::request(reply.request);
-            let means = match row.op {
-                Some(op) => format!("acknowledged as op {op} in view {view}"),
-                None => format!("served by the primary of view {view} without replication"),
-            };
-            let waited = labels::ticks(*latency_ticks);
-            row.text = format!("got the reply to {what} after {waited}: {means}");
-            if let Some(read) =
-                labels::messages_read(&reply.result).filter(|_| *group != GROUP_METADATA)
-            {
-                row.text += &format!("; it read {read}");
-            }
+            row.text = reply_text(*group, reply, *view, &labels::ticks(*latency_ticks));
         }
         EventKind::SessionLost { client, .. } => {
             row.client = Some(*client);

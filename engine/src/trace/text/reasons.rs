@@ -313,8 +313,16 @@ fn describe_ack_durability(backing: AckDurability) -> &'static str {
 }
 
 pub(super) fn ignored(message: &str, from: Option<ReplicaId>, reason: &Ignored) -> String {
-    let whose = from.map_or("a client's".to_string(), |from| format!("R{from}'s"));
-    format!("ignored {whose} {message}: {}", ignore_reason(reason))
+    format!(
+        "ignored {} {message}: {}",
+        sender(from),
+        ignore_reason(reason)
+    )
+}
+
+/// Such as `R1's`.
+pub(in crate::trace) fn sender(from: Option<ReplicaId>) -> String {
+    from.map_or("a client's".to_string(), |from| format!("R{from}'s"))
 }
 
 fn ignore_reason(reason: &Ignored) -> String {
@@ -340,6 +348,9 @@ fn ignore_reason(reason: &Ignored) -> String {
         Ignored::OtherRoster { theirs, ours } => format!(
             "the sender's cluster size is {theirs}, not {ours}, so their quorums might not intersect"
         ),
+        Ignored::Gap { op, head } if op <= head => {
+            format!("op {op} is in a gap of the log, with no header to check it against")
+        }
         Ignored::Gap { op, head } => {
             format!("op {op} does not directly follow the head, op {head}")
         }
@@ -488,7 +499,7 @@ pub(crate) fn leave_cause_in(
             format!("no op reached a quorum for {}", unit(u64::from(ticks)))
         }
         LeaveCause::ClientUnserved { client, ticks } => format!(
-            "C{client} has retried a request for {}, and R{primary} has sent no new op",
+            "C{client} has retried a request for {}, and R{primary} has served no client",
             unit(u64::from(ticks))
         ),
         LeaveCause::ProbesUnanswered { attempts: 0 } => {

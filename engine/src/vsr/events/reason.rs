@@ -51,7 +51,7 @@ pub enum Ignored {
         theirs: u8,
         ours: u8,
     },
-    /// The prepare's op is beyond the op that follows the receiver's head.
+    /// The prepare's op is beyond the op that follows the receiver's head, or below it where the log has no header.
     Gap { op: Op, head: Op },
     /// The prepare's parent checksum does not match the receiver's head.
     BrokenChain { op: Op },
