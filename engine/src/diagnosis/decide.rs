@@ -51,6 +51,12 @@ impl Members<'_> {
         (lasting.unwrap_or(step), step.row().phase)
     }
 
+    /// Whether the group's phase is `NoQuorum`.
+    pub(super) fn lacks_quorum(&self) -> bool {
+        let it = self.evidence(self.newest_view);
+        self.serving_primary().is_none() && self.missing_quorum(it).is_some()
+    }
+
     fn lost_data(&self, it: Evidence) -> Option<Blocker> {
         Some(match self.simulator.prove_data_loss(self.group)? {
             Stall::SnapshotLost { op } => it.at(op).is(Kind::SnapshotLost),

@@ -8,6 +8,7 @@ pub(crate) mod faults;
 mod members;
 pub(crate) mod membership;
 mod quorum;
+pub(crate) mod quorum_log;
 pub(crate) mod silence;
 pub(crate) mod stall;
 pub(crate) mod waiting;
@@ -15,7 +16,7 @@ mod wording;
 
 use serde::Serialize;
 
-use crate::ids::{GroupId, Process, ReplicaId, View};
+use crate::ids::{GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::oracle::{Invariant, Violation};
 use crate::process_set::ProcessSet;
 use crate::scenario::Verb;
@@ -53,6 +54,9 @@ pub(crate) const STALL_TICKS: u64 = 200;
 /// A shorter wait is a stall once it exceeds this multiple of the average latency.
 const STALL_LATENCY_FACTOR: u64 = 4;
 
+/// A client that has waited longer, or since an earlier view, is not being served yet.
+const OVERDUE_TICKS: u64 = 100;
+
 /// The most sentences about silent replicas in a diagnosis, and about anything in a violation.
 const SILENCES_MAX: usize = 2;
 const QUOTED_MAX: usize = 4;
@@ -87,6 +91,10 @@ pub struct Diagnosis {
     pub text: String,
     /// The actions that undo the faults named in `context`.
     pub undo: Vec<String>,
+    /// The ops that hold the group up, or else the first commit of a new view.
+    ops: Vec<Op>,
+    /// The replicas that wait, or that are waited for.
+    involved: ReplicaSet,
     /// Whether `text` says what a change of members is waiting for.
     pub(crate) names_change: bool,
     /// Whether the group is blocked, and availability (I16) demands nothing of it meanwhile.
@@ -192,10 +200,20 @@ pub(crate) fn diagnose_with(
         _ => it.fill(if named.is_empty() { SERVING } else { DEGRADED }),
     };
     if blocker.is_none() && !stranded.is_empty() {
-        text += &only_stalled(stranded);
+        let started = record.progress(group).started.map(|it| it.tick);
+        let is_overdue =
+            |sent: Tick| Some(sent) < started || simulator.tick().0 > sent.0 + OVERDUE_TICKS;
+        let overdue = clients().filter(|it| it.first_sent_at().is_some_and(is_overdue));
+        let others = overdue
+            .map(|it| Process::Client(it.client()))
+            .filter(|&it| !stranded.contains(it));
+        text += &stalled_clients(stranded, others.collect());
     }
+    let mut ops = Vec::from_iter(blocker.map(|it| it.evidence.op).or(first_commit));
     if is_stalled && blocker.is_some_and(|it| it.counts_replies()) {
-        text += &sentences(&members.silences(it.view), SILENCES_MAX);
+        let silences = members.silences(it.view);
+        text += &sentences(&silences, SILENCES_MAX);
+        ops.extend(silences.iter().take(SILENCES_MAX).map(|it| it.evidence.op));
     }
     let change = is_stalled
         .then(|| membership::pending_change(simulator, group))
@@ -242,6 +260,10 @@ pub(crate) fn diagnose_with(
         context,
         text,
         undo: action_texts(&remedy),
+        ops: ops.into_iter().filter(|&op| op > Op(0)).collect(),
+        involved: blocker.map_or(ReplicaSet::NONE, |it| {
+            it.evidence.who.union(it.evidence.others)
+        }),
         names_change: change.is_some(),
         is_expected: is_hopeless || is_suspended,
         is_stuck: is_hopeless || phase == GroupPhase::Normal && is_stalled,
@@ -276,9 +298,20 @@ pub(crate) fn client_wait(simulator: &Simulator, client: &Connection) -> (String
     (describe_faults(&faults) + &blocker.text(), faults)
 }
 
-fn only_stalled(clients: ProcessSet) -> String {
-    let verb = if clients.len() == 1 { "is" } else { "are" };
-    format!(" Only {} {verb} stalled.", names(clients, " and "))
+/// `stranded` are cut off from the primary. `overdue` are not, but have yet to get a reply from it.
+fn stalled_clients(stranded: ProcessSet, overdue: ProcessSet) -> String {
+    let are = |clients: ProcessSet| {
+        let verb = if clients.len() == 1 { "is" } else { "are" };
+        format!("{} {verb}", names(clients, " and "))
+    };
+    match overdue.is_empty() {
+        true => format!(" Only {} stalled.", are(stranded)),
+        false => format!(
+            " {} stalled. {} still waiting for a reply.",
+            are(stranded),
+            are(overdue)
+        ),
+    }
 }
 
 fn stale_primaries(members: &Members) -> ReplicaSet {
@@ -337,9 +370,11 @@ pub(crate) fn example_sentences() -> Vec<String> {
     let one = ReplicaSet::first(1);
     let templates = blocker::ROWS.iter().map(|it| it.sentence);
     let resumed = format!("{FIRST_COMMIT}{RESUMED}1 s");
-    let mut all = vec![only_stalled(ProcessSet::from_iter([Process::Replica(
-        ReplicaId(0),
-    )]))];
+    let client = ProcessSet::from_iter([Process::Replica(ReplicaId(0))]);
+    let mut all = vec![
+        stalled_clients(client, ProcessSet::default()),
+        stalled_clients(client, client),
+    ];
     for template in templates.chain([
         SERVING,
         DEGRADED,

@@ -18,6 +18,8 @@ use crate::trace::labels::count;
 use crate::trace::outage::Wait;
 use crate::vsr::mutation::Mutation;
 
+const REFUSALS_MAX: usize = 5;
+
 /// One statement in the account of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
@@ -88,7 +90,7 @@ pub fn account(sim: &Simulation) -> Vec<AccountLine> {
     for text in stalls {
         add("stall", text);
     }
-    for (tick, it) in &sim.record().refusals {
+    for (tick, it) in sim.record().refusals.iter().take(REFUSALS_MAX) {
         add(
             "refused",
             format!("{} at tick {tick}: {}", it.act.action, it.because),
@@ -185,6 +187,10 @@ fn lagging(sim: &Simulation, group: GroupId, texts: &mut Vec<String>) {
     for (id, state) in running() {
         let replica = &state.borrow().replica;
         let (held, newest) = (replica.complete_through(), newest.unwrap_or_default());
+        // Such a replica is nearly up to date after each transfer, so its lag alone would hide it.
+        if let Some(text) = sim.record().describe_transfer_loop(group, id) {
+            texts.push(format!("In {}, {text}", group_name(simulator, group)));
+        }
         if newest.0 <= held.0 + u64::from(replica.knobs().pipeline_max) {
             continue;
         }

@@ -11,14 +11,20 @@
 use serde::Serialize;
 
 use super::facts::{Fact, facts, facts_text};
+use super::footprint::past_label;
 use super::outage::{SharedOutage, shared_outages, tenths};
-use super::removal::{PACKET_LOSS, RATES, Removal, Suspect, whole_script};
+use super::quorum::QuorumLosses;
+use super::removal::{PACKET_LOSS, RATES, Removal, Suspect, joint_label, whole_script};
 use super::trial::Trial;
 use crate::collections::sort_by_key;
 use crate::ids::{CLIENTS_MAX, ClientId, GroupId, Process, Tick};
 use crate::run::Simulation;
+use crate::scenario::Verb;
 use crate::scenario::fault::Impact;
+use crate::sim::faults::incidents::Incident;
+use crate::trace::course::Step;
 use crate::trace::labels::capitalised;
+use crate::vsr::events::reason::EnterCause;
 
 /// How many faults of the outage's time are tried, and how many earlier ones.
 const CURRENT_MAX: usize = 10;
@@ -107,7 +113,7 @@ pub(super) fn search(
         title: capitalised(outage.title(sim)),
         from,
         since: outage.worst.from,
-        facts: facts(sim, &outage.worst, &proved),
+        facts: facts(sim, &outage.worst, outage.from..outage.until, &proved),
         causes,
         trial,
         group: outage.worst.group,
@@ -204,13 +210,16 @@ impl<'a> Search<'a> {
         )
     }
 
-    /// Whether a fault is new, or undoing it just before the outage helps. An old one may only have decided who is primary.
+    /// Whether a fault is new, cost the quorum, or undoing it just before the outage helps. Another old one may only have
+    /// decided who is primary.
     fn matters_now(&mut self, suspect: Suspect<'a>) -> Tried<bool> {
         let before = self.before();
         let Suspect::Incident(incident) = suspect else {
             return Ok(true);
         };
-        if incident.from >= before {
+        if incident.from >= before
+            || QuorumLosses::of(self.sim, &self.outage.worst).involve(incident)
+        {
             return Ok(true);
         }
         Ok(self
@@ -248,12 +257,40 @@ impl<'a> Search<'a> {
             (0, Some(who)) => format!("there is no outage here for {who}{place}"),
             _ => format!("the outage lasts only {}", tenths(left.into())),
         };
+        let mut removal = Removal::of(self.sim, self.script, &suspects, start_of(&suspects));
+        removal.label = joint_label(&suspects, &|it| self.name(it, &suspects));
         self.causes.push(Cause {
-            removal: Removal::of(self.sim.run(), self.script, &suspects, start_of(&suspects)),
+            removal,
             proof: format!("Replayed without {it}, {result}."),
             left_ticks: left,
         });
         Ok(())
+    }
+
+    /// Names a fault of a cause, with its tick if the card has another by that name.
+    fn name(&self, incident: &Incident, cause: &[Suspect]) -> String {
+        let label = past_label(incident);
+        let mut others = self.sim.simulator().fault_log().incidents.iter();
+        let has_twin = others.any(|it| {
+            let is_on_card = it.overlaps(self.outage.from, self.outage.until)
+                || cause.contains(&Suspect::Incident(it));
+            it != incident && is_on_card && past_label(it) == label
+        });
+        let steps = self.sim.record().courses.of(&self.outage.worst).steps;
+        let stepped_down = steps.iter().find_map(|&(tick, step)| match step {
+            Step::Entered(at, _, EnterCause::StepDown) if tick >= incident.from => {
+                let mut verbs = incident.origins.iter().map(|it| it.action.verb);
+                verbs
+                    .any(|it| it == Verb::StepDown(at))
+                    .then(|| format!("R{at} stepped down"))
+            }
+            _ => None,
+        });
+        let name = stepped_down.unwrap_or(label);
+        match has_twin {
+            true => format!("{name} at tick {}", incident.from),
+            false => name,
+        }
     }
 
     fn survives_reseeding(&mut self, suspects: &[Suspect<'a>]) -> Tried<bool> {
@@ -313,7 +350,7 @@ impl<'a> Search<'a> {
         }
         let ids = (0..CLIENTS_MAX).filter(|&it| clients.contains(Process::Client(ClientId(it))));
         Err(Box::new(Trial {
-            removal: Removal::of(self.sim.run(), self.script, without, start),
+            removal: Removal::of(self.sim, self.script, without, start),
             from,
             until,
             ticks,

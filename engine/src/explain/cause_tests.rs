@@ -4,8 +4,12 @@ use super::cause::{OutageCard, outage_card};
 use super::outage::{explain_outage, shared_outages};
 use super::proof::{prove, prove_worst, prove_worst_within};
 use super::removal::without_fault;
+use crate::diagnosis::{GroupPhase, diagnose};
+use crate::ids::Tick;
 use crate::run::VerdictKind;
-use crate::testing::simulate;
+use crate::testing::{simulate, simulation_from_url};
+
+const FREE_PLAY: &str = "clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
 
 /// The cards of all outages, oldest first.
 fn cards(url: &str, ticks: u32) -> Vec<OutageCard> {
@@ -37,7 +41,7 @@ fn assert_in_order(card: &OutageCard, expected: &[&str]) {
 }
 
 #[test]
-fn a_fault_that_changes_nothing_is_neither_a_cause_nor_a_fact() {
+fn an_earlier_fault_that_changes_nothing_is_no_cause_and_does_not_open_the_facts() {
     for (url, ticks, bystander) in [
         (
             "replicas=5&load=1&act=100.cut.3-4_200.crash.0_400.heal",
@@ -58,7 +62,12 @@ fn a_fault_that_changes_nothing_is_neither_a_cause_nor_a_fact() {
     ] {
         let card = cards(url, ticks).pop().unwrap();
         assert_eq!(causes(&card), ["R0 crashed"], "{url}");
-        assert!(!card.text().contains(bystander), "{}", card.text());
+        let mut earlier = card.facts.iter().filter(|it| it.tick < card.from);
+        assert!(
+            !earlier.any(|it| it.text.contains(bystander)),
+            "{}",
+            card.text()
+        );
         assert!(
             card.text()
                 .ends_with("Replayed without it, this run has no outage here.")
@@ -103,8 +112,7 @@ fn a_fault_that_has_long_ended_can_be_the_cause() {
     assert_in_order(
         card,
         &[
-            "R0 (primary) crashed",
-            "R1 became primary",
+            "R0 crashed",
             "R0 restarted",
             "sent a request to R0",
             "after 2 attempts",
@@ -361,17 +369,13 @@ fn the_facts_tell_what_the_client_went_through_and_why_a_replica_voted() {
             "last retried, at R0",
         ],
     );
-    assert!(!lossy.text().contains("cut"), "{}", lossy.text());
     assert_eq!(causes(&lossy), ["random packet loss"]);
     let unanswered = cards(
         "load=1&loss=0.1&act=1.skew.0.5000_1.slow.2.2_100.cut.0-12_150.heal",
         500,
     )[0]
     .text();
-    assert!(
-        unanswered.contains("reply did not reach") && !unanswered.contains("cut"),
-        "{unanswered}"
-    );
+    assert!(unanswered.contains("reply did not reach"), "{unanswered}");
     assert_in_order(
         &cards("load=1&act=100.mute.0-c0", 400)[0],
         &["R0’s reply did not reach C0: the link is cut"],
@@ -415,4 +419,224 @@ fn a_forgotten_fault_is_admitted_and_then_found_by_replay() {
     let unproved = prove_worst_within(&sim, 0).unwrap();
     assert!(unproved.is_forgotten && unproved.causes.is_empty());
     assert_eq!(causes(&prove_worst(&sim).unwrap()), ["C0–R0 cut"]);
+}
+
+/// The facts of the last outage, without any replay.
+fn facts_of(url: &str, ticks: u32) -> OutageCard {
+    let sim = simulate(&format!("v=1&{url}"), ticks);
+    outage_card(&sim, shared_outages(&sim).pop().expect(url).from, &[]).unwrap()
+}
+
+fn ticks_of(card: &OutageCard, text: &str) -> Vec<u64> {
+    let facts = card.facts.iter().filter(|it| it.text.contains(text));
+    facts.map(|it| it.tick.0).collect()
+}
+
+#[test]
+fn the_quorum_is_lost_and_regained_exactly_when_the_diagnosis_says_so() {
+    for (faults, returns) in [
+        (
+            "replicas=9&act=200.crash.0_200.crash.1_200.crash.2_200.crash.3_1000.restart.0",
+            0,
+        ),
+        ("act=200.crash.0_200.crash.1_210.wipe.1_600.restart.1", 0),
+        (
+            "act=200.crash.0_200.crash.1_300.filter.1to2.all_600.restart.1",
+            0,
+        ),
+        (
+            "act=200.crash.0_200.crash.1_300.hang.2_600.restart.1_900.hang.2.off",
+            1,
+        ),
+        (
+            "act=200.crash.0_200.crash.1_300.restart.1_350.crash.2_450.restart.2_500.pause.1_600.resume.1",
+            3,
+        ),
+    ] {
+        let url = format!("{FREE_PLAY}&{faults}");
+        let card = facts_of(&url, 1_500);
+        assert_eq!(
+            ticks_of(&card, "connected again").len(),
+            returns,
+            "{url}: {}",
+            card.text()
+        );
+        assert_eq!(
+            ticks_of(&card, "quorum was lost").len(),
+            returns.max(1),
+            "{url}: {}",
+            card.text()
+        );
+        let mut sim = simulation_from_url(&format!("v=1&{url}"));
+        for fact in card
+            .facts
+            .iter()
+            .filter(|it| it.text.contains("quorum was"))
+        {
+            assert!(sim.run_until(1_500, |it| it.now() == fact.tick));
+            let phase = diagnose(sim.simulator(), sim.selected_group()).phase;
+            assert_eq!(
+                phase == GroupPhase::NoQuorum,
+                fact.text.contains("lost"),
+                "{url}: {fact:?}"
+            );
+        }
+    }
+    let clogged = facts_of("load=1&act=100.crash.2_200.clog.1to0.400", 700);
+    assert_eq!(ticks_of(&clogged, "connected again"), [600]);
+}
+
+#[test]
+fn an_outage_does_not_open_with_a_view_change_that_was_over() {
+    for earlier in [
+        "200.crash.0_1000.restart.0",
+        "200.crash.0",
+        "200.step-down.0",
+    ] {
+        let card = facts_of(
+            &format!("{FREE_PLAY}&act={earlier}_3000.cut.c0-1_3010.send.c0.hi"),
+            3_500,
+        );
+        assert_eq!(
+            (card.facts[0].tick, &*card.facts[0].text),
+            (Tick(3_000), "C0–R1 cut")
+        );
+    }
+    let later = facts_of(
+        &format!("{FREE_PLAY}&act=100.load.0_200.step-down.0_3000.crash.1_3010.send.c0.hi"),
+        3_500,
+    );
+    assert_eq!(later.facts[0].text, "R1 (primary) crashed");
+    let unfinished = facts_of(
+        &format!(
+            "{FREE_PLAY}&act=100.load.0_200.crash.0_200.hang.1_900.send.c0.hi_1300.hang.1.off"
+        ),
+        2_000,
+    );
+    assert_in_order(
+        &unfinished,
+        &[
+            "R0 (primary) crashed",
+            "began the change to view 1",
+            "C0 sent",
+        ],
+    );
+}
+
+#[test]
+fn an_outage_lists_every_fault_that_began_or_ended_in_it() {
+    let cuts = "200.cut.0-12_400.heal_420.cut.0-12_620.heal_640.cut.0-12_840.heal";
+    let card = cards(&format!("{FREE_PLAY}&act={cuts}"), 2_000).remove(0);
+    assert_eq!(
+        ticks_of(&card, "cut from R1, R2"),
+        [200, 400, 420, 620, 640, 840]
+    );
+    assert!(!card.causes.is_empty());
+    for cause in &card.causes {
+        assert_eq!(
+            cause.removal.label,
+            format!("R0 cut from R1, R2 at tick {}", cause.removal.start)
+        );
+    }
+    for (url, expected) in [
+        (
+            "regions=abb&act=300.fail-region.b_900.fail-region.b.off",
+            &["Region B down", "R1 restarted", "R2 restarted"][..],
+        ),
+        (
+            "act=300.cut.0-12_400.join.0-1_400.crash.1_500.join.0-2",
+            &["Healed: R0–R1 cut", "R1 crashed", "Healed: R0–R2 cut"],
+        ),
+        (
+            "replicas=5&act=50.slow.4.2_300.crash.0_400.slow.4.1_410.crash.3_420.wipe.3",
+            &["Ended: R4 slow", "R3 crashed", "R3's disk was wiped"],
+        ),
+        (
+            "act=300.crash.0_400.restart.0_400.crash.0",
+            &["R0 (primary) crashed", "R0 restarted", "R0 crashed"],
+        ),
+    ] {
+        assert_in_order(&facts_of(&format!("load=0.2&{url}"), 1_000), expected);
+    }
+    assert_eq!(
+        ticks_of(
+            &facts_of("load=1&act=100.kill.0_200.crash.0", 400),
+            "R0 restarted"
+        ),
+        [0; 0]
+    );
+}
+
+#[test]
+fn a_very_long_list_of_facts_says_what_it_leaves_out() {
+    let mut url = "load=1&act=100.crash.0_100.crash.1".to_owned();
+    url.extend((20..120).map(|it| format!("_{it}0.pause.2_{it}5.resume.2")));
+    let card = facts_of(&url, 1_300);
+    assert!(card.facts.len() < 80);
+    assert_in_order(
+        &card,
+        &["R0 (primary) crashed", "are not listed", "R2 resumed"],
+    );
+}
+
+#[test]
+fn an_old_fault_that_cost_the_quorum_is_a_cause() {
+    let acts = "100.load.0_200.crash.0_200.crash.1_3000.send.c0.hi_4000.restart.1";
+    let card = cards(&format!("{FREE_PLAY}&act={acts}"), 5_000).remove(0);
+    assert_eq!(causes(&card), ["R1 crashed", "R0 crashed"]);
+}
+
+#[test]
+fn an_action_that_had_no_effect_has_none_in_a_replay() {
+    for (script, cause) in [
+        ("act=300.crash.0_400.crash.0", "R0 crashed"),
+        ("do=300.crash.0_400.crash.0", "R0 crashed"),
+        (
+            "act=300.crash.0_310.restart.1_311.restart.1_312.restart.1_313.restart.1_314.restart.1_320.pause.0",
+            "R0 crashed",
+        ),
+        ("act=300.cut.0-12_320.cut.12-0", "R0 cut from R1, R2"),
+        ("do=300.cut.0-12_320.cut.0-12", "R0 cut from R1, R2"),
+    ] {
+        assert_eq!(
+            causes(&cards(&format!("{FREE_PLAY}&{script}"), 1_200)[0]),
+            [cause],
+            "{script}"
+        );
+    }
+}
+
+#[test]
+fn the_facts_have_the_vote_that_a_view_change_waited_for() {
+    let card = facts_of(
+        "replicas=2&durability=replicated&load=1&act=500.kill.0_800.restart.0",
+        2_000,
+    );
+    assert_in_order(
+        &card,
+        &[
+            "R1 voted",
+            "R0 voted for a view change: no reply to 5 probes",
+            "began the change to view 1",
+        ],
+    );
+}
+
+#[test]
+fn a_redirect_explains_the_attempts_and_a_cause_is_what_happened() {
+    let card = cards(
+        "load=1&do=300.step-down.0_when-r0-view-change.crash.1",
+        1_200,
+    )
+    .remove(0);
+    assert_in_order(
+        &card,
+        &[
+            "R0 was asked to step down",
+            "R0 stepped down",
+            "R0 redirected C0 to R1",
+            "attempts",
+        ],
+    );
+    assert_eq!(causes(&card), ["R0 stepped down", "R1 crashed"]);
 }

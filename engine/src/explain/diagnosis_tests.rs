@@ -182,6 +182,27 @@ fn a_client_on_the_minority_side_stalls_only_itself() {
     assert_eq!(undos, ["join.0c0-12c1"]);
 }
 
+#[test]
+fn a_stranded_client_is_not_the_only_one_while_another_still_waits() {
+    let url = "v=1&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes&act=169.cut.0c0-12_200.send.c0.pear";
+    let (mut sim, mut both, mut alone) = (simulate(url, 600), 0, 0);
+    for _ in 0..300 {
+        sim.tick();
+        let text = diagnose(sim.simulator(), sim.selected_group()).text;
+        let waiting = sim.outages().iter().filter(|it| !it.is_answered).count();
+        if text.contains("C0 is stalled.") {
+            let is_alone = text.ends_with(" Only C0 is stalled.");
+            assert_eq!(is_alone, waiting == 1, "{text}");
+            assert!(
+                is_alone || text.ends_with(" C1 is still waiting for a reply."),
+                "{text}"
+            );
+            (both, alone) = (both + waiting - 1, alone + usize::from(is_alone));
+        }
+    }
+    assert!(both > 0 && alone > 0, "{both}, {alone}");
+}
+
 /// Only R0 knows that op 24 is committed, so a new primary commits it again although no disk has space.
 #[test]
 fn a_backup_that_missed_a_commit_can_still_get_a_quorum_for_it() {

@@ -4,17 +4,22 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use super::footprint::{FaultIcon, Footprint, label};
-use super::quorum::quorum_losses;
+use super::footprint::{FaultIcon, Footprint, label_of, past_label};
+use super::quorum::QuorumLosses;
 use crate::collections::sort_by_key;
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::sim::faults::incidents::Incident;
+use crate::sim::faults::spans::Span;
 use crate::trace::course::{Course, Step};
 use crate::trace::labels::capitalised;
 use crate::trace::outage::Wait;
 use crate::trace::{MomentKind, drop_reason, leave_cause, loss_reason};
 use crate::vsr::events::reason::{AbdicationCause, EnterCause, RequestDropped};
+
+/// Of a longer list of facts, this many of the first and of the last are kept.
+const FIRST_FACTS_MAX: usize = 50;
+const LAST_FACTS_MAX: usize = 20;
 
 /// An event of the trace. Unstable.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -33,41 +38,47 @@ pub(super) fn facts_text(facts: &[Fact]) -> String {
     Vec::from_iter(facts.iter().map(sentence)).join(" ")
 }
 
-/// The course of a wait. Its faults are the `proved` ones, and those that took out the primary, the next one or the quorum.
-pub(super) fn facts(sim: &Simulation, wait: &Wait, proved: &[u32]) -> Vec<Fact> {
+/// The course of a wait, with every fault that began or ended in the `ticks` of its outage, the last included. An earlier
+/// fault is told if it is `proved`, or if it was in the way of the primary, the next one, the quorum or the client.
+pub(super) fn facts(
+    sim: &Simulation,
+    wait: &Wait,
+    ticks: Range<Tick>,
+    proved: &[u32],
+) -> Vec<Fact> {
     let (course, count) = (sim.record().courses.of(wait), sim.run().cluster.replicas);
     let primary = course.view.unwrap_or(sim.run().first_view()).primary(count);
-    let since = course.depends_on_cluster_since(primary, wait);
-    let losses = quorum_losses(sim, &course, since..wait.until());
-    let mut faults = faults_on_primaries(sim, &course, primary, since..wait.until());
-    let is_listed = |id| proved.contains(id) || losses.iter().any(|it| it.faults.contains(id));
-    let incidents = sim.simulator().fault_log().incidents.iter();
-    faults.extend(
-        incidents
-            .filter(|&it| is_listed(&it.id))
-            .map(|it| (it, label(it))),
-    );
-    sort_by_key(&mut faults, |it| it.0.id);
-    faults.dedup_by_key(|it| it.0.id);
+    let losses = QuorumLosses::of(sim, wait);
+    let on_primaries = faults_on_primaries(sim, &course, primary, wait.from..wait.until());
+    let mut incidents = Vec::from_iter(sim.simulator().fault_log().incidents.iter());
+    sort_by_key(&mut incidents, |it| it.id);
 
     // A fault precedes the other events of its tick.
     let mut facts = Vec::new();
     let mut add = |tick, kind, text| facts.push(Fact { tick, kind, text });
-    for (incident, text) in faults {
-        add(incident.from, Some(MomentKind::Fault), capitalised(text));
-        let is_within = |end: &Tick| incident.from < *end && *end <= wait.until();
-        let end = incident.until.filter(is_within);
-        if let Some((end, text)) = end.and_then(|it| Some((it, ending(sim, incident, it)?))) {
-            add(end, Some(MomentKind::Action), text);
+    for incident in incidents.into_iter().filter(|it| it.from <= ticks.end) {
+        let with_role = on_primaries.iter().find(|it| it.0 == incident);
+        let is_told = incident.from >= ticks.start
+            || with_role.is_some()
+            || proved.contains(&incident.id)
+            || losses.involve(incident)
+            || hinders_client(incident, wait, &course, primary);
+        if is_told {
+            let text = with_role.map_or_else(|| past_label(incident), |it| it.1.clone());
+            add(incident.from, Some(MomentKind::Fault), capitalised(text));
+        }
+        let first = if is_told { incident.from } else { ticks.start };
+        for (tick, text) in endings(sim, incident, first..ticks.end) {
+            add(tick, Some(MomentKind::Action), text);
         }
     }
-    for loss in &losses {
+    for loss in &losses.all {
         add(
             loss.from,
             None,
             "The quorum was lost: too few replicas were healthy and connected".into(),
         );
-        if let Some(tick) = loss.until {
+        if let Some(tick) = loss.until.filter(|&it| it <= wait.until()) {
             add(
                 tick,
                 None,
@@ -97,7 +108,41 @@ pub(super) fn facts(sim: &Simulation, wait: &Wait, proved: &[u32]) -> Vec<Fact> 
         );
     }
     sort_by_key(&mut facts, |it| it.tick);
+    abridge(&mut facts);
     facts
+}
+
+fn abridge(facts: &mut Vec<Fact>) {
+    let omitted = FIRST_FACTS_MAX..facts.len().saturating_sub(LAST_FACTS_MAX);
+    if omitted.len() > 1 {
+        let until = facts[omitted.end - 1].tick;
+        let text = format!(
+            "{} more events, up to tick {until}, are not listed",
+            omitted.len()
+        );
+        facts.drain(omitted.start + 1..omitted.end);
+        (facts[omitted.start].kind, facts[omitted.start].text) = (None, text);
+    }
+}
+
+/// Whether a fault was on the client's link to a primary of its wait, or to a replica at which a packet of it was dropped.
+fn hinders_client(incident: &Incident, wait: &Wait, course: &Course, primary: ReplicaId) -> bool {
+    let replicas = course.steps.iter().filter_map(|it| match it.1 {
+        Step::Started(at, _) | Step::RequestLost(at, _) | Step::ReplyLost(at, _) => Some(at),
+        _ => None,
+    });
+    let client = Process::Client(wait.client);
+    let is_on_link = |replica: Process| {
+        let links = [(client, replica), (replica, client)];
+        links
+            .into_iter()
+            .any(|link| incident.covers(link, wait.from))
+    };
+    incident.overlaps(wait.from, wait.until())
+        && replicas
+            .chain([primary])
+            .map(Process::Replica)
+            .any(is_on_link)
 }
 
 /// The first fault that took out each primary or next primary during its turn, with its label.
@@ -127,31 +172,62 @@ fn faults_on_primaries<'a>(
                     && (from..it.from).contains(&tick)
             });
             let role = if has_started { "primary" } else { role };
-            faults.push((it, with_role(label(it), replica, role)));
+            faults.push((it, with_role(past_label(it), replica, role)));
         }
     }
     faults
 }
 
-/// Nothing if a crash or a kill took the place of a process's fault.
-fn ending(sim: &Simulation, incident: &Incident, end: Tick) -> Option<String> {
-    let count = sim.run().cluster.replicas;
-    let Footprint { replicas, icon, .. } = Footprint::of(incident, count);
-    let verb = match icon {
-        FaultIcon::Down => "restarted",
-        FaultIcon::Pause => "resumed",
-        FaultIcon::Partition | FaultIcon::OneWay => {
-            return Some(format!("Healed: {}", label(incident)));
+/// When a fault ended on some or all of its replicas or links, within these ticks and the last.
+fn endings(sim: &Simulation, incident: &Incident, ticks: Range<Tick>) -> Vec<(Tick, String)> {
+    let mut texts = Vec::new();
+    if !incident.overlaps(ticks.start, ticks.end) {
+        return texts;
+    }
+    let mut spans = incident.spans();
+    for span in &mut spans {
+        let healed = incident.healed.iter().find(|it| it.0 == span.target);
+        span.until = healed.map(|it| it.1).or(incident.until);
+    }
+    sort_by_key(&mut spans, |it| it.until);
+    let icon = Footprint::of(incident, sim.run().cluster.replicas).icon;
+    for spans in spans.chunk_by(|a, b| a.until == b.until) {
+        let Some(tick) = spans[0]
+            .until
+            .filter(|&it| ticks.start <= it && it <= ticks.end)
+        else {
+            continue;
+        };
+        match icon {
+            FaultIcon::Down | FaultIcon::Pause => {
+                let verb = if icon == FaultIcon::Down {
+                    "restarted"
+                } else {
+                    "resumed"
+                };
+                let running = spans.iter().filter(|it| !is_replaced(sim, it));
+                let replicas = running.filter_map(|it| it.target.0.replica());
+                texts.extend(replicas.map(|replica| (tick, format!("R{replica} {verb}"))));
+            }
+            FaultIcon::Partition | FaultIcon::OneWay => {
+                texts.push((tick, format!("Healed: {}", label_of(spans))))
+            }
+            _ => texts.push((tick, format!("Ended: {}", label_of(spans)))),
         }
-        _ => return Some(format!("Ended: {}", label(incident))),
-    };
-    let incidents = sim.simulator().fault_log().incidents.iter();
-    let mut next = incidents
-        .filter(|it| it.from == end)
-        .map(|it| Footprint::of(it, count));
-    let is_down = next.any(|it| it.icon == FaultIcon::Down && it.replicas == replicas);
-    let replica = replicas.iter().next().filter(|_| !is_down)?;
-    Some(format!("R{replica} {verb}"))
+    }
+    texts
+}
+
+/// Whether a process's fault ended only because another kind of crash or kill took its place.
+fn is_replaced(sim: &Simulation, span: &Span) -> bool {
+    let count = sim.run().cluster.replicas;
+    sim.simulator().fault_log().incidents.iter().any(|it| {
+        Some(it.from) == span.until
+            && Some(it.id) > span.incident
+            && it.fault != Some(span.fault)
+            && it.targets.contains(&span.target)
+            && Footprint::of(it, count).icon == FaultIcon::Down
+    })
 }
 
 fn with_role(label: String, replica: ReplicaId, role: &str) -> String {
@@ -175,6 +251,11 @@ fn step_text(step: Step, wait: &Wait, count: u8) -> String {
             "R{at} dropped C{client}’s request: {}",
             drop_reason(&reason)
         ),
+        Step::Redirected(from, to) => {
+            format!(
+                "R{from} redirected C{client} to R{to}, and a redirected client retries rapidly"
+            )
+        }
         Step::SessionLost => format!("C{client} lost its session"),
         Step::Deferred(at, RequestDropped::JournalFull { .. }) => {
             format!("R{at} had no room for the request in its WAL")

@@ -6,9 +6,11 @@ use crate::diagnosis::faults::report;
 use crate::ids::{Process, ReplicaId};
 use crate::process_set::{PROCESSES_MAX, ProcessSet};
 use crate::scenario::fault::{Ability, FaultKind, Impact};
-use crate::scenario::{Effect, Verb};
+use crate::scenario::{Effect, PacketName, Verb};
 use crate::sim::faults::incidents::Incident;
-use crate::trace::action_summary;
+use crate::sim::faults::spans::Span;
+use crate::trace::labels::process;
+use crate::trace::{action_summary, append_group};
 use crate::vsr::ReplicaSet;
 
 /// The kinds of fault that look different on the run strip.
@@ -123,7 +125,7 @@ impl Footprint {
 }
 
 /// Whether a replica with this fault can persist nothing, or a link with it delivers nothing.
-pub(super) fn is_blocking(kind: FaultKind) -> bool {
+fn is_blocking(kind: FaultKind) -> bool {
     kind.prevents(Ability::Run)
         || kind.prevents(Ability::Fsync)
         || kind.impact() == Impact::Disconnects
@@ -132,10 +134,62 @@ pub(super) fn is_blocking(kind: FaultKind) -> bool {
 
 /// Such as `R1 crashed`, or for an action that does not last, `wipe R1's disk`.
 pub(super) fn label(incident: &Incident) -> String {
-    let mut reported = Vec::new();
-    report(&incident.spans(), &mut reported);
     match incident.origins.first() {
-        Some(origin) if reported.is_empty() => action_summary(origin.action),
-        _ => Vec::from_iter(reported.into_iter().map(|it| it.label)).join("; "),
+        Some(origin) if incident.fault.is_none() => action_summary(origin.action),
+        _ => label_of(&incident.spans()),
     }
+}
+
+pub(super) fn label_of(spans: &[Span]) -> String {
+    let mut reported = Vec::new();
+    report(spans, &mut reported);
+    Vec::from_iter(reported.into_iter().map(|it| it.label)).join("; ")
+}
+
+/// Like [`label`], but an action is told as what happened: `R1's disk was wiped`.
+pub(super) fn past_label(incident: &Incident) -> String {
+    let Some(origin) = incident
+        .origins
+        .first()
+        .filter(|_| incident.fault.is_none())
+    else {
+        return label(incident);
+    };
+    let packet = |name: PacketName, fate: &str| {
+        format!(
+            "packet #{} from {} to {} was {fate}",
+            name.number,
+            process(name.from),
+            process(name.to)
+        )
+    };
+    let text = match origin.action.verb {
+        Verb::Drop(name) => packet(name, "dropped"),
+        Verb::Dup(name) => packet(name, "duplicated"),
+        Verb::Deliver(name) => packet(name, "delivered early"),
+        Verb::DelayPacket(name, _) => packet(name, "delayed"),
+        Verb::Corrupt(at, op, _) => format!("op {op} was corrupted on R{at}'s disk"),
+        Verb::CorruptSnapshot(at) => format!("R{at}'s snapshot was corrupted"),
+        Verb::CorruptSuperblock(at, copy) => {
+            format!("copy {copy} of R{at}'s superblock was corrupted")
+        }
+        Verb::Punch(at, op) => format!("op {op} was erased from R{at}'s disk"),
+        Verb::Misdirect(at, op, _) => format!("R{at}'s write of op {op} was misdirected"),
+        Verb::Wipe(at) => format!("R{at}'s disk was wiped"),
+        Verb::Set(setting, value) => {
+            format!(
+                "the setting {} changed to {}",
+                setting.name(),
+                setting.text_for_action(value)
+            )
+        }
+        Verb::Profile(profile) => format!("the fault profile changed to {}", profile.name()),
+        Verb::Mutate(rule, true) => format!("rule {} was disabled", rule.name()),
+        Verb::Mutate(rule, false) => format!("rule {} was enabled", rule.name()),
+        // A primary can refuse these two, or wait.
+        Verb::Members(members) => format!("a change of the members to {members} was requested"),
+        Verb::StepDown(at) => format!("R{at} was asked to step down"),
+        _ => return format!("action: {}", label(incident)),
+    };
+    append_group(text, origin.action.group)
 }

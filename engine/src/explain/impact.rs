@@ -2,7 +2,8 @@
 
 use serde::Serialize;
 
-use super::outage::{explain_outage, shared_outages};
+use super::facts::{facts, facts_text};
+use super::outage::shared_outages;
 use super::strip::{Headline, lost_ops};
 use crate::ids::Tick;
 use crate::run::Simulation;
@@ -69,7 +70,7 @@ pub fn impact(sim: &Simulation) -> Impact {
             tick: it.from,
             title: capitalised(it.title(sim)),
             is_fault: false,
-            text: explain_outage(sim, it.worst).text,
+            text: facts_text(&facts(sim, &it.worst, it.from..it.until, &[])),
         });
     let network = sim.current_settings().faults.network;
     let mut notes = Vec::new();

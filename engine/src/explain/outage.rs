@@ -132,7 +132,7 @@ pub(super) fn shortened(mut texts: Vec<String>) -> Vec<String> {
 #[must_use]
 pub fn explain_outage(sim: &Simulation, wait: Wait) -> Outage {
     let parts = parts(&wait, &sim.record().courses.of(&wait));
-    let text = facts_text(&facts(sim, &wait, &[]));
+    let text = facts_text(&facts(sim, &wait, wait.from..wait.until(), &[]));
     Outage { wait, parts, text }
 }
 

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::footprint::label;
+use super::footprint::past_label;
 use super::outage::shortened;
 use crate::ids::Tick;
 use crate::run::Simulation;
@@ -58,35 +58,86 @@ impl Suspect<'_> {
             Self::Remainder(_, tick) | Self::Rate(_, tick) => tick,
         }
     }
+
+    /// Whether the other is an action that changed nothing, because this fault was already there.
+    fn is_repeated_by(self, other: &Incident) -> bool {
+        let (Self::Incident(incident) | Self::Remainder(incident, _)) = self else {
+            return false;
+        };
+        let (Some(fault), None, Some(origin)) =
+            (incident.fault, other.fault, other.origins.first())
+        else {
+            return false;
+        };
+        let verb = origin.action.verb;
+        let is_covered = |(from, to)| {
+            incident.covers((from, to), other.from) || incident.covers((to, from), other.from)
+        };
+        verb.effect() == Effect::Opens(fault.kind)
+            && other.id > incident.id
+            && other.from >= self.start()
+            && incident.overlaps(other.from, other.from)
+            && verb
+                .target()
+                .is_none_or(|links| links.iter().any(is_covered))
+    }
+}
+
+/// Lists the suspects, given how to name a fault.
+pub(super) fn joint_label(suspects: &[Suspect], name: &dyn Fn(&Incident) -> String) -> String {
+    let labels = suspects.iter().filter_map(|suspect| match *suspect {
+        Suspect::Incident(incident) => Some(name(incident)),
+        Suspect::Remainder(..) => None,
+        Suspect::Rate(index, _) => Some(RATES[index].0.to_owned()),
+    });
+    shortened(labels.collect()).join("; ")
 }
 
 impl Removal {
     /// `script` has the ticks of the story's actions. No suspect may begin before `start`.
-    pub(super) fn of(original: &Run, script: &[Tick], suspects: &[Suspect], start: Tick) -> Self {
-        let mut run = original.clone();
-        let (mut labels, mut incidents) = (Vec::new(), Vec::new());
+    ///
+    /// An action that was refused, or that repeated a suspect, had no effect. It is left out too, or it would take the
+    /// suspect's place.
+    pub(super) fn of(sim: &Simulation, script: &[Tick], suspects: &[Suspect], start: Tick) -> Self {
+        let (mut run, mut incidents) = (sim.run().clone(), Vec::new());
         for suspect in suspects {
             match *suspect {
                 Suspect::Incident(incident) => {
                     leave_out(&mut run, incident);
-                    labels.push(label(incident));
                     incidents.push(incident);
                 }
                 Suspect::Remainder(incident, tick) => {
                     add_acts(&mut run, tick, undo_all(&incident.spans()))
                 }
-                Suspect::Rate(index, tick) => {
-                    let (label, settings) = RATES[index];
-                    add_acts(&mut run, tick, settings.iter().map(|&it| Verb::Set(it, 0)));
-                    labels.push(label.to_owned());
-                }
+                Suspect::Rate(index, tick) => add_acts(
+                    &mut run,
+                    tick,
+                    RATES[index].1.iter().map(|&it| Verb::Set(it, 0)),
+                ),
             }
         }
-        pin_script(&mut run, script, start);
+        for other in sim.simulator().fault_log().incidents.iter() {
+            if suspects.iter().any(|it| it.is_repeated_by(other)) && !incidents.contains(&other) {
+                leave_out(&mut run, other);
+            }
+        }
+        let mut refused_in_story = Vec::new();
+        for (tick, refusal) in sim.record().refusals.iter().filter(|it| it.0 >= start) {
+            let act = TimedAction {
+                tick: *tick,
+                action: refusal.act.action,
+            };
+            if refusal.act.by == Actor::Story {
+                refused_in_story.push(act);
+            } else if let Some(index) = run.acts.iter().rposition(|it| *it == act) {
+                run.acts.remove(index);
+            }
+        }
+        pin_script(&mut run, script, start, refused_in_story);
         run.acts
             .retain(|act| !incidents.iter().any(|it| is_undo(act, it)));
         Self {
-            label: shortened(labels).join("; "),
+            label: joint_label(suspects, &past_label),
             faults: incidents.iter().map(|it| it.id).collect(),
             start,
             acts: write_acts(&run.acts),
@@ -134,8 +185,8 @@ fn is_undo(act: &TimedAction, incident: &Incident) -> bool {
 }
 
 /// Ends the story at `start`, and schedules its later actions at their original ticks. Its triggers and assertions would
-/// otherwise wait for the fault that is left out.
-fn pin_script(run: &mut Run, script: &[Tick], start: Tick) {
+/// otherwise wait for the fault that is left out. The `refused` ones are dropped.
+fn pin_script(run: &mut Run, script: &[Tick], start: Tick, refused: Vec<TimedAction>) {
     let actions = run.story.actions();
     let done = script.partition_point(|&tick| tick < start);
     let forbids = actions
@@ -155,6 +206,11 @@ fn pin_script(run: &mut Run, script: &[Tick], start: Tick) {
         let is_omitted = shift_omits(&mut run.acts, tick);
         if !is_omitted && action.verb.effect() != Effect::Asserts {
             pinned.push(TimedAction { tick, action });
+        }
+    }
+    for act in refused {
+        if let Some(index) = pinned.iter().rposition(|it| *it == act) {
+            pinned.remove(index);
         }
     }
     // Within a tick, the story acts before the user.
@@ -196,10 +252,5 @@ pub fn without_fault(sim: &Simulation, id: u32) -> Option<Removal> {
     let mut incidents = sim.simulator().fault_log().incidents.iter();
     let found = incidents.find(|it| it.id == id && it.by().is_some())?;
     let suspects = [Suspect::Incident(found)];
-    Some(Removal::of(
-        sim.run(),
-        &whole_script(sim),
-        &suspects,
-        found.from,
-    ))
+    Some(Removal::of(sim, &whole_script(sim), &suspects, found.from))
 }

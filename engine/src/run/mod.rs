@@ -35,6 +35,7 @@ pub use verdict::{Verdict, VerdictKind};
 #[doc(hidden)]
 pub use self::{ActionError as NotDone, Simulation as Session};
 
+use crate::diagnosis::quorum_log::QuorumLog;
 use crate::ids::GroupId;
 use crate::scenario::{Run, TimedAction, encode};
 use crate::sim::Simulator;
@@ -56,6 +57,7 @@ pub struct Simulation {
     violations_seen: usize,
     /// The diagnosis at the moment when convergence failed.
     stuck_quote: String,
+    pub(crate) quorum_log: QuorumLog,
     /// The consensus group that queries describe. It does not affect the run.
     selected: GroupId,
 }

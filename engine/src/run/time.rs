@@ -6,7 +6,7 @@ use crate::ids::Tick;
 use crate::oracle::Invariant;
 use crate::scenario::{Action, Baseline, Cursor, GroupCondition, Verb};
 use crate::sim::StopAt;
-use crate::trace::schedule::TickSchedule;
+use crate::trace::schedule::{TickSchedule, TracedTick};
 
 /// # Advancing time
 impl Simulation {
@@ -106,6 +106,10 @@ impl Simulation {
 
     /// Runs one tick and returns its task schedule, or `None` if the simulator has livelocked.
     pub fn trace_tick(&mut self) -> Option<TickSchedule> {
+        Some(self.trace_tick_with_facts()?.schedule)
+    }
+
+    pub(crate) fn trace_tick_with_facts(&mut self) -> Option<TracedTick> {
         let traced = self.simulator.trace_tick();
         self.diagnose_tick();
         traced
@@ -161,9 +165,10 @@ impl Simulation {
         }
     }
 
-    /// Keeps what only this moment shows: the blockers of a new liveness violation.
+    /// Keeps what only this moment shows: whether there is a quorum, and the blockers of a new liveness violation.
     #[inline]
     fn diagnose_tick(&mut self) {
+        self.quorum_log.observe(&self.simulator);
         while self.violations_seen < self.record().oracles.violations().len() {
             self.quote_diagnosis(self.violations_seen);
             self.violations_seen += 1;

@@ -11,21 +11,26 @@ use crate::vsr::events::protocol::{
     AbdicationCause, EnterCause, LeaveCause, MergeOutcome, ProtocolEvent, RequestDropped,
     SnapshotEvent,
 };
-use crate::vsr::message::MessageKind;
+use crate::vsr::message::{Message, MessageKind};
 
 /// Of more view changes than this, the first ones and the last are kept.
 const VIEWS_MAX: usize = 3;
 /// How many failed attempts of each kind are kept.
 const ATTEMPTS_MAX: usize = 3;
 
+/// How many redirects to one client are followed through the network.
+const REDIRECTS_MAX: usize = 16;
+
 /// An event in a client's group, with the replica at which it happened.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Step {
     Sent(ReplicaId),
     RequestLost(ReplicaId, PacketOutcome),
     ReplyLost(ReplicaId, PacketOutcome),
     /// The request reached a replica that was not serving as primary.
     Misdirected(ReplicaId, RequestDropped),
+    /// The client followed the first replica's redirect to the second.
+    Redirected(ReplicaId, ReplicaId),
     SessionLost,
     /// The primary had no room for the client's request.
     Deferred(ReplicaId, RequestDropped),
@@ -45,6 +50,7 @@ impl Step {
             Self::Sent(_) => MomentKind::Request,
             Self::RequestLost(..) | Self::ReplyLost(..) => MomentKind::PacketLost,
             Self::Misdirected(..) => MomentKind::Refusal,
+            Self::Redirected(..) => MomentKind::Retry,
             Self::SessionLost => MomentKind::SessionLost,
             Self::Deferred(..) => MomentKind::Queued,
             Self::Abdicated(..) => MomentKind::Abdication,
@@ -67,6 +73,10 @@ impl Step {
         }
     }
 
+    fn is_vote_for(self, next: View) -> bool {
+        matches!(self, Self::Voted(_, view, _) if view.next() == next)
+    }
+
     fn view(self) -> Option<View> {
         match self {
             Self::Entered(_, view, _) | Self::Started(_, view) => Some(view),
@@ -75,19 +85,24 @@ impl Step {
     }
 }
 
-/// What happened between two replies to a client.
+/// What happened while a client waited.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Course {
-    /// The view of the earlier reply.
+    /// The last view that had started when the wait began, unless that is the first.
     pub(crate) view: Option<View>,
-    /// The first step of each kind, view or failed attempt. Before the client's request, only the changes of view.
+    /// The first step of each kind, view or failed attempt, and the last vote before each view change. From before the
+    /// wait, only a view change that was still in progress.
     pub(crate) steps: Vec<(Tick, Step)>,
     /// The number of ticks in which the client sent a request, and the last of them.
     pub(crate) sends: (u32, Tick),
     /// The replicas to which it resent the request in that last tick.
     pub(crate) retried_at: ReplicaSet,
-    /// By replica, when the first request arrived or was dropped, other than by random loss.
-    tried: Vec<(ReplicaId, Tick)>,
+    /// The latest vote, which is told if a view change follows.
+    vote: Option<(Tick, Step)>,
+    /// The sender and packet number of the latest redirects.
+    redirects: Vec<(ReplicaId, u64)>,
+    /// When a redirect last arrived, and from where.
+    redirected: Option<(Tick, ReplicaId)>,
 }
 
 impl Course {
@@ -96,60 +111,72 @@ impl Course {
         attempts.any(|(_, fate)| fate == PacketOutcome::Lost)
     }
 
-    /// After a random loss the client waits for its own timeout. Until it tries the primary again, only a view change can affect it.
-    pub(crate) fn depends_on_cluster_since(&self, primary: ReplicaId, wait: &Wait) -> Tick {
-        if !self.has_random_loss() || self.steps.iter().any(|it| it.1.view().is_some()) {
-            return wait.from;
-        }
-        let tried = self.tried.iter().find(|it| it.0 == primary);
-        tried.map_or(wait.until(), |it| it.1)
+    fn is_waiting(&self) -> bool {
+        self.sends.0 > 0
     }
 
-    fn on_request_ended(&mut self, tick: Tick, to: ReplicaId, fate: PacketOutcome) {
-        if self.sends.0 > 0 && fate != PacketOutcome::Lost && self.tried.iter().all(|it| it.0 != to)
-        {
-            self.tried.push((to, tick));
+    fn on_request(&mut self, tick: Tick, to: ReplicaId, is_retry: bool) {
+        if self.sends.1 < tick {
+            self.retried_at = ReplicaSet::NONE;
         }
-        if fate != PacketOutcome::Delivered {
-            self.add(tick, Step::RequestLost(to, fate));
+        if is_retry {
+            self.retried_at.insert(to);
         }
-    }
-
-    fn on_reply_lost(&mut self, tick: Tick, from: ReplicaId, fate: PacketOutcome) {
-        // The cluster served the first attempt in time, so only the loss made it fail.
-        if fate == PacketOutcome::Lost && self.sends.0 == 1 {
-            self.tried.clear();
+        self.sends = (self.sends.0 + u32::from(self.sends.1 < tick), tick);
+        self.add(tick, Step::Sent(to));
+        // A client that follows a redirect resends at once.
+        if let Some((_, from)) = self.redirected.take().filter(|it| it.0 == tick && is_retry) {
+            self.add(tick, Step::Redirected(from, to));
         }
-        self.add(tick, Step::ReplyLost(from, fate));
     }
 
     fn add(&mut self, tick: Tick, step: Step) {
+        if let Step::Voted(..) = step {
+            self.vote = Some((tick, step));
+        }
         let is_alike = |it: &&(Tick, Step)| discriminant(&it.1) == discriminant(&step);
         let alike = || self.steps.iter().filter(is_alike);
-        let is_waiting = self.sends.0 > 0;
         let is_old = step.view().is_some() && step.view() <= self.view;
-        let is_told = match step.failed_attempt() {
-            None => alike().any(|it| it.1.view() >= step.view()),
-            attempt => {
+        let is_told = match (step, step.failed_attempt()) {
+            (Step::Redirected(..), _) => alike().count() == ATTEMPTS_MAX,
+            (_, None) => alike().any(|it| it.1.view() >= step.view()),
+            (_, attempt) => {
                 alike().count() == ATTEMPTS_MAX
                     || alike().any(|it| it.1.failed_attempt() == attempt)
             }
         };
-        if is_old || !is_waiting && step.view().is_none() || is_told {
+        if is_old || is_told {
             return;
         }
         if alike().count() == VIEWS_MAX
             && let Some(last) = self.steps.iter().rposition(|it| is_alike(&it))
+            && let (_, Step::Entered(_, view, _)) = self.steps.remove(last)
         {
-            self.steps.remove(last);
+            self.steps.retain(|it| !it.1.is_vote_for(view));
+        }
+        if let Step::Entered(_, view, _) = step {
+            self.add_deciding_vote(view);
         }
         self.steps.push((tick, step));
+    }
+
+    /// A view change waits for the last of its votes, which can come long after the first.
+    fn add_deciding_vote(&mut self, view: View) {
+        let Some(vote) = self.vote.take().filter(|it| it.1.is_vote_for(view)) else {
+            return;
+        };
+        if !self.steps.contains(&vote) {
+            let place = self.steps.partition_point(|it| it.0 <= vote.0);
+            self.steps.insert(place, vote);
+        }
     }
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct Courses {
     current: Vec<((ClientId, GroupId), Course)>,
+    /// For each group that has changed views, what a new wait begins with.
+    openings: Vec<(GroupId, Course)>,
     /// Of the outages that have ended, by the start of the wait.
     ended: Vec<((ClientId, GroupId, Tick), Course)>,
 }
@@ -170,14 +197,15 @@ impl Courses {
         let course = self.current_mut(wait.client, wait.group);
         let kept = is_outage.then(|| course.clone());
         course.steps.clear();
-        course.tried.clear();
-        course.sends = Default::default();
+        course.redirects.clear();
+        (course.sends, course.vote) = Default::default();
         let key = (wait.client, wait.group, wait.from);
         self.ended.extend(kept.map(|it| (key, it)));
     }
 
     pub(crate) fn drop_group(&mut self, group: GroupId) {
         self.current.retain(|it| it.0.1 != group);
+        self.openings.retain(|it| it.0 != group);
     }
 
     fn current_mut(&mut self, client: ClientId, group: GroupId) -> &mut Course {
@@ -187,6 +215,85 @@ impl Courses {
             self.current.len() - 1
         });
         &mut self.current[index].1
+    }
+
+    fn waiting_mut(&mut self, client: ClientId, group: GroupId) -> Option<&mut Course> {
+        Some(self.current_mut(client, group)).filter(|it| it.is_waiting())
+    }
+
+    /// Begins a course, unless the client is already waiting.
+    fn open(&mut self, client: ClientId, group: GroupId) -> &mut Course {
+        let is_new = self.waiting_mut(client, group).is_none();
+        let opening = self.openings.iter().find(|it| is_new && it.0 == group);
+        let opening = opening.map(|it| (it.1.view, it.1.steps.clone()));
+        let course = self.current_mut(client, group);
+        if let Some(opening) = opening {
+            (course.view, course.steps) = opening;
+        }
+        course
+    }
+
+    /// A view change is a part of no later wait once its view has started.
+    fn update_opening(&mut self, group: GroupId, tick: Tick, step: Step) {
+        let known = self.openings.iter().position(|it| it.0 == group);
+        let index = known.unwrap_or_else(|| {
+            self.openings.push((group, Course::default()));
+            self.openings.len() - 1
+        });
+        let opening = &mut self.openings[index].1;
+        if let Step::Started(_, view) = step {
+            opening.view = opening.view.max(Some(view));
+            opening.steps.retain(|it| it.1.view() > Some(view));
+        } else {
+            opening.add(tick, step);
+        }
+    }
+
+    /// Returns early if the packet's client is not waiting.
+    fn on_packet(&mut self, event: &Event) -> Option<()> {
+        use Process::{Client, Replica};
+        match event.kind {
+            EventKind::Sent {
+                ref frame, packet, ..
+            } => {
+                if let (Replica(from), Client(client), Message::Pong { .. }) =
+                    (frame.from, frame.to, &frame.message)
+                {
+                    let redirects = &mut self.waiting_mut(client, frame.group)?.redirects;
+                    redirects.truncate(REDIRECTS_MAX - 1);
+                    redirects.insert(0, (from, packet));
+                }
+            }
+            EventKind::Ended {
+                from: Client(client),
+                to: Replica(to),
+                kind: MessageKind::Request,
+                group,
+                fate,
+                ..
+            } if fate != PacketOutcome::Delivered => {
+                self.waiting_mut(client, group)?
+                    .add(event.tick, Step::RequestLost(to, fate));
+            }
+            EventKind::Ended {
+                from: Replica(from),
+                to: Client(client),
+                kind,
+                group,
+                fate,
+                packet,
+            } => {
+                let course = self.waiting_mut(client, group)?;
+                let is_delivered = fate == PacketOutcome::Delivered;
+                if course.redirects.contains(&(from, packet)) {
+                    course.redirected = is_delivered.then_some((event.tick, from));
+                } else if kind == MessageKind::Reply && !is_delivered {
+                    course.add(event.tick, Step::ReplyLost(from, fate));
+                }
+            }
+            _ => {}
+        }
+        Some(())
     }
 
     #[inline]
@@ -199,52 +306,12 @@ impl Courses {
                 to,
                 attempts,
                 ..
-            } => {
-                let course = self.current_mut(client, group);
-                if course.sends.1 < tick {
-                    course.retried_at = ReplicaSet::NONE;
-                }
-                if attempts > 0 {
-                    course.retried_at.insert(to);
-                }
-                course.sends = (course.sends.0 + u32::from(course.sends.1 < tick), tick);
-                course.add(tick, Step::Sent(to));
-            }
-            EventKind::Replied {
-                client,
-                group,
-                view,
-                ..
-            } => {
-                let course = self.current_mut(client, group);
-                if course.sends.0 == 0 {
-                    course.view = Some(view);
-                }
-            }
-            EventKind::Ended {
-                kind: MessageKind::Request,
-                from: Process::Client(client),
-                to: Process::Replica(to),
-                group,
-                fate,
-                ..
-            } => {
-                self.current_mut(client, group)
-                    .on_request_ended(tick, to, fate);
-            }
-            EventKind::Ended {
-                kind: MessageKind::Reply,
-                from: Process::Replica(from),
-                to: Process::Client(client),
-                group,
-                fate,
-                ..
-            } if fate != PacketOutcome::Delivered => {
-                self.current_mut(client, group)
-                    .on_reply_lost(tick, from, fate);
-            }
+            } => self.open(client, group).on_request(tick, to, attempts > 0),
+            EventKind::Sent { .. } | EventKind::Ended { .. } => _ = self.on_packet(event),
             EventKind::SessionLost { client, group } => {
-                self.current_mut(client, group).add(tick, Step::SessionLost);
+                if let Some(course) = self.waiting_mut(client, group) {
+                    course.add(tick, Step::SessionLost);
+                }
             }
             EventKind::Noted {
                 replica,
@@ -254,8 +321,11 @@ impl Courses {
                 let Some((step, only)) = step_of(replica, note) else {
                     return;
                 };
+                if step.view().is_some() {
+                    self.update_opening(group, tick, step);
+                }
                 for (key, course) in &mut self.current {
-                    if key.1 == group && only.is_none_or(|it| it == key.0) {
+                    if key.1 == group && course.is_waiting() && only.is_none_or(|it| it == key.0) {
                         course.add(tick, step);
                     }
                 }

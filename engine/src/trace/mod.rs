@@ -40,7 +40,7 @@ pub(crate) use text::reasons::{drop_reason, leave_cause};
 pub use text::rules::rule_summary;
 pub use text::script::{action_summary, describe_story_action as story_step};
 pub(crate) use text::script::{
-    describe_action, describe_awaited as condition_text, describe_packet_action,
+    append_group, describe_action, describe_awaited as condition_text, describe_packet_action,
 };
 pub use text::{Context, Row, describe};
 

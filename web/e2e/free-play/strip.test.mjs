@@ -61,7 +61,7 @@ test("by keyboard, the list has the same spans, and removing a fault opens a bra
   assert.match((await entries.allInnerTexts()).join(), /R0 is primary of view 0.*R3–R4 cut, for 3\.0 s.*Outage: no reply for.*R1 is primary of view 1/s);
   await entries.filter({ hasText: "Outage" }).press("Enter");
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
-  assert.doesNotMatch(await cardOf(person).innerText(), /R3–R4/);
+  assert.deepEqual((await cardOf(person).innerText()).match(/.{8}R3–R4/gs), ["Healed: R3–R4"]);
   await person.button("Back to the list").press("Enter");
   await entries.filter({ hasText: "R0 crashed" }).press("Enter");
   await person.button("Remove this fault").press("Enter");

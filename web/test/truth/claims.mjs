@@ -176,6 +176,12 @@ function checkFacts({ frame, text }, judge) {
         frame.replicas.every((replica) => !replica.up || replica.paused || !isMeant(replica.id) || !isServing(replica)),
         sentence,
       );
+    const stalled = /^Only (.*) (?:is|are) stalled/.exec(sentence)?.[1];
+    if (stalled) {
+      const others = frame.clients.filter((_, id) => !ids(stalled).includes(`c${id}`));
+      const waits = others.map(({ since_tick: since }) => frame.tick - (since ?? frame.tick));
+      judge("no other client is stalled", Math.max(0, ...waits) <= STALL_TICKS, sentence);
+    }
     const wiped = /^(.*) (?:is|are) wiped/.exec(sentence)?.[1];
     if (wiped) judge("a wiped replica was wiped", frame.totals.wipes > 0 || frame.totals.disk_faults > 0, sentence);
     const [, client, target, primary] = /^C(\d) is trying R(\d), but the primary is R(\d)/.exec(sentence) ?? [];

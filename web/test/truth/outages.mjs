@@ -1,6 +1,7 @@
 /**
- * Checks outage cards against the trace: each fact must be an event of its tick, and each cause must hold in a replay that this file builds and
- * measures by itself, also when reseeded. For the full size on the last build: `node web/test/truth/outages.mjs 300 100`
+ * Checks outage cards against the trace: each fact must be an event of its tick or agree with that tick's diagnosis, no fault of the outage
+ * may be missing, and each cause must hold in a replay that this file builds and measures by itself, also when reseeded.
+ * For the full size on the last build: `node web/test/truth/outages.mjs 300 100`
  */
 
 import { pathToFileURL } from "node:url";
@@ -16,7 +17,8 @@ const CALM = "load=0.1&retry=50&ordered=yes";
 const IDLE_TICKS = 100;
 /** A cause must hold with at least half of these seeds, which the engine does not try. */
 const SALTS = [101, 102, 103, 104];
-const BLOCKING = ["crashed", "killed", "paused", "hung-disk", "cut", "clog"];
+/** Stands for the middle of a very long list of facts. */
+const ABRIDGED = /^\d+ more events, up to tick (\d+), are not listed$/;
 
 /** For each kind of fact, the trace row that it needs. The captures fill in `$1` and so on. */
 const FACTS = [
@@ -27,6 +29,7 @@ const FACTS = [
   [/^C(\d)’s request did not reach R(\d): (.*)/, /^C$1 could not deliver Request.* to R$2: $3$/],
   [/^R(\d)’s reply did not reach C(\d): (.*)/, /^R$1 could not deliver Reply.* to C$2: $3$/],
   [/^R(\d) dropped C(\d)’s request: (.*)/, /^R$1 dropped .*C$2.*: $3$/],
+  [/^R(\d) redirected C(\d) to R(\d),/, /^C$2 (resent|requested).* R$3\b/],
   [/^R(\d) voted for a view change: (.*)/, /^R$1 voted to leave .*: $2$/],
   [/^R(\d) began the change to view (\d+)$/, /^R$1 .*view change.* view $2\b/],
   [/^R(\d) stepped down in favour of R\d$/, /^R$1 .*view change/],
@@ -42,8 +45,9 @@ const FACTS = [
   [/^R(\d) disk hung$/, /^do hang\.$1$/],
   [/^R(\d) disk full$/, /^do fill\.$1$/],
   [/^R(\d) slow disk$/, /^do slow\.$1\./],
-  [/^Make R(\d) step down$/, /^do step-down\.$1$/],
-  [/^Wipe R(\d)/, /^do wipe\.$1$/],
+  [/^R(\d) was asked to step down$/, /^do step-down\.$1$/],
+  [/^R(\d)'s disk was wiped$/, /^do wipe\.$1$/],
+  [/^Action: /, /^do /],
   [/^[RC](\d).* cut/, /^do (cut|mute)\..*$1/],
   [/^[RC](\d).* clogged$/, /^do clog\..*$1/],
   [/^[RC](\d).* delayed/, /^do delay\..*$1/],
@@ -58,7 +62,7 @@ export function visitorScript(seed) {
   const random = randomOf(seed);
   const below = (limit) => Math.floor(random() * limit);
   const pick = (items) => items[below(items.length)];
-  const replicas = pick([3, 3, 3, 5, 5, 7]);
+  const replicas = pick([3, 3, 3, 5, 5, seed % 2 ? 7 : 9]);
   const ids = Array.from({ length: replicas }, (_, id) => id);
   const any = () => (random() < 0.5 ? below(2) : below(replicas));
   const others = (id) => ids.filter((other) => other !== id).join("");
@@ -85,7 +89,11 @@ export function visitorScript(seed) {
     tick += 1 + below(pick([50, 400, 900]));
   }
   const workload = pick([CALM, CALM, "load=1", "load=0.1"]);
-  return { link: `v=1&seed=${seed}&replicas=${replicas}&clients=${pick([1, 1, 2, 3])}&${workload}`, acts, ticks: tick + 1200 };
+  const clients = pick([1, 1, 2, 3]);
+  const link = `v=1&seed=${seed}&replicas=${replicas}&clients=${clients}&${workload}`;
+  if (clients === 1 || random() < 0.5) return { link, acts, ticks: tick + 1200 };
+  // The own client has been idle through all of it.
+  return { link: `${link}&own-client=yes`, acts: [...acts, `${tick + 600}.send.c0.hi`], ticks: tick + 1200 };
 }
 
 const withActs = (link, acts) => (acts.length > 0 ? `${link}&act=${acts.join("_")}` : link);
@@ -116,11 +124,11 @@ async function cardOf(run, copy, link, from) {
   }
 }
 
-/** @returns {number} the longest time in the window for which this client got no reply */
-function longestGap(rows, client, from, until) {
+/** @returns {number[]} the times in the window for which this client got no reply */
+function gaps(rows, client, from, until) {
   const replies = rows.filter((row) => row.waited_ticks !== null && row.client === client && row.tick > from && row.tick < until);
   const ticks = [from, ...replies.map(({ tick }) => tick), until];
-  return Math.max(...ticks.slice(1).map((tick, index) => tick - ticks[index]));
+  return ticks.slice(1).map((tick, index) => tick - ticks[index]);
 }
 
 export function isInTrace({ tick, text }, rows) {
@@ -135,22 +143,43 @@ export function isInTrace({ tick, text }, rows) {
 }
 
 /**
+ * @param {{ tick: number, text: string }[]} facts
  * @param {import("../../pure/types.js").FaultSpan[]} spans
- * @param {number} count of replicas, which is odd
- * @param {number} tick
- * @returns {boolean} whether a healthy replica exchanges messages with a majority
+ * @param {{ from: number, until: number }} outage
+ * @returns {string[]} the beginnings and ends of faults in the outage that no fact tells
  */
-function hasMajority(spans, count, tick) {
-  const active = spans.filter(({ kind, from, until }) => BLOCKING.includes(kind) && from <= tick && tick < (until ?? Infinity));
-  const blocked = new Set(active.flatMap(({ links, label }) => (links.length > 0 ? links : label.split(" ")[0])));
-  const healthy = Array.from({ length: count }, (_, id) => id).filter((id) => !blocked.has(`R${id}`));
-  const peersOf = (id) => healthy.filter((peer) => !blocked.has(`${id}to${peer}`) && !blocked.has(`${peer}to${id}`));
-  return healthy.some((id) => 2 * peersOf(id).length > count);
+export function missingFaults(facts, spans, { from, until }) {
+  const isAbridged = (tick) => facts.some((fact) => fact.tick <= tick && tick <= Number(ABRIDGED.exec(fact.text)?.[1]));
+  const isDue = (tick) => tick !== null && from <= tick && tick <= until && !isAbridged(tick);
+  const textsAt = (tick) => facts.filter((fact) => fact.tick === tick).map(({ text }) => text);
+  const isEnd = (text) => /^(Healed|Ended): |^R\d (restarted|resumed)$/.test(text);
+  return spans.flatMap((span) => {
+    const names = span.label.match(/[RC]\d/g) ?? [];
+    const areNamed = (texts) => names.every((name) => texts.some((text) => text.includes(name)));
+    // A crash takes the place of a pause or a kill, which then has no end of its own.
+    const isReplaced = spans.some((other) => other.from === span.until && other.label.startsWith(names[0]) && /crashed|killed/.test(other.kind));
+    const lacksStart = isDue(span.from) && !areNamed(textsAt(span.from).filter((text) => !isEnd(text)));
+    const lacksEnd = isDue(span.until) && !isReplaced && !areNamed(textsAt(span.until).filter(isEnd));
+    return [...(lacksStart ? [`“${span.label}” at tick ${span.from}`] : []), ...(lacksEnd ? [`the end of “${span.label}” at tick ${span.until}`] : [])];
+  });
+}
+
+/**
+ * @param {{ tick: number, text: string }[]} facts in order
+ * @param {import("../../pure/types.js").Playground} replay of their run, at tick 0
+ * @returns {{ tick: number, text: string }[]} the facts about the quorum that the diagnosis of their tick contradicts
+ */
+function contradicted(facts, replay) {
+  return facts.filter(({ tick, text }) => {
+    replay.advance_to(tick, 0);
+    return (replay.frame().diagnosis.phase === "no-quorum") !== text.includes("lost");
+  });
 }
 
 export class OutageTally {
   outages = 0;
   facts = 0;
+  quorumFacts = 0;
   causes = 0;
   failures = [];
   /** The outages without a cause. */
@@ -166,13 +195,17 @@ export class OutageTally {
     const start = (other) => new run.constructor(other);
     const rows = play(run, ticks, "events");
     const script = calm === link ? acts : rows.flatMap(({ tick, act }) => (act ? [`${tick}.${act}`] : []));
-    const { outages, faults, replicas, outage_ticks: threshold } = run.strip(0, ticks, 1e6);
+    const { outages, faults, outage_ticks: threshold } = run.strip(0, ticks, 1e6);
     const clients = Array.from({ length: run.frame().client_count }, (_, id) => id);
     const spans = run.fault_history(0);
-    const isTrue = (fact) => {
-      if (!/^(The|A) quorum/.test(fact.text)) return isInTrace(fact, rows);
-      return hasMajority(spans, replicas, fact.tick) !== fact.text.includes("lost");
+    // Without the cause, a refused or repeated fault would take its place.
+    const hadNoEffect = (act) => {
+      const [tick, verb] = [Number.parseInt(act, 10), act.split(".")[1]];
+      const isRepeat = /^(cut|mute|hang|fill|slow)$/.test(verb) && !act.endsWith(".off") && !spans.some(({ from }) => from === tick);
+      return isRepeat || rows.some((row) => row.tick === tick && row.refused !== null);
     };
+    const isOfQuorum = ({ text }) => /^(The|A) quorum/.test(text);
+    const isTrue = (fact) => isOfQuorum(fact) || ABRIDGED.test(fact.text) || isInTrace(fact, rows);
     for (const { from, until, title } of outages) {
       const card = await cardOf(run, start, link, from);
       const place = `${withActs(link, acts)}&at=${ticks}, the outage from tick ${from} (${title})`;
@@ -180,22 +213,35 @@ export class OutageTally {
       this.outages += 1;
       this.facts += card.facts.length;
       for (const fact of card.facts) if (!isTrue(fact)) fail(`not in the trace at tick ${fact.tick}: ${fact.text}`);
+      const replay = start(withActs(link, acts));
+      replay.select_group(run.frame().groups.find(({ id }) => id === card.group).name);
+      const quorumFacts = card.facts.filter(isOfQuorum);
+      this.quorumFacts += quorumFacts.length;
+      for (const fact of contradicted(quorumFacts, replay)) fail(`the diagnosis of tick ${fact.tick} contradicts: ${fact.text}`);
+      replay.free();
+      for (const fault of missingFaults(card.facts, spans, { from, until: until ?? ticks })) fail(`no fact tells ${fault}`);
+      const stale = card.facts.find(({ tick, text }) => tick < card.since && text.includes("became primary"));
+      if (stale) fail(`a view change was over at tick ${stale.tick}, before the wait`);
+      if (new Set(card.causes.map(({ removal }) => removal.label)).size < card.causes.length) fail("two causes have the same name");
       if (card.facts.some((fact, index) => fact.tick < card.facts[index - 1]?.tick)) fail("the facts are out of order");
       if (card.causes.length === 0) this.unproved.push(`${place}\n  ${card.facts.map(({ text }) => text).join(". ")}`);
       const [end, client] = [until ?? ticks, Number(/^C(\d) sent/m.exec(card.facts.map(({ text }) => text).join("\n"))?.[1] ?? clients[0])];
-      const before = longestGap(rows, client, from, end);
+      // The own client sends one request, and is idle before it and after its reply.
+      const isOwn = client === 0 && link.includes("own-client=yes");
+      const longestGap = (some) => (isOwn ? gaps(some, client, card.since, end)[0] : Math.max(...gaps(some, client, from, end)));
+      const before = longestGap(rows);
       if (before <= threshold) fail(`the trace has no such outage: C${client} waited ${before} ticks`);
       const gapWith = (actions) => {
         const sorted = actions.toSorted((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
         const replay = start(withActs(calm, sorted));
-        const gap = longestGap(play(replay, end, "marks"), client, from, end);
+        const gap = longestGap(play(replay, end, "marks"));
         replay.free();
         return gap;
       };
       for (const { removal, proof } of card.causes) {
         const named = faults.filter(({ id }) => removal.faults.includes(id));
         const isNamed = (act) => named.some(({ from: tick, word }) => act.startsWith(`${tick}.`) && act.includes(".clog.") === (word === "clogged"));
-        const without = script.filter((act) => !isNamed(act));
+        const without = script.filter((act) => !isNamed(act) && !hadNoEffect(act));
         const after = gapWith(without);
         this.causes += 1;
         const most = (/no outage/.test(proof) ? Math.min(threshold, before / 2) : before / 2) + IDLE_TICKS;
@@ -236,7 +282,7 @@ if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
     for (const text of tally.failures) console.log(`FALSE: ${text}`);
     for (const text of tally.unproved) console.log(`No cause: ${text}`);
     console.log(
-      `${count} ${name}: ${tally.facts} facts, ${tally.causes} causes, ${tally.failures.length} false; ${tally.proved} of ${tally.outages} outages have a cause`,
+      `${count} ${name}: ${tally.facts} facts (${tally.quorumFacts} on the quorum), ${tally.causes} causes, ${tally.failures.length} false; ${tally.proved} of ${tally.outages} outages have a cause`,
     );
     if (tally.failures.length > 0 || tally.proved < PROVED_MIN * tally.outages) process.exitCode = 1;
   }

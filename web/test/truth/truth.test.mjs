@@ -85,6 +85,13 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
     /^R0 and C0 are cut off from R1, R2 and C1\. .*Only C0 is stalled/,
     ["no quorum", "has quorum"],
   ],
+  [
+    "a client that has yet to find the new primary, beside one that is cut off",
+    "clients=2&load=0.1&retry=50&ordered=yes&own-client=yes&act=169.cut.0c0-12_200.send.c0.pear",
+    703,
+    /C0 is stalled\. C1 is still waiting/,
+    ["no quorum", "has quorum"],
+  ],
   ["a hung disk that is never fsynced", "mutations=M74&act=100.crash.2_110.hang.1", 150, /R1’s disk is hung\. R0 still has a quorum/],
   [
     "a side whose primary may be deposed by chance",

@@ -28,7 +28,7 @@ use crate::trace::PacketOutcome;
 use crate::vsr::kind::{KindSet, MessageKind};
 
 /// A clog that ends within this many ticks is only latency.
-const BRIEF_CLOG_TICKS: u64 = 100;
+pub(crate) const BRIEF_CLOG_TICKS: u64 = 100;
 
 #[derive(Clone, Debug)]
 pub struct Network<P> {

@@ -10,6 +10,7 @@ pub(crate) mod progress;
 #[cfg(test)]
 mod tests;
 mod totals;
+pub(crate) mod transfers;
 pub(crate) mod waits;
 
 pub use totals::{GroupCounters, Totals};
@@ -43,6 +44,7 @@ pub struct Record {
     pub auditors: Auditors,
     group_counters: VecMap<GroupId, GroupCounters>,
     progress: VecMap<GroupId, progress::Progress>,
+    transfers: transfers::Transfers,
     /// Client histories for the linearizability checker, if enabled.
     pub histories: Option<Histories>,
     /// All counters except those that the invariant checkers maintain.
@@ -71,7 +73,7 @@ pub struct Record {
     /// Empty without `outages`, like `activity`.
     pub(crate) courses: Courses,
     pub(crate) activity: Activity,
-    /// The first few actions of the user or the script that were refused.
+    /// The first actions of the user or the script that were refused.
     pub(crate) refusals: Vec<(Tick, RejectedAction)>,
     hash: RunHash,
     /// The number of violations already recorded as events.
@@ -95,6 +97,7 @@ impl Record {
             auditors,
             group_counters: VecMap::new(),
             progress: VecMap::new(),
+            transfers: transfers::Transfers::default(),
             histories: None,
             counters: Totals::default(),
             delivered: [0; MessageKind::ALL.len()],
@@ -281,6 +284,7 @@ impl Record {
             mechanisms.drop_group(group);
         }
         self.progress.remove(&group);
+        self.transfers.forget_group(group);
         self.courses.drop_group(group);
     }
 }

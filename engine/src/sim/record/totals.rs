@@ -107,7 +107,7 @@ pub struct GroupCounters {
     pub sessions: [u32; CLIENTS_MAX as usize],
 }
 
-const REFUSALS_KEPT: usize = 5;
+const REFUSALS_KEPT: usize = 1_000;
 
 impl Record {
     #[must_use]
@@ -199,6 +199,7 @@ impl Record {
     fn count_protocol_event(&mut self, replica: ReplicaId, group: GroupId, event: &ProtocolEvent) {
         self.coverage.observe(event);
         self.note_progress(replica, group, event);
+        self.note_transfers(replica, group, event);
         match event {
             ProtocolEvent::Executed { prepare, .. } => {
                 let op = prepare.header.op;

@@ -58,7 +58,7 @@ pub(crate) fn describe_awaited(awaited: GroupCondition) -> String {
     append_group(what, awaited.group)
 }
 
-fn append_group(what: String, group: Option<GroupName>) -> String {
+pub(crate) fn append_group(what: String, group: Option<GroupName>) -> String {
     match group {
         None => what,
         Some(GroupName::Metadata) => format!("{what} (metadata group)"),
