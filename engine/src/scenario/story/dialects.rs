@@ -58,6 +58,8 @@ pub(super) fn normalize(text: &str, problems: &mut Problems) -> String {
         let verbatim = |length: usize| (length, rest[..length].to_owned());
         let (length, replacement) = if let Some(range) = code.next_if(|range| range.start == at) {
             verbatim(range.len())
+        } else if let Some(length) = sent_message(rest, || &text[lines.line_start(at)..]) {
+            verbatim(length)
         } else if first == '\\' && rest[1..].starts_with(['<', '%', '{', '\\']) {
             verbatim(2)
         } else if let Some(found) = hidden()
@@ -99,6 +101,31 @@ fn code_ranges(text: &str) -> Vec<Range<usize>> {
         .filter(|(event, _)| is_code(event))
         .map(|(_, range)| range)
         .collect()
+}
+
+/// If `text` starts with a `send` verb in an indented line, returns its length with its message,
+/// which is code even if it looks like markup. A comment, a `<br>` or the closing tag of a wrapper
+/// ends the message.
+fn sent_message<'a>(text: &str, line: impl Fn() -> &'a str) -> Option<usize> {
+    const VERB: &str = "send.";
+    if !text.get(..VERB.len())?.eq_ignore_ascii_case(VERB) {
+        return None;
+    }
+    let line = line().strip_prefix('>').unwrap_or(line());
+    if !line.starts_with("    ") && !line.starts_with('\t') {
+        return None;
+    }
+    let text = &text[..text.floor_char_boundary(TAG_BYTES_MAX)];
+    let word = text.split(char::is_whitespace).next()?;
+    let ends_message = |&at: &usize| {
+        let tag = word[at + 1..].split('>').next().unwrap_or_default();
+        match tag.strip_prefix('/') {
+            Some(name) => !word[..at].contains(&format!("<{name}>")),
+            None => tag.starts_with("!--") || tag.trim_end_matches('/') == "br",
+        }
+    };
+    let mut tags = word.match_indices('<').map(|(at, _)| at);
+    Some(tags.find(ends_message).unwrap_or(word.len()))
 }
 
 /// The number of bytes to replace, and their replacement.

@@ -245,6 +245,39 @@ fn action_variants_parse_the_same() {
 }
 
 #[test]
+fn a_message_in_an_indented_block_is_not_markup() {
+    let run_of = |block: String| {
+        let story = read(&edited("    crash.0", &block));
+        assert_eq!(story.problems, [], "{block}");
+        story.run
+    };
+    let fenced = |message: &str| run_of(format!("```\na5.send.c0.{message}\n```"));
+    for message in [
+        "<b>hi",
+        "<b>hi</b>",
+        "a<i>b",
+        "a{-}",
+        "a%%b%%",
+        "{%a%}",
+        "{#a}",
+    ] {
+        for indent in ["    ", "\t", ">     "] {
+            let indented = run_of(format!("{indent}a5.send.c0.{message}"));
+            assert_eq!(indented, fenced(message), "{indent}{message}");
+        }
+    }
+    for line in [
+        "    a5.send.c0.hi<!-- why -->",
+        "    a5.send.c0.hi <!-- a5.send.c0.no -->",
+        "    a5.send.c0.hi<br>",
+        "    <code>a5.send.c0.hi</code>",
+        "<pre>\n    a5.send.c0.hi</pre>",
+    ] {
+        assert_eq!(run_of(line.to_owned()), fenced("hi"), "{line}");
+    }
+}
+
+#[test]
 fn narration_variants_parse_the_same() {
     assert_equivalent_forms(
         "#2, and 2 * 2 > 3",
