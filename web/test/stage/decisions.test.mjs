@@ -7,6 +7,7 @@ import { figureOf } from "../../pure/share/figure.js";
 import { detailedPictureOf, pictureOf } from "../../pure/share/picture.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
 import { marksInText } from "../../pure/story/prose-marks.js";
+import { configurationOf, viewText } from "../../pure/views.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
 import { sized, sweep, test } from "../soak.mjs";
@@ -60,6 +61,27 @@ test("a figure without quorums has no tally, and no quiz has a decision", async 
   const quizzes = (await builtInStories(dist)).flatMap(({ cards }) => cards.filter(({ answers }) => answers.length > 0));
   assert.ok(quizzes.length > 10);
   for (const { title, text } of quizzes) assert.equal(kindIn("highlight=R0 op2", `${title} ${text}`), undefined, text);
+});
+
+test("a refusal is listed only while the replica still has the view, configuration or head that it cites", () => {
+  const seen = new Set();
+  const links = ["v=1&story=a5", "v=1&story=replace", `v=1&load=1&${QUICK}&act=50.cut.2-01_70.heal_100.clog.0to12.100`];
+  for (const link of links) {
+    const run = start(link);
+    while (run.tick() < (link.includes("a5") ? 800 : 300)) {
+      run.advance_ticks(1);
+      const { decisions, replicas, tick } = run.frame();
+      for (const { replica, compared, label } of decisions.filter(({ kind }) => kind === "refusal")) {
+        const { view, head } = replicas[replica];
+        const own = { view: viewText(view), configuration: `${configurationOf(view)}`, op: `${head}` }[compared?.of];
+        if (!own) continue;
+        assert.equal(compared.ours, own, `${link}, tick ${tick}: R${replica} says "${label}"`);
+        seen.add(compared.of);
+      }
+    }
+    run.free();
+  }
+  assert.deepEqual(seen, new Set(["view", "configuration", "op"]));
 });
 
 test("under load and faults, no decision appears before the last could be read", () => {
