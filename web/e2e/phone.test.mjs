@@ -8,7 +8,7 @@ import { builtInStories } from "../tools/story-files.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
-const BEGINNER_STORIES = ["rescue", "raft", "m01", "a9", "a5", "a1", "a42", "a45", "a25"];
+const BEGINNER_STORIES = ["rescue", "from-raft", "m01", "a9", "a5", "a1", "a42", "a45", "a25"];
 const PHONE = { width: 390, height: 844 };
 
 let site, person, page, finger;

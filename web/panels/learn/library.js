@@ -109,7 +109,7 @@ export class Library extends Panel {
       return html`<button class="quiet" aria-expanded=${part === open} @click=${press}>${label}</button>`;
     };
     return html`<div class="shortcuts">
-      <button class="quiet" @click=${() => this.app.course.open("raft")}>I know Raft</button>
+      <button class="quiet" @click=${() => this.app.course.open("from-raft")}>I know Raft</button>
       ${toggle("topics", "All stories")} ${toggle("articles", "Two articles")} ${toggle("write", "Write your own")}
     </div>`;
   }

@@ -1,10 +1,10 @@
-/** The reference of all stories by topic. It leaves out the lessons, and the stories that they replace. */
+/** The reference of all stories by topic. It leaves out the lessons, and the stories that others replace. */
 
 import { lessonNumber } from "./course.js";
 
 /** @import { StoryEntry } from "../types.js" */
 
-/** The lesson that takes each story's place in the lists and the search. @type {Record<string, string>} */
+/** The lesson or story that takes each story's place in the lists and the search. @type {Record<string, string>} */
 export const REPLACED_BY = {
   opening: "rescue",
   survive: "rescue",
@@ -23,6 +23,8 @@ export const REPLACED_BY = {
   a16: "same-length",
   a8: "endless-view-change",
   iggy4433: "rolling-restart",
+  raft: "from-raft",
+  m21: "paper-bug",
 };
 
 /** The first sections. A story's `Topic:` line names its own. */
@@ -51,7 +53,7 @@ export const COLLECTIONS = [
 ];
 const LEVELS = ["beginner", "intermediate", "advanced"];
 
-/** @param {StoryEntry} story @returns {string | undefined} the id of the lesson that replaces it */
+/** @param {StoryEntry} story @returns {string | undefined} the id of the lesson or story that replaces it */
 export const replacementOf = ({ name }) => REPLACED_BY[name ?? ""];
 
 /** Sorts the easiest first. @param {StoryEntry} a @param {StoryEntry} b */

@@ -78,7 +78,7 @@ test("case, hyphens, plurals and zero padding do not change the results", () => 
   assert.deepEqual(find("m8"), find("M08"));
 });
 
-test("every story, or the lesson that replaces it, is found by its title, id, tags, rules and invariants", () => {
+test("every story, or the one that replaces it, is found by its title, id, tags, rules and invariants", () => {
   for (const { name, title, tags, rules } of stories) {
     assert.equal(find(title)[0], listedAs(name));
     const codes = frame.mutations.filter(({ id }) => rules.includes(id)).flatMap(({ oracles }) => oracles);
@@ -99,10 +99,10 @@ test("unknown words give no results, or results marked as partial", () => {
   assert.deepEqual(search.find("postgres fsync"), { stories: search.find("fsync").stories, isPartial: true });
 });
 
-test("every story is a lesson, is replaced by one, or is listed once, and Next story follows the list", () => {
+test("every story is a lesson, is replaced, or is listed once, and Next story follows the list", () => {
   const listed = sectionsOf(stories).flatMap((section) => section.stories.map(({ name }) => name));
   assert.deepEqual([...LESSONS, ...Object.keys(REPLACED_BY), ...listed].sort(), stories.map(({ name }) => name).sort());
-  assert.ok(Object.values(REPLACED_BY).every((id) => LESSONS.includes(id)));
+  assert.ok(Object.values(REPLACED_BY).every((id) => [...LESSONS, ...listed].includes(id)));
   const collected = COLLECTIONS.flatMap(({ ids }) => ids);
   assert.deepEqual(listed.slice(-collected.length), collected);
   assert.ok(realBugs.every(({ sources }) => /Iggy|TigerBeetle/.test(sources.join())));
