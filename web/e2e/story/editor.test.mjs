@@ -243,6 +243,11 @@ test("adding an action keeps the header, and captions are flagged once they are 
   await person.button("Close").click();
   await openEditor(person, "Update captions");
   assert.match(await download(person), /^# R2 crashes\n.*## Crash R2\n.*Mine\. R2 is down\./s);
+
+  await replaceText(person, "# T\n\n## Crash R0\n\n    100.crash.2\n\nR0 is down.\n\nMarks: R0\n");
+  await editor(person).getByText("stale caption").first().waitFor();
+  await openEditor(person, "Update captions");
+  assert.match(await download(person), /^Marks: R2\b/m);
   await person.close();
 });
 

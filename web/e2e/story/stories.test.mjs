@@ -255,3 +255,21 @@ test("Disks draws a header apart from its prepare, and keeps recovery's decision
   await decision.waitFor();
   await person.close();
 });
+
+test("an Arabic card that begins with R0 runs right to left, among English labels", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&at=1");
+  const card = "## R0 تعطل فجأة\n\n    20.crash.0\n\nR1 و R2 ينتظران.\n\nMarks: R1, R2";
+  await drop(person, `# قصة\n\nLanguage: ar\n\n${card}\n\n## النهاية\n\n    a5.restart.0\n\nMarks: none`);
+  const heading = cardOf(person).getByRole("heading", { name: "R0 تعطل فجأة" });
+  const next = cardOf(person).getByRole("button", { name: "Next", exact: true });
+  await cardOf(person).getByRole("heading", { name: "قصة" }).waitFor();
+  await next.click();
+  await heading.waitFor();
+  const languageOf = (/** @type {Element} */ element) => {
+    return [element.matches(":lang(ar)"), getComputedStyle(element).direction];
+  };
+  assert.deepEqual(await heading.evaluate(languageOf), [true, "rtl"]);
+  assert.deepEqual(await next.evaluate(languageOf), [false, "ltr"]);
+  await person.close();
+});

@@ -87,7 +87,8 @@ export class Card extends Panel {
     return html`<article aria-label=${isChallenge ? "Challenge" : "Story"} aria-busy=${isBusy}>
       <div class="head">${content.head}</div>
       <div class="stack ${isChallenge && source ? "fixed" : ""}" tabindex=${isChallenge ? 0 : nothing}>
-        <div class="words" lang=${content.language?.lang ?? nothing} dir=${content.language?.dir ?? "auto"}>${headlineOf(content)} ${content.text} ${content.body}</div>
+        <div class="words" lang=${content.language?.lang ?? nothing}
+          dir=${content.language?.dir ?? "auto"}>${headlineOf(content)} ${content.text} ${content.body}</div>
         ${content.spacers}
       </div>
       <div class="row">${content.buttons.map((each, index) => button(each, index === 0 ? countdown : nothing))} ${content.note}</div>

@@ -56,7 +56,9 @@ export class ChallengeContent extends CardSource {
   content(story) {
     const { verdict, used } = this.#progress;
     const challenge = /** @type {Challenge} */ (story.challenge);
-    const prose = (/** @type {string} */ text) => paragraphs(text, story.formatted ?? [], new Set(), languageOf(text, story.language));
+    const prose = (/** @type {string} */ text) => {
+      return paragraphs(text, story.formatted ?? [], new Set(), languageOf(text, story.language));
+    };
     const sources = story.sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(story.sources)}</p>` : nothing;
     const detail = verdict ? story.title : story.level;
     const common = {

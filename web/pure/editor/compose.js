@@ -140,7 +140,8 @@ export function cardsAsMarkdown(story) {
     const quiz = answers.map((answer) => `- [${answer.is_right ? "x" : " "}] ${write(answer.text)}`).join("\n");
     const links = invites.map((invite) => `[${write(invite.text)}](${invite.act})`);
     const marks = escapeMarkdown(marksLine(mergeMarks(subjectAt(story, index + 1), marksAt(story, index + 1))));
-    return { title: write(title), body: [...text.split("\n").map(write), quiz, ...links, marks].filter(Boolean).join("\n\n") };
+    const paragraphs = [...text.split("\n").map(write), quiz, ...links, marks];
+    return { title: write(title), body: paragraphs.filter(Boolean).join("\n\n") };
   });
 }
 

@@ -143,7 +143,8 @@ export function findStaleCaptions(story, observed, examples) {
     const isGeneratedLine = markedAt(story, index + 1).marks && marksLine(marksAt(story, index + 1)) === generated;
     /** @type {Pick<StaleCaption, "marks">} */
     const marks = isGeneratedLine ? { marks: [generated, marksLineFor(refreshed, summary)] } : {};
-    return [{ line: card.line ?? 1, title: isTitleStale ? card.title : "", sentences, fresh: { title: fresh.title || "Later", text }, ...marks }];
+    const found = { line: card.line ?? 1, title: isTitleStale ? card.title : "", sentences };
+    return [{ ...found, fresh: { title: fresh.title || "Later", text }, ...marks }];
   });
   if (!isGenerated(title) || truths.some((truth) => truth.has(title))) return stale;
   const outcome = changesBetween(observed[0].summary, observed[observed.length - 1].summary)[0]?.title ?? "A cluster at work";

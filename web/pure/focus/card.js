@@ -111,7 +111,7 @@ export function readCard({ story, card, isPast, subject: own }, marks, frame) {
     ops: ops.slice(0, slotsOf(story)),
     nodes: [...new Set([...stated.nodes, ...nodes, ...writers])],
     kinds: isOpenEnded ? [...new Set([...kinds, ...stated.kinds])] : stated.kinds,
-    you: deciderAt(story, decision),
+    you: frame.replicas[deciderAt(story, decision) ?? -1]?.id,
     /** Quorums and other clients' replies would give the decision away. */
     hidesAcks: isDeciding || decisionAt(story, card + 1) === card + 1,
     offTopic: topics.filter((topic) => (isDeciding && topic !== "timer") || !isNamed(topic)),

@@ -7,7 +7,13 @@ import { marksInProse } from "./prose-marks.js";
 /** @import { StoryOutcome, Telling } from "../types.js" */
 /** @import { Marks } from "./marks.js" */
 /** @import { Prose } from "./prose-marks.js" */
-/** @typedef {Prose & { step: string, told: { number: number, outcome: StoryOutcome | null } }} ShownCaption */
+
+/**
+ * @typedef {object} ShownCaption
+ * @property {string} step
+ * @property {{ number: number, outcome: StoryOutcome | null }} told
+ * @property {import("../stage/mentions.js").Mentions} [mentions] what it is about, if the page generated it
+ */
 
 /** The caption steps that show a card's own words. */
 const AT_CARD = ["card", "way", "end"];
@@ -45,6 +51,7 @@ export function captionMarks(caption, story) {
   if (!caption || !story || isSilent(caption)) return null;
   const { number, outcome } = caption.told;
   if (outcome) return outcomeMarks(story, outcome);
+  if (!isStoryText(caption)) return mergeMarks(caption.mentions);
   // While another story opens, the caption is still that of the last one.
-  return isStoryText(caption) && number <= story.cards.length ? marksAt(story, number) : marksInProse(caption);
+  return number <= story.cards.length ? marksAt(story, number) : null;
 }

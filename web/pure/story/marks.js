@@ -32,5 +32,5 @@ export function mergeMarks(...parts) {
 
 export const NO_MARKS = /* @__PURE__ */ mergeMarks();
 
-/** @param {Omit<MarkedCard, "card">} marked @returns {Marks | undefined} its `Subject:`, with any ops of its `Marks:` */
+/** @param {Omit<MarkedCard, "card">} marked @returns {Marks | undefined} its `Subject:`, and any marked ops */
 export const subjectIn = ({ subject, marks }) => subject && mergeMarks(subject, { ops: marks?.ops ?? [] });

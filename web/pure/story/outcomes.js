@@ -87,7 +87,8 @@ export function shownOutcome(telling, question, chosen, frame, run) {
   const copies = chosen.values.some(([name]) => name === "copies") ? "{write} is on {copies}. " : "";
   const text = `${copies}${removal}, so the usual guarantees may not hold.`;
   const marked = withValues(outcome.marked, chosen.marks, copies ? ["write", "copies"] : []);
-  return { ...outcome, marked, text: fillOutcome({ ...question, outcomes: [{ ...outcome, text }] }, { ...chosen, index: 0 }).text };
+  const filled = fillOutcome({ ...question, outcomes: [{ ...outcome, text }] }, { ...chosen, index: 0 });
+  return { ...outcome, marked, text: filled.text };
 }
 
 /**

@@ -6,7 +6,9 @@ import { Slice } from "./slice.js";
  * @typedef {"card" | "way" | "end" | "outcome" | "over" | "aside" | "stuck" | "without" | "broke" | "challenge"} CaptionStep
  *   card: time holds for it; end: for the last one; way: to the next; over: played on from the end; aside: a person took part before
  *   it; outcome: the answer to a card that waits for the reader; stuck: the next card never comes; without: rules are out; broke: that was seen
- * @typedef {{ step: CaptionStep, title: string, text: string, told: Told }} Caption what is told of the run
+ * @typedef {{ step: CaptionStep, title: string, text: string, told: Told, mentions?: Mentions }} Caption what is told of the run
+ *   mentions: what a generated caption is about
+ * @typedef {import("../../pure/stage/mentions.js").Mentions} Mentions
  */
 
 /**

@@ -5,6 +5,7 @@
 
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { speedIn } from "../../pure/speed.js";
+import { violationMentions } from "../../pure/stage/status-subject.js";
 import { isLoss, isWalkthrough, questionAt, shownOutcome } from "../../pure/story/outcomes.js";
 import { cardsAt, cardsOf, decisionAt, isWithoutRules, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
 import { tableCues } from "../../pure/table/choice.js";
@@ -531,7 +532,8 @@ export class StoryPlayback {
       const ahead = isOver || first !== undefined ? "nothing" : isSearching ? "sought" : isKnown ? "known" : "nothing";
       // A violation's description already names the disabled rule.
       const [worst] = violatedProperties(frame.violations);
-      return { step: isOver ? "broke" : "without", title, text: worst?.first.words ?? "", told: { ...told, out: worst ? [] : out, ahead } };
+      const about = worst ? { text: worst.first.words, mentions: violationMentions(worst.first) } : { text: "" };
+      return { step: isOver ? "broke" : "without", title, ...about, told: { ...told, out: worst ? [] : out, ahead } };
     }
     const isOver = this.#isLast(before);
     if (isOver) return { step: "over", title: "Try it yourself.", text: TRY_IT_TEXT, told };

@@ -212,7 +212,8 @@ test("the clip of a run that loses its write ends with the loss, and promises no
 test("a clip shows a decision for long enough to read it, and not before its quiz is answered", async () => {
   const { shots } = await wholeStory("m14");
   const refusals = shots.filter(({ decision }) => decision?.label.includes("view 0 is older"));
-  assert.equal(refusals[0].caption.title, "R2 ignores the Prepare");
+  const titles = refusals.map(({ caption }) => caption.title).filter((title) => title !== "Answer");
+  assert.equal(titles[0], "R2 ignores the Prepare");
   // The quiz of a39 asks for the tally that R0 has at that tick.
   const withQuizzes = [...shots, ...(await wholeStory("a39")).shots];
   assert.ok(withQuizzes.every(({ caption, decision }) => !(caption.isQuiz && decision)));

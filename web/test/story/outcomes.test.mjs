@@ -161,7 +161,7 @@ function checkReaders(id, context) {
 
 test("a value gets a capital at the start of a paragraph, and is never searched for placeholders", () => {
   const spans = ["{op}", " is ", "{op}"].map((text) => ({ text, styles: [], url: null }));
-  const outcomes = [{ title: "{write}", text: "Kept.\n{op} is {op}", formatted: [{ card: 1, spans }] }];
+  const outcomes = [{ title: "{write}", text: "Kept.\n{op} is {op}", formatted: [{ card: 1, spans }], marked: {} }];
   const values = Object.entries({ write: "“{op}”", op: "op 2" });
   const { title, text, formatted } = fillOutcome({ outcomes }, { index: 0, values });
   assert.deepEqual([title, text, formatted[0].spans.map((span) => span.text).join("")], ["“{op}”", "Kept.\nOp 2 is op 2", "Op 2 is op 2"]);

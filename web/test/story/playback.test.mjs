@@ -68,7 +68,10 @@ async function tell(telling = story(), cluster = RUN, { violatedAt = 0, done = D
   store.run.set({ branches: [branch], phase: "ready" });
   const at = (/** @type {number} */ tick, /** @type {string[]} */ acts = [], step = 0) => {
     store.run.set({ shown: { tick, step } });
-    teller.watch(/** @type {any} */ ({ tick, step, mutations: [], violations: violatedAt > 0 && tick >= violatedAt ? [{}] : [] }), acts);
+    teller.watch(
+      /** @type {any} */ ({ tick, step, mutations: [], violations: violatedAt > 0 && tick >= violatedAt ? [{ replicas: [], op: null }] : [] }),
+      acts,
+    );
   };
   teller.begin(branch);
   at(0);
