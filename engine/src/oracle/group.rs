@@ -44,7 +44,7 @@ use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, Tick, View
 use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
-use crate::vsr::events::reason::{EnterCause, LeaveCause};
+use crate::vsr::events::reason::EnterCause;
 use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::message::{Frame, Header, Message, MessageKind, Operation, Prepare, Reply};
 
@@ -187,8 +187,14 @@ impl Group {
             self.stable_primary.on_packet(packet, frame, executed, now);
             if packet.fate == PacketOutcome::Delivered {
                 self.steps.rebuilds[usize::from(to.0)].on_delivered(frame, packet.first_sent);
-                if matches!(frame.message, Message::Commit { .. }) {
-                    self.availability.on_heartbeat_delivered(to, packet.ticks);
+                match &frame.message {
+                    Message::Commit { .. } => {
+                        self.availability.on_heartbeat_delivered(to, packet.ticks)
+                    }
+                    Message::Request(request) => {
+                        self.availability.on_request_delivered(request.client)
+                    }
+                    _ => {}
                 }
             }
         }
@@ -393,9 +399,6 @@ impl Group {
             ProtocolEvent::LeaveVoted { view, cause } => {
                 self.stable_primary
                     .record_vote_cause(replica, *view, *cause);
-                if matches!(cause, LeaveCause::ClientUnserved { .. }) {
-                    self.availability.on_vote_for_client(*view);
-                }
                 if self
                     .stable_primary
                     .has_missed_heartbeats(replica, report.tick)
@@ -537,6 +540,9 @@ impl Group {
             Handovers::check_execution(header, replica, &self.configurations, report);
             if let Some(first) = header.hands_over_to() {
                 self.begin_configuration(header.op, first);
+            }
+            if effect || header.operation != Operation::Register {
+                self.availability.on_served(header.op);
             }
             if effect && header.operation == Operation::Register {
                 self.stable_sessions

@@ -26,6 +26,7 @@
 //! | Corruption | `view_change/dvc_merge/`, `recovery/earlier_acks.rs` |
 //! | Overload | `normal/queue.rs` |
 //! | One-way partitions | `normal/abdication.rs`, `normal/forwarding.rs`, relaying in `view_change/start_view.rs` |
+//! | A primary that no client reaches | The vote in `normal/unserved.rs` |
 //! | A next primary that lags | `view_change/forfeit.rs` |
 //! | Wiped disks | `recovery/rebuilding/`, `normal/stable_commit.rs` |
 //! | Acks from memory | `replicated/` |

@@ -23,9 +23,7 @@ pub(super) struct Phase {
     pub(super) primary_vote: Option<PrimaryVote>,
     /// The highest op in a Prepare from the current primary.
     pub(super) newest_prepare: Op,
-    /// The highest op that it has announced in any heartbeat, and when.
-    pub(super) last_op: (Op, u64),
-    /// Until this tick, only a new op withdraws our vote.
+    /// Until this tick, only an op that serves a client withdraws our vote.
     pub(super) vote_held_until: u64,
     pub(super) catch_up: CatchUpProgress,
 

@@ -485,14 +485,24 @@ impl Adversary {
                 let from = clients.map(|it| Process::Client(it.id())).collect();
                 let to = links_from(&[primary], count).from;
                 let (requests, replies) = (Links { from, to }, Links { from: to, to: from });
+                let all_replies = Links {
+                    from: all_links(count).from,
+                    to: from,
+                };
                 let verbs = [
                     Verb::Cut(requests),
                     Verb::Mute(requests),
                     Verb::Mute(replies),
+                    Verb::Mute(replies),
+                    Verb::Mute(all_replies),
                 ];
                 self.schedule(0, sampler.one_of(verbs));
-                self.schedule(1, Verb::Enqueue(ClientId(0)));
-                self.undo_after(1, Verb::Join(requests));
+                // A new process retries its registration instead of a write.
+                self.schedule(
+                    1,
+                    sampler.one_of([Verb::Enqueue, Verb::Respawn])(ClientId(0)),
+                );
+                self.undo_after(1, Verb::Join(all_replies));
             }
             Fault::HideLog => {
                 let (from, to) = (all_links(count).from, links_from(&[target], count).to);

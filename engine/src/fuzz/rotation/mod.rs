@@ -182,8 +182,8 @@ impl SweepStrategy {
             Source::General => sampler.percent(2 * LATE_MESSAGES_PERCENT),
             _ => sampler.percent(LATE_MESSAGES_PERCENT),
         };
-        // The other sources turn the load on to fill a WAL or a pipeline, which takes every client.
-        if !matches!(self.source, Source::Staged(_) | Source::General) {
+        // The staged sources turn the load on to fill a WAL or a pipeline, which takes every client.
+        if !matches!(self.source, Source::Staged(_)) {
             settings::draw_own_client(&mut run, sampler);
         }
         Plan {

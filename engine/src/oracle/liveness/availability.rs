@@ -13,7 +13,9 @@
 //!
 //! - Two replicas are not connected if a timeout is too short for the latency between them.
 //! - An idle core has no log to advance. Its successful view changes do not count if network delay made a quorum time out.
-//! - A client that cannot reach a running primary must first retry at the backups, for longer while they back off.
+//! - A client that cannot reach a running primary must first retry at the backups, so its bound is longer. The no-op of
+//!   a repeated registration is no progress for it.
+//! - Views that start do not count while a client that hears no quorum retries, unless another client waits.
 //! - A wiped replica is outside the core until it is rebuilt.
 //! - Replicas that lost ops acked from memory need to hear from all replicas, so they form no core alone.
 //! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried before reporting.
@@ -30,9 +32,6 @@ use crate::oracle::violation::{Report, format_seconds};
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 
-/// The backups' backoff must have ended once no client has been kept waiting for this many retry periods.
-const CALM_PERIODS: u64 = 20;
-
 /// A client's wait for one reply.
 #[derive(Clone, Copy, Debug, Default)]
 struct ClientWait {
@@ -43,22 +42,27 @@ struct ClientWait {
     executed: Op,
     /// When the logs last advanced towards its request.
     logs_moved: Tick,
-    /// Whether it has been cut off from a primary that only its retries can depose.
-    needs_votes: bool,
+    /// The running replicas that it reaches in both directions, and the mean delay to the farthest.
+    reach: (ReplicaSet, u32),
+    /// Whether its request has reached a replica since the last check.
+    has_retried: bool,
+    /// Whether it is cut off from a primary that only its retries can depose, and since when that has been so or not.
+    needs_votes: (bool, Tick),
     /// Why it has outlasted the bound without being judged.
     unjudged: Option<Reason>,
-    /// When an op was last executed while it could not reach the primary.
-    passed_over_at: Tick,
     is_reported: bool,
 }
 
 /// When the core last advanced, as seen by the periodic checks.
 #[derive(Debug, Default)]
 struct Progress {
-    /// Sums that change with any of the core's views and statuses, and with any of its logs.
-    sums: (u64, u64),
+    /// Sums that change with any of the core's views and statuses, with any of its logs, and with those logs up to `served`.
+    sums: (u64, u64, u64),
     views_moved: Tick,
     logs_moved: Tick,
+    service_moved: Tick,
+    /// The last executed op other than a repeated registration.
+    served: Op,
     newest: View,
     /// The views entered in the current window since a log advanced.
     failed_views: u32,
@@ -86,9 +90,6 @@ pub(in crate::oracle) struct Availability {
     /// Since when that core has existed with the faults frozen, and without a proven stall.
     judged_since: Tick,
     progress: Progress,
-    /// The first view in which a backup voted for an unserved client, until the clients have long been served.
-    backoff_from: Option<View>,
-    backoff_until: Tick,
 }
 
 impl Availability {
@@ -102,8 +103,6 @@ impl Availability {
             core: ReplicaSet::NONE,
             judged_since: Tick(0),
             progress: Progress::default(),
-            backoff_from: None,
-            backoff_until: Tick(0),
         }
     }
 
@@ -132,8 +131,15 @@ impl Availability {
         self.progress.timed_out.insert(backup);
     }
 
-    pub(in crate::oracle) fn on_vote_for_client(&mut self, view: View) {
-        self.backoff_from = Some(self.backoff_from.unwrap_or(view).min(view));
+    pub(in crate::oracle) fn on_request_delivered(&mut self, client: ClientId) {
+        if let Some(Some(wait)) = self.clients.get_mut(usize::from(client.0)) {
+            wait.has_retried = true;
+        }
+    }
+
+    /// Called when an op other than a repeated registration is first executed.
+    pub(in crate::oracle) fn on_served(&mut self, op: Op) {
+        self.progress.served = op;
     }
 
     pub(in crate::oracle) fn is_waiting(&self) -> bool {
@@ -183,47 +189,15 @@ impl Availability {
             self.restart(now, false);
         }
         self.track_progress(members, repair, now);
-        self.track_backoff(members, connectivity, now);
+        let is_owed = self.track_clients(members, view);
         self.forget_forced_views(members, connectivity);
+        self.forget_views_of_unheard_clients(members, is_owed);
         self.check_views(members, (view, connectivity), report);
         if !self.is_waiting() {
             return;
         }
-        let mut is_owed = false;
-        let core_min = self
-            .sizes
-            .quorums(current.view)
-            .for_core(self.sizes.members(current.view).len());
         for client in (0..CLIENTS_MAX).map(ClientId) {
-            let Some(wait) = &mut self.clients[usize::from(client.0)] else {
-                continue;
-            };
-            let (reached, delay) = reach_of(client, members, view.weather);
-            if reached.intersection(core).len() < core_min {
-                wait.owed_since = None;
-                continue;
-            }
-            is_owed = true;
-            // A primary that serves others stays, although this client cannot reach it.
-            let primary = self.progress.newest.primary(self.sizes.machines);
-            let is_cut_off = !reached.contains(primary);
-            if is_cut_off {
-                if executed > wait.executed {
-                    wait.passed_over_at = now;
-                }
-                wait.executed = executed;
-            }
-            let member = &members[usize::from(primary.0)];
-            let sends_heartbeats =
-                can_vote(member) && member.status == Status::Normal && !member.abdicated;
-            wait.needs_votes = is_cut_off && (sends_heartbeats || wait.needs_votes);
-            self.judge(
-                (client, delay),
-                executed,
-                members,
-                (view, connectivity),
-                report,
-            );
+            self.judge(client, executed, members, (view, connectivity), report);
         }
         let suspension = if core.is_empty() {
             Some(
@@ -249,18 +223,26 @@ impl Availability {
     }
 
     fn track_progress(&mut self, members: &[MemberView], repair: &RepairProgress, now: Tick) {
-        let (mut views, mut logs, mut newest) = (0, 0, View(0));
+        let (mut views, mut logs, mut service, mut newest) = (0, 0, 0, View(0));
+        let served = self.progress.served;
         for member in members.iter().filter(|it| self.core.contains(it.replica)) {
             views += 2 * u64::from(member.view.0) + u64::from(member.status == Status::Normal);
-            logs += member.held.0 + member.commit_min.0 + repair.news_for(member.replica);
+            let news = repair.news_for(member.replica);
+            logs += member.held.0 + member.commit_min.0 + news;
+            service += member.held.min(served).0 + member.commit_min.min(served).0;
+            // A snapshot or repair takes many messages before a log moves.
+            service += if member.commit_min < served { news } else { 0 };
             newest = newest.max(member.view);
         }
         let progress = &mut self.progress;
-        let before = std::mem::replace(&mut progress.sums, (views, logs));
+        let before = std::mem::replace(&mut progress.sums, (views, logs, service));
         progress.failed_views +=
             u32::from(std::mem::replace(&mut progress.newest, newest) < newest);
         if views != before.0 {
             progress.views_moved = now;
+        }
+        if service != before.2 {
+            progress.service_moved = now;
         }
         if logs != before.1 {
             (
@@ -271,14 +253,34 @@ impl Availability {
         }
     }
 
-    fn track_backoff(&mut self, members: &[MemberView], connectivity: &Connectivity, now: Tick) {
-        let period = connectivity.deadlines().retry_period();
-        let is_long = |wait: &ClientWait| now.0 + CHECK_INTERVAL >= wait.requested_at.0 + period;
-        // A paused replica's timers do not run.
-        if self.clients.iter().flatten().any(is_long) || members.iter().any(|it| it.paused) {
-            self.backoff_until = self.backoff_until.max(Tick(now.0 + CALM_PERIODS * period));
-        } else if now > self.backoff_until {
-            self.backoff_from = None;
+    /// Updates what each waiting client reaches. Returns whether any reaches both quorums of the core.
+    fn track_clients(&mut self, members: &[MemberView], view: &ClusterView) -> bool {
+        let (sizes, configuration) = (self.sizes, self.configuration);
+        let core_min = (sizes.quorums(configuration)).for_core(sizes.members(configuration).len());
+        let mut is_any_owed = false;
+        for (client, wait) in (0..).map(ClientId).zip(&mut self.clients) {
+            let Some(wait) = wait else { continue };
+            wait.reach = reach_of(client, members, view.weather);
+            let is_owed = wait.reach.0.intersection(self.core).len() >= core_min;
+            wait.owed_since = is_owed.then(|| wait.owed_since.unwrap_or(view.tick));
+            is_any_owed |= is_owed;
+        }
+        is_any_owed
+    }
+
+    /// Restarts the count of views if the newest has started, and the only waiting clients hear no quorum. A backup that
+    /// gets their retries cannot tell them from clients that a view change would help.
+    fn forget_views_of_unheard_clients(&mut self, members: &[MemberView], is_any_owed: bool) {
+        let mut has_retried = false;
+        for wait in self.clients.iter_mut().flatten() {
+            has_retried |= std::mem::take(&mut wait.has_retried);
+        }
+        let has_started = members.iter().any(|it| {
+            self.core.contains(it.replica)
+                && (it.status, it.view) == (Status::Normal, self.progress.newest)
+        });
+        if has_retried && has_started && !is_any_owed {
+            self.progress.failed_views = 0;
         }
     }
 
@@ -313,12 +315,14 @@ impl Availability {
     ) {
         let (core, views) = (self.core, self.progress.failed_views);
         let ticks = view.tick.0 - self.progress.logs_moved.max(self.judged_since).0;
+        // A distant client retries until its first reply arrives.
+        let delays = self.clients.iter().flatten().map(|wait| wait.reach.1);
         if views == 0
             || views
                 <= connectivity
                     .deadlines()
                     .views_max(self.sizes.members(self.configuration).len())
-            || ticks <= connectivity.bound(backoff_of(core, members), 0)
+            || ticks <= connectivity.bound(backoff_of(core, members), delays.max().unwrap_or(0))
         {
             return;
         }
@@ -335,7 +339,7 @@ impl Availability {
 
     fn judge(
         &mut self,
-        (client, delay): (ClientId, u32),
+        client: ClientId,
         executed: Op,
         members: &[MemberView],
         (view, connectivity): (&ClusterView, &Connectivity),
@@ -345,30 +349,43 @@ impl Availability {
         let Some(wait) = &mut self.clients[usize::from(client.0)] else {
             return;
         };
-        let owed_since = *wait.owed_since.get_or_insert(now);
+        let (Some(owed_since), (reached, delay)) = (wait.owed_since, wait.reach) else {
+            return;
+        };
+        let primary = &members[usize::from(progress.newest.primary(self.sizes.machines).0)];
+        // A primary that serves others stays, although this client cannot reach it.
+        let is_cut_off = !reached.contains(primary.replica);
+        let needs_votes = is_cut_off && sends_heartbeats(primary, progress.newest);
+        if needs_votes != wait.needs_votes.0 {
+            wait.needs_votes = (needs_votes, now);
+        }
         let began = owed_since.max(self.judged_since);
-        let in_view = began.max(progress.views_moved);
+        let in_view = began.max(progress.views_moved).max(wait.needs_votes.1);
         let deadlines = connectivity
             .deadlines()
             .with_delay(connectivity.delay.max(delay));
-        if now.0 <= in_view.0 + deadlines.client_round(self.sizes.machines) {
+        if is_cut_off || now.0 <= in_view.0 + deadlines.client_round(self.sizes.machines) {
             wait.executed = executed;
         }
-        if executed.0 <= wait.executed.0 + self.ahead_max {
+        if needs_votes {
+            wait.logs_moved = progress.service_moved;
+        } else if executed.0 <= wait.executed.0 + self.ahead_max {
             wait.logs_moved = progress.logs_moved;
         }
         // Most waits are far too short to need the bound.
         if now.0 - owed_since.0 < CHECK_INTERVAL {
             return;
         }
-        let mut bound = connectivity.bound(backoff_of(core, members), delay);
-        if wait.needs_votes {
-            let first = self.backoff_from.unwrap_or(progress.newest);
-            let views = progress.newest.0.saturating_sub(first.0);
-            bound += deadlines.unserved(self.sizes.machines, views);
-        }
+        let bound = if needs_votes {
+            let changing = members.iter().filter(|it| it.status != Status::Normal);
+            let changing = core.intersection(changing.map(|it| it.replica).collect());
+            connectivity.bound(backoff_of(changing, members), delay)
+                + deadlines.unserved(self.sizes.machines)
+        } else {
+            connectivity.bound(backoff_of(core, members), delay)
+        };
         if now.0 - owed_since.0 > bound {
-            wait.unjudged = (wait.passed_over_at == now)
+            wait.unjudged = (is_cut_off && progress.service_moved == now)
                 .then_some(Reason::PrimaryUnreachable)
                 .or(wait.unjudged)
                 .or(connectivity.disturbance_after(Tick(now.0 - bound)));
@@ -384,7 +401,7 @@ impl Availability {
             return self.restart(now, true);
         }
         wait.is_reported = true;
-        let meanwhile = if executed > wait.executed {
+        let meanwhile = if progress.served > wait.executed {
             ", while other clients were served"
         } else {
             ""
@@ -398,6 +415,7 @@ impl Availability {
 
     /// Returns a quorum of healthy, mutually connected replicas: the previous one if it still
     /// qualifies, or else its largest part that does, or else the largest, preferring lower ids.
+    /// The previous one grows only if a waiting client reaches too little of it, because that restarts every bound.
     fn find_healthy_quorum(
         &self,
         members: &[MemberView],
@@ -434,7 +452,14 @@ impl Availability {
                     .all(|one| core.without(connectivity.connected_to(one)).is_empty())
         };
         if holds(self.core) {
-            return self.core;
+            let mut waits = self.clients.iter().flatten();
+            let is_too_small = waits.any(|it| it.owed_since.is_none() && !it.reach.0.is_empty());
+            let candidates = healthy.iter().filter(|_| is_too_small);
+            return candidates.fold(self.core, |core, replica| {
+                Some(core.with(replica))
+                    .filter(|&larger| holds(larger))
+                    .unwrap_or(core)
+            });
         }
         let largest_in = |replicas| {
             subsets(replicas)
@@ -458,6 +483,12 @@ fn report_stall(
     report.violated(Invariant::Availability, None, core, description, |_| {
         text(format_seconds(ticks))
     });
+}
+
+fn sends_heartbeats(primary: &MemberView, view: View) -> bool {
+    can_vote(primary)
+        && (primary.status, primary.view) == (Status::Normal, view)
+        && !primary.abdicated
 }
 
 /// The longest view change timeout in the core, with its backoff.

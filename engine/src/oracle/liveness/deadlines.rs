@@ -132,11 +132,10 @@ impl Deadlines {
         u64::from((self.timing.abdicate_ticks / 2).max(self.timing.heartbeat_wait_ticks))
     }
 
-    /// I16: how much longer a client may wait if only its retries can depose the primary. The backups' patience
-    /// doubles with each of the `views` since they first voted for a client.
-    pub(super) fn unserved(&self, replicas: u8, views: u32) -> u64 {
-        let backoff = 2_u64.saturating_pow(views).min(BACKOFF_MAX);
-        (1 + 2 * backoff) * (self.retry_period() + self.client_round(replicas))
+    /// I16: how much longer a client may wait if only its retries can depose the primary. They must reach each backup
+    /// four times, a period apart, and the usual bound covers the first.
+    pub(super) fn unserved(&self, replicas: u8) -> u64 {
+        3 * (self.retry_period() + self.client_round(replicas))
     }
 
     /// I16: how many views may pass without a log advancing. Each replica gets two turns, since it may forfeit its

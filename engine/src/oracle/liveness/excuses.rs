@@ -1,6 +1,6 @@
 //! Two reasons for which I19 lets a healthy primary go, and when each ends: a client's retries, and an operator's request.
 
-use crate::ids::{CLIENTS_MAX, Op, ReplicaId, RequestNumber, Tick, View};
+use crate::ids::{CLIENTS_MAX, ClientId, Op, ReplicaId, RequestNumber, Tick, View};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::Request;
 
@@ -16,14 +16,16 @@ struct Deliveries {
 #[derive(Clone, Debug, Default)]
 pub(super) struct DeliveredRetries {
     clients: [Option<Deliveries>; CLIENTS_MAX as usize],
-    until: Tick,
+    /// By client, when its retries stop being a reason.
+    until: [Tick; CLIENTS_MAX as usize],
 }
 
 impl DeliveredRetries {
     /// A request that has kept arriving for two periods is a reason until it is overdue by another two. A pause
     /// counts for no longer than the retries before it.
     pub(super) fn on_delivered(&mut self, request: &Request, period: u64, now: Tick) {
-        let Some(known) = self.clients.get_mut(usize::from(request.client.0)) else {
+        let client = usize::from(request.client.0);
+        let Some(known) = self.clients.get_mut(client) else {
             return;
         };
         let request = (request.session, request.request);
@@ -35,18 +37,23 @@ impl DeliveredRetries {
         });
         if now.0 >= first.0 + 2 * period {
             let interval = (now.0 - last.0).min(last.0 - first.0);
-            self.until = self.until.max(Tick(now.0 + interval + 2 * period));
+            let until = &mut self.until[client];
+            *until = Tick(now.0 + interval + 2 * period).max(*until);
         }
         *last = now;
     }
 
     /// A paused replica's timers do not run.
     pub(super) fn on_resumed(&mut self, paused_ticks: u64) {
-        self.until.0 += paused_ticks;
+        for until in &mut self.until {
+            until.0 += paused_ticks;
+        }
     }
 
-    pub(super) fn are_recent(&self, now: Tick) -> bool {
-        now < self.until
+    /// The clients whose retries are a reason now.
+    pub(super) fn retrying(&self, now: Tick) -> impl Iterator<Item = ClientId> {
+        let clients = (0..).map(ClientId).zip(self.until);
+        clients.filter(move |it| now < it.1).map(|it| it.0)
     }
 }
 

@@ -5,10 +5,12 @@
 //!
 //! - A backup has a reason while it or the primary is unhealthy or outside the view, and when no heartbeat
 //!   was delivered to it for the heartbeat timeout. The next heartbeat ends the reason.
-//! - A backup also has one while a client's retries keep being delivered to it, with no new op for the heartbeat timeout.
+//! - A backup also has one while a client's retries keep being delivered to it, with no new Prepare for the heartbeat
+//!   timeout. Registrations do not count, since a client whose replies are lost repeats its own.
 //! - The primary has a reason once it has abdicated after a whole timeout without a commit.
 //! - Silence and abdication are no reason for a replication quorum whose links to the primary have long
-//!   delivered every packet in time, because the protocol itself caused them. Nor is a request, if the primary has had one since, over such a link.
+//!   delivered every packet in time, because the protocol itself caused them. Nor are retries, if the primary has
+//!   since had a request from each of those clients, over such a link.
 //! - A vote that was sent with a reason counts from its delivery, however late, until it expires.
 //!
 //! Exceptions: a view that never started has no primary to replace, and I16 counts those views. Replicas
@@ -23,11 +25,12 @@ use crate::oracle::configurations::Sizes;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterView, MemberView};
 use crate::oracle::violation::Report;
+use crate::process_set::ProcessSet;
 use crate::trace::PacketOutcome;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::LeaveCause;
 use crate::vsr::io::Status;
-use crate::vsr::message::{Frame, Message};
+use crate::vsr::message::{Frame, Message, Operation};
 
 /// A view that ended in a view change, and the first replica to leave it.
 #[derive(Clone, Copy, Debug)]
@@ -43,12 +46,10 @@ struct Voter {
     heard: Tick,
     /// The highest Prepare delivered to it. Only a higher one is a heartbeat.
     newest_prepare: Op,
-    /// The highest op that any heartbeat has announced to it.
-    announced: Op,
-    /// When the first request since then was delivered to it.
+    /// When the first request was delivered to it, since the last new Prepare other than a registration.
     asked: Option<Tick>,
-    /// When the primary next got a request.
-    primary_asked: Option<Tick>,
+    /// The clients whose requests the primary has got since, and when the last of them was added.
+    primary_asked: (ProcessSet, Tick),
     /// When it was last found to have a reason to vote, or `None` if that reason has ended.
     reason: Option<Tick>,
     /// When its last reason ended. Votes sent later have none.
@@ -208,15 +209,16 @@ impl StablePrimary {
         let timeout = self.timing.map_or(0, |it| it.heartbeat_wait_ticks);
         let Voter {
             asked,
-            primary_asked,
+            primary_asked: (heard, heard_at),
             ..
         } = self.voters[usize::from(replica.0)];
         let is_overdue = |tick: Tick| now.0 >= tick.0 + u64::from(timeout);
+        let retrying = || self.retries[usize::from(replica.0)].retrying(now);
         let could_serve = self.settled.contains(replica)
-            && primary_asked.is_some_and(is_overdue)
+            && retrying().all(|it| heard.contains(Process::Client(it)))
+            && is_overdue(heard_at)
             && Some(self.client_link_failed) < asked;
-        let is_retrying = self.retries[usize::from(replica.0)].are_recent(now);
-        is_retrying && asked.is_some_and(is_overdue) && !could_serve
+        asked.is_some_and(is_overdue) && retrying().next().is_some() && !could_serve
     }
 
     /// Called for each packet that a replica sends, with the delay that the network gave it.
@@ -276,7 +278,11 @@ impl StablePrimary {
                 .iter_mut()
                 .filter(|it| is_to_primary && it.asked.is_some())
             {
-                voter.primary_asked.get_or_insert(now);
+                let (heard, heard_at) = &mut voter.primary_asked;
+                if !heard.contains(packet.from) {
+                    heard.insert(packet.from);
+                    *heard_at = now;
+                }
             }
         }
         let (Process::Replica(from), Process::Replica(to), Some((view, primary))) =
@@ -299,17 +305,16 @@ impl StablePrimary {
                 prepare,
                 commit_max,
             } if prepare.header.op > self.voter(to).newest_prepare => {
-                self.voter(to).newest_prepare = prepare.header.op;
+                let voter = self.voter(to);
+                voter.newest_prepare = prepare.header.op;
+                if prepare.header.operation != Operation::Register {
+                    voter.primary_asked = Default::default();
+                    voter.asked.take_if(|it| *it < now);
+                }
                 *commit_max
             }
             _ => return,
         };
-        let voter = self.voter(to);
-        let op = commit_max.max(voter.newest_prepare);
-        if op > voter.announced {
-            (voter.announced, voter.primary_asked) = (op, None);
-            voter.asked.take_if(|it| *it < now);
-        }
         // A backup distrusts a heartbeat that newer ones have overtaken.
         if commit_max >= executed {
             if self.has_missed_heartbeats(to, now) {

@@ -3,7 +3,9 @@
 use crate::ids::{GROUP_PARTITION_0, ReplicaId};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
-use crate::testing::{act_and_run, assert_converges, inspect_replica, simulate};
+use crate::testing::{
+    PlantedBug, act_and_run, assert_converges, inspect_replica, simulate, simulate_with_bug,
+};
 
 fn runs(settings: &str, ticks: u32) -> impl Iterator<Item = Simulation> {
     (1..=10).map(move |seed| simulate(&format!("v=1&seed={seed}&{settings}"), ticks))
@@ -119,16 +121,19 @@ fn healing_or_two_lost_requests_depose_nobody() {
 }
 
 #[test]
-fn a_slow_client_costs_a_few_views_at_most() {
-    for (settings, views) in [
-        ("act=200.delay.012toc0.1100", 0),
-        ("act=200.delay.012toc0.3000", 1),
-        ("replicas=5&retry-to=all&act=200.delay.01234toc0.5000", 2),
+fn a_slow_client_is_served_despite_the_view_changes_that_it_causes() {
+    for (settings, changes_views) in [
+        ("act=200.delay.012toc0.1100", false),
+        ("act=200.delay.012toc0.3000", true),
+        ("replicas=5&retry-to=all&act=200.delay.01234toc0.5000", true),
+        ("retry=20&act=200.delay.012toc0.19000", true),
     ] {
-        for sim in runs(settings, 20_000) {
+        for mut sim in runs(settings, 300) {
+            let before = replies(&sim);
+            sim.advance_ticks(21_000);
             assert_eq!(
-                (view(&sim), sim.violations()),
-                (views, vec![]),
+                (view(&sim) > 0, replies(&sim) > before, sim.violations()),
+                (changes_views, true, vec![]),
                 "{}",
                 sim.link()
             );
@@ -136,50 +141,130 @@ fn a_slow_client_costs_a_few_views_at_most() {
     }
 }
 
-fn ticks_to_next_view(sim: &mut Simulation) -> u64 {
-    let (before, began) = (view(sim), sim.now());
-    assert!(
-        sim.run_until(70_000, |sim| view(sim) > before),
-        "{}",
-        sim.link()
-    );
-    sim.now().0 - began.0
+/// The settings of free play, in which only C1 sends load.
+const FREE_PLAY: &str = "clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
+
+fn is_served_within(sim: &mut Simulation, ticks: u32) -> bool {
+    let before = sim.totals().replies;
+    sim.run_until(ticks, |sim| sim.totals().replies > before + 5)
 }
 
-/// Views last ever longer while the client hears nobody, and the longest still ends within I16's bound.
-fn assert_backs_off((cluster, backups): (&str, &str), seeds: usize) {
-    for mut sim in runs(
-        &format!("{cluster}&load=0.01&act=200.mute.0{backups}-c0"),
-        200,
-    )
-    .take(seeds)
-    {
-        let views = [(); 4].map(|()| ticks_to_next_view(&mut sim));
-        let grows = views.is_sorted() && views[3] > 3 * views[0];
-        assert!(grows, "{views:?}: {}", sim.link());
-        sim.advance_ticks(100);
-        let others = format!("0{backups}").replace(&sim.primary().unwrap().to_string(), "");
-        act_and_run(&mut sim, &format!("join.{others}-c0"), 1);
-        ticks_to_next_view(&mut sim);
+fn violated(sim: &Simulation) -> Vec<Invariant> {
+    sim.violations().iter().map(|it| it.property).collect()
+}
 
-        act_and_run(&mut sim, "heal", 10_000);
-        let cut = format!("cut.c0-{}", sim.primary().unwrap());
-        act_and_run(&mut sim, &cut, 1);
-        assert!(ticks_to_next_view(&mut sim) < views[2], "{}", sim.link());
-        assert_converges(&mut sim);
+/// Runs in which, by tick 300, the primary keeps committing a registration whose reply is lost.
+fn repeated_registrations() -> [String; 6] {
+    [
+        "act=1.mute.0-c0".into(),
+        format!("{FREE_PLAY}&act=200.mute.0-c1_300.respawn.c1"),
+        "replicas=5&durability=replicated&act=1.mute.0-c0".into(),
+        "clients=3&retry-to=all&act=1.mute.0-c0c1c2".into(),
+        // The Prepares overtake each other, so the backups keep lagging.
+        "clients=3&retry=5&retry-to=all&act=1.mute.0-c0c1c2".into(),
+        "retry=20&slots=16&pipeline=2&act=1.mute.0-c0".into(),
+    ]
+}
+
+#[test]
+fn a_repeated_registration_is_not_service() {
+    for settings in repeated_registrations() {
+        for mut sim in runs(&settings, 300) {
+            assert!(is_served_within(&mut sim, 5_000), "{}", sim.link());
+            assert_eq!((view(&sim), violated(&sim)), (1, vec![]), "{}", sim.link());
+        }
     }
 }
 
 #[test]
-fn the_vote_backs_off_until_clients_have_long_been_served() {
-    assert_backs_off(CLUSTERS[0], 3);
+fn a_client_that_hears_no_quorum_makes_only_an_idle_group_change_views() {
+    for sim in runs("act=200.mute.012-c0", 30_000) {
+        assert!(view(&sim) > 10, "{}", sim.link());
+        assert_eq!(violated(&sim), [], "{}", sim.link());
+    }
+    for sim in runs("clients=2&load=0.02&act=200.mute.012-c0", 8_000) {
+        assert_eq!((view(&sim), violated(&sim)), (0, vec![]), "{}", sim.link());
+    }
 }
 
 #[test]
 #[ignore = "soak"]
-fn soak_the_vote_backs_off_in_every_cluster() {
-    for cluster in CLUSTERS {
-        assert_backs_off(cluster, 10);
+fn soak_a_client_that_hears_no_quorum_violates_nothing_in_any_cluster() {
+    for (cluster, backups) in CLUSTERS {
+        for tick in [1, 200] {
+            for sim in runs(&format!("{cluster}&act={tick}.mute.0{backups}-c0"), 150_000) {
+                assert_eq!(violated(&sim), [], "{}", sim.link());
+            }
+        }
+    }
+}
+
+/// Two failovers for C1, and then its link to the new primary is clogged.
+const RETURNING_LINK: &str = "200.cut.c1-0_2400.heal_2500.cut.c1-1_5900.heal_6000.clog.c1to2.4500";
+
+#[test]
+fn the_wait_for_a_vote_does_not_count_against_a_link_that_returns() {
+    for settings in [
+        format!("{FREE_PLAY}&act={RETURNING_LINK}"),
+        // The clog ends after the usual bound, but before the backups vote.
+        "load=0.1&retry=700&act=200.clog.c0to0.8600".into(),
+    ] {
+        for mut sim in runs(&settings, 11_000) {
+            assert_eq!(violated(&sim), [], "{}", sim.link());
+            assert!(is_served_within(&mut sim, 3_000), "{}", sim.link());
+        }
+    }
+}
+
+/// From a sweep: the client's link to the primary returns after the usual bound.
+const RETURNING_LINK_AFTER_HANDOVER: &str = "v=1&seed=1410005365&replicas=7&clients=4&delay-mean=1&load=0&retry=328&heartbeat=14&heartbeat-wait=40\
+    &view-change-wait=50&vote-resend=14&vote-expiry=60&prepare-resend=16&abdicate=500&probe=13&probe-attempts=1\
+    &repair-retry=52&pipeline=5&tear=1&ack-quorum-ratio=0&state-chunk=4096&jitter=no&members=01234\
+    &act=171.cut.c0c1c2c3-0_172.write.c0.queued_371.members.0123456_401.write.c0.queued_9461.join.c0c1c2c3-0\
+    _9461.write.c0.to1_9601.write.c0.to1_9605.write.c1.to1_9741.write.c0.to1_9881.filter.c0c1c2c3to1.StartView\
+    _9881.mute.1-c0c1c2c3_9881.write.c0.to1_9882.write.c0.queued_10111.write.c0.queued_20001.write.c0.queued\
+    _20001.settle";
+
+#[test]
+fn a_link_that_returns_during_quiesce_is_no_violation() {
+    let mut sim = simulate(RETURNING_LINK_AFTER_HANDOVER, 21_500);
+    assert_eq!(violated(&sim), []);
+    assert_converges(&mut sim);
+}
+
+/// Shrunk from a sweep. Redirects name R1, which the clients cannot hear, so it gets every retry while the four
+/// machines take turns. Its vote alone is a view-change quorum.
+const REDIRECT_TO_UNHEARD_REPLICA: &str = "replicas=4&clients=2&delay-mean=1&load=0&retry=150&heartbeat=7\
+    &heartbeat-wait=20&prepare-resend=4&abdicate=125&repair-retry=13&replication-quorum=2\
+    &act=1.members.13_6.mute.1-c0c1_10.write.c1.to1_33.members.01_56.write.c0.queued";
+
+#[test]
+fn a_backup_may_depose_a_primary_that_a_redirected_client_has_yet_to_try() {
+    let mut sim = simulate(
+        &format!("v=1&seed=1410200376&{REDIRECT_TO_UNHEARD_REPLICA}"),
+        2_200,
+    );
+    assert_eq!(sim.primary(), Some(ReplicaId(0)));
+    sim.advance_ticks(600);
+    assert_eq!(
+        (sim.primary(), violated(&sim)),
+        (Some(ReplicaId(1)), vec![])
+    );
+    for sim in runs(REDIRECT_TO_UNHEARD_REPLICA, 8_000) {
+        assert_eq!(violated(&sim), [], "{}", sim.link());
+    }
+}
+
+/// One failover for C1 and three for isolated primaries, and then C1 is cut off from the primary of view 4.
+const SECOND_FAILOVER: &str = "200.cut.c1-0_2200.heal_2300.cut.1-02_3100.heal_3300.cut.2-01_4100.heal\
+    _4300.cut.0-12_5100.heal_5500.cut.c1-1";
+
+#[test]
+fn a_later_failover_takes_as_long_as_the_first() {
+    for mut sim in runs(&format!("{FREE_PLAY}&act={SECOND_FAILOVER}"), 5_550) {
+        assert_eq!(sim.primary(), Some(ReplicaId(1)), "{}", sim.link());
+        assert!(is_served_within(&mut sim, 2_400), "{}", sim.link());
+        assert_eq!(violated(&sim), [], "{}", sim.link());
     }
 }
 
@@ -191,16 +276,46 @@ fn retries_that_have_ended_excuse_no_vote() {
              _3000.cut.1-02_a700.heal_9000.mute.0-2_a700.heal"
         );
         for sim in runs(&settings, 11_000) {
-            let violated = sim.violations().into_iter().map(|it| it.property);
-            assert!(violated.eq([Invariant::StablePrimary]), "{}", sim.link());
+            assert_eq!(violated(&sim), [Invariant::StablePrimary], "{}", sim.link());
         }
     }
 }
 
 #[test]
 fn availability_is_violated_if_such_a_primary_stays() {
-    for sim in runs("load=0.2&mutations=M37&act=200.mute.12c0-0", 7_000) {
-        let violated = sim.violations().into_iter().map(|it| it.property);
-        assert!(violated.eq([Invariant::Availability]), "{}", sim.link());
+    let mut cases = repeated_registrations().to_vec();
+    cases.push("load=0.2&act=200.mute.12c0-0".into());
+    for settings in cases {
+        for mut sim in runs(&format!("mutations=M37&{settings}"), 0) {
+            let is_found = sim.run_until(12_000, |sim| !sim.violations().is_empty());
+            assert!(is_found, "{}", sim.link());
+            assert_eq!(
+                violated(&sim).first(),
+                Some(&Invariant::Availability),
+                "{}",
+                sim.link()
+            );
+        }
+    }
+}
+
+#[test]
+fn availability_is_violated_if_backups_take_a_repeated_registration_for_service() {
+    for settings in repeated_registrations() {
+        for seed in 1..=10 {
+            let url = format!("v=1&seed={seed}&{settings}");
+            let mut sim = simulate_with_bug(&url, PlantedBug::RepeatsAreService, 0);
+            let is_found = sim.run_until(12_000, |sim| !sim.violations().is_empty());
+            assert!(is_found, "{}", sim.link());
+            assert!(violated(&sim).contains(&Invariant::Availability), "{url}");
+        }
+    }
+}
+
+#[test]
+fn earlier_failovers_do_not_extend_the_bound() {
+    let settings = format!("{FREE_PLAY}&act={SECOND_FAILOVER}_5500.mutate.M37");
+    for sim in runs(&settings, 5_500 + 5_500) {
+        assert_eq!(violated(&sim), [Invariant::Availability], "{}", sim.link());
     }
 }

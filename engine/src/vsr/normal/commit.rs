@@ -55,6 +55,7 @@ impl Replica {
                 return;
             }
             self.commit_min = op;
+            self.record_service(&prepare.header);
             self.execute_one(&prepare, sends_reply, ctx);
             self.snapshot_if_due(&prepare.header, ctx);
         }

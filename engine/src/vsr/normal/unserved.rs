@@ -6,26 +6,21 @@
 
 use crate::collections::VecMap;
 use crate::ids::{ClientId, Op, RequestNumber};
+use crate::vsr::entry::Header;
 use crate::vsr::events::reason::LeaveCause;
 use crate::vsr::message::Request;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica};
 
-/// The steady retries that a vote needs without backoff. Two more arrivals come first, and set the pace.
+/// The steady retries that a vote needs. Two more arrivals come first, and set the pace.
 const STEADY_RETRIES: u32 = 2;
-/// That number doubles at most this many times, to 16×.
-const DOUBLINGS_MAX: u32 = 4;
-/// The backoff ends after this many sampling periods without a retry.
-const CALM_PERIODS: u64 = 16;
 
 /// What a replica has seen of its clients' retries.
 #[derive(Debug, Default)]
 pub(in crate::vsr) struct Retries {
     clients: VecMap<ClientId, Streak>,
-    /// The first view that we voted to leave for a client. The fault may be the client's, so each view since doubles the
-    /// retries that a vote needs.
-    backoff_from: Option<u32>,
-    backoff_until: u64,
+    /// When it last learned that the primary serves a client.
+    served_at: u64,
 }
 
 /// The arrivals of one request, sampled at most once in a period, so that duplicates and quick retries count as one.
@@ -62,8 +57,7 @@ impl Streak {
 }
 
 impl Replica {
-    /// Votes if a client keeps retrying one request while the primary has no op. On the primary, a retry only
-    /// prolongs the backoff.
+    /// Votes if a client keeps retrying one request while the primary serves nobody.
     pub(super) fn watch_retries(&mut self, request: &Request, ctx: &mut Context<'_>) {
         #[cfg(test)]
         if self.mutations.planted == Some(crate::testing::PlantedBug::IgnoresRetries) {
@@ -73,47 +67,51 @@ impl Replica {
         // A vote takes three periods, so a primary with an op that we have not heard of has time to commit it.
         let period =
             u64::from((self.knobs.abdicate_ticks / 2).max(self.knobs.heartbeat_wait_ticks));
-        let is_idle_backup =
-            self.is_normal_backup() && !self.is_spare() && self.log.head() <= self.commit_max;
-        let idle_since = self.phase.last_op.1.max(self.normal_since);
+        let is_idle_backup = self.is_normal_backup() && !self.is_spare() && !self.awaits_commit();
+        let idle_since = self.retries.served_at.max(self.normal_since);
 
-        let (retries, fresh) = (&mut self.retries, Streak::new(request, now));
-        let streak = retries.clients.entry(client).or_default();
+        let fresh = Streak::new(request, now);
+        let streak = self.retries.clients.entry(client).or_default();
         if streak.request != fresh.request {
             *streak = fresh;
         }
         if now < streak.last_tick + period {
             return;
         }
-        if streak.last_tick > retries.backoff_until {
-            retries.backoff_from = None;
-        }
-        retries.backoff_until = now + CALM_PERIODS * period;
         if !is_idle_backup || streak.first_tick < idle_since {
             *streak = fresh;
             return;
         }
 
         let next_due = streak.extend(now);
-        // A new configuration counts its views from 0 again.
-        let view = self.view.count();
-        let first_view = retries.backoff_from.unwrap_or(view).min(view);
-        if streak.steady < STEADY_RETRIES << (view - first_view).min(DOUBLINGS_MAX) {
-            return;
-        }
-        retries.backoff_from = Some(first_view);
         let ticks = u32::try_from(now - streak.first_tick).unwrap_or(u32::MAX);
-        if !self.mutation_applies(Mutation::NeverAbdicates, ctx) {
+        if streak.steady >= STEADY_RETRIES && !self.mutation_applies(Mutation::NeverAbdicates, ctx)
+        {
             // The client tries the backups in turn, so the vote must outlast heartbeats for one more round.
             self.phase.vote_held_until = self.phase.vote_held_until.max(next_due);
             self.vote_to_leave(LeaveCause::ClientUnserved { client, ticks }, ctx);
         }
     }
 
-    /// Notes the highest op that the primary has announced. A new one shows that it serves.
-    pub(super) fn record_last_op(&mut self, op: Op) {
-        if op > self.phase.last_op.0 {
-            (self.phase.last_op, self.phase.vote_held_until) = ((op, self.timers.now()), 0);
+    /// Every op is service, except a repeated registration: the client whose replies are lost causes one with each retry.
+    fn is_service(&self, header: &Header) -> bool {
+        #[cfg(test)]
+        if self.mutations.planted == Some(crate::testing::PlantedBug::RepeatsAreService) {
+            return true;
+        }
+        !self.sessions.is_repeated_registration(header)
+    }
+
+    /// Whether the primary has yet to commit an op that serves a client. It abdicates by itself if it cannot.
+    fn awaits_commit(&self) -> bool {
+        let mut uncommitted = (self.commit_max.0 + 1..=self.log.head().0).map(Op);
+        uncommitted.any(|op| self.log.header(op).is_none_or(|it| self.is_service(it)))
+    }
+
+    /// Notes an op when we first learn of it: from its Prepare, or else by executing it.
+    pub(super) fn record_service(&mut self, header: &Header) {
+        if header.op > self.phase.newest_prepare && self.is_service(header) {
+            (self.retries.served_at, self.phase.vote_held_until) = (self.timers.now(), 0);
         }
     }
 }

@@ -226,8 +226,6 @@ impl Replica {
         self.cancel_repair();
         self.pause_transfer();
         self.phase = Phase::new(self.config.replica_count);
-        // A backup that adopts its view's log again has lagged, so the primary has not been idle.
-        self.phase.last_op.1 = self.timers.now();
     }
 
     pub(in crate::vsr) fn emit_became_normal(&self, ctx: &mut Context<'_>) {
