@@ -20,4 +20,6 @@ mod quorum;
 pub(crate) mod removal;
 pub(crate) mod slowdown;
 pub(crate) mod strip;
+#[cfg(test)]
+mod transfer_loop_tests;
 pub(crate) mod trial;

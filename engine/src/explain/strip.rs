@@ -5,13 +5,13 @@ use std::ops::Range;
 use serde::Serialize;
 
 use super::footprint::{FaultIcon, Footprint, label};
-use super::lanes::{LaneWait, timeouts};
+use super::lanes::{LaneWait, timeouts, transfer_loops};
 use super::outage::{shared_outages, tenths};
 use crate::collections::sort_by_key;
 use crate::ids::{ReplicaId, Tick, View};
 use crate::machine::codec::pinned_text;
 use crate::run::Simulation;
-use crate::scenario::fault::Impact;
+use crate::scenario::fault::{FaultKind, Impact};
 use crate::sim::faults::incidents::Incident;
 use crate::sim::requests::RequestState;
 use crate::sim::roles::{Role, RoleSpan};
@@ -50,7 +50,7 @@ pub struct Strip {
     /// By replica, and then by tick.
     pub roles: Vec<StripRole>,
     pub faults: Vec<StripFault>,
-    /// Those that overlap an outage, and are wide enough to be seen.
+    /// Those that overlap an outage and are wide enough to be seen, and loops of state transfers.
     timeouts: Vec<LaneWait>,
 }
 
@@ -66,6 +66,9 @@ pub(super) struct Headline {
     reads: String,
     /// The remaining replies, such as `1 registration, 2 refusals`, or empty.
     others: String,
+    /// The two parts of `others`. Each may be empty.
+    registrations: String,
+    refusals: String,
     is_harmed: bool,
 }
 
@@ -81,6 +84,8 @@ pub struct StripOutage {
     title: String,
     /// Such as `5.6 s`.
     length: String,
+    /// The longest wait, which `length` rounds.
+    ticks: u64,
     /// Such as `C1` or `3 clients`. Null if all clients waited.
     who: Option<String>,
 }
@@ -112,6 +117,9 @@ pub struct StripFault {
     pub until: Option<Tick>,
     /// The lanes on which it is drawn. Empty for the clients' lane.
     pub replicas: ReplicaSet,
+    /// Null for an action that does not last.
+    #[cfg_attr(test, ts(as = "Option<String>"))]
+    kind: Option<FaultKind>,
     icon: FaultIcon,
     /// Such as `cut off`, or empty.
     word: &'static str,
@@ -156,15 +164,16 @@ impl Headline {
         let is_violated = !record.oracles.violations().is_empty();
         let activity = &record.activity;
         let refusals = activity.replies - activity.writes - activity.reads - activity.registrations;
-        let mut others = Vec::new();
-        for (number, noun) in [
+        let [registrations, refusals] = [
             (activity.registrations, "registration"),
             (refusals, "refusal"),
-        ] {
-            others.extend((number > 0).then(|| count(number, noun)));
-        }
+        ]
+        .map(|(number, noun)| (number > 0).then(|| count(number, noun)));
+        let others = [registrations.as_deref(), refusals.as_deref()];
         Self {
-            others: others.join(", "),
+            others: Vec::from_iter(others.into_iter().flatten()).join(", "),
+            registrations: registrations.unwrap_or_default(),
+            refusals: refusals.unwrap_or_default(),
             acknowledged: count(record.activity.writes, "write") + " acknowledged",
             lost: match lost {
                 0 if is_violated => violation_harm(sim),
@@ -191,7 +200,7 @@ pub fn strip(sim: &Simulation, ticks: Range<Tick>, columns: u32) -> Strip {
     outages.retain(|it| it.from <= until && it.until >= from);
     keep_longest(&mut outages, |it| it.worst.ticks);
     sort_by_key(&mut outages, |it| it.from);
-    let timeouts = timeouts(sim, &|start, end| {
+    let mut timeouts = timeouts(sim, &|start, end| {
         let is_visible =
             start <= until && end >= from && end.0 - start.0 >= TIMEOUT_COLUMNS_MIN * width;
         is_visible
@@ -199,11 +208,13 @@ pub fn strip(sim: &Simulation, ticks: Range<Tick>, columns: u32) -> Strip {
                 .iter()
                 .any(|outage| outage.from < end && outage.until > start)
     });
+    timeouts.append(&mut transfer_loops(sim, &(from..=until)));
     let outages = outages.iter().map(|it| StripOutage {
         from: it.from,
         until: it.is_over.then_some(it.until),
         title: it.title(sim),
         length: tenths(it.worst.ticks),
+        ticks: it.worst.ticks,
         who: it.who(sim),
     });
 
@@ -277,6 +288,7 @@ fn fault(incident: &Incident, replicas: u8, now: Tick) -> StripFault {
         from: incident.from,
         until: drawn_until(incident, now),
         replicas: footprint.replicas,
+        kind: incident.fault.map(|it| it.kind),
         icon: footprint.icon,
         word: footprint.word,
         label: capitalised(label(incident)),

@@ -19,7 +19,7 @@ use crate::sim::requests::TrackedRequest;
 use crate::vsr::message::MessageKind;
 pub use decisions::{LaneDecision, main_decision};
 pub(super) use timeouts::timeouts;
-pub(super) use waits::LaneWait;
+pub(super) use waits::{LaneWait, transfer_loops};
 
 type Ticks = RangeInclusive<Tick>;
 
@@ -72,6 +72,7 @@ impl Topic {
 pub fn sequence(sim: &Simulation, ticks: Ticks, has_heartbeats: bool) -> Sequence {
     let mut waits = waits::of_replicas(sim, &ticks);
     waits.append(&mut waits::of_clients(sim, &ticks));
+    waits.append(&mut transfer_loops(sim, &ticks));
     waits.append(&mut timeouts(sim, &|from, until| {
         overlaps(&ticks, from, Some(until))
     }));

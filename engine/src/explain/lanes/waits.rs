@@ -7,6 +7,7 @@ use crate::ids::{Op, Process, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::shard::observed::DiskWork;
+use crate::sim::record::transfers::TransferSeries;
 use crate::sim::record::waits::{WaitSpan, Waited};
 use crate::trace::labels::{self, ops, process};
 use crate::trace::{Event, EventKind};
@@ -27,8 +28,14 @@ pub(crate) struct LaneWait {
     pub(super) op: Option<Op>,
     /// Longest first.
     pub(super) labels: Vec<String>,
-    /// How long it waited for what, and why it must.
+    /// What completes "waiting for", longest first. Empty for a disk.
+    awaited: Vec<String>,
+    /// The headline, and then the reason.
     pub(super) text: String,
+    /// How long it waited for what.
+    headline: String,
+    /// Why it must.
+    reason: String,
     /// The vote, retry or reply that ended it.
     pub(super) event: Option<u64>,
 }
@@ -48,8 +55,8 @@ pub(super) struct Wording {
     pub(super) topic: Topic,
     /// What completes "waiting for", or for a disk, "disk:".
     pub(super) object: String,
-    /// A word or two for it. Empty for a write whose object is short enough.
-    pub(super) brief: &'static str,
+    /// A word or two for it.
+    pub(super) brief: String,
     pub(super) reason: &'static str,
 }
 
@@ -71,16 +78,11 @@ impl LaneWait {
         } else {
             "has waited"
         };
-        let mut labels = Vec::new();
-        let awaited = if kind == WaitKind::Disk {
-            let short = if brief.is_empty() {
-                object.trim_start_matches("saving ")
-            } else {
-                brief
-            };
+        let (mut labels, mut awaited) = (Vec::new(), Vec::new());
+        let object = if kind == WaitKind::Disk {
             labels.extend([
                 format!("disk: {object}"),
-                format!("disk: {short}"),
+                format!("disk: {brief}"),
                 "disk".into(),
             ]);
             format!("its disk: {object}")
@@ -89,9 +91,11 @@ impl LaneWait {
                 labels.push(format!("waiting {length} for {object}"));
             }
             labels.push(format!("waiting for {object}"));
-            labels.push(brief.into());
+            labels.push(brief);
+            awaited.push(object.clone());
             object
         };
+        let headline = format!("{} {verb} {length} for {object}.", process(owner));
         Self {
             lane: owner.to_string(),
             kind,
@@ -101,7 +105,10 @@ impl LaneWait {
             view: None,
             op: None,
             labels,
-            text: format!("{} {verb} {length} for {awaited}. {reason}", process(owner)),
+            awaited,
+            text: format!("{headline} {reason}"),
+            headline,
+            reason: reason.into(),
             event: None,
         }
     }
@@ -116,6 +123,37 @@ pub(super) fn of_replicas(sim: &Simulation, ticks: &Ticks) -> Vec<LaneWait> {
         if is_ours && overlaps(ticks, span.from, span.until) {
             waits.push(of_replica(sim, span));
         }
+    }
+    waits
+}
+
+/// The selected group's loops of state transfers.
+pub(crate) fn transfer_loops(sim: &Simulation, ticks: &Ticks) -> Vec<LaneWait> {
+    let (record, mut waits) = (sim.record(), Vec::new());
+    for series in record.transfer_loops(sim.selected_group()) {
+        let until = (series.is_over || !sim.is_up(series.replica)).then_some(series.until);
+        if !overlaps(ticks, series.from, until) {
+            continue;
+        }
+        let wording = Wording {
+            topic: Topic::Repair,
+            object: "a state transfer that lets it catch up".into(),
+            brief: "transfer loop".into(),
+            reason: TransferSeries::REASON,
+        };
+        let mut wait = LaneWait::new(
+            sim,
+            (series.replica.into(), WaitKind::Peers),
+            (series.from, until),
+            wording,
+        );
+        wait.labels[0] = format!(
+            "{} state transfers in a loop: too few WAL slots",
+            series.finished
+        );
+        wait.headline = series.describe();
+        wait.text = format!("{} {}", wait.headline, wait.reason);
+        waits.push(wait);
     }
     waits
 }
@@ -142,7 +180,9 @@ fn of_replica(sim: &Simulation, span: &WaitSpan) -> LaneWait {
         wait.op = Some(op);
     }
     if span.is_interrupted {
-        wait.text += " Its process ended first.";
+        for words in [&mut wait.text, &mut wait.reason] {
+            *words += " Its process ended first.";
+        }
     }
     wait
 }
@@ -152,7 +192,7 @@ fn disk_wording(work: DiskWork, view: View) -> Wording {
         DiskWork::Entry(op) => (
             Topic::Commit,
             format!("saving op {op}"),
-            "",
+            format!("op {op}"),
             "An entry takes two writes to the WAL: its body, and then a copy of its header.",
         ),
         DiskWork::LateEntry(op) => {
@@ -164,43 +204,43 @@ fn disk_wording(work: DiskWork, view: View) -> Wording {
         DiskWork::View => (
             Topic::ViewChange,
             format!("saving view {view}"),
-            "",
+            format!("view {view}"),
             "It reports its log only once the view is in its superblock, so that no restart takes it back to the old view.",
         ),
         DiskWork::Log => (
             Topic::ViewChange,
             "saving the chosen log".into(),
-            "new log",
+            "new log".into(),
             "Its superblock records which view’s log it has, because the next view change compares that.",
         ),
         DiskWork::Restart => (
             Topic::Repair,
             "saving its restart".into(),
-            "restart",
+            "restart".into(),
             "Its superblock counts its restarts, so that it can tell a fresh response from an old one.",
         ),
         DiskWork::Superblock => (
             Topic::Other,
             "saving its superblock".into(),
-            "superblock",
+            "superblock".into(),
             "The superblock records its view, commit number and checkpoint.",
         ),
         DiskWork::Snapshot => (
             Topic::Other,
             "saving a snapshot".into(),
-            "snapshot",
+            "snapshot".into(),
             "A WAL slot can be reused only once a saved snapshot covers its op.",
         ),
         DiskWork::Read(from, through) => (
             Topic::Repair,
             format!("reading {}", ops(from, through)),
-            "read",
+            "read".into(),
             "It serves a peer’s repair from its WAL.",
         ),
         DiskWork::Boot => (
             Topic::Repair,
             "opening its logs".into(),
-            "boot",
+            "boot".into(),
             "A replica reads or formats each group’s superblock and WAL before it takes part.",
         ),
     };
@@ -272,7 +312,7 @@ fn peer_wording(wait: PeerWait, view: View, replica_count: u8) -> Wording {
     Wording {
         topic,
         object,
-        brief,
+        brief: brief.into(),
         reason,
     }
 }
@@ -346,7 +386,7 @@ fn of_client(
     let wording = Wording {
         topic: Topic::Commit,
         object: word.map_or_else(|| labels::request(number), |word| format!("“{word}”")),
-        brief: "waiting",
+        brief: "waiting".into(),
         reason: "A client resends its request until a primary replies.",
     };
     let mut wait = LaneWait::new(
@@ -356,10 +396,9 @@ fn of_client(
         wording,
     );
     if from < *ticks.start() {
-        wait.labels.insert(
-            0,
-            format!("{} since {}", wait.labels[0], duration_text(from.0)),
-        );
+        for forms in [&mut wait.labels, &mut wait.awaited] {
+            forms.insert(0, format!("{} since {}", forms[0], duration_text(from.0)));
+        }
     }
     (wait.op, wait.event) = (op, end.map(|end| end.number));
     Some(wait)

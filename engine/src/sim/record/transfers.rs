@@ -1,0 +1,143 @@
+//! Finds the replicas that make one state transfer after another, because their peers' WAL wraps during each.
+
+use super::Record;
+use crate::ids::{GroupId, Op, ReplicaId, Tick};
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::reason::Ignored;
+use crate::vsr::events::snapshot::SnapshotEvent;
+
+/// A second transfer is usual after a long absence, so a loop has at least this many.
+const LOOP_TRANSFERS_MIN: u32 = 3;
+/// Older loops are forgotten.
+const LOOPS_KEPT: usize = 100;
+
+/// The state transfers of one replica, between which it has not caught up.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct TransferSeries {
+    pub(crate) group: GroupId,
+    pub(crate) replica: ReplicaId,
+    pub(crate) from: Tick,
+    /// When the last transfer finished.
+    pub(crate) until: Tick,
+    pub(crate) finished: u32,
+    pub(crate) is_over: bool,
+    /// The first op that it has appended since it last had to ignore a Prepare. Executing it means that it has caught up.
+    appended: Option<Op>,
+}
+
+impl TransferSeries {
+    /// Why a loop goes on, and what ends it.
+    pub(crate) const REASON: &'static str = "Its peers’ WAL wraps during each transfer, so the ops after the snapshot \
+        are gone when it asks for them. A larger WAL (slots) or less load ends the loop.";
+
+    pub(crate) fn describe(&self) -> String {
+        let verb = if self.is_over { "made" } else { "has made" };
+        format!(
+            "R{} {verb} {} state transfers without catching up.",
+            self.replica, self.finished
+        )
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Transfers {
+    open: Vec<TransferSeries>,
+    /// Only loops, oldest first.
+    ended: Vec<TransferSeries>,
+}
+
+impl Transfers {
+    fn end(&mut self, index: usize) {
+        let series = self.open.remove(index);
+        if series.finished >= LOOP_TRANSFERS_MIN {
+            self.ended
+                .drain(..self.ended.len().saturating_sub(LOOPS_KEPT));
+            self.ended.push(TransferSeries {
+                is_over: true,
+                ..series
+            });
+        }
+    }
+
+    pub(super) fn forget_group(&mut self, group: GroupId) {
+        self.open.retain(|it| it.group != group);
+    }
+}
+
+impl Record {
+    pub(crate) fn transfer_loops(&self, group: GroupId) -> impl Iterator<Item = &TransferSeries> {
+        let all = self.transfers.ended.iter().chain(&self.transfers.open);
+        all.filter(move |it| it.group == group && it.finished >= LOOP_TRANSFERS_MIN)
+    }
+
+    /// Describes the loop that a replica is in, and its reason.
+    pub(crate) fn describe_transfer_loop(
+        &self,
+        group: GroupId,
+        replica: ReplicaId,
+    ) -> Option<String> {
+        let series = self
+            .transfer_loops(group)
+            .find(|it| it.replica == replica && !it.is_over)?;
+        Some(format!("{} {}", series.describe(), TransferSeries::REASON))
+    }
+
+    #[inline]
+    pub(super) fn note_transfers(
+        &mut self,
+        replica: ReplicaId,
+        group: GroupId,
+        event: &ProtocolEvent,
+    ) {
+        if !self.transfers.open.is_empty() || matches!(event, ProtocolEvent::State(_)) {
+            self.update_transfers(replica, group, event);
+        }
+    }
+
+    fn update_transfers(&mut self, replica: ReplicaId, group: GroupId, event: &ProtocolEvent) {
+        let (now, mut open) = (self.tick, self.transfers.open.iter());
+        let Some(index) = open.position(|it| (it.group, it.replica) == (group, replica)) else {
+            if let ProtocolEvent::State(SnapshotEvent::TransferStarted { .. }) = event {
+                self.transfers.open.push(TransferSeries {
+                    group,
+                    replica,
+                    from: now,
+                    until: now,
+                    finished: 0,
+                    is_over: false,
+                    appended: None,
+                });
+            }
+            return;
+        };
+        let series = &mut self.transfers.open[index];
+        let executed = match *event {
+            ProtocolEvent::State(SnapshotEvent::TransferFinished { op, .. }) => {
+                (series.until, series.appended) = (now, None);
+                series.finished += 1;
+                op
+            }
+            ProtocolEvent::Executed { ref prepare, .. } => prepare.header.op,
+            ProtocolEvent::Appended { op, .. } => {
+                series.appended.get_or_insert(op);
+                return;
+            }
+            ProtocolEvent::MessageIgnored {
+                reason: Ignored::Gap { .. } | Ignored::JournalFull { .. },
+                ..
+            } => {
+                series.appended = None;
+                return;
+            }
+            ProtocolEvent::Booted { .. } | ProtocolEvent::RebuildBegan { .. } => {
+                return self.transfers.end(index);
+            }
+            _ => return,
+        };
+        let follows_prepares = series.appended.is_some_and(|op| executed >= op);
+        let newest = self.progress(group).committed.map_or(Op(0), |it| it.1);
+        if follows_prepares || executed >= newest {
+            self.transfers.end(index);
+        }
+    }
+}
