@@ -117,7 +117,7 @@ mod tests {
             ("engine/src/vsr/gate.rs", [true, true]),
             ("engine/stories/a1.md", [true, true]),
             ("Cargo.lock", [true, true]),
-            ("docs/testing.md", [false, true]),
+            ("docs/protocol.md", [false, true]),
             ("web/app.js", [false, true]),
             ("engine/src/run/tests.rs", [false, false]),
             ("web/e2e/person.mjs", [false, false]),

@@ -1,4 +1,4 @@
-//! The top-level paths and the crates that the specification names must exist and be used.
+//! The top-level paths and the crates that the project has committed to must exist and be used.
 
 use super::Finding;
 use super::rules::Source;
@@ -61,7 +61,7 @@ pub(super) fn check(files: &[(&str, String)]) -> Vec<Finding> {
         line: 0,
         rule: "specification",
         detail,
-        reason: "the specification names it, so it must stay even if a change could do without it",
+        reason: "it is a fixed part of the project, so it must stay even if a change could do without it",
     };
     missing.into_iter().map(finding).collect()
 }
