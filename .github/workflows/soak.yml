@@ -11,7 +11,7 @@ permissions:
 jobs:
   soak:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v7
         with:
@@ -33,5 +33,8 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends webkit2gtk-driver xvfb xauth
       - run: cargo xtask soak
         env:
+          # As in .ci/run.
+          CARGO_INCREMENTAL: 0
+          CARGO_PROFILE_CI_CODEGEN_UNITS: 1
           # Ubuntu's AppArmor policy allows the sandbox of the packaged Chrome only.
           VSR_CHROMIUM: /usr/bin/google-chrome

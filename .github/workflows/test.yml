@@ -52,6 +52,7 @@ jobs:
             ~/.cache/vsr-playground
             ~/.cargo/registry
             target
+            web/build/picture-cache
             web/build/png-cache
           key: vsr-playground-test-${{ matrix.job }}-${{ hashFiles('Cargo.*', 'rust-toolchain.toml', 'engine/epochs.txt', 'xtask/src/epochs/*') }}
       # The runner has Firefox, and xtask installs packages only as root.

@@ -22,11 +22,8 @@ pub(crate) fn folder<E: From<Failure>>(
     if is_valid(&path) {
         return Ok(path);
     }
-    files::create_dir(&cache)?;
-    // A concurrent build waits here and reuses the result, unless the file system lacks locks.
-    let lock_path = cache.join(format!("{name}.lock"));
-    let lock = File::create(&lock_path).map_err(|error| io_failure("write", &lock_path, &error))?;
-    let _ = lock.lock();
+    // A concurrent build waits here and reuses the result.
+    let _lock = lock(kind, name)?;
     if is_valid(&path) {
         return Ok(path);
     }
@@ -38,6 +35,16 @@ pub(crate) fn folder<E: From<Failure>>(
     outcome?;
     removed?;
     Ok(path)
+}
+
+/// Waits until no other command holds the lock `kind/name`, unless the file system lacks locks.
+pub(crate) fn lock(kind: &str, name: &str) -> Result<File, Failure> {
+    let cache = root()?.join(kind);
+    files::create_dir(&cache)?;
+    let path = cache.join(format!("{name}.lock"));
+    let lock = File::create(&path).map_err(|error| io_failure("write", &path, &error))?;
+    let _ = lock.lock();
+    Ok(lock)
 }
 
 pub(crate) fn root() -> Result<PathBuf, Failure> {

@@ -154,6 +154,8 @@ pub(crate) fn install_target(project: &Project, target: &str) -> Result<(), Fail
     if has_target(project, target) {
         return Ok(());
     }
+    // Of two concurrent installations, rustup fails one.
+    let _lock = crate::cache::lock("rustup", target)?;
     let mut command = Command::new("rustup");
     command
         .args(["target", "add", target])
