@@ -16,7 +16,7 @@ mod worker;
 #[doc(hidden)]
 pub use compat::{built_in_stories, read_story};
 
-use engine::bindings::{AppliedAction, ParsedLink, Series, StorySteps, log_rows};
+use engine::bindings::{AppliedAction, ParsedLink, Series, SettingRefusal, StorySteps, log_rows};
 use engine::command::{read_pasted, real, replay_command};
 use engine::frame::{Lookahead, Question, TrialRun, diagnosed_frame, disk, fault_history, packets};
 use engine::ids::Tick;
@@ -83,7 +83,7 @@ impl Playground {
 
     /// Runs one tick and returns its task schedule, or null if the simulator has livelocked.
     pub fn trace_tick(&mut self) -> Result<JsValue, JsError> {
-        to_js(&self.sim.trace_tick())
+        to_js(&engine::bindings::trace_tick(&mut self.sim))
     }
 
     /// Advances by one event. Returns false if there was none within ten simulated seconds.
@@ -214,6 +214,12 @@ impl Playground {
     /// Rules, settings with their current values, and invariants, for grouped lists.
     pub fn catalog(&self) -> Result<JsValue, JsError> {
         to_js(&engine::frame::catalog(self.sim.current_settings()))
+    }
+
+    /// Why the action `set.KEY.VALUE` has an invalid value now, or null if it has not.
+    pub fn setting_refusal(&self, key: &str, value: &str) -> Result<JsValue, JsError> {
+        let values = self.sim.current_settings();
+        to_js(&SettingRefusal::of_change(values, key, value))
     }
 
     /// Returns a replica's WAL slots and superblock copies, or null if there is no such replica.
@@ -502,6 +508,12 @@ pub fn read_link(text: &str) -> Result<JsValue, JsError> {
 #[wasm_bindgen]
 pub fn command_line(link: &str) -> Result<String, JsError> {
     Ok(replay_command(&encode(&decode(link)?)))
+}
+
+/// Why [`Playground`] refuses a share link, or null if it is valid.
+#[wasm_bindgen]
+pub fn link_refusal(link: &str) -> Result<JsValue, JsError> {
+    to_js(&SettingRefusal::of_url(link))
 }
 
 /// Why `vsr-node cluster` refuses a share link, or an empty string if it plays it.

@@ -25,6 +25,13 @@ export function entryName(entry) {
   return text ?? `C${client} ${request === 0 ? "joins" : `#${request}`}`;
 }
 
+/** @param {NamedEntry} entry @returns {{ word: string, shortWord: string }} its name, and one for a narrow tile */
+export function entryWords(entry) {
+  const word = entryName(entry);
+  const isRegistration = entry.request === 0 && !entry.text && !isHandover(entry);
+  return { word, shortWord: isRegistration ? "joins" : word };
+}
+
 /**
  * @param {EntryLabel} label
  * @returns {string}

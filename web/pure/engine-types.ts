@@ -583,8 +583,8 @@ export type Diagnosis = {
   text: string,
   /** The actions that undo the faults named in `context`. */
   undo: Array<string>,
-  /** The op that holds the group up, or else the first commit of a new view. */
-  op: Op | null,
+  /** The ops that hold the group up, or else the first commit of a new view. */
+  ops: Array<Op>,
   /** The replicas that wait, or that are waited for. */
   involved: ReplicaSet,
   /** Whether `text` says what a change of members is waiting for. */
@@ -1445,6 +1445,8 @@ export type Milestone = {
   row: Row,
   /** A few words, without a full stop. */
   title: string,
+  /** The ops that it is about, most important first. */
+  ops: Array<Op>,
 };
 
 /** What a [`Milestone`] marks. The first six are the phases of a view change, in order. */
@@ -1480,6 +1482,8 @@ export type Moment = {
   request: RequestNumber | null,
   /** For a whole log, its head. */
   op: Op | null,
+  /** The other ops that it is about: the rest of a repair, or the commit number of a new log. */
+  more_ops: Array<Op>,
   checksum: Checksum | null,
   view: View | null,
   /** The view of the log in a DoViewChange. */

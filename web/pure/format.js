@@ -39,8 +39,11 @@ export function paceText(ticksPerSecond) {
  */
 export function durationText(ticks) {
   const ms = ticks * 10;
-  return ms < 1000 ? `${ms} ms` : `${Number((ms / 1000).toFixed(2))} s`;
+  return durationUnit(ticks) === "ms" ? `${ms} ms` : `${Number((ms / 1000).toFixed(2))} s`;
 }
+
+/** @param {number} ticks @returns {"ms" | "s"} the unit in which that duration is shown */
+export const durationUnit = (ticks) => (ticks * TICK_MS < 1000 ? "ms" : "s");
 
 /**
  * @param {number} tick

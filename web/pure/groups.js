@@ -10,6 +10,9 @@ export function groupText(name) {
   return name === "meta" ? "metadata" : name.replace(/^g(?=\d)/, "partition ");
 }
 
+/** A figure has no group tabs, so the first topic partition goes without saying. @param {string | null} name */
+export const shownGroup = (name) => (name === "g0" ? null : name);
+
 /**
  * The engine's rows and packets name a group by its id; a person by its place among those alive.
  * @param {GroupSummary[]} groups

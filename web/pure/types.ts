@@ -104,6 +104,7 @@ export type Playground = {
   advance_until(condition: string, max: number): boolean;
   begin_lookahead(question: Engine.Question, acts: string): void;
   catalog(): Engine.Catalog;
+  setting_refusal(key: string, value: string): Engine.SettingRefusal | null;
   compact_frame(): Engine.CompactFrame;
   describe_action(action: string): string;
   disks(): Engine.DiskTable[];
@@ -151,7 +152,7 @@ export type Playground = {
   outcome(conditions: string, asked_at: number): Engine.ChosenOutcome | null;
   story_failed_action(): number | undefined;
   tick(): number;
-  trace_tick(): Engine.TickSchedule | null;
+  trace_tick(): Engine.TracedTick | null;
   verdict(): Engine.Verdict;
   view_change(view: number): Engine.ViewChangeTable | null;
 };

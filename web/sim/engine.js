@@ -29,6 +29,7 @@ import { sumsOf } from "./sums.js";
  * @property {new (link: string, vary: string, seeds: string, ticks: string) => import("../pure/types.js").ExperimentResults} ExperimentResults
  * @property {(link: string) => string} command_line
  * @property {(link: string) => string} real_refusal
+ * @property {(link: string) => import("../pure/engine-types.js").SettingRefusal | null} link_refusal
  * @property {() => string} default_link
  * @property {new (link: string, subject: string, group: number) => { advance: (until: number) => import("../pure/types.js").History | null }} HistoryReplay
  * @property {new (order: import("../pure/types.js").Order) => { go_on: (ms: number, heard: (report: import("../pure/types.js").Report) => void) => boolean }} Errand
@@ -186,6 +187,11 @@ export class Engine {
    */
   realRefusal(link) {
     return guard(() => this.#glue.real_refusal(link));
+  }
+
+  /** @param {string} link @returns why `start` refuses it, or null if it is valid */
+  linkRefusal(link) {
+    return guard(() => this.#glue.link_refusal(link));
   }
 
   /**
@@ -411,6 +417,11 @@ export class Sim {
     return this.#call(() => this.#handle.catalog());
   }
 
+  /** @param {string} key @param {string} value as the `set` action takes it */
+  settingRefusal(key, value) {
+    return this.#call(() => this.#handle.setting_refusal(key, value));
+  }
+
   /** @returns {import("../pure/types.js").Series} what the run did, second by second */
   series() {
     return this.#call(() => this.#handle.series());
@@ -583,7 +594,7 @@ export class Sim {
     this.#timed(() => this.#handle.advance_ticks(ticks));
   }
 
-  /** @returns {import("../pure/types.js").TickSchedule | null} runs one tick, and records it poll by poll */
+  /** @returns {import("../pure/engine-types.js").TracedTick | null} runs one tick, and records it poll by poll */
   traceTick() {
     return this.#call(() => this.#handle.trace_tick());
   }

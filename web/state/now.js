@@ -119,6 +119,15 @@ export class Now {
     return this.#query((sim) => sim.catalog());
   }
 
+  /**
+   * @param {string} key
+   * @param {string} value as the `set` action takes it
+   * @returns {import("../pure/engine-types.js").SettingRefusal | null} null if it is valid, and while seeking
+   */
+  settingRefusal(key, value) {
+    return this.#query((sim) => sim.settingRefusal(key, value));
+  }
+
   /** @returns {import("../pure/types.js").Series | null} what the run did until now, second by second; nothing on the way to another place */
   series() {
     return this.#query((sim) => sim.series());

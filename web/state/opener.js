@@ -121,18 +121,20 @@ export class Opener {
     await this.#take(newRunLink(cluster, changes), async (isLast) => {
       const engine = await Engine.make();
       if (!isLast()) return;
+      let link = "";
       try {
         const { settings } = engine.read(cluster);
         const isStory = !telling && Boolean(branch?.telling ?? valueIn(cluster, "story") ?? valueIn(cluster, "do"));
         const chosen = (/** @type {string} */ key) => changes[key] ?? valueIn(settings, key);
-        const link = leavesStory && isStory ? commandLink(chosen("seed") ?? "", chosen("faults") ?? "none") : newRunLink(settings, changes);
+        link = leavesStory && isStory ? commandLink(chosen("seed") ?? "", chosen("faults") ?? "none") : newRunLink(settings, changes);
         const sim = engine.start(link);
         hasBegun = true;
         this.#store.run.set({ given: { link: withSource(link, telling) } });
         await this.#begin(sim, link, { isCalm: isPaused, name: name.join(", ") || "restarted", telling });
       } catch (error) {
         if (error instanceof EngineTrap) throw error;
-        this.#store.notices.set({ runError: messageOf(error) });
+        const refusal = link && !hasBegun ? engine.linkRefusal(link) : null;
+        this.#store.notices.set({ runError: { message: messageOf(error), refusal } });
       }
     });
     if (hasBegun) this.#store.run.set({ hasActed: true });

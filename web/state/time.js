@@ -5,7 +5,7 @@
  */
 
 import { comparePositions } from "../pure/link.js";
-import { stepText } from "../pure/stage/step-text.js";
+import { stepReport } from "../pure/stage/step-text.js";
 import { guarded } from "./errors.js";
 import { liveOf } from "./store.js";
 
@@ -102,9 +102,9 @@ export class Time {
       const isInStep = (/** @type {import("../pure/link.js").Position} */ { tick, step }) =>
         !isBack || (tick === frame.tick && (frame.step === 0 || step === frame.step));
       const moments = sim.moments(from, [], { max: STEP_EVENTS_MAX }).filter(isInStep);
-      const text = stepText(moments, sim.events(from, STEP_EVENTS_MAX, frame.groups).filter(isInStep), frame);
-      this.#store.run.setLastStep({ frame, text, isBack });
-      if (text) this.#store.notices.say(text);
+      const report = stepReport(moments, sim.events(from, STEP_EVENTS_MAX, frame.groups).filter(isInStep), frame);
+      this.#store.run.setLastStep({ ...report, frame, isBack });
+      if (report.text) this.#store.notices.say(report.text);
     });
   }
 

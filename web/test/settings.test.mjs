@@ -10,7 +10,7 @@ import { rowsOf } from "../pure/settings/rows.js";
 import { searchRows } from "../pure/settings/search.js";
 import { engineValue, parseValue, refusalText, valueText } from "../pure/settings/values.js";
 
-const { Playground, read_link: readLink } = await engine("settings");
+const { Playground, link_refusal: linkRefusal, read_link: readLink } = await engine("settings");
 
 const read = (run) => ({ frame: run.frame(), settings: run.catalog().settings });
 const rows = rowsOf(read(new Playground("v=1")));
@@ -50,16 +50,30 @@ test("a value takes units, and a bare number has the unit that its row shows", (
 });
 
 test("the engine's refusals are shown with the rows' labels and units", () => {
-  const run = new Playground("v=1");
-  for (const [attempt, text] of [
-    [() => run.act("set.loss.2000000"), "Expected at most 100%."],
-    [() => run.act("set.heartbeat-wait.0"), "Expected 10 ms to 1000 s."],
-    [() => run.act("set.heartbeat-wait.10"), "Heartbeat timeout must be more than Heartbeat interval, 500 ms."],
-    [() => run.act("set.delay-min.200"), "Mean latency must be at least Minimum latency, 2 s."],
-    [() => new Playground("v=1&replicas=12"), "Replicas must be a whole number from 1 to 9."],
+  const run = new Playground("v=1&partition=0.1");
+  const modes = "random size, random side per replica or isolate one replica";
+  const change = (key, value) => {
+    assert.throws(() => run.act(`set.${key}.${value}`));
+    return run.setting_refusal(key, value);
+  };
+  for (const [refusal, text] of [
+    [change("loss", "2000000"), "Expected at most 100%."],
+    [change("heartbeat-wait", "0"), "Expected 10 ms to 1000 s."],
+    [change("heartbeat-wait", "10"), "Heartbeat timeout must be more than Heartbeat interval, 500 ms."],
+    [change("delay-min", "200"), "Mean latency must be at least Minimum latency, 2 s."],
+    [change("probe-attempts", "0"), "Expected a whole number from 1 to 1000."],
+    [change("partition-mode", "none"), `Partition mode must be ${modes}, or set Partition rate to 0.`],
+    [linkRefusal("v=1&replicas=12"), "Replicas must be a whole number from 1 to 9."],
+    [linkRefusal("v=1&slots=16&pipeline=8"), "WAL slots must be at least 3 times Pipeline, 24."],
+    [linkRefusal("v=1&region-latency=4-999-4"), "Region latency must be 0 ms to 1 s."],
   ]) {
-    assert.throws(attempt, ({ message }) => assert.equal(refusalText(message, rows), text) ?? true);
+    assert.equal(refusalText(refusal, rows), text);
+    // With a limit, the engine's own wording does not matter.
+    if (refusal.limit) assert.equal(refusalText({ ...refusal, expected: "" }, rows), text);
   }
+  assert.match(refusalText(linkRefusal("v=1&region-latency=4-7"), rows), /must be one latency, or three/);
+  assert.equal(refusalText(linkRefusal("v=1&act=5.crash.7"), rows), null);
+  assert.deepEqual([run.setting_refusal("loss", "5"), linkRefusal("v=1")], [null, null]);
 });
 
 test("the search knows Raft's terms", () => {

@@ -3,11 +3,13 @@
 
 mod compact;
 pub mod job;
+mod refusal;
 pub mod story;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod typescript;
 
 pub use compact::{CompactFrame, frame_tables};
+pub use refusal::SettingRefusal;
 
 use serde::Serialize;
 
@@ -48,6 +50,11 @@ pub struct LogRow {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(optional))]
     message: Option<&'static str>,
+}
+
+/// Runs one tick and returns its schedule, with the facts of each task. `None` if the simulator has livelocked.
+pub fn trace_tick(sim: &mut Simulation) -> Option<impl Serialize + use<>> {
+    sim.trace_tick_with_facts()
 }
 
 /// Returns up to `max` rows, starting at event number `first`.

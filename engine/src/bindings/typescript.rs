@@ -17,6 +17,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::LogRow>();
     types.visit::<super::ParsedLink>();
     types.visit::<super::Series>();
+    types.visit::<super::SettingRefusal>();
     types.visit::<super::StorySteps>();
     types.visit::<super::compact::FrameTables>();
     types.visit::<super::story::BuildTables>();
@@ -53,7 +54,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::run::Reached>();
     types.visit::<crate::trace::Milestone>();
     types.visit::<crate::trace::Row>();
-    types.visit::<crate::trace::schedule::TickSchedule>();
+    types.visit::<crate::trace::schedule::TracedTick>();
 }
 
 struct Declarations {

@@ -59,6 +59,8 @@ pub struct ReadFrame {
     pub texts: Option<Vec<String>>,
     /// False while it is queued at its client.
     is_sent: bool,
+    /// The ids of the writes that were acknowledged before it was sent, and that it should have returned but did not.
+    missed: Vec<u32>,
 }
 
 /// The request in a log entry.
@@ -80,24 +82,12 @@ pub struct EntryLabel {
 pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
     let record = simulator.world().record.borrow();
     let (mut writes, mut read) = (Vec::new(), None);
-    for request in record
-        .tracker
-        .requests()
-        .iter()
-        .rev()
-        .filter(|it| it.group == group)
-    {
+    let requests = record.tracker.requests();
+    for request in requests.iter().rev().filter(|it| it.group == group) {
         let reply = request.reply.as_ref().map(|(reply, _)| reply);
         if matches!(Command::decode(&request.body), Ok(Command::PollPinned)) {
             let result = reply.map(|it| &it.result).or(request.local_result.as_ref());
-            read.get_or_insert_with(|| ReadFrame {
-                client: request.client,
-                tick: request.tick,
-                state: request.state,
-                replica: request.local_replica,
-                is_sent: request.stage(request.state) != WriteStage::Queued,
-                texts: result.and_then(|result| decode_message_texts(result)),
-            });
+            read.get_or_insert((request, result));
         } else if writes.len() < PINNED_MAX {
             let state = simulator.write_state(request);
             writes.push(WriteFrame {
@@ -116,12 +106,42 @@ pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
         }
     }
     writes.reverse();
+    let read = read.map(|(request, result)| {
+        let texts = result.and_then(|result| decode_message_texts(result));
+        let is_earlier = |write: &&WriteFrame| {
+            (requests.iter()).any(|it| it.id == write.id && it.precedes(request))
+        };
+        let earlier = Vec::from_iter(writes.iter().filter(is_earlier));
+        ReadFrame {
+            client: request.client,
+            tick: request.tick,
+            state: request.state,
+            replica: request.local_replica,
+            is_sent: request.stage(request.state) != WriteStage::Queued,
+            missed: (texts.as_ref()).map_or(Vec::new(), |texts| missed_writes(&earlier, texts)),
+            texts,
+        }
+    });
     DataFrame {
         writes,
         read,
         pinned_ops: pinned_ops(simulator, group),
         message_bytes_max: MESSAGE_BYTES_MAX,
     }
+}
+
+/// The ids of the `earlier` writes that a read lacks. A read returns only the latest messages, so if it is full, it
+/// owes a write only if that is lost, or if it returned an older one.
+fn missed_writes(earlier: &[&WriteFrame], texts: &[String]) -> Vec<u32> {
+    let is_read = |write: &WriteFrame| write.text.as_ref().is_some_and(|it| texts.contains(it));
+    let is_owed = |write: &WriteFrame| {
+        texts.len() < PINNED_MAX
+            || write.state == RequestState::Lost
+            || earlier.iter().any(|it| it.op < write.op && is_read(it))
+    };
+    let messages = earlier.iter().filter(|it| it.text.is_some());
+    let missed = messages.filter(|it| !is_read(it) && is_owed(it));
+    missed.map(|it| it.id).collect()
 }
 
 /// By machine, the copies of an op of the selected group. Unstable.

@@ -56,13 +56,20 @@ impl Simulation {
             if (entry.group == group || entry.kind == MilestoneKind::Violation)
                 && let Some(event) = record.recorder().events_from(entry.number).next()
             {
-                let Moment { row, title, .. } = self.moment(event);
+                let Moment {
+                    row,
+                    title,
+                    op,
+                    more_ops,
+                    ..
+                } = self.moment(event);
                 let (kind, view) = (entry.kind, entry.view);
                 milestones.push(Milestone {
                     kind,
                     view,
                     row,
                     title,
+                    ops: op.into_iter().chain(more_ops).collect(),
                 });
             }
         }

@@ -97,12 +97,12 @@ const CONSTRAINTS: [(Setting, Relation, Setting); 5] = [
 pub(crate) struct Constraint {
     /// The setting that the error message names as invalid.
     pub(crate) setting: Setting,
-    relation: Relation,
-    other: Setting,
+    pub(crate) relation: Relation,
+    pub(crate) other: Setting,
 }
 
 #[derive(Clone, Copy)]
-enum Relation {
+pub(crate) enum Relation {
     AtLeastTimes(u32),
     Above,
     PartitionModeFor,

@@ -44,6 +44,13 @@ pub(crate) fn keys() -> impl Iterator<Item = &'static str> {
 /// # Errors
 /// The first error, with its key, the invalid value and the expected value.
 pub fn decode(text: &str) -> Result<Run, InputError> {
+    let run = decode_unchecked(text)?;
+    run.validate()?;
+    Ok(run)
+}
+
+/// Like [`decode`], but the run's settings and actions may conflict.
+pub(crate) fn decode_unchecked(text: &str) -> Result<Run, InputError> {
     if text.len() > LINK_BYTES_MAX {
         let found = format!("{} bytes", text.len());
         let expected = format!("at most {LINK_BYTES_MAX}");
@@ -53,9 +60,7 @@ pub fn decode(text: &str) -> Result<Run, InputError> {
     check_alphabet(text)?;
     let pairs = Pairs::split(text)?;
     check_format_version(&pairs)?;
-    let run = read_run(&pairs)?;
-    run.validate()?;
-    Ok(run)
+    read_run(&pairs)
 }
 
 impl StoryScript {

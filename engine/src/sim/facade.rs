@@ -1,5 +1,6 @@
 //! The simulator's accessors and commands for the rest of the engine.
 
+use super::cluster::tasks::BlockName;
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -314,7 +315,7 @@ impl Simulator {
         self.cluster.faults_of(replica)
     }
 
-    pub(crate) fn writes_and_fsyncs(&self, replica: ReplicaId) -> Vec<(u64, Option<String>)> {
+    pub(crate) fn writes_and_fsyncs(&self, replica: ReplicaId) -> Vec<(u64, Option<BlockName>)> {
         self.cluster.writes_and_fsyncs(replica)
     }
 

@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::event::{Event, EventKind};
 use super::moment::MomentKind;
 use super::text::Row;
-use crate::ids::{GroupId, Process, ReplicaId, Tick, View};
+use crate::ids::{GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::process_set::ProcessSet;
 use crate::vsr::events::protocol::ProtocolEvent;
 
@@ -57,6 +57,8 @@ pub struct Milestone {
     pub row: Row,
     /// A few words, without a full stop.
     pub(crate) title: String,
+    /// The ops that it is about, most important first.
+    pub(crate) ops: Vec<Op>,
 }
 
 #[derive(Clone, Copy, Debug)]

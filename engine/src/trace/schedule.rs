@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::ids::{Checksum, ReplicaId, ShardId, Tick};
+use crate::ids::{Checksum, Op, ReplicaId, ShardId, Tick};
 
 // Names of earlier releases.
 #[doc(hidden)]
@@ -103,6 +103,88 @@ pub struct TaskView {
     pub name: String,
     /// What the task is blocked on, or `None` if it is ready.
     pub waits_for: Option<String>,
+}
+
+/// A schedule, and the fields for which its released types have no room.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(crate) struct TracedTick {
+    #[serde(flatten)]
+    pub(crate) schedule: TickSchedule,
+    /// For each of `moments`, the facts of its `changed` tasks, in their order.
+    pub(crate) task_facts: Vec<Vec<TaskFacts>>,
+}
+
+/// What a `TaskView` says in words.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(crate) struct TaskFacts {
+    pub(crate) kind: TaskVerb,
+    /// The group for which it works, such as `g0` or `meta`.
+    pub(crate) group: Option<String>,
+    /// The op that it appends.
+    pub(crate) op: Option<Op>,
+    /// What else it works on, such as `snapshot`.
+    pub(crate) object: Option<&'static str>,
+    /// Null if it is ready.
+    pub(crate) wait: Option<TaskWait>,
+}
+
+/// What a task does. Tasks of one kind can share a lane.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum TaskVerb {
+    Task,
+    Pump,
+    Boot,
+    Check,
+    Open,
+    Append,
+    Write,
+    Serve,
+}
+
+/// What would wake a task. If nothing is set, nothing will.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(crate) struct TaskWait {
+    /// Whether its replica is paused. Nothing else is then set.
+    pub(crate) resume: bool,
+    pub(crate) disk: Option<DiskWait>,
+    pub(crate) inbox: bool,
+    /// When its timer fires.
+    pub(crate) timer: Option<Tick>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum DiskWait {
+    Write,
+    Fsync,
+    Read,
+}
+
+impl TaskWait {
+    /// What completes "waiting for".
+    pub(crate) fn text(self, replica: ReplicaId) -> String {
+        if self.resume {
+            return format!("R{replica} to resume");
+        }
+        let disk = self.disk.map(|disk| match disk {
+            DiskWait::Write => "a disk write",
+            DiskWait::Fsync => "fsync",
+            DiskWait::Read => "a disk read",
+        });
+        let timer = self.timer.map(|tick| format!("a timer (tick {tick})"));
+        let waits = [disk, self.inbox.then_some("its inbox"), timer.as_deref()];
+        let waits = Vec::from_iter(waits.into_iter().flatten());
+        if waits.is_empty() {
+            return "a wakeup that nothing will send".into();
+        }
+        waits.join(" or ")
+    }
 }
 
 /// A side effect of a poll or tick phase that the event log does not show.

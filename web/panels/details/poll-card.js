@@ -156,7 +156,7 @@ function body(place) {
   return html`${violations.map((text) => html`<p class="violation">${text}</p>`)}
     ${crashes.map((text) => html`<p class="crash">${text}</p>`)}
     <ul aria-label="What happened" ?hidden=${lines.length === 0}>${lines.map((text) => html`<li>${text}</li>`)}</ul>
-    ${poll ? html`<p class="soft">${words.TASK_KINDS[words.kindOf(poll.task)]}</p>` : nothing}
+    ${poll ? html`<p class="soft">${words.TASK_KINDS[poll.task.kind]}</p>` : nothing}
     ${scheduleTable(place)}`;
 }
 
@@ -181,7 +181,7 @@ function taskTable(place) {
   const tasks = tasksAfter(entriesUpTo(place)).sort((a, b) => a.replica - b.replica);
   if (tasks.length === 0) return html`<p class="soft">Every replica is down.</p>`;
   const rows = tasks.map((task) => {
-    const items = task.name === "pump" ? itemsOf(place.entry.queued, task) : [];
+    const items = task.kind === "pump" ? itemsOf(place.entry.queued, task) : [];
     const inbox = items.length > 0 ? `. Inbox: ${words.itemLabels(items)[0]}` : "";
     return html`<li><b>${words.taskLabel(task, place.traced.shards)}</b>: ${words.taskStatus(task)}${inbox}</li>`;
   });

@@ -20,7 +20,7 @@ export function replicaActions(card, frame, ids) {
   const [isolate, ...oneWay] = partitionActions(frame, ids);
   const changes = only && card.allowsMembers ? membershipActions(card, frame, only) : [];
   // A replica that is down cannot be paused, so that place goes to the likely next step.
-  const replace = changes.find(({ label }) => label.startsWith("Replace"));
+  const replace = changes.find(({ isReplacement }) => isReplacement);
   const second = chosen.some(({ up }) => up) ? pause : (cutPower ?? replace ?? pause);
   const regions = card.regionActions.filter(({ region }) => ids.every((id) => region.replicas.includes(id)));
   const lastOp = only?.log.at(-1)?.op;
@@ -45,12 +45,17 @@ export function replicaActions(card, frame, ids) {
 
 /** The faults of the process and of its disk. @param {Replica[]} chosen */
 function machineActions(chosen) {
-  /** @param {string} control @param {string} verb @param {string} act with `#` for the replica @param {Replica[]} replicas */
-  const forAll = (control, verb, act, replicas, hint = "") => ({
+  /**
+   * @param {string} control
+   * @param {string[]} words the label, and the preposition that its name needs
+   * @param {string} act with `#` for the replica
+   * @param {Replica[]} replicas
+   */
+  const forAll = (control, words, act, replicas, hint = "") => ({
     control,
     hint,
-    label: verb.replace(/ (to|of|on)$/, ""),
-    name: `${verb} replica ${(replicas.length > 0 ? replicas : chosen).map(({ id }) => id).join(", ")}`,
+    label: words[0],
+    name: `${words.join(" ")} replica ${(replicas.length > 0 ? replicas : chosen).map(({ id }) => id).join(", ")}`,
     acts: replicas.map(({ id }) => act.replace("#", String(id))),
   });
   const up = chosen.filter((replica) => replica.up);
@@ -59,15 +64,17 @@ function machineActions(chosen) {
   const hung = chosen.filter(({ disk }) => disk.hangs);
   const orderly = powered.filter(({ disk }) => !disk.partial_writeback);
   const isPaused = up.length > 0 && active.length === 0;
-  const crash = (/** @type {string} */ verb) => forAll("crash", verb, "crash.#", powered, "A power cut loses memory and the page cache");
+  const crashHint = "A power cut loses memory and the page cache";
+  const crash = (/** @type {string[]} */ ...words) => forAll("crash", words, "crash.#", powered, crashHint);
+  const release = forAll("hang", ["Release disk", "of"], "hang.#.off", hung);
   return {
-    power: up.length > 0 ? crash("Crash") : forAll("restart", "Restart", "restart.#", chosen),
-    pause: isPaused ? forAll("pause", "Resume", "resume.#", up) : forAll("pause", "Pause", "pause.#", active),
-    cutPower: powered.length > 0 ? crash("Cut power to") : undefined,
+    power: up.length > 0 ? crash("Crash") : forAll("restart", ["Restart"], "restart.#", chosen),
+    pause: isPaused ? forAll("pause", ["Resume"], "resume.#", up) : forAll("pause", ["Pause"], "pause.#", active),
+    cutPower: powered.length > 0 ? crash("Cut power", "to") : undefined,
     others: [
-      forAll("kill", "Kill", "kill.#", up, "kill -9 loses memory, and keeps the page cache"),
-      hung.length > 0 ? forAll("hang", "Release disk of", "hang.#.off", hung) : forAll("hang", "Hang disk of", "hang.#", chosen),
-      forAll("partial-writeback", "Partial writeback on", "partial-writeback.#", orderly),
+      forAll("kill", ["Kill"], "kill.#", up, "kill -9 loses memory, and keeps the page cache"),
+      hung.length > 0 ? release : forAll("hang", ["Hang disk", "of"], "hang.#", chosen),
+      forAll("partial-writeback", ["Partial writeback", "on"], "partial-writeback.#", orderly),
     ],
   };
 }
@@ -97,10 +104,10 @@ function stepDown(frame, { id, up, primary, status }) {
  * @param {DetailsCard} card
  * @param {Frame} frame
  * @param {Replica} replica
- * @returns {Action[]}
+ * @returns {(Action & { isReplacement?: boolean })[]}
  */
 function membershipActions({ app, offered }, frame, { id, up }) {
-  const changes = memberActions(frame, id).map(({ label, name, act }) => ({ label, name, acts: [act] }));
+  const changes = memberActions(frame, id).map(({ act, ...change }) => ({ ...change, acts: [act] }));
   const members = targetMembers(frame);
   const added = frame.replica_count;
   const hasSpare = frame.replicas.some((other) => other.up && !members.includes(other.id));
@@ -108,6 +115,7 @@ function membershipActions({ app, offered }, frame, { id, up }) {
   const act = membersAct([...members.filter((other) => other !== id), added]);
   const replace = {
     label: `Replace with R${added}`,
+    isReplacement: true,
     hint: "Replays the run with one more machine, and changes the members",
     run: async () => (await addSpares(app, 1)) && app.hand.act(act),
   };

@@ -5,6 +5,7 @@ import { textOfFile } from "../../browser/given.js";
 import { countText, durationText } from "../../pure/format.js";
 import { groupText } from "../../pure/groups.js";
 import { actsUpTo, positionText, tickOf, valueIn } from "../../pure/link.js";
+import { withoutMembers } from "../../pure/views.js";
 import { branchOf } from "../../state/store.js";
 import { hasEndedStory, isStoryRunning } from "../../state/story/exit.js";
 import { wholeStrip } from "../../state/strip.js";
@@ -137,8 +138,8 @@ export class Runs extends Panel {
     const { proof } = this.state.run;
     // The engine's total of view changes includes the groups that are not shown.
     const primaries = wholeStrip(this.app)?.roles.filter(({ role, from }) => role === "primary" && from <= tick);
-    const views = new Set(primaries?.map(({ name }) => name));
-    views.delete("view 0");
+    const views = new Set(primaries?.map(({ view }) => withoutMembers(view)));
+    views.delete(0);
     const reset = () => this.app.opener.start({}, { isPaused: !this.state.playback.isPlaying });
     return html`<section>
       <h3>This run</h3>

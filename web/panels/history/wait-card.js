@@ -47,8 +47,7 @@ export class WaitCard extends DetailsCard {
     this.#refresh();
     const wait = this.#wait;
     if (!wait) return nothing;
-    const { lane, kind, from, until, text } = wait;
-    const [headline, ...reasons] = text.split(/(?<=\.) /);
+    const { lane, kind, from, until, headline, reason } = wait;
     const end = until ?? this.#seenAt;
     const isZoomedIn = this.state.route.level === "messages";
     const ending = until === null ? "Still waiting" : "The wait ends";
@@ -56,7 +55,7 @@ export class WaitCard extends DetailsCard {
       title: TITLES[kind],
       subtitle: `${nodeLabel(lane)}, ${durationText(end - from)} from ${secondsText(from)}`,
       headline,
-      text: reasons.join(" "),
+      text: reason,
       body: momentList(this.app, [
         { tick: from, step: 0, text: "The wait begins" },
         { tick: end, step: 0, text: ending },

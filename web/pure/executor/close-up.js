@@ -3,14 +3,14 @@
 import { counted, secondsText } from "../format.js";
 import { isAsleep } from "./lanes.js";
 import { cuedEntry, entriesUpTo, isSameTask, tasksAfter } from "./schedule.js";
-import { awaitLabels, itemLabels, kindOf, pollLabels, taskLabel, violationOf } from "./text.js";
+import { awaitLabels, itemLabels, pollLabels, targetText, taskLabel, violationOf } from "./text.js";
 import { itemsOf, readTasks, readTick } from "./trace.js";
 
 /**
- * @import { EntryLabel, TaskView } from "../engine-types.js"
+ * @import { EntryLabel } from "../engine-types.js"
  * @import { Source } from "../story/card-picture.js"
  * @import { Place } from "./schedule.js"
- * @import { Entry, Traced } from "./trace.js"
+ * @import { Entry, Task, Traced } from "./trace.js"
  */
 
 /**
@@ -66,8 +66,9 @@ function closeUpOf(traced, query, replicas, entries) {
   // A task that ended in this tick keeps its row.
   const seen = tasksAfter(past.map((entry) => ({ ...entry, ended: [] })));
   const tasks = seen.filter(({ replica }) => replicas.length === 0 || replicas.includes(replica));
-  const rank = (/** @type {TaskView} */ task) => (task.name === "pump" ? task.shard : traced.shards);
-  tasks.sort((a, b) => a.replica - b.replica || rank(a) - rank(b) || a.name.localeCompare(b.name, "en"));
+  const rank = (/** @type {Task} */ task) => (task.kind === "pump" ? task.shard : traced.shards);
+  const keyOf = (/** @type {Task} */ task) => `${task.kind} ${targetText(task)}`;
+  tasks.sort((a, b) => a.replica - b.replica || rank(a) - rank(b) || keyOf(a).localeCompare(keyOf(b), "en"));
   const all = tasks.map((task) => ({
     ...namesOf(task, traced, entries),
     ...statusOf(task, past, running),
@@ -95,21 +96,21 @@ function whenText({ tick, polls }, query, isFound) {
   return `${query.has("poll") ? "at" : "before"} poll ${number} of tick ${tick} (${secondsText(tick)})`;
 }
 
-/** @param {TaskView} task @param {Traced} traced @param {Entries} entries */
+/** @param {Task} task @param {Traced} traced @param {Entries} entries */
 function namesOf(task, { shards }, entries) {
-  if (task.name === "pump") {
+  if (task.kind === "pump") {
     return { name: taskLabel(task, shards), role: shards > 1 ? `runs shard ${task.shard}` : "event loop" };
   }
-  const name = `R${task.replica} ${kindOf(task)}`;
-  const [, group, op] = /^append (\w+) op (\d+)$/.exec(task.name) ?? [];
-  if (!op) return { name, role: task.name.slice(kindOf(task).length + 1) };
+  const { kind, group, op } = task;
+  const name = `R${task.replica} ${kind}`;
+  if (op === null) return { name, role: targetText(task) };
   const entry = entries.get(`${task.replica} ${group} ${op}`);
   if (group === "meta") return { name, role: `stores ${entry ? `the ${entry.kind}` : "metadata"}, op ${op}` };
   const what = entry?.text ? `“${entry.text}”` : `op ${op}`;
   return { name, role: group === "g0" ? `stores ${what}` : `stores ${what} in ${group}` };
 }
 
-/** @param {TaskView} task as last seen @param {Entry[]} past @param {Entry | null} running @returns {Status} */
+/** @param {Task} task as last seen @param {Entry[]} past @param {Entry | null} running @returns {Status} */
 function statusOf(task, past, running) {
   const polled = past.findLast(({ poll }) => poll && isSameTask(poll.task.id, task.id));
   const end = past.find(({ ended }) => ended.some((id) => isSameTask(id, task.id)));
@@ -127,8 +128,8 @@ function statusOf(task, past, running) {
   if (end) return { state: "finished", word: "finished", notes: polled ? [`in poll ${polled.poll?.number}`] : [] };
   if (task.waits_for === null) return { state: "ready", word: "ready", notes: [] };
   if (awaited) return { state: "awaiting", word: awaited, notes: [] };
-  const timer = /tick (\d+)/.exec(task.waits_for)?.[1];
-  return { state: "asleep", word: "asleep", notes: timer ? [`timer at ${secondsText(Number(timer))}`] : [] };
+  const timer = task.wait?.timer;
+  return { state: "asleep", word: "asleep", notes: timer ? [`timer at ${secondsText(timer)}`] : [] };
 }
 
 /** A hop says more than the disabled rule that it may have met. @param {Entry} entry */
@@ -137,9 +138,9 @@ function workOf(entry) {
   return pollLabels(isHop ? { ...entry, decision: null } : entry);
 }
 
-/** @param {TaskView} task @param {Place} place @returns {Inbox | null} */
+/** @param {Task} task @param {Place} place @returns {Inbox | null} */
 function inboxOf(task, { traced, entry }) {
-  if (task.name !== "pump") return null;
+  if (task.kind !== "pump") return null;
   const items = itemsOf(entry.queued, task);
   if (items.length === 0) return { labels: [], isStuck: false };
   const count = counted(items.length, "message");

@@ -2,13 +2,12 @@
 
 import { counted } from "../format.js";
 import { placesOf, polledTaskAfter } from "./schedule.js";
-import { itemLabels, kindOf, pollLabels } from "./text.js";
+import { itemLabels, pollLabels } from "./text.js";
 import { itemsOf } from "./trace.js";
 
 /**
- * @import { TaskView } from "../engine-types.js"
  * @import { Place } from "./schedule.js"
- * @import { Entry, Item, Traced } from "./trace.js"
+ * @import { Entry, Item, Task, Traced } from "./trace.js"
  */
 
 /**
@@ -19,7 +18,7 @@ import { itemsOf } from "./trace.js";
  * @property {number} replica
  * @property {number} shard
  * @property {string} kind such as `pump` or `append`; empty if the lane stands for no single task
- * @property {(Span & { task: TaskView })[]} states what its task awaited, or that it was ready
+ * @property {(Span & { task: Task })[]} states what its task awaited, or that it was ready
  * @property {Mark[]} marks
  * @property {(Span & { count: number, isLost: boolean })[]} queued items that stayed in the inbox at the end of a tick
  * @property {string} [summary] of the idle lanes that were folded into this one
@@ -80,8 +79,8 @@ export function foldIdle(model) {
   return { ...model, lanes };
 }
 
-/** Whether it is a pump with nothing to do. @param {TaskView} task */
-export const isAsleep = ({ name, waits_for: reason }) => name === "pump" && reason?.endsWith("resume") === false;
+/** Whether it is a pump with nothing to do. @param {Task} task */
+export const isAsleep = ({ kind, wait }) => kind === "pump" && wait !== null && !wait.resume;
 
 /** @param {number} replica @param {number} shard @param {string} kind @returns {Lane} */
 const emptyLane = (replica, shard, kind) => ({ replica, shard, kind, states: [], marks: [], queued: [] });
@@ -125,9 +124,9 @@ function followTasks({ ended, changed }, at, lanes, live) {
   }
 }
 
-/** @param {TaskView} task @param {Lane[]} lanes gains one if none is free */
+/** @param {Task} task @param {Lane[]} lanes gains one if none is free */
 function freeLane(task, lanes) {
-  const [{ replica, shard }, kind] = [task, kindOf(task)];
+  const { replica, shard, kind } = task;
   const alike = lanes.filter((lane) => lane.replica === replica && lane.kind === kind);
   const free = alike.find((lane) => (kind !== "pump" || lane.shard === shard) && !openSpan(lane.states));
   if (!free) lanes.push(emptyLane(replica, shard, kind));

@@ -2,14 +2,13 @@
 
 /**
  * @import { PollCursor } from "../analysis/poll-cursor.js"
- * @import { TaskView } from "../engine-types.js"
  * @import { Position } from "../link.js"
- * @import { Entry, Traced } from "./trace.js"
+ * @import { Entry, Task, Traced } from "./trace.js"
  */
 
 /** @typedef {{ traced: Traced, entry: Entry }} Place a poll or a phase, with its tick */
 
-/** @param {TaskView["id"]} a @param {TaskView["id"]} b */
+/** @param {Task["id"]} a @param {Task["id"]} b */
 export const isSameTask = (a, b) => a[0] === b[0] && a[1] === b[1];
 
 /** @param {Entry} entry @returns {string} its name in URLs */
@@ -21,9 +20,9 @@ export const placesOf = (ticks) => ticks.flatMap((traced) => traced.entries.map(
 /** @param {Place} place @returns {Entry[]} those of its tick, up to and including its own */
 export const entriesUpTo = ({ traced: { entries }, entry }) => entries.slice(0, entries.indexOf(entry) + 1);
 
-/** @param {Entry[]} entries from the start of a tick @returns {TaskView[]} the tasks that are alive after them */
+/** @param {Entry[]} entries from the start of a tick @returns {Task[]} the tasks that are alive after them */
 export function tasksAfter(entries) {
-  /** @type {Map<string, TaskView>} */
+  /** @type {Map<string, Task>} */
   const tasks = new Map();
   for (const { changed, ended } of entries) {
     for (const id of ended) tasks.delete(id.join());
@@ -32,7 +31,7 @@ export function tasksAfter(entries) {
   return [...tasks.values()];
 }
 
-/** @param {Entry} entry @returns {TaskView | null} the polled task after its poll; null if it has ended */
+/** @param {Entry} entry @returns {Task | null} the polled task after its poll; null if it has ended */
 export function polledTaskAfter({ poll, ended, changed }) {
   if (!poll || ended.some((id) => isSameTask(id, poll.task.id))) return null;
   return changed.find(({ id }) => isSameTask(id, poll.task.id)) ?? poll.task;

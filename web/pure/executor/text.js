@@ -1,12 +1,13 @@
 /** The words for tasks, polls and phases. A list of labels has the longest first. */
 
 import { capitalised, counted, countText } from "../format.js";
+import { shownGroup } from "../groups.js";
 import { entriesUpTo, isSameTask, polledTaskAfter } from "./schedule.js";
 
 /**
- * @import { ScheduleEffect, TaskView, TickPhase } from "../engine-types.js"
+ * @import { DiskWait, ScheduleEffect, TaskVerb, TaskView, TickPhase } from "../engine-types.js"
  * @import { Place } from "./schedule.js"
- * @import { Entry, Item } from "./trace.js"
+ * @import { Entry, Item, Task } from "./trace.js"
  */
 
 const SHORT_LABEL_LETTERS = 30;
@@ -26,7 +27,7 @@ export const PHASES = {
   drain: { labels: ["packets leave", "leave"], text: "The tick ends, and what its tasks sent enters the network." },
 };
 
-/** By the first word of a task's name. @type {Record<string, string | undefined>} */
+/** @type {Partial<Record<TaskVerb, string>>} */
 export const TASK_KINDS = {
   pump: "A pump is the event loop of a replica’s shard. Each poll handles its timers, or one item from its inbox.",
   append: "An append task writes one op to the WAL and fsyncs it, and then does the same for its header.",
@@ -37,25 +38,26 @@ export const TASK_KINDS = {
   check: "A check task verifies a client’s login.",
 };
 
-/** @type {Record<string, string[] | undefined>} */
-const AWAITED = { "a disk write": ["the write", "write"], "a disk read": ["the read", "read"] };
+/** @type {Record<DiskWait, string[]>} */
+const AWAITED = { write: ["the write", "write"], fsync: ["fsync"], read: ["the read", "read"] };
 
-/** @param {TaskView} task */
-export const kindOf = (task) => task.name.split(" ")[0];
+/** @param {Pick<Task, "group" | "op" | "object">} task @returns {string} what it works on, such as `g0 op 3` */
+export function targetText({ group, op, object }) {
+  return [group, op === null ? object : `op ${op}`].filter(Boolean).join(" ");
+}
 
-/** @param {TaskView} task @param {number} shards */
-export function taskLabel({ replica, name, shard }, shards) {
-  return name === "pump" && shards > 1 ? `R${replica} pump ${shard}` : `R${replica} ${name}`;
+/** @param {Task} task @param {number} shards */
+export function taskLabel({ replica, kind, name, shard }, shards) {
+  return kind === "pump" && shards > 1 ? `R${replica} pump ${shard}` : `R${replica} ${name}`;
 }
 
 /** @param {TaskView} task */
 export const taskStatus = (task) => (task.waits_for === null ? "ready" : `waiting for ${task.waits_for}`);
 
-/** @param {TaskView} task one that is not ready */
-export function awaitLabels({ name, waits_for: reason }) {
-  // A figure has no group tabs, so the first topic partition goes without saying.
-  const subject = name.replace(" g0", "").split(" ").slice(1).join(" ");
-  const [long, short = long] = AWAITED[reason ?? ""] ?? [reason ?? ""];
+/** @param {Task} task one that is not ready */
+export function awaitLabels(task) {
+  const subject = targetText({ ...task, group: shownGroup(task.group) });
+  const [long, short = long] = task.wait?.disk ? AWAITED[task.wait.disk] : [task.waits_for ?? ""];
   return [...(subject ? [`${subject}: awaits ${long}`] : []), `awaits ${long}`, `awaits ${short}`, short];
 }
 
@@ -83,7 +85,7 @@ export function pollLabels(entry) {
   }
   if (hop) return [`forwards it to pump ${hop.owner}`, `to pump ${hop.owner}`];
   if (took) return [`handles the ${itemLabels([took])[0]}`, "handles it"];
-  if (poll?.task.name === "pump") return ["checks its timers", "timers"];
+  if (poll?.task.kind === "pump") return ["checks its timers", "timers"];
   const after = polledTaskAfter(entry);
   if (!after) return ["finishes", "done"];
   return after.waits_for === null ? ["wakes itself again", "spins"] : [];

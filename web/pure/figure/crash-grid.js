@@ -1,5 +1,6 @@
 /** Draws a crash at every write and fsync of a run: a row for each crash point, and a cell for each way to crash there. */
 
+import { shownGroup } from "../groups.js";
 import { crossPath } from "../stage/shapes.js";
 import { at, BOLD, fitted, line, tag, textWidth } from "../stage/svg.js";
 import { label } from "../strip/marks.js";
@@ -74,9 +75,10 @@ function rowsOf({ operations, cases }) {
     .map(({ replica, tick }) => {
       const own = operations.filter((it) => it.replica === replica);
       const inFlight = own.find(({ before }) => before === tick);
-      const block = (inFlight ?? own.find(({ after }) => after === tick))?.block;
-      // A figure has no group tabs, so the first topic partition goes without saying.
-      const words = block ? `${inFlight ? "writing" : "wrote"} ${block.replace(/^g0 /, "")}` : inFlight ? "in fsync" : "after fsync";
+      const { group = null, part } = inFlight ?? own.find(({ after }) => after === tick) ?? {};
+      const block = [shownGroup(group), part].filter(Boolean).join(" ");
+      const [write, fsync] = inFlight ? ["writing", "in fsync"] : ["wrote", "after fsync"];
+      const words = block ? `${write} ${block}` : fsync;
       return { replica, words, cases: cases.filter((it) => it.tick === tick && it.replicas.includes(replica)) };
     });
 }

@@ -35,7 +35,7 @@ function refusedArrows(frame, card) {
     if (!refused || !card.nodes.includes(`${replica}`)) return [];
     const kind = /** @type {readonly string[]} */ (KINDS).indexOf(refused[1]);
     const message = { from: `${refused[0]}`, to: `${replica}`, kind };
-    const contents = compared?.is === "values" && compared.of === "view" ? `from view ${compared.theirs}` : "";
+    const contents = compared?.is === "values" && compared.of === "view" ? [`from view ${compared.theirs}`] : [];
     // A frame lists only a replica's latest refusal, and a clog releases many kinds of message at once.
     const name = card.kinds.length === 0 || card.kinds.includes(kind) ? nameOf(frame, message, card) : "message";
     return { ...message, name, contents, hue: -1, tip: TIPS.refused, fate: "refused" };
@@ -90,7 +90,7 @@ function arrowOf(frame, lane, card) {
   const name = nameOf(frame, packet, card);
   const tip = isStopped ? TIPS.stopped : TIPS.arriving;
   const fate = isLost && !packet.isHeld ? "dropped" : held;
-  return { from, to, kind, hue, tip, name, contents: contents.join(", "), fate };
+  return { from, to, kind, hue, tip, name, contents, fate };
 }
 
 /** @param {Frame} frame @param {Pick<Packet, "kind" | "from" | "to" | "message">} packet @param {Card} card */

@@ -50,12 +50,9 @@ function waiting({ clients, tick }, id, name) {
 }
 
 /** @param {Frame} frame @param {ReadFrame} read @returns {Report[]} */
-function readResult({ data, violations }, { texts, tick, replica }) {
+function readResult({ data }, { texts, replica, missed }) {
   if (!texts) return [{ wordings: ["read failed"] }];
-  const earlier = data.writes.filter((write) => write.text && write.op !== null && write.tick < tick);
-  // A write may have been acknowledged only after the read, which the checkers allow. They do not see a local read.
-  const isSuspect = violations.length > 0 || replica !== null;
-  const missing = earlier.filter(({ text, state }) => !texts.includes(text ?? "") && (isSuspect || state === "lost"));
+  const missing = data.writes.filter(({ id }) => missed.includes(id));
   const isSentOnce = (/** @type {string} */ word) => data.writes.filter(({ text }) => text === word).length === 1;
   const isDoubled = texts.some((word, index) => texts.indexOf(word) < index && isSentOnce(word));
   const verb = replica === null ? "read" : `read R${replica}`;

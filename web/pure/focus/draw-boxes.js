@@ -32,7 +32,7 @@ export function drawTile(tile, size, colours, isDown) {
 }
 
 /** @param {Tile} tile @param {Size} size @param {string} face */
-function tileText({ op, word, status, cell }, { width, height }, face) {
+function tileText({ op, word, status, shortStatus = status, cell }, { width, height }, face) {
   const small = Math.max(10, height * 0.215);
   const large = Math.max(12, height * 0.34);
   const room = width - 6;
@@ -42,7 +42,7 @@ function tileText({ op, word, status, cell }, { width, height }, face) {
   const hasHeading = isTall && word !== "";
   const short = word ? `${op}: ${word}` : `op ${op}`;
   const name = hasHeading || word === "?" || (isNarrow && word) ? word : short;
-  const brief = cell.state === "done" ? "commit" : status.replace(/^in |^page | only$/, "");
+  const brief = cell.state === "done" ? "commit" : shortStatus;
   const nameY = status && !hasHeading ? -height * 0.18 : -height * 0.02;
   const reach = round(Math.min(room, textWidth(name, large)) / 2);
   const parts = [

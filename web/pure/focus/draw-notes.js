@@ -149,9 +149,10 @@ export function drawArrowLabel(arrow, canvas) {
     const sign = fate && pill(height / 2 - size * 0.7, fate, size - 2, FAULT.fill, FAULT.ink);
     return { width, height, markup: texts.join("") + sign };
   };
-  const parts = [name, contents].filter(Boolean);
+  const parts = [name, contents.join(", ")].filter(Boolean);
   const size = fontSize(layout);
-  const forms = [formOf([parts.join(" ")], size), formOf(parts, size), formOf(parts.join(", ").split(", "), 11.5)];
+  const items = [name, ...contents].filter(Boolean);
+  const forms = [formOf([parts.join(" ")], size), formOf(parts, size), formOf(items, 11.5)];
   const middle = courseOf(arrow, layout)[ARROW_POINTS / 2];
   return placeNear(forms, { ...middle, width: 8, height: 8 }, TOWARDS.right, canvas);
 }

@@ -88,7 +88,7 @@ function annotate(scene, { you, logs, clients, arrows }) {
     const isShown = log && !isDimmed(id) && still.replicas[id].standing === undefined;
     return isShown ? drawStruckRow(each.struck, trayOf(layout, log, `${id}`, columns), canvas) : "";
   });
-  const distinct = new Map(arrows.map((arrow) => [arrow.name + arrow.contents + arrow.fate, arrow]));
+  const distinct = new Map(arrows.map((arrow) => [arrow.name + arrow.contents.join() + arrow.fate, arrow]));
   const labels = still.hidesNames ? [] : [...distinct.values()].map((arrow) => drawArrowLabel(arrow, canvas));
   const faults = logs.map(({ diskFault }, id) => (diskFault ? drawFault(diskFault, id, canvas) : ""));
   const usual = fullNotes(scene);

@@ -58,7 +58,7 @@ export interface Arrow {
   /** The colour index of its view, or -1 for none. */
   hue: number;
   name: string;
-  contents: string;
+  contents: string[];
   /** How far along its link the head is, from 0 to 1. */
   tip: number;
   fate: "" | "held" | "dropped" | "refused";

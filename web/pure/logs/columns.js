@@ -102,10 +102,13 @@ export function fold(row, { from, through }, starts) {
   const isBroken = tiles.some(({ cell }) => cell?.isBroken);
   const different = countOf(({ differs }) => differs);
 
-  let word = `${countOf(({ cell }) => cell)} ops`;
-  if (kinds.length === 1) word = worst.kind;
-  else if (worst.rank === RANK.gap) word = `${countOf(({ rank }) => rank === RANK.gap)} missing`;
-  else if (worst.rank >= RANK.notable) word = `${countOf(({ kind }) => kind === worst.kind)} ${worst.kind}`;
+  const wordWith = (/** @type {string} */ state) => {
+    if (kinds.length === 1) return state;
+    if (worst.rank === RANK.gap) return `${countOf(({ rank }) => rank === RANK.gap)} missing`;
+    if (worst.rank >= RANK.notable) return `${countOf(({ kind }) => kind === worst.kind)} ${state}`;
+    return `${countOf(({ cell }) => cell)} ops`;
+  };
+  const words = { word: wordWith(worst.kind), shortWord: wordWith(worst.shortKind ?? worst.kind) };
 
   const view = worst.cell?.view;
   const hasOneView = view !== undefined && countOf(({ cell }) => cell?.view === view) === total;
@@ -118,5 +121,5 @@ export function fold(row, { from, through }, starts) {
   ];
   const summary = facts.filter(Boolean).join(", ") || "nothing";
   const held = countOf((tile) => tile.cell && !isAbsent(tile.cell)) / total;
-  return { tile: { cell, word, kind: worst.kind, rank: worst.rank, differs: different > 0, held }, summary };
+  return { tile: { cell, ...words, kind: worst.kind, rank: worst.rank, differs: different > 0, held }, summary };
 }

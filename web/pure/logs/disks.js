@@ -12,7 +12,7 @@ import {
   recoveryNotes,
   recoveryText,
   slotText,
-  slotWord,
+  slotWords,
   snapshotsText,
   superblockSummary,
   superblockText,
@@ -91,7 +91,8 @@ function diskRow({ disks, replicas }, id) {
     tile(op) {
       const found = bySlot.get(op % durable.slots);
       if (found?.op !== op) {
-        const state = op <= checkpoint ? { kind: "not in WAL", rank: RANK.notable } : { kind: "none", rank: RANK.gap };
+        const freed = { kind: "not in WAL", shortKind: "freed", rank: RANK.notable };
+        const state = op <= checkpoint ? freed : { kind: "none", rank: RANK.gap };
         return { cell: GAP, word: found ? `has op ${found.op}` : "", ...state };
       }
       // Only a crash tears a write, so a running replica found this one during its last recovery.
@@ -109,14 +110,14 @@ function diskRow({ disks, replicas }, id) {
 /** @param {WalCell} slot @param {boolean} isTruncated @returns {Tile} */
 function slotTile(slot, isTruncated) {
   const [cell, header] = [storedCell(slot.prepare, slot.view), storedCell(slot.header, slot.view)];
-  const word = slotWord(slot);
-  const tile = { cell, header, word, kind: word, rank: RANK.notable };
+  const [word, shortWord = word] = slotWords(slot);
+  const tile = { cell, header, word, shortWord, kind: word, shortKind: shortWord, rank: RANK.notable };
   if (isTruncated) tile.cell = { ...cell, state: "truncated" };
   if (cell.isDamaged || header.isDamaged) return { ...tile, rank: RANK.damaged };
-  if (isTruncated) return { ...tile, kind: "truncated" };
+  if (isTruncated) return { ...tile, kind: "truncated", shortKind: "truncated" };
   if (slot.prepare === "absent") return { ...tile, rank: RANK.gap };
   if (!isDurable(slot.prepare)) return tile;
-  return isDurable(slot.header) ? { ...tile, rank: RANK.settled } : { ...tile, kind: "no header" };
+  return isDurable(slot.header) ? { ...tile, rank: RANK.settled } : { ...tile, kind: "no header", shortKind: "no H" };
 }
 
 /** @param {Stored} stored @param {number | null} view @returns {Cell} */

@@ -1,6 +1,6 @@
 /** The Logs picture: every replica's log, aligned by op, and how far each replica has executed. */
 
-import { entryName, fullLabel } from "../data.js";
+import { entryName, entryWords, fullLabel } from "../data.js";
 import { offsetText } from "../format.js";
 import { entryText } from "../labels.js";
 import { truncatedCell } from "../stage/logs.js";
@@ -90,15 +90,18 @@ function replicaRow({ replicas, logs, committed }, id, cellAt) {
   };
 }
 
+const HEADER_ONLY = { word: "header only", shortWord: "header" };
+
 /** @param {LogCell} cell @param {boolean} isExpected whether the lack of it is a gap @returns {Tile} */
 function tileOf(cell, isExpected) {
   const { state, request, isDamaged, isLost, differs = false } = cell;
   const { kind, rank } = isDamaged ? { kind: "damaged", rank: RANK.damaged } : STATES[state];
   if (state === "" && !isDamaged && !isExpected) return { cell, word: "", kind: "none", rank };
-  const unnamed = state === "header" && !isDamaged ? "header only" : kind;
-  const word = request && state !== "header" ? entryName(request) : unnamed;
-  if (isLost) return { cell: { ...cell, isBroken: true }, word: `lost: ${word}`, kind, rank, differs };
-  return { cell, word, kind, rank, differs };
+  const unnamed = state === "header" && !isDamaged ? HEADER_ONLY : { word: kind, shortWord: kind };
+  const { word, shortWord } = request && state !== "header" ? entryWords(request) : unnamed;
+  const tile = { cell, word, shortWord, kind, rank, differs };
+  if (!isLost) return tile;
+  return { ...tile, cell: { ...cell, isBroken: true }, word: `lost: ${word}`, shortWord: `lost: ${shortWord}` };
 }
 
 /** @param {LogCell} cell @param {number} op @param {boolean} isExpected */
@@ -127,7 +130,7 @@ function replacedRow(replaced) {
     tile(op) {
       const entry = entryAt(op);
       if (!entry) return BLANK;
-      return { cell: truncatedCell(entry), word: entryName(entry), kind: "truncated", rank: RANK.notable };
+      return { cell: truncatedCell(entry), ...entryWords(entry), kind: "truncated", rank: RANK.notable };
     },
     describe(op) {
       const entry = entryAt(op);

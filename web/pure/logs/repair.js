@@ -10,7 +10,10 @@ import { cellOf } from "../stage/logs.js";
 const EXPLAINED_MAX = 2;
 
 /** @param {Span} span @returns {string} `op 3` or `ops 9–11` */
-export const spanText = ({ from, through }) => (from === through ? `op ${from}` : `ops ${from}–${through}`);
+export const spanNumbers = ({ from, through }) => (from === through ? `${from}` : `${from}–${through}`);
+
+/** @param {Span} span */
+export const spanText = (span) => `${span.from === span.through ? "op" : "ops"} ${spanNumbers(span)}`;
 
 /** @param {Fetch} fetch @param {Replica} replica with its whole log @returns {Repair} */
 export function repairOf(fetch, replica) {

@@ -5,7 +5,7 @@ import { FAULT } from "../stage/palette.js";
 import { at, BOLD, fitted, halo, line, tag, textWidth } from "../stage/svg.js";
 import { label } from "../strip/marks.js";
 import { shortViewText } from "../views.js";
-import { spanText } from "./repair.js";
+import { spanNumbers, spanText } from "./repair.js";
 
 /** @import { Cell } from "../stage/logs.js" */
 /** @import { Palette } from "../stage/palette.js" */
@@ -21,24 +21,8 @@ const NOT_EQUAL = "M-3.5-1.7h7M-3.5 1.7h7M2-4.5-2 4.5";
 /** The room that a crack or the sign of a difference takes from a tile's words. */
 const SIGN_WIDTH = 9;
 
-/** For tiles that are too narrow for the whole word. */
-const ABBREVIATIONS = [
-  ["page cache", "cache"],
-  ["misdirected", "misdir."],
-  ["written back", "written"],
-  ["header only", "header"],
-  ["bad header", "bad H"],
-  ["no header", "no H"],
-  ["not in WAL", "freed"],
-  [/ · .*/, ""],
-  [/^C\d joins$/, "joins"],
-];
-
 /** @param {Cell} cell */
 export const isAbsent = ({ state }) => state === "" || state === "header";
-
-/** @param {string} word */
-const abbreviated = (word) => ABBREVIATIONS.reduce((text, [long, short]) => text.replace(long, `${short}`), word);
 
 /** @param {Box} box */
 export const centreOf = ({ left, right, top, bottom }) => ({ x: (left + right) / 2, y: (top + bottom) / 2 });
@@ -54,7 +38,7 @@ export function fitting(texts, size, room) {
 }
 
 /** @param {Span} span @returns {string[]} longest first */
-export const spanLabels = (span) => [spanText(span), spanText(span).replace(/^ops? /, "")];
+export const spanLabels = (span) => [spanText(span), spanNumbers(span)];
 
 /**
  * A line of text in the middle of a box, and a smaller one below it if there is room.
@@ -132,12 +116,13 @@ export function drawTile(tile, box, colours, options) {
 }
 
 /** @param {Tile} tile @param {Box} inside @param {string} face @param {Parameters<typeof drawTile>[3]} options */
-function tileWords({ cell, word, differs, header, isPlain }, inside, face, { span, size, namesView }) {
+function tileWords(tile, inside, face, { span, size, namesView }) {
+  const { cell, word, shortWord = word, differs, header, isPlain } = tile;
   if (isPlain) return wordsIn(inside, [word], 17, face, cell && isAbsent(cell) ? {} : BOLD);
   const box = differs ? { ...inside, left: inside.left + SIGN_WIDTH } : inside;
   const sign = differs ? at({ x: inside.left + 6.5, y: 0 }, line(NOT_EQUAL, face, 1.3)) : "";
   const room = box.right - box.left;
-  const brief = word === cell?.request?.text ? word : fitting([word, abbreviated(word)], size, room * 1.2);
+  const brief = fitting([word, shortWord], size, room * 1.2);
   const view = namesView && cell?.view !== undefined ? ` v${shortViewText(cell.view)}` : "";
   if (box.bottom - box.top < TWO_LINES) {
     const text = header ? brief : fitting([word + view, brief], size, room * 1.15);

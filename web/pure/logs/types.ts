@@ -84,8 +84,12 @@ export type Tile = {
   /** Its marks. Without a cell, only the word is drawn. */
   cell: Cell | null;
   word: string;
+  /** For a tile that is too narrow for its word. */
+  shortWord?: string;
   /** Its state, by which a fold counts its ops. */
   kind: string;
+  /** For a fold that is too narrow for that. */
+  shortKind?: string;
   /** One of `RANK`. A fold looks like its highest-ranking tile. */
   rank: number;
   /** Whether another log has a different entry for this op. */

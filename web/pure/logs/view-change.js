@@ -1,9 +1,9 @@
 /** The View change picture: the logs that the new primary received, the one that won, and the verdict on each op. */
 
-import { entryName } from "../data.js";
+import { entryName, entryWords } from "../data.js";
 import { hueIndex } from "../stage/palette.js";
 import { BOLD } from "../stage/svg.js";
-import { byRuleText, countOf, explanationOf, FATES, STANDINGS, titleOf, verdictText } from "../table/view-change-text.js";
+import { byRuleText, countOf, explanationOf, FATES, STANDINGS, titleOf, verdictLabels, verdictText } from "../table/view-change-text.js";
 import { shortViewText, viewText, withoutMembers } from "../views.js";
 import { BLANK, RANK, spansOf, startsOf } from "./columns.js";
 import { NARROW } from "./layout.js";
@@ -110,14 +110,14 @@ function senderTile({ cells, commit, head }, op, column) {
   const cell = cellFor(entry, is_dropped ? "truncated" : held);
   if (vote === "nack" || vote === "abstain") {
     const word = entry ? `${vote} · ${entryName(entry)}` : vote;
-    return { cell: entry ? cell : GAP, word, kind: vote, rank: RANK.damaged };
+    return { cell: entry ? cell : GAP, word, shortWord: vote, kind: vote, rank: RANK.damaged };
   }
   if (!entry && !vote && op > head) return { cell: GAP, word: "", kind: "none", rank: RANK.gap };
   if (!entry && !vote && !isCommitted) return { ...BLANK, word: "not listed", kind: "not listed" };
   const kind = isCommitted ? "committed" : "copy";
-  const word = entry ? entryName(entry) : kind;
-  if (is_dropped) return { cell, word, kind: "dropped", rank: RANK.notable };
-  return { cell, word, kind, rank: isCommitted ? RANK.settled : RANK.held };
+  const words = entry ? entryWords(entry) : { word: kind };
+  if (is_dropped) return { cell, ...words, kind: "dropped", rank: RANK.notable };
+  return { cell, ...words, kind, rank: isCommitted ? RANK.settled : RANK.held };
 }
 
 /** @param {SenderRow} sender @param {number} id @param {number} op @param {number} column */
@@ -147,7 +147,8 @@ function resultRow(name, table, merge) {
       if (kind !== "kept") return { cell: GAP, word: kind, kind, rank: RANK.notable };
       const isCommitted = verdict === "committed";
       const cell = cellFor(entry, isCommitted ? "done" : "plain");
-      return { cell, word: entry ? entryName(entry) : kind, kind, rank: isCommitted ? RANK.settled : RANK.held };
+      const words = entry ? entryWords(entry) : { word: kind };
+      return { cell, ...words, kind, rank: isCommitted ? RANK.settled : RANK.held };
     },
     describe: (op) => `Op ${op} ${(merge && verdictText(table, merge, table.ops.indexOf(op))) || "not listed"}`,
   };
@@ -159,7 +160,7 @@ function verdictRemarks(table, merge, row) {
   return [...new Set(texts)].flatMap((text) => {
     const { verdict } = merge.verdicts[texts.indexOf(text)] ?? {};
     if (!verdict || verdict === "pending") return [];
-    const labels = [text.split(";")[0], text.split(/ \(|[,;]/)[0], text.split(":")[0]];
+    const labels = verdictLabels(table, merge, texts.indexOf(text));
     const spans = spansOf(table.ops.filter((_, column) => texts[column] === text));
     return spans.map((span) => ({ ...span, row, labels, isStrong: verdict !== "committed" }));
   });

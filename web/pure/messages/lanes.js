@@ -57,16 +57,18 @@ function coverOf({ wait, bar, slot }) {
 const axisAt = ({ scale: { x, range }, colours }, live) => ({ x, from: range.from, until: range.to, live, colours });
 
 /** @param {Placed} placed @param {number} now @param {Sheet} sheet @returns {string[]} longest first */
-function textsOf({ wait: { labels, kind, from, until }, owner, isPartlyHidden }, now, { countsTicks }) {
+function textsOf({ wait: { labels, awaited, kind, from, until }, owner, isPartlyHidden }, now, { countsTicks }) {
   // A timeout that has expired has its length in its first label.
   const plain = kind === "timeout" && until !== null ? labels.slice(1) : labels;
   if (countsTicks || until === null || until > now) return plain.map((text) => owner + text);
   const length = durationText(until - from) + (isPartlyHidden ? " in all" : "");
-  const timed = plain.map((text) => {
-    return owner + (text.startsWith("waiting") ? text.replace("waiting", `waiting ${length}`) : `${text}, ${length}`);
-  });
+  const withLength = (/** @type {string} */ text) => `${owner}${text}, ${length}`;
   // What a disk does matters more than a bare length.
-  return kind === "disk" ? [...timed.slice(0, -1), ...plain.slice(1)] : [...timed, ...plain.slice(-1)];
+  if (kind === "disk") return [...plain.slice(0, -1).map(withLength), ...plain.slice(1)];
+  const waiting = `${owner}waiting ${length}`;
+  const brief = plain[plain.length - 1];
+  const timed = awaited.map((object) => `${waiting} for ${object}`);
+  return [...timed, kind === "reply" ? waiting : withLength(brief), brief];
 }
 
 /** @param {Pick<LaneWait, "from" | "until">} one @param {Pick<LaneWait, "from" | "until">} other */
@@ -184,7 +186,8 @@ const boundsAt = ({ left, right, y, height }) => ({ left, right, top: y - height
 function waitTarget(wait, { from, until, live }) {
   // The wait may have been read from a copy that has run ahead.
   const [object] = wait.labels.slice(Number(wait.kind === "timeout" && wait.until !== null));
-  const running = { ...wait, until: null, event: null, labels: [object], text: `${nodeLabel(wait.lane)}, ${object}.` };
+  const text = `${nodeLabel(wait.lane)}, ${object}.`;
+  const running = { ...wait, until: null, event: null, labels: [object], text, headline: text, reason: "" };
   const known = wait.until !== null && wait.until <= live ? wait : running;
   const span = { from: Math.max(from, wait.from), to: Math.min(until, known.until ?? live) };
   const position = { tick: span.from, step: 0 };
@@ -211,7 +214,7 @@ function faultTarget({ id, from, until, label: text }, axis, branch) {
 }
 
 /** Stories fix the latency of all links before they begin, which would turn every lane yellow. */
-const isSetup = (/** @type {StripFault} */ { from, word }) => from <= 1 && word === "fixed latency";
+const isSetup = (/** @type {StripFault} */ { from, kind }) => from <= 1 && kind === "fixed-delay";
 
 /**
  * Roles and faults.

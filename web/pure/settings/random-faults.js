@@ -10,13 +10,14 @@ const RECOVERY_RATES = ["restart", "cluster-restart", "unpartition"];
 const LATENCY = ["delay-mean", "delay-min"];
 
 /** @param {SettingEntry} setting @returns {boolean} whether a value above zero injects faults */
-function injectsFaults({ key, topic, is_probability: isRate }) {
-  return topic === "Clocks" || (isRate && topic !== "Workload" && !RECOVERY_RATES.includes(key));
+function injectsFaults({ key, topic_id: topic, is_probability: isRate }) {
+  return topic === "clocks" || (isRate && topic !== "workload" && !RECOVERY_RATES.includes(key));
 }
 
 /** @param {SettingEntry} setting @returns {boolean} whether choosing a profile replaces it */
 export function belongsToProfile(setting) {
-  return injectsFaults(setting) || setting.topic === "Network partitions" || [...RECOVERY_RATES, "clog-mean"].includes(setting.key);
+  const isRecovery = [...RECOVERY_RATES, "clog-mean"].includes(setting.key);
+  return injectsFaults(setting) || setting.topic_id === "partitions" || isRecovery;
 }
 
 /** @param {Frame} frame */
@@ -25,7 +26,7 @@ const skewedReplicas = ({ replicas }) => replicas.filter(({ clock }) => clock.of
 /** Clock skew is drawn once, at the start, so it is over when the clocks are reset. @param {Run} run */
 function activeSources({ frame, settings }) {
   const sources = settings.filter((setting) => injectsFaults(setting) && Number(setting.value) > 0);
-  return sources.filter(({ topic }) => topic !== "Clocks" || skewedReplicas(frame).length > 0);
+  return sources.filter(({ topic_id }) => topic_id !== "clocks" || skewedReplicas(frame).length > 0);
 }
 
 /** @param {Frame} frame @returns {string} a run with the same profile, unchanged. Only swarm depends on the cluster */
@@ -65,7 +66,7 @@ export function customFaultsText(run, preset) {
 export function profileActs(run, preset, profile) {
   const sources = activeSources(run);
   const rates = sources.filter(({ live }) => live).map(({ key }) => `set.${key}.0`);
-  const skewed = sources.some(({ topic }) => topic === "Clocks") ? skewedReplicas(run.frame) : [];
+  const skewed = sources.some(({ topic_id }) => topic_id === "clocks") ? skewedReplicas(run.frame) : [];
   const changed = changedFrom(run, preset).map(({ key }) => key);
   const kept = [LATENCY, ["capacity"]].filter((keys) => keys.some((key) => changed.includes(key))).flat();
   // These profiles have no heal rate, so a random partition would stay. `heal` would also undo the visitor's own cuts.

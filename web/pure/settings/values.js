@@ -1,7 +1,8 @@
 /** Converts between the values that people type, with units, and the engine's. Only the engine knows their limits. */
 
-import { durationText, TICK_MS } from "../format.js";
+import { durationText, durationUnit, TICK_MS } from "../format.js";
 
+/** @import { SettingLimit, SettingRefusal } from "../engine-types.js" */
 /** @import { Row } from "./rows.js" */
 /** @typedef {{ value: string } | { error: string }} Parsed */
 
@@ -45,7 +46,7 @@ export function parseValue(row, typed) {
     case "ppm":
       return parseRate(text, "ppm");
     case "ticks":
-      return parseDuration(text, valueText(row).endsWith("ms") ? "ms" : "s", TICK_MS);
+      return parseDuration(text, durationUnit(Number(row.value)), TICK_MS);
     case "ms":
       return parseDuration(text, "ms", 1);
     case "latencies": {
@@ -91,20 +92,31 @@ function wholeNumber(steps, stepText) {
 }
 
 /**
- * Rewrites the engine's refusal with the labels and units of the rows.
- * @param {string} refusal of an action or of a new run
+ * Words the engine's refusal with the labels and units of the rows.
+ * @param {SettingRefusal} refusal
  * @param {Row[]} rows
+ * @returns {string | null} null if it is not about one of them
  */
-export function refusalText(refusal, rows) {
-  const labelOf = (/** @type {string} */ word) => rows.find(({ key }) => key === word)?.label ?? word;
-  return refusal
-    .replace(/^Action rejected: /, "")
-    .replace(/^action .*?; expected/, "Expected")
-    .replace(/^([a-z-]+): .*?; expected/, "$1 must be")
-    .replace(/^[a-z-]+(?= must)|[a-z-]+(?=, \d+ \()/g, labelOf)
-    .replace(/a rate in ppm, a whole number up to (\d+)/, (_, max) => `at most ${ppmText(Number(max))}`)
-    .replace(/a whole number from (\d+) to (\d+) \(ticks\).*/, (_, min, max) => `${durationText(+min)} to ${durationText(+max)}`)
-    .replace(/\d+ \(([\d.]+\s(?:ms|s|seconds?))\)/g, "$1")
-    .replace(/([a-z-]+)=/g, (_, key) => `set ${labelOf(key)} to `)
-    .replace(/\.?$/, ".");
+export function refusalText({ key, expected, limit }, rows) {
+  const row = rows.find((each) => each.key === key);
+  if (!row) return null;
+  const valid = limit ? limitText(limit, row, rows) : expected;
+  // The error of a live setting stands under the value that was just typed, unless two settings conflict.
+  return row.isLive && !(limit && "other" in limit) ? `Expected ${valid}.` : `${row.label} must be ${valid}.`;
+}
+
+/** @param {SettingLimit} limit @param {Row} row @param {Row[]} rows */
+function limitText(limit, row, rows) {
+  if (limit.is === "range") {
+    const { min, max, unit } = limit;
+    return unit === "ppm" ? `at most ${ppmText(max)}` : `${durationText(min)} to ${durationText(max)}`;
+  }
+  const other = rows.find(({ key }) => key === limit.other)?.label ?? limit.other;
+  if (limit.is === "needed-by") {
+    const [, ...choices] = Object.values(row.options);
+    return `${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}, or set ${other} to 0`;
+  }
+  const bound = valueText(row, String(limit.bound));
+  if (limit.is === "above") return `more than ${other}, ${bound}`;
+  return `at least ${limit.factor > 1 ? `${limit.factor} times ` : ""}${other}, ${bound}`;
 }

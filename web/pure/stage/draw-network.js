@@ -29,7 +29,7 @@ export function drawEmptySides({ split, regions }, { soft }) {
 /** @param {Still} still @param {Layout} layout @param {Palette} colours */
 export function drawRegions(still, { split, regions, scale, footer }, { quorum, ink, soft, edge, on }) {
   if (!split) return "";
-  const drawn = quorumsBySide(still, split).map(({ hasQuorum, title, detail }, index) => {
+  const drawn = quorumsBySide(still, split, still.focus?.quorumTerm).map(({ hasQuorum, title, detail }, index) => {
     const region = regions[index];
     if (!region) return "";
     const { x, y, width, height } = region;
@@ -44,13 +44,7 @@ export function drawRegions(still, { split, regions, scale, footer }, { quorum, 
       "stroke-dasharray": !hasQuorum && "6 5",
     });
     if (split.sides[index]?.length === 0 || title === "") return box;
-    const label = pill(
-      0,
-      title.replace("quorum", still.focus?.quorumTerm ?? "quorum"),
-      Math.min(Math.max(12, 12.5 * scale), width / 6.6),
-      hasQuorum ? quorum : ink,
-      on,
-    );
+    const label = pill(0, title, Math.min(Math.max(12, 12.5 * scale), width / 6.6), hasQuorum ? quorum : ink, on);
     return (
       box +
       at({ x: x + width / 2, y: y + height - footer + 10 }, label + (footer > 30 && width > 112 ? text(21, detail, Math.min(13, width / 11.5), soft) : ""))

@@ -18,6 +18,7 @@ import { hueIndex } from "./palette.js";
  * @property {Request} [request]
  * @property {number} [view]
  * @property {string} [place] where it is, if its state does not say: outside the log, or only in the page cache
+ * @property {boolean} [isOnlyCached] whether that place is the page cache
  * @property {boolean} [isBroken] whether it violates an invariant
  */
 
@@ -107,7 +108,7 @@ export function cellOf(replica, op, truncated) {
       isDamaged: damaged,
       ...(entry.label && { request: entry.label }),
       ...(isOnlyInWal && { place: "only in WAL" }),
-      ...(isOnlyCached && { place: "not fsynced" }),
+      ...(isOnlyCached && { place: "not fsynced", isOnlyCached }),
     };
   }
   const blank = { hue: hueIndex(replica.view), isDamaged: damaged };

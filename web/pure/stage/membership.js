@@ -4,7 +4,7 @@ import { isDownRole } from "../replica-state.js";
 
 /** @typedef {import("../types.js").Frame} Frame */
 /** @typedef {import("../types.js").MachineRole} MemberRole */
-/** @typedef {{ label: string, name: string, act: string }} MemberAction name: the label for screen readers */
+/** @typedef {{ label: string, name: string, act: string, isReplacement?: boolean }} MemberAction name: the label for screen readers */
 
 /** @type {Record<MemberRole, string>} */
 export const MEMBER_ROLES = { member: "member", joining: "joining", leaving: "still needed", removed: "safe to switch off", spare: "spare" };
@@ -47,8 +47,9 @@ export function memberActions(frame, id) {
   const free = frame.replicas.filter(({ id, up, paused }) => up && !paused && !target.includes(id)).map(({ id }) => id);
   // A machine that was removed may be about to be switched off.
   const spare = free.find((other) => frame.membership.roles[other] === "spare") ?? free[0];
+  const label = `Replace with R${spare}`;
   return [
-    ...(spare === undefined ? [] : [{ label: `Replace with R${spare}`, name: `Replace with R${spare}`, act: membersAct([...others, spare]) }]),
+    ...(spare === undefined ? [] : [{ label, name: label, act: membersAct([...others, spare]), isReplacement: true }]),
     ...(others.length === 0 ? [] : [{ label: "Remove", name: `Remove R${id} from the members`, act: membersAct(others) }]),
   ];
 }

@@ -17,23 +17,27 @@ import { isDownRole, isSpareRole } from "../replica-state.js";
  * @typedef {import("../types.js").SideVerdict} SideVerdict
  */
 
-/** The label of each verdict, from best to worst. Poster codes store the index, so the order is fixed. @type {Record<SideVerdict, [string, string?]>} */
-const LABELS = {
+/**
+ * The label of each verdict, from best to worst. Poster codes store the index, so the order is fixed.
+ * @param {string} quorum the term for one
+ * @returns {Record<SideVerdict, [string, string?]>}
+ */
+const labelsOf = (quorum) => ({
   "commits-without-quorum": ["commits", "without a quorum"],
-  commits: ["has quorum", "can commit"],
-  elects: ["has quorum", "can elect a primary"],
-  unreached: ["has quorum", "no client reaches it"],
-  quorum: ["has quorum"],
-  "too-few-to-commit": ["no quorum", "to commit"],
-  "too-few-to-elect": ["no quorum", "to elect"],
-  "no-quorum": ["no quorum"],
+  commits: [`has ${quorum}`, "can commit"],
+  elects: [`has ${quorum}`, "can elect a primary"],
+  unreached: [`has ${quorum}`, "no client reaches it"],
+  quorum: [`has ${quorum}`],
+  "too-few-to-commit": [`no ${quorum}`, "to commit"],
+  "too-few-to-elect": [`no ${quorum}`, "to elect"],
+  "no-quorum": [`no ${quorum}`],
   stalls: ["cannot commit"],
   unknown: [""],
-};
+});
 
 const WITH_QUORUM = ["commits", "elects", "unreached", "quorum"];
 
-export const VERDICTS = /** @type {SideVerdict[]} */ (Object.keys(LABELS));
+export const VERDICTS = /** @type {SideVerdict[]} */ (Object.keys(labelsOf("")));
 
 /** @param {string} node */
 export const isClient = (node) => node.startsWith("c");
@@ -130,9 +134,10 @@ export function splitOf(cluster) {
  * verdict has no label, which would only flicker.
  * @param {Cluster} cluster
  * @param {Split} split
+ * @param {string} term for a quorum
  * @returns {{ hasQuorum: boolean, title: string, detail: string }[]} by side
  */
-export function quorumsBySide({ replicas, outlooks, isPredicting, quorums: [toCommit, toElect] }, { sides, bridge }) {
+export function quorumsBySide({ replicas, outlooks, isPredicting, quorums: [toCommit, toElect] }, { sides, bridge }, term = "quorum") {
   return sides.map((side) => {
     const members = side.filter((node) => !isClient(node) && !isSpareRole(replicas[Number(node)].role)).map(Number);
     const running = members.filter((id) => !isDownRole(replicas[id]?.role) && replicas[id]?.role !== "paused");
@@ -149,7 +154,7 @@ export function quorumsBySide({ replicas, outlooks, isPredicting, quorums: [toCo
           ? "quorum"
           : best.verdict;
     const have = best.running || running.length;
-    const [title, detail = ""] = LABELS[verdict];
+    const [title, detail = ""] = labelsOf(term)[verdict];
     const counts = verdict.startsWith("too-few") ? `has ${have}, needs ${verdict === "too-few-to-commit" ? toCommit : toElect} ` : "";
     return { hasQuorum: WITH_QUORUM.includes(verdict), title: title || (isPredicting ? "" : `${running.length} running`), detail: counts + detail };
   });

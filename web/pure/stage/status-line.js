@@ -2,8 +2,8 @@
 
 import { lossText, verdictOf } from "../verdict.js";
 import { violatedProperties } from "../violations.js";
-import { milestoneLine } from "./milestone.js";
 import { narrate } from "./narration.js";
+import { diagnosisMentions, milestoneMentions, violationMentions } from "./status-subject.js";
 
 /**
  * @typedef {import("../types.js").Frame} Frame
@@ -12,9 +12,26 @@ import { narrate } from "./narration.js";
  * @property {string} label the name of a milestone, or the tick of a violation
  * @property {string} loss the acknowledged ops that were lost
  * @property {string} text
+ * @property {import("./mentions.js").Mentions} mentions what it is about
  */
 
-/** @typedef {{ frame: Frame, text: string, isBack: boolean }} Step the frame after a step, and what the step did, if anything */
+/** @typedef {import("./step-text.js").StepReport & { frame: Frame, isBack: boolean }} Step with the frame after it */
+
+/** @type {Record<import("../types.js").MilestoneKind, string>} */
+const MILESTONE_LABELS = {
+  timeout: "Timeout",
+  votes: "Votes",
+  "do-view-change": "DoViewChange",
+  merge: "Merge",
+  "start-view": "StartView",
+  "first-commit": "First commit",
+  truncation: "Truncation",
+  repair: "Repair",
+  recovery: "Recovery",
+  handover: "Handover",
+  configuration: "New configuration",
+  violation: "Violation",
+};
 
 /** The caption steps at which a card that its author wrote describes the run. */
 const SPEAKING = ["card", "way", "end"];
@@ -41,25 +58,33 @@ export function statusLine(frame, { forecast, milestone, caption, lastStep } = {
   const isCurrent = !(isCardSpeaking || stepped?.text) || violated.some(({ first }) => frame.tick <= first.tick + age);
   if (violated.length > 0 && isCurrent) {
     const { tick, words } = violated[0].first;
-    return { tone: "violated", label: `Violated at tick ${tick}`, loss: "", text: step === "broke" ? "show its history." : words };
+    const text = step === "broke" ? "show its history." : words;
+    const mentions = violationMentions(violated[0].first);
+    return { tone: "violated", label: `Violated at tick ${tick}`, loss: "", text, mentions };
   }
   const loss = lossText(frame);
-  if (milestone && !isCardSpeaking) return { tone: "waiting", loss, ...milestoneLine(milestone) };
+  if (milestone && !isCardSpeaking) {
+    const { kind, row } = milestone;
+    const text = `${row.replica === null ? "" : `R${row.replica} `}${row.text}.`;
+    return { tone: "waiting", label: MILESTONE_LABELS[kind], loss, text, mentions: milestoneMentions(milestone) };
+  }
   const { tone, text: diagnosis } = narrate(frame, forecast);
   const change = frame.membership.text ?? "";
   const text = change === "" || frame.diagnosis.names_change ? diagnosis : `${change} ${diagnosis}`;
+  const line = { tone, label: "", loss, text, mentions: diagnosisMentions(frame.diagnosis) };
   if (stepped) {
     const label = stepped.isBack ? "Back to" : "This step";
-    return { tone, label, loss, text: stepped.text || `Nothing to report. ${text}` };
+    const mentions = stepped.mentions ?? line.mentions;
+    return { ...line, label, text: stepped.text || `Nothing to report. ${text}`, mentions };
   }
-  if (!isCardSpeaking) return { tone, label: "", loss, text: text + minorityText(frame) };
+  if (!isCardSpeaking) return { ...line, text: text + minorityText(frame) };
   // An outcome with a subject was written for these faults, so it needs no second narrator.
   const isOutcome = caption?.step === "outcome" && !caption.told?.outcome?.subject;
-  if (isOutcome && frame.diagnosis.phase === "no-quorum") return { tone, label: "", loss, text: frame.diagnosis.text };
+  if (isOutcome && frame.diagnosis.phase === "no-quorum") return { ...line, text: frame.diagnosis.text };
   // An outcome is about the write, and about the replicas that are down. Nothing else would describe the reader's other faults.
   const hasOtherFault = isOutcome && frame.active_faults.some(({ by, undo }) => by === "person" && !undo[0]?.startsWith("restart."));
-  if (hasOtherFault || (isOutcome && (tone === "stalled" || verdictOf(frame).state === "suspended"))) return { tone, label: "", loss, text };
-  return loss || change ? { tone, label: "", loss, text: change } : null;
+  if (hasOtherFault || (isOutcome && (tone === "stalled" || verdictOf(frame).state === "suspended"))) return line;
+  return loss || change ? { ...line, text: change } : null;
 }
 
 /** Explains commits by a minority, which look like a bug to someone who knows Raft. @param {Frame} frame */

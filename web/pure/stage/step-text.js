@@ -2,9 +2,12 @@
 
 import { capitalised } from "../format.js";
 import { isShown } from "../groups.js";
+import { momentMentions, rowMentions } from "./status-subject.js";
 
 /** @import { Moment, MomentKind } from "../engine-types.js" */
 /** @import { EventRow, Frame } from "../types.js" */
+
+/** @typedef {{ text: string, mentions?: import("./mentions.js").Mentions }} StepReport no text if nothing happened */
 
 /** What fits the status line on a phone. */
 const LETTERS_MAX = 170;
@@ -22,9 +25,9 @@ function importanceOf({ kind, milestone, word }) {
  * @param {Moment[]} moments of the step, in the shown group
  * @param {EventRow[]} rows of the step, in all groups
  * @param {Frame} frame after the step
- * @returns {string} the most important moments in their order, or else one event; empty if nothing happened
+ * @returns {StepReport} the most important moments in their order, or else one event
  */
-export function stepText(moments, rows, frame) {
+export function stepReport(moments, rows, frame) {
   /** @type {Moment[]} */
   const told = [];
   let letters = 0;
@@ -34,13 +37,17 @@ export function stepText(moments, rows, frame) {
     if (told.length > 0 && letters > LETTERS_MAX) break;
     told.push(moment);
   }
-  if (told.length > 0) return moments.flatMap((moment) => (told.includes(moment) ? [moment.text] : [])).join(" ");
+  const ordered = moments.filter((moment) => told.includes(moment));
+  if (told.length > 0) return { text: ordered.map(({ text }) => text).join(" "), mentions: momentMentions(ordered) };
   // A step into a new tick first ends the last one, which only sends what was already decided.
   const own = rows.filter(({ tick }) => tick === frame.tick);
   const shown = own.filter((row) => isShown(row, frame));
   const row = shown.find(({ routine }) => !routine) ?? shown[0];
-  if (row) return `${rowSentence(row)}.`;
-  return own.length > 0 ? `${rowSentence(own[0])}, in another consensus group.` : "";
+  if (row) return { text: `${rowSentence(row)}.`, mentions: rowMentions(row) };
+  if (own.length === 0) return { text: "" };
+  // Its op is one of another log.
+  const mentions = rowMentions({ ...own[0], op: null });
+  return { text: `${rowSentence(own[0])}, in another consensus group.`, mentions };
 }
 
 /** @param {EventRow} row */

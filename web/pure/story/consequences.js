@@ -40,13 +40,6 @@ export function bugOf(alternative) {
   return BUGS.find(({ rule }) => rules.includes(rule))?.id ?? rules.find((rule) => QUICKLY_FOUND.includes(rule));
 }
 
-/** @param {Frame["data"]} data @returns {string[]} the earlier, acknowledged writes that the latest read lacks */
-export function missedWrites({ writes, read }) {
-  if (!read?.texts) return [];
-  const acknowledged = writes.filter(({ state, tick }) => ["acknowledged", "lost"].includes(state) && tick < read.tick);
-  return acknowledged.flatMap(({ text }) => (text === null || read.texts?.includes(text) ? [] : text));
-}
-
 /**
  * @param {Pick<Frame, "violations" | "checks" | "data">} frame
  * @param {Pick<Moment, "tick">[]} losses of acknowledged writes, which some settings allow without a violation
@@ -56,8 +49,7 @@ export function missedWrites({ writes, read }) {
 export function harmOf({ violations, checks, data }, losses, decidedAt) {
   const all = [...losses.map(({ tick }) => ({ property: "I4", tick })), ...violations];
   // A backup may lag in a correct run too, so its read is a harm only after a violation.
-  const isReadHarmed = violations.length > 0 && missedWrites(data).length > 0;
-  if (data.read && isReadHarmed) all.push({ property: "read", tick: data.read.tick });
+  if (violations.length > 0 && data.read?.missed.length) all.push({ property: "read", tick: data.read.tick });
   const harms = all.filter(({ tick }) => tick > decidedAt);
   const [worst = harms[0]] = Object.keys(HARMS).flatMap((id) => harms.filter(({ property }) => property === id));
   if (!worst) return null;

@@ -77,8 +77,9 @@ function drawBand(outage, bar, { colours, branch }, covers) {
 }
 
 /** @param {StripOutage} outage @returns {string[]} longest first */
-function labelsOf({ title, who, length, until }) {
-  const rounded = `${Math.round(Number.parseFloat(length))}s`;
-  const lengths = until === null ? [`${length} so far`, length] : [length, length.replace(" ", ""), rounded];
+function labelsOf({ title, who, length, ticks, until }) {
+  const tenths = Math.round(ticks / 10);
+  const compact = [`${(tenths / 10).toFixed(1)}s`, `${Math.round(tenths / 10)}s`];
+  const lengths = until === null ? [`${length} so far`, length] : [length, ...compact];
   return [title, ...(who ? lengths.map((each) => `${who}: ${each}`) : []), ...lengths];
 }

@@ -36,8 +36,9 @@ export function lengthText({ from, until }) {
 }
 
 /** @param {StripHeadline} headline @returns {string} the replies that acknowledged no write, or nothing */
-export function otherRepliesText({ reads, others }) {
-  return reads || others ? `plus ${listText([reads, ...others.split(", ")].filter(Boolean))}` : "";
+export function otherRepliesText({ reads, registrations, refusals }) {
+  const counts = [reads, registrations, refusals].filter(Boolean);
+  return counts.length > 0 ? `plus ${listText(counts)}` : "";
 }
 
 /**

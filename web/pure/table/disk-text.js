@@ -19,16 +19,16 @@ const PLACES = {
   misdirected: "overwritten by a misdirected write",
 };
 
-/** @type {Record<Stored, string>} */
+/** Longest first. @type {Record<Stored, string[]>} */
 const STORED_WORDS = {
-  absent: "missing",
-  memory: "memory",
-  cached: "page cache",
-  fsynced: "fsynced",
-  "written-back": "written back",
-  torn: "torn",
-  corrupt: "corrupt",
-  misdirected: "misdirected",
+  absent: ["missing"],
+  memory: ["memory"],
+  cached: ["page cache", "cache"],
+  fsynced: ["fsynced"],
+  "written-back": ["written back", "written"],
+  torn: ["torn"],
+  corrupt: ["corrupt"],
+  misdirected: ["misdirected", "misdir."],
 };
 
 const SUMMARY_GROUPS_MAX = 3;
@@ -63,10 +63,10 @@ export const isBroken = (stored) => stored === "torn" || stored === "corrupt" ||
 
 /**
  * @param {import("../types.js").WalCell} cell
- * @returns {string} a short label for the slot's cell
+ * @returns {string[]} the labels for the slot's cell, longest first
  */
-export function slotWord({ prepare, header }) {
-  return isBroken(header) && !isBroken(prepare) ? "bad header" : STORED_WORDS[prepare];
+export function slotWords({ prepare, header }) {
+  return isBroken(header) && !isBroken(prepare) ? ["bad header", "bad H"] : STORED_WORDS[prepare];
 }
 
 /**

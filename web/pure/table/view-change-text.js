@@ -7,6 +7,7 @@ import { viewText } from "../views.js";
 /** @typedef {import("../types.js").ViewChangeTable} Table */
 /** @typedef {import("../types.js").MergeFrame} Merge */
 /** @typedef {import("../types.js").OpVerdict} Verdict */
+/** @typedef {{ fate: string, reason?: string, shortReason?: string, rule?: string }} VerdictParts */
 
 /** @type {Record<import("../types.js").LogStanding, string>} */
 export const STANDINGS = {
@@ -135,9 +136,24 @@ function winnerText({ rows }, { basis }, winner) {
  * @param {number} column
  * @returns {string} `kept: 1 copy (R2), 1 nack (R0: “never acked”); dropping takes 2 nacks`
  */
-export function verdictText({ rows }, { verdicts, nack_quorum, basis, winner }, column) {
+export function verdictText(table, merge, column) {
+  if (!merge.verdicts[column]) return "";
+  const { fate, reason, rule } = verdictParts(table, merge, column);
+  return withReason(fate, reason) + (rule ? `; ${rule}` : "");
+}
+
+/** @param {Table} table @param {Merge} merge @param {number} column @returns {string[]} its verdict, longest first */
+export function verdictLabels(table, merge, column) {
+  const { fate, reason, shortReason = reason } = verdictParts(table, merge, column);
+  return [withReason(fate, reason), withReason(fate, shortReason), fate];
+}
+
+/** @param {string} fate @param {string | undefined} reason */
+const withReason = (fate, reason) => (reason ? `${fate}: ${reason}` : fate);
+
+/** @param {Table} table @param {Merge} merge @param {number} column @returns {VerdictParts} */
+function verdictParts({ rows }, { verdicts, nack_quorum, basis, winner }, column) {
   const cell = verdicts[column];
-  if (!cell) return "";
   /** @type {(vote: string, count: number, one: string, many?: string) => string} */
   const tally = (vote, count, one, many) => {
     const ids = rows.flatMap(({ cells }, id) => (cells[column]?.vote === vote ? [id] : []));
@@ -150,19 +166,22 @@ export function verdictText({ rows }, { verdicts, nack_quorum, basis, winner }, 
   ]
     .filter(Boolean)
     .join(", ");
-  const quorum = `dropping takes ${counted(nack_quorum, "nack")}`;
-  /** @type {Record<Verdict, string>} */
+  const shortReason = counted(cell.copies, "copy", "copies");
+  const byVotes = { reason: votes, shortReason, rule: `dropping takes ${counted(nack_quorum, "nack")}` };
+  const byCopies = { reason: tally("present", cell.copies, "copy", "copies"), shortReason };
+  const isPrefix = basis === "surviving-prefix";
+  /** @type {Record<Verdict, VerdictParts>} */
   const reasons = {
-    committed: basis === "surviving-prefix" ? "kept: already executed" : "kept: already committed",
-    kept: basis === "surviving-prefix" ? `kept: ${tally("present", cell.copies, "copy", "copies")}` : `kept: ${votes}; ${quorum}`,
-    "in-own-log": "kept without a vote",
-    nacked: `dropped: ${votes}; ${quorum}`,
-    "no-copy": "dropped: no surviving copy continues the log",
-    unproven: `dropped without proof: ${votes}; ${quorum}`,
-    "after-dropped": "dropped: after a dropped op",
-    "beyond-winner": `dropped: R${winner}’s log ends earlier`,
-    awaited: `undecided: ${votes}; ${quorum}`,
-    pending: "not decided yet",
+    committed: { fate: "kept", reason: isPrefix ? "already executed" : "already committed" },
+    kept: { fate: "kept", ...(isPrefix ? byCopies : byVotes) },
+    "in-own-log": { fate: "kept without a vote" },
+    nacked: { fate: "dropped", ...byVotes },
+    "no-copy": { fate: "dropped", reason: "no surviving copy continues the log" },
+    unproven: { fate: "dropped without proof", ...byVotes },
+    "after-dropped": { fate: "dropped", reason: "after a dropped op" },
+    "beyond-winner": { fate: "dropped", reason: `R${winner}’s log ends earlier` },
+    awaited: { fate: "undecided", ...byVotes },
+    pending: { fate: "not decided yet" },
   };
   return reasons[cell.verdict];
 }

@@ -60,9 +60,10 @@ export class Edits {
     if (change && "value" in change) {
       const act = key === "load" ? `load.${change.value}` : `set.${key}.${change.value}`;
       const words = `set ${row.label.toLowerCase()} to ${valueText(row, change.value)}`;
-      const refusal = await this.#app.hand.actAs(words, act);
-      if (!refusal) this.replaced = row;
-      error = refusal && refusalText(refusal, this.rows);
+      const message = await this.#app.hand.actAs(words, act);
+      if (!message) this.replaced = row;
+      const refusal = message ? this.#app.now.settingRefusal(key, change.value) : null;
+      error = (refusal && refusalText(refusal, this.rows)) ?? message;
     }
     if (error) this.#reject(key, error);
     else this.discard([row]);
@@ -82,8 +83,10 @@ export class Edits {
     const { runError } = store.state.notices;
     if (runError === null) return;
     store.notices.dismissRunError();
-    const named = pending.find(({ key }) => runError.startsWith(`${key}:`)) ?? pending.find(({ key }) => runError.includes(key));
-    this.#reject((named ?? pending[0]).key, refusalText(runError, this.rows));
+    const { message, refusal } = runError;
+    const other = refusal?.limit && "other" in refusal.limit ? refusal.limit.other : null;
+    const [named = pending[0]] = [refusal?.key, other].flatMap((key) => pending.filter((row) => row.key === key));
+    this.#reject(named.key, (refusal && refusalText(refusal, this.rows)) ?? message);
   }
 
   /** @param {Row[]} rows */

@@ -16,7 +16,7 @@ const NOTICE_MS = 7000;
  * @property {string} said
  * @property {{ link: string, text: string, isRunKept?: boolean, retry?: (() => unknown) | null } | null} broken
  * @property {import("../../pure/types.js").StoryProblem[]} problems lines of the story that was opened which could not be read
- * @property {string | null} runError
+ * @property {{ message: string, refusal: import("../../pure/engine-types.js").SettingRefusal | null } | null} runError
  * @property {{ theirs: number, ours: number, text: string } | null} epoch of a run that is played here though another
  *   build made it; text: what the site says of that build
  */
@@ -80,7 +80,7 @@ export class NoticesSlice extends Slice {
 
   /** Shows why a run did not start, for a control that has no room for an error. */
   notifyRunError() {
-    if (this.value.runError !== null) this.notify(this.value.runError, "warn");
+    if (this.value.runError !== null) this.notify(this.value.runError.message, "warn");
     this.dismissRunError();
   }
 

@@ -41,6 +41,7 @@ const ARGUMENTS = {
   event_detail: [20],
   op_history: [2],
   view_change: [1],
+  setting_refusal: ["heartbeat-wait", "1"],
   strip: [0, 900, 100],
   outage_card: [0, Uint32Array.of(0)],
   without_fault: [0],

@@ -116,7 +116,10 @@ fn describe(sim: &Simulation, event: &Event) -> Option<LaneDecision> {
     let labels = match worded {
         Some((reason, action)) if reason.is_empty() => vec![action],
         Some((reason, action)) => vec![format!("{reason}: {action}"), action],
-        None => vec![moment.title.trim_start_matches(&format!("R{lane} ")).into()],
+        // The lane already names the replica, but a violation's title is not about it.
+        None if moment.kind == MomentKind::Violation => vec![moment.title],
+        None if moment.row.replica != moment.replica => vec![moment.title],
+        None => vec![moment.predicate],
     };
     Some(LaneDecision {
         event: event.number,

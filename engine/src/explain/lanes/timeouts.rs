@@ -81,7 +81,7 @@ fn describe(sim: &Simulation, timeout: &Timeout) -> LaneWait {
             Some(view),
             format!("C{client} to be served"),
             "unserved client timeout",
-            "A backup votes against a primary that prepares nothing while a client keeps retrying.",
+            "A backup votes against a primary that serves nobody while a client keeps retrying.",
         ),
         TimeoutKind::Retry(replica) => (
             None,
@@ -99,7 +99,7 @@ fn describe(sim: &Simulation, timeout: &Timeout) -> LaneWait {
     let wording = Wording {
         topic,
         object,
-        brief,
+        brief: brief.into(),
         reason,
     };
     let mut wait = LaneWait::new(sim, (timeout.owner, WaitKind::Timeout), span, wording);

@@ -66,7 +66,9 @@ struct RuleEntry {
 #[cfg_attr(test, derive(ts_rs::TS))]
 struct SettingEntry {
     key: &'static str,
+    /// The heading of its section.
     topic: &'static str,
+    topic_id: Topic,
     meaning: &'static str,
     label: &'static str,
     /// How a slider shows the value. `None` if it has no slider.
@@ -110,6 +112,7 @@ impl SettingEntry {
         Self {
             key: setting.name(),
             topic: heading(setting.topic()),
+            topic_id: setting.topic(),
             meaning: setting.meaning(),
             label: setting.label(),
             unit,

@@ -2,8 +2,10 @@
 
 use std::rc::Rc;
 
+use serde::Serialize;
+
 use super::Fields;
-use crate::ids::{Op, Process, ReplicaId};
+use crate::ids::{Op, Process, ReplicaId, View};
 use crate::machine::codec::pinned_text;
 use crate::machine::{describe, describe_answer};
 use crate::trace::labels::{self, chunks, count, handover, ops, process};
@@ -15,6 +17,24 @@ use crate::vsr::message::{DoViewChange, Frame, Message, MinIncarnations, StartVi
 pub(super) struct Contents {
     pub(super) main: Fields,
     pub(super) rest: Fields,
+    /// The place in `main` of the field that lists a log's headers.
+    headers_at: Option<usize>,
+}
+
+/// What the page needs to know about a message, so that it need not look up a field by its label.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub(super) struct MessageFacts {
+    /// Its type, such as `Prepare`.
+    kind: &'static str,
+    /// Null if a client sent it.
+    view: Option<View>,
+    /// The view of the log in a DoViewChange.
+    log_view: Option<View>,
+    /// What a request asks for. Null for a registration.
+    payload: Option<String>,
+    /// Its main fields, apart from the headers of a log.
+    fields: Fields,
 }
 
 pub(super) fn purpose(frame: &Frame) -> String {
@@ -80,9 +100,31 @@ impl Contents {
         this
     }
 
+    pub(super) fn facts(&self, frame: &Frame) -> MessageFacts {
+        let mut fields = self.main.clone();
+        if let Some(index) = self.headers_at {
+            fields.0.remove(index);
+        }
+        MessageFacts {
+            kind: frame.message.own_type().name(),
+            view: frame.from.replica().map(|_| frame.view),
+            log_view: match &frame.message {
+                Message::DoViewChange(log) => Some(log.log_view),
+                _ => None,
+            },
+            payload: match &frame.message {
+                Message::Request(request) if request.operation != Operation::Register => {
+                    Some(body_text(&request.body))
+                }
+                _ => None,
+            },
+            fields,
+        }
+    }
+
     fn add_message(&mut self, frame: &Frame) {
         use Message::*;
-        let Self { main, rest } = self;
+        let Self { main, rest, .. } = self;
         match &frame.message {
             Request(request) if request.operation == Operation::Register => {
                 main.add("previous session", &request.session)
@@ -273,6 +315,7 @@ impl Contents {
                 &format_args!("view {}, {}", header.view, header.checksum),
             );
         }
+        self.headers_at = Some(self.main.0.len());
         match listed.len() {
             0 => self.main.add("headers", &"none"),
             1 => self.main.add("headers", &(ranges(&listed) + ", no body")),

@@ -48,7 +48,9 @@ pub(super) fn describe(sim: &Simulation, key: &str) -> Option<Details> {
         .find(|it| it.number == number);
     let sent = record.find_send(name, u64::MAX);
     let frame = packet.map(|it| &it.payload.frame).or(sent.map(|it| it.1))?;
-    let Contents { main, mut rest } = Contents::of(frame);
+    let contents = Contents::of(frame);
+    let message = Some(contents.facts(frame));
+    let Contents { main, mut rest, .. } = contents;
     rest.add("packet", &key);
     let mut details = Details {
         title: frame.message.own_type().name().into(),
@@ -60,6 +62,7 @@ pub(super) fn describe(sim: &Simulation, key: &str) -> Option<Details> {
         event: sent.map(|it| it.0.number),
         op: frame.message.op(),
         is_in_flight: packet.is_some(),
+        message,
         ..Details::default()
     };
     if let Some(packet) = packet {

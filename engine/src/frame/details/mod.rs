@@ -54,6 +54,8 @@ pub struct Details {
     op: Option<Op>,
     /// Whether a message is still on its link.
     is_in_flight: bool,
+    /// Null unless it describes a message.
+    message: Option<fields::MessageFacts>,
 }
 
 /// Names with their values.

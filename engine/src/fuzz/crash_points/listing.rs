@@ -166,7 +166,9 @@ impl DiskWatch {
                 self.in_flight.push((number, operations.len()));
                 let operation = DiskOperation {
                     replica,
-                    block,
+                    block: block.as_ref().map(|it| it.text()),
+                    group: block.as_ref().map(|it| it.group.clone()),
+                    part: block.map(|it| it.part),
                     before: tick,
                     after: None,
                 };

@@ -79,6 +79,10 @@ pub struct DiskOperation {
     pub replica: ReplicaId,
     /// The block that is written, in words. An fsync has none.
     pub block: Option<String>,
+    /// The block's group, such as `g0`.
+    pub(crate) group: Option<String>,
+    /// The block within its group, such as `op 3 header`.
+    pub(crate) part: Option<String>,
     /// The tick of the crashes that find it in flight.
     pub before: Option<u32>,
     /// The tick of the crashes that follow its completion.

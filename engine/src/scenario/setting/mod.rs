@@ -19,7 +19,9 @@ use crate::ids::REPLICAS_MAX;
 use crate::vsr::ReplicaSet;
 
 /// The section of the page that shows a setting, in display order.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "SettingTopic"))]
+#[serde(rename_all = "lowercase")]
 pub(crate) enum Topic {
     Crashes,
     Network,

@@ -2,37 +2,77 @@
 //! is found by searching for its waker, so tasks need no instrumentation.
 
 use super::Cluster;
-use crate::ids::{ReplicaId, TICK_MICROS};
+use crate::ids::{ReplicaId, TICK_MICROS, Tick};
 use crate::journal::{self, Block};
 use crate::shard::{METADATA_SHARD, TaskKind, owner};
 use crate::sim::disk::Operation;
 use crate::sim::probe::task_name;
 use crate::sim::runtime::executor::{LiveTask, TaskId};
 use crate::trace::group_label;
-use crate::trace::schedule::{ScheduleEffect, TaskKey, TaskView};
+use crate::trace::schedule::{
+    DiskWait, ScheduleEffect, TaskFacts, TaskKey, TaskVerb, TaskView, TaskWait,
+};
 
 pub(crate) fn task_key(id: TaskId) -> TaskKey {
     (id.slot, id.generation)
 }
 
-fn block_name(address: u64, block: &Block) -> String {
-    let group = group_label(journal::group(address));
-    match block {
-        Block::Prepare(prepare) => format!("{group} op {} prepare", prepare.header.op),
-        Block::Header(header) => format!("{group} op {} header", header.op),
-        Block::Superblock(_) => {
-            format!("{group} superblock copy {}", journal::block_index(address))
+/// A disk block, in words.
+pub(crate) struct BlockName {
+    /// Such as `g0`.
+    pub(crate) group: String,
+    /// Such as `op 3 header`.
+    pub(crate) part: String,
+}
+
+impl BlockName {
+    fn of(address: u64, block: &Block) -> Self {
+        Self {
+            group: group_label(journal::group(address)),
+            part: match block {
+                Block::Prepare(prepare) => format!("op {} prepare", prepare.header.op),
+                Block::Header(header) => format!("op {} header", header.op),
+                Block::Superblock(_) => {
+                    format!("superblock copy {}", journal::block_index(address))
+                }
+                Block::Snapshot(snapshot) => format!("snapshot of op {}", snapshot.op()),
+            },
         }
-        Block::Snapshot(snapshot) => format!("{group} snapshot of op {}", snapshot.op()),
+    }
+
+    pub(crate) fn text(&self) -> String {
+        format!("{} {}", self.group, self.part)
+    }
+}
+
+fn task_facts(kind: TaskKind, wait: Option<TaskWait>) -> TaskFacts {
+    let (kind, group, op, object) = match kind {
+        TaskKind::Unnamed => (TaskVerb::Task, None, None, None),
+        TaskKind::Pump(_) => (TaskVerb::Pump, None, None, None),
+        TaskKind::Boot(_) => (TaskVerb::Boot, None, None, None),
+        TaskKind::Login => (TaskVerb::Check, None, None, Some("login")),
+        TaskKind::Open(group) => (TaskVerb::Open, Some(group), None, None),
+        TaskKind::Append(group, op) => (TaskVerb::Append, Some(group), Some(op), None),
+        TaskKind::Snapshot(group) => (TaskVerb::Write, Some(group), None, Some("snapshot")),
+        TaskKind::Superblock(group) => (TaskVerb::Write, Some(group), None, Some("superblock")),
+        TaskKind::Repair(group) => (TaskVerb::Serve, Some(group), None, Some("repair")),
+    };
+    TaskFacts {
+        kind,
+        group: group.map(group_label),
+        op,
+        object,
+        wait,
     }
 }
 
 impl Cluster {
-    pub(crate) fn task_views(&self) -> Vec<TaskView> {
+    pub(crate) fn task_views(&self) -> Vec<(TaskView, TaskFacts)> {
         let ready = self.world.executor.ready_set();
         let view = |task: &LiveTask| {
             let replica = ReplicaId(u8::try_from(task.owner).unwrap_or(u8::MAX));
-            TaskView {
+            let wait = (!ready.contains(&task.id)).then(|| self.find_wait(replica, task));
+            let view = TaskView {
                 id: task_key(task.id),
                 replica,
                 shard: match task.kind {
@@ -45,15 +85,19 @@ impl Cluster {
                     | TaskKind::Repair(group) => owner(group, self.run.shards.count),
                 },
                 name: task_name(task.kind),
-                waits_for: (!ready.contains(&task.id)).then(|| self.describe_wait(replica, task)),
-            }
+                waits_for: wait.map(|wait| wait.text(replica)),
+            };
+            (view, task_facts(task.kind, wait))
         };
         self.world.executor.live_tasks().iter().map(view).collect()
     }
 
-    fn describe_wait(&self, replica: ReplicaId, task: &LiveTask) -> String {
+    fn find_wait(&self, replica: ReplicaId, task: &LiveTask) -> TaskWait {
         if self.world.executor.is_paused(task.owner) {
-            return format!("R{replica} to resume");
+            return TaskWait {
+                resume: true,
+                ..TaskWait::default()
+            };
         }
         let disk = self.disk(replica).state.borrow();
         let io = disk
@@ -61,41 +105,36 @@ impl Cluster {
             .iter()
             .find_map(|(_, operation)| match operation {
                 Operation::Write { resolver, .. } => {
-                    resolver.wakes(&task.waker).then_some("a disk write")
+                    resolver.wakes(&task.waker).then_some(DiskWait::Write)
                 }
-                Operation::Sync { resolver, .. } => resolver.wakes(&task.waker).then_some("fsync"),
+                Operation::Sync { resolver, .. } => {
+                    resolver.wakes(&task.waker).then_some(DiskWait::Fsync)
+                }
                 Operation::Read { resolver, .. } => {
-                    resolver.wakes(&task.waker).then_some("a disk read")
+                    resolver.wakes(&task.waker).then_some(DiskWait::Read)
                 }
             });
         let inbox = match task.kind {
-            TaskKind::Pump(shard) => {
-                let mailbox = self.node(replica).mesh.mailbox(shard);
-                mailbox.wakes(&task.waker).then_some("its inbox")
-            }
-            _ => None,
+            TaskKind::Pump(shard) => self.node(replica).mesh.mailbox(shard).wakes(&task.waker),
+            _ => false,
         };
         let deadline = self.world.clock.deadline_of(&task.waker);
-        let timer =
-            deadline.map(|micros| format!("a timer (tick {})", micros.div_ceil(TICK_MICROS)));
-        let waits: Vec<&str> = [io, inbox, timer.as_deref()]
-            .into_iter()
-            .flatten()
-            .collect();
-        if waits.is_empty() {
-            return "a wakeup that nothing will send".into();
+        TaskWait {
+            resume: false,
+            disk: io,
+            inbox,
+            timer: deadline.map(|micros| Tick(micros.div_ceil(TICK_MICROS))),
         }
-        waits.join(" or ")
     }
 
     /// The writes and fsyncs in flight on a replica's disk: each one's number, and a write's block.
-    pub(crate) fn writes_and_fsyncs(&self, replica: ReplicaId) -> Vec<(u64, Option<String>)> {
+    pub(crate) fn writes_and_fsyncs(&self, replica: ReplicaId) -> Vec<(u64, Option<BlockName>)> {
         let disk = self.disk(replica).state.borrow();
         let in_flight = disk.in_flight.iter();
         let described = in_flight.filter_map(|(number, operation)| match operation {
             Operation::Write {
                 address, content, ..
-            } => Some((*number, Some(block_name(*address, content)))),
+            } => Some((*number, Some(BlockName::of(*address, content)))),
             Operation::Sync { .. } => Some((*number, None)),
             Operation::Read { .. } => None,
         });
@@ -104,20 +143,20 @@ impl Cluster {
 
     /// Lists the tasks and unsynced writes that a replica would lose if it crashed now.
     pub(super) fn crash_effect(&self, replica: ReplicaId) -> ScheduleEffect {
-        let mut dropped = self.task_views();
+        let mut dropped = Vec::from_iter(self.task_views().into_iter().map(|(view, _)| view));
         dropped.retain(|task| task.replica == replica);
         let disk = self.disk(replica).state.borrow();
         let cached = disk
             .volatile
             .iter()
-            .map(|write| block_name(write.address, &write.block.content));
+            .map(|write| BlockName::of(write.address, &write.block.content).text());
         let in_flight = disk
             .in_flight
             .iter()
             .filter_map(|(_, operation)| match operation {
                 Operation::Write {
                     address, content, ..
-                } => Some(block_name(*address, content)),
+                } => Some(BlockName::of(*address, content).text()),
                 Operation::Sync { .. } | Operation::Read { .. } => None,
             });
         ScheduleEffect::Crash {

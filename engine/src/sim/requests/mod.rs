@@ -48,6 +48,10 @@ pub(crate) struct TrackedRequest {
     /// The result of such a read.
     pub local_result: Option<Rc<[u8]>>,
     pub is_sent: bool,
+    /// The number of replies to tracked requests when it was first sent, or until then, when it was queued.
+    replies_at_start: u32,
+    /// That number before its own reply.
+    replies_at_end: Option<u32>,
     pub progress: progress::Progress,
 }
 
@@ -65,6 +69,8 @@ pub(crate) struct RequestTracker {
     /// Recent view starts. A deposed primary can reply after the view that loses its write began.
     views: VecDeque<ViewStart>,
     actor: Option<Actor>,
+    /// Counts the replies to tracked requests. It orders them more finely than ticks do.
+    replies: u32,
 }
 
 impl RequestTracker {
@@ -91,6 +97,8 @@ impl RequestTracker {
             local_replica: None,
             local_result: None,
             is_sent: false,
+            replies_at_start: self.replies,
+            replies_at_end: None,
             progress: progress::Progress::default(),
         });
     }
@@ -156,8 +164,9 @@ impl RequestTracker {
                 body_checksum,
                 ..
             } => {
-                if let Some(request) = oldest(*client, *group) {
-                    request.is_sent |= checksum_bytes(&request.body) == *body_checksum;
+                if let Some(request) = oldest(*client, *group).filter(|it| !it.is_sent) {
+                    request.is_sent = checksum_bytes(&request.body) == *body_checksum;
+                    request.replies_at_start = self.replies;
                 }
             }
             EventKind::Replied {
@@ -170,6 +179,8 @@ impl RequestTracker {
                 if let Some(request) = oldest(*client, *group).filter(|it| it.is_sent) {
                     request.state = RequestState::Acknowledged;
                     request.reply = Some((Rc::clone(reply), *view));
+                    request.replies_at_end = Some(self.replies);
+                    self.replies += 1;
                     request.update_outcome(&self.views);
                 }
             }
@@ -194,6 +205,12 @@ impl RequestTracker {
 }
 
 impl TrackedRequest {
+    /// Whether its client had the reply before `other` was first sent.
+    pub fn precedes(&self, other: &Self) -> bool {
+        self.replies_at_end
+            .is_some_and(|end| end < other.replies_at_start)
+    }
+
     /// Marks an acknowledged request as kept or lost, according to the highest later view whose
     /// initial log covers its op.
     fn update_outcome(&mut self, views: &VecDeque<ViewStart>) {

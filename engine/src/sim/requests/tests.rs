@@ -110,3 +110,26 @@ fn event_text_escapes_control_characters() {
         r"C0 sends “é\n\u{1b}\u{2028}”"
     );
 }
+
+#[test]
+fn a_read_misses_only_writes_that_were_acknowledged_before_it_was_sent() {
+    let missed = |acts: &str| {
+        let sim = simulate(&format!("v=1&load=0&clients=2&act={acts}"), 400);
+        let data = serde_json::to_value(frame(&sim).data).unwrap();
+        assert!(data["read"]["texts"].is_array(), "{acts}");
+        data["read"]["missed"].to_string()
+    };
+    let behind = "50.cut.2-01_100.send.c0.a";
+    assert_eq!(missed(&format!("{behind}_200.read-local.c1.to2")), "[0]");
+    // The write is still in flight.
+    assert_eq!(missed(&format!("{behind}_101.read-local.c1.to2")), "[]");
+    assert_eq!(missed(&format!("{behind}_200.read-back.c1")), "[]");
+    // The oldest write has made room for one that was submitted earlier, and committed last.
+    let many = String::from_iter((0..32).map(|index| format!("_60.send.c0.w{index}")));
+    let late = format!("40.cut.c1-012_50.send.c1.late{many}_900.heal_2500.read-back.c0");
+    let sim = simulate(&format!("v=1&load=0&clients=2&act={late}"), 2_600);
+    let data = serde_json::to_value(frame(&sim).data).unwrap();
+    assert_eq!(data["read"]["texts"][0], "w1");
+    assert_eq!(data["writes"][0]["text"], "w0");
+    assert_eq!(data["read"]["missed"].to_string(), "[]");
+}
