@@ -5,7 +5,8 @@ use crate::ids::{GroupId, Tick};
 use crate::sim::Simulator;
 use crate::sim::network::BRIEF_CLOG_TICKS;
 
-/// A group is diagnosed for this long after each fault, while messages are still in flight, and once a request has waited longer.
+/// A group is diagnosed for this long after each fault, while messages are still in flight, and once a request has
+/// waited longer.
 const SETTLING_TICKS: u64 = 20;
 
 #[derive(Clone, Copy, Debug)]

@@ -210,8 +210,8 @@ impl<'a> Search<'a> {
         )
     }
 
-    /// Whether a fault is new, cost the quorum, or undoing it just before the outage helps. Another old one may only have
-    /// decided who is primary.
+    /// Whether a fault is new, cost the quorum, or undoing it just before the outage helps. Another old one may only
+    /// have decided who is primary.
     fn matters_now(&mut self, suspect: Suspect<'a>) -> Tried<bool> {
         let before = self.before();
         let Suspect::Incident(incident) = suspect else {

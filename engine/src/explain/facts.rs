@@ -38,8 +38,8 @@ pub(super) fn facts_text(facts: &[Fact]) -> String {
     Vec::from_iter(facts.iter().map(sentence)).join(" ")
 }
 
-/// The course of a wait, with every fault that began or ended in the `ticks` of its outage, the last included. An earlier
-/// fault is told if it is `proved`, or if it was in the way of the primary, the next one, the quorum or the client.
+/// The course of a wait, with every fault that began or ended in the `ticks` of its outage, the last included. An
+/// earlier fault is told if it is `proved`, or was in the way of the primary, the next one, the quorum or the client.
 pub(super) fn facts(
     sim: &Simulation,
     wait: &Wait,
@@ -125,7 +125,7 @@ fn abridge(facts: &mut Vec<Fact>) {
     }
 }
 
-/// Whether a fault was on the client's link to a primary of its wait, or to a replica at which a packet of it was dropped.
+/// Whether a fault was on the client's link to a primary of its wait, or on one that dropped a packet of it.
 fn hinders_client(incident: &Incident, wait: &Wait, course: &Course, primary: ReplicaId) -> bool {
     let replicas = course.steps.iter().filter_map(|it| match it.1 {
         Step::Started(at, _) | Step::RequestLost(at, _) | Step::ReplyLost(at, _) => Some(at),
