@@ -42,7 +42,7 @@ pub(crate) enum PlantedBug {
     KeepsStaleOffer,
     /// No backup votes against a primary that serves nobody. Unlike with M37, primaries still abdicate.
     IgnoresRetries,
-    /// Backups take the no-op of a repeated registration for service.
+    /// Backups take a repeated registration for service.
     RepeatsAreService,
 }
 

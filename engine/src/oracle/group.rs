@@ -541,7 +541,7 @@ impl Group {
             if let Some(first) = header.hands_over_to() {
                 self.begin_configuration(header.op, first);
             }
-            if effect || header.operation != Operation::Register {
+            if header.operation != Operation::Register {
                 self.availability.on_served(header.op);
             }
             if effect && header.operation == Operation::Register {

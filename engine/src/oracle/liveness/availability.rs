@@ -13,8 +13,8 @@
 //!
 //! - Two replicas are not connected if a timeout is too short for the latency between them.
 //! - An idle core has no log to advance. Its successful view changes do not count if network delay made a quorum time out.
-//! - A client that cannot reach a running primary must first retry at the backups, so its bound is longer. The no-op of
-//!   a repeated registration is no progress for it.
+//! - A client that cannot reach a running primary must first retry at the backups, so its bound is longer. Meanwhile,
+//!   registrations are no progress, because it may be repeating its own.
 //! - Views that start do not count while a client that hears no quorum retries, unless another client waits.
 //! - A wiped replica is outside the core until it is rebuilt.
 //! - Replicas that lost ops acked from memory need to hear from all replicas, so they form no core alone.
@@ -60,8 +60,7 @@ struct Progress {
     sums: (u64, u64, u64),
     views_moved: Tick,
     logs_moved: Tick,
-    service_moved: Tick,
-    /// The last executed op other than a repeated registration.
+    /// The last executed op other than a registration.
     served: Op,
     newest: View,
     /// The views entered in the current window since a log advanced.
@@ -137,7 +136,7 @@ impl Availability {
         }
     }
 
-    /// Called when an op other than a repeated registration is first executed.
+    /// Called when an op other than a registration is first executed.
     pub(in crate::oracle) fn on_served(&mut self, op: Op) {
         self.progress.served = op;
     }
@@ -241,10 +240,8 @@ impl Availability {
         if views != before.0 {
             progress.views_moved = now;
         }
-        if service != before.2 {
-            progress.service_moved = now;
-        }
-        if logs != before.1 {
+        let needs_votes = self.clients.iter().flatten().any(|it| it.needs_votes.0);
+        if service != before.2 || logs != before.1 && !needs_votes {
             (
                 progress.logs_moved,
                 progress.failed_views,
@@ -263,6 +260,7 @@ impl Availability {
             wait.reach = reach_of(client, members, view.weather);
             let is_owed = wait.reach.0.intersection(self.core).len() >= core_min;
             wait.owed_since = is_owed.then(|| wait.owed_since.unwrap_or(view.tick));
+            wait.needs_votes.0 &= is_owed;
             is_any_owed |= is_owed;
         }
         is_any_owed
@@ -367,9 +365,7 @@ impl Availability {
         if is_cut_off || now.0 <= in_view.0 + deadlines.client_round(self.sizes.machines) {
             wait.executed = executed;
         }
-        if needs_votes {
-            wait.logs_moved = progress.service_moved;
-        } else if executed.0 <= wait.executed.0 + self.ahead_max {
+        if executed.0 <= wait.executed.0 + self.ahead_max {
             wait.logs_moved = progress.logs_moved;
         }
         // Most waits are far too short to need the bound.
@@ -385,7 +381,7 @@ impl Availability {
             connectivity.bound(backoff_of(core, members), delay)
         };
         if now.0 - owed_since.0 > bound {
-            wait.unjudged = (is_cut_off && progress.service_moved == now)
+            wait.unjudged = (needs_votes && progress.logs_moved == now)
                 .then_some(Reason::PrimaryUnreachable)
                 .or(wait.unjudged)
                 .or(connectivity.disturbance_after(Tick(now.0 - bound)));
@@ -415,7 +411,7 @@ impl Availability {
 
     /// Returns a quorum of healthy, mutually connected replicas: the previous one if it still
     /// qualifies, or else its largest part that does, or else the largest, preferring lower ids.
-    /// The previous one grows only if a waiting client reaches too little of it, because that restarts every bound.
+    /// A change restarts every bound, so it gives way only if no waiting client reaches it, and one reaches another.
     fn find_healthy_quorum(
         &self,
         members: &[MemberView],
@@ -451,21 +447,23 @@ impl Availability {
                     .iter()
                     .all(|one| core.without(connectivity.connected_to(one)).is_empty())
         };
-        if holds(self.core) {
-            let mut waits = self.clients.iter().flatten();
-            let is_too_small = waits.any(|it| it.owed_since.is_none() && !it.reach.0.is_empty());
-            let candidates = healthy.iter().filter(|_| is_too_small);
-            return candidates.fold(self.core, |core, replica| {
-                Some(core.with(replica))
-                    .filter(|&larger| holds(larger))
-                    .unwrap_or(core)
-            });
-        }
-        let largest_in = |replicas| {
+        let largest_reaching = |replicas, reached: ReplicaSet| {
             subsets(replicas)
-                .filter(|core| holds(*core))
+                .filter(|core| core.intersection(reached).len() >= core_min && holds(*core))
                 .reduce(|best, core| if core.len() > best.len() { core } else { best })
         };
+        if holds(self.core) {
+            let waits = || self.clients.iter().flatten();
+            if waits().any(|it| it.owed_since.is_some()) {
+                return self.core;
+            }
+            return waits()
+                .map(|it| it.reach.0.intersection(healthy))
+                .filter(|reached| reached.len() >= core_min)
+                .find_map(|reached| largest_reaching(healthy, reached))
+                .unwrap_or(self.core);
+        }
+        let largest_in = |replicas| largest_reaching(replicas, replicas);
         largest_in(healthy.intersection(self.core))
             .or_else(|| largest_in(healthy))
             .unwrap_or(ReplicaSet::NONE)

@@ -154,7 +154,7 @@ fn violated(sim: &Simulation) -> Vec<Invariant> {
 }
 
 /// Runs in which, by tick 300, the primary keeps committing a registration whose reply is lost.
-fn repeated_registrations() -> [String; 6] {
+fn repeated_registrations() -> [String; 7] {
     [
         "act=1.mute.0-c0".into(),
         format!("{FREE_PLAY}&act=200.mute.0-c1_300.respawn.c1"),
@@ -162,6 +162,8 @@ fn repeated_registrations() -> [String; 6] {
         "clients=3&retry-to=all&act=1.mute.0-c0c1c2".into(),
         // The Prepares overtake each other, so the backups keep lagging.
         "clients=3&retry=5&retry-to=all&act=1.mute.0-c0c1c2".into(),
+        // Each registration evicts another client's session, until a client hears of its own.
+        "clients=2&sessions=1&load=0.01&act=1.mute.0-c0c1".into(),
         "retry=20&slots=16&pipeline=2&act=1.mute.0-c0".into(),
     ]
 }
@@ -285,6 +287,8 @@ fn retries_that_have_ended_excuse_no_vote() {
 fn availability_is_violated_if_such_a_primary_stays() {
     let mut cases = repeated_registrations().to_vec();
     cases.push("load=0.2&act=200.mute.12c0-0".into());
+    // R0 and R2 are a healthy quorum too, but not one that the client reaches.
+    cases.push("load=0.2&act=200.cut.c0-0_200.cut.0-1".into());
     for settings in cases {
         for mut sim in runs(&format!("mutations=M37&{settings}"), 0) {
             let is_found = sim.run_until(12_000, |sim| !sim.violations().is_empty());

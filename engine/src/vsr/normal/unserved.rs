@@ -6,7 +6,7 @@
 
 use crate::collections::VecMap;
 use crate::ids::{ClientId, Op, RequestNumber};
-use crate::vsr::entry::Header;
+use crate::vsr::entry::{Header, Operation};
 use crate::vsr::events::reason::LeaveCause;
 use crate::vsr::message::Request;
 use crate::vsr::mutation::Mutation;
@@ -93,13 +93,13 @@ impl Replica {
         }
     }
 
-    /// Every op is service, except a repeated registration: the client whose replies are lost causes one with each retry.
+    /// Every op is service, except a registration: a client whose replies are lost causes one with each retry.
     fn is_service(&self, header: &Header) -> bool {
         #[cfg(test)]
         if self.mutations.planted == Some(crate::testing::PlantedBug::RepeatsAreService) {
             return true;
         }
-        !self.sessions.is_repeated_registration(header)
+        header.operation != Operation::Register
     }
 
     /// Whether the primary has yet to commit an op that serves a client. It abdicates by itself if it cannot.
@@ -108,7 +108,7 @@ impl Replica {
         uncommitted.any(|op| self.log.header(op).is_none_or(|it| self.is_service(it)))
     }
 
-    /// Notes an op when we first learn of it: from its Prepare, or else by executing it.
+    /// Notes the op of a new Prepare, or an executed op that no Prepare has reached, as after a repair.
     pub(super) fn record_service(&mut self, header: &Header) {
         if header.op > self.phase.newest_prepare && self.is_service(header) {
             (self.retries.served_at, self.phase.vote_held_until) = (self.timers.now(), 0);

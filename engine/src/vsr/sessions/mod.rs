@@ -158,12 +158,6 @@ impl Sessions {
             })
     }
 
-    /// Whether the entry is a registration that would change nothing, because its client has a newer session.
-    pub(super) fn is_repeated_registration(&self, header: &Header) -> bool {
-        header.operation == Operation::Register
-            && (self.sessions.get(&header.client)).is_some_and(|open| open.epoch > header.session)
-    }
-
     /// Executes a committed entry. The session is validated again, because it may have been evicted
     /// or replaced since the entry was prepared. `execute_duplicates` turns deduplication off, for
     /// a mutation.
