@@ -104,8 +104,7 @@ fn code_ranges(text: &str) -> Vec<Range<usize>> {
 }
 
 /// If `text` starts with a `send` verb in an indented line, returns its length with its message,
-/// which is code even if it looks like markup. A comment, a `<br>` or the closing tag of a wrapper
-/// ends the message.
+/// which is code even if it looks like markup. A comment or the closing tag of a wrapper ends it.
 fn sent_message<'a>(text: &str, line: impl Fn() -> &'a str) -> Option<usize> {
     const VERB: &str = "send.";
     if !text.get(..VERB.len())?.eq_ignore_ascii_case(VERB) {
@@ -121,7 +120,7 @@ fn sent_message<'a>(text: &str, line: impl Fn() -> &'a str) -> Option<usize> {
         let tag = word[at + 1..].split('>').next().unwrap_or_default();
         match tag.strip_prefix('/') {
             Some(name) => !word[..at].contains(&format!("<{name}>")),
-            None => tag.starts_with("!--") || tag.trim_end_matches('/') == "br",
+            None => tag.starts_with("!--"),
         }
     };
     let mut tags = word.match_indices('<').map(|(at, _)| at);

@@ -269,7 +269,6 @@ fn a_message_in_an_indented_block_is_not_markup() {
     for line in [
         "    a5.send.c0.hi<!-- why -->",
         "    a5.send.c0.hi <!-- a5.send.c0.no -->",
-        "    a5.send.c0.hi<br>",
         "    <code>a5.send.c0.hi</code>",
         "<pre>\n    a5.send.c0.hi</pre>",
     ] {
