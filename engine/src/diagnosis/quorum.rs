@@ -195,11 +195,10 @@ impl Members<'_> {
             || self.simulator.world().disk(id).has_refused(&snapshots);
         let limit = self.disk_limit(&replica).filter(|_| is_stuck);
         let can_receive = |to| {
-            let peers = self.all.without(ReplicaSet::one(to));
-            !self
-                .senders(peers, to, Prepare)
-                .union(self.senders(peers, to, RepairPrepare))
-                .is_empty()
+            let peers = self.running.without(ReplicaSet::one(to));
+            [Prepare, RepairPrepare].into_iter().any(|kind| {
+                !self.senders(peers, to, kind).is_empty() || !self.in_flight(to, kind).is_empty()
+            })
         };
         let open = next.max(self.next_op(&replica).0);
         let [ours, theirs] =

@@ -487,6 +487,24 @@ fn the_quorum_is_lost_and_regained_exactly_when_the_diagnosis_says_so() {
 }
 
 #[test]
+fn the_quorum_is_lost_once_no_running_replica_can_send_to_the_last_backup() {
+    for faults in [
+        "200.mute.0-1_200.crash.2_1700.heal",
+        "200.mute.0-1_200.crash.2_1000.heal",
+        "200.mute.0-1_200.pause.2_1000.heal",
+        "200.clog.0to1.1500_200.crash.2",
+    ] {
+        let url = format!("{FREE_PLAY}&act={faults}");
+        let card = facts_of(&url, 3_000);
+        let lost = ticks_of(&card, "quorum was lost");
+        assert!(matches!(lost[..], [200..=220]), "{url}: {}", card.text());
+        let sim = simulate(&format!("v=1&{url}"), lost[0].try_into().unwrap());
+        let phase = diagnose(sim.simulator(), sim.selected_group()).phase;
+        assert_eq!(phase, GroupPhase::NoQuorum, "{url}");
+    }
+}
+
+#[test]
 fn an_outage_does_not_open_with_a_view_change_that_was_over() {
     for earlier in [
         "200.crash.0_1000.restart.0",
