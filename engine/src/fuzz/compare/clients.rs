@@ -15,9 +15,9 @@ use crate::trace::Wait;
 /// The clients that a run's figures are about. An idle client has no requests that could succeed or fail.
 #[derive(Clone, Copy)]
 pub(super) struct Demand {
-    /// Those that count for the whole run.
+    /// Those that count in every run.
     steady: ProcessSet,
-    /// The user's own client, beside others. It sends at no rate, so it counts only during its outages.
+    /// The user's own client, beside others. It sends at no rate, so it counts only if it has an outage.
     occasional: Option<ClientId>,
 }
 
@@ -61,17 +61,15 @@ pub(super) fn measure(
     let threshold = u64::from(result.outage_threshold_ticks);
     let is_outage = |wait: &Wait| !wait.is_answered || wait.ticks > threshold;
     let is_occasional = |wait: &Wait| Some(wait.client) == demand.occasional;
-    result.client_ticks = narrow(length * u64::from(demand.steady.len()));
+    let clients =
+        demand.steady.len() + u32::from(waits.iter().any(|it| is_occasional(it) && is_outage(it)));
+    result.client_ticks = narrow(length * u64::from(clients));
     // A client can wait for several groups at once, and that time counts once.
     let mut counted_from = [length; crate::ids::CLIENTS_MAX as usize];
     for wait in waits.iter().rev().filter(|it| is_outage(it)) {
         let limit = &mut counted_from[usize::from(wait.client.0)];
         let end = (wait.from.0 + wait.ticks).min(*limit);
-        let lost_ticks = narrow(end.saturating_sub(wait.from.0));
-        result.outage_ticks += lost_ticks;
-        if is_occasional(wait) {
-            result.client_ticks += lost_ticks;
-        }
+        result.outage_ticks += narrow(end.saturating_sub(wait.from.0));
         *limit = wait.from.0.min(*limit);
         let ticks = if wait.is_answered {
             narrow(wait.ticks)
@@ -109,7 +107,7 @@ pub(super) fn measure(
             add_latency(wait, interval, length, result);
         }
     }
-    demand.steady.len() + u32::from(waits.iter().any(|it| is_occasional(it) && is_outage(it)))
+    clients
 }
 
 /// `interval` is the connection's mean time between two requests, outside outages.

@@ -19,7 +19,7 @@ pub struct Measurement {
     pub(super) new_view_ticks: u32,
     /// The tick of the failover's fault, or else of the first action, or 0.
     pub(super) fault_tick: u32,
-    /// The time for which each client counts, in total.
+    /// The run length, times the clients that count.
     pub(super) client_ticks: u32,
     /// The part of `client_ticks` that was an outage.
     pub(super) outage_ticks: u32,
@@ -79,6 +79,8 @@ pub struct RunFigures {
     pub normal_latency_p99_ticks: Option<u32>,
     /// A client's mean time in outages and failovers, divided by the faults on the primary.
     pub outage_per_fault_ticks: Option<u32>,
+    /// Whether `recovered` is false only because of a client, while the cluster served the others.
+    pub stranded_client: bool,
 }
 
 impl Measurement {
@@ -135,6 +137,7 @@ impl Measurement {
             normal_latency_p50_ticks: normal.and_then(|it| it.p50),
             normal_latency_p99_ticks: normal.and_then(|it| it.p99),
             outage_per_fault_ticks: Some(self.outage_per_fault()).filter(|&it| it != NEVER),
+            stranded_client: self.has_stranded_client,
         }
     }
 

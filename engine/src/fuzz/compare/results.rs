@@ -17,7 +17,7 @@ const LEAD_IN_TICKS: u32 = 10;
 const CSV_HEADER: &str = "variant,seed,ticks,recovered,failover_ticks,detection_ticks,view_change_ticks,\
     client_retry_ticks,replies,latency_p50_ticks,latency_p99_ticks,availability_ppm,view_changes,lost_ops,\
     violations,link,new_view_ticks,longest_outage_ticks,normal_latency_p50_ticks,normal_latency_p99_ticks,\
-    outage_per_fault_ticks\n";
+    outage_per_fault_ticks,stranded_client\n";
 
 /// One run in the distribution of a metric.
 #[derive(Clone, Copy, Debug, Serialize)]
@@ -309,7 +309,7 @@ impl Results {
                     run.normal_latency_p99_ticks,
                     run.outage_per_fault_ticks,
                 ]);
-                csv += "\n";
+                csv += &format!(",{}\n", run.stranded_client);
             }
         }
         csv

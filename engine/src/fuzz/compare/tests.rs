@@ -301,6 +301,22 @@ fn idle_client_counts_for_nothing() {
 }
 
 #[test]
+fn own_client_with_an_outage_counts_like_any_other() {
+    let link = format!("{FREE_PLAY}&act=20.send.c0.hi_170.crash.0_175.send.c0.x");
+    let experiment = Experiment::new(&link, "replicas=3", "1", "2400").unwrap();
+    let mut results = Results::new(&experiment);
+    results.add(experiment.measure(0).unwrap());
+    let run = &results.figures(0)[0];
+    let mean_outage = run.outage_per_fault_ticks.unwrap();
+    let expected = (2_400 - mean_outage) * 1_000 / 2_400;
+    assert!(mean_outage > 400, "{run:?}");
+    assert!(
+        (run.availability_ppm / 1_000).abs_diff(expected) <= 1,
+        "{run:?}"
+    );
+}
+
+#[test]
 fn cluster_that_serves_all_but_one_client_has_recovered() {
     for (acts, label) in [
         (
@@ -327,6 +343,16 @@ fn cluster_that_serves_all_but_one_client_has_recovered() {
             .failover_ticks
             .is_some_and(|it| it.p50.is_none());
         assert_eq!(has_endless_failover, label == "Never recovered", "{acts}");
+        let (run, is_stranded) = (&results.figures(0)[0], !has_endless_failover);
+        assert_eq!(
+            (run.recovered, run.stranded_client),
+            (Some(false), is_stranded),
+            "{acts}"
+        );
+        assert!(
+            results.to_csv().ends_with(&format!(",{is_stranded}\n")),
+            "{acts}"
+        );
     }
 }
 
