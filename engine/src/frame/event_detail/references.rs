@@ -43,7 +43,7 @@ pub(super) struct Reference {
 /// rule is a sentence, or the mutation that disables it. The first matching row applies.
 macro_rules! references {
     ($name:ident, $all:ident, $subject:ty {
-        $($pattern:pat => $section:ident $file:ident $code:literal $($rule:literal)? $([$mutation:ident])?;)+
+        $($pattern:pat $(if $guard:expr)? => $section:ident $file:ident $code:literal $($rule:literal)? $([$mutation:ident])?;)+
     }) => {
         static $all: &[Reference] = &[$(Reference {
             section: $section,
@@ -53,7 +53,7 @@ macro_rules! references {
         }),+];
 
         fn $name(subject: $subject) -> Option<Reference> {
-            let rows = [$(matches!(subject, $pattern)),+];
+            let rows = [$(matches!(subject, $pattern $(if $guard)?)),+];
             Some($all[rows.iter().position(|&is_match| is_match)?])
         }
     };
@@ -164,6 +164,8 @@ references! { of_refusal, REFUSALS, (MessageType, Ignored) {
     (_, Ignored::OlderView { .. }) => LATE GATE "(view < ours)" "A message from an earlier view is stale.";
     (_, Ignored::NewerView { .. }) => LATE GATE "(Ignored::NewerView { .. }, _)" "A replica fetches a newer view's log before it acts in that view.";
     (MessageType::StartView, Ignored::OtherIncarnation { .. }) => LATE GATE "fn for_other_incarnation(" [AcceptStaleStartView];
+    (MessageType::Prepare, Ignored::Gap { op, head }) if op <= head => NORMAL NORMAL "Missing => Ignored::Gap"
+        "A Prepare cannot fill a gap below the head, because the log has no header to check it against.";
     (MessageType::Prepare, Ignored::Gap { .. }) => NORMAL NORMAL "Ignored::Gap" "A backup appends only the op that follows its head.";
     (MessageType::Prepare, Ignored::BrokenChain { .. }) => NORMAL NORMAL "Ignored::BrokenChain" [ParentUnchecked];
     (_, Ignored::OtherRoster { .. }) => RECOVERY IDENTITY "Ignored::OtherRoster" [SkipClusterSizeCheck];

@@ -75,6 +75,28 @@ fn an_event_names_its_cause_rule_and_line() {
 }
 
 #[test]
+fn a_gap_below_the_head_has_its_own_rule() {
+    let url = "v=1&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
+    for (acts, reason, rule) in [
+        ("200.delay.0to2.600", "is in a gap", "no header to check"),
+        (
+            "200.mute.0-2_300.heal",
+            "directly follow",
+            "follows its head",
+        ),
+    ] {
+        let sim = simulate(&format!("{url}&act={acts}"), 900);
+        let rows = sim.event_log(0, usize::MAX);
+        let row = rows
+            .iter()
+            .rfind(|it| it.text.contains(reason))
+            .expect(reason);
+        let quoted = event_detail(&sim, row.number).unwrap().rule.unwrap();
+        assert!(quoted.contains(rule), "{}: {quoted}", row.text);
+    }
+}
+
+#[test]
 fn a_vote_that_waited_in_the_inbox_is_still_the_cause() {
     let sim = simulate("v=1&seed=5&replicas=5&load=0&act=100.crash.0", 700);
     let mut waited = 0;
