@@ -570,10 +570,17 @@ fn closed_stderr_does_not_change_exit_code() {
 fn time_limited_sweep_of_default_seeds_prints_totals() {
     let output = run_cli("sweep --faults swarm --plane mixed --ticks 300 --seconds 1");
     let text = stdout(&output);
-    assert!(text.contains("ended early, with "), "{text}");
-    assert!(text.contains(" of 1000000 seeds"), "{text}");
+    assert!(!text.contains("ended early"), "{text}");
+    assert!(!text.contains(" of 1000000"), "{text}");
     assert!(text.contains("  create-"), "{text}");
     assert_ne!(output.status.code(), Some(130));
+}
+
+#[test]
+fn time_limited_sweep_of_chosen_seeds_ends_early() {
+    let text = stdout(&run_cli("sweep --seeds 1..=900000 --ticks 300 --seconds 1"));
+    assert!(text.contains("ended early, with "), "{text}");
+    assert!(text.contains(" of 900000 seeds"), "{text}");
 }
 
 #[test]

@@ -136,11 +136,15 @@ impl Tally {
         out::line(format_args!(
             "{now} seeds in {seconds:.1} s, {rate:.1} a second{before}"
         ));
-        let (done, all) = (self.seeds, stats.seeds.count());
+        let goal = stats.seeds.goal();
+        let done = match goal {
+            Some(all) => format!("{} of {all} seeds", self.seeds),
+            None => counted(self.seeds, "seed", "seeds"),
+        };
         match stats.end {
-            End::Complete => {}
-            End::Early => out::line(format_args!("ended early, with {done} of {all} seeds")),
-            End::Interrupted => out::line(format_args!("interrupted, with {done} of {all} seeds")),
+            End::Early if goal.is_some() => out::line(format_args!("ended early, with {done}")),
+            End::Complete | End::Early => {}
+            End::Interrupted => out::line(format_args!("interrupted, with {done}")),
         }
         if !stats.unfinished.is_empty() {
             let seeds: Vec<String> = stats.unfinished.iter().map(u64::to_string).collect();
