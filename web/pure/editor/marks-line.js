@@ -18,7 +18,7 @@ const EVERYDAY_MARKS = {
 /** Without a `Subject:`, no other keyword changes anything. @type {CardMark[]} */
 const GENERAL_MARKS = ["question", "heal"];
 /** A quotation mark that the parser would take for the end of the write. */
-const CLOSING_MARK = /[\p{Quotation_Mark}〈〉《》״][\s\p{Po}]/u;
+const CLOSING_MARK = /[“”„‟]|"[\s\p{Po}\p{Cf}]/u;
 const OP_MAX = 2 ** 32 - 1;
 
 /** @param {Marks} marks of a card without a `Subject:` @returns {string} plain text */

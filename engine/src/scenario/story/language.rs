@@ -13,14 +13,16 @@ const CODES: &str = "aa ab ae af ak am an ar as av ay az ba be bg bi bm bn bo br
     sw ta te tg th ti tk tl tn to tr ts tt tw ty ug uk ur uz ve vi vo wa wo xh yi yo za zh zu \
     arb arz ary ast bal bho ceb chr ckb cmn fil gsw hak haw hmn kab kok mai nan nds nqo pnb prs sco \
     syr wuu yue";
-/// Each code with the names that people write in its place.
+/// Each code with the names that people write in its place, without their spaces.
 const NAMES: &str = "ar:arabic:العربية bn:bengali:বাংলা cs:czech:čeština da:danish:dansk \
     de:german:deutsch el:greek:ελληνικά en:english es:spanish:español fa:persian:farsi:فارسی \
     fi:finnish:suomi fr:french:français he:hebrew:עברית hi:hindi:हिन्दी hu:hungarian:magyar \
-    id:indonesian it:italian:italiano ja:japanese:日本語 ko:korean:한국어 nl:dutch:nederlands \
+    id:indonesian:bahasaindonesia \
+    it:italian:italiano ja:japanese:日本語 ko:korean:한국어 nl:dutch:nederlands \
     no:norwegian:norsk pl:polish:polski pt:portuguese:português ro:romanian:română \
     ru:russian:русский sv:swedish:svenska th:thai:ไทย tr:turkish:türkçe uk:ukrainian:українська \
-    ur:urdu:اردو vi:vietnamese zh:chinese:中文";
+    ur:urdu:اردو vi:vietnamese:tiếngviệt zh:chinese:中文:汉语:漢語 \
+    zh-Hans:simplifiedchinese:简体中文:簡體中文 zh-Hant:traditionalchinese:繁體中文:繁体中文:正體中文";
 const RIGHT_TO_LEFT: &str = "ar arb arz ary bal ckb dv fa he iw ks nqo pnb prs ps sd syr ug ur yi";
 const RIGHT_TO_LEFT_SCRIPTS: [&str; 7] = ["Arab", "Aran", "Hebr", "Thaa", "Syrc", "Nkoo", "Adlm"];
 const SUBTAGS_MAX: usize = 5;
@@ -101,6 +103,7 @@ fn is_among(list: &str, word: &str) -> bool {
 }
 
 fn code_of(word: &str) -> Option<&'static str> {
+    let word = word.replace(' ', "");
     let mut rows = CODES.split(' ').chain(NAMES.split(' '));
     let row = rows.find(|row| row.split(':').any(|name| name == word))?;
     row.split(':').next()
@@ -146,6 +149,9 @@ mod tests {
             ("# T\n\n**Language:** `ZH_hant_tw`.", "zh-Hant-TW", "ltr"),
             ("# T\n\nLevel: beginner Language: Arabic", "ar", "rtl"),
             ("# T\n\nLanguage: he\nSettings: load=0", "he", "rtl"),
+            ("# T\n\nLanguage: 简体中文", "zh-Hans", "ltr"),
+            ("# T\n\nLanguage: 繁體中文", "zh-Hant", "ltr"),
+            ("# T\n\nLanguage: Tiếng Việt", "vi", "ltr"),
             ("# T\n\n- Language: Français", "fr", "ltr"),
             ("# T\n\n| A | B |\n|-|-|\n| Language | fa |", "fa", "rtl"),
             ("---\ntitle: T\nlang: az-Arab\n---", "az-Arab", "rtl"),

@@ -13,8 +13,12 @@ use crate::scenario::script::outcome_term::PLACEHOLDERS;
 use crate::scenario::values::Cluster;
 use crate::vsr::kind::MessageKind;
 
-/// Languages disagree on which of these open a quotation and which close it.
-const QUOTATION_MARKS: &str = "\"'“”„‟‘’‚«»‹›「」『』｢｣《》〈〉〝〞〟＂＇״";
+/// Each family of marks. Languages disagree on which of a family open a quotation and which close it.
+#[rustfmt::skip]
+const QUOTATION_MARKS: [&str; 11] =
+    ["\"＂", "“”„‟", "'‘’‚＇", "«»", "‹›", "「」｢｣", "『』", "《》", "〈〉", "〝〞〟", "״"];
+const DOUBLE_QUOTES: &str = "\"“”„‟";
+const APOSTROPHES: [char; 2] = ['\'', '’'];
 const EXAMPLE: &str = "\"Marks: R0, “hi”, acks, quorum\" or \"Marks: none\"";
 /// In a shorter word, one changed letter usually gives another word.
 const TYPO_LETTERS_MIN: usize = 4;
@@ -206,19 +210,20 @@ impl Marks {
         let mut others = String::new();
         while let Some(first) = text.chars().next() {
             text = &text[first.len_utf8()..];
-            // In "C0's request #2", it is an apostrophe.
-            if QUOTATION_MARKS.contains(first) && !others.ends_with(char::is_alphanumeric) {
-                let (write, rest) = split_at_closing_mark(text)?;
-                let is_padded = "«‹".contains(first);
-                let write = if is_padded { write.trim() } else { write };
+            // As in "C0's request #2".
+            let is_apostrophe = APOSTROPHES.contains(&first) && others.ends_with(continues_word);
+            if family_of(first).is_some() && !is_apostrophe {
+                let (write, rest) = split_at_closing_mark(first, text)?;
                 self.writes.push(write.to_owned());
+                others.push(' ');
                 text = rest;
             } else if first == '{' {
                 let (name, rest) = text.split_once('}')?;
                 let known = PLACEHOLDERS.into_iter().find(|&known| known == name)?;
                 self.placeholders.push(known);
+                others.push(' ');
                 text = rest;
-            } else {
+            } else if !is_bidi_mark(first) {
                 others.push(first);
             }
         }
@@ -281,14 +286,39 @@ fn insert_sorted(kinds: &mut Vec<u8>, kind: MessageKind) {
     }
 }
 
-/// A write may itself contain quotation marks, so the closing one must also end the item.
-fn split_at_closing_mark(text: &str) -> Option<(&str, &str)> {
-    let mut marks = text.match_indices(|c| QUOTATION_MARKS.contains(c));
-    marks.find_map(|(at, mark)| {
-        let rest = &text[at + mark.len()..];
-        let ends_item = rest.is_empty() || rest.starts_with(|c| " \u{a0},;.，、；。،؛".contains(c));
-        (at > 0 && ends_item).then(|| (&text[..at], rest))
-    })
+fn family_of(mark: char) -> Option<&'static str> {
+    QUOTATION_MARKS.into_iter().find(|it| it.contains(mark))
+}
+
+fn is_bidi_mark(c: char) -> bool {
+    matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+/// Chinese, Japanese and Korean, from U+2E80 on, have no apostrophes.
+fn continues_word(c: char) -> bool {
+    c.is_alphanumeric() && c < '\u{2e80}'
+}
+
+/// Returns a write and the text after it. The write may contain apostrophes, and quotation marks of
+/// another family than `opening`.
+fn split_at_closing_mark(opening: char, text: &str) -> Option<(&str, &str)> {
+    let family = family_of(opening)?;
+    let (write, rest) = text.char_indices().find_map(|(at, mark)| {
+        let rest = &text[at + mark.len_utf8()..];
+        let closes = if family.contains(mark) {
+            !(APOSTROPHES.contains(&mark) && rest.starts_with(continues_word))
+        } else {
+            // People mix straight and curly quotes, as in „soap".
+            let ends_item =
+                |c: char| c.is_whitespace() || is_bidi_mark(c) || ",;.，、；。،؛・".contains(c);
+            let is_mixed = DOUBLE_QUOTES.contains(opening) && DOUBLE_QUOTES.contains(mark);
+            is_mixed && rest.chars().next().is_none_or(ends_item)
+        };
+        closes.then(|| (&text[..at], rest))
+    })?;
+    let is_padded = "«‹".contains(opening);
+    let write = write.trim_matches(|c: char| is_bidi_mark(c) || (is_padded && c.is_whitespace()));
+    (!write.is_empty()).then_some((write, rest))
 }
 
 /// Reads `C0 request #2` or `C0's request #2`.
@@ -426,6 +456,53 @@ mod tests {
             let writes = ["It's R1, OK"; 2];
             let expected = json!({ "writes": writes, "shows": ["timer"] });
             assert_eq!(found["marks"], expected, "{quoted}");
+        }
+    }
+
+    #[test]
+    fn items_need_no_particular_separator() {
+        let expected = json!({
+            "nodes": ["0"], "writes": ["soap", "milk"], "kinds": [2], "shows": ["acks"],
+        });
+        let quotes = [
+            "「x」",
+            "『x』",
+            "“x”",
+            "„x“",
+            "\"x\"",
+            "‘x’",
+            "«x»",
+            "«\u{202f}x\u{202f}»",
+        ];
+        let gaps = [
+            "",
+            "、",
+            "・",
+            "/",
+            "\u{200f}",
+            "\u{61c}، ",
+            "\u{2069} \u{2067}",
+            "\u{202f}; ",
+        ];
+        for (quoted, gap) in quotes.iter().flat_map(|it| gaps.map(|gap| (it, gap))) {
+            let [soap, milk] = ["soap", "\u{200e}milk\u{200f}"].map(|it| quoted.replace('x', it));
+            // Directly before a letter, ’ is an apostrophe.
+            let line = format!("Marks: R0{gap}{soap}{gap}{milk}{gap} acks{gap}");
+            assert_eq!(marked(&line)["marks"], expected, "{line}");
+        }
+        for line in [
+            "Marks: R0「soap」「milk」acks",
+            "Marks: R0, „soap\", „milk\", acks",
+        ] {
+            assert_eq!(marked(line)["marks"], expected, "{line}");
+        }
+    }
+
+    #[test]
+    fn a_write_can_contain_other_quotation_marks() {
+        for write in ["a=\"b\"c", "the dogs' bowl", "「a」 b"] {
+            let found = marked(&format!("Marks: “{write}”"));
+            assert_eq!(found["marks"], json!({ "writes": [write] }));
         }
     }
 
