@@ -8,6 +8,7 @@ import { plainLines } from "./markdown-lines.js";
 
 /** @import { StoryOutline } from "../pure/share/story-embed.js" */
 /** @import { PlainLine } from "./markdown-lines.js" */
+/** @typedef {typeof import("./stated-language.js").statedLanguage} LanguageParser */
 
 const SHOW = /^(?:\[!\w+\]\W*)?show\s*[:：](.*)/i;
 const SHOWS_LOGS = /^(auto|logs?|disks?|view|change|table|ops?|to|through|and|\d+)$/;
@@ -16,14 +17,17 @@ const WAITS = /^wait\s*[:：]\s*(for |the )*reader\.?$/i;
 const PAUSES = /^(\[!\w+\]\W*)?pause\s*[:：]\s*(yes|true|on)\.?$/i;
 const SETTINGS = /^[^\p{L}]*(?:params\.|extra\.)?settings\W*?([:：=|]|$)/iu;
 const SETTINGS_AFTER_TEXT = /\s(?:Settings|SETTINGS) *[:：]/;
-const LANGUAGE = /^\W*lang(?:uage)?["' ]*[:：=|]["' ]*([\p{L}\d_-]+)[^\p{L}]*$/iu;
+const LANGUAGE = /(?:^\W*lang|\bLang|\bLANG)(?:uage|UAGE)?["'*_ ]*[:：=|]+[*_]*(.*)/;
+const NEXT_FIELD = /[|·]|,$| (?:#|(?:time )?\w+ *[:：])/i;
+const FOOTER_START = /^([-*_]{3,}$|(settings|rules?|shelf) *[:：])/i;
 const PAIR = /([a-z][a-z-]*)["' ]*[=:：|]["'“ ]*([\w-]+)/gi;
 
 /**
  * @param {string} markdown
+ * @param {LanguageParser} [parseLanguage] called only if the story has a `Language:` field
  * @returns {StoryOutline & { settings: string }} settings: as URL keys
  */
-export function skimStory(markdown) {
+export function skimStory(markdown, parseLanguage = () => undefined) {
   const { frontMatter, lines } = plainLines(markdown);
   const frontTitle = titleIn(frontMatter);
   const heading = titleHeading(lines, frontTitle);
@@ -41,7 +45,7 @@ export function skimStory(markdown) {
   const title = heading?.text ?? frontTitle;
   return {
     title,
-    language: languageIn(fields, title),
+    language: languageIn([...fields, ...footerOf(cards.at(-1) ?? [])], title, parseLanguage),
     settings: settingsIn(fields, cards.flat()),
     hasLogs: [header, ...told].some((section) => section.slice(1).map(shownWords).some(showsLogs)),
     opensWithLogs: shownFirst.some((word) => word !== "auto"),
@@ -68,19 +72,23 @@ function titleIn(frontMatter) {
   return title.replaceAll("`", "").trim();
 }
 
+/** The last card can end with the story's fields. @param {string[]} card */
+function footerOf(card) {
+  const start = card.findIndex((line) => FOOTER_START.test(line));
+  return start < 0 ? [] : card.slice(start);
+}
+
 /**
- * Only the parser has a list of languages. So a name gives an unknown language, and the title gives the direction.
- * @param {string[]} header
- * @param {string} title
+ * @param {string[]} lines those that may have the story's fields
+ * @param {string} title gives the direction of a story that states no language
+ * @param {LanguageParser} parse
  * @returns {StoryOutline["language"]}
  */
-function languageIn(header, title) {
-  const value = header.map((line) => LANGUAGE.exec(line)?.[1]).find(Boolean);
+function languageIn(lines, title, parse) {
+  const values = lines.flatMap((line) => LANGUAGE.exec(line)?.[1].split(NEXT_FIELD)[0] ?? []);
   // Such a title may still start with a Latin word.
   const isReversed = 2 * [...title].filter(isRightToLeft).length > (title.match(/\p{L}/gu)?.length ?? 0);
-  if (!value && !isReversed) return undefined;
-  const tag = /^[a-z]{2,3}(-\w+)*$/i.exec(value?.replaceAll("_", "-") ?? "")?.[0] ?? "";
-  return { tag, direction: isReversed ? "rtl" : "ltr" };
+  return values.map(parse).find(Boolean) ?? (isReversed ? { tag: "", direction: "rtl" } : undefined);
 }
 
 /** @param {PlainLine[]} lines @param {string} frontTitle @returns {PlainLine | undefined} */

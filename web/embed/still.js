@@ -16,7 +16,6 @@ import { splitStory, unpackStory } from "../pure/story/url.js";
 import { parseTable } from "../pure/table/choice.js";
 import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
-import { isRightToLeft } from "../pure/story/language.js";
 import { drawPoster } from "./poster.js";
 import { skimStory } from "./skim.js";
 import { surroundingsOf } from "./surroundings.js";
@@ -34,6 +33,7 @@ const PAGE_KEYS = /^(poll|table|ops|group|follow|range|bug|first|vary|seeds|tick
 const isFigure = isOn(query, "figure");
 /** The author's poster, which replaces ours once it has loaded. */
 const poster = new Image();
+const languageScript = document.createElement("script");
 
 let options = optionsOf(location.search, runInUrl());
 let views = embedViews(options, null);
@@ -110,7 +110,6 @@ function draw() {
 /** @param {string | undefined} title */
 function setCaption(title) {
   caption.textContent = query.get("caption") ?? title ?? caption.textContent;
-  caption.dir = isRightToLeft(caption.textContent ?? "") ? "rtl" : "ltr";
   caption.className = (query.get("caption") ?? title) ? "below" : "";
   Object.assign(caption, languageOf(caption.textContent, story?.language));
   picture.dataset.title = title ?? "";
@@ -118,10 +117,19 @@ function setCaption(title) {
   draw();
 }
 
+/** The table of languages loads on demand, to keep other posters under 40 kB. @param {string} value */
+function parseLanguage(value) {
+  if (!languageScript.src) {
+    Object.assign(languageScript, { src: `assets/${EMBED_FILES.languages}`, onload: () => isStarted || show() });
+    document.head.append(languageScript);
+  }
+  return globalThis.languageTable?.statedLanguage(value);
+}
+
 async function show() {
   const run = runInUrl();
   const source = sourceText(run);
-  const skimmed = isTitled(source) ? skimStory(source) : null;
+  const skimmed = isTitled(source) ? skimStory(source, parseLanguage) : null;
   // Markdown without a title is read for the link in it.
   const inline = skimmed?.title ? skimmed : null;
   options = optionsOf(location.search, source);
@@ -141,7 +149,7 @@ async function show() {
     // The player reports a damaged text.
     const markdown = await unpackStory(packed).catch(() => "");
     if (!markdown || run !== runInUrl()) return;
-    setStory(skimStory(markdown));
+    setStory(skimStory(markdown, parseLanguage));
     return setCaption(story?.title);
   }
   if ((still && isFigure) || !id || isEmbedsOnly) return;

@@ -58,6 +58,14 @@ const SHOWN = "logs¦Log¦Disks, op 3¦view-change¦view change 2¦ops 1..10¦op
 const ANSWER = "\n\n    mutate.M25\n\n## Lost\n\nWait: 5 ticks\n";
 const OUTCOME = "\n\n### Down\n\nOutcome: r0-down\n\n";
 
+/** Every word in the parser's and the poster's tables of languages. */
+const LANGUAGE_WORDS = ["../../../engine/src/scenario/story/language.rs", "../../embed/stated-language.js"].flatMap((path) => {
+  const source = readFileSync(new URL(path, import.meta.url), "utf8");
+  const tables = source.match(/const (CODES|NAMES|LANGUAGES|RIGHT_TO_LEFT)\b[^;]*/g);
+  assert.ok(tables.length >= 2, path);
+  return tables.join(" ").match(/[\p{L}\p{M}-]+/gu);
+});
+
 const SPELLINGS = {
   "Show:": [...spelled("Show", "logs"), ...lines(SHOWN).map((value) => `Show: ${value}`)].map(withLine),
   "Show: in the header": lines("Show: disk¦show: auto").map(replacing("The primary crashes.")),
@@ -97,7 +105,18 @@ const SPELLINGS = {
   "Language:": [
     ...lines("# Ausfall⏎⏎Language: de¦# 故障⏎⏎**lang:** zh-Hant¦---⏎lang: pt_BR⏎---⏎# Falha¦# Ask⏎⏎Language: mind it."),
     ...lines("# R0 يتعطل⏎⏎Language: ar¦# VSR بعد تعطل الخادم⏎⏎Language: ar¦+++⏎lang = 'he'⏎+++⏎# R0 קורס"),
+    ...lines('# يتعطل الخادم⏎⏎Language: en¦{⏎  "lang": "ar",⏎  "title": "Post"⏎}¦---⏎lang: he # why⏎---⏎# Raft'),
+    ...[
+      ...spelled("Language", "ar").filter((line) => !line.includes("```")),
+      ...[...new Set(LANGUAGE_WORDS), "Go", "Deutsch", "Tiếng Việt", "de facto Rust"].map((it) => `Language: ${it}`),
+      ...lines("az-arab¦ur_latn¦AR-eg¦es-419¦de-toolongsubtag¦ar\u200f¦“he”").map((it) => `Language: ${it}`),
+      ...lines("Level: beginner Language: de¦Language: de Level: beginner¦Language: ar · Topic: Disks"),
+      ...lines("Language: Go⏎⏎Language: fa¦| A | B |⏎|-|-|⏎| Language | fa |"),
+    ].map((fields) => `# Raft vs VSR\n\n${fields}`),
   ].map((header) => replacing("# Failover")(header).replace(/^## .*/gm, "$&\n\nMarks: none")),
+  "Language: in a card": lines("Text.¦---¦***").map((line) =>
+    `${withLine("Text.")}\nText.\n\n${line}\n\nLanguage: ar`.replace(/^## .*/gm, "$&\n\nMarks: none"),
+  ),
   "front matter": [
     "---\nsettings:\n  replicas: 5\n  clients: 2\n---",
     "---\nSettings: `replicas=5`\ngoal: r1-primary\ntools: [crash]\n---",
@@ -131,10 +150,12 @@ function factsOf({ language, ...outline }, link) {
 test("the poster reads from a story what the parser reads", async (context) => {
   const { page, close } = await host.post("");
   await page.evaluate(`${await bundleOne("embed/skim.js", { globalName: "skim" })}; window.skim = skim`);
+  await page.evaluate(`${await bundleOne("embed/stated-language.js", { globalName: "table" })}; window.table = table`);
   const wrong = [];
   let count = 0;
   for (const [name, texts] of Object.entries(SPELLINGS)) {
-    const skimmed = await page.evaluate((all) => all.map(window.skim.skimStory), texts);
+    const skimAll = (all) => all.map((text) => window.skim.skimStory(text, window.table.statedLanguage));
+    const skimmed = await page.evaluate(skimAll, texts);
     let accepted = 0;
     for (const [index, text] of texts.entries()) {
       let story;
@@ -197,3 +218,21 @@ for (const [name, attributes, content = ""] of [
     await close();
   });
 }
+
+test("a caption keeps its direction in a view that hides the run", async () => {
+  const element = '<vsr-playground seed="7" show="bug" caption="R0 يتعطل"></vsr-playground>';
+  const { embed, close } = await host.post(element);
+  const directionOf = (selector) => embed.locator(selector).evaluate((text) => getComputedStyle(text).direction);
+  await embed.getByText("يتعطل").waitFor();
+  assert.equal(await directionOf("#caption"), "rtl");
+  await embed.getByRole("button", { name: "Play" }).click();
+  assert.equal(await directionOf("footer .credit"), "rtl");
+  await close();
+});
+
+test("a poster loads the table of languages for a story that states one", async () => {
+  const story = escaped(replacing("# Failover")("# Raft vs VSR\n\nLanguage: Arabic"));
+  const { embed, close } = await host.post(`<vsr-playground><pre>${story}</pre></vsr-playground>`);
+  await embed.locator('#caption[lang="ar"][dir="rtl"]').waitFor();
+  await close();
+});

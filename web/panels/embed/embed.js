@@ -118,7 +118,7 @@ export class Embed extends Panel {
       // These views do not play the run, so omit the tools, the timeline and the story's title.
       return html`<vsr-banners .app=${app}></vsr-banners>
         <main class="views">${views[0].render(app, [])}</main>
-        <footer><span class="credit" dir="auto">${options.get("caption")}</span><vsr-leave .app=${app} .views=${controller.views}></vsr-leave></footer>`;
+        <footer><span class="credit" lang=${lang} dir=${dir}>${options.get("caption")}</span><vsr-leave .app=${app} .views=${controller.views}></vsr-leave></footer>`;
     }
     const hasNarration = (isFree || (state.story.caption?.step === "broke" && !state.run.beside)) && hasCluster;
     const parts = {
