@@ -1,5 +1,7 @@
 /** Chooses the completions for a position in a story, from the engine's vocabulary. */
 
+import { REPLICAS_MAX } from "../stage/tools.js";
+
 /** @typedef {import("../types.js").Term} Term */
 /** @typedef {import("../types.js").Vocabulary & { invariants: Term[] }} Vocabulary */
 /** @typedef {{ typed: string, options: Term[], isFinal?: boolean }} Completions typed: the text before the cursor that an option replaces;
@@ -36,7 +38,7 @@ const LANGUAGES = Object.entries({
   ru: "Russian",
   zh: "Chinese",
 }).map(([label, detail]) => ({ label, detail }));
-const DECIDERS = ["R0", "R1", "R2"].map((label) => ({ label, detail: "" }));
+const DECIDERS = Array.from({ length: REPLICAS_MAX }, (_, id) => ({ label: `R${id}`, detail: "" }));
 
 const READER = { label: "reader", detail: "wait for the reader to act; the cards below have Outcome: lines" };
 

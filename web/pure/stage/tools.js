@@ -11,7 +11,7 @@ import { hasPower } from "../replica-state.js";
  *   down, and crashes one that is not; hasArguments: using it again applies the new ones, and does not end the fault
  */
 
-const REPLICAS_MAX = 9;
+export const REPLICAS_MAX = 9;
 /** These damage the data of one group. The other disk faults affect the whole disk. */
 const DAMAGE = ["corrupt", "corrupt-snapshot", "corrupt-superblock", "punch", "misdirect"];
 /** The verbs that belong to a tool of another name. @type {Record<string, string>} */

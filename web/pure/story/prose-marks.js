@@ -117,13 +117,14 @@ export function marksInProse({ title, text }, writes) {
   return /\bHeal\b/.test(text) ? { ...marks, shows: [...marks.shows, "heal"] } : marks;
 }
 
-/** @param {StoryCard} card @returns {CardMark[]} */
-export function decisionMarksInProse({ title, text, answers }) {
-  return marksAmong(DECISION_WORDS, [title, text, ...answers.map((answer) => answer.text)].join(" "));
-}
+/** @param {StoryCard} card */
+const withAnswers = ({ title, text, answers }) => [title, text, ...answers.map((answer) => answer.text)].join(" ");
 
-/** @param {Prose} card */
-export const addressesReplica = ({ title, text }) => /You are R\d/.test(title + text);
+/** @param {StoryCard} card @returns {CardMark[]} */
+export const decisionMarksInProse = (card) => marksAmong(DECISION_WORDS, withAnswers(card));
+
+/** @param {StoryCard} card */
+export const addressesReplica = (card) => /You are R\d/.test(withAnswers(card));
 
 /** @param {Prose[]} cards @returns {StoryTerm[]} */
 export function termsInProse(cards) {

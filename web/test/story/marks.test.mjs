@@ -126,6 +126,11 @@ test("Marks: none overrides the words, and Decider: replaces “You are”", () 
     deciders.map((story) => deciderAt(story, 1)),
     [0, undefined, 2],
   );
+  const inAnswer = ["", "Marks: none"].map((line) => decision("Who?", `${line}\n\n- [ ] You are R0, so wait`));
+  assert.deepEqual(
+    inAnswer.map((story) => deciderAt(story, 1)),
+    [0, undefined],
+  );
   assert.deepEqual(marksAt(decision("R1 acks op 2?", "Marks: none"), 1), marksInText(""));
 });
 
@@ -163,6 +168,7 @@ test("the editor completes the fields and their values", () => {
   assert.deepEqual([offered("Mar"), offered("Dec"), offered("Lan", "header")], [["Marks: "], ["Decider: "], ["Language: "]]);
   assert.deepEqual([offered("Marks: R0, qu"), offered("Marks: no")], [["quorum", "question"], ["none"]]);
   assert.deepEqual([offered("Language: a", "header"), offered("Terms: maj", "header")], [["ar"], ["majority"]]);
+  assert.deepEqual(offered("Decider: R8"), ["R8"]);
   assert.ok(offered("Marks: {wr").includes("write}"));
 });
 
