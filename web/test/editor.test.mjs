@@ -13,7 +13,7 @@ import { storyParser } from "../tools/story-files.mjs";
 
 const { sentences: EXAMPLES } = JSON.parse((await storyParser(dist)).glue.vocabulary());
 const isGeneratedWording = recognizerOf(EXAMPLES);
-const EPOCH = 9;
+const EPOCH = 10;
 const story = (name) => `# ${name}\n\n${Array.from({ length: 40 }, (_, index) => name + index).join(" ")}`;
 const texts = (records) => records.map(({ text }) => text);
 
