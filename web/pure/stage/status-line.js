@@ -80,9 +80,9 @@ export function statusLine(frame, { forecast, milestone, caption, lastStep } = {
   if (!isCardSpeaking) return { ...line, text: text + minorityText(frame) };
   // An outcome with a subject was written for these faults, so it needs no second narrator.
   const isOutcome = caption?.step === "outcome" && !caption.told?.outcome?.subject;
-  if (isOutcome && frame.diagnosis.phase === "no-quorum") return { ...line, text: frame.diagnosis.text };
   // An outcome is about the write, and about the replicas that are down. Nothing else would describe the reader's other faults.
   const hasOtherFault = isOutcome && frame.active_faults.some(({ by, undo }) => by === "person" && !undo[0]?.startsWith("restart."));
+  if (isOutcome && !hasOtherFault && frame.diagnosis.phase === "no-quorum") return { ...line, text: frame.diagnosis.text };
   if (hasOtherFault || (isOutcome && (tone === "stalled" || verdictOf(frame).state === "suspended"))) return line;
   return loss || change ? { ...line, text: change } : null;
 }
