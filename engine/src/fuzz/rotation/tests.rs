@@ -171,8 +171,19 @@ fn soak_a_sweep_finds_a_primary_that_serves_nobody_and_stays() {
         while !run.advance() {}
         run.simulation().verdict().kind.is_failure()
     };
-    let is_found = |seed| fails(seed, Some(PlantedBug::IgnoresRetries)) && !fails(seed, None);
-    assert!((1..=1_000).any(is_found));
+    for bug in [PlantedBug::IgnoresRetries, PlantedBug::RepeatsAreService] {
+        let found = (1..=5_000).find(|&seed| fails(seed, Some(bug)) && !fails(seed, None));
+        println!("{bug:?} is first found by seed {found:?}");
+        assert!(found.is_some(), "{bug:?}");
+    }
+}
+
+#[test]
+fn the_general_generator_draws_an_own_client_with_and_without_spares() {
+    for strategy in [&GENERAL, &MEMBERS] {
+        let has_own = |seed| strategy.plan(seed, None).run.deployment().has_own_client;
+        assert!((1..=100).any(has_own), "{}", strategy.name);
+    }
 }
 
 #[test]
