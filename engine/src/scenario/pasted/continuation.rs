@@ -1,6 +1,7 @@
 //! Decides whether the next word continues a line-wrapped URL or belongs to the surrounding text.
 
 use super::keys::{is_key, is_key_prefix};
+use crate::scenario::EPOCH;
 
 /// Whether a word continues the URL before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +34,16 @@ impl Continuation {
             return Self::No;
         }
         let is_script = matches!(key.to_ascii_lowercase().as_str(), "act" | "do");
-        if value.is_empty() || !more.is_empty() || (is_script && continues_script(value, first)) {
+        // The first digit of an epoch is a valid epoch too, and would open the run in another build.
+        let is_split_epoch = key == "epoch"
+            && format!("{value}{first}")
+                .parse()
+                .is_ok_and(|it: u32| it <= EPOCH);
+        if value.is_empty()
+            || !more.is_empty()
+            || is_split_epoch
+            || (is_script && continues_script(value, first))
+        {
             return Self::Certain;
         }
         Self::Possible
