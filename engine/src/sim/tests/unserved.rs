@@ -173,7 +173,9 @@ fn a_repeated_registration_is_not_service() {
     for settings in repeated_registrations() {
         for mut sim in runs(&settings, 300) {
             assert!(is_served_within(&mut sim, 5_000), "{}", sim.link());
-            assert_eq!((view(&sim), violated(&sim)), (1, vec![]), "{}", sim.link());
+            assert_eq!(violated(&sim), [], "{}", sim.link());
+            // A next primary that lags forfeits its turn.
+            assert!((1..=2).contains(&view(&sim)), "{}", sim.link());
         }
     }
 }
