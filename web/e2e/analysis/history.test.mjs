@@ -169,7 +169,7 @@ test("an op that is older than the retained events still has its history and its
   assert.equal(await person.card.evaluate(({ app }) => app.now.opHistory(9)), null);
   const step = person.card.getByRole("listitem").filter({ hasText: "R0 committed op" });
   await step.getByRole("button", { name: "The rule and its code" }).click();
-  await step.getByText("fn advance_commit").waitFor();
+  await step.getByText("fn has_commit_quorum").waitFor();
   await person.close();
 });
 
