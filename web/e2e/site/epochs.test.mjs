@@ -141,12 +141,17 @@ epochTest([OLD], "the line above an earlier build takes its theme", async () => 
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#${await earlierLink()}`);
   const frame = frameOf(person);
-  // Since epoch 5, the button is among the tools that Explore adds.
-  if (OLD >= 5) await frame.getByRole("button", { name: "Explore", exact: true }).click();
-  await frame.getByRole("button", { name: "Theme: system" }).click();
-  await frame.getByRole("button", { name: "Theme: light" }).click();
+  /** Epoch 1 has one button that cycles through the themes, and the newest has one for each in its menu. */
+  const choose = async (current, next) => {
+    if (OLD === 1) return frame.getByRole("button", { name: `Theme: ${current}` }).click();
+    const button = frame.getByRole("group", { name: "Theme" }).getByRole("button", { name: next });
+    if (!(await button.isVisible())) await frame.getByRole("button", { name: "Menu", exact: true }).click();
+    await button.click();
+  };
+  await choose("system", "light");
+  await choose("light", "dark");
   await person.page.waitForFunction(() => document.documentElement.dataset.theme === "dark");
-  await frame.getByRole("button", { name: "Theme: dark" }).click();
+  await choose("dark", "system");
   await person.page.waitForFunction(() => document.documentElement.dataset.theme === "light");
   await person.close();
 });
