@@ -172,9 +172,8 @@ fn soak_a_sweep_finds_a_primary_that_serves_nobody_and_stays() {
         run.simulation().verdict().kind.is_failure()
     };
     for bug in [PlantedBug::IgnoresRetries, PlantedBug::RepeatsAreService] {
-        let found = (1..=5_000).find(|&seed| fails(seed, Some(bug)) && !fails(seed, None));
-        println!("{bug:?} is first found by seed {found:?}");
-        assert!(found.is_some(), "{bug:?}");
+        let is_found = |seed| fails(seed, Some(bug)) && !fails(seed, None);
+        assert!((1..=1_000).any(is_found), "{bug:?}");
     }
 }
 
