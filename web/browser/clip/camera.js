@@ -7,7 +7,7 @@ import { narrationOf } from "../../state/clip/captions.js";
 import { wrapText } from "../../pure/share/wrap.js";
 import { languageOf } from "../../pure/story/language.js";
 import { PALETTES } from "../../pure/stage/palette.js";
-import { at, tag } from "../../pure/stage/svg.js";
+import { at, tag } from "../../pure/draw/svg.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { paintSvg } from "./paint.js";
 

@@ -1,7 +1,7 @@
 /** The run strip of the Figure tab. A drag chooses the figure's range, and a press adds a step. The steps' sliders do the same by keyboard. */
 
 import { css, html, LitElement } from "lit";
-import { at, BOLD, line, tag, text } from "../../pure/stage/svg.js";
+import { at, BOLD, line, tag, text } from "../../pure/draw/svg.js";
 import { gutterOf } from "../../pure/strip/bar.js";
 import { drawOverview, overviewHeight } from "../../pure/strip/draw.js";
 import { KEY_HEIGHT } from "../../pure/strip/key.js";

@@ -7,7 +7,7 @@ import { drawObstacle, drawWall } from "../../pure/stage/draw-network.js";
 import { drawReplica, drawTimer, drawWarnings } from "../../pure/stage/draw-nodes.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { packetPath } from "../../pure/stage/shapes.js";
-import { at, tag } from "../../pure/stage/svg.js";
+import { at, tag } from "../../pure/draw/svg.js";
 import { HANDOVER } from "../../pure/data.js";
 
 /** @typedef {import("../../pure/share/still.js").StillReplica} Replica */

@@ -12,7 +12,7 @@ import { placeLabel, placeNames, placePackets } from "../../pure/stage/draw-pack
 import { hasPacketNames, OBSTACLE, packetPoint } from "../../pure/stage/geometry.js";
 import { onTheirWay } from "../../pure/stage/in-flight.js";
 import { PALETTES } from "../../pure/stage/palette.js";
-import { tag } from "../../pure/stage/svg.js";
+import { tag } from "../../pure/draw/svg.js";
 
 /** @typedef {import("../../pure/types.js").Packet} Packet */
 /** @typedef {import("../../pure/stage/geometry.js").Point} Point */

@@ -1,6 +1,6 @@
 /** Draws the runs of a search as a field of squares, for the page and for posters. */
 
-import { at, line, tag } from "../stage/svg.js";
+import { at, line, tag } from "../draw/svg.js";
 
 /** @typedef {"not run" | "passed" | "failed" | "fixed"} Outcome fixed: it failed with the bug, and passes without */
 

@@ -1,6 +1,6 @@
 /** Draws a failing run and its shrunk form as run strips on one time axis, with the violation and the write that it harms. */
 
-import { at, BOLD, line, tag, text, textWidth } from "../stage/svg.js";
+import { at, BOLD, line, tag, text, textWidth } from "../draw/svg.js";
 import { drawOverview, lanesHeight } from "../strip/draw.js";
 import { KEY_HEIGHT } from "../strip/key.js";
 import { label } from "../strip/marks.js";

@@ -4,7 +4,7 @@ import { clamp } from "../stage/areas.js";
 import { linkBoxes } from "../stage/draw-network.js";
 import { arcPath, boxAround, isFree, placeOf, round } from "../stage/geometry.js";
 import { hueIndex } from "../stage/palette.js";
-import { at, BOLD, fitted, line, tag, textWidth } from "../stage/svg.js";
+import { at, BOLD, fitted, line, tag, textWidth } from "../draw/svg.js";
 
 /** @import { Still } from "../share/still.js" */
 /** @import { Box, Point } from "../stage/geometry.js" */

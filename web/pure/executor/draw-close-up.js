@@ -1,7 +1,7 @@
 /** Draws the tasks at one poll as SVG: a row for each, with its name, its inbox and its state. */
 
 import { FAULT, hueIndex } from "../stage/palette.js";
-import { at, BOLD, fitted, tag, textWidth } from "../stage/svg.js";
+import { at, BOLD, fitted, tag, textWidth } from "../draw/svg.js";
 import { box } from "../strip/marks.js";
 
 /**

@@ -2,7 +2,7 @@
 
 import { round } from "../stage/geometry.js";
 import { hueIndex } from "../stage/palette.js";
-import { at, BOLD, line, tag, text, textWidth } from "../stage/svg.js";
+import { at, BOLD, line, tag, text, textWidth } from "../draw/svg.js";
 import { box, fitLabel, label } from "../strip/marks.js";
 import { isAsleep } from "./lanes.js";
 import { chipWidth, ENVELOPE_WIDTH, POLL_RADIUS } from "./layout.js";

@@ -4,7 +4,7 @@ import { counted } from "../format.js";
 import { comparePositions } from "../link.js";
 import { round } from "../stage/geometry.js";
 import { FAULT } from "../stage/palette.js";
-import { at, BOLD, fitted, line, tag, textWidth } from "../stage/svg.js";
+import { at, BOLD, fitted, line, tag, textWidth } from "../draw/svg.js";
 import { box, faultBox, fitLabel, label } from "../strip/marks.js";
 import { barOf, CENTRED, drawLane, pollMark, stateLine } from "./draw-lane.js";
 import { foldIdle, lanesOf } from "./lanes.js";

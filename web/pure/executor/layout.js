@@ -3,7 +3,7 @@
  * each mark follows the previous one, and leaves room for the words before it on its own lane.
  */
 
-import { textWidth } from "../stage/svg.js";
+import { textWidth } from "../draw/svg.js";
 import { foldIdle, isAsleep, lanesOf } from "./lanes.js";
 import { awaitLabels, PHASES } from "./text.js";
 import { isActive } from "./trace.js";

@@ -2,7 +2,7 @@
 
 import { shownGroup } from "../groups.js";
 import { crossPath } from "../stage/shapes.js";
-import { at, BOLD, fitted, line, tag, textWidth } from "../stage/svg.js";
+import { at, BOLD, fitted, line, tag, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 
 /**

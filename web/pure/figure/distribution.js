@@ -3,7 +3,7 @@
 import { axisValues } from "../analysis/axis.js";
 import { METRICS } from "../analysis/experiment-text.js";
 import { round } from "../stage/geometry.js";
-import { at, BOLD, fitted, line, textWidth } from "../stage/svg.js";
+import { at, BOLD, fitted, line, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 
 /** @typedef {import("../types.js").RunPoint} Point */

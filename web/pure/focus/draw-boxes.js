@@ -3,7 +3,7 @@
 import { drawEntry } from "../stage/draw-log.js";
 import { round } from "../stage/geometry.js";
 import { FAULT } from "../stage/palette.js";
-import { at, BOLD, fitted, line, tag, textWidth } from "../stage/svg.js";
+import { at, BOLD, fitted, line, tag, textWidth } from "../draw/svg.js";
 
 /** @import { Point } from "../stage/geometry.js" */
 /** @import { Palette } from "../stage/palette.js" */

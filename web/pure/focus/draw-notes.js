@@ -4,7 +4,7 @@ import { clamp } from "../stage/areas.js";
 import { boxAround, isFree, OBSTACLE, packetPoint, placeOf, round } from "../stage/geometry.js";
 import { FAULT } from "../stage/palette.js";
 import { packetPath } from "../stage/shapes.js";
-import { at, BOLD, fitted, halo, line, pill, pillWidth, tag, textWidth } from "../stage/svg.js";
+import { at, BOLD, fitted, halo, line, pill, pillWidth, tag, textWidth } from "../draw/svg.js";
 import { drawStruck, struckColour } from "./draw-boxes.js";
 
 /** @import { Box, Point } from "../stage/geometry.js" */

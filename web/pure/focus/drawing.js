@@ -6,7 +6,7 @@ import { columnsOf, trayOf, trayWidth } from "../stage/draw-log.js";
 import { linkBoxes } from "../stage/draw-network.js";
 import { fullNotes, layersOf, stack, uncached } from "../stage/layers.js";
 import { DIMMED } from "../stage/palette.js";
-import { at, tag } from "../stage/svg.js";
+import { at, tag } from "../draw/svg.js";
 import { drawClientBox, drawTile } from "./draw-boxes.js";
 import { drawArrow, drawArrowLabel, drawFault, drawStruckRow, drawYou } from "./draw-notes.js";
 

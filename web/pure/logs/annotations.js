@@ -2,7 +2,7 @@
 
 import { counted } from "../format.js";
 import { clamp } from "../stage/areas.js";
-import { BOLD, line, tag, textWidth } from "../stage/svg.js";
+import { BOLD, line, tag, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 import { HEADING_HEIGHT } from "./layout.js";
 import { spanText } from "./repair.js";

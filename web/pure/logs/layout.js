@@ -1,7 +1,7 @@
 /** Places a grid's rows, columns and notes in a box, which grows taller if they cannot fit. */
 
 import { clamp } from "../stage/areas.js";
-import { textWidth } from "../stage/svg.js";
+import { textWidth } from "../draw/svg.js";
 import { chooseColumns } from "./columns.js";
 import { TWO_LINES } from "./tiles.js";
 

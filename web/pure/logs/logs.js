@@ -4,7 +4,7 @@ import { entryName, entryWords, fullLabel } from "../data.js";
 import { offsetText } from "../format.js";
 import { entryText } from "../labels.js";
 import { truncatedCell } from "../stage/logs.js";
-import { BOLD } from "../stage/svg.js";
+import { BOLD } from "../draw/svg.js";
 import { opsText } from "../table/choice.js";
 import { viewText } from "../views.js";
 import { BLANK, RANK } from "./columns.js";

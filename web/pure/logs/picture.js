@@ -2,7 +2,7 @@
 
 import { DETAIL } from "../stage/areas.js";
 import { drawReplica } from "../stage/draw-nodes.js";
-import { at, BOLD, escaped, line, pill, tag, text, textWidth } from "../stage/svg.js";
+import { at, BOLD, escaped, line, pill, tag, text, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 import { drawAnnotations } from "./annotations.js";
 import { briefGrid } from "./brief.js";
@@ -15,7 +15,7 @@ import { centreOf, drawKey, drawTile, fitting, spanLabels, wordsIn } from "./til
 import { viewChangeGrid } from "./view-change.js";
 
 /** @import { Palette } from "../stage/palette.js" */
-/** @import { Attributes } from "../stage/svg.js" */
+/** @import { Attributes } from "../draw/svg.js" */
 /** @import { Layout } from "./layout.js" */
 /** @import { Box, Drawing, Form, Grid, LogsData, Row, Span, Target } from "./types.js" */
 

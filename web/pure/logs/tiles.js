@@ -2,14 +2,14 @@
 
 import { drawEntry } from "../stage/draw-log.js";
 import { FAULT } from "../stage/palette.js";
-import { at, BOLD, fitted, halo, line, tag, textWidth } from "../stage/svg.js";
+import { at, BOLD, fitted, halo, line, tag, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 import { shortViewText } from "../views.js";
 import { spanNumbers, spanText } from "./repair.js";
 
 /** @import { Cell } from "../stage/logs.js" */
 /** @import { Palette } from "../stage/palette.js" */
-/** @import { Attributes } from "../stage/svg.js" */
+/** @import { Attributes } from "../draw/svg.js" */
 /** @import { Box, Grid, Span, Tile } from "./types.js" */
 
 /** A tile of this height names its own op. Lower ones need a heading above their column. */

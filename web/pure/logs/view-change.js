@@ -2,7 +2,7 @@
 
 import { entryName, entryWords } from "../data.js";
 import { hueIndex } from "../stage/palette.js";
-import { BOLD } from "../stage/svg.js";
+import { BOLD } from "../draw/svg.js";
 import { byRuleText, countOf, explanationOf, FATES, STANDINGS, titleOf, verdictLabels, verdictText } from "../table/view-change-text.js";
 import { shortViewText, viewText, withoutMembers } from "../views.js";
 import { BLANK, RANK, spansOf, startsOf } from "./columns.js";

@@ -6,7 +6,7 @@ import { round } from "../stage/geometry.js";
 import { hueIndex } from "../stage/palette.js";
 import { crossPath } from "../stage/shapes.js";
 import { nodeLabel } from "../stage/sides.js";
-import { at, line, tag } from "../stage/svg.js";
+import { at, line, tag } from "../draw/svg.js";
 import { boundsOf } from "./labels.js";
 
 /** @import { Arrow, PacketOutcome } from "../engine-types.js" */

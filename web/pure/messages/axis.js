@@ -3,7 +3,7 @@
 import { durationText, secondsText } from "../format.js";
 import { round } from "../stage/geometry.js";
 import { nodeLabel } from "../stage/sides.js";
-import { line, tag } from "../stage/svg.js";
+import { line, tag } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 
 /** @import { Point } from "../timeline/types.js" */

@@ -1,6 +1,6 @@
 /** Decisions as dots on their replicas' lanes, with a few words above or below. */
 
-import { tag } from "../stage/svg.js";
+import { tag } from "../draw/svg.js";
 import { boxAround } from "./labels.js";
 import { decisionKey } from "./subject.js";
 

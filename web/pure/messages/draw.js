@@ -2,7 +2,7 @@
 
 import { clamp } from "../stage/areas.js";
 import { nodeLabel, nodeNames } from "../stage/sides.js";
-import { at, BOLD, fitted, textWidth } from "../stage/svg.js";
+import { at, BOLD, fitted, textWidth } from "../draw/svg.js";
 import { gutterOf } from "../strip/bar.js";
 import { label } from "../strip/marks.js";
 import { bundlePieces, bundlesOf, isFaint, isStrong, nameBundles } from "./arrows.js";

@@ -1,6 +1,6 @@
 /** Places the labels that stand beside marks. Each takes the first free spot, so the most important must ask first. */
 
-import { BOLD, halo, textWidth } from "../stage/svg.js";
+import { BOLD, halo, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 
 /** @import { Point } from "../stage/geometry.js" */

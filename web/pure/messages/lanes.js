@@ -4,7 +4,7 @@ import { durationText } from "../format.js";
 import { round } from "../stage/geometry.js";
 import { FAULT, hueIndex } from "../stage/palette.js";
 import { nodeLabel } from "../stage/sides.js";
-import { halo, line, tag, textWidth } from "../stage/svg.js";
+import { halo, line, tag, textWidth } from "../draw/svg.js";
 import { barOf, drawLane, isShown } from "../strip/lane.js";
 import { box, fitLabel, label } from "../strip/marks.js";
 import { DOT_RADIUS } from "./decisions.js";

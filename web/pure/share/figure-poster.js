@@ -2,7 +2,7 @@
 
 import { drawField, fieldSize } from "../bugs/field.js";
 import { PALETTES } from "../stage/palette.js";
-import { at, BOLD, escaped, tag, text } from "../stage/svg.js";
+import { at, BOLD, escaped, tag, text } from "../draw/svg.js";
 import { languageOf } from "../story/language.js";
 import { FONTS } from "./picture.js";
 import { wrapText } from "./wrap.js";

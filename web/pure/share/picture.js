@@ -13,7 +13,7 @@ import { freeStill } from "../stage/own-write.js";
 import { PALETTES } from "../stage/palette.js";
 import { drawRegionBoxes, drawRegionLetters } from "../stage/regions.js";
 import { splitOf, splitText } from "../stage/sides.js";
-import { tag } from "../stage/svg.js";
+import { tag } from "../draw/svg.js";
 import { NO_MARKS } from "../story/marks.js";
 import { shortViewText } from "../views.js";
 import { classOf } from "../message-kinds.js";

@@ -10,7 +10,7 @@ import { logsPicture } from "../logs/picture.js";
 import { readLogs } from "../logs/read.js";
 import { messagesPicture } from "../messages/draw.js";
 import { readMessages } from "../messages/read.js";
-import { at, BOLD, fitted } from "../stage/svg.js";
+import { at, BOLD, fitted } from "../draw/svg.js";
 import { overviewPicture, readOverview } from "../strip/picture.js";
 import { AUTOMATIC } from "../table/choice.js";
 

@@ -13,7 +13,7 @@ const LENGTH_MIN = 11;
 /** A fainter fill is a tint, and a fainter line is left out. */
 const SOLID = 0.45;
 
-/** @param {string} markup written with `tag` of `pure/stage/svg.js` @returns {{ shapes: Shape[], words: Word[] }} */
+/** @param {string} markup written with `tag` of `pure/draw/svg.js` @returns {{ shapes: Shape[], words: Word[] }} */
 export function sketchOf(markup) {
   /** @type {Context[]} */
   const stack = [{ x: 0, y: 0, scale: 1, opacity: 1, style: {} }];

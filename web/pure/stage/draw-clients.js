@@ -1,6 +1,6 @@
 /** Draws clients as SVG markup, each centred on the origin. */
 
-import { at, BOLD, fitted, pill, pillWidth, tag, text, textWidth } from "./svg.js";
+import { at, BOLD, fitted, pill, pillWidth, tag, text, textWidth } from "../draw/svg.js";
 
 /** @import { StillClient } from "../share/still.js" */
 /** @import { OwnBox } from "./areas.js" */

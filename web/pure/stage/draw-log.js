@@ -5,7 +5,7 @@ import { isDownRole } from "../replica-state.js";
 import { DIMMED } from "./palette.js";
 import { logPlace, round } from "./geometry.js";
 import { alarmPaths, crackPath, diskPaths } from "./shapes.js";
-import { at, BOLD, fitted, halo, line, tag, textWidth } from "./svg.js";
+import { at, BOLD, fitted, halo, line, tag, textWidth } from "../draw/svg.js";
 import { shortViewText } from "../views.js";
 import { captionWidth } from "./areas.js";
 import { MEMBER_ROLES } from "./membership.js";
@@ -169,7 +169,7 @@ function drawTray(size, { sheet, rule }) {
   return box(size, 0, { fill: sheet, stroke: rule, "stroke-width": 1.2 });
 }
 
-/** @param {{ width: number, height: number }} size @param {number} outset @param {import("./svg.js").Attributes} paint */
+/** @param {{ width: number, height: number }} size @param {number} outset @param {import("../draw/svg.js").Attributes} paint */
 function box({ width, height }, outset, paint) {
   const [w, h] = [width + 2 * outset, height + 2 * outset];
   return tag("rect", { x: -w / 2, y: -h / 2, width: w, height: h, rx: Math.min(7, h / 6), ...paint });

@@ -6,7 +6,7 @@ import { boxAround, curveOf, curvePath, isFree, OBSTACLE, placeOf, pointOn, roun
 import { FAULT } from "./palette.js";
 import { crossPath } from "./shapes.js";
 import { cutsOf, isClient, isWalled, nodeLabel, nodeNames, quorumsBySide } from "./sides.js";
-import { at, line, pill, pillWidth, tag, text } from "./svg.js";
+import { at, line, pill, pillWidth, tag, text } from "../draw/svg.js";
 
 /** @typedef {import("./geometry.js").Point} Point */
 /** @typedef {import("./layout.js").Layout} Layout */

@@ -5,7 +5,7 @@ import { arcPath } from "./geometry.js";
 import { captionWidth, DETAIL } from "./areas.js";
 import { FAULT, hueIndex } from "./palette.js";
 import { alarmPaths, badgePath, clockHands, crossPath, diskPaths } from "./shapes.js";
-import { at, BOLD, fitted, halo, line, pill, tag, text } from "./svg.js";
+import { at, BOLD, fitted, halo, line, pill, tag, text } from "../draw/svg.js";
 import { configurationOf, shortViewText } from "../views.js";
 
 /** @typedef {import("./palette.js").Palette} Palette */

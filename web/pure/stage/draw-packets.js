@@ -8,7 +8,7 @@ import { drawEntry, entrySize } from "./draw-log.js";
 import { boxAround, curveOf, hasPacketNames, isFree, OBSTACLE, packetPoint, packetSize, placeName } from "./geometry.js";
 import { packetPath } from "./shapes.js";
 import { shownPacket, tileWord } from "./subject.js";
-import { at, escaped, halo, tag, text, textWidth } from "./svg.js";
+import { at, escaped, halo, tag, text, textWidth } from "../draw/svg.js";
 
 /** @typedef {import("./geometry.js").Box} Box */
 /** @typedef {import("./geometry.js").Point} Point */

@@ -2,7 +2,7 @@
 
 import { linkBoxes } from "./draw-network.js";
 import { between, boxAround, isFree, placeOf, round } from "./geometry.js";
-import { at, BOLD, fitted, halo, tag, textWidth } from "./svg.js";
+import { at, BOLD, fitted, halo, tag, textWidth } from "../draw/svg.js";
 
 /** @typedef {import("./geometry.js").Point} Point */
 /** @typedef {import("./layout.js").Layout} Layout */

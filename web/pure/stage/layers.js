@@ -11,7 +11,7 @@ import { drawQuorums } from "./draw-quorums.js";
 import { boxAround, logPlace, placeOf } from "./geometry.js";
 import { DIMMED } from "./palette.js";
 import { isClient } from "./sides.js";
-import { at, tag } from "./svg.js";
+import { at, tag } from "../draw/svg.js";
 
 /** @import { Memo } from "../memo.js" */
 /** @import { Still } from "../share/still.js" */

@@ -6,7 +6,7 @@ import { placeOf } from "./geometry.js";
 import { layoutOf } from "./layout.js";
 import { FAULT } from "./palette.js";
 import { isClient } from "./sides.js";
-import { at, BOLD, pill, tag, text } from "./svg.js";
+import { at, BOLD, pill, tag, text } from "../draw/svg.js";
 
 /** @typedef {import("../types.js").Frame} Frame */
 /** @typedef {import("../types.js").RegionFrame} Region */

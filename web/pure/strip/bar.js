@@ -1,7 +1,7 @@
 /** The thin bar of a whole run: the primary's view, outages and faults. */
 
 import { FAULT, hueIndex } from "../stage/palette.js";
-import { tag } from "../stage/svg.js";
+import { tag } from "../draw/svg.js";
 
 /** @import { Strip } from "../types.js" */
 /** @import { Colours } from "./marks.js" */

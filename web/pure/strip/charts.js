@@ -4,7 +4,7 @@ import { axisValues } from "../analysis/axis.js";
 import { columnsOf, SECOND_TICKS } from "../analysis/charts.js";
 import { durationText } from "../format.js";
 import { round } from "../stage/geometry.js";
-import { BOLD, line, tag, textWidth } from "../stage/svg.js";
+import { BOLD, line, tag, textWidth } from "../draw/svg.js";
 import { box, label } from "./marks.js";
 import { targetOf } from "./targets.js";
 

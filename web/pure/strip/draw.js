@@ -4,7 +4,7 @@
  */
 
 import { round } from "../stage/geometry.js";
-import { BOLD, line, tag, textWidth } from "../stage/svg.js";
+import { BOLD, line, tag, textWidth } from "../draw/svg.js";
 import { gutterOf } from "./bar.js";
 import { chartScale, drawCharts } from "./charts.js";
 import { drawKey, KEY_HEIGHT, keyRows } from "./key.js";

@@ -1,6 +1,6 @@
 /** The key under Overview. It names only the marks that are drawn. */
 
-import { at, line, textWidth } from "../stage/svg.js";
+import { at, line, textWidth } from "../draw/svg.js";
 import { BRIEF_FAULTS, crown, faultBox, faultIcon, faultName, label, roleMark } from "./marks.js";
 
 /** @import { LaneRole, Strip } from "../types.js" */

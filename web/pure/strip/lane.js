@@ -1,7 +1,7 @@
 /** One replica's roles and faults as bars, on any time axis. Every level of the timeline draws its lanes with it. */
 
 import { hueIndex } from "../stage/palette.js";
-import { at, BOLD, textWidth } from "../stage/svg.js";
+import { at, BOLD, textWidth } from "../draw/svg.js";
 import { crown, faultBox, faultColours, faultIcon, fitLabel, ICON_WIDTH, iconLabel, label, roleMark } from "./marks.js";
 
 /** @import { Strip, StripFault } from "../types.js" */

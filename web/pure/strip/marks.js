@@ -2,7 +2,7 @@
 
 import { FAULT } from "../stage/palette.js";
 import { badgePath, crossPath } from "../stage/shapes.js";
-import { at, BOLD, escaped, line, tag, textWidth } from "../stage/svg.js";
+import { at, BOLD, escaped, line, tag, textWidth } from "../draw/svg.js";
 
 /**
  * @typedef {import("../types.js").Strip} Strip
@@ -39,11 +39,11 @@ export const BRIEF_FAULTS = "#d9a800";
 /** The room that an icon takes before a label. */
 export const ICON_WIDTH = 15;
 
-/** @param {Bar} bar @param {import("../stage/svg.js").Attributes} attributes */
+/** @param {Bar} bar @param {import("../draw/svg.js").Attributes} attributes */
 export const box = ({ left, right, y, height }, attributes) =>
   tag("rect", { x: left, y: y - height / 2, width: Math.max(1.5, right - left), height, rx: Math.min(3, (right - left) / 2), ...attributes });
 
-/** Text that starts at x. @param {number} x @param {number} y @param {string} words @param {number} size @param {string} fill @param {import("../stage/svg.js").Attributes} [more] */
+/** Text that starts at x. @param {number} x @param {number} y @param {string} words @param {number} size @param {string} fill @param {import("../draw/svg.js").Attributes} [more] */
 export const label = (x, y, words, size, fill, more) => tag("text", { x, y: y + size * 0.34, "font-size": size, fill, ...more }, escaped(words));
 
 /** @param {number} x @param {number} y @param {string} fill */

@@ -1,7 +1,7 @@
 /** The bands of outages, above the clients' lane of Overview. */
 
 import { round } from "../stage/geometry.js";
-import { BOLD, tag } from "../stage/svg.js";
+import { BOLD, tag } from "../draw/svg.js";
 import { barOf } from "./lane.js";
 import { box, fitLabel, label } from "./marks.js";
 import { outageEntry } from "./spans.js";

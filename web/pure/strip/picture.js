@@ -1,6 +1,6 @@
 /** Overview under the run's totals, fitted to the box of a figure, a poster, an image or a clip. */
 
-import { at, textWidth } from "../stage/svg.js";
+import { at, textWidth } from "../draw/svg.js";
 import { drawOverview, overviewHeight } from "./draw.js";
 import { label } from "./marks.js";
 import { otherRepliesText } from "./spans.js";

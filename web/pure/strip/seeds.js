@@ -1,7 +1,7 @@
 /** The Overviews of several runs, one under the other, each with its hash. They show what a seed decides. */
 
 import { secondsText } from "../format.js";
-import { at, BOLD, fitted } from "../stage/svg.js";
+import { at, BOLD, fitted } from "../draw/svg.js";
 import { drawOverview, overviewHeight } from "./draw.js";
 import { box, label } from "./marks.js";
 import { readOverview } from "./picture.js";

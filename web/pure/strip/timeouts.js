@@ -2,7 +2,7 @@
 
 import { round } from "../stage/geometry.js";
 import { isClient, nodeLabel } from "../stage/sides.js";
-import { line, textWidth } from "../stage/svg.js";
+import { line, textWidth } from "../draw/svg.js";
 import { barOf } from "./lane.js";
 import { box, fitLabel, label } from "./marks.js";
 import { targetOf } from "./targets.js";

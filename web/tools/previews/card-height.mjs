@@ -5,7 +5,7 @@
 
 import { CARD_WIDTHS } from "../../embed/surroundings.js";
 import { clamp } from "../../pure/stage/areas.js";
-import { textWidth } from "../../pure/stage/svg.js";
+import { textWidth } from "../../pure/draw/svg.js";
 import { isPrediction, questionAt } from "../../pure/story/outcomes.js";
 import { cardsOf, decisionAt } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";

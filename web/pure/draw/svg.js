@@ -1,9 +1,9 @@
 /** Builds SVG markup as text. Only `fitted` escapes its text: pass the other functions only numbers and fixed words. */
 
-import { round } from "./geometry.js";
+import { round } from "../stage/geometry.js";
 
 /** @typedef {Record<string, string | number | false>} Attributes */
-/** @typedef {import("./geometry.js").Point} Point */
+/** @typedef {import("../stage/geometry.js").Point} Point */
 
 export const BOLD = { "font-weight": 600 };
 
