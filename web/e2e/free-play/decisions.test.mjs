@@ -25,7 +25,7 @@ test("stepping through a commit fills its tally, and the sentence says what each
   await sentence(person, /Back to: R2 wrote/).waitFor();
   await drawn(person, "1 of 2 acks").waitFor();
   await person.open("v=1&load=0&act=30.send.c0.hi&at=39");
-  await sentence(person, "has a quorum").waitFor();
+  await person.page.locator("vsr-headline", { hasText: "has a quorum" }).waitFor();
   await person.button("Step one tick").click();
   await sentence(person, /This step: C0 got the reply/).waitFor();
   await person.close();

@@ -16,10 +16,10 @@ const PLACES = ["Learn", "Free play", "Find bugs"];
 /** From each run: what to do, the controls to press, and the controls that must then be offered. Each is the start of a name. */
 const ABILITIES = {
   [RUN]: [
-    ["inject, heal and undo faults", [], ["Crash", "Partition", "Clog", "Heal", "Undo", "Restart"]],
+    ["inject, heal and undo faults", [], ["Crash", "Partition", "Clog", "Heal", "Undo", "Reset", "Restart"]],
     ["write and read", [], ["Message", "Send", "Read"]],
     ["play, step and scrub", [], ["Play", "Step one event", "Step one tick", "One event back", "Speed", "Timeline"]],
-    ["choose a seed and a fault profile", [], ["seed", "New run with a random seed", "Random faults"]],
+    ["choose a seed and a fault profile", ["Settings"], ["seed", "New run with a random seed", "Random faults"]],
     ["run until an event", ["Run until"], ["View change", "Condition"]],
     ["inject any other fault", ["More faults"], ["Wipe", "Kill", "Corrupt an op", "Skew", "Cut inbound", "Change members", "Quiesce"]],
     ["change settings", ["Settings"], ["Replicas", "Clients", "Load", "Heartbeat timeout", "Packet loss", "Changed", "All", "Rules"]],
@@ -31,7 +31,7 @@ const ABILITIES = {
     ["filter events", ["As a list", "All events", "Filter"], ["Search events", "packets"]],
     ["see messages and charts", ["Overview", "Charts", "Messages"], ["Heartbeats", "Zoom in", "Zoom out"]],
     ["step by polls", ["Tasks"], ["Next poll"]],
-    ["open a URL, reset and switch branches", ["Menu", "Runs and branches"], ["URL or command line", "Reset", "seed 4"]],
+    ["open a URL and switch branches", ["Menu", "Runs and branches"], ["URL or command line", "seed 4"]],
     ["present, get help and choose a theme", ["Menu"], ["Present", "Help", "Dark", "Docs", "Article", "Make a story"]],
     ["share", ["Share"], ["Copy URL", "Picture", "Embed"]],
     ["plant a bug, search and compare", ["Find bugs"], ["Reply too early", "Search from here", "Crash at every step", "Compare settings"]],

@@ -32,7 +32,8 @@ test("a translated lesson and free play say what the original says, also after S
   const person = await Person.calm(host.site);
   const { page } = person;
   const places = [
-    ["vsr-narration", `${FREE_PLAY}&at=100`],
+    ["vsr-headline", `${FREE_PLAY}&at=100`],
+    ["vsr-headline", `${FREE_PLAY}&act=200.crash.0&at=240`],
     ["vsr-narration", `${FREE_PLAY}&act=200.crash.0&at=250`],
     ["vsr-narration", `${FREE_PLAY}&act=200.crash.0&at=1500`],
     ["vsr-card", "v=1&story=a5&at=100"],

@@ -36,9 +36,33 @@ const styles = css`
       --card-gap: 10px;
       --card-title: 22px;
       --card-button: 36px;
-      width: clamp(340px, 26vw, 420px);
       margin: 10px 16px 10px 0;
     }
+    @media (height < 860px) {
+      :host {
+        --card-gap: 7px;
+        --card-title: 20px;
+        --card-button: 32px;
+      }
+    }
+  }
+  /* Its sheet sets these sizes. */
+  :host([floating]) {
+    --tallest: var(--sheet-height, calc(min(100%, var(--room, 100%), 560px) - 8px));
+    width: var(--sheet-width, auto);
+    min-height: min(var(--grown, 0px), var(--tallest));
+    max-height: var(--tallest);
+    margin: 4px 6px;
+    border-color: var(--edge);
+    box-shadow: var(--shadow);
+    pointer-events: auto;
+  }
+  :host([floating]) .subject {
+    container: none;
+  }
+  /* A panel's list is longer than any screen, and must not shrink as it is searched. */
+  :host([floating]) section {
+    height: 100cqh;
   }
   :host > * {
     flex: auto;

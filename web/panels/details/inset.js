@@ -16,6 +16,9 @@ export function isInset(state) {
   return target.kind === "verdict" && (isEmbed || isCued(state));
 }
 
+/** @param {Readonly<import("../panel.js").State>} state */
+export const insetClass = (state) => (isCued(state) ? "inset cued" : "inset");
+
 export const insetStyles = css`
   :has(> .inset) {
     position: relative;
@@ -41,6 +44,10 @@ export const insetStyles = css`
   @media (width >= 660px) {
     :not(.crowded):has(> .inset) {
       padding-right: min(50%, 400px);
+      /* Only a step of the story may move the replicas. */
+      &:has(> vsr-stage ~ .inset:not(.cued)) {
+        padding-right: 0;
+      }
       & > :first-child {
         visibility: visible;
         height: auto;

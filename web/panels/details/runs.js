@@ -2,9 +2,9 @@
 
 import { css, html, nothing } from "lit";
 import { textOfFile } from "../../browser/given.js";
-import { countText, durationText } from "../../pure/format.js";
+import { countText, secondsText } from "../../pure/format.js";
 import { groupText } from "../../pure/groups.js";
-import { actsUpTo, positionText, tickOf, valueIn } from "../../pure/link.js";
+import { actsUpTo, tickOf, valueIn } from "../../pure/link.js";
 import { withoutMembers } from "../../pure/views.js";
 import { branchOf } from "../../state/store.js";
 import { hasEndedStory, isStoryRunning } from "../../state/story/exit.js";
@@ -127,7 +127,7 @@ export class Runs extends Panel {
     return html`<li>
       <button class="quiet branch" aria-current=${isShown} @click=${() => time.switchBranch(id)}>
         <span>${name}</span>
-        <span class="soft small num">ticks ${positionText(fork)}–${positionText(live)}</span>
+        <span class="soft small num">${secondsText(fork.tick)} to ${secondsText(live.tick)}</span>
       </button>
       ${isShown ? nothing : compare}
     </li>`;
@@ -140,7 +140,6 @@ export class Runs extends Panel {
     const primaries = wholeStrip(this.app)?.roles.filter(({ role, from }) => role === "primary" && from <= tick);
     const views = new Set(primaries?.map(({ view }) => withoutMembers(view)));
     views.delete(0);
-    const reset = () => this.app.opener.start({}, { isPaused: !this.state.playback.isPlaying });
     return html`<section>
       <h3>This run</h3>
       <dl class="num">
@@ -153,14 +152,11 @@ export class Runs extends Panel {
         <dt>messages delivered, lost</dt>
         <dd>${countText(totals.delivered)}, ${countText(totals.lost)}</dd>
         <dt>simulated time</dt>
-        <dd>${durationText(tick)}</dd>
+        <dd>${secondsText(tick)}</dd>
         <dt><vsr-term word="hash">hash</vsr-term></dt>
         <dd class="mono hash" data-hash=${hash}>${hash}</dd>
       </dl>
       ${proof ? html`<p class="soft">${proofText(proof)}</p>` : nothing}
-      <p class="row">
-        <button @click=${reset}>Reset</button><span class="soft small">Starts again, without actions.</span>
-      </p>
     </section>`;
   }
 
@@ -237,7 +233,8 @@ function proofText({ is, at }) {
 function changeNote(acts) {
   if (acts.length === 0) return nothing;
   const fate = hasEndedStory(acts) ? "are cancelled" : "may have a different outcome";
-  return html`<p class="soft small">You changed the run at tick ${tickOf(acts[0])}. The remaining steps ${fate}.</p>`;
+  const time = secondsText(tickOf(acts[0]));
+  return html`<p class="soft small">You changed the run at ${time}. The remaining steps ${fate}.</p>`;
 }
 
 customElements.define("vsr-runs", Runs);

@@ -29,8 +29,8 @@ import { embedControls, outlineOf } from "../../pure/share/story-embed.js";
 import { languageOf } from "../../pure/story/language.js";
 import { branchOf, openCard, showsCardPicture, showsTable } from "../../state/store.js";
 import { guidedScreen, guidedStyles, hasDecision, scrubber } from "../guided/screen.js";
-import "../details/details.js";
-import { insetStyles, isInset } from "../details/inset.js";
+import { cardSheet } from "../details/sheet.js";
+import { insetClass, insetStyles, isInset } from "../details/inset.js";
 import { cardPicture, experiment, plant, timeline } from "../shell/secondary.js";
 import { RENDER } from "../shell/views.js";
 import { lazy } from "../lazy.js";
@@ -53,7 +53,10 @@ export class Embed extends Panel {
 
   /** @type {EmbedController | null} */
   #controller = null;
-  #sizes = new ResizeObserver(() => this.#reportHeight());
+  #sizes = new ResizeObserver(() => {
+    this.#reportHeight();
+    if (this.#hasCard) requestAnimationFrame(() => this.#measureBar());
+  });
   #reported = { key: "", needed: 0 };
 
   /** @override */
@@ -80,7 +83,7 @@ export class Embed extends Panel {
       earlier,
       beside,
       openCard(state),
-      isInset(state),
+      isInset(state) && insetClass(state),
       showsCardPicture(state),
       showsTable(state, false),
       seeking?.isLong,
@@ -111,7 +114,7 @@ export class Embed extends Panel {
     const faults = named.filter((name) => !unknown.includes(name));
     const inPicture = controls.includes("send") ? [...faults, "send"] : faults;
     const panes = views.filter(({ height }) => height);
-    const inset = isInset(state) ? html`<vsr-details class="inset" .app=${app} .controls=${controls}></vsr-details>` : nothing;
+    const inset = isInset(state) ? html`<vsr-details class=${insetClass(state)} .app=${app} .controls=${controls}></vsr-details>` : nothing;
     const caption = options.get("caption") ?? (state.story.caption?.step === "challenge" ? "" : branchOf(state)?.telling?.title);
     const { lang, dir } = languageOf(caption ?? "", branchOf(state)?.telling?.language);
     if (controller.hidesRun) {
@@ -122,7 +125,7 @@ export class Embed extends Panel {
     }
     const hasNarration = (isFree || (state.story.caption?.step === "broke" && !state.run.beside)) && hasCluster;
     const parts = {
-      details: this.#details(controls),
+      sheet: this.#details(controls),
       tools: html`${faults.length > 0 ? html`<vsr-fault-tools .app=${app} .controls=${faults}></vsr-fault-tools>` : nothing}
         ${hasSend ? html`<vsr-send .app=${app}></vsr-send>` : nothing}`,
       picture: html`<main class="views ${panes.length > 1 || state.run.beside ? "crowded" : ""}" ?hidden=${panes.length === 0}>${panes.map((view) => view.render(app, inPicture, controller.views.includes("logs")))}${panes.length > 0 ? inset : nothing}</main>`,
@@ -144,7 +147,7 @@ export class Embed extends Panel {
       ? guidedScreen(app, "embed", { ...parts, status: html`<vsr-groups .app=${app}></vsr-groups>${parts.reaction}${parts.writes}` })
       : html`<div class="tools" ?hidden=${faults.length === 0 && !hasSend}>${parts.tools}</div>
           ${parts.picture}<vsr-tool-prompt .app=${app}></vsr-tool-prompt>${parts.reaction}${parts.table}${parts.writes}
-          ${parts.details}<footer>${parts.steps}</footer>`;
+          ${parts.sheet}<footer>${parts.steps}</footer>`;
     return html`
       <vsr-banners .app=${app}></vsr-banners>
       ${exactReplay ? olderVersionNote(exactReplay) : nothing}
@@ -167,10 +170,19 @@ export class Embed extends Panel {
     return openCard(this.state) !== null && !isInset(this.state);
   }
 
-  /** @param {string[]} controls */
+  /** A card floats over a cluster, whose replicas must stay put. Other views make room. @param {string[]} controls */
   #details(controls) {
-    const isBare = this.state.playback.figure?.hidesDetails && this.state.selection.target.kind === "replicas";
-    return this.#hasCard ? html`<vsr-details ?data-bare=${isBare} .app=${this.app} .controls=${controls}></vsr-details>` : null;
+    if (!this.#hasCard) return null;
+    const isGuided = this.state.story.caption !== null && !this.#controller?.isFigure;
+    if (isGuided || this.#controller?.views.includes("cluster")) return cardSheet(this.app, controls);
+    return html`<vsr-details .app=${this.app} .controls=${controls}></vsr-details>`;
+  }
+
+  /** A floating card ends above the playback bar, which a caption or scrolling can move. */
+  #measureBar() {
+    const bar = this.renderRoot.querySelector("footer, vsr-figure-steps, .guided-steps");
+    const height = bar ? Math.max(0, innerHeight - bar.getBoundingClientRect().top) : 0;
+    this.style.setProperty("--bar-height", `${height}px`);
   }
 
   /** @param {EmbedController} controller */
@@ -207,6 +219,7 @@ export class Embed extends Panel {
     document.documentElement.classList.toggle("figure", this.#controller?.isFigure ?? false);
     if (!this.#isCovered) document.querySelector("#still")?.remove();
     this.style.setProperty("--replicas", String(this.state.run.frame?.replica_count ?? 3));
+    if (this.#hasCard) this.#measureBar();
     this.#sizes.disconnect();
     for (const child of [...this.renderRoot.children, ...this.renderRoot.querySelectorAll(".guided-picture")]) this.#sizes.observe(child);
   }

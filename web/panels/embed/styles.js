@@ -51,7 +51,7 @@ export const embedStyles = css`
   }
   vsr-notices {
     position: fixed;
-    inset: 48px 8px auto;
+    inset: auto 8px 46px;
     z-index: 5;
     pointer-events: none;
   }
@@ -127,6 +127,13 @@ export const embedStyles = css`
   a {
     color: inherit;
   }
+  vsr-sheet {
+    position: fixed;
+    bottom: var(--bar-height, 0);
+  }
+  vsr-sheet:has(~ .toggle:not([hidden])) {
+    top: 32px;
+  }
   /* The card takes its room from the views, so the frame keeps its height and Play stays in view. */
   :host([with-card]) {
     background: var(--stage);
@@ -158,11 +165,6 @@ export const embedStyles = css`
       width: auto;
       margin: 4px 6px;
       contain: size;
-    }
-    vsr-details[data-bare] {
-      place-self: center;
-      width: min(298px, 100% - 12px);
-      height: 120px;
     }
     footer, vsr-figure-steps {
       grid-area: bar;

@@ -7,7 +7,7 @@ import { LOGS } from "../../pure/table/choice.js";
 import { openCard, showsGroups } from "../../state/store.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
 import "../data/requests.js";
-import "../details/details.js";
+import { cardSheet } from "../details/sheet.js";
 import { shared } from "../panel.js";
 import "../settings/run-controls.js";
 import { Screen } from "../shell/screen.js";
@@ -18,10 +18,10 @@ import "../stage/disabled-rules.js";
 import "../stage/fault-tools.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
-import { drawn } from "../timeline/drawn.js";
 import "../timeline/timeline.js";
 import { Grip } from "./grip.js";
 import "./playback.js";
+import "./headline.js";
 import { freePlayStyles } from "./styles.js";
 import "./undo.js";
 
@@ -34,11 +34,6 @@ const PICTURES = {
   logs: { label: "Logs", table: LOGS },
   disks: { label: "Disks", table: { mode: "disk", view: null, ops: null } },
 };
-
-/** A lower window has no room for a panel above Overview's lanes. */
-const LOW_HEIGHT = 760;
-/** The cards that the picture opens. On a phone, they take the room of Overview's lanes. */
-const CLUSTER_CARDS = ["cluster", "replicas", "client", "wire", "packet", "entry", "write", "verdict"];
 
 /** @param {Readonly<State>} state */
 function pictureOf({ selection: { table } }) {
@@ -67,13 +62,8 @@ export class FreePlay extends Screen {
 
   /** Where room is short, the whole-run bar stands in for the lanes. */
   get #hasLanes() {
-    const { level, charts, panel } = this.state.route;
-    const { size } = this;
-    const isDetailed = level !== "overview" || charts;
-    if (size === "wide") return panel === null || panel === "list" || isDetailed || innerHeight >= LOW_HEIGHT;
-    if (panel !== null) return panel === "list" && isDetailed;
-    if (isDetailed || drawn.viewport?.hasSelection) return true;
-    return size === "short" ? this.#wantsLanes : !CLUSTER_CARDS.includes(openCard(this.state) ?? "");
+    const { level, charts } = this.state.route;
+    return this.size === "wide" || level !== "overview" || charts || this.#wantsLanes;
   }
 
   /** @param {Level} level */
@@ -94,7 +84,7 @@ export class FreePlay extends Screen {
 
   /** @override */
   render() {
-    const { app, state } = this;
+    const { state } = this;
     const hasCard = openCard(state) !== null;
     const classes = {
       screen: true,
@@ -104,8 +94,17 @@ export class FreePlay extends Screen {
       detailed: this.#hasLanes && state.route.level !== "overview",
     };
     return html`<div class=${classMap(classes)}>
-      ${this.#picture()} ${hasCard ? html`<vsr-details .app=${app}></vsr-details>` : nothing} ${this.#timeline()}
+      ${this.#picture()} ${this.#tryThis()} ${hasCard ? this.#card() : nothing} ${this.#timeline()}
     </div>`;
+  }
+
+  #tryThis() {
+    const isCompact = this.size !== "wide";
+    return html`<div class="goals"><vsr-try-this ?compact=${isCompact} .app=${this.app}></vsr-try-this></div>`;
+  }
+
+  #card() {
+    return this.size === "upright" ? cardSheet(this.app) : html`<vsr-details .app=${this.app}></vsr-details>`;
   }
 
   /** @param {unknown} drawing */
@@ -120,7 +119,9 @@ export class FreePlay extends Screen {
     if (state.run.beside) return html`${tabs}${this.#scene(pair(RENDER.compare(app, null)))}`;
     const logs = html`<div class="scene logs">${logTable(html`<vsr-logs switched .app=${app}></vsr-logs>`)}</div>`;
     // The tools come first in tab order, as in a story: the cluster has many stops.
-    return html`<div class="toolbar">
+    return html`<vsr-headline .app=${app}></vsr-headline>
+      <vsr-narration headlined .app=${app}></vsr-narration>
+      <div class="toolbar">
         <vsr-fault-tools .app=${app}></vsr-fault-tools>
         <vsr-undo .app=${app}></vsr-undo>
         <div class="send">${freePlay(html`<vsr-send .app=${app}></vsr-send>`)}</div>
@@ -128,7 +129,7 @@ export class FreePlay extends Screen {
       ${tabs} ${this.#hasLogs ? logs : this.#scene(RENDER.cluster(app, null))}
       <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
       <div class="status">
-        <div class="reaction"><vsr-active-faults .app=${app}></vsr-active-faults><vsr-narration .app=${app}></vsr-narration></div>
+        <vsr-active-faults .app=${app}></vsr-active-faults>
         <vsr-disabled-rules .app=${app}></vsr-disabled-rules>
         <vsr-latest-requests .app=${app} .hasWrites=${true} .hasCluster=${!this.#hasLogs}></vsr-latest-requests>
       </div>`;
@@ -146,7 +147,7 @@ export class FreePlay extends Screen {
     const isGroupsTitle = this.size !== "wide" && isDetailed && showsGroups(state);
     const verb = this.#hasLanes ? "Hide" : "Show";
     const toggle = html`<button class="quiet lanes" @click=${this.#toggleLanes}>${verb} lanes</button>`;
-    const extras = [isGroupsTitle ? nothing : groups, this.size === "short" && level === "overview" ? toggle : nothing];
+    const extras = [isGroupsTitle ? nothing : groups, this.size !== "wide" && level === "overview" ? toggle : nothing];
     const lanes = html`<vsr-timeline .app=${app}>${extras}</vsr-timeline>`;
     return html`<section class="time" aria-label="Time">
       ${this.#hasLanes ? this.#grip.render() : nothing}

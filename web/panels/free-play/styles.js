@@ -15,7 +15,7 @@ export const freePlayStyles = css`
     --scene-height: 170px;
     --picture-row: minmax(var(--scene-height), 1fr);
     display: grid;
-    grid-template: "picture picture card" var(--picture-row) "status pictures card" auto "time time time" auto "tools tools tools" 52px / minmax(0, 1fr) auto auto;
+    position: relative;
     height: 100%;
   }
   .scene {
@@ -30,18 +30,28 @@ export const freePlayStyles = css`
     margin: 4px var(--inset) 0;
     contain: size;
   }
-  vsr-tool-prompt, .status {
-    grid-area: status;
+  vsr-headline {
+    grid-area: head;
+    margin-inline: var(--inset);
+  }
+  vsr-narration {
+    grid-area: line;
+    margin-inline: var(--inset);
+  }
+  .goals {
+    grid-area: goals;
+    min-width: 0;
   }
   .status {
     --requests-inset: 0;
+    grid-area: status;
     display: flex;
     gap: 0 10px;
-    padding: 0 20px 4px;
+    align-items: center;
+    padding: 0 var(--inset);
   }
-  .reaction {
+  vsr-active-faults {
     flex: 1;
-    min-width: 0;
   }
   .pictures {
     grid-area: pictures;
@@ -63,7 +73,7 @@ export const freePlayStyles = css`
   :is(.send, .track, vsr-timeline, [slot="title"]) > [aria-busy="true"] {
     display: none;
   }
-  vsr-details {
+  .screen > vsr-details {
     grid-area: card;
     contain: size;
   }
@@ -105,9 +115,6 @@ export const freePlayStyles = css`
     height: var(--timeline-height, auto);
     max-height: max(150px, min(var(--timeline-height, 46dvh), 100dvh - var(--reserved, 405px)));
   }
-  .with-pair {
-    --reserved: 385px;
-  }
   /* Messages and Tasks have one height, so that neither their content nor a change of level moves the controls. */
   .detailed vsr-timeline {
     height: var(--timeline-height, min(46dvh, 14dvh + 70px + var(--replicas) * 32px));
@@ -132,15 +139,43 @@ export const freePlayStyles = css`
     border-radius: 2px;
   }
   @media ${wide} {
-    vsr-latest-requests {
-      align-self: end;
-      max-width: 40%;
-      margin-bottom: 8px;
-    }
-    /* Has room for a write and a read, so that they do not move the cluster. */
-    .status {
+    .screen {
+      --line-height: 28px;
       --narrow-height: 38px;
-      min-height: 76px;
+      --reserved: 440px;
+      --columns: minmax(0, 1fr) auto clamp(330px, 27.5vw, 436px);
+      grid-template:
+        "head pictures card" 44px
+        "line line card" auto
+        "picture picture card" var(--picture-row)
+        "status status card" minmax(44px, auto)
+        "time time time" auto
+        "tools tools tools" 52px / var(--columns);
+    }
+    vsr-headline {
+      margin-top: 10px;
+    }
+    vsr-narration {
+      font-size: 14px;
+    }
+    .scene:not(.logs) {
+      margin-inline: 12px;
+    }
+    .goals {
+      grid-area: card;
+      margin: 10px 16px 10px 0;
+      padding: 14px 18px;
+      overflow: auto;
+      border: 1px solid var(--rule);
+      border-radius: 12px;
+      background: var(--sheet);
+      contain: size;
+    }
+    .with-card .goals {
+      visibility: hidden;
+    }
+    vsr-latest-requests {
+      max-width: 45%;
     }
     /* The tools are where a story has them, and stay there when the timeline grows. */
     .toolbar {
@@ -160,24 +195,47 @@ export const freePlayStyles = css`
     }
     .pictures {
       align-self: end;
-      margin: 0 20px 10px 0;
+      margin-right: 20px;
     }
+    /* A tool's question takes the headline's place. */
     vsr-tool-prompt {
-      grid-column-end: pictures;
+      grid-area: head / head / line / pictures;
+      margin: 4px 8px;
     }
     @media (width < 1200px) {
-      .with-card {
-        grid-template: "pictures card" auto "picture card" var(--picture-row) "status card" auto "time time" auto "tools tools" 52px / minmax(0, 1fr) auto;
+      .screen {
+        --line-height: 38px;
+        grid-template-areas:
+          "head head card" "line line card" "picture picture card" "status pictures card" "time time time" "tools tools tools";
       }
-      .with-card .pictures {
-        margin: 8px auto 0 20px;
+      .pictures {
+        align-self: center;
+      }
+      vsr-tool-prompt {
+        grid-column-end: -1;
+      }
+    }
+    /* Above the timeline, a card would have no room for a replica's disk. */
+    @media (width >= 1200px) and (height < 800px) {
+      .screen:not(.with-pair) {
+        & > :is(.goals, vsr-details) {
+          grid-row-end: time;
+        }
+        .time {
+          grid-column-end: pictures;
+          margin-right: 12px;
+          border-right: 1px solid var(--rule);
+          border-top-right-radius: 12px;
+        }
       }
     }
     .screen.with-pair {
-      grid-template: "picture card" var(--picture-row) "time time" auto / minmax(0, 1fr) auto;
+      --reserved: 385px;
       --switch-width: 210px;
+      grid-template: "picture picture card" var(--picture-row) "time time time" auto / var(--columns);
       .pictures {
         grid-area: picture;
+        align-self: end;
         z-index: 1;
         margin: 0 20px 2px auto;
       }
@@ -188,11 +246,20 @@ export const freePlayStyles = css`
       --control-height: 32px;
       --inset: 10px;
     }
+    .goals {
+      margin-inline: var(--inset);
+    }
     .status {
       flex-direction: column;
-      padding: 0 10px;
+      align-items: stretch;
     }
-    .with-card :is(.toolbar, .pictures, .status) {
+    vsr-active-faults {
+      flex: none;
+    }
+    vsr-undo {
+      font-size: 14px;
+    }
+    .with-pair .goals {
       display: none;
     }
   }
@@ -201,21 +268,41 @@ export const freePlayStyles = css`
       scroll-padding-bottom: 52px;
     }
     .screen {
-      --scene-height: 215px;
-      grid-template: "pictures undo" auto "picture picture" var(--picture-row) "status status" auto "send send" auto "card card" auto "time time" auto "tools tools" 52px / auto minmax(0, 1fr);
+      --scene-height: 50dvh;
+      --least-size: 18px;
+      --narrow-height: 38px;
+      grid-template:
+        "head head" 44px
+        "goals goals" 24px
+        "picture picture" var(--picture-row)
+        "line line" auto
+        "status status" auto
+        "pictures undo" auto
+        "send send" auto
+        "time time" auto
+        "tools tools" 52px / auto minmax(0, 1fr);
+    }
+    .with-lanes {
+      --scene-height: 150px;
+      --reserved: 590px;
+    }
+    vsr-headline {
+      margin-top: 4px;
     }
     .toolbar {
       display: contents;
     }
     .pictures {
-      margin: 6px 0 0 10px;
+      margin: 2px 0 4px 10px;
     }
     vsr-undo {
       grid-area: undo;
-      /* Redo must not appear under the finger that pressed Undo. */
-      flex-direction: row-reverse;
-      margin: 6px 10px 0 8px;
-      font-size: 14px;
+      margin: 2px 10px 4px 6px;
+      container: undo / inline-size;
+    }
+    vsr-tool-prompt {
+      grid-area: line;
+      z-index: 6;
     }
     .send {
       grid-area: send;
@@ -226,93 +313,109 @@ export const freePlayStyles = css`
       grid-area: 1 / 1 / -1 / -1;
       align-self: end;
       bottom: 0;
-      z-index: 3;
+      z-index: 5;
       padding: 8px 10px;
       background: var(--paper);
       @media (height >= 520px) {
         position: sticky;
       }
     }
-    .screen.with-pair:not(.with-card) {
+    /* A small phone scrolls to the rows under the cluster, but never to Play. */
+    @media (height >= 520px) {
+      :host {
+        scroll-padding-bottom: 140px;
+      }
+      .screen:not(.with-lanes, .with-pair) {
+        height: auto;
+        min-height: 100%;
+        .time {
+          position: sticky;
+          bottom: 52px;
+          z-index: 4;
+        }
+        vsr-sheet {
+          position: sticky;
+          max-height: calc(100dvh - 180px);
+        }
+      }
+    }
+    .screen.with-pair {
       --scene-height: 300px;
       grid-template: "pictures" auto "picture" var(--picture-row) "time" auto / minmax(0, 1fr);
       .pictures {
         justify-self: start;
       }
     }
-    .with-card {
-      grid-template: "picture" var(--picture-row) "card" minmax(230px, 1.6fr) "time" auto / minmax(0, 1fr);
-      --scene-height: 130px;
+    vsr-sheet {
+      grid-area: 1 / 1 / time-start / -1;
     }
-    /* The tools stay, so that the lanes do not move under the finger that opened the card. */
-    .with-card.with-lanes:not(.with-pair) {
-      --scene-height: 120px;
-      grid-template: "picture" var(--picture-row) "card" minmax(200px, 1.8fr) "time" auto "tools" 52px / minmax(0, 1fr);
-      .toolbar {
-        display: contents;
-      }
+    /* Leaves room for the row that Settings opens under the header. */
+    vsr-sheet[side="bottom"] {
+      padding-top: 44px;
     }
-    .with-card:not(.with-lanes) :is(.levels, [slot="title"]),
-    .with-card :is(vsr-tool-prompt, vsr-undo, .send) {
-      display: none;
-    }
-    .detailed {
-      --scene-height: 150px;
-      --reserved: 590px;
+    /* What a card covers must not take the focus. */
+    .with-card .goals,
+    .screen:has(> [side="bottom"]) :is(vsr-narration, .status, .pictures, vsr-undo, .send) {
+      visibility: hidden;
     }
   }
   @media ${short} {
     .screen {
       --scene-height: 110px;
-      grid-template: "picture picture pictures" auto "picture picture status" var(--picture-row) "tools undo send" auto "time time time" auto / min(56%, 440px) minmax(0, 1fr) 33%;
+      --line-height: 58px;
+      --narrow-height: 76px;
+      --card-width: clamp(270px, 40%, 350px);
+      grid-template:
+        "head pictures" 36px
+        "picture goals" 24px
+        "picture line" auto
+        "picture status" minmax(32px, 1fr)
+        "tools tools" auto
+        "time time" auto / minmax(0, 1fr) var(--card-width);
     }
     .toolbar {
-      display: contents;
+      gap: 6px;
+      padding: 0 10px 4px;
       font-size: 14px;
+    }
+    .toolbar > vsr-fault-tools {
+      width: 280px;
+      container: toolbar / inline-size;
+    }
+    vsr-undo {
+      container: undo / inline-size;
+    }
+    .send {
+      width: 27%;
     }
     .pictures {
       justify-self: end;
       margin: 4px 10px 0;
     }
-    vsr-fault-tools {
-      grid-area: tools;
-      margin: 0 4px 4px 10px;
-      container: toolbar / inline-size;
-    }
-    vsr-undo {
-      grid-area: undo;
-      align-self: center;
-      margin-bottom: 4px;
-    }
-    .send {
-      grid-area: send;
-      align-self: center;
-      padding: 0 10px 4px;
-    }
     .status {
-      --line-height: 76px;
-      --narrow-height: 110px;
       overflow: auto;
       contain: size;
     }
     vsr-tool-prompt {
-      grid-area: time;
+      grid-area: 2 / -2;
+      z-index: 5;
+    }
+    .screen > vsr-details {
+      grid-area: 1 / -2 / tools-start / -1;
+    }
+    .with-card :is(.pictures, .goals, vsr-narration, .status) {
+      visibility: hidden;
     }
     .with-pair > .scene {
-      grid-area: 2 / 1 / 3 / -1;
-    }
-    .with-card {
-      grid-template: "picture card" var(--picture-row) "time time" auto / minmax(0, 1fr) 350px;
-    }
-    .with-card > .scene {
-      grid-area: picture;
+      grid-column-end: -1;
     }
     /* The lanes stand beside the cluster, and the controls stay where they were. */
     .screen.with-lanes {
-      grid-template: "picture lanes lanes lanes" var(--picture-row) "tools tools undo pictures" auto "time time time time" auto / 30% 26% minmax(0, 1fr) auto;
-      &.with-card {
-        grid-template: "picture lanes card" var(--picture-row) "time time time" auto / 22% minmax(0, 1fr) 35%;
-      }
+      grid-template:
+        "pictures lanes lanes" 36px
+        "picture lanes lanes" var(--picture-row)
+        "tools tools tools" auto
+        "time time time" auto / max(28%, 215px) minmax(0, 1fr) 35%;
       & > .scene {
         grid-area: picture;
       }
@@ -338,10 +441,14 @@ export const freePlayStyles = css`
         margin-bottom: 4px;
         contain: size;
       }
-      .pictures {
-        margin-top: 0;
+      &.with-card vsr-timeline {
+        grid-column-end: -2;
       }
-      .status, .send, .grip {
+      .pictures {
+        justify-self: start;
+        visibility: visible;
+      }
+      vsr-headline, vsr-narration, .goals, .status, .grip {
         display: none;
       }
     }

@@ -1,4 +1,4 @@
-/** Undo, which names its action, and Redo. */
+/** Undo, which names its action, Redo and Reset. */
 
 import { css, html } from "lit";
 import { Panel, shared } from "../panel.js";
@@ -6,13 +6,15 @@ import { Panel, shared } from "../panel.js";
 const styles = css`
   :host {
     display: flex;
-    gap: 4px;
+    gap: 6px;
     min-width: 0;
   }
   button {
     height: var(--control-height);
   }
+  /* Its width is fixed, so that a longer name does not move the other buttons. */
   .undo {
+    flex: 0 1 200px;
     overflow: hidden;
     border-color: var(--edge);
     font-weight: 600;
@@ -25,9 +27,21 @@ const styles = css`
     font-weight: 400;
     cursor: default;
   }
-  .redo {
+  .redo, .reset {
     flex: none;
     border-color: var(--edge);
+    font-weight: 600;
+  }
+  @container undo (width < 300px) {
+    button {
+      padding-inline: 5px;
+    }
+    .undo {
+      flex-basis: 48px;
+    }
+    .undo span {
+      display: none;
+    }
   }
 `;
 
@@ -45,9 +59,18 @@ export class Undo extends Panel {
   render() {
     const { hand } = this.app;
     const { undoable, redoable } = hand;
-    const label = undoable ? `Undo: ${undoable.words}` : "Undo";
-    return html`<button class="undo" aria-disabled=${!undoable} title="${label}. Rewinds to just before it (Ctrl+Z)" @click=${() => hand.undo()}>${label}</button>
+    const action = undoable ? `: ${undoable.words}` : "";
+    return html`<button class="undo" aria-label="Undo${action}" aria-disabled=${!undoable}
+        title="Undo${action}. Rewinds to just before it (Ctrl+Z)" @click=${() => hand.undo()}>Undo<span>${action}</span></button>
+      <button class="reset" title="Starts again without your actions. This run stays in Runs and branches"
+        @click=${this.#reset}>Reset</button>
       <button class="redo" ?hidden=${!redoable} title="Redo: ${redoable?.words} (Ctrl+Shift+Z)" @click=${this.#redo}>Redo</button>`;
+  }
+
+  #reset() {
+    // The loss of actions is then announced even if they came from a URL.
+    this.app.store.run.setActed(true);
+    void this.app.opener.start({}, { isPaused: !this.state.playback.isPlaying });
   }
 
   async #redo() {

@@ -4,11 +4,11 @@ import { css, html, nothing } from "lit";
 import { LEVELS, timelineView } from "../../pure/routes.js";
 import { isPictureCue } from "../../pure/story/picture-cue.js";
 import { branchOf, challengeOf, openCard, showsCardPicture, showsGroups, showsTable } from "../../state/store.js";
-import { short, upright } from "../controls/sizes.js";
+import { isCued } from "../../state/story/cued-history.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
 import "../data/requests.js";
-import "../details/details.js";
-import { insetStyles, isInset } from "../details/inset.js";
+import { insetClass, insetStyles, isInset } from "../details/inset.js";
+import { cardSheet } from "../details/sheet.js";
 import { shared } from "../panel.js";
 import { Screen } from "../shell/screen.js";
 import { freePlay, logTable, pair } from "../shell/secondary.js";
@@ -29,8 +29,6 @@ const ONE_ROW_WIDTH = 1120;
 const TWO_ROWS_WIDTH = 660;
 /** The least width at which the card fits beside the cluster on a short screen. */
 const TWO_COLUMNS_WIDTH = 600;
-/** The most that an open panel takes, with its margin. */
-const PANEL_WIDTH = 436;
 const VIEWS = { ...LEVELS, overview: { label: "Cluster" } };
 /** In these steps the story explains the run, so the active faults are not listed. */
 const NARRATED = ["card", "way", "end", "stuck"];
@@ -38,7 +36,7 @@ const NARRATED = ["card", "way", "end", "stuck"];
 const styles = css`
   :host {
     display: grid;
-    grid-template: minmax(0, 1fr) / minmax(0, 1fr) auto;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     container-type: size;
   }
   .scene {
@@ -86,7 +84,7 @@ const styles = css`
   /* The author's controls leave a small window no room for the logs picture, so the preview scrolls. */
   :host([preview="full"]) {
     overflow: hidden auto;
-    .upright:only-child:has(.guided-table) {
+    .upright:has(.guided-table) {
       min-height: 720px;
     }
   }
@@ -98,25 +96,6 @@ const styles = css`
     }
     & > :not(vsr-card, vsr-tool-prompt, .guided-picture), &::before, .guided-table {
       display: none !important;
-    }
-  }
-  @media ${upright} {
-    :host {
-      grid-template: minmax(0, 36fr) / minmax(0, 1fr);
-      grid-auto-rows: minmax(0, 64fr);
-    }
-  }
-  @media ${short} {
-    :host > vsr-details {
-      width: 340px;
-    }
-  }
-  @media ${upright}, ${short} {
-    .guided-screen:has(+ vsr-details) {
-      grid-template: "picture" minmax(0, 1fr) / minmax(0, 1fr);
-      & > :not(.guided-picture), &::before, .guided-table {
-        display: none !important;
-      }
     }
   }
 `;
@@ -161,6 +140,7 @@ export class Guided extends Screen {
     return [
       openCard(state),
       isInset(state),
+      isCued(state),
       this.#hasTable,
       showsCardPicture(state),
       showsGroups(state),
@@ -192,17 +172,18 @@ export class Guided extends Screen {
     const { level } = state.route;
     const isPair = state.run.beside !== null;
     const hasTable = !isPair && level !== "executor" && this.#hasTable;
-    const hasPanel = openCard(state) === "panel";
     const hasInset = isInset(state) && (this.size !== "wide" || this.preview !== null);
-    const details = html`<vsr-details class=${hasInset ? "inset" : ""} .app=${app}></vsr-details>`;
-    const width = this.#width - (hasPanel && this.size === "wide" ? PANEL_WIDTH : 0);
+    const details = html`<vsr-details class=${hasInset ? insetClass(state) : ""} .app=${app}></vsr-details>`;
+    const hasCard = openCard(state) !== null && !hasInset;
+    const isStoryCard = isCued(state) && state.route.panel === null;
+    const width = this.#width;
     const size = width < (this.size === "wide" ? TWO_ROWS_WIDTH : TWO_COLUMNS_WIDTH) ? "upright" : this.size;
     const controlsTime = this.preview !== null || challengeOf(state) !== null;
     const stepping = size === "wide" ? "inline" : "menu";
     const view = isPair ? pair(RENDER.compare(app, null)) : RENDER.cluster(app, null, hasTable);
     const crowded = size === "short" || width < TWO_ROWS_WIDTH ? "crowded" : "";
     const besideLanes = isPair && level !== "overview" ? "beside-lanes" : "";
-    const screen = guidedScreen(app, size, {
+    return guidedScreen(app, size, {
       isStacked: controlsTime || width < ONE_ROW_WIDTH,
       tabs: this.#tabs(),
       hasTimeline: timelineView(state.route) !== "overview" || (isPair && size === "wide" && !this.#hasTable),
@@ -210,7 +191,8 @@ export class Guided extends Screen {
         ${view}${hasInset ? details : nothing}
       </section>`,
       table: hasTable ? html`<div class="guided-table">${logTable(html`<vsr-logs .app=${app}></vsr-logs>`)}</div>` : nothing,
-      details: openCard(state) === null || hasPanel || hasInset ? null : details,
+      details: hasCard && isStoryCard ? details : null,
+      sheet: hasCard && !isStoryCard ? cardSheet(app) : null,
       status: this.#status(),
       tools: isPair ? nothing : this.#tools(),
       steps: html`<vsr-transport .app=${app} .stepping=${controlsTime ? stepping : null}>
@@ -218,7 +200,6 @@ export class Guided extends Screen {
         <button slot="end" class="quiet" @click=${() => app.audience.openInFreePlay()}>Open in free play</button>
       </vsr-transport>`,
     });
-    return html`${screen}${hasPanel ? details : nothing}`;
   }
 
   #tabs() {

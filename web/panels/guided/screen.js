@@ -17,7 +17,8 @@ export { guidedStyles } from "./styles.js";
  * @property {unknown} [words] in place of the card, for a run without a story
  * @property {unknown} [tabs] that choose the timeline's level
  * @property {unknown} [table] beside or under the picture
- * @property {unknown} [details] the card of the selection
+ * @property {unknown} [details] a card that the story opened, beside the picture
+ * @property {unknown} [sheet] a card that the visitor opened, over the picture
  * @property {boolean} [hasTimeline] under the picture
  * @property {unknown} [status]
  * @property {unknown} [tools]
@@ -35,7 +36,7 @@ export function hasDecision(state) {
 }
 
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
-export function guidedScreen(app, size, { picture, words, tabs, table, details, status, tools, steps, isStacked, hasTimeline }) {
+export function guidedScreen(app, size, { picture, words, tabs, table, details, sheet, status, tools, steps, isStacked, hasTimeline }) {
   const { caption } = app.store.state.story;
   const kind = caption?.step === "challenge" ? "challenge" : "story";
   const lanes = html`<div class="guided-timeline">
@@ -52,6 +53,7 @@ export function guidedScreen(app, size, { picture, words, tabs, table, details, 
     <div class="guided-picture ${hasTimeline ? "with-timeline" : ""}">
       ${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? decision}
     </div>
+    ${sheet ?? nothing}
     <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
     <div class="guided-status">${status ?? nothing}</div>
     <section class="guided-steps" aria-label="Time">${steps ?? nothing}</section>

@@ -297,21 +297,20 @@ export const guidedStyles = css`
       display: none;
     }
   }
-  /* A small screen has room for the picture, the card of the selection, and Play. */
-  .guided-screen.with-details:not(.wide) {
-    grid-template: "picture" minmax(0, 1fr) "steps" minmax(42px, auto) / minmax(0, 1fr);
-    & > :not(.guided-picture, .guided-steps), .guided-picture > :not(:first-child, .guided-timeline, vsr-details) {
-      display: none !important;
-    }
-    .guided-steps {
-      bottom: 0;
-      margin-bottom: 0;
-    }
+  .guided-screen > vsr-sheet {
+    grid-area: 1 / 1 / steps-start / -1;
   }
-  :is(.upright, .embed) .guided-picture > vsr-details {
-    flex: 0 1 60%;
-    width: auto;
-    margin-inline: 6px;
+  .wide > vsr-sheet {
+    grid-row: picture / status;
+    margin-inline: 10px;
+  }
+  /* What a card covers must not take the focus. */
+  .guided-screen:has(> [side="bottom"]) .guided-status,
+  .guided-screen:has(> [side="bottom"], > [side="right"]) .guided-decision {
+    visibility: hidden;
+  }
+  .wide:has(> [side="right"]) :is(.guided-timeline, .guided-status) {
+    margin-right: calc(clamp(330px, 27cqw, 400px) + 22px);
   }
   .guided-timeline {
     grid-area: lanes;
@@ -349,7 +348,7 @@ export const guidedStyles = css`
   .guided-screen.upright .guided-picture.with-timeline {
     grid-template: "scene" minmax(0, 2fr) "lanes" minmax(0, 3fr) / minmax(0, 1fr);
     grid-auto-rows: minmax(0, 3fr);
-    & > :is(vsr-details, .guided-table) {
+    & > .guided-table {
       grid-area: auto;
       width: auto;
     }
@@ -403,11 +402,8 @@ export const guidedStyles = css`
     .embed .guided-decision {
       width: 48%;
     }
-    .embed:is(.with-details, :has(.guided-decision)) .guided-picture {
+    .embed:has(.guided-decision) .guided-picture {
       flex-direction: row;
-      & > vsr-details {
-        flex: 0 0 clamp(300px, 45%, 400px);
-      }
     }
   }
 `;

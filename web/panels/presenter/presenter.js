@@ -7,7 +7,7 @@ import { findStep } from "../../state/milestone-steps.js";
 import { hasChosenCard } from "../../state/navigation/layers.js";
 import { showsTable } from "../../state/store.js";
 import { RENDER } from "../shell/views.js";
-import "../details/details.js";
+import { cardSheet } from "../details/sheet.js";
 import { guidedScreen, guidedStyles, isOnSteps, scrubber } from "../guided/screen.js";
 import "../stage/pair.js";
 import { Panel, shared } from "../panel.js";
@@ -87,7 +87,7 @@ export class Presenter extends Panel {
       hasTimeline,
       picture: html`<div class="view beside-lanes">${view}</div>`,
       table: beside || !this.#hasTable ? nothing : html`<div class="guided-table"><vsr-logs .app=${app}></vsr-logs></div>`,
-      details: hasChosenCard(this.state) ? html`<vsr-details .app=${app}></vsr-details>` : null,
+      sheet: hasChosenCard(this.state) ? cardSheet(app) : null,
       status: html`<vsr-verdict labelled .app=${app}></vsr-verdict>
         ${group === null ? nothing : html`<span class="soft small">${group === "meta" ? "" : "topic "}${groupText(group)}</span>`}
         <vsr-latest-requests .app=${app}></vsr-latest-requests>${caption ? narration : nothing}`,

@@ -37,9 +37,6 @@ export const presenterStyles = css`
     --text-size: 15px;
     --words-height: none;
   }
-  .with-details .guided-table {
-    display: none;
-  }
   .guided-words {
     --line-height: 60px;
     padding: 10px 14px 0;

@@ -20,17 +20,20 @@ const styles = css`
     height: 34px;
     font-size: 14px;
   }
-  form > :is(.seed, select, button) {
+  .start {
+    display: contents;
+  }
+  .start > *, form > button {
     flex: none;
     border: 1px solid var(--rule);
     border-radius: 8px;
     background-color: var(--sheet);
   }
-  form > :is(:hover, [aria-expanded="true"]) {
+  .start > :hover, form > button:is(:hover, [aria-expanded="true"]) {
     border-color: var(--edge);
   }
   /* The descriptions of the profiles would widen the menu. WebKit's own arrow and padding would clip its text. */
-  form > select[name] {
+  .start > select[name] {
     flex: 0 1 auto;
     width: 10em;
     padding: 0 16px 0 8px;
@@ -80,13 +83,30 @@ const styles = css`
     form > button {
       padding: 0 6px;
     }
-    form > .seed {
+    .seed {
       padding-left: 6px;
     }
   }
   @media (width < 660px) {
-    form > select[name] {
+    .start > select[name] {
       flex-grow: 1;
+    }
+  }
+  /* A phone's header has one row, so the seed and the random faults open with Settings. */
+  @media (width < 600px) {
+    .start {
+      display: none;
+    }
+    .start:has(+ [aria-expanded="true"]) {
+      position: absolute;
+      inset: 100% 0 auto;
+      z-index: 5;
+      display: flex;
+      gap: 6px;
+      height: 46px;
+      padding: 4px 10px 7px;
+      border-bottom: 1px solid var(--rule);
+      background: var(--paper);
     }
   }
   @media (width < 385px), (660px <= width < 760px), (1040px <= width < 1120px) {
@@ -127,7 +147,8 @@ export class RunControls extends Panel {
     const { frame } = this.state.run;
     if (!frame) return nothing;
     return html`<form aria-label="Current run" @submit=${(/** @type {Event} */ event) => event.preventDefault()}>
-      ${this.#seed(frame)} ${this.#profiles(frame)} ${this.#settings(frame)}
+      <div class="start">${this.#seed(frame)} ${this.#profiles(frame)}</div>
+      ${this.#settings(frame)}
     </form>`;
   }
 

@@ -159,12 +159,13 @@ export const headerStyles = css`
   }
   @media (width < 600px) {
     header {
-      flex-wrap: wrap;
-      row-gap: 4px;
+      position: relative;
     }
     vsr-run-controls {
-      order: 1;
-      flex: 100%;
+      margin-left: auto;
+    }
+    vsr-run-controls + .tools {
+      margin-left: 0;
     }
   }
 `;

@@ -1,7 +1,7 @@
 /** The page: the header, and under it the component of the route's screen. */
 
 import { css, html, nothing } from "lit";
-import { short, upright } from "../controls/sizes.js";
+import { short, upright, wide } from "../controls/sizes.js";
 import "../guided/guided.js";
 import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
@@ -60,6 +60,27 @@ export class Page extends Panel {
       @media ${upright}, ${short} {
         vsr-notices {
           font-size: 14px;
+        }
+      }
+      /* A notice lies on words or on the empty end of the toolbar, and never on the cluster. */
+      @media ${wide} {
+        vsr-free-play + vsr-notices {
+          place-self: end;
+          max-width: max(320px, 100% - 860px);
+          margin-bottom: 56px;
+          @media (width >= 1280px) {
+            margin-bottom: 7px;
+          }
+        }
+      }
+      @media ${short} {
+        vsr-guided + vsr-notices {
+          max-width: 33%;
+        }
+        vsr-free-play + vsr-notices {
+          justify-self: end;
+          max-width: min(38%, 334px);
+          margin-top: 40px;
         }
       }
       /* In a tiny window the whole page scrolls. */

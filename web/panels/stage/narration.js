@@ -1,7 +1,8 @@
-/** The line under the cluster: a violated invariant, why nothing commits, or how the cluster is reacting. */
+/** The status line: a violated invariant, why nothing commits, or how the cluster is reacting. */
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
+import { repeatsHeadline } from "../../pure/headline.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { Panel, shared } from "../panel.js";
@@ -39,6 +40,12 @@ export class Narration extends Panel {
         height: 10px;
         border: 2px solid var(--ink);
         border-radius: 50%;
+      }
+      :host([headlined]) p {
+        color: var(--soft);
+        &::before {
+          display: none;
+        }
       }
       .ok::before {
         border: 5px solid var(--ok);
@@ -179,7 +186,8 @@ export class Narration extends Panel {
     if (!frame) return nothing;
     const line = statusLine(frame, { forecast, caption, lastStep, milestone: this.milestone ?? milestone });
     // The empty line keeps its height, so that a stall does not move the cluster.
-    if (!line) return html`<div class="line"></div>`;
+    const isRepeated = line && this.hasAttribute("headlined") && repeatsHeadline(frame, line);
+    if (!line || isRepeated) return html`<div class="line"></div>`;
     const { tone, label, loss, text } = line;
     if (tone === "violated") {
       const [{ property }, ...others] = violatedProperties(frame.violations);

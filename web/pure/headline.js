@@ -1,0 +1,49 @@
+/** Free play's headline: the situation now, in at most two clauses. The status line has the reasons and countdowns. */
+
+/** @import { WaitCause } from "./engine-types.js" */
+/** @import { Frame } from "./types.js" */
+
+/** @type {Record<WaitCause, (primary: string) => string>} */
+const WAITS = {
+  "no-quorum": () => "There is no quorum, so new writes must wait.",
+  recovering: () => "The replicas are looking for a primary.",
+  "primary-silent": (primary) => `The backups have stopped hearing from ${primary}.`,
+  "view-change": (primary) => `The view is changing, with ${primary} as the next primary.`,
+  "untrusted-replicas": () => "The view change needs more logs.",
+  "undecided-op": () => "The view change can neither keep nor truncate an op.",
+  "too-few-backups": (primary) => `${primary} is the primary, but has no quorum.`,
+  "blocked-disk": (primary) => `${primary} is the primary, but a disk is blocking new writes.`,
+  "missing-acks": (primary) => `${primary} is the primary, and is waiting for acks.`,
+  "full-wal": (primary) => `${primary} is the primary, but its WAL is full.`,
+  "client-cut-off": (primary) => `${primary} is the primary, but a client is cut off from it.`,
+  "client-at-backup": (primary) => `${primary} is the primary, but a client has yet to find it.`,
+  "no-reply": (primary) => `${primary} is the primary, and a client is waiting for its reply.`,
+  "data-lost": () => "The cluster needs data that no replica has.",
+  evictions: () => "The clients keep evicting each other’s sessions.",
+};
+
+/** @param {Frame} frame */
+export function headlineOf({ diagnosis, violations, quorums }) {
+  const { cause, phase, quorum, stale_primaries: stale, may_miscount: mayMiscount } = diagnosis;
+  const primary = `R${diagnosis.primary}`;
+  if (violations.length > 0) return "The cluster has broken an invariant.";
+  const hasQuorum = quorum.length >= quorums.replication;
+  if (hasQuorum && stale.length > 0) {
+    return `${stale.length === 1 ? "Two" : stale.length + 1} primaries, but only ${primary} has a quorum.`;
+  }
+  if (cause === "primary-silent" && phase === "votes") return `A vote to replace ${primary} has begun.`;
+  if (cause === "primary-silent" && phase === "do-view-change") return `The view change is waiting for ${primary}.`;
+  if (cause !== null) return WAITS[cause](primary);
+  if (mayMiscount && !hasQuorum) return `${primary} is the primary, and commits without a quorum.`;
+  return `${primary} is the primary, and has a quorum.`;
+}
+
+/**
+ * @param {Frame} frame
+ * @param {import("./stage/status-line.js").StatusLine} line
+ * @returns {boolean} whether the line says only that the primary has a quorum, as the headline does
+ */
+export function repeatsHeadline({ diagnosis, active_faults: faults }, { tone, label, loss, text }) {
+  const isRoutine = diagnosis.phase === "normal" && faults.length === 0 && !diagnosis.may_miscount;
+  return isRoutine && tone === "ok" && !label && !loss && text === diagnosis.text;
+}
